@@ -15,7 +15,7 @@ use hyper_util::{
 };
 use kube::{
     Config,
-    client::{Body, ClientBuilder, ConfigExt},
+    client::{Body, ClientBuilder, ConfigExt, middleware::AuthLayer},
     config::KubeConfigOptions,
 };
 use tower::{BoxError, ServiceBuilder};
@@ -95,20 +95,23 @@ fn clients(mut config: Config) -> Result<(kube::Client, kube::Client), kube::Err
         let client = ClientBuilder::try_from(config)?.build();
         return Ok((client.clone(), client));
     }
-    let upgrades = config.rustls_https_connector_with_connector(tcp(&config))?;
-    let upgrades = client(&config, HyperClient::builder(TokioExecutor::new()).build(upgrades))?;
-    let mut tls =
-        HttpsConnectorBuilder::new().with_tls_config(config.rustls_client_config()?).https_or_http();
-    if let Some(name) = config.tls_server_name.as_deref().and_then(|name| name.to_owned().try_into().ok()) {
-        tls = tls.with_server_name_resolver(FixedServerNameResolver::new(name));
-    }
+    // Each of these two runs the credential plugin, so both clients share them.
+    let (tls, auth) = (config.rustls_client_config()?, config.auth_layer()?);
+    let https = || {
+        let https = HttpsConnectorBuilder::new().with_tls_config(tls.clone()).https_or_http();
+        match config.tls_server_name.as_deref().and_then(|name| name.to_owned().try_into().ok()) {
+            Some(name) => https.with_server_name_resolver(FixedServerNameResolver::new(name)).enable_http1(),
+            None => https.enable_http1(),
+        }
+    };
+    let upgrades = HyperClient::builder(TokioExecutor::new()).build(https().wrap_connector(tcp(&config)));
     let requests = HyperClient::builder(TokioExecutor::new())
         .timer(TokioTimer::new())
         // Otherwise a connection that died silently would be used forever.
         .http2_keep_alive_interval(KEEP_ALIVE)
         .http2_keep_alive_timeout(KEEP_ALIVE)
-        .build(tls.enable_http1().enable_http2().wrap_connector(tcp(&config)));
-    Ok((client(&config, requests)?, upgrades))
+        .build(https().enable_http2().wrap_connector(tcp(&config)));
+    Ok((client(&config, auth.as_ref(), requests)?, client(&config, auth.as_ref(), upgrades)?))
 }
 
 fn tcp(config: &Config) -> HttpConnector {
@@ -121,11 +124,12 @@ fn tcp(config: &Config) -> HttpConnector {
 
 fn client(
     config: &Config,
+    auth: Option<&AuthLayer>,
     service: HyperClient<HttpsConnector<HttpConnector>, Body>,
 ) -> Result<kube::Client, kube::Error> {
     let stack = ServiceBuilder::new()
         .layer(config.base_uri_layer())
-        .option_layer(config.auth_layer()?)
+        .option_layer(auth)
         .layer(config.extra_headers_layer()?)
         .map_err(BoxError::from)
         .service(service);
