@@ -9,12 +9,11 @@ use std::{
 
 use super::{
     arguments::{Global, Init},
-    clock,
     exit::Exit,
     output::Output,
+    stacks,
 };
 use crate::{
-    kubernetes::{Cluster, Connect},
     object::{Kind, ObjectKey},
     observe,
     stack::{self, CHARTS, Chart, Finding, StackNames, parse_and_check},
@@ -88,12 +87,7 @@ pub async fn adopt_cluster(
     global: &Global,
     output: &Output,
 ) -> Result<Exit, Exit> {
-    let options = Connect {
-        context: global.context.clone(),
-        kubeconfig: global.kubeconfig.clone(),
-        heard: Some(clock::follow),
-    };
-    let cluster = Cluster::connect(&options).await.map_err(|error| output.cluster_error(&error))?;
+    let cluster = stacks::cluster(global).await.map_err(|error| output.cluster_error(&error))?;
     let reader = cluster.reader();
     let found = reader.their_cluster(from).await.map_err(|error| output.cluster_error(&error))?;
     let Some(found) = found else {

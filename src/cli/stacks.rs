@@ -10,6 +10,7 @@ use std::{
 
 use miette::{GraphicalReportHandler, GraphicalTheme, Report};
 use serde_json::{Value, json};
+use tokio::sync::OnceCell;
 
 use super::{arguments::Global, clock, exit::Exit, output::Output};
 use crate::{
@@ -218,17 +219,24 @@ fn diagnostic(finding: &Finding, style: Style) -> String {
     }
 }
 
+/// The cluster that the flags name. All stacks of a command share the connection, or the failure:
+/// a credential plugin takes about a second, and may ask a person to log in.
+pub async fn cluster(global: &Global) -> Result<Cluster, kubernetes::Error> {
+    static CONNECTED: OnceCell<Result<Cluster, kubernetes::Error>> = OnceCell::const_new();
+    let (context, kubeconfig) = (global.context.clone(), global.kubeconfig.clone());
+    let options = Connect { context, kubeconfig, heard: Some(clock::follow) };
+    CONNECTED.get_or_init(|| Cluster::connect(&options)).await.clone()
+}
+
 impl Loaded {
     /// The stack as it was named, for a command to copy.
     pub fn target(&self, global: &Global) -> String {
         render::target(&self.file, global.context.as_deref(), global.kubeconfig.as_deref())
     }
 
-    /// Connects to the cluster that flags and stack name.
+    /// Connects to the cluster that the flags name, unless the stack is for another.
     pub async fn connect(&self, global: &Global) -> Result<Cluster, kubernetes::Error> {
-        let context = global.context.clone();
-        let kubeconfig = global.kubeconfig.clone();
-        let cluster = Cluster::connect(&Connect { context, kubeconfig, heard: Some(clock::follow) }).await?;
+        let cluster = cluster(global).await?;
         match &self.checked.stack.context {
             Some(wanted) if wanted != cluster.context() && cluster.context() != "in-cluster" => {
                 Err(kubernetes::Error::Context(format!(

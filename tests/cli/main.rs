@@ -207,6 +207,29 @@ fn history_and_unlock_need_a_single_valid_stack_file() {
     }
 }
 
+#[test]
+fn many_stacks_run_the_credential_plugin_no_more_often_than_one() {
+    let folder = folder();
+    let credential = r#"{"kind":"ExecCredential","status":{"token":"t"}}"#;
+    let plugin = serde_json::json!({
+        "apiVersion": "client.authentication.k8s.io/v1", "interactiveMode": "Never",
+        "command": "/bin/sh", "args": ["-c", format!("echo ran >> runs; echo '{credential}'")],
+    });
+    let kubeconfig = serde_json::json!({
+        "current-context": "a",
+        "contexts": [{ "name": "a", "context": { "cluster": "a", "user": "a" } }],
+        "clusters": [{ "name": "a", "cluster": { "server": "https://127.0.0.1:1", "insecure-skip-tls-verify": true } }],
+        "users": [{ "name": "a", "user": { "exec": plugin } }],
+    });
+    fs::write(folder.path().join("kubeconfig"), kubeconfig.to_string()).expect("written");
+    fs::write(folder.path().join("other.toml"), "[stack]\nname = \"b\"\nnamespace = \"b\"\n")
+        .expect("written");
+    let output = run(folder.path(), &["plan", "good.toml", "other.toml", "--kubeconfig", "kubeconfig"]);
+    assert_eq!(one_line(&err(&output)).matches("cannot reach the API server").count(), 2, "{}", err(&output));
+    // Once for a client certificate, and once for a token.
+    assert_eq!(fs::read_to_string(folder.path().join("runs")).expect("it ran"), "ran\nran\n");
+}
+
 fn one_line(text: &str) -> String {
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
