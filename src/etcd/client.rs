@@ -59,7 +59,7 @@ impl Client {
     ///
     /// Call this within a tokio runtime, like [`plain`](Client::plain).
     pub fn new(server_name: &str, dial: Dial, credentials: &Credentials) -> Result<Client, Error> {
-        let tls = Tls::new(server_name, Some(&credentials.ca_pem), Some(credentials))?;
+        let tls = Tls::new(server_name, credentials)?;
         let channel = channel::channel(server_name, dial, Some(tls.clone()))?;
         Ok(Client { channel, tls: Some(tls), login: None })
     }

@@ -5,26 +5,23 @@
 //! names them when it asks for a client certificate, before it has seen one.
 
 use std::{
-    fmt,
-    future::poll_fn,
-    io,
-    pin::Pin,
+    fmt, io,
     sync::{Arc, Mutex, PoisonError},
-    task::Poll,
     time::Duration,
 };
 
 use rustls::{
-    AlertDescription, ClientConfig, DigitallySignedStruct, RootCertStore, SignatureScheme,
+    AlertDescription, ClientConfig, DigitallySignedStruct, RootCertStore, SignatureAlgorithm,
+    SignatureScheme,
     client::{
         ResolvesClientCert, WebPkiServerVerifier,
         danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier},
     },
     crypto::{CryptoProvider, ring},
-    sign::CertifiedKey,
+    sign::{CertifiedKey, Signer, SigningKey},
 };
 use rustls_pki_types::{CertificateDer, PrivateKeyDer, ServerName, UnixTime, pem::PemObject};
-use tokio::io::{AsyncRead, ReadBuf};
+use tokio::io::AsyncReadExt;
 use tokio_rustls::{TlsConnector, client::TlsStream};
 
 use super::{Dial, Error, Stream, channel::CONNECT_TIMEOUT};
@@ -50,7 +47,7 @@ pub struct Hello {
     pub refused: Option<Refused>,
 }
 
-/// Makes one handshake, presenting this certificate if there is one. Any certificate of
+/// Asks a member what it thinks of this certificate, if there is one. Any certificate of
 /// the member is accepted, because nothing is said to it but hello.
 ///
 /// # Errors
@@ -58,12 +55,22 @@ pub struct Hello {
 /// [`Error::Unreachable`] if the port cannot be reached, [`Error::Unusable`] if the
 /// credentials cannot be used.
 pub async fn hello(dial: &Dial, credentials: Option<&Credentials>) -> Result<Hello, Error> {
-    let tls = Tls::new(CHECK, None, credentials)?;
+    let Some(own) = credentials.map(certified).transpose()? else { return handshake(dial, None).await };
+    match handshake(dial, Some(CertifiedKey::new(own.cert.clone(), Arc::new(Unsigned)))).await? {
+        // Releases that were built with an old Go say this about a bad signature, too.
+        Hello { refused: Some(Refused::Other), .. } => handshake(dial, Some(own)).await,
+        heard => Ok(heard),
+    }
+}
+
+async fn handshake(dial: &Dial, own: Option<CertifiedKey>) -> Result<Hello, Error> {
+    let presents = own.is_some();
+    let tls = Tls::with(CHECK, None, own)?;
     let stream = dial().await.map_err(|error| Error::Unreachable(error.to_string()))?;
     // A refusal comes after the handshake, in place of the first answer.
     let answer = match tokio::time::timeout(CONNECT_TIMEOUT, tls.connect(stream)).await {
-        Ok(Ok(stream)) => tokio::time::timeout(PATIENCE, verdict(stream)).await,
-        failed => failed.map(|failed| failed.map(drop)),
+        Ok(Ok(mut stream)) => tokio::time::timeout(PATIENCE, stream.read(&mut [0])).await,
+        failed => failed.map(|failed| failed.map(|_| 0)),
     };
     let heard = tls.heard();
     match answer {
@@ -73,19 +80,35 @@ pub async fn hello(dial: &Dial, credentials: Option<&Credentials>) -> Result<Hel
         Ok(Err(error)) if heard.presents.is_none() && in_tls(&error).is_none() => {
             Err(Error::Unreachable(error.to_string()))
         }
-        Ok(Err(error)) if credentials.is_some() => Ok(Hello { refused: refusal(&error), ..heard }),
+        Ok(Err(error)) if presents => Ok(Hello { refused: refusal(&error), ..heard }),
         Ok(_) | Err(_) => Ok(heard),
     }
 }
 
-/// Waits until a member has accepted or refused the certificate. A session ticket means that it has
-/// accepted it. A peer then looks up every name in it before it hangs up, which takes a while.
-async fn verdict(mut stream: TlsStream<Box<dyn Stream>>) -> io::Result<()> {
-    poll_fn(|context| match Pin::new(&mut stream).poll_read(context, &mut ReadBuf::new(&mut [0])) {
-        Poll::Pending if stream.get_ref().1.tls13_tickets_received() > 0 => Poll::Ready(Ok(())),
-        read => read,
-    })
-    .await
+/// Stands in for a private key. A member checks the certificate before the signature, so it
+/// objects to the signature only if the certificate is good. After a handshake that succeeds, a
+/// peer would look up every name in the certificate: hundreds of DNS queries for each plan.
+#[derive(Debug)]
+struct Unsigned;
+
+impl SigningKey for Unsigned {
+    fn choose_scheme(&self, _: &[SignatureScheme]) -> Option<Box<dyn Signer>> {
+        Some(Box::new(Unsigned))
+    }
+
+    fn algorithm(&self) -> SignatureAlgorithm {
+        SignatureAlgorithm::ECDSA
+    }
+}
+
+impl Signer for Unsigned {
+    fn sign(&self, _: &[u8]) -> Result<Vec<u8>, rustls::Error> {
+        Ok(vec![0])
+    }
+
+    fn scheme(&self) -> SignatureScheme {
+        SignatureScheme::ECDSA_NISTP256_SHA256
+    }
 }
 
 /// The error, if it is one of TLS and not of the connection.
@@ -93,8 +116,8 @@ fn in_tls(error: &io::Error) -> Option<&rustls::Error> {
     error.get_ref()?.downcast_ref()
 }
 
-/// Any other end of a handshake is none: a peer also ends connections from addresses that
-/// are not in the certificate, after it has accepted it.
+/// Why the certificate was refused. Any other end of a handshake is about the signature, or about
+/// an address that is not in the certificate.
 fn refusal(error: &io::Error) -> Option<Refused> {
     match in_tls(error)? {
         rustls::Error::AlertReceived(alert) => match alert {
@@ -122,11 +145,16 @@ impl fmt::Debug for Tls {
 }
 
 impl Tls {
-    /// The member must present a certificate for `server_name` by one of the authorities in
-    /// `ca_pem`, or any if there are none.
-    pub fn new(server_name: &str, ca_pem: Option<&str>, own: Option<&Credentials>) -> Result<Tls, Error> {
+    /// The member must present a certificate for `server_name` by one of the authorities in the
+    /// credentials.
+    pub fn new(server_name: &str, credentials: &Credentials) -> Result<Tls, Error> {
+        Tls::with(server_name, Some(&credentials.ca_pem), Some(certified(credentials)?))
+    }
+
+    /// Without authorities, any certificate of the member is accepted.
+    fn with(server_name: &str, ca_pem: Option<&str>, own: Option<CertifiedKey>) -> Result<Tls, Error> {
         let provider = Arc::new(ring::default_provider());
-        let own = own.map(|credentials| certified(credentials, &provider)).transpose()?;
+        let own = own.map(Arc::new);
         let verifier = ca_pem.map(|pem| verifier(pem, &provider)).transpose()?;
         let ear = Arc::new(Ear { own, verifier, provider: provider.clone(), heard: Mutex::default() });
         let mut config = ClientConfig::builder_with_provider(provider)
@@ -152,11 +180,11 @@ impl Tls {
     }
 }
 
-fn certified(credentials: &Credentials, provider: &CryptoProvider) -> Result<Arc<CertifiedKey>, Error> {
+fn certified(credentials: &Credentials) -> Result<CertifiedKey, Error> {
     let chain = certificates("client", &credentials.certificate_pem)?;
     let key = PrivateKeyDer::from_pem_slice(credentials.key_pem.as_bytes())
         .map_err(|error| Error::Unusable(format!("private key: {error}")))?;
-    CertifiedKey::from_der(chain, key, provider).map(Arc::new).map_err(unusable)
+    CertifiedKey::from_der(chain, key, &ring::default_provider()).map_err(unusable)
 }
 
 fn verifier(ca_pem: &str, provider: &Arc<CryptoProvider>) -> Result<Arc<WebPkiServerVerifier>, Error> {
@@ -257,7 +285,7 @@ mod tests {
         let good =
             Credentials { ca_pem: authority.clone(), certificate_pem: authority, key_pem: key, next: None };
         let attempt = |credentials: &Credentials| {
-            let tls = Tls::new("orders-0", Some(&credentials.ca_pem), Some(credentials));
+            let tls = Tls::new("orders-0", credentials);
             tls.map(drop).map_err(|error| error.to_string())
         };
         assert_eq!(attempt(&good), Ok(()));

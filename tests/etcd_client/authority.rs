@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use etcdctl_stack::{
     certificate::{Credentials, Pair, Request, Usage},
-    etcd::{Client, Error},
+    etcd::{Client, Error, hello},
     pki,
 };
 use jiff::SignedDuration;
@@ -71,6 +71,8 @@ async fn a_member_can_use_the_old_authority_until_it_expires_and_must_restart_th
     }
     let refused = ask(&after).await.expect_err("the certificates of the member have expired");
     assert!(matches!(refused, Error::Refused(_) | Error::Ambiguous(_)), "{refused:?}");
+    let said = hello(&etcd.dial(etcd.client_port), Some(&after)).await.expect("reachable");
+    assert!(said.refused.is_some(), "{said:?}");
     etcd.stop();
     etcd.run();
     let client = Client::new(SERVER_NAME, etcd.dial(etcd.client_port), &after).expect("a client");

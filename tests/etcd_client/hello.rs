@@ -1,6 +1,20 @@
 //! What a member says in a handshake, asked of a real one.
 
-use etcdctl_stack::{certificate::Refused, etcd::hello};
+use std::{fs, sync::Arc};
+
+use etcdctl_stack::{
+    certificate::Refused,
+    etcd::{Dial, Error, Stream, hello},
+};
+use futures::FutureExt;
+use rustls::{
+    CertificateError, DigitallySignedStruct, DistinguishedName, ServerConfig, SignatureScheme,
+    client::danger::HandshakeSignatureValid,
+    crypto::{ring, verify_tls13_signature},
+    server::danger::{ClientCertVerified, ClientCertVerifier},
+};
+use rustls_pki_types::{CertificateDer, PrivateKeyDer, UnixTime, pem::PemObject};
+use tokio_rustls::TlsAcceptor;
 
 use crate::{World, eventually};
 
@@ -17,11 +31,72 @@ async fn a_member_names_the_authorities_that_it_has_loaded() {
     assert_eq!(seen.accepts.as_ref().map(Vec::len), Some(1), "{seen:?}");
     assert!(seen.presents.is_some() && seen.refused.is_none(), "{seen:?}");
 
-    let ours = hello(&port, Some(&world.credentials())).await.expect("reachable");
+    let to = async |of: &World| hello(&port, Some(&of.credentials())).await.expect("reachable");
+    let ours = to(&world).await;
     assert_eq!((ours.refused, &ours.accepts), (None, &seen.accepts));
-    let stranger = hello(&port, Some(&World::new().credentials())).await.expect("reachable");
-    assert_eq!(stranger.refused, Some(Refused::Authority));
+    // After a handshake that succeeds, a peer would look up every name in the certificate.
+    let log = || fs::read_to_string(world.directory.path().join("m0.log")).expect("a log");
+    let has_failed = || log().contains("invalid signature by the client certificate").then_some(());
+    eventually(async || has_failed().ok_or_else(|| Error::Ambiguous(log()))).await;
+    assert_eq!(to(&World::new()).await.refused, Some(Refused::Authority));
 
     let plain = hello(&etcd.dial(etcd.metrics_port), None).await.expect("reachable");
     assert_eq!((plain.presents, plain.accepts), (None, None));
+}
+
+/// The official images of etcd 3.4.15 and older were built with Go 1.12 or older. No etcd that the
+/// tests can build answers as they do.
+#[tokio::test]
+async fn an_objection_to_the_signature_is_not_one_to_the_certificate() {
+    let credentials = World::new().credentials();
+    let certificate = CertificateDer::from_pem_slice(credentials.certificate_pem.as_bytes()).unwrap();
+    let key = PrivateKeyDer::from_pem_slice(credentials.key_pem.as_bytes()).unwrap();
+    let config = ServerConfig::builder().with_client_cert_verifier(Arc::new(OldGo));
+    let acceptor = TlsAcceptor::from(Arc::new(config.with_single_cert(vec![certificate], key).unwrap()));
+    let dial: Dial = Arc::new(move || {
+        let (near, far) = tokio::io::duplex(1 << 16);
+        tokio::spawn(acceptor.accept(far).map(drop));
+        async { Ok(Box::new(near) as Box<dyn Stream>) }.boxed()
+    });
+    let said = hello(&dial, Some(&credentials)).await.unwrap();
+    assert_eq!((said.accepts, said.refused), (Some(vec![]), None));
+}
+
+/// Accepts every certificate, and answers a bad signature with the alert `bad_certificate`.
+#[derive(Debug)]
+struct OldGo;
+
+type Verdict = Result<HandshakeSignatureValid, rustls::Error>;
+
+impl ClientCertVerifier for OldGo {
+    fn root_hint_subjects(&self) -> &[DistinguishedName] {
+        &[]
+    }
+
+    fn verify_client_cert(
+        &self,
+        _: &CertificateDer<'_>,
+        _: &[CertificateDer<'_>],
+        _: UnixTime,
+    ) -> Result<ClientCertVerified, rustls::Error> {
+        Ok(ClientCertVerified::assertion())
+    }
+
+    fn verify_tls12_signature(&self, _: &[u8], _: &CertificateDer<'_>, _: &DigitallySignedStruct) -> Verdict {
+        unreachable!("both ends prefer TLS 1.3")
+    }
+
+    fn verify_tls13_signature(
+        &self,
+        text: &[u8],
+        by: &CertificateDer<'_>,
+        signed: &DigitallySignedStruct,
+    ) -> Verdict {
+        verify_tls13_signature(text, by, signed, &ring::default_provider().signature_verification_algorithms)
+            .map_err(|_| CertificateError::NotValidForName.into())
+    }
+
+    fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
+        ring::default_provider().signature_verification_algorithms.supported_schemes()
+    }
 }
