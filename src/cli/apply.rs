@@ -71,7 +71,7 @@ pub async fn apply(arguments: &Arguments, global: &Global, output: &Output) -> R
         planned = loaded.plan(&cluster, &intent).await.map_err(failed)?;
     }
     snapshots::announce(&mut planned.plan, arguments.how.snapshot_dir.as_deref());
-    let digest = show(&planned, &loaded, approval, global, output)?;
+    let digest = show(&planned, &intent, &loaded, approval, global, output)?;
     let begun = planned.observed.live.journal.found().and_then(Journal::unfinished).is_some();
     if planned.plan.is_empty() && intent.end.is_some() && !begun {
         // The lock would make a Lease, and the journal a ConfigMap.
@@ -105,6 +105,7 @@ pub async fn apply(arguments: &Arguments, global: &Global, output: &Output) -> R
 /// plan, or if this one is blocked.
 fn show(
     planned: &Planned,
+    intent: &Intent,
     loaded: &Loaded,
     approval: Approval<'_>,
     global: &Global,
@@ -129,7 +130,7 @@ fn show(
         return Err(Exit::Error);
     }
     approval.is_of_this_cluster(planned, output)?;
-    let digest = approval.digest(planned, output)?;
+    let digest = approval.digest(planned, intent, output)?;
     if !plan.is_applicable() {
         return Err(plan::exit(plan, &permissions, false));
     }

@@ -116,7 +116,18 @@ impl Approval<'_> {
         let saved = self.saved.and_then(|made| made.plan.digest.as_ref()).map(|digest| digest.0.clone());
         let is_this = saved.or(typed).is_some_and(|wanted| run.digest.starts_with(&wanted));
         let Intent { end, delete, skip_snapshot, verify, .. } = intent.clone();
-        is_this.then(|| Intent { end, delete, skip_snapshot, verify, ..Intent::default() })
+        (is_this && self.repeats(intent, run)).then(|| Intent {
+            end,
+            delete,
+            skip_snapshot,
+            verify,
+            ..Intent::default()
+        })
+    }
+
+    /// Whether what was typed still asks for this run. A saved plan cannot be asked for anything else.
+    fn repeats(&self, typed: &Intent, run: &Run) -> bool {
+        self.saved.is_some() || typed.repeats(&run.intended)
     }
 
     /// Prints why nothing is done.
@@ -126,7 +137,7 @@ impl Approval<'_> {
     }
 
     /// The approved digest: that of this plan, or of the run that this plan resumes.
-    pub fn digest(&self, planned: &Planned, output: &Output) -> Result<String, Exit> {
+    pub fn digest(&self, planned: &Planned, intent: &Intent, output: &Output) -> Result<String, Exit> {
         let plan = &planned.plan;
         let now = plan.digest.as_ref().map(|digest| digest.0.clone()).unwrap_or_default();
         let Some(wanted) = self.wanted(output)? else { return Ok(now) };
@@ -143,8 +154,8 @@ impl Approval<'_> {
         let run = journal.and_then(|journal| journal.run.as_ref());
         let is_this = |run: &&Run| {
             let unfinished = run.finished_at.is_none() || plan.is_empty();
-            // No operation may be added after the approval.
-            let asked = plan.is_empty() || plan.intended == run.intended;
+            // No operation may be added or given up after the approval.
+            let asked = self.repeats(intent, run) && (plan.is_empty() || plan.intended == run.intended);
             // A snapshot that was approved must still be saved.
             let saves = !self.skips_snapshot() || !owes_snapshot(run);
             unfinished && asked && saves && run.digest.starts_with(&wanted) && is_left_of(run, plan)

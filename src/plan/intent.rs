@@ -1,6 +1,6 @@
 //! One-time operations, as they were requested: by name.
 
-use std::collections::BTreeSet;
+use std::{cmp::Ordering, collections::BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
@@ -10,8 +10,8 @@ use crate::{
     member::Id,
     object::Named,
     observed::{
-        Journal, Live,
-        journal::{Ending, Run},
+        Intended, Journal, Live,
+        journal::{Ending, Run, Source},
     },
 };
 
@@ -73,5 +73,88 @@ impl Intent {
     /// The interrupted run that this resumes, unless it is given up.
     pub fn goes_on_with<'a>(&self, live: &'a Live) -> Option<&'a Run> {
         live.journal.found().and_then(Journal::unfinished).filter(|_| !self.abandon)
+    }
+
+    /// Whether this asks for nothing but what a run was asked for. With `--abandon` it must ask
+    /// for all of that, or it would give some of it up.
+    pub fn repeats(&self, run: &Intended) -> bool {
+        /// Whether less was typed than the run has, or the same; `None` for anything else.
+        fn order<T: Ord>(typed: &BTreeSet<T>, run: impl IntoIterator<Item = T>) -> Option<Ordering> {
+            let run = run.into_iter().collect();
+            typed.is_subset(&run).then(|| typed.len().cmp(&run.len()))
+        }
+        let restore = match (&self.restore, run.restore.as_ref().map(|restored| &restored.source)) {
+            (Some(typed), Some(source)) => typed.is(source).then_some(Ordering::Equal),
+            (typed, source) => Some(typed.is_some().cmp(&source.is_some())),
+        };
+        let operations = [
+            order(&self.replace, run.replace.keys().cloned()),
+            order(&self.rotate, run.rotate.keys().copied()),
+            order(&self.remove, run.remove.iter().copied()),
+            order(&self.take, run.take.iter().cloned()),
+            order(&self.adopt, run.adopt.iter().map(|one| Named::from(&one.object))),
+            Some(self.restart.cmp(&!run.restart.is_empty())),
+            Some(self.retire.cmp(&run.retire.is_some())),
+            Some(self.maintain.cmp(&run.maintain)),
+            restore,
+        ];
+        let deletes_all = run.delete.keys().all(|key| self.delete.contains(&key.into()));
+        let ends_alike = !self.abandon || (self.end == run.end && deletes_all);
+        let is_allowed = |order: Ordering| if self.abandon { order.is_eq() } else { order.is_le() };
+        ends_alike && operations.into_iter().all(|order| order.is_some_and(is_allowed))
+    }
+}
+
+impl Restore {
+    fn is(&self, source: &Source) -> bool {
+        match (self, source) {
+            (Restore::Snapshot { sha256, .. }, Source::Snapshot { sha256: other, .. }) => sha256 == other,
+            (Restore::Previous, Source::Folder(_)) | (Restore::Survivors, Source::Survivors) => true,
+            _ => false,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{
+        object::{Kind, ObjectKey},
+        observed::journal::Restored,
+    };
+
+    #[test]
+    fn a_run_is_repeated_by_its_own_operations_or_by_none() {
+        let source = Source::Snapshot { sha256: "a".to_owned(), path: "/here".to_owned() };
+        let restore = Some(Restored { source, instead_of: None });
+        let run = Intended { restore, remove: [Id(1)].into(), ..Intended::default() };
+        let snapshot =
+            |sha256: &str| Some(Restore::Snapshot { path: "/there".into(), sha256: sha256.into(), bytes: 0 });
+        let none = Intent::default;
+        let all = || Intent { restore: snapshot("a"), remove: [Id(1)].into(), ..none() };
+        for intent in [none(), all(), Intent { restore: None, ..all() }, Intent { abandon: true, ..all() }] {
+            assert!(intent.repeats(&run), "{intent:?}");
+        }
+        for intent in [
+            Intent { abandon: true, ..none() },
+            Intent { abandon: true, restore: None, ..all() },
+            Intent { restore: snapshot("b"), ..all() },
+            Intent { restore: Some(Restore::Previous), ..all() },
+            Intent { remove: [Id(2)].into(), ..all() },
+            Intent { restart: true, ..all() },
+        ] {
+            assert!(!intent.repeats(&run), "{intent:?}");
+        }
+    }
+
+    #[test]
+    fn what_a_destroy_was_to_delete_can_be_given_up() {
+        let claim = ObjectKey::new(Kind::PersistentVolumeClaim, "ns", "data-orders-0");
+        let mut run = Intended { end: Some(Ending::Destroy), ..Intended::default() };
+        let destroy = Intent { end: run.end, abandon: true, ..Intent::default() };
+        assert!(destroy.repeats(&run) && !Intent { end: None, ..destroy.clone() }.repeats(&run));
+        run.delete.record(&claim, "uid");
+        assert!(!destroy.repeats(&run));
+        assert!(Intent { delete: [Named::from(&claim)].into(), ..destroy }.repeats(&run));
     }
 }

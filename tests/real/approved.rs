@@ -215,7 +215,8 @@ fn a_saved_plan_goes_on_after_it_broke_off_and_replaces_nobody_twice() {
     let place = founded("goeson", 3);
     let path = place.file.with_file_name("replace.json").to_string_lossy().into_owned();
     let asked = ["--replace", "goeson-1", "--out", &path, "--allow-data-loss", "data-goeson-1"];
-    place.tool("plan", &asked).expect(0);
+    let planned = place.tool("plan", &[&asked[..], &["--json"]].concat()).expect(0).json();
+    let digest = planned["digest"].as_str().expect("a digest");
     let id = |member: &str| {
         let status = place.tool("status", &["--json"]).json();
         let mut members = status["members"].as_array().into_iter().flatten();
@@ -243,6 +244,8 @@ fn a_saved_plan_goes_on_after_it_broke_off_and_replaces_nobody_twice() {
         now.as_ref().is_some_and(|now| !now.is_null()) && now != old
     });
     let new = id("goeson-1");
+    // The digest of a run does not resume it if that is not what was typed.
+    says(&place.tool("apply", &["--abandon", "--expect", digest]).expect(4), &["the plan has changed"]);
     // What others set since was not shown.
     let annotation = |text: &str| {
         place.kubectl(&["annotate", "service", "goeson", "--field-manager=painter", text]).expect(0);
