@@ -5,8 +5,11 @@ use std::io::{self, IsTerminal};
 use super::{arguments::Apply as Arguments, automated, consent, events::Events, exit::Exit, output::Output};
 use crate::{
     observe::Planned,
-    observed::{Lookup, journal::Run},
-    plan::{Intent, Plan, is_left_of, not_ours, owes_snapshot},
+    observed::{
+        Lookup,
+        journal::{Run, Source},
+    },
+    plan::{Intent, Plan, Restore, is_left_of, not_ours, owes_snapshot},
     plan_file::Made,
     render,
     report::{Approved, Permissions, command, short_name},
@@ -115,14 +118,12 @@ impl Approval<'_> {
         let typed = self.arguments.how.expect.as_deref().map(digits);
         let saved = self.saved.and_then(|made| made.plan.digest.as_ref()).map(|digest| digest.0.clone());
         let is_this = saved.or(typed).is_some_and(|wanted| run.digest.starts_with(&wanted));
-        let Intent { end, delete, skip_snapshot, verify, .. } = intent.clone();
-        (is_this && self.repeats(intent, run)).then(|| Intent {
-            end,
-            delete,
-            skip_snapshot,
-            verify,
-            ..Intent::default()
-        })
+        if !is_this || !self.repeats(intent, run) {
+            return None;
+        }
+        let Intent { end, delete, skip_snapshot, verify, restore, .. } = intent.clone();
+        let restore = restore.filter(|typed| is_elsewhere(typed, run));
+        Some(Intent { end, delete, skip_snapshot, verify, restore, ..Intent::default() })
     }
 
     /// Whether what was typed still asks for this run. A saved plan cannot be asked for anything else.
@@ -155,7 +156,8 @@ impl Approval<'_> {
         let is_this = |run: &&Run| {
             let unfinished = run.finished_at.is_none() || plan.is_empty();
             // No operation may be added or given up after the approval.
-            let asked = self.repeats(intent, run) && (plan.is_empty() || plan.intended == run.intended);
+            let asked =
+                plan.intended.is_same(&run.intended) || (plan.is_empty() && self.repeats(intent, run));
             // A snapshot that was approved must still be saved.
             let saves = !self.skips_snapshot() || !owes_snapshot(run);
             unfinished && asked && saves && run.digest.starts_with(&wanted) && is_left_of(run, plan)
@@ -232,6 +234,14 @@ impl Approval<'_> {
         output.say(&style.wrap("  help: ", 8, help));
         Events::of(self.arguments, output).stopped(NOT_APPROVED, &what, Some(help));
         Exit::Mismatch
+    }
+}
+
+/// Whether this is a snapshot in another place than the one that the run would read.
+fn is_elsewhere(typed: &Restore, run: &Run) -> bool {
+    match (typed, run.intended.restore.as_ref().map(|restored| &restored.source)) {
+        (Restore::Snapshot { path, .. }, Some(Source::Snapshot { path: recorded, .. })) => path != recorded,
+        _ => false,
     }
 }
 

@@ -180,6 +180,19 @@ pub struct Intended {
     pub restore: Option<Restored>,
 }
 
+impl Intended {
+    /// Whether both ask for the same, wherever each has its copy of a snapshot.
+    pub fn is_same(&self, other: &Intended) -> bool {
+        let anywhere = |mut intended: Intended| {
+            if let Some(Restored { source: Source::Snapshot { path, .. }, .. }) = &mut intended.restore {
+                path.clear();
+            }
+            intended
+        };
+        anywhere(self.clone()) == anywhere(other.clone())
+    }
+}
+
 /// Data that a cluster continues with, instead of its own.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]

@@ -9,7 +9,7 @@ use std::{
 use crate::{
     changing::{founded, members},
     chaos::amid::names_one_of,
-    interrupted::killed_after_each_step,
+    interrupted::{When, apply_killed, killed_after_each_step},
     kubernetes::{Ended, Place, run, says, wait_until},
 };
 
@@ -83,7 +83,14 @@ fn a_cluster_goes_back_to_a_snapshot_and_returns() {
     wait_until("the watch has caught up", 60, || {
         fs::read_to_string(&log).is_ok_and(|seen| seen.contains("new"))
     });
-    killed_on_the_way(&place, &["--restore", &file]);
+    // The first run is killed, and the second has the same approval but a copy of the snapshot.
+    let digest = place.tool("plan", &["--restore", &file, "--json"]).json()["digest"].clone();
+    let digest = digest.as_str().expect("a digest");
+    let first = [&["--restore", &file, "--expect", digest], &ALLOWED[..]].concat();
+    assert!(apply_killed(&place, When::AfterSteps(1), &first));
+    fs::rename(&file, &aside).expect("the snapshot");
+    killed_on_the_way(&place, &["--restore", &aside, "--expect", digest]);
+    fs::rename(&aside, &file).expect("the snapshot");
     place.is_settled(3);
     assert_eq!(has(&place, "key"), "old");
     place.etcdctl(&["put", "key", "newest"]).expect(0);
