@@ -75,11 +75,12 @@ async fn single(file: &Path, asked: &Asked<'_>, output: &Output) -> Result<Exit,
         (Format::Text, Err(_)) => String::new(),
     };
     let printed = output.answer(&text);
+    let exit = ended(&made, asked);
     let PlanOfFile { loaded, planned, unfinished, .. } = made.map_err(|_| Exit::Error)?;
     let (plan, permissions) = (&planned.plan, &asked.permissions);
     let refuse = |what: &str, help: Option<&str>| output.error(what, help);
     consent::is_of_the_plan(permissions, plan, &loaded.names(), unfinished.as_ref(), refuse)?;
-    Ok(exit(plan, permissions, asked.detailed).worse(printed))
+    Ok(exit.worse(printed))
 }
 
 /// What was typed apart from the files.
@@ -169,6 +170,10 @@ struct PlanOfFile {
 }
 
 impl PlanOfFile {
+    fn has_work(&self) -> bool {
+        has_work(&self.planned.plan, self.unfinished.as_ref())
+    }
+
     fn to_save(&self) -> Made {
         let journal = self.planned.observed.live.journal.found();
         Made {
@@ -292,7 +297,7 @@ async fn each(
 }
 
 /// Plans several stacks that are to be applied together, and shows the plans.
-/// `None` stands for a file without one.
+/// Returns those that leave `apply` something to do, and `None` for a file without one.
 pub async fn of_all(
     files: Vec<PathBuf>,
     arguments: &Applies,
@@ -313,7 +318,9 @@ pub async fn of_all(
     } else {
         output.answer_on(&people(&made, &asked, output.answer))?;
     }
-    Ok(made.into_iter().map(|(file, made)| (file.into(), made.ok().map(|made| made.planned.plan))).collect())
+    let is_done = |made: &PlanOfFile| made.planned.plan.is_applicable() && !made.has_work();
+    let left = made.into_iter().filter(|(_, made)| !made.as_ref().is_ok_and(is_done));
+    Ok(left.map(|(file, made)| (file.into(), made.ok().map(|made| made.planned.plan))).collect())
 }
 
 /// Reports two files that describe the same stack: each plan would undo what the
@@ -347,7 +354,7 @@ fn not_asked(what: &str, opened: &Opened, format: Format, output: &Output) -> Ex
 
 fn ended(made: &Result<PlanOfFile, Failed>, asked: &Asked<'_>) -> Exit {
     match made {
-        Ok(made) => exit(&made.planned.plan, &asked.permissions, asked.detailed),
+        Ok(made) => exit(&made.planned.plan, &asked.permissions, asked.detailed && made.has_work()),
         Err(_) => Exit::Error,
     }
 }
@@ -376,13 +383,19 @@ fn people(made: &[(String, Result<PlanOfFile, Failed>)], asked: &Asked<'_>, styl
     text
 }
 
-/// The exit code for a plan.
-pub fn exit(plan: &Plan, permissions: &Permissions, detailed: bool) -> Exit {
+/// Whether `apply` has anything to do. A run whose last step took effect after it had stopped must
+/// still be recorded as finished.
+pub fn has_work(plan: &Plan, unfinished: Option<&Unfinished>) -> bool {
+    !plan.is_empty() || unfinished.is_some()
+}
+
+/// The exit code for a plan. `changes` is whether there are any to report with it.
+pub fn exit(plan: &Plan, permissions: &Permissions, changes: bool) -> Exit {
     if !plan.unread.is_empty() {
         Exit::Error
     } else if !plan.blocked.is_empty() || !permissions.missing(plan).is_empty() {
         Exit::Blocked
-    } else if detailed && !plan.is_empty() {
+    } else if changes {
         Exit::Changes
     } else {
         Exit::Success

@@ -2,7 +2,7 @@
 
 use std::{fs, process::Command};
 
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::kubernetes::{Place, run, says};
 
@@ -40,4 +40,18 @@ fn of_a_folder_of_stacks_each_is_applied_that_can_be() {
         assert_eq!(place.get("statefulset", name)["spec"]["replicas"], 1);
     }
     assert_eq!(place.kubectl(&["get", "statefulset", "two"]).code, 1);
+
+    // A run that stopped while its last step took effect leaves an empty plan, and is finished too.
+    fs::remove_file(folder.join("two.toml")).expect("it is there");
+    let journal = place.get("configmap", "one-journal");
+    let mut journal: Value =
+        serde_json::from_str(journal["data"]["journal"].as_str().expect("text")).expect("JSON");
+    journal["run"]["finished_at"] = Value::Null;
+    let patch = json!({ "data": { "journal": journal.to_string() } }).to_string();
+    place.kubectl(&["patch", "configmap", "one-journal", "-p", &patch]).expect(0);
+    let mut plan = Command::new(env!("CARGO_BIN_EXE_etcdctl-stack"));
+    plan.args(["plan", "--detailed-exitcode"]).arg(&folder);
+    says(&run(&mut plan).expect(2), &["resumes"]);
+    run(&mut apply).expect(0);
+    run(&mut plan).expect(0);
 }

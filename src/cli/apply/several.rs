@@ -108,7 +108,7 @@ async fn plan_and_ask(
     let ready = plans
         .into_iter()
         .filter(|(_, plan)| ends(plan) == Exit::Success)
-        .filter_map(|(file, plan)| Some((file, plan.filter(|plan| !plan.is_empty())?)));
+        .filter_map(|(file, plan)| Some((file, plan?)));
     let mut created = BTreeSet::new();
     let mut is_first = |plan: &Plan| plan.namespace_exists || created.insert(plan.namespace.clone());
     let (ready, later): (Vec<_>, Vec<_>) = ready.partition(|(_, plan)| is_first(plan));

@@ -60,7 +60,11 @@ pub fn outputs(path: &Path, plans: &[Saved], url: Option<&str>) -> io::Result<()
 /// permission.
 fn exit(plans: &[Saved]) -> Exit {
     let one = |saved: &Saved| match saved.made() {
-        Some(made) => plan::exit(&made.plan, &Permissions::default(), true),
+        Some(made) => plan::exit(
+            &made.plan,
+            &Permissions::default(),
+            plan::has_work(&made.plan, made.unfinished.as_ref()),
+        ),
         None => Exit::Error,
     };
     plans.iter().map(one).fold(Exit::Success, Exit::worse)
