@@ -326,7 +326,7 @@ impl Comparison {
     /// The port is part of the address by which etcd knows each member.
     fn peer_port(&mut self, given: Given<'_>) {
         let wanted = given.desired.stack.ports.peer;
-        if let Some(port) = other_peer_port(given.desired, &given.observed.live) {
+        if let Some(port) = other_peer_port(given.desired, &given.observed.live, given.restore) {
             self.stop(
                 "plan::not_supported_yet",
                 format!(

@@ -8,7 +8,10 @@ use crate::{
     field::{self, Owner},
     member::Id,
     object::{Object, etcd_container},
-    observed::{Live, Members, Observed},
+    observed::{
+        Live, Members, Observed,
+        journal::{Restored, Source},
+    },
     options::option,
     version::Version,
 };
@@ -68,10 +71,15 @@ pub fn namespace_goes(desired: &Desired, live: &Live) -> bool {
     found.is_some_and(|found| found.body.pointer("/status/phase") == Some(&json!("Terminating")))
 }
 
-/// The peer port of the live StatefulSet, if it is not the wanted one. Members cannot be
-/// found by their addresses then.
-pub fn other_peer_port(desired: &Desired, live: &Live) -> Option<u64> {
-    live_port(desired, live, "peer").filter(|port| *port != u64::from(desired.stack.ports.peer))
+/// The peer port that members have in their data, if it is not the wanted one. They cannot be
+/// found by their addresses then. The journal knows it even while there is no StatefulSet.
+pub fn other_peer_port(desired: &Desired, live: &Live, restore: Option<&Restored>) -> Option<u64> {
+    // A snapshot has no addresses.
+    let keeps_data = !restore.is_some_and(|one| matches!(one.source, Source::Snapshot { .. }));
+    let mut members = live.journal.found().into_iter().flat_map(|journal| journal.members.values());
+    let recorded = members.find_map(|member| member.peer_url.rsplit_once(':')?.1.parse().ok());
+    let port = recorded.filter(|_| keeps_data).or_else(|| live_port(desired, live, "peer"));
+    port.filter(|port| *port != u64::from(desired.stack.ports.peer))
 }
 
 /// The port with this name that members start with now.

@@ -56,7 +56,7 @@ pub fn state(given: Given<'_>, found: &Comparison, saved: bool) -> Result<State,
         return if blocked.is_empty() { Ok(state) } else { Err(blocked) };
     };
     let cut_off = found.cut_off && outlived.refusing.is_empty() && !roster.has_quorum();
-    if cut_off || other_peer_port(desired, live).is_some() {
+    if cut_off || other_peer_port(desired, live, given.restore).is_some() {
         return Err(Vec::new());
     }
     let state = founded(given, &found.template, outlived, plain);

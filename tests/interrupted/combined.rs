@@ -115,6 +115,18 @@ fn tls_between_members_does_not_change_while_they_are_stopped() {
 }
 
 #[test]
+fn the_port_between_members_does_not_change_while_they_are_stopped() {
+    let mut world = founded(3);
+    save(&world);
+    destroyed(&world);
+    world.desired = stack(3, "[ports]\npeer = 12380\n");
+    let plan = world.plan();
+    let help: Vec<_> = plan.blocked.iter().map(|stop| stop.help.as_deref()).collect();
+    assert_eq!(help, [Some("set `ports.peer` to 2380")]);
+    assert_eq!(world.plan_with(&restoring(snapshot(), 3).intent).blocked, []);
+}
+
+#[test]
 fn a_restore_can_be_undone_if_tls_between_members_changed_before_it() {
     let world = wanting(&founded(3), 3, PEERS_WITHOUT_TLS);
     resumes(&world);
