@@ -316,7 +316,8 @@ fn replace(given: Given<'_>, ids: &BTreeMap<usize, (Id, Listed)>) -> BTreeMap<us
                 Some((ordinal, Replacing::Listed))
             }
             Some(_) => None,
-            None => Some((ordinal, Replacing::Removed)),
+            // One that is no longer wanted does not come back.
+            None => (ordinal < given.desired.stack.members.into()).then_some((ordinal, Replacing::Removed)),
         }
     };
     given.intended.replace.iter().filter_map(how).collect()

@@ -81,6 +81,23 @@ fn a_restore_ends_an_unfinished_replacement() {
 }
 
 #[test]
+fn a_cluster_shrinks_past_a_member_that_was_being_replaced() {
+    let moments: [fn(&Action) -> bool; 3] = [
+        |action| matches!(action, Action::RemoveMember { .. }),
+        |action| matches!(action, Action::Empty { .. }),
+        |action| matches!(action, Action::AddLearner { .. }),
+    ];
+    for (ordinal, moment) in [3, 4].into_iter().flat_map(|ordinal| moments.map(|moment| (ordinal, moment))) {
+        let world = founded(5);
+        interrupted_after(&world, &replacing(ordinal), moment);
+        let world = wanting(&world, 3, "");
+        let plan = world.plan();
+        assert!(!titles(&plan).iter().any(|title| title.contains("learner")), "{:?}", titles(&plan));
+        resumes(&world);
+    }
+}
+
+#[test]
 fn without_a_journal_a_destroyed_stack_comes_back_with_the_data_that_it_used_last() {
     let folder = |world: &Simulator| {
         let state = world.read();

@@ -43,7 +43,12 @@ pub fn dead(state: &State) -> Option<Box<dyn Move>> {
     let useless = |ordinal: &&usize| {
         let asked = state.replace.get(ordinal) == Some(&Replacing::Listed);
         let leaves = **ordinal >= state.wanted && state.voters() > 1;
-        (asked && state.learns(**ordinal)) || ((asked || leaves) && state.is_dead(**ordinal))
+        // The last learner leaves together with its pod instead.
+        let is_below = state.members.keys().next_back() > Some(*ordinal);
+        match state.learns(**ordinal) {
+            true => asked || (leaves && is_below),
+            false => (asked || leaves) && state.is_dead(**ordinal),
+        }
     };
     let stranger = state.strangers.first_key_value().map(|(id, _)| Replace::RemoveStranger(*id));
     let one =
@@ -92,6 +97,7 @@ fn remove(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
     let member = names.member(ordinal);
     let title = match ordinal < before.wanted {
         true => format!("remove {member}, so that a new member can take its place"),
+        false if before.learns(ordinal) => format!("remove {member}, which has not finished joining"),
         false => format!("remove {member}, which is unhealthy"),
     };
     Step {

@@ -156,6 +156,13 @@ fn a_learner_that_is_no_longer_wanted_leaves_without_a_snapshot() {
 }
 
 #[test]
+fn a_replacement_that_is_no_longer_wanted_need_not_start_first() {
+    let mut state = settled(5, 3);
+    state.members.insert(3, Listed::Invited);
+    assert_eq!(all(state), "Save Remove(3) Retire(4) Retire(3)");
+}
+
+#[test]
 fn a_window_left_open_by_an_interrupted_run_is_sealed_first() {
     let window = Some(Window::Joining { ordinal: 2, members: vec![0, 1, 2] });
     assert_eq!(all(State { window, ..settled(3, 3) }), "Seal");
