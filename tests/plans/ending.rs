@@ -259,6 +259,17 @@ fn members_without_a_node_are_not_restarted_to_save_their_data() {
     assert!(kept.is_applicable() && kept.steps.iter().all(|step| !step.title.contains("snapshot")));
 }
 
+#[test]
+fn members_are_not_restarted_from_a_template_that_none_of_them_runs() {
+    let mut world = destroyed(World::wanting(DELETES_DATA), &[]);
+    world.pods()[..2].iter_mut().for_each(|pod| pod.revision = Some("older".to_owned()));
+    assert_eq!(world.plan().blocked, []);
+    world.reading().statuses.insert("orders-2".to_owned(), Err("connection refused".to_owned()));
+    let reason = "no snapshot can be saved before the data is deleted: members have to restart to disconnect \
+                  clients, but none of them runs the current pod template";
+    assert_eq!(reasons(&world.plan()), [("plan::no_snapshot", reason)]);
+}
+
 /// A snapshot that was saved on a CI runner is gone with that runner.
 #[test]
 fn data_is_deleted_only_where_its_snapshot_is() {

@@ -26,9 +26,26 @@ pub fn is_disconnected(desired: &Desired, live: &Live) -> bool {
     let Some(pods) = live.pods.found() else { return false };
     let Some(set) = stateful_set(desired, live) else { return pods.is_empty() };
     let Some(current) = current_revision(live, set) else { return false };
-    let as_it_is = as_it_stands(set);
+    disconnects(set) && pods.iter().all(|pod| pod.revision.as_deref() == Some(current))
+}
+
+/// Whether members would restart from a pod template that none of them runs: that of a rollout
+/// that failed, or has not begun.
+pub fn is_untried(desired: &Desired, observed: &Observed) -> bool {
+    let live = &observed.live;
+    let (Members::Read(reading), Some(set)) = (&observed.members, stateful_set(desired, live)) else {
+        return false;
+    };
+    let Some(current) = current_revision(live, set) else { return false };
+    let answers = reading.statuses.iter().filter(|(_, status)| status.is_ok());
+    let mut revisions = answers.filter_map(|(name, _)| live.pod(name)?.revision.as_deref());
+    !disconnects(set) && !revisions.any(|revision| revision == current)
+}
+
+/// Whether members that start from this StatefulSet cannot be reached by clients.
+fn disconnects(stateful_set: &Object) -> bool {
+    let as_it_is = as_it_stands(stateful_set);
     without_clients(&as_it_is).as_ref() == Some(&as_it_is)
-        && pods.iter().all(|pod| pod.revision.as_deref() == Some(current))
 }
 
 /// How to disconnect clients; `None` if they already are.

@@ -2,7 +2,7 @@
 
 use super::{
     Desired, Ending, Goes, Intent, Journal, Live, Members, Observed, Plan,
-    clients::{can_be_disconnected, comes_back, is_disconnected},
+    clients::{can_be_disconnected, comes_back, is_disconnected, is_untried},
     recorded_cluster,
 };
 use crate::{
@@ -29,7 +29,7 @@ pub fn snapshot(
         return false;
     }
     let back = goes.pods.iter().filter(|ordinal| comes_back(desired, observed, **ordinal)).count();
-    let mut nodes = None;
+    let mut first = None;
     let why = match &observed.members {
         // Members that answer now may not answer after a restart.
         Members::Read(reading) if !reading.linearizable => {
@@ -50,12 +50,17 @@ pub fn snapshot(
         Members::Read(reading)
             if back < quorum(reading.membership.voters()) && !is_disconnected(desired, live) =>
         {
-            nodes = Some("make nodes schedulable first (`kubectl uncordon`)");
+            first = Some("make nodes schedulable first (`kubectl uncordon`)");
             format!(
                 "members have to restart to disconnect clients, but only {back} of {} could be scheduled \
                  again",
                 goes.pods.len()
             )
+        }
+        Members::Read(_) if is_untried(desired, observed) => {
+            first = Some("first finish or revert the change to the members with `apply`");
+            "members have to restart to disconnect clients, but none of them runs the current pod template"
+                .to_owned()
         }
         Members::Read(_) if can_be_disconnected(desired, live) => {
             plan.warnings.extend(held_up(live));
@@ -68,7 +73,7 @@ pub fn snapshot(
         Members::NotRunning => "no member is running".to_owned(),
         Members::Failed(reason) => Unread::members(reason).to_string(),
     };
-    without(plan, saved(desired, live), goes.deletes_data(), &why, nodes);
+    without(plan, saved(desired, live), goes.deletes_data(), &why, first);
     false
 }
 
@@ -91,7 +96,7 @@ fn without(
     saved: Result<String, String>,
     deletes_data: bool,
     why: &str,
-    nodes: Option<&str>,
+    first: Option<&str>,
 ) {
     match (saved, deletes_data) {
         (Ok(path), true) => plan.warnings.push(format!(
@@ -100,8 +105,8 @@ fn without(
         (Err(way_out), true) => plan.blocked.push(Blocked::new(
             "plan::no_snapshot",
             format!("no snapshot can be saved before the data is deleted: {why}"),
-            nodes.map_or(way_out, |nodes| {
-                format!("{nodes}, or delete the data without a copy: `--skip-snapshot`")
+            first.map_or(way_out, |first| {
+                format!("{first}, or delete the data without a copy: `--skip-snapshot`")
             }),
         )),
         (Ok(_), false) => {}
