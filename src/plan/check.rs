@@ -244,7 +244,7 @@ fn room_for(given: Given<'_>, ordinal: usize) -> (Check, Option<Blocked>) {
         );
         return (check("nodes", Outcome::Unchecked, detail), None);
     }
-    let help = "bring a node back or add one first: the old member cannot come back once it is removed";
+    let help = "first bring a node back, add one, or relax `[placement]`: the old member cannot come back once it is removed";
     no_node(&member, &reasons, help)
 }
 
