@@ -130,7 +130,36 @@ fn may_differ(action: &Action) -> &'static [&'static str] {
         Action::Defragment { .. } => &["hand_over"],
         Action::Restart { .. } => &["pod_uid", "why", "hand_over"],
         Action::EndPods { .. } | Action::RestartTogether { .. } => &["ordinals"],
-        _ => &[],
+        Action::CreateNamespace { .. }
+        | Action::RemoveField { .. }
+        | Action::AdoptCluster { .. }
+        | Action::SetAside { .. }
+        | Action::DisarmStopHook { .. }
+        | Action::BeginFounding
+        | Action::RecordCluster
+        | Action::AddLearner { .. }
+        | Action::Promote { .. }
+        | Action::Snapshot
+        | Action::SaveSurvivors { .. }
+        | Action::ForgetMember { .. }
+        | Action::DeleteClaim { .. }
+        | Action::Delete { .. }
+        | Action::Restore { .. }
+        | Action::Release { .. }
+        | Action::DeleteRecords
+        | Action::DeleteNamespace { .. }
+        | Action::Empty { .. }
+        | Action::Orphan { .. }
+        | Action::Grow { .. }
+        | Action::CreatePod { .. }
+        | Action::StartAgain { .. }
+        | Action::SetPeerUrls { .. }
+        | Action::ChangeAuth { .. }
+        | Action::Downgrade { .. }
+        | Action::FlushLogs
+        | Action::Compact
+        | Action::Disarm
+        | Action::RecordMember { .. } => &[],
     }
 }
 
