@@ -87,6 +87,11 @@ impl Unreadable {
 }
 
 impl Saved {
+    /// The stack's name, or its file's where there is no plan.
+    pub fn name(&self) -> &str {
+        self.made().map_or(&self.file, |made| &made.plan.stack)
+    }
+
     /// The file, with the hash of everything else in it.
     pub fn text(&self) -> String {
         let mut value = json!(self);

@@ -137,6 +137,11 @@ impl Known<'_> {
         self.listed.map(|member| member.id)
     }
 
+    /// Its node, if that does not answer: no kubelet would confirm that its pod has stopped.
+    pub fn silent_node(&self) -> Option<&str> {
+        self.node.filter(|node| !node.ready).map(|node| node.name.as_str())
+    }
+
     /// Its own status, if it answers.
     pub fn answer(&self) -> Option<&Status> {
         self.status?.as_ref().ok()

@@ -77,7 +77,7 @@ const WORDS_NAMED_BY: &[(&str, &[&str])] = &[
     ("field", &["object"]),
     ("stack", &["access", "quantity", "version", "field", "object", "options"]),
     ("etcd", &["access", "certificate", "member", "version"]),
-    ("pki", &["certificate"]),
+    ("pki", &["canonical", "certificate"]),
 ];
 
 /// The files and folders of `plan/`. Each may use those of the rows above its own,

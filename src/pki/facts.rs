@@ -17,7 +17,10 @@ use x509_parser::{
 };
 
 use super::{Error, Facts, Usage, key};
-use crate::certificate::{Authority, Handshake, Refused};
+use crate::{
+    canonical::hex,
+    certificate::{Authority, Handshake, Refused},
+};
 
 /// Returns the facts of the first certificate in a PEM text.
 ///
@@ -101,7 +104,7 @@ pub fn handshake(
 }
 
 fn sha256(bytes: &[u8]) -> String {
-    Sha256::digest(bytes).iter().map(|byte| format!("{byte:02x}")).collect()
+    hex(&Sha256::digest(bytes))
 }
 
 /// The first `CERTIFICATE` block; other blocks before it are skipped.

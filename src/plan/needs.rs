@@ -23,7 +23,7 @@ pub struct Needs {
     pub rollback: bool,
 }
 
-/// Claims, objects and members, each in the order of the steps.
+/// The same as [`Needs`], but in the order of the steps, as people are shown it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Consent {
     /// Claims whose data is deleted.

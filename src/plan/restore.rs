@@ -310,7 +310,7 @@ pub fn refused(given: Given<'_>, recreate: bool) -> Vec<Blocked> {
     let has_answers =
         roster.has_quorum() || !recovers && roster.members().any(|known| known.answer().is_some());
     let cut_off = roster.members().filter(|_| has_answers).find_map(|known| {
-        let node = &known.node.filter(|node| !node.ready)?.name;
+        let node = known.silent_node()?;
         Some(stop(
             format!("{} cannot be stopped, because {node} does not answer", known.name),
             format!("bring {node} back, or delete it if it is gone for good"),

@@ -98,7 +98,7 @@ pub fn markdown(told: &[Told<'_>], links: &Links<'_>, limit: Limit) -> Markdown 
 pub fn by_danger<'a>(told: &[Told<'a>]) -> Vec<Told<'a>> {
     let mut all = told.to_vec();
     all.sort_by_cached_key(|one| {
-        (headline::danger(one), headline::name(one.saved).to_owned(), one.saved.file.clone())
+        (headline::danger(one), one.saved.name().to_owned(), one.saved.file.clone())
     });
     all
 }

@@ -12,6 +12,7 @@ use crate::{
         journal::{Run, Snapshot},
     },
     plan::{Blocked, blocked::saves},
+    roster::Roster,
 };
 
 /// Whether a snapshot is saved. If data is deleted, this machine must have a snapshot of
@@ -63,7 +64,7 @@ pub fn snapshot(
                 .to_owned()
         }
         Members::Read(_) if can_be_disconnected(desired, live) => {
-            plan.warnings.extend(held_up(live));
+            plan.warnings.extend(held_up(&Roster::of(&desired.names, observed)));
             return true;
         }
         // Without a StatefulSet, nothing can tell them to listen elsewhere.
@@ -78,10 +79,9 @@ pub fn snapshot(
 }
 
 /// Warns of a pod whose deletion no kubelet would confirm.
-fn held_up(live: &Live) -> Option<String> {
-    let mut silent = live.nodes.found()?.iter().filter(|node| !node.ready).map(|node| &node.name);
-    silent.find_map(|node| {
-        let pod = &live.pods.found()?.iter().find(|pod| pod.node.as_ref() == Some(node))?.name;
+fn held_up(roster: &Roster<'_>) -> Option<String> {
+    roster.members().find_map(|known| {
+        let (pod, node) = (&known.name, known.silent_node()?);
         Some(format!(
             "{pod} cannot be stopped while {node} does not answer, so the run will stall before the snapshot: first bring \
              {node} back, or delete it if it is gone for good"

@@ -22,7 +22,7 @@ use crate::{
 /// The plans as a page.
 pub fn plans(all: &[Saved], made_at: Timestamp) -> String {
     let title = match all {
-        [one] => format!("{} · plan", name(one)),
+        [one] => format!("{} · plan", one.name()),
         _ => count(all.len(), "etcd plan"),
     };
     let content = html! {
@@ -30,10 +30,6 @@ pub fn plans(all: &[Saved], made_at: Timestamp) -> String {
         @for (index, saved) in all.iter().enumerate() { (one(index, saved, all.len() == 1)) }
     };
     page(&title, made_at, &content)
-}
-
-fn name(saved: &Saved) -> &str {
-    saved.made().map_or(saved.file.as_str(), |made| made.plan.stack.as_str())
 }
 
 fn tone(saved: &Saved) -> (Tone, &'static str) {
@@ -50,14 +46,14 @@ fn overview(all: &[Saved]) -> Markup {
     html! { ul.plain {
         @for (index, saved) in all.iter().enumerate() {
             @let (tone, word) = tone(saved);
-            li { a href={ "#p" (index) } { (name(saved)) } " " (badge(tone, word)) }
+            li { a href={ "#p" (index) } { (saved.name()) } " " (badge(tone, word)) }
         }
     } }
 }
 
 fn one(index: usize, saved: &Saved, is_alone: bool) -> Markup {
     let (tone, word) = tone(saved);
-    let heading = html! { (name(saved)) " " (badge(tone, word)) };
+    let heading = html! { (saved.name()) " " (badge(tone, word)) };
     html! { section id={ "p" (index) } {
         @if is_alone { h1 { (heading) } } @else { h2 { (heading) } }
         @match &saved.content {

@@ -30,11 +30,6 @@ pub fn symbol(told: &Told<'_>) -> &'static str {
     }
 }
 
-/// The stack's name, or its file's where there is no plan.
-pub fn name(saved: &Saved) -> &str {
-    saved.made().map_or(saved.file.as_str(), |made| made.plan.stack.as_str())
-}
-
 /// The stack, and where it is: `orders → prod-eu / etcd-orders`.
 pub fn subject(saved: &Saved) -> String {
     let Some(made) = saved.made() else { return code(&saved.file) };
