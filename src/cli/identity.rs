@@ -15,11 +15,10 @@ use super::{
 pub fn of_this_run() -> String {
     let user = ["USER", "LOGNAME"].into_iter().find_map(|name| std::env::var(name).ok());
     let user = user.unwrap_or_else(|| "somebody".to_owned());
-    let host = fs::read_to_string("/proc/sys/kernel/hostname").unwrap_or_default();
-    let pid = std::process::id();
+    let (host, pid) = (host(), std::process::id());
     match (start_time(pid), machine()) {
-        (Some(start), Some(machine)) => format!("{user}@{}/{pid}.{start}.{machine}", host.trim()),
-        _ => format!("{user}@{}/{pid}-{}", host.trim(), clock::now().as_millisecond()),
+        (Some(start), Some(machine)) => format!("{user}@{host}/{pid}.{start}.{machine}"),
+        _ => format!("{user}@{host}/{pid}-{}", clock::now().as_millisecond()),
     }
 }
 
@@ -47,11 +46,12 @@ pub fn life(identity: &str) -> Life {
 /// The same, with what tells when a process started. `/proc` may hide those of
 /// other users (`hidepid`), so that it says nothing is not enough.
 fn life_by(identity: &str, start_time: impl Fn(u32) -> Option<String>) -> Option<Life> {
-    let (_, run) = identity.rsplit_once('/')?;
+    let (who, run) = identity.rsplit_once('/')?;
     let parts: Vec<&str> = run.splitn(3, '.').collect();
     let [pid, start, on] = parts.as_slice() else { return None };
     let pid = pid.parse().ok()?;
-    if machine()? != *on {
+    // Machines that were cloned while running share their boot.
+    if machine()? != *on || who.rsplit_once('@')?.1 != host() {
         return None;
     }
     match start_time(pid) {
@@ -59,6 +59,10 @@ fn life_by(identity: &str, start_time: impl Fn(u32) -> Option<String>) -> Option
         Some(_) => Some(Life::Over),
         None => (!process::runs(pid)).then_some(Life::Over),
     }
+}
+
+fn host() -> String {
+    fs::read_to_string("/proc/sys/kernel/hostname").unwrap_or_default().trim().to_owned()
 }
 
 /// This boot of this machine, and the namespace in which process ids mean
@@ -87,7 +91,7 @@ mod tests {
         let machine = machine().unwrap();
         let mut child = std::process::Command::new("true").spawn().unwrap();
         child.wait().unwrap();
-        let life = |pid: u32| life_by(&format!("root@host/{pid}.1.{machine}"), |_| None);
+        let life = |pid: u32| life_by(&format!("root@{}/{pid}.1.{machine}", host()), |_| None);
         assert_eq!([life(1), life(std::process::id()), life(child.id())], [None, None, Some(Life::Over)]);
     }
 
@@ -95,7 +99,7 @@ mod tests {
     fn a_run_that_was_killed_is_dead_before_its_parent_knows() {
         let mut child = std::process::Command::new("sleep").arg("60").spawn().unwrap();
         let start = start_time(child.id()).unwrap();
-        let run = format!("root@host/{}.{start}.{}", child.id(), machine().unwrap());
+        let run = format!("root@{}/{}.{start}.{}", host(), child.id(), machine().unwrap());
         assert_eq!(life(&run), Life::Alive);
         child.kill().unwrap();
         while life(&run) == Life::Alive {
@@ -107,7 +111,8 @@ mod tests {
 
     #[test]
     fn nothing_is_known_about_runs_on_other_machines() {
-        for identity in ["ci@runner/1.2.another", "ci@runner/12-1700000000000", "ci@runner"] {
+        let clone = of_this_run().replace('@', "@clone-of-");
+        for identity in [&clone, "ci@runner/1.2.another", "ci@runner/12-1700000000000", "ci@runner"] {
             assert_eq!(life(identity), Life::Unknown);
         }
     }
