@@ -22,6 +22,12 @@ pub fn of_this_run() -> String {
     }
 }
 
+/// The same, for a lock that must be held for its whole time even if this process is killed:
+/// nobody can tell from it that the process has ended.
+pub fn beyond_this_run() -> String {
+    format!("{}-unlock", of_this_run())
+}
+
 /// What is known of a run by its identity.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Life {
@@ -112,7 +118,9 @@ mod tests {
     #[test]
     fn nothing_is_known_about_runs_on_other_machines() {
         let clone = of_this_run().replace('@', "@clone-of-");
-        for identity in [&clone, "ci@runner/1.2.another", "ci@runner/12-1700000000000", "ci@runner"] {
+        for identity in
+            [&clone, &beyond_this_run(), "ci@runner/1.2.another", "ci@runner/12-1700000000000", "ci@runner"]
+        {
             assert_eq!(life(identity), Life::Unknown);
         }
     }

@@ -111,7 +111,7 @@ async fn free(
         )
     };
     let writer = cluster.writer();
-    let me = identity::of_this_run();
+    let me = identity::beyond_this_run();
     let lock = writer.break_lock(names, held, &me, clock::now(), NOTICE + 5).await.map_err(failed)?;
     if life != Life::Over {
         output.say(&format!("Waiting {NOTICE} s for that run to notice, if it is still alive."));
