@@ -55,6 +55,11 @@ pub fn is_under_way(given: Given<'_>) -> bool {
 pub fn upgrade(given: Given<'_>, saved: bool, moves: &[Moved], found: &mut Comparison) -> Upgrade {
     let Some(now) = Now::of(given) else { return Upgrade::default() };
     let wanted = given.desired.stack.version;
+    if !now.oldest.supported() {
+        // These versions change the format of their data by themselves, and never back.
+        let first = (now.begins(wanted) && !saved).then(Step::snapshot);
+        return Upgrade { first: first.into_iter().collect(), ..Upgrade::default() };
+    }
     let is_new = now.minors == BTreeSet::from([wanted.minor]);
     if now.minors.len() > 1 && !now.minors.contains(&wanted.minor) {
         found.blocked.push(half_done(&now, wanted));
@@ -129,14 +134,13 @@ struct Now {
 }
 
 impl Now {
-    /// `None` if there is nothing to say: nobody answers, or the cluster comes from another
-    /// tool and is on its way to a supported version.
+    /// `None` if nobody answers.
     fn of(given: Given<'_>) -> Option<Now> {
         let reading = given.roster.reading.filter(|_| given.founded)?;
         let statuses: Vec<&Status> = reading.statuses.values().flatten().collect();
         let versions: BTreeSet<Version> =
             statuses.iter().filter_map(|one| one.version.parse().ok()).collect();
-        let oldest = *versions.first().filter(|oldest| oldest.supported())?;
+        let oldest = *versions.first()?;
         let template = running_version(given.desired, &given.observed.live);
         Some(Now {
             is_anybody_silent: reading.statuses.values().any(Result::is_err),

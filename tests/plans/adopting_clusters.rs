@@ -10,7 +10,7 @@ use serde_json::json;
 
 use crate::worlds::{World, codes, reasons, stack, titles};
 
-const INHERITED: &str = "[cluster]\nversion = \"3.5.35\"\n[inherited]\npeer_service = \"orders\"\n\
+pub const INHERITED: &str = "[cluster]\nversion = \"3.5.35\"\n[inherited]\npeer_service = \"orders\"\n\
                          client_service = \"orders-client\"\nclaim = \"datadir\"\n\
                          data_dir = \"default.etcd\"\nlabels = { app = \"etcd\" }\n";
 

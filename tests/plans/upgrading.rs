@@ -2,7 +2,10 @@
 
 use etcdctl_stack::plan::settle;
 
-use crate::worlds::{World, reasons, stack, titles};
+use crate::{
+    adopting_clusters::INHERITED,
+    worlds::{World, reasons, stack, titles},
+};
 
 /// Three members that run this version, and a stack file that wants another one.
 fn world(runs: &str, wanted: &str) -> World {
@@ -18,7 +21,7 @@ fn run(world: &mut World, member: &str, version: &str) {
     let status = world.status(member);
     version.clone_into(&mut status.version);
     let minor = &version[..3];
-    status.storage_version = if minor == "3.5" { String::new() } else { format!("{minor}.0") };
+    status.storage_version = if minor <= "3.5" { String::new() } else { format!("{minor}.0") };
 }
 
 fn want(world: &mut World, version: &str) {
@@ -166,4 +169,22 @@ fn an_unrelated_run_allows_no_upgrade_without_answers() {
     world.pods().iter_mut().for_each(|pod| pod.ready = false);
     world.journal().run = Some(crate::leaving::run(Default::default(), None));
     assert!(reasons(&world.plan()).iter().any(|(code, _)| *code == "plan::upgrade"));
+}
+
+/// The same for a cluster that was adopted, which may run older versions.
+fn adopted(runs: &str, wanted: &str) -> World {
+    let file = |version: &str| INHERITED.replace("3.5.35", version) + "[probes]\nliveness = false\n";
+    let mut world = World::applied(&file(runs));
+    for member in ["orders-0", "orders-1", "orders-2"] {
+        run(&mut world, member, runs);
+    }
+    world.desired = settle(&stack(&file(wanted)), &world.live);
+    world
+}
+
+#[test]
+fn a_snapshot_is_saved_before_an_upgrade_that_has_no_way_back() {
+    let plan = adopted("3.4.35", "3.5.35").plan();
+    assert_eq!(reasons(&plan), []);
+    assert_eq!(titles(&plan), [&[SAVE, APPLY], &RESTARTS[..]].concat());
 }
