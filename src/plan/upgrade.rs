@@ -55,6 +55,11 @@ pub fn is_under_way(given: Given<'_>) -> bool {
 pub fn upgrade(given: Given<'_>, saved: bool, moves: &[Moved], found: &mut Comparison) -> Upgrade {
     let Some(now) = Now::of(given) else { return Upgrade::default() };
     let wanted = given.desired.stack.version;
+    // A member that is silent may never have started with the newer version.
+    if now.begins(wanted) && wanted < now.oldest && !wanted.supported() && !now.is_anybody_silent {
+        found.blocked.push(no_way_back(now.oldest, wanted));
+        return Upgrade::default();
+    }
     if !now.oldest.supported() {
         // These versions change the format of their data by themselves, and never back.
         let first = (now.begins(wanted) && !saved).then(Step::snapshot);
@@ -201,6 +206,24 @@ fn keys_of_v2(given: Given<'_>) -> Option<String> {
             names.data_folder()
         )
     })
+}
+
+/// etcd 3.5 accepts the request to downgrade, and then no member starts again.
+fn no_way_back(runs: Version, wanted: Version) -> Blocked {
+    Blocked {
+        key: Some("cluster.version".into()),
+        ..Blocked::new(
+            "plan::upgrade",
+            format!(
+                "etcd cannot be downgraded from {runs} to {wanted}: {} cannot read its data",
+                text(wanted)
+            ),
+            format!(
+                "set `cluster.version` to \"{runs}\". To go back, restore the snapshot from before the upgrade \
+                 into a new cluster"
+            ),
+        )
+    }
 }
 
 fn half_done(now: &Now, wanted: Version) -> Blocked {

@@ -188,3 +188,16 @@ fn a_snapshot_is_saved_before_an_upgrade_that_has_no_way_back() {
     assert_eq!(reasons(&plan), []);
     assert_eq!(titles(&plan), [&[SAVE, APPLY], &RESTARTS[..]].concat());
 }
+
+#[test]
+fn there_is_no_downgrade_to_a_version_before_3_5() {
+    let mut world = adopted("3.5.35", "3.4.35");
+    let reason = "etcd cannot be downgraded from 3.5.35 to 3.4.35: 3.4 cannot read its data";
+    assert_eq!(reasons(&world.plan()), [("plan::upgrade", reason)]);
+    // The last member did not start with 3.5, so the data is still that of 3.4.
+    world.reading().statuses.insert("orders-0".to_owned(), Err("connection refused".to_owned()));
+    world.pods()[0].ready = false;
+    let plan = world.plan();
+    assert_eq!(reasons(&plan), []);
+    assert!(!titles(&plan).iter().any(|title| title.contains("change the format")), "{:?}", titles(&plan));
+}
