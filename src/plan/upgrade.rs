@@ -72,7 +72,9 @@ pub fn upgrade(given: Given<'_>, saved: bool, moves: &[Moved], found: &mut Compa
     }
     let begins = now.begins(wanted);
     // Another reason would only say the same.
-    if begins && found.blocked.iter().any(|stop| stop.code == "plan::upgrade") {
+    let is_said =
+        |stop: &Blocked| stop.code == "plan::unknown_version" || (begins && stop.code == "plan::upgrade");
+    if found.blocked.iter().any(is_said) {
         return Upgrade::default();
     }
     let is_told = found.blocked.iter().any(|stop| stop.code == "plan::unhealthy");

@@ -337,6 +337,12 @@ fn an_image_that_does_not_say_which_etcd_it_has_is_not_taken_for_the_wanted_vers
         let body = same.desired.stateful_set.body.clone();
         same.body(&key)["spec"]["template"] = body["spec"]["template"].clone();
         assert_eq!(codes(&same.plan()), Vec::<&str>::new(), "{image}");
+        // Nor is it a downgrade to the default version.
+        for status in same.reading().statuses.values_mut().flatten() {
+            (status.version, status.storage_version) = ("3.7.3".into(), "3.7.0".into());
+        }
+        let plan = same.plan();
+        assert_eq!((codes(&plan), titles(&plan)), (vec!["plan::unknown_version"], vec![]), "{image}");
     }
 }
 

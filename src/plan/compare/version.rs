@@ -7,7 +7,7 @@
 //! runs v3.6.15   wants v3.6.16                         restart
 //! runs v3.6.15   wants v3.7.3                          restart, with more steps
 //! runs v3.6.15   wants latest, or only a digest        blocked: unknown version
-//! runs latest    wants latest                          nothing changes
+//! runs latest    wants latest                          nothing changes, if that is the default minor
 //! ```
 
 use super::Comparison;
@@ -36,6 +36,12 @@ impl Comparison {
                     "the members run etcd {runs}, but {what} does not say which version is in the new image"
                 ),
                 "set `cluster.version` to the etcd version in that image",
+            ),
+            // The default version would be taken for a wish to change to it.
+            Some(what) if runs.minor != desired.stack.version.minor => self.stop(
+                "plan::unknown_version",
+                format!("the members run etcd {runs}, but {what} does not say so"),
+                &format!("set `cluster.version` to \"{runs}\""),
             ),
             Some(_) => {}
             None if given.founded
