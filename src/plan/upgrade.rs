@@ -55,6 +55,10 @@ pub fn is_under_way(given: Given<'_>) -> bool {
 pub fn upgrade(given: Given<'_>, saved: bool, moves: &[Moved], found: &mut Comparison) -> Upgrade {
     let Some(now) = Now::of(given) else { return Upgrade::default() };
     let wanted = given.desired.stack.version;
+    if now.minors.len() > 1 && !now.minors.contains(&wanted.minor) {
+        found.blocked.push(half_done(&now, wanted));
+        return Upgrade::default();
+    }
     // A member that is silent may never have started with the newer version.
     if now.begins(wanted) && wanted < now.oldest && !wanted.supported() && !now.is_anybody_silent {
         found.blocked.push(no_way_back(now.oldest, wanted));
@@ -66,10 +70,6 @@ pub fn upgrade(given: Given<'_>, saved: bool, moves: &[Moved], found: &mut Compa
         return Upgrade { first: first.into_iter().collect(), ..Upgrade::default() };
     }
     let is_new = now.minors == BTreeSet::from([wanted.minor]);
-    if now.minors.len() > 1 && !now.minors.contains(&wanted.minor) {
-        found.blocked.push(half_done(&now, wanted));
-        return Upgrade::default();
-    }
     let begins = now.begins(wanted);
     // Another reason would only say the same.
     let is_said =

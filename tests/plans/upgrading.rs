@@ -201,3 +201,11 @@ fn there_is_no_downgrade_to_a_version_before_3_5() {
     assert_eq!(reasons(&plan), []);
     assert!(!titles(&plan).iter().any(|title| title.contains("change the format")), "{:?}", titles(&plan));
 }
+
+#[test]
+fn an_upgrade_to_3_5_is_finished_before_the_next_one() {
+    let mut world = adopted("3.5.35", "3.6.16");
+    run(&mut world, "orders-0", "3.4.35");
+    let reason = "etcd cannot change to 3.6.16 now: some members run 3.4 and others 3.5";
+    assert_eq!(reasons(&world.plan()), [("plan::upgrade", reason)]);
+}
