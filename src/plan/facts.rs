@@ -108,9 +108,7 @@ pub fn reported_version(observed: &Observed) -> Option<Version> {
 /// newest version that pods run; without any, the one in the journal.
 pub fn running_version(desired: &Desired, live: &Live) -> Option<Version> {
     let Some(stateful_set) = live.object(&desired.names.stateful_set()) else {
-        // Before a cluster is bootstrapped, nothing runs the version in the journal.
-        let journal = live.journal.found().filter(|journal| journal.cluster_id.is_some());
-        return of_the_pods(live).or_else(|| journal?.version.as_deref()?.parse().ok());
+        return of_the_pods(live).or_else(|| recorded_version(live));
     };
     let owners = field::owners(&stateful_set.body);
     let sets = |owner: &&Owner| owner.fields.iter().any(|path| path.is_shown_as(IMAGE));
@@ -120,6 +118,16 @@ pub fn running_version(desired: &Desired, live: &Live) -> Option<Version> {
     }
     let container = etcd_container(&stateful_set.body, "/spec/template/spec/containers")?;
     tag(container.get("image")?.as_str()?)
+}
+
+/// The version that the data was last used with, even if the tag of the image does not say.
+pub fn version_of_the_data(desired: &Desired, live: &Live) -> Option<Version> {
+    running_version(desired, live).or_else(|| recorded_version(live))
+}
+
+/// Before a cluster is bootstrapped, nothing runs the version in the journal.
+fn recorded_version(live: &Live) -> Option<Version> {
+    live.journal.found().filter(|journal| journal.cluster_id.is_some())?.version.as_deref()?.parse().ok()
 }
 
 fn of_the_pods(live: &Live) -> Option<Version> {

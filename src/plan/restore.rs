@@ -11,7 +11,7 @@
 
 use super::{
     Blocked, Intent, Restore, admission_help, adopt_cluster,
-    facts::{data_folder, recorded_cluster, running_version},
+    facts::{data_folder, recorded_cluster, version_of_the_data},
     given::Given,
 };
 use crate::{
@@ -272,7 +272,7 @@ pub fn refused(given: Given<'_>, recreate: bool) -> Vec<Blocked> {
         )
     });
     let wanted = desired.stack.version;
-    let other = running_version(desired, live).filter(|runs| runs.minor != wanted.minor);
+    let other = version_of_the_data(desired, live).filter(|runs| runs.minor != wanted.minor);
     let version = other.map(|runs| {
         stop(
             format!("a restore cannot also change etcd from {runs} to {wanted}"),

@@ -209,3 +209,15 @@ fn an_upgrade_to_3_5_is_finished_before_the_next_one() {
     let reason = "etcd cannot change to 3.6.16 now: some members run 3.4 and others 3.5";
     assert_eq!(reasons(&world.plan()), [("plan::upgrade", reason)]);
 }
+
+#[test]
+fn members_that_are_stopped_keep_their_version_whatever_their_image_is_called() {
+    let file = |version: &str| format!("[cluster]\nversion = \"{version}\"\n[image]\ntag = \"stable\"\n");
+    let mut world = World::applied(&file("3.5.35"));
+    world.journal().version = Some("3.5.35".to_owned());
+    world.members = etcdctl_stack::observed::Members::NotRunning;
+    world.pods().clear();
+    world.desired = settle(&stack(&file("3.7.3")), &world.live);
+    let reason = "etcd cannot change from 3.5.35 to 3.7.3 while no member is running";
+    assert!(reasons(&world.plan()).contains(&("plan::upgrade", reason)), "{:?}", reasons(&world.plan()));
+}

@@ -16,7 +16,7 @@ use crate::{
     object::{Object, etcd_container},
     observed::{Members, Observed},
     plan::{
-        facts::{reported_version, running_version},
+        facts::{reported_version, version_of_the_data},
         given::Given,
     },
     version::Version,
@@ -25,7 +25,7 @@ use crate::{
 impl Comparison {
     pub(super) fn version(&mut self, given: Given<'_>) {
         let Given { desired, observed, .. } = given;
-        let Some(runs) = reported_version(observed).or_else(|| running_version(desired, &observed.live))
+        let Some(runs) = reported_version(observed).or_else(|| version_of_the_data(desired, &observed.live))
         else {
             return;
         };
