@@ -84,7 +84,7 @@ pub fn compare(given: Given<'_>) -> Comparison {
     result.clients(given);
     result.unlisted_clients(given);
     result.existing(given);
-    result.peer_port(given);
+    result.peer_address(given);
     result.token(given);
     result.data_folder(given);
     result
@@ -323,10 +323,14 @@ impl Comparison {
         }
     }
 
-    /// The port is part of the address by which etcd knows each member.
-    fn peer_port(&mut self, given: Given<'_>) {
+    /// The port and the headless Service are part of the address by which etcd knows each member.
+    fn peer_address(&mut self, given: Given<'_>) {
+        let (names, live) = (&given.desired.names, &given.observed.live);
+        // While there is a StatefulSet, its Service is an immutable field.
+        let is_gone = live.object(&names.stateful_set()).is_none();
+        let moves = |url: &&str| is_gone && names.ordinal_of(url).is_none();
         let wanted = given.desired.stack.ports.peer;
-        if let Some(port) = other_peer_port(given.desired, &given.observed.live, given.restore) {
+        if let Some(port) = other_peer_port(given.desired, live, given.restore) {
             self.stop(
                 "plan::not_supported_yet",
                 format!(
@@ -334,6 +338,12 @@ impl Comparison {
                      is part of every member's address"
                 ),
                 &format!("set `ports.peer` to {port}"),
+            );
+        } else if let Some(url) = facts::recorded_urls(live, given.restore).find(moves) {
+            self.stop(
+                "plan::immutable",
+                format!("the members' addresses would change, but their data lists them like this: {url}"),
+                "undo the change to `[inherited]`: its `peer_service` is part of every member's address",
             );
         }
     }

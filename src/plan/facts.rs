@@ -74,12 +74,16 @@ pub fn namespace_goes(desired: &Desired, live: &Live) -> bool {
 /// The peer port that members have in their data, if it is not the wanted one. They cannot be
 /// found by their addresses then. The journal knows it even while there is no StatefulSet.
 pub fn other_peer_port(desired: &Desired, live: &Live, restore: Option<&Restored>) -> Option<u64> {
-    // A snapshot has no addresses.
-    let keeps_data = !restore.is_some_and(|one| matches!(one.source, Source::Snapshot { .. }));
-    let mut members = live.journal.found().into_iter().flat_map(|journal| journal.members.values());
-    let recorded = members.find_map(|member| member.peer_url.rsplit_once(':')?.1.parse().ok());
-    let port = recorded.filter(|_| keeps_data).or_else(|| live_port(desired, live, "peer"));
+    let recorded = recorded_urls(live, restore).find_map(|url| url.rsplit_once(':')?.1.parse().ok());
+    let port = recorded.or_else(|| live_port(desired, live, "peer"));
     port.filter(|port| *port != u64::from(desired.stack.ports.peer))
+}
+
+/// The peer URLs in the members' data, unless a snapshot takes its place: that has none.
+pub fn recorded_urls<'a>(live: &'a Live, restore: Option<&Restored>) -> impl Iterator<Item = &'a str> {
+    let keeps_data = !restore.is_some_and(|one| matches!(one.source, Source::Snapshot { .. }));
+    let journal = live.journal.found().filter(|_| keeps_data);
+    journal.into_iter().flat_map(|journal| journal.members.values()).map(|member| member.peer_url.as_str())
 }
 
 /// The port with this name that members start with now.

@@ -132,7 +132,7 @@ fn tls_between_members_does_not_change_while_they_are_stopped() {
 }
 
 #[test]
-fn the_port_between_members_does_not_change_while_they_are_stopped() {
+fn the_addresses_of_members_do_not_change_while_they_are_stopped() {
     let mut world = founded(3);
     save(&world);
     destroyed(&world);
@@ -141,6 +141,13 @@ fn the_port_between_members_does_not_change_while_they_are_stopped() {
     let help: Vec<_> = plan.blocked.iter().map(|stop| stop.help.as_deref()).collect();
     assert_eq!(help, [Some("set `ports.peer` to 2380")]);
     assert_eq!(world.plan_with(&restoring(snapshot(), 3).intent).blocked, []);
+    world.desired = stack(3, "[inherited]\npeer_service = \"other\"\nlabels = { app = \"etcd\" }\n");
+    let plan = world.plan();
+    assert!(
+        plan.blocked.iter().any(|stop| stop.reason.contains("addresses would change")),
+        "{:?}",
+        plan.blocked
+    );
 }
 
 #[test]
