@@ -46,12 +46,8 @@ pub fn destroy(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: 
         plan.warnings.push(format!("`{}` is being deleted, with everything in it", desired.namespace.key));
         return;
     }
-    let set = live.object(&desired.names.stateful_set());
-    let in_pods = set.map(|set| set.body.pointer("/spec/volumeClaimTemplates/0").is_none());
-    if in_pods.is_some_and(|is| is != desired.names.data_in_pods) && plan.recorded.is_some() {
-        let reason = "`storage.kind` does not match where the members keep their data";
-        let help = "put the old `storage.kind` back; if the cluster is being adopted, finish that first";
-        return plan.blocked.push(Blocked::new("plan::immutable", reason.to_owned(), help));
+    if let Some(stop) = hidden_claims(desired, observed).filter(|_| plan.recorded.is_some()) {
+        return plan.blocked.push(stop);
     }
     let mut goes = Goes { claims: claims(plan, desired, live), ..objects(plan, desired, live) };
     goes.namespace = namespace::namespace(plan, desired, live, &goes);
@@ -81,6 +77,25 @@ pub fn destroy(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: 
     plan.changes = gone.map(|object| delete(object, "")).collect();
     plan.steps = order::end_of_stack::destroy(desired, &goes);
     plan.voters.after = 0;
+}
+
+/// Why the stack file does not lead to the members' data: the plan would take it for gone.
+fn hidden_claims(desired: &Desired, observed: &Observed) -> Option<Blocked> {
+    let names = &desired.names;
+    let Some(set) = observed.live.object(&names.stateful_set()) else {
+        return super::lost_in_pods::refused(desired, observed);
+    };
+    let claim = set.body["spec"]["volumeClaimTemplates"][0]["metadata"]["name"].as_str();
+    let key = match claim {
+        _ if claim.is_none() != names.data_in_pods => "storage.kind",
+        Some(claim) if claim != names.inherited.claim => "inherited.claim",
+        _ => return None,
+    };
+    Some(Blocked::new(
+        "plan::immutable",
+        format!("`{key}` does not match where the members keep their data"),
+        format!("put the old `{key}` back; if the cluster is being adopted, finish that first"),
+    ))
 }
 
 /// Objects of others that Kubernetes would delete together with their owner.

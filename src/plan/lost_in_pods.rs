@@ -10,8 +10,9 @@ use super::{
 };
 use crate::{
     crash_log,
+    desired::Desired,
     member::quorum,
-    observed::journal::Replaced,
+    observed::{Observed, journal::Replaced},
     roster::{Known, Roster},
 };
 
@@ -55,8 +56,7 @@ pub fn to_know(given: Given<'_>) -> Option<String> {
 
 /// Refuses to take members with volumes for such members. The StatefulSet says so too, but someone
 /// may have deleted it.
-pub fn refused(given: Given<'_>) -> Option<Blocked> {
-    let Given { desired, observed, .. } = given;
+pub fn refused(desired: &Desired, observed: &Observed) -> Option<Blocked> {
     observed.live.journal.found()?.founding.as_ref()?.claim_uid.as_ref()?;
     (desired.names.data_in_pods && observed.live.object(&desired.names.stateful_set()).is_none()).then(|| {
         let reason = "`storage.kind` cannot change: the members' data is on volumes".to_owned();

@@ -185,6 +185,15 @@ fn an_edited_file_does_not_make_destroying_look_harmless() {
     world.intent.end = Some(etcdctl_stack::plan::Ending::Destroy);
     world.intent.skip_snapshot = true;
     assert_eq!(codes(&world.plan()), ["plan::immutable"]);
+    // The other way round, once only the claims are left; and with claims of another name.
+    let mut gone = World::wanting(MEMORY);
+    gone.delete(&gone.desired.names.stateful_set());
+    for mut edited in [gone, World::wanting("[inherited]\nclaim = \"other\"\nlabels = { app = \"etcd\" }\n")]
+    {
+        edited.intent = world.intent.clone();
+        edited.claims().clear();
+        assert_eq!(codes(&edited.plan()), ["plan::immutable"]);
+    }
 }
 
 #[test]
