@@ -6,10 +6,14 @@ mod their_cluster;
 
 use std::{collections::BTreeMap, path::Path};
 
-use futures::{FutureExt, future::join};
+use futures::{
+    FutureExt,
+    future::{OptionFuture, join},
+};
 use jiff::Timestamp;
 
 use crate::{
+    certificate::Side,
     desired::{Desired, ORDINALS, STACK_LABEL, data_folder, desired},
     kubernetes::{self, Reader},
     object::{Object, ObjectKey},
@@ -18,14 +22,14 @@ use crate::{
         journal::{Ending, Run},
     },
     plan::{
-        Against, Intent, Plan, adoptions, as_applied, deletes, offline, plan, predict, questions,
-        restoring_pod, settle,
+        Against, Intent, Plan, adoptions, as_applied, deletes, offline, peers_are_as_mounted, plan, predict,
+        questions, restoring_pod, settle,
     },
     snapshot,
     stack::Stack,
 };
 
-use members::{by_clients, members, read_auth};
+use members::{by_clients, by_peers, note, read_auth};
 pub use their_cluster::stack_file_of;
 
 /// A plan, and what it is based on.
@@ -65,21 +69,29 @@ pub async fn observe(
         // If everything is as it was last applied, there may be nothing to do.
         let known = as_applied(&desired, &live).filter(|_| *intent == Intent::default());
         let is_known = known.is_some();
-        let proposals = match known {
-            Some(known) => known,
-            None => further(reader, &desired, &mut live, intent).await?,
+        let asks_peers = !is_known || !peers_are_as_mounted(&desired, &live);
+        let pods = live.pods.clone();
+        let peers = OptionFuture::from(asks_peers.then(|| by_peers(reader, &wanted.names, &pods)));
+        let proposals = async {
+            match known {
+                Some(known) => Ok(known),
+                None => further(reader, &desired, &mut live, intent).await,
+            }
         };
-        Ok((desired, live, proposals, is_known))
+        let (proposals, peers) = join(proposals, peers).await;
+        Ok((desired, live, proposals?, is_known, peers))
     };
-    let (objects, members) = join(objects, members(reader, &wanted, pods.clone())).await;
-    let (desired, live, proposals, is_known) = objects?;
-    let (mut members, handshakes, clients) = members;
+    let (objects, (mut members, said, clients)) =
+        join(objects, by_clients(reader, &wanted, pods.clone())).await;
+    let (desired, live, proposals, is_known, peers) = objects?;
     read_auth(&mut members, &clients, stack, &live).await;
-    let mut observed = Observed { live, proposals, members, handshakes };
+    let mut observed = Observed { live, proposals, members, handshakes: Handshakes::new() };
+    note(&mut observed.handshakes, said.into_iter().chain(peers.into_iter().flatten()).collect());
     let mut made = plan(&desired, &observed, intent, now);
-    // A plan that changes something needs complete dry-runs, because it will be approved.
+    // A plan that changes something needs every answer, because it will be approved.
     if is_known && !made.is_quiet() {
         observed.proposals = further(reader, &desired, &mut observed.live, intent).await?;
+        ask_peers(reader, &desired, &mut observed).await;
         made = plan(&desired, &observed, intent, now);
     }
     if made.binds_volumes() {
@@ -93,6 +105,27 @@ pub async fn observe(
         made = plan(&desired, &observed, intent, now);
     }
     Ok(Planned { plan: made, desired, observed })
+}
+
+/// Reads what `status` shows, and a plan without changes has not read.
+///
+/// # Errors
+///
+/// Only if the API server cannot be asked at all.
+pub async fn for_status(reader: &Reader, planned: &mut Planned) -> Result<(), kubernetes::Error> {
+    let Planned { desired, observed, .. } = planned;
+    if observed.live.nodes.found().is_none() {
+        observed.live.nodes = reader.nodes().await?;
+    }
+    ask_peers(reader, desired, observed).await;
+    Ok(())
+}
+
+/// Asks members what they say to each other, unless that is known.
+async fn ask_peers(reader: &Reader, desired: &Desired, observed: &mut Observed) {
+    if !observed.handshakes.values().any(|said| said.contains_key(&Side::Peer)) {
+        note(&mut observed.handshakes, by_peers(reader, &desired.names, &observed.live.pods).await);
+    }
 }
 
 /// Reads what a change depends on, and does a dry-run for each object.
@@ -131,12 +164,15 @@ pub async fn look(reader: &Reader, stack: &Stack) -> Result<Observed, kubernetes
     let target = reader.target().await?;
     let pods = reader.pods(&wanted.names).shared();
     let live = live(reader, stack, &wanted, target, pods.clone());
-    let (live, (mut members, handshakes, clients)) = join(live, members(reader, &wanted, pods)).await;
+    let (live, (mut members, said, clients)) = join(live, by_clients(reader, &wanted, pods)).await;
     let mut live = live?;
     read_auth(&mut members, &clients, stack, &live).await;
     reader.surroundings(&wanted, &mut live).await?;
     live.has_snapshot = has_snapshot(&live).await;
-    Ok(Observed { live, proposals: BTreeMap::new(), members, handshakes })
+    let mut observed = Observed { live, proposals: BTreeMap::new(), members, handshakes: Handshakes::new() };
+    note(&mut observed.handshakes, said);
+    ask_peers(reader, &wanted, &mut observed).await;
+    Ok(observed)
 }
 
 /// Reads only enough to show the members. Not for plans.

@@ -158,7 +158,7 @@ pub use crate::step::{
 };
 pub use access::{AccessChange, Subject};
 pub use adopt::{adoptions, makers};
-pub use as_applied::as_applied;
+pub use as_applied::{as_applied, peers_are_as_mounted};
 pub use basis::Basis;
 pub use blocked::{Blocked, Check, Contested, DATA_GONE, Fact, MISSING_RIGHTS, NO_QUORUM, Outcome};
 pub use certificates::days_left;

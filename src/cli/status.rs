@@ -19,7 +19,7 @@ use super::{
 };
 use crate::{
     kubernetes::{self, Cluster},
-    observe::Planned,
+    observe::{Planned, for_status},
     plan::Intent,
     render,
     report::status::{self, ClusterStatus, State},
@@ -100,11 +100,7 @@ async fn one(file: &Path, arguments: &Arguments, global: &Global, output: &Outpu
 
 async fn read(loaded: &Loaded, cluster: &Cluster) -> Result<Planned, kubernetes::Error> {
     let mut planned = loaded.plan(cluster, &Intent::default()).await?;
-    let nodes = &mut planned.observed.live.nodes;
-    // A plan without changes has not read them.
-    if nodes.found().is_none() {
-        *nodes = cluster.reader().nodes().await?;
-    }
+    for_status(&cluster.reader(), &mut planned).await?;
     Ok(planned)
 }
 

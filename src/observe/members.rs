@@ -6,7 +6,7 @@ use futures::future::{join, join_all};
 
 use crate::{
     certificate::{Handshake, Side},
-    desired::Desired,
+    desired::{Desired, Names},
     etcd,
     kubernetes::{self, Reader},
     member::{Alarm, Id, KEEPS_UP, Membership, Role, Status, committed, quorum},
@@ -46,41 +46,34 @@ pub async fn read_auth(members: &mut Members, clients: &Clients, stack: &Stack, 
     }
 }
 
-/// Asks every pod concurrently: its status, its member list, and which authorities it has
-/// loaded. Also returns who can be asked further questions.
-pub async fn members(
-    reader: &Reader,
-    desired: &Desired,
-    pods: impl Future<Output = Result<Lookup<Vec<Pod>>, kubernetes::Error>> + Clone,
-) -> (Members, Handshakes, Clients) {
-    let names = &desired.names;
-    let by_peers = async {
-        let (pods, credentials) =
-            join(pods.clone(), reader.credentials_in(names, &names.peer_secret())).await;
-        let credentials = credentials.found();
-        let pods = pods.ok().and_then(|pods| pods.found().cloned()).unwrap_or_default();
-        let asked = pods.iter().map(async |pod| {
-            let said = tunnel::said_to_peers(reader, names, pod, credentials).await?;
-            Some((pod.name.clone(), Side::Peer, said))
-        });
-        join_all(asked).await
-    };
-    let by_clients = by_clients(reader, desired, pods.clone());
-    let ((members, by_clients, clients), by_peers) = join(by_clients, by_peers).await;
-    let mut handshakes = Handshakes::new();
-    for (name, side, said) in by_clients.into_iter().chain(by_peers.into_iter().flatten()) {
+/// What members say to one side in TLS handshakes, by name.
+pub type Said = Vec<(String, Side, Handshake)>;
+
+/// Adds what members have said.
+pub fn note(handshakes: &mut Handshakes, said: Said) {
+    for (name, side, said) in said {
         handshakes.entry(name).or_default().insert(side, said);
     }
-    (members, handshakes, clients)
 }
 
-pub type Said = (String, Side, Handshake);
+/// Asks every pod concurrently which authorities it has loaded for other members.
+pub async fn by_peers(reader: &Reader, names: &Names, pods: &Lookup<Vec<Pod>>) -> Said {
+    let Some(pods) = pods.found().filter(|pods| !pods.is_empty()) else { return Said::new() };
+    let credentials = reader.credentials_in(names, &names.peer_secret()).await;
+    let asked = pods.iter().map(async |pod| {
+        let said = tunnel::said_to_peers(reader, names, pod, credentials.found()).await?;
+        Some((pod.name.clone(), Side::Peer, said))
+    });
+    join_all(asked).await.into_iter().flatten().collect()
+}
 
+/// Asks every pod concurrently as a client: its status, its member list, and which authorities it
+/// has loaded. Also returns who can be asked further questions.
 pub async fn by_clients(
     reader: &Reader,
     desired: &Desired,
     pods: impl Future<Output = Result<Lookup<Vec<Pod>>, kubernetes::Error>>,
-) -> (Members, Vec<Said>, Clients) {
+) -> (Members, Said, Clients) {
     let (pods, credentials, password) =
         tokio::join!(pods, reader.credentials(&desired.names), reader.root_password(&desired.names));
     let without = |members: Members| (members, Vec::new(), Clients::new());

@@ -8,6 +8,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use jiff::Timestamp;
 use serde_json::Value;
 
 use super::{change::is_kept, dry_runs::questions};
@@ -22,6 +23,26 @@ use crate::{
 pub fn as_applied(desired: &Desired, live: &Live) -> Option<BTreeMap<ObjectKey, Proposal>> {
     let answer = |sent: Object| Some((sent.key.clone(), answer(&sent, live)?));
     questions(desired, live).into_iter().map(answer).collect()
+}
+
+/// Whether the members' own Secret was last written before any of their pods was created. They have
+/// then loaded the authorities that it holds now, and need not be asked which.
+pub fn peers_are_as_mounted(desired: &Desired, live: &Live) -> bool {
+    let (Some(secret), Some(pods)) = (live.object(&desired.names.peer_secret()), live.pods.found()) else {
+        return false;
+    };
+    pods.iter().all(|pod| pod.created.is_some_and(|created| is_older(&secret.body, created)))
+}
+
+/// Times are whole seconds. Within the same one, only the write that created the Secret is known to
+/// come first: no pod starts without it.
+fn is_older(secret: &Value, pod_created: Timestamp) -> bool {
+    let time = |text: Option<&str>| text?.parse::<Timestamp>().ok();
+    let created = time(secret["metadata"]["creationTimestamp"].as_str());
+    let is_before =
+        |written: Timestamp| written < pod_created || (written == pod_created && Some(written) == created);
+    created.is_some_and(is_before)
+        && field::owners(secret).iter().all(|owner| time(owner.time.as_deref()).is_some_and(is_before))
 }
 
 fn answer(wanted: &Object, live: &Live) -> Option<Proposal> {
@@ -116,6 +137,20 @@ mod tests {
     #[test]
     fn what_was_applied_and_is_there_needs_no_question() {
         assert!(holds(wanted(), applied()));
+    }
+
+    #[test]
+    fn a_secret_is_older_than_a_pod_only_if_every_write_to_it_is() {
+        let at = |second: u8| format!("2026-01-01T00:00:0{second}Z");
+        let is_older = |created: u8, writes: &[u8]| {
+            let writes: Vec<Value> = writes.iter().map(|second| json!({ "time": at(*second) })).collect();
+            let secret = json!({ "metadata": { "creationTimestamp": at(created), "managedFields": writes } });
+            is_older(&secret, at(5).parse().unwrap())
+        };
+        assert!(is_older(1, &[1, 4]) && is_older(5, &[5]));
+        assert!(!is_older(1, &[1, 5]) && !is_older(1, &[6, 1]));
+        // It was restored from a backup, with the times of the original's writes.
+        assert!(!is_older(6, &[1]));
     }
 
     #[test]
