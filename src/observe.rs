@@ -107,7 +107,7 @@ pub async fn observe(
     Ok(Planned { plan: made, desired, observed })
 }
 
-/// Reads what `status` shows, and a plan without changes has not read.
+/// Reads what `status` needs but a plan without changes skips.
 ///
 /// # Errors
 ///
@@ -121,7 +121,7 @@ pub async fn for_status(reader: &Reader, planned: &mut Planned) -> Result<(), ku
     Ok(())
 }
 
-/// Asks members what they say to each other, unless that is known.
+/// Checks TLS on each member's peer port, unless that was already done.
 async fn ask_peers(reader: &Reader, desired: &Desired, observed: &mut Observed) {
     if !observed.handshakes.values().any(|said| said.contains_key(&Side::Peer)) {
         note(&mut observed.handshakes, by_peers(reader, &desired.names, &observed.live.pods).await);

@@ -126,7 +126,7 @@ impl Approval<'_> {
         Some(Intent { end, delete, skip_snapshot, verify, restore, ..Intent::default() })
     }
 
-    /// Whether what was typed still asks for this run. A saved plan cannot be asked for anything else.
+    /// Whether the flags still match this run. A saved plan always does.
     fn repeats(&self, typed: &Intent, run: &Run) -> bool {
         self.saved.is_some() || typed.repeats(&run.intended)
     }

@@ -22,8 +22,8 @@ pub fn of_this_run() -> String {
     }
 }
 
-/// The same, for a lock that must be held for its whole time even if this process is killed:
-/// nobody can tell from it that the process has ended.
+/// An identity that does not reveal whether this process has ended, so its lock is held until it
+/// expires.
 pub fn beyond_this_run() -> String {
     format!("{}-unlock", of_this_run())
 }
@@ -56,7 +56,7 @@ fn life_by(identity: &str, start_time: impl Fn(u32) -> Option<String>) -> Option
     let parts: Vec<&str> = run.splitn(3, '.').collect();
     let [pid, start, on] = parts.as_slice() else { return None };
     let pid = pid.parse().ok()?;
-    // Machines that were cloned while running share their boot.
+    // Machines cloned while running share a boot ID.
     if machine()? != *on || who.rsplit_once('@')?.1 != host() {
         return None;
     }

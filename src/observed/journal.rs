@@ -181,7 +181,7 @@ pub struct Intended {
 }
 
 impl Intended {
-    /// Whether both ask for the same, wherever each has its copy of a snapshot.
+    /// Whether both request the same operations, ignoring the snapshot's path.
     pub fn is_same(&self, other: &Intended) -> bool {
         let anywhere = |mut intended: Intended| {
             if let Some(Restored { source: Source::Snapshot { path, .. }, .. }) = &mut intended.restore {

@@ -342,7 +342,7 @@ impl Comparison {
         } else if let Some(url) = facts::recorded_urls(live, given.restore).find(moves) {
             self.stop(
                 "plan::immutable",
-                format!("the members' addresses would change, but their data lists them like this: {url}"),
+                format!("the members' addresses would change, but their data still has the old ones, such as {url}"),
                 "undo the change to `[inherited]`: its `peer_service` is part of every member's address",
             );
         }

@@ -79,7 +79,8 @@ pub fn destroy(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: 
     plan.voters.after = 0;
 }
 
-/// Why the stack file does not lead to the members' data: the plan would take it for gone.
+/// Blocks the plan if the stack file does not point to the members' data, which would otherwise
+/// look deleted.
 fn hidden_claims(desired: &Desired, observed: &Observed) -> Option<Blocked> {
     let names = &desired.names;
     let Some(set) = observed.live.object(&names.stateful_set()) else {

@@ -71,15 +71,15 @@ pub fn namespace_goes(desired: &Desired, live: &Live) -> bool {
     found.is_some_and(|found| found.body.pointer("/status/phase") == Some(&json!("Terminating")))
 }
 
-/// The peer port that members have in their data, if it is not the wanted one. They cannot be
-/// found by their addresses then. The journal knows it even while there is no StatefulSet.
+/// The peer port in the members' data, if it differs from the wanted one; changing it would make
+/// them unreachable. The journal records it even without a StatefulSet.
 pub fn other_peer_port(desired: &Desired, live: &Live, restore: Option<&Restored>) -> Option<u64> {
     let recorded = recorded_urls(live, restore).find_map(|url| url.rsplit_once(':')?.1.parse().ok());
     let port = recorded.or_else(|| live_port(desired, live, "peer"));
     port.filter(|port| *port != u64::from(desired.stack.ports.peer))
 }
 
-/// The peer URLs in the members' data, unless a snapshot takes its place: that has none.
+/// The peer URLs in the members' data. Empty when restoring a snapshot, which replaces them.
 pub fn recorded_urls<'a>(live: &'a Live, restore: Option<&Restored>) -> impl Iterator<Item = &'a str> {
     let keeps_data = !restore.is_some_and(|one| matches!(one.source, Source::Snapshot { .. }));
     let journal = live.journal.found().filter(|_| keeps_data);

@@ -75,8 +75,8 @@ impl Intent {
         live.journal.found().and_then(Journal::unfinished).filter(|_| !self.abandon)
     }
 
-    /// Whether this asks for nothing but what a run was asked for. With `--abandon` it must ask
-    /// for all of that, or it would give some of it up.
+    /// Whether this requests only operations that the run already has. With `--abandon` it must
+    /// request all of them, or some would be dropped.
     pub fn repeats(&self, run: &Intended) -> bool {
         /// Whether less was typed than the run has, or the same; `None` for anything else.
         fn order<T: Ord>(typed: &BTreeSet<T>, run: impl IntoIterator<Item = T>) -> Option<Ordering> {
@@ -124,7 +124,7 @@ mod tests {
     };
 
     #[test]
-    fn a_run_is_repeated_by_its_own_operations_or_by_none() {
+    fn a_run_resumes_with_the_same_operations_or_with_none() {
         let source = Source::Snapshot { sha256: "a".to_owned(), path: "/here".to_owned() };
         let restore = Some(Restored { source, instead_of: None });
         let run = Intended { restore, remove: [Id(1)].into(), ..Intended::default() };
@@ -148,7 +148,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_destroy_was_to_delete_can_be_given_up() {
+    fn abandon_can_drop_the_deletions_of_a_destroy() {
         let claim = ObjectKey::new(Kind::PersistentVolumeClaim, "ns", "data-orders-0");
         let mut run = Intended { end: Some(Ending::Destroy), ..Intended::default() };
         let destroy = Intent { end: run.end, abandon: true, ..Intent::default() };

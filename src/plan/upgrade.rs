@@ -221,8 +221,8 @@ fn no_way_back(runs: Version, wanted: Version) -> Blocked {
                 text(wanted)
             ),
             format!(
-                "set `cluster.version` to \"{runs}\". To go back, restore the snapshot from before the upgrade \
-                 into a new cluster"
+                "set `cluster.version` to \"{runs}\". The only way back is the snapshot from before the upgrade, \
+                 restored into a cluster that you create without this tool"
             ),
         )
     }

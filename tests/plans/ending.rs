@@ -266,7 +266,7 @@ fn members_are_not_restarted_from_a_template_that_none_of_them_runs() {
     assert_eq!(world.plan().blocked, []);
     world.reading().statuses.insert("orders-2".to_owned(), Err("connection refused".to_owned()));
     let reason = "no snapshot can be saved before the data is deleted: members have to restart to disconnect \
-                  clients, but none of them runs the current pod template";
+                  clients, but no responding member runs the current pod template";
     assert_eq!(reasons(&world.plan()), [("plan::no_snapshot", reason)]);
 }
 

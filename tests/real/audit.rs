@@ -69,7 +69,7 @@ fn a_plan_writes_nothing_and_a_second_apply_only_lease_and_journal() {
 
     let start = lines(&log);
     place.tool("plan", &[]).expect(0);
-    // A plan without changes may not ask the peer port, but `status` always shows what it says.
+    // A plan without changes may skip the peer port, but `status` always checks it.
     assert!(place.status()["members"][0]["tls"]["peer"].is_object(), "{:#}", place.status());
     assert_eq!(
         writes(&log, start, &place.namespace),

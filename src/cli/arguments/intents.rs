@@ -98,7 +98,7 @@ pub struct Intents {
     /// Do not resume an unfinished run; drop its one-time operations
     #[arg(long)]
     pub abandon: bool,
-    /// Check every object with the API server and every member's peer port, even if nothing has changed since the last apply
+    /// Check every object with the API server, and TLS on every member's peer port, even if nothing has changed since the last apply
     ///
     /// Shows what newer policies and webhooks would change.
     #[arg(long)]

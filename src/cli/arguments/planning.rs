@@ -16,7 +16,7 @@ pub struct Plan {
     /// Defaults to stack.toml or the folder stacks/, whichever exists.
     #[arg(value_name = "FILE")]
     pub files: Vec<PathBuf>,
-    /// Exit with 2 if there are changes, or an apply to finish
+    /// Exit with 2 if there are changes or an unfinished apply
     #[arg(long)]
     pub detailed_exitcode: bool,
     #[command(flatten)]

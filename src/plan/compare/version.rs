@@ -37,10 +37,10 @@ impl Comparison {
                 ),
                 "set `cluster.version` to the etcd version in that image",
             ),
-            // The default version would be taken for a wish to change to it.
+            // Otherwise the default version would be treated as the requested one.
             Some(what) if runs.minor != desired.stack.version.minor => self.stop(
                 "plan::unknown_version",
-                format!("the members run etcd {runs}, but {what} does not say so"),
+                format!("the members run etcd {runs}, but {what} names no version and `cluster.version` is not set"),
                 &format!("set `cluster.version` to \"{runs}\""),
             ),
             Some(_) => {}

@@ -29,8 +29,8 @@ pub fn is_disconnected(desired: &Desired, live: &Live) -> bool {
     disconnects(set) && pods.iter().all(|pod| pod.revision.as_deref() == Some(current))
 }
 
-/// Whether members would restart from a pod template that none of them runs: that of a rollout
-/// that failed, or has not begun.
+/// Whether members would restart from a pod template that no responding member runs, because a
+/// rollout failed or has not begun.
 pub fn is_untried(desired: &Desired, observed: &Observed) -> bool {
     let live = &observed.live;
     let (Members::Read(reading), Some(set)) = (&observed.members, stateful_set(desired, live)) else {

@@ -59,8 +59,8 @@ pub fn snapshot(
             )
         }
         Members::Read(_) if is_untried(desired, observed) => {
-            first = Some("first finish or revert the change to the members with `apply`");
-            "members have to restart to disconnect clients, but none of them runs the current pod template"
+            first = Some("first finish or revert the rollout with `apply`");
+            "members have to restart to disconnect clients, but no responding member runs the current pod template"
                 .to_owned()
         }
         Members::Read(_) if can_be_disconnected(desired, live) => {
