@@ -59,8 +59,10 @@ pub fn upgrade(given: Given<'_>, saved: bool, moves: &[Moved], found: &mut Compa
         found.blocked.push(half_done(&now, wanted));
         return Upgrade::default();
     }
-    // A member that is silent may never have started with the newer version.
-    if now.begins(wanted) && wanted < now.oldest && !wanted.supported() && !now.is_anybody_silent {
+    // If an upgrade stopped at its last member, the data is still that of the older version.
+    let journal = given.observed.live.journal.found();
+    let is_stuck = now.is_anybody_silent && journal.is_some_and(|journal| journal.unfinished().is_some());
+    if now.begins(wanted) && wanted < now.oldest && !wanted.supported() && !is_stuck {
         found.blocked.push(no_way_back(now.oldest, wanted));
         return Upgrade::default();
     }

@@ -194,9 +194,11 @@ fn there_is_no_downgrade_to_a_version_before_3_5() {
     let mut world = adopted("3.5.35", "3.4.35");
     let reason = "etcd cannot be downgraded from 3.5.35 to 3.4.35: 3.4 cannot read its data";
     assert_eq!(reasons(&world.plan()), [("plan::upgrade", reason)]);
-    // The last member did not start with 3.5, so the data is still that of 3.4.
     world.reading().statuses.insert("orders-0".to_owned(), Err("connection refused".to_owned()));
     world.pods()[0].ready = false;
+    assert_eq!(reasons(&world.plan()), [("plan::upgrade", reason)]);
+    // The last member did not start with 3.5, so the data is still that of 3.4.
+    world.journal().run = Some(crate::leaving::run(Default::default(), None));
     let plan = world.plan();
     assert_eq!(reasons(&plan), []);
     assert!(!titles(&plan).iter().any(|title| title.contains("change the format")), "{:?}", titles(&plan));
