@@ -33,6 +33,16 @@ const SNAPSHOT_HOURS: i64 = 24;
 /// `desired` has been through [`settle`](super::settle), and `observed` holds an
 /// answer for each of [`questions`](super::questions()).
 pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, now: Timestamp) -> Plan {
+    let mut plan = of_any_kind(desired, observed, intent, now);
+    // A reviewer would have to notice that a step is missing.
+    if intent.skip_snapshot && !plan.needs().data_loss.is_empty() {
+        plan.warnings
+            .insert(0, "data will be deleted without a snapshot, because of `--skip-snapshot`".to_owned());
+    }
+    plan
+}
+
+fn of_any_kind(desired: &Desired, observed: &Observed, intent: &Intent, now: Timestamp) -> Plan {
     let occupied = name_taken::occupied(desired, observed, intent);
     if !occupied.is_empty() {
         return end_of_stack::blocked(desired, observed, occupied);

@@ -260,6 +260,16 @@ fn members_without_a_node_are_not_restarted_to_save_their_data() {
 }
 
 #[test]
+fn a_plan_says_that_it_deletes_data_without_a_snapshot() {
+    let warns = |file: &str| {
+        let mut world = destroyed(World::wanting(file), &[]);
+        world.intent.skip_snapshot = true;
+        world.plan().warnings.iter().any(|text| text.starts_with("data will be deleted without a snapshot"))
+    };
+    assert!(warns(DELETES_DATA) && !warns(""));
+}
+
+#[test]
 fn members_are_not_restarted_from_a_template_that_none_of_them_runs() {
     let mut world = destroyed(World::wanting(DELETES_DATA), &[]);
     world.pods()[..2].iter_mut().for_each(|pod| pod.revision = Some("older".to_owned()));
