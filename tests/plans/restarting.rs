@@ -109,6 +109,7 @@ fn what_serves_nothing_restarts_first_and_without_a_quorum() {
     world.pods()[0].ready = false;
     let plan = world.plan();
     assert_eq!(titles(&plan)[1], "restart orders-0, which currently serves no requests");
+    assert_eq!(plan.steps[1].tally.map(|tally| tally.can_lose), Some(0));
     assert!(plan.is_applicable(), "{:?}", plan.blocked);
 
     let mut world = World::wanting(QUOTA);

@@ -117,6 +117,8 @@ fn dead(inputs: &Inputs<'_>, before: &State, ordinals: &BTreeSet<usize>) -> Step
     Step {
         before: ordinals.iter().map(|ordinal| may_restart(before, *ordinal)).collect(),
         after: ordinals.iter().map(|ordinal| restarted(inputs, *ordinal)).collect(),
+        // They are down until the step is over.
+        tally: (before.voters() > 0).then(|| before.tally()),
         costs: members.iter().map(|member| Cost::Restart { member: member.clone() }).collect(),
         ..Step::new(
             format!("restart {}, which currently {serve} no requests", members.join(", ")),
