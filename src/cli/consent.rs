@@ -110,7 +110,7 @@ pub fn asked(permissions: &Permissions, plan: &Plan, output: &Output) -> Result<
 fn rolling_back(plan: &Plan) -> String {
     let stack = &plan.stack;
     format!(
-        "Clients will see older data. What the members have now stays on their volumes.{} Type the stack's name, `{stack}`, to \
+        "Clients may see older data. What the members have now stays on their volumes.{} Type the stack's name, `{stack}`, to \
          confirm:",
         restarting(plan)
     )
@@ -119,7 +119,7 @@ fn rolling_back(plan: &Plan) -> String {
 /// The question for a plan that permanently deletes something.
 fn deleting(goes: &[String], plan: &Plan) -> String {
     let (goes, stack) = (goes.join(", and "), &plan.stack);
-    let older = if plan.needs().rollback { " Clients will see older data." } else { "" };
+    let older = if plan.needs().rollback { " Clients may see older data." } else { "" };
     format!(
         "This permanently deletes {goes}.{older}{} Type the stack's name, `{stack}`, to confirm:",
         restarting(plan)
@@ -153,7 +153,7 @@ pub fn of_several(plans: &[&Plan]) -> String {
         ("They permanently delete the data of", data.join(", ")),
         ("They permanently delete", listed(&objects)),
         ("They restart", restarted.join(", ")),
-        ("Clients of these stacks will see older data:", older.join(", ")),
+        ("Clients of these stacks may see older data:", older.join(", ")),
         ("These stacks will be unavailable:", down.join(", ")),
     ];
     let costs = costs.iter().filter(|(_, names)| !names.is_empty());

@@ -6,7 +6,10 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::{Action, Cost, Plan, Step, Tally, Verb};
-use crate::object::Named;
+use crate::{
+    object::{Kind, Named},
+    observed::journal::Ending,
+};
 
 /// What must be allowed by name, because it cannot be undone or makes the cluster
 /// unavailable.
@@ -149,6 +152,15 @@ impl Plan {
             }
         }
         all
+    }
+
+    /// Whether it destroys a stack whose cluster is still there.
+    pub fn shuts_down(&self) -> bool {
+        let mut actions = self.steps.iter().flat_map(|step| &step.actions);
+        let stops =
+            actions.any(|action| matches!(action, Action::StopMembers { .. } | Action::EndPods { .. }));
+        let deletes = self.changes.iter().any(|change| change.key.kind == Kind::StatefulSet);
+        self.intended.end == Some(Ending::Destroy) && (stops || deletes)
     }
 
     /// When the cluster is unavailable for another reason than a restart, in words that follow

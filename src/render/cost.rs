@@ -87,7 +87,7 @@ pub fn in_total(plan: &Plan) -> String {
         false => format!("; the cluster is unavailable while {who}"),
     };
     let restarts = match plan.restarts().len() {
-        _ if plan.intended.end == Some(Ending::Destroy) => "Shuts down the cluster.".to_owned(),
+        _ if plan.shuts_down() => "Shuts down the cluster.".to_owned(),
         _ if plan.intended.end == Some(Ending::Release) => "The cluster keeps running.".to_owned(),
         0 => plan
             .pause()

@@ -192,7 +192,7 @@ pub(super) fn diagnostics(plan: &Plan, missing: &Consent) -> Vec<Diagnostic> {
         Diagnostic::error("plan::needs_downtime", what, Some("--allow-downtime allows it".to_owned()))
     });
     let rollback = missing.rollback.then(|| {
-        let what = "clients will see older data".to_owned();
+        let what = "clients may see older data".to_owned();
         Diagnostic::error("plan::needs_rollback", what, Some("--allow-rollback allows it".to_owned()))
     });
     let objects = missing.delete.iter().map(|object| {

@@ -270,6 +270,16 @@ fn a_plan_says_that_it_deletes_data_without_a_snapshot() {
 }
 
 #[test]
+fn only_a_cluster_that_is_there_is_shut_down() {
+    let mut world = destroyed(World::founded(), &[]);
+    assert!(world.plan().shuts_down());
+    world.delete(&world.desired.names.stateful_set());
+    world.pods().clear();
+    world.members = Members::NotRunning;
+    assert!(!world.plan().shuts_down());
+}
+
+#[test]
 fn members_are_not_restarted_from_a_template_that_none_of_them_runs() {
     let mut world = destroyed(World::wanting(DELETES_DATA), &[]);
     world.pods()[..2].iter_mut().for_each(|pod| pod.revision = Some("older".to_owned()));

@@ -59,7 +59,8 @@ pub fn snapshot(
             )
         }
         Members::Read(_) if is_untried(desired, observed) => {
-            first = Some("first finish or revert the rollout with `apply`");
+            first =
+                Some("first run `apply`, with the change taken out of the stack file if its rollout failed");
             "members have to restart to disconnect clients, but no responding member runs the current pod template"
                 .to_owned()
         }

@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use super::escape::{clipped, code, fence, words};
 use crate::{
-    plan::{Blocked, Ending, Fact, Plan, Tally},
+    plan::{Blocked, Fact, Plan, Tally},
     render::{plan::THEN, steps::lowest, style::count},
     report::{needed, unread},
 };
@@ -93,7 +93,7 @@ fn names(all: &[String]) -> String {
 pub fn costs(plan: &Plan, frame: Frame) -> String {
     let needed = needed(plan);
     let mut items = Vec::new();
-    if plan.intended.end == Some(Ending::Destroy) {
+    if plan.shuts_down() {
         items.push("**Shuts down the cluster**: clients lose access.".to_owned());
     }
     if !needed.data_loss.is_empty() {
