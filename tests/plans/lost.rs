@@ -40,6 +40,16 @@ fn a_wiped_volume_is_named_with_the_flag_that_repairs_it() {
 }
 
 #[test]
+fn a_lost_member_that_is_no_longer_wanted_is_simply_removed() {
+    let mut world = World::of(5, "[cluster]\nmembers = 3\n");
+    dies(&mut world, 4, EMPTY);
+    // On a node that nobody knows, it might still serve.
+    world.pods()[4].node = world.pods()[0].node.clone();
+    let plan = world.plan();
+    assert_eq!((reasons(&plan), titles(&plan)[1]), (vec![], "remove orders-4, which is unhealthy"));
+}
+
+#[test]
 fn a_member_that_was_scaled_away_helps_one_that_is_lost() {
     let mut world = World::founded();
     dies(&mut world, 1, EMPTY);

@@ -247,7 +247,8 @@ fn loss<'a>(known: &Known<'a>) -> Option<&'a str> {
 pub fn lost_volumes(roster: &Roster<'_>, state: &State) -> Vec<Blocked> {
     let learners = state.members.iter().filter(|(_, listed)| **listed == Listed::Learner);
     let asked = |ordinal: &&usize| {
-        !state.replace.contains_key(ordinal) && !state.lost.contains(ordinal) && state.replicas > **ordinal
+        let goes = state.replace.contains_key(ordinal) || (state.quorum && **ordinal >= state.wanted);
+        !goes && !state.lost.contains(ordinal) && state.replicas > **ordinal
     };
     let all = state.silent.iter().chain(learners.map(|(ordinal, _)| ordinal));
     let lost = all.filter(asked).filter_map(|ordinal| {
