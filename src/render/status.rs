@@ -59,7 +59,7 @@ pub fn statuses(all: &[(&str, Result<&ClusterStatus, String>)], style: Style) ->
             }
         };
         let mut parts = vec![health(status.state, style)];
-        parts.extend(status.voters_up.map(|up| count(up, "voter")));
+        parts.extend(status.voters_up.map(|up| count(up, "healthy voter")));
         parts.extend(spare(status, style));
         let version = status.members.iter().find_map(|member| member.version.as_deref());
         parts.extend(version.map(|version| format!("etcd {}", plain(version))));

@@ -192,6 +192,14 @@ orders-2  voter   ok      3.6.16   20 KiB of 4 GiB  node-2  -     a2
 }
 
 #[test]
+fn a_list_of_stacks_does_not_pass_the_healthy_voters_off_as_all() {
+    let mut observed = running();
+    reading(&mut observed).statuses.insert(name(2), Err("connection refused".to_owned()));
+    let list = render::statuses(&[("orders.toml", Ok(&told(&observed)))], WIDE);
+    assert!(list.contains("2 healthy voters"), "{list}");
+}
+
+#[test]
 fn a_stack_that_does_not_exist_says_so_and_how_to_create_it() {
     shows(
         &text(&empty()),
