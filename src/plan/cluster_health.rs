@@ -21,7 +21,8 @@ use crate::{
 pub fn summary(desired: &Desired, roster: &Roster<'_>) -> Option<Etcd> {
     let reading = roster.reading?;
     let leads = |member: &&Member| Some(member.id) == reading.leader();
-    let healthy = roster.members().filter(|one| one.listed.is_some() && roster.complaint(one).is_none());
+    let is_sound = |one: &&Known<'_>| one.id().is_some_and(|id| !reading.is_corrupt(id));
+    let healthy = roster.members().filter(is_sound).filter(|one| roster.complaint(one).is_none());
     Some(Etcd {
         cluster_id: reading.membership.cluster_id,
         members: reading.membership.members.clone(),
