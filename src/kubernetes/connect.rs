@@ -15,7 +15,7 @@ use hyper_util::{
 };
 use kube::{
     Config,
-    client::{Body, ClientBuilder, ConfigExt, middleware::AuthLayer},
+    client::{Body, ClientBuilder, ConfigExt, RustlsTlsError, middleware::AuthLayer},
     config::KubeConfigOptions,
 };
 use tower::{BoxError, ServiceBuilder};
@@ -97,9 +97,11 @@ fn clients(mut config: Config) -> Result<(kube::Client, kube::Client), kube::Err
     }
     // Each of these two runs the credential plugin, so both clients share them.
     let (tls, auth) = (config.rustls_client_config()?, config.auth_layer()?);
+    let name = config.tls_server_name.clone().map(TryInto::try_into).transpose();
+    let name = name.map_err(|error| kube::Error::RustlsTls(RustlsTlsError::InvalidServerName(error)))?;
     let https = || {
         let https = HttpsConnectorBuilder::new().with_tls_config(tls.clone()).https_or_http();
-        match config.tls_server_name.as_deref().and_then(|name| name.to_owned().try_into().ok()) {
+        match Option::clone(&name) {
             Some(name) => https.with_server_name_resolver(FixedServerNameResolver::new(name)).enable_http1(),
             None => https.enable_http1(),
         }

@@ -230,6 +230,23 @@ fn many_stacks_run_the_credential_plugin_no_more_often_than_one() {
     assert_eq!(fs::read_to_string(folder.path().join("runs")).expect("it ran"), "ran\nran\n");
 }
 
+#[test]
+fn an_invalid_tls_server_name_is_an_error() {
+    let folder = folder();
+    let cluster = serde_json::json!({
+        "server": "https://127.0.0.1:1", "insecure-skip-tls-verify": true, "tls-server-name": "not a name",
+    });
+    let kubeconfig = serde_json::json!({
+        "current-context": "a",
+        "contexts": [{ "name": "a", "context": { "cluster": "a", "user": "a" } }],
+        "clusters": [{ "name": "a", "cluster": cluster }],
+        "users": [{ "name": "a", "user": { "token": "t" } }],
+    });
+    fs::write(folder.path().join("kubeconfig"), kubeconfig.to_string()).expect("written");
+    let said = one_line(&err(&run(folder.path(), &["plan", "good.toml", "--kubeconfig", "kubeconfig"])));
+    assert!(said.contains("context `a` cannot be used") && said.contains("server name"), "{said}");
+}
+
 fn one_line(text: &str) -> String {
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
