@@ -13,7 +13,7 @@ use crate::{
     observed::{EtcdReading, Pod},
     quantity::Quantity,
     roster::{Known, Roster},
-    rules::health::{Health, TooFew, Voter},
+    rules::health::{Health, TooFew, Voter, complaint_or_alarm},
     version::Version,
 };
 
@@ -21,8 +21,10 @@ use crate::{
 pub fn summary(desired: &Desired, roster: &Roster<'_>) -> Option<Etcd> {
     let reading = roster.reading?;
     let leads = |member: &&Member| Some(member.id) == reading.leader();
-    let is_sound = |one: &&Known<'_>| one.id().is_some_and(|id| !reading.is_corrupt(id));
-    let healthy = roster.members().filter(is_sound).filter(|one| roster.complaint(one).is_none());
+    let is_healthy = |one: &&Known<'_>| {
+        one.listed.is_some_and(|member| complaint_or_alarm(reading, member, &one.name).is_none())
+    };
+    let healthy = roster.members().filter(is_healthy);
     Some(Etcd {
         cluster_id: reading.membership.cluster_id,
         members: reading.membership.members.clone(),

@@ -59,20 +59,20 @@ pub fn upgrade(given: Given<'_>, saved: bool, moves: &[Moved], found: &mut Compa
         found.blocked.push(half_done(&now, wanted));
         return Upgrade::default();
     }
+    let begins = now.begins(wanted);
     // If an upgrade stopped at its last member, the data is still that of the older version.
     let journal = given.observed.live.journal.found();
     let is_stuck = now.is_anybody_silent && journal.is_some_and(|journal| journal.unfinished().is_some());
-    if now.begins(wanted) && wanted < now.oldest && !wanted.supported() && !is_stuck {
+    if begins && wanted < now.oldest && !wanted.supported() && !is_stuck {
         found.blocked.push(no_way_back(now.oldest, wanted));
         return Upgrade::default();
     }
     if !now.oldest.supported() {
         // These versions change the format of their data by themselves, and never back.
-        let first = (now.begins(wanted) && !saved).then(Step::snapshot);
+        let first = (begins && !saved).then(Step::snapshot);
         return Upgrade { first: first.into_iter().collect(), ..Upgrade::default() };
     }
     let is_new = now.minors == BTreeSet::from([wanted.minor]);
-    let begins = now.begins(wanted);
     // Another reason would only say the same.
     let is_said =
         |stop: &Blocked| stop.code == "plan::unknown_version" || (begins && stop.code == "plan::upgrade");
