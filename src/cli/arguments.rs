@@ -119,8 +119,9 @@ Examples:
   etcdctl-stack plan orders.toml --destroy                what `destroy` would delete
   etcdctl-stack plan orders.toml --against state/         without a cluster: see `record --help`
 
-Exits with 0; with 2 if there are changes and --detailed-exitcode is set; with 3 if the plan
-is blocked or needs a permission that was not given; with 1 if something could not be read.
+Exits with 0; with 2 if --detailed-exitcode is set and there are changes or an unfinished apply;
+with 3 if the plan is blocked or needs a permission that was not given; with 1 if something
+could not be read.
 For several files the worst result counts: 1, then 3, then 2, then 0."
     )]
     Plan(Plan),
