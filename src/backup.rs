@@ -25,10 +25,7 @@ use crate::{
     object::{Object, ObjectKey},
     observed::{Lookup, Observed},
     roster::{Known, Roster},
-    rules::{
-        health::complaint_or_alarm,
-        restorer::{Progress, progress},
-    },
+    rules::restorer::{Progress, progress},
     snapshot::{self, Confirmed, Place, Saved},
     tunnel::{self, Operator},
 };
@@ -123,7 +120,7 @@ impl Source<'_> {
         let votes = |known: &&Known<'_>| known.listed.is_some_and(|member| member.role == Role::Voter);
         let voters = || roster.members().filter(votes);
         let leader = roster.leader().map(|known| known.ordinal);
-        let wrong = |known: &Known<'_>| complaint_or_alarm(roster.reading?, known.listed?, &known.name);
+        let wrong = |known: &Known<'_>| roster.complaint(known);
         let mut healthy: Vec<&Known<'_>> = voters().filter(|known| wrong(known).is_none()).collect();
         healthy.sort_by_key(|known| Some(known.ordinal) == leader);
         let Some((known, pod)) = healthy.iter().find_map(|known| Some((*known, known.pod?))) else {

@@ -8,7 +8,7 @@ use super::{Failure, Halt, Run, World};
 use crate::{
     member::{Alarm, Membership, Role, Status, committed},
     observed::{EtcdReading, Lookup, Node, Pod},
-    rules::health::{Health, TooFew, Voter, complaint_or_alarm},
+    rules::health::{Health, TooFew, Voter, complaint},
     step::Guard,
 };
 
@@ -103,7 +103,7 @@ impl<W: World> Run<'_, W> {
                 ordinal,
                 peer_url: member.peer_urls.first().cloned().unwrap_or_default(),
                 complaint: match &name {
-                    Some(name) => complaint_or_alarm(&reading, member, name),
+                    Some(name) => complaint(&reading, member, name),
                     None => Some("does not belong to this stack".to_owned()),
                 },
                 is_done_without: match ordinal {

@@ -13,7 +13,7 @@ use crate::{
     observed::{EtcdReading, Pod},
     quantity::Quantity,
     roster::{Known, Roster},
-    rules::health::{Health, TooFew, Voter, complaint_or_alarm},
+    rules::health::{CORRUPT, Health, TooFew, Voter},
     version::Version,
 };
 
@@ -21,9 +21,7 @@ use crate::{
 pub fn summary(desired: &Desired, roster: &Roster<'_>) -> Option<Etcd> {
     let reading = roster.reading?;
     let leads = |member: &&Member| Some(member.id) == reading.leader();
-    let is_healthy = |one: &&Known<'_>| {
-        one.listed.is_some_and(|member| complaint_or_alarm(reading, member, &one.name).is_none())
-    };
+    let is_healthy = |one: &&Known<'_>| one.listed.is_some() && roster.complaint(one).is_none();
     let healthy = roster.members().filter(is_healthy);
     Some(Etcd {
         cluster_id: reading.membership.cluster_id,
@@ -106,7 +104,10 @@ pub fn unhealthy(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
     let asked = || guarded.iter().map(|(state, guard)| (health(given, state), *guard));
     let leads = moves.iter().find_map(|one| stranger_leads(roster, one));
     let few = asked().find_map(|(health, guard)| {
-        let few = health.too_few(guard)?;
+        // The alarm is reported below, with its cure.
+        let has_only_alarm = |voter: &Voter| voter.complaint.as_deref().is_none_or(|what| what == CORRUPT);
+        let is_told = health.voters.iter().all(has_only_alarm) && !health.forbidding(guard).is_empty();
+        let few = health.too_few(guard).filter(|_| !is_told)?;
         Some(too_few(given, &few, &health))
     });
     let needs_room = |guard: &Guard| !matches!(guard, Guard::MayPause { .. });
@@ -234,6 +235,9 @@ pub fn warnings(given: Given<'_>, state: &State) -> Vec<String> {
         let (name, what) = (&known.name, roster.complaint(known)?);
         Some(match known.pod.and_then(|pod| pod.trouble.as_ref()) {
             Some(trouble) => format!("{name} {what}: its pod is not running ({})", trouble.in_words()),
+            None if what == CORRUPT => {
+                format!("{name} {what}; `--replace {name}` rebuilds it from the other members")
+            }
             None => {
                 format!(
                     "{name} {what}; if its volume is lost, `--replace {name}` rebuilds it from the other members"
@@ -314,6 +318,14 @@ pub fn behind(roster: &Roster<'_>) -> BTreeSet<usize> {
         answer.is_some_and(|(reading, status)| reading.membership.lags(status, reading.due))
     };
     roster.members().filter(lags).map(|known| known.ordinal).collect()
+}
+
+/// Members that have raised a CORRUPT alarm.
+pub fn corrupt(roster: &Roster<'_>) -> BTreeSet<usize> {
+    let is_corrupt = |known: &&Known<'_>| {
+        roster.reading.zip(known.id()).is_some_and(|(reading, id)| reading.is_corrupt(id))
+    };
+    roster.members().filter(is_corrupt).map(|known| known.ordinal).collect()
 }
 
 /// Whether a member that cannot be asked from here may still serve: its pod is Ready, or

@@ -186,6 +186,7 @@ fn founded(given: Given<'_>, template: &Template, outlived: Outlived, plain: Sta
         strangers: strangers(given),
         crashing: roster.members().filter(crashes).map(|known| known.ordinal).collect(),
         behind: cluster_health::behind(roster),
+        corrupt: cluster_health::corrupt(roster),
         leader: roster.leader().map(|known| known.ordinal),
         unrecorded: unrecorded(given, &ids),
         recorded_only: roster.members().filter(is_left).map(|known| known.ordinal).collect(),

@@ -22,17 +22,14 @@ pub fn complaint(reading: &EtcdReading, member: &Member, name: &str) -> Option<S
         Some(Err(reason)) => Some(format!("does not answer: {reason}")),
         Some(Ok(status)) => {
             let leader = reading.leader().unwrap_or(Id(0));
-            member::complaint(status, &reading.membership, member.id, leader, reading.due)
+            let corrupt = || reading.is_corrupt(member.id).then(|| CORRUPT.to_owned());
+            member::complaint(status, &reading.membership, member.id, leader, reading.due).or_else(corrupt)
         }
     }
 }
 
-/// The same, or that its data is corrupt. A plan reports that alarm separately, with how
-/// to clear it.
-pub fn complaint_or_alarm(reading: &EtcdReading, member: &Member, name: &str) -> Option<String> {
-    let corrupt = || reading.is_corrupt(member.id).then(|| "has raised a CORRUPT alarm".to_owned());
-    complaint(reading, member, name).or_else(corrupt)
-}
+/// The complaint about a member whose data differs from that of the others.
+pub const CORRUPT: &str = "has raised a CORRUPT alarm";
 
 /// A voter, and what is wrong with it.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -372,6 +372,24 @@ fn a_corrupt_member_may_leave_and_another_alarm_says_what_clears_it() {
 }
 
 #[test]
+fn a_corrupt_member_leaves_before_any_other() {
+    let corrupt = |id: u64| vec![Alarm { member_id: Id(id), name: "CORRUPT".into() }];
+    let mut shrinks = World::of(5, THREE);
+    shrinks.reading().alarms = corrupt(0xa3);
+    let mut one_is_dead = World::of(5, "[cluster]\nmembers = 5\n");
+    one_is_dead.live.nodes = Lookup::Found((1..=5).map(node).collect());
+    one_is_dead.reading().alarms = corrupt(0xa3);
+    one_is_dead.reading().statuses.insert("orders-1".into(), Err("connection refused".into()));
+    one_is_dead.intent.replace = ["orders-1", "orders-3"].map(str::to_owned).into();
+    for (world, can_lose) in [(shrinks, 1), (one_is_dead, 0)] {
+        let plan = world.plan();
+        assert_eq!(reasons(&plan), []);
+        assert!(titles(&plan)[1].starts_with("remove orders-3"), "{:?}", titles(&plan));
+        assert_eq!(plan.can_lose, can_lose);
+    }
+}
+
+#[test]
 fn an_approval_holds_for_the_members_that_it_named_and_for_no_other() {
     let mut world = World::of(5, THREE);
     world.reading().statuses.insert("orders-4".into(), Err("connection refused".into()));

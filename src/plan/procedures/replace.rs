@@ -51,8 +51,10 @@ pub fn dead(state: &State) -> Option<Box<dyn Move>> {
         }
     };
     let stranger = state.strangers.first_key_value().map(|(id, _)| Replace::RemoveStranger(*id));
-    let one =
-        stranger.or_else(|| state.members.keys().find(useless).map(|ordinal| Replace::Remove(*ordinal)))?;
+    // The alarm of a corrupt member forbids removing any other.
+    let corrupt = state.members.keys().filter(useless).find(|ordinal| state.corrupt.contains(ordinal));
+    let remove = |ordinal: &usize| Replace::Remove(*ordinal);
+    let one = corrupt.map(remove).or(stranger).or_else(|| state.members.keys().find(useless).map(remove))?;
     Some(saved_before(state, Box::new(one)))
 }
 

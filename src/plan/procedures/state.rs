@@ -50,6 +50,8 @@ pub struct State {
     /// Voters that do not keep up with the leader: the others already manage without
     /// them.
     pub behind: BTreeSet<usize>,
+    /// Voters whose data differs from that of the others.
+    pub corrupt: BTreeSet<usize>,
     /// Voters that have lost their data, and that the others can do without once they run.
     pub lost: BTreeSet<usize>,
     /// The leader.

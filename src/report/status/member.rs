@@ -12,7 +12,7 @@ use crate::{
     observed::{EtcdReading, Node, Observed, Pod},
     plan::{Outlived, live_quota, outlived},
     roster::{Known, Roster},
-    rules::health::complaint_or_alarm,
+    rules::health::complaint,
 };
 
 /// Listed members and pods, by name.
@@ -107,7 +107,7 @@ fn problem(
     let Some(member) = listed else {
         return stopped.or_else(|| Some("is running, but is not in etcd's member list".to_owned()));
     };
-    let complaint = complaint_or_alarm(reading, member, &known.name)?;
+    let complaint = complaint(reading, member, &known.name)?;
     Some(match known.pod {
         None if comes_back => "has no pod; the StatefulSet will create one".to_owned(),
         Some(_) if known.answer().is_none() => stopped.unwrap_or(complaint),
