@@ -158,7 +158,9 @@ fn replaced(desired: &Desired, roster: &Roster<'_>, name: &str) -> Result<Replac
     };
     let recorded = known.record.filter(|recorded| known.id() == Some(recorded.id));
     let is_used = !desired.names.data_in_pods && known.claim.is_some_and(|claim| claim.cluster_id.is_some());
-    let claim_uid = recorded.filter(|_| !is_used).map(|recorded| &recorded.claim_uid);
+    // Without a claim there is nothing to delete: the next one is new.
+    let is_gone = !desired.names.data_in_pods && known.claim.is_none();
+    let claim_uid = recorded.filter(|_| !is_used && !is_gone).map(|recorded| &recorded.claim_uid);
     Ok(Replaced {
         id: known.id(),
         started: known.listed.is_none_or(|member| !member.name.is_empty()),

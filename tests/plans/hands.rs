@@ -3,11 +3,12 @@
 
 use etcdctl_stack::{
     member::{Id, Member, Role},
+    observed::Lookup,
     plan::{Action, Tally},
 };
 use serde_json::json;
 
-use crate::worlds::{CLUSTER, World, codes, reasons, titles, voter};
+use crate::worlds::{CLUSTER, World, codes, node, reasons, titles, voter};
 
 /// `kubectl scale` as the API server remembers it.
 fn scaled_by_hand(world: &mut World, replicas: usize) {
@@ -50,6 +51,29 @@ fn pods_that_somebody_took_away_are_brought_back_once_the_field_is_taken() {
             .iter()
             .any(|action| matches!(action, Action::Apply { take, .. } if take.len() == 1));
         assert!(taken, "{:?}", plan.steps[0].actions);
+    }
+}
+
+#[test]
+fn a_member_without_pod_and_claim_is_not_said_to_come_back_with_its_data() {
+    for (members, lost) in [(3, 2), (5, 3)] {
+        let mut world = World::of(members, &format!("[cluster]\nmembers = {members}\n"));
+        world.live.nodes = Lookup::Found((1..=members).map(node).collect());
+        scaled_by_hand(&mut world, lost);
+        take_replicas(&mut world);
+        world.pods().truncate(lost);
+        world.claims().remove(lost);
+        (lost..members).for_each(|gone| drop(world.reading().statuses.remove(&format!("orders-{gone}"))));
+        world.intent.replace.insert(format!("orders-{lost}"));
+        let plan = world.plan();
+        assert_eq!(reasons(&plan), []);
+        let back = (members == 5).then_some("replicas 3 -> 5: bring orders-4 back with its data");
+        let remove = format!("remove orders-{lost}, so that a new member can take its place");
+        let add = format!("add orders-{lost} as a learner (only orders-{lost} may join)");
+        let first: Vec<&str> =
+            back.into_iter().chain(["save a snapshot and verify it", &remove, &add]).collect();
+        assert_eq!(titles(&plan)[..first.len()], first);
+        assert_eq!(plan.steps[0].tally.map(|tally| tally.can_lose), Some(members / 2 - 1));
     }
 }
 

@@ -9,7 +9,7 @@
 use super::{
     grow, resize,
     restart::come_back,
-    state::{Gone, Listed, Move, State},
+    state::{Gone, Listed, Move, State, Volume},
 };
 use crate::{
     desired::Window,
@@ -43,17 +43,17 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
 pub fn for_the_dead(state: &State) -> Option<Box<dyn Move>> {
     let can_grow = state.resizing.is_empty() && state.small.is_disjoint(&state.sick);
     let may = can_grow && state.window == Some(Window::Sealed);
-    let is_dead = |one: &usize| state.is_dead(*one) && state.claims.get(one) == Some(&super::Volume::Held);
+    let is_dead = |one: &usize| state.is_dead(*one) && state.claims.get(one) == Some(&Volume::Held);
     let recreate = next(state).filter(|_| may && state.replace.keys().any(is_dead))?;
     resize::next(state).or(Some(recreate))
 }
 
 /// Members that have started but have no pod: someone lowered the replicas. Those that
-/// are leaving need not come back, unless the quorum needs them.
+/// are leaving or being replaced need not come back, unless the quorum needs them.
 pub fn bring_back(state: &State) -> Option<Box<dyn Move>> {
     let started = |(ordinal, listed): &(&usize, &Listed)| {
-        let stays = **ordinal < state.wanted || !state.quorum;
-        stays && listed.has_started()
+        let stays = **ordinal < state.wanted && !state.replace.contains_key(ordinal);
+        (stays || !state.quorum) && listed.has_started()
     };
     let highest = state.members.iter().rev().find(started)?.0;
     // Without their pods, members that keep their data there have none to come back with.
@@ -74,18 +74,14 @@ impl Move for Recreate {
     fn change(&self, state: &mut State) {
         match self {
             Recreate::BringBack(replicas) => {
-                let lost = state.lost.clone();
-                let back = (state.replicas..*replicas).filter(|ordinal| !lost.contains(ordinal));
-                back.for_each(|ordinal| state.restarted(ordinal));
+                (state.replicas..*replicas).for_each(|ordinal| gets_a_pod(state, ordinal));
                 state.replicas = *replicas;
             }
             Recreate::Around => state.recreate = false,
             Recreate::MakeAgain(replicas) => {
                 let pods = state.gone.take().map(|gone| gone.pods).unwrap_or_default();
-                let lost = state.lost.clone();
-                let missing =
-                    (0..*replicas).filter(|ordinal| !pods.contains(ordinal) && !lost.contains(ordinal));
-                missing.for_each(|ordinal| state.restarted(ordinal));
+                let missing = (0..*replicas).filter(|ordinal| !pods.contains(ordinal));
+                missing.for_each(|ordinal| gets_a_pod(state, ordinal));
                 state.replicas = *replicas;
             }
         }
@@ -100,25 +96,40 @@ impl Move for Recreate {
     }
 }
 
-/// A member that is being replaced, or is a learner, may have no data to come back with.
+/// Whether a new pod finds the data of its member.
+fn has_data(state: &State, ordinal: usize) -> bool {
+    let goes = state.replace.contains_key(&ordinal) || ordinal >= state.wanted;
+    !state.lost.contains(&ordinal) && (state.claims.contains_key(&ordinal) || !goes)
+}
+
+/// A pod without data waits on a new volume, because the cluster is sealed.
+fn gets_a_pod(state: &mut State, ordinal: usize) {
+    if has_data(state, ordinal) {
+        state.restarted(ordinal);
+    } else if state.replace.contains_key(&ordinal) {
+        state.claims.entry(ordinal).or_insert(Volume::Fresh);
+    }
+}
+
+/// Whether to wait for it: a member that is being replaced, or is a learner, may not start.
 fn votes(state: &State, ordinal: usize) -> bool {
     state.members.get(&ordinal) == Some(&Listed::Voter)
         && !state.replace.contains_key(&ordinal)
-        && !state.lost.contains(&ordinal)
+        && has_data(state, ordinal)
 }
 
 fn pods_come_back(inputs: &Inputs<'_>, before: &State, replicas: usize) -> Step {
     let names = &inputs.desired.names;
     let ordinals = || before.replicas..replicas;
-    let has_data = |ordinal: &usize| !before.lost.contains(ordinal);
-    let members: Vec<String> = ordinals().filter(has_data).map(|ordinal| names.member(ordinal)).collect();
+    let with_data = |ordinal: &usize| has_data(before, *ordinal);
+    let members: Vec<String> = ordinals().filter(with_data).map(|ordinal| names.member(ordinal)).collect();
     let voters = |ordinal: &usize| votes(before, *ordinal);
     let mut guards = vec![
         Guard::RecordedClaims { ordinals: ordinals().filter(voters).collect() },
         Guard::Replicas { one_of: vec![before.replicas, replicas] },
     ];
     // A member without data could otherwise found a cluster of its own.
-    guards.extend((!before.lost.is_empty()).then_some(Guard::Sealed));
+    guards.extend((!before.lost.is_empty() || members.len() < ordinals().len()).then_some(Guard::Sealed));
     Step {
         before: guards,
         after: vec![Wait::Back { ordinals: (0..replicas).filter(voters).collect() }],
@@ -160,8 +171,8 @@ fn create_again(inputs: &Inputs<'_>, before: &State, replicas: usize) -> Step {
     let pods = before.gone.as_ref().map(|gone| gone.pods.clone()).unwrap_or_default();
     let missing: Vec<usize> = (0..replicas).filter(|ordinal| !pods.contains(ordinal)).collect();
     let back: Vec<usize> = missing.iter().copied().filter(|ordinal| votes(before, *ordinal)).collect();
-    let has_data = missing.iter().filter(|ordinal| !before.lost.contains(ordinal));
-    let members: Vec<String> = has_data.map(|ordinal| names.member(*ordinal)).collect();
+    let with_data = missing.iter().filter(|ordinal| has_data(before, **ordinal));
+    let members: Vec<String> = with_data.map(|ordinal| names.member(*ordinal)).collect();
     let how = match members.as_slice() {
         [] => " to adopt the running pods".to_owned(),
         all => format!(": {}", come_back(all)),
