@@ -18,6 +18,7 @@ use super::{
     recreate::Recreated,
 };
 use crate::{
+    desired::ORDINALS,
     object::ObjectKey,
     observed::{Lookup, Observed, Proposal, Right},
     roster::Known,
@@ -65,7 +66,7 @@ pub fn checks(
         stranded(given, ordinal).into_iter().for_each(&mut add);
     }
     for ordinal in replaced {
-        add(room_for(given, ordinal));
+        add(room_for(given, ordinal, replicas_at_join(moves, ordinal)));
     }
     if !namespace_goes(desired, &observed.live) {
         let (pod, claim) = (next_pod(desired, &observed.live), next_claim(desired, &observed.live));
@@ -96,6 +97,12 @@ fn replaced(Moved { before, after, .. }: &Moved) -> Option<usize> {
     let mut voters = before.members.iter().filter(|(_, listed)| **listed == Listed::Voter);
     let (ordinal, _) = voters.find(|(ordinal, _)| !after.members.contains_key(ordinal))?;
     Some(*ordinal).filter(|ordinal| *ordinal < before.wanted)
+}
+
+/// The replicas by the time that a replacement joins: members that left have freed their nodes.
+fn replicas_at_join(moves: &[Moved], ordinal: usize) -> usize {
+    let joins = |one: &&Moved| one.after.members.get(&ordinal) == Some(&Listed::Invited);
+    moves.iter().find(joins).map_or(ORDINALS, |one| one.before.replicas)
 }
 
 /// The member that serves until a step restarts it.
@@ -220,13 +227,13 @@ fn volumes(given: Given<'_>) -> Option<Check> {
 
 /// Looks for a node for the pod that takes a member's place. A removed member cannot come
 /// back, so none is removed that could not be replaced.
-fn room_for(given: Given<'_>, ordinal: usize) -> (Check, Option<Blocked>) {
+fn room_for(given: Given<'_>, ordinal: usize, replicas: usize) -> (Check, Option<Blocked>) {
     let Given { desired, observed: Observed { live, .. }, .. } = given;
     let member = desired.names.member(ordinal);
     let (Lookup::Found(_), Lookup::Found(_)) = (&live.nodes, &live.pods) else {
         return (check("nodes", Outcome::Unchecked, "not allowed to list nodes".to_owned()), None);
     };
-    let reasons = match placement::room(desired, live, ordinal, false) {
+    let reasons = match placement::room(desired, live, ordinal, replicas, false) {
         Ok(node) if node.traits.is_none() => {
             let detail = "the recording has no node labels or taints".to_owned();
             return (check("nodes", Outcome::Unchecked, detail), None);
@@ -237,14 +244,14 @@ fn room_for(given: Given<'_>, ordinal: usize) -> (Check, Option<Blocked>) {
         }
         Err(reasons) => reasons,
     };
-    if placement::room(desired, live, ordinal, true).is_ok() {
+    if placement::room(desired, live, ordinal, replicas, true).is_ok() {
         let detail = format!(
             "the only free volume for {member} is its own, and the data on it has to be \
                               deleted first"
         );
         return (check("nodes", Outcome::Unchecked, detail), None);
     }
-    let help = "first bring a node back, add one, or relax `[placement]`: the old member cannot come back once it is removed";
+    let help = "first bring a node back, add one, lower `members` by two, or relax `[placement]`: the old member cannot come back once it is removed";
     no_node(&member, &reasons, help)
 }
 

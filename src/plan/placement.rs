@@ -22,11 +22,18 @@ use crate::{
 pub type Reasons = BTreeMap<&'static str, usize>;
 
 /// The first node that could run an ordinal's pod once its member and claim are gone.
-/// `own` counts the volume that it leaves behind as free.
-pub fn room<'a>(desired: &Desired, live: &'a Live, ordinal: usize, own: bool) -> Result<&'a Node, Reasons> {
+/// By then the StatefulSet has `replicas`. `own` counts the volume that it leaves behind as free.
+pub fn room<'a>(
+    desired: &Desired,
+    live: &'a Live,
+    ordinal: usize,
+    replicas: usize,
+    own: bool,
+) -> Result<&'a Node, Reasons> {
     let nodes = live.nodes.found().map_or(&[][..], Vec::as_slice);
-    let member = desired.names.member(ordinal);
-    let pods = live.pods.found().into_iter().flatten().filter(|pod| pod.name != member);
+    let is_gone = |other: usize| other == ordinal || other >= replicas;
+    let pods = live.pods.found().into_iter().flatten();
+    let pods = pods.filter(|pod| !desired.names.ordinal_named(&pod.name).is_some_and(is_gone));
     let taken: Vec<&Node> =
         pods.filter_map(|pod| nodes.iter().find(|node| Some(&node.name) == pod.node.as_ref())).collect();
     let claim = desired.names.claim(ordinal);

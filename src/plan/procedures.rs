@@ -89,6 +89,7 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
         .or_else(|| grow::join(state))
         .or_else(seal)
         .or_else(|| grow::record(state))
+        .or_else(|| shrink::to_make_room(state))
         .or_else(|| replace::rejoin(state))
         .or_else(|| restart::resizing(state))
         .or_else(|| resize::next(state))

@@ -6,7 +6,7 @@ use etcdctl_stack::{
 };
 use serde_json::{Value, json};
 
-use crate::worlds::{Change, World, node, reasons};
+use crate::worlds::{Change, World, node, reasons, titles};
 
 /// Three nodes with a member each. orders-1 is to be replaced.
 fn replacing(file: &str, change: Change) -> World {
@@ -70,6 +70,23 @@ fn the_node_of_the_old_member_may_take_the_next_one_or_another_node() {
         nodes(world).push(node(4));
     };
     assert_eq!(why("", &more), None);
+}
+
+#[test]
+fn a_cluster_that_has_lost_a_node_shrinks_to_make_room() {
+    let mut world = World::of(5, "[cluster]\nmembers = 3\n");
+    *nodes(&mut world) = [1, 3, 4, 5].map(node).into();
+    world.pods()[1].node = None;
+    world.reading().statuses.insert("orders-1".into(), Err("its pod is Pending".into()));
+    world.intent.replace.insert("orders-1".into());
+    let plan = world.plan();
+    assert_eq!(reasons(&plan), []);
+    let changes =
+        titles(&plan).into_iter().filter(|title| title.starts_with("remove") || title.starts_with("add"));
+    let changes: Vec<&str> =
+        changes.map(|title| title.split_inclusive(char::is_numeric).next().unwrap()).collect();
+    // It never has fewer voters than it ends with.
+    assert_eq!(changes, ["remove orders-1", "remove orders-4", "add orders-1", "remove orders-3"]);
 }
 
 #[test]

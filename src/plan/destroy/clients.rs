@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use super::{Desired, Goes, Live, Members, Observed};
 use crate::{
-    desired::without_clients,
+    desired::{ORDINALS, without_clients},
     field,
     object::Object,
     plan::{member_state::current_revision, order::end_of_stack::Disconnect, placement::room},
@@ -66,7 +66,7 @@ pub fn comes_back(desired: &Desired, observed: &Observed, ordinal: usize) -> boo
     let Members::Read(reading) = &observed.members else { return false };
     let answers = reading.statuses.get(&desired.names.member(ordinal)).is_some_and(Result::is_ok);
     let nodes_are_known = observed.live.nodes.found().is_some();
-    answers && (!nodes_are_known || room(desired, &observed.live, ordinal, true).is_ok())
+    answers && (!nodes_are_known || room(desired, &observed.live, ordinal, ORDINALS, true).is_ok())
 }
 
 fn stateful_set<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Object> {

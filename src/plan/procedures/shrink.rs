@@ -1,7 +1,7 @@
 //! Removes members from the highest ordinal down, because a StatefulSet removes no other
 //! pod. A snapshot is saved before the first one.
 
-use super::state::{Move, State, Volume};
+use super::state::{Move, Replacing, State, Volume};
 use crate::{
     plan::{
         Action, Cost, Guard, Step, Wait,
@@ -43,6 +43,13 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
         true => saved_before(state, retire(highest)),
         false => retire(highest),
     })
+}
+
+/// The same before a replacement joins, which may need the node of a member that leaves. The
+/// cluster never has fewer voters than it ends with.
+pub fn to_make_room(state: &State) -> Option<Box<dyn Move>> {
+    let are_removed = state.replace.values().all(|how| *how == Replacing::Removed);
+    next(state).filter(|_| !state.replace.is_empty() && are_removed && state.voters() > state.wanted)
 }
 
 pub fn retire(ordinal: usize) -> Box<dyn Move> {
