@@ -295,6 +295,16 @@ pub fn removal_needs(voters: usize, healthy: usize, target_is_healthy: bool) -> 
     if healthy >= needs { Ok(()) } else { Err(needs) }
 }
 
+/// Where members keep their data.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct DataPlace {
+    /// The name of the claim template; `None` if the data is in the pods.
+    pub claim: Option<String>,
+    /// The folder on each volume, before any restore.
+    pub folder: String,
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -107,6 +107,7 @@ mod changes_by_moves;
 mod check;
 mod cluster_health;
 mod compare;
+mod data_place;
 mod defaults;
 mod destroy;
 mod digest;

@@ -95,7 +95,7 @@ const WITHIN_PLAN: &[&[&str]] = &[
         "known_after_apply",
         "object_owner",
     ],
-    &["rotation"],
+    &["rotation", "data_place"],
     &["access", "certificates", "defaults", "facts", "immutable", "inventory", "offline", "field_owner"],
     &["prune", "between_moves", "source", "loaded_authorities"],
     &["adopt", "changes_by_moves", "dry_runs"],

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use super::labels;
 use crate::{
     certificate::Side,
-    member::{Member, same_address},
+    member::{DataPlace, Member, same_address},
     object::{Kind, ObjectKey},
     stack::{Existing, Inherited, PeerTls, Ports, Provided, Stack, StorageKind, User},
 };
@@ -100,6 +100,12 @@ impl Names {
     /// The folder with the data on each volume.
     pub fn data_folder(&self) -> &str {
         self.inherited.data_dir.as_deref().unwrap_or("data")
+    }
+
+    /// Where members keep their data.
+    pub fn data_place(&self) -> DataPlace {
+        let claim = (!self.data_in_pods).then(|| self.inherited.claim.clone());
+        DataPlace { claim, folder: self.data_folder().to_owned() }
     }
 
     /// The Secret with the password of `root`, and its key there.

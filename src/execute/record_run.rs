@@ -19,6 +19,9 @@ impl<W: World> Run<'_, W> {
         self.journal = self.world.journal().await.map_err(Halt::from)?;
         self.follow_folder().await?;
         self.end_former_restore(plan).await?;
+        if self.journal.place.is_none() || self.journal.cluster_id.is_none() {
+            self.journal.place = Some(self.names.data_place());
+        }
         // If the journal was deleted, the ID comes from wherever else it is recorded. An
         // adoption records it itself, after its snapshot.
         let mut actions = plan.steps.iter().flat_map(|step| &step.actions);

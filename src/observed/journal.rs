@@ -17,7 +17,13 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::{Inventory, SetAside};
-use crate::{access::SecretVersion, certificate::Side, field::Owned, member::Id, object::ObjectKey};
+use crate::{
+    access::SecretVersion,
+    certificate::Side,
+    field::Owned,
+    member::{DataPlace, Id},
+    object::ObjectKey,
+};
 
 /// The journal of one stack.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -36,6 +42,9 @@ pub struct Journal {
     /// StatefulSet is deleted.
     #[serde(default)]
     pub version: Option<String>,
+    /// Where the stack file said that members keep their data.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub place: Option<DataPlace>,
     /// The members as last verified, by name.
     pub members: BTreeMap<String, RecordedMember>,
     /// The objects of all applied plans, including those that the stack file no

@@ -79,13 +79,11 @@ pub fn destroy(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: 
     plan.voters.after = 0;
 }
 
-/// Blocks the plan if the stack file does not point to the members' data, which would otherwise
-/// look deleted.
+/// Blocks the plan if the stack file does not point to the data that the StatefulSet uses, which
+/// would otherwise look deleted. The journal may be gone, or an adoption unfinished.
 fn hidden_claims(desired: &Desired, observed: &Observed) -> Option<Blocked> {
     let names = &desired.names;
-    let Some(set) = observed.live.object(&names.stateful_set()) else {
-        return super::lost_in_pods::refused(desired, observed);
-    };
+    let set = observed.live.object(&names.stateful_set())?;
     let claim = set.body["spec"]["volumeClaimTemplates"][0]["metadata"]["name"].as_str();
     let key = match claim {
         _ if claim.is_none() != names.data_in_pods => "storage.kind",

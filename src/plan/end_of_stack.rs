@@ -42,8 +42,9 @@ pub fn ending(desired: &Desired, observed: &Observed, intent: &Intent) -> Option
 }
 
 /// A plan that does nothing, blocked for these reasons.
-pub fn blocked(desired: &Desired, observed: &Observed, stops: Vec<Blocked>) -> Plan {
+pub fn blocked(desired: &Desired, observed: &Observed, intent: &Intent, stops: Vec<Blocked>) -> Plan {
     let mut plan = idle(desired, observed);
+    plan.intended.end = intent.end;
     plan.blocked.extend(stops);
     plan.sealed(desired, observed)
 }

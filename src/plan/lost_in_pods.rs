@@ -10,9 +10,8 @@ use super::{
 };
 use crate::{
     crash_log,
-    desired::Desired,
     member::quorum,
-    observed::{Observed, journal::Replaced},
+    observed::journal::Replaced,
     roster::{Known, Roster},
 };
 
@@ -51,16 +50,6 @@ pub fn to_know(given: Given<'_>) -> Option<String> {
             "members keep their data in their pods: one that loses its pod gets the data back from the others \
              with the next `apply`, and if {fatal} of {members} are lost before that, all data is lost"
         )
-    })
-}
-
-/// Refuses to take members with volumes for such members. The StatefulSet says so too, but someone
-/// may have deleted it.
-pub fn refused(desired: &Desired, observed: &Observed) -> Option<Blocked> {
-    observed.live.journal.found()?.founding.as_ref()?.claim_uid.as_ref()?;
-    (desired.names.data_in_pods && observed.live.object(&desired.names.stateful_set()).is_none()).then(|| {
-        let reason = "`storage.kind` cannot change: the members' data is on volumes".to_owned();
-        Blocked::new("plan::immutable", reason, "put the old value back")
     })
 }
 

@@ -7,6 +7,7 @@ use super::{
     actions::Inputs,
     adopt, adopt_cluster, changes_by_moves, check,
     compare::{self, Comparison},
+    data_place,
     empty::empty,
     end_of_stack, foreign,
     given::Given,
@@ -20,7 +21,7 @@ use crate::{
     desired::Desired,
     observed::{
         Observed, Unread,
-        journal::{Snapshot, Source},
+        journal::{Ending, Snapshot, Source},
     },
     roster::Roster,
 };
@@ -43,9 +44,11 @@ pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, now: Timest
 }
 
 fn of_any_kind(desired: &Desired, observed: &Observed, intent: &Intent, now: Timestamp) -> Plan {
-    let occupied = name_taken::occupied(desired, observed, intent);
-    if !occupied.is_empty() {
-        return end_of_stack::blocked(desired, observed, occupied);
+    let mut stops = name_taken::occupied(desired, observed, intent);
+    // A release touches no data, and is the way out if the journal is wrong.
+    stops.extend(data_place::moved(desired, &observed.live).filter(|_| intent.end != Some(Ending::Release)));
+    if !stops.is_empty() {
+        return end_of_stack::blocked(desired, observed, intent, stops);
     }
     if let Some(plan) = end_of_stack::ending(desired, observed, intent) {
         return plan;

@@ -62,7 +62,7 @@ pub fn state(given: Given<'_>, found: &Comparison, saved: bool) -> Result<State,
     let state = founded(given, &found.template, outlived, plain);
     let mut blocked = Vec::new();
     blocked.extend(reasons::other_cluster(roster, id));
-    blocked.extend(lost_in_pods::refused(desired, observed).or_else(|| lost_in_pods::beyond_repair(given)));
+    blocked.extend(lost_in_pods::beyond_repair(given));
     blocked.extend(restore::way_out(given));
     blocked.extend(reasons::nobody_to_come_back(given, id, &state));
     blocked.extend(reasons::refusing_in_pods(desired, &state));

@@ -7,7 +7,7 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    member::Id,
+    member::{DataPlace, Id},
     observed::{
         Intended, Inventory, Journal, SetAside,
         journal::{Ending, Founding, Made, RecordedMember, Restored, Run, Snapshot, Source, StepCount},
@@ -25,6 +25,8 @@ pub struct Past {
     founding: Option<Founding>,
     cluster_id: Option<Id>,
     version: Option<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    place: Option<DataPlace>,
     members: BTreeMap<String, RecordedMember>,
     inventory: Inventory,
     #[serde(default, skip_serializing_if = "Made::is_nothing")]
@@ -60,6 +62,7 @@ impl Past {
             founding,
             cluster_id,
             version,
+            place,
             members,
             inventory,
             auth,
@@ -88,6 +91,7 @@ impl Past {
             founding,
             cluster_id,
             version,
+            place,
             members,
             inventory,
             auth,
@@ -107,13 +111,14 @@ impl Past {
     pub fn journal(&self) -> Journal {
         let Past { finished, unfinished, founding, cluster_id, version, members, inventory, auth, .. } =
             self.clone();
-        let Past { folder, before, left, set_aside, .. } = self.clone();
+        let Past { place, folder, before, left, set_aside, .. } = self.clone();
         Journal {
             run: unfinished.or_else(|| finished.map(run)),
             history: Vec::new(),
             founding,
             cluster_id,
             version,
+            place,
             members,
             inventory,
             auth,

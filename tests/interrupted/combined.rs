@@ -132,6 +132,23 @@ fn tls_between_members_does_not_change_while_they_are_stopped() {
 }
 
 #[test]
+fn the_place_of_the_data_does_not_change_while_members_are_stopped() {
+    let mut world = founded(3);
+    destroyed(&world);
+    for (key, edit) in [
+        ("storage.kind", "[storage]\nkind = \"memory\"\n"),
+        ("inherited.claim", "[inherited]\nclaim = \"other\"\nlabels = { a = \"b\" }\n"),
+        ("inherited.data_dir", "[inherited]\ndata_dir = \"other\"\nlabels = { a = \"b\" }\n"),
+    ] {
+        world.desired = stack(3, edit);
+        for plan in [world.plan(), world.plan_with(&destroy(&[]))] {
+            let keys: Vec<_> = plan.blocked.iter().map(|stop| stop.key.as_deref()).collect();
+            assert_eq!((keys, titles(&plan)), (vec![Some(key)], Vec::new()), "{:?}", plan.blocked);
+        }
+    }
+}
+
+#[test]
 fn the_addresses_of_members_do_not_change_while_they_are_stopped() {
     let mut world = founded(3);
     save(&world);

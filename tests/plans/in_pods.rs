@@ -135,6 +135,7 @@ fn members_join_and_leave_without_leaving_anything_behind() {
         .members
         .values_mut()
         .for_each(|one| one.claim_uid = one.claim_uid.replace("claim", "pod"));
+    world.journal().place = Some(world.desired.names.data_place());
     let set = world.desired.stateful_set.clone();
     world.store(set);
     let names = world.desired.names.clone();

@@ -449,6 +449,7 @@ fn journal(desired: &Desired, members: usize) -> Journal {
             .map(|object| (object.key.clone(), Some(uid(&object.key))))
             .collect(),
         version: Some("3.6.16".into()),
+        place: Some(desired.names.data_place()),
         auth: Made::default(),
         folder: None,
         before: None,
