@@ -57,7 +57,7 @@ impl<W: World> Run<'_, W> {
             self.caught_up(ordinal, name, &membership).await?;
             match self.show_connected(ordinal, member).await? {
                 Some(reason) => self.say(format!("{name} to connect: {reason}")),
-                None => match self.promote_now(member.id).await? {
+                None => match self.promote_now(member.id, &membership).await? {
                     Some(reason) => self.say(format!("etcd to promote {name}: {reason}")),
                     None => continue,
                 },
@@ -72,8 +72,13 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Requests the promotion. Returns the reason if etcd refuses it for now.
-    async fn promote_now(&mut self, id: Id) -> Result<Option<String>, Halt> {
-        let via = self.via().await?;
+    ///
+    /// It goes to the leader: a follower would pass it on without the name in our certificate, so
+    /// with auth it would be refused. <https://github.com/etcd-io/etcd/issues/20757>
+    async fn promote_now(&mut self, id: Id, membership: &Membership) -> Result<Option<String>, Halt> {
+        let voter = self.via().await?;
+        let status = self.answer(voter).await?;
+        let via = self.leader(membership, &status)?;
         self.world.hold_lock().await?;
         match self.world.change(via, &Change::Promote(id)).await {
             Ok(()) => Ok(None),
@@ -87,7 +92,7 @@ impl<W: World> Run<'_, W> {
         let (mut best, mut grew) = (0, self.world.now());
         loop {
             let learner = self.answer(ordinal).await?;
-            let leader = self.leader(membership, &learner).await?;
+            let leader = self.answer(self.leader(membership, &learner)?).await?;
             if learner.raft_applied_index >= leader.raft_index.saturating_sub(LAG) {
                 return Ok(());
             }
@@ -109,15 +114,11 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// The status of the leader that the learner follows.
-    async fn leader(&mut self, membership: &Membership, learner: &Status) -> Result<Status, Halt> {
-        let leads = |member: &&Member| member.id == learner.leader;
-        let leader = membership.members.iter().find(leads);
+    /// The leader that a member follows, or else the voter that answered last.
+    fn leader(&self, membership: &Membership, of: &Status) -> Result<usize, Halt> {
+        let leader = membership.members.iter().find(|member| member.id == of.leader);
         let found = leader.and_then(|member| self.names.ordinal(member));
-        match found.or(self.answered) {
-            Some(ordinal) => self.answer(ordinal).await,
-            None => Err(Halt::because("etcd lists no voters that belong to this stack")),
-        }
+        found.or(self.answered).ok_or_else(|| Halt::because("etcd lists no voters that belong to this stack"))
     }
 
     /// Writes one entry and checks that the learner applies it, because its own status
@@ -166,6 +167,14 @@ mod tests {
         let fake = joining();
         assert!(promote(&fake).is_ok());
         assert_eq!(fake.state().log, [format!("promote {}", id(2))]);
+    }
+
+    #[test]
+    fn the_leader_is_asked_for_the_promotion() {
+        let fake = joining();
+        fake.state().statuses.values_mut().for_each(|status| status.leader = id(1));
+        fake.state().refusing.insert(0);
+        assert!(promote(&fake).is_ok());
     }
 
     #[test]

@@ -45,6 +45,8 @@ pub struct State {
     pub hashes: BTreeMap<usize, DataHash>,
     /// Members that answer this tool but are cut off from the others.
     pub apart: BTreeSet<usize>,
+    /// Members that refuse to change the member list.
+    pub refusing: BTreeSet<usize>,
     /// How many entries a lagging member applies in a tenth of a second.
     pub pace: BTreeMap<usize, u64>,
     pub journal: Journal,
@@ -381,9 +383,12 @@ impl World for Fake {
     }
 
     async fn change(&self, via: usize, change: &Change) -> Result<(), Failure> {
-        let State { log, alarms, membership, statuses, apart, .. } = &mut *self.serves(via)?;
+        let State { log, alarms, membership, statuses, apart, refusing, .. } = &mut *self.serves(via)?;
         let members = &mut membership.as_mut().expect("it serves").members;
         match change {
+            Change::AddLearner(_) | Change::Promote(_) | Change::Remove(_) if refusing.contains(&via) => {
+                return Err(Failure::NotNow("not through this member".into()));
+            }
             Change::Disarm(alarm) => {
                 log.push(format!("disarm {} of {}", alarm.name, alarm.member_id));
                 alarms.retain(|raised| raised != alarm);

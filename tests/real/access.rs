@@ -99,7 +99,7 @@ fn a_user_reads_its_prefix_and_nothing_else_until_auth_is_disabled_again() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test"]
-fn auth_is_enabled_once_members_ask_clients_for_certificates() {
+fn auth_is_enabled_once_members_ask_for_certificates_and_members_can_still_join() {
     let file = |rest: &str| [members(1).as_str(), READER, rest].concat();
     let place = Place::new("asking", &file("[tls.client]\nmode = \"server\"\n"));
     place.apply(&[]);
@@ -109,4 +109,15 @@ fn auth_is_enabled_once_members_ask_clients_for_certificates() {
     place.apply(&["--allow-downtime"]);
     place.is_settled(1);
     says(&place.as_reader(None, &["role", "list"]).expect(1), &["permission denied"]);
+
+    // A follower passes a promotion on to the leader, but not who asked for it.
+    let grow = |count: usize| {
+        place.write(&[members(count).as_str(), READER, AUTH].concat());
+        place.apply(&["--step-timeout", "60s"]);
+    };
+    grow(2);
+    let id = place.status()["members"][1]["id"].as_str().expect("an ID").to_owned();
+    place.tool("connect", &["--", "etcdctl", "move-leader", &id]).expect(0);
+    grow(3);
+    place.is_settled(3);
 }
