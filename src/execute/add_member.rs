@@ -20,9 +20,10 @@ const LAG: u64 = 100;
 impl<W: World> Run<'_, W> {
     /// Adds a learner, unless it is already listed.
     pub(super) async fn add_learner(&mut self, name: &str, peer_url: &str) -> Result<(), Halt> {
-        let began = self.world.now();
+        let (began, mut refusals) = (self.world.now(), 0);
         loop {
-            if self.list().await?.at(peer_url).is_some() {
+            let membership = self.list().await?;
+            if membership.at(peer_url).is_some() {
                 return Ok(());
             }
             let via = self.via().await?;
@@ -35,6 +36,8 @@ impl<W: World> Run<'_, W> {
                     if self.passed(began, HEALTH_INTERVAL) {
                         return Err(Halt::because(format!("etcd could not add {name}: {reason}")));
                     }
+                    refusals += 1;
+                    self.ask_another(&membership, None, refusals);
                     self.pause(SECOND).await?;
                 }
                 Err(failure) => return Err(failure.into()),
@@ -160,6 +163,15 @@ mod tests {
     fn promote(fake: &Fake) -> Result<(), Halt> {
         let (name, url) = (fake.names.member(2), fake.names.peer_url(2));
         fake.run(async |run| run.promote(2, &name, &url).await)
+    }
+
+    #[test]
+    fn a_voter_that_keeps_refusing_a_new_member_is_not_the_only_one_asked() {
+        let fake = Fake::of(3);
+        fake.state().refusing.extend([0, 1]);
+        let url = fake.names.peer_url(3);
+        fake.run(async |run| run.add_learner("orders-3", &url).await).unwrap();
+        assert_eq!(fake.state().log, [format!("add {url}")]);
     }
 
     #[test]

@@ -126,6 +126,15 @@ impl<W: World> Run<'_, W> {
         })
     }
 
+    /// Asks another voter first from now on. Each one judges a change to the member list by its own
+    /// connections, and after a peer has restarted, it may consider that one lost for good.
+    pub(super) fn ask_another(&mut self, membership: &Membership, going: Option<usize>, refusals: usize) {
+        let mut voters = self.voters(membership);
+        voters.retain(|ordinal| Some(*ordinal) != going);
+        voters.sort_unstable();
+        self.answered = voters.into_iter().cycle().nth(refusals);
+    }
+
     /// A voter that answers.
     pub(super) async fn via(&mut self) -> Result<usize, Halt> {
         self.list().await?;

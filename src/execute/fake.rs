@@ -408,8 +408,18 @@ impl World for Fake {
                     status.raft_applied_index += 1;
                 }
             }
-            Change::AddLearner(_)
-            | Change::SetPeerUrls(..)
+            Change::AddLearner(url) => {
+                log.push(format!("add {url}"));
+                let (name, peer_urls, client_urls) = (String::new(), vec![url.clone()], Vec::new());
+                members.push(Member {
+                    id: id(members.len()),
+                    name,
+                    peer_urls,
+                    client_urls,
+                    role: Role::Learner,
+                });
+            }
+            Change::SetPeerUrls(..)
             | Change::MoveLeader(_)
             | Change::Compact
             | Change::Defragment

@@ -21,7 +21,7 @@ impl<W: World> Run<'_, W> {
         planned: Option<Id>,
         hand_over: &[usize],
     ) -> Result<(), Halt> {
-        let mut refused = None;
+        let (mut refused, mut refusals) = (None, 0);
         let ordinal = self.names.ordinal_of(peer_url);
         loop {
             let membership = self.list_but(ordinal).await?;
@@ -43,6 +43,8 @@ impl<W: World> Run<'_, W> {
             if self.passed(since, HEALTH_INTERVAL) {
                 return Err(Halt::because(format!("etcd could not remove {name}: {reason}")));
             }
+            refusals += 1;
+            self.ask_another(&membership, ordinal, refusals);
             self.pause(SECOND).await?;
         }
     }
@@ -165,6 +167,14 @@ mod tests {
         assert_eq!(fake.state().log, expected);
         remove(&fake, Some(id(2)));
         assert_eq!(fake.state().log, expected);
+    }
+
+    #[test]
+    fn a_voter_that_keeps_refusing_a_removal_is_not_the_only_one_asked() {
+        let fake = Fake::of(3);
+        fake.state().refusing.insert(0);
+        remove(&fake, Some(id(2)));
+        assert_eq!(fake.state().log, ["remove a2"]);
     }
 
     #[test]
