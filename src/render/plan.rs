@@ -20,7 +20,7 @@ use crate::{
 };
 
 /// Why another plan is needed after this one.
-pub const THEN: &str = "the remaining changes can only be planned once these steps are done.";
+pub const THEN: &str = "any remaining changes can only be planned once these steps are done.";
 
 /// What a plan is shown with.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

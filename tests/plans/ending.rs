@@ -110,7 +110,7 @@ fn what_holds_data_or_trust_goes_by_name_and_needs_its_permission() {
             "delete PersistentVolumeClaim/etcd-orders/data-orders-0: requested with `--delete`",
             "delete PersistentVolumeClaim/etcd-orders/data-orders-1: requested with `--delete`",
             "delete PersistentVolumeClaim/etcd-orders/data-orders-2: requested with `--delete`",
-            "delete the journal and the lock, the last traces of the stack",
+            "delete the journal and the lock",
         ]
     );
     assert_eq!(plan.needs().data_loss, CLAIMS.map(str::to_owned).into());
@@ -512,7 +512,7 @@ fn the_namespace_goes_last_and_only_empty_and_only_if_it_was_made() {
     let plan = with_namespace(Neighbours::default()).plan();
     assert!(plan.is_applicable(), "{:?}", plan.blocked);
     let last = plan.steps.last().expect("steps");
-    assert_eq!(last.title, "delete Namespace/etcd-orders, including the journal and the lock");
+    assert_eq!(last.title, "delete Namespace/etcd-orders and everything that is left in it");
     assert_eq!(last.costs, [Cost::Deletion { object: "Namespace/etcd-orders".parse().unwrap() }]);
 
     let others = [("ConfigMap".to_owned(), ["app".to_owned()].into())].into();
@@ -599,7 +599,7 @@ fn a_stack_is_handed_over_object_by_object() {
         titles(&plan),
         [
             "release 12 objects: they keep running as they are, and this tool no longer manages them",
-            "delete the journal and the lock, the last traces of the stack",
+            "delete the journal and the lock",
         ]
     );
     let released: Vec<&ObjectKey> = plan.changes.iter().map(|change| &change.key).collect();

@@ -205,12 +205,12 @@ fn namespace(target: &Target) -> Step {
     Step {
         before: vec![Guard::NothingOfOthers],
         costs: vec![Cost::Deletion { object: key.into() }],
-        ..Step::new(format!("delete {key}, including the journal and the lock"), vec![action])
+        ..Step::new(format!("delete {key} and everything that is left in it"), vec![action])
     }
 }
 
 fn records() -> Step {
-    let title = "delete the journal and the lock, the last traces of the stack";
+    let title = "delete the journal and the lock";
     Step::new(title, vec![Action::DeleteRecords])
 }
 
