@@ -11,8 +11,8 @@ use etcdctl_stack::{
         journal::{Ending, StepCount},
     },
     plan::{
-        Against, Blocked, Change, Check, Confidence, Cost, Fact, FieldChange, Foreign, Outcome, Plan, Source,
-        Step, Verb,
+        Action, Against, Blocked, Change, Check, Confidence, Cost, Fact, FieldChange, Foreign, Outcome, Plan,
+        Source, Step, Verb,
     },
     plan_file::{Content, Made, Saved},
     render::{self, Limit, Links, Told},
@@ -160,7 +160,7 @@ fn destroy() -> Plan {
     plan.voters.after = 0;
     let goes = Change { verb: Verb::Delete, ..made(key(Kind::StatefulSet, "orders"), json!(null)) };
     let steps = vec![
-        step("save a snapshot and verify it", None),
+        Step { actions: vec![Action::Snapshot], ..step("save a snapshot and verify it", None) },
         Step { costs, ..step("delete StatefulSet/etcd-orders/orders, the claim and the authority", None) },
     ];
     Plan { changes: vec![goes], steps, unchanged: Vec::new(), ..plan }

@@ -168,7 +168,7 @@ pub fn shrink() -> Plan {
     Plan {
         changes: vec![changed(vec![field("spec.replicas", Some(5.into()), Some(3.into()))])],
         steps: vec![
-            step("save a snapshot and verify it", Some(5)),
+            Step { actions: vec![Action::Snapshot], ..step("save a snapshot and verify it", Some(5)) },
             retire(4),
             delete(4),
             retire(3),
@@ -231,7 +231,7 @@ pub fn replace() -> Plan {
     };
     Plan {
         steps: vec![
-            step("save a snapshot and verify it", Some(3)),
+            Step { actions: vec![Action::Snapshot], ..step("save a snapshot and verify it", Some(3)) },
             step("remove orders-1, so that a new member can take its place", Some(2)),
             emptied,
             step("add orders-1 as a learner (only orders-1 may join)", Some(2)),

@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use super::escape::{clipped, code, fence, words};
 use crate::{
-    plan::{Blocked, Fact, Plan, Tally},
+    plan::{Action, Blocked, Fact, Plan, Tally},
     render::{plan::THEN, steps::lowest, style::count},
     report::{needed, unread},
 };
@@ -115,6 +115,13 @@ pub fn costs(plan: &Plan, frame: Frame) -> String {
     }
     if needed.rollback {
         items.push("**Clients may see older data**: recent writes may be missing.".to_owned());
+    }
+    let saves = plan.steps.iter().position(|step| step.actions.contains(&Action::Snapshot));
+    if let Some(index) = saves.filter(|_| !needed.data_loss.is_empty()) {
+        items.push(format!(
+            "A snapshot is saved first (step {}), on the machine that applies the plan.",
+            index + 1
+        ));
     }
     let kind = if items.is_empty() { Kind::Warning } else { Kind::Caution };
     if let Some(index) = lowest(plan)

@@ -26,7 +26,8 @@ pub fn symbol(told: &Told<'_>) -> &'static str {
         (Some(news), _) => news.symbol,
         (None, Danger::Stopped | Danger::Error | Danger::Blocked) => "⛔",
         (None, Danger::None) => "✅",
-        (None, Danger::Loss | Danger::Restart | Danger::Update | Danger::Create) => "🟡",
+        (None, Danger::Loss) => "🔴",
+        (None, Danger::Restart | Danger::Update | Danger::Create) => "🟡",
     }
 }
 

@@ -34,7 +34,11 @@ pub fn table(plan: &Plan, most: usize) -> String {
     let gone: Vec<Row> = deleted(plan).iter().map(gone).collect();
     // Deletions are never left out.
     let room = most.saturating_sub(gone.len());
-    let changes = plan.changes.iter().map(|change| row(plan, change)).take(room);
+    let mut shown: Vec<(usize, &Change)> = plan.changes.iter().enumerate().collect();
+    shown.sort_by_key(|(_, change)| change.verb != Verb::Delete);
+    shown.truncate(room);
+    shown.sort_by_key(|(index, _)| *index);
+    let changes = shown.into_iter().map(|(_, change)| row(plan, change));
     let mut all: Vec<Row> = changes.chain(gone.into_iter().take(most)).collect();
     if all.is_empty() {
         return String::new();
@@ -68,11 +72,8 @@ fn row(plan: &Plan, change: &Change) -> Row {
         Verb::Recreate => "♻️",
         Verb::Release => "📤",
     };
-    let cost = match (change.verb, badge(plan, change)) {
-        (Verb::Delete, _) => "**deleted**".to_owned(),
-        (_, badge) if badge.is_empty() => String::new(),
-        (_, badge) => format!("**{badge}**"),
-    };
+    let badge = badge(plan, change);
+    let cost = if badge.is_empty() { badge } else { format!("**{badge}**") };
     [sign.to_owned(), object(&change.key), what(change), cost]
 }
 
@@ -80,7 +81,7 @@ fn row(plan: &Plan, change: &Change) -> Row {
 fn gone(claim: &Deleted) -> Row {
     let (sign, change) = match claim.recreated {
         true => ("♻️", "recreated empty"),
-        false => ("🗑️", "deleted"),
+        false => ("🗑️", "**deleted**"),
     };
     [sign, &object(&claim.key), change, "**DELETES DATA**"].map(str::to_owned)
 }
@@ -96,7 +97,10 @@ fn what(change: &Change) -> String {
         Verb::Adopt => Some(format!("adopted from {}", words(&makers(&change.adopting)))),
         Verb::Recreate => Some("recreated".to_owned()),
         Verb::Release => Some("released".to_owned()),
-        Verb::Delete => return first_note(change).unwrap_or_default(),
+        Verb::Delete => {
+            return first_note(change)
+                .map_or("**deleted**".to_owned(), |note| format!("**deleted**: {note}"));
+        }
         Verb::Update => None,
     };
     let ours = |field: &&FieldChange| field.source != Source::Default;

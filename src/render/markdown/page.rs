@@ -11,7 +11,7 @@ use super::{
     objects::{ROWS, cells, rows, table},
 };
 use crate::{
-    plan::{AccessChange, Change, Check, Ending, Foreign, Outcome, Plan, Step, Verb},
+    plan::{AccessChange, Check, Ending, Foreign, Outcome, Plan, Step, Verb},
     plan_file::{Content, Made},
     render::{
         cost::in_total,
@@ -300,13 +300,15 @@ fn step_row(index: usize, step: &Step, counted: bool, lowest: bool) -> String {
 }
 
 fn changes(plan: &Plan, levels: &Levels) -> String {
-    if plan.changes.is_empty() {
+    // The table already says all there is to say about a deletion.
+    let shown = plan.changes.iter().zip(&levels.changes).filter(|(change, _)| change.verb != Verb::Delete);
+    let each: Vec<Vec<String>> = shown.map(|(change, level)| lines(change, *level)).collect();
+    if each.is_empty() {
         return String::new();
     }
-    let of_one = |(change, level): (&Change, &Level)| lines(change, *level);
-    let all: Vec<String> = plan.changes.iter().zip(&levels.changes).flat_map(of_one).collect();
+    let all = each.concat();
     let size = count(all.len(), "line");
-    let objects = count(plan.changes.len(), "object");
+    let objects = count(each.len(), "object");
     folded(&format!("Changes ({objects}, {size})"), &fence("diff", &all))
 }
 
