@@ -159,14 +159,15 @@ async fn proven(source: &Source<'_>, drill: backup::Drill<'_>, output: &Output) 
             output.say(&format!("… {text}"));
         }
     };
+    let help = format!("the file was kept: {}", drill.path.display());
     let ended = tokio::select! {
         ended = source.drill(drill, &pod, &mut say) => ended,
         signal = signals.next() => {
             source.end(&pod.key).await;
+            output.say(&format!("The drill was interrupted; {help}"));
             return Err(Exit::Signal(signal));
         }
     };
-    let help = format!("the file was kept: {}", drill.path.display());
     ended.map_err(|error| output.error(&error.to_string(), Some(&help)))
 }
 

@@ -10,7 +10,7 @@ use super::{
 use crate::{
     desired::Desired,
     member::{Alarm, Id, Member, Role, Status},
-    observed::{EtcdReading, Pod},
+    observed::{EtcdReading, Pod, Trouble},
     quantity::Quantity,
     roster::{Known, Roster},
     rules::health::{CORRUPT, Health, TooFew, Voter},
@@ -208,15 +208,19 @@ fn stranger_leads(roster: &Roster<'_>, one: &Moved) -> Option<Blocked> {
 }
 
 fn too_few(Given { roster, intended, .. }: Given<'_>, few: &TooFew, health: &Health) -> Blocked {
-    let pods = health.voters.iter().filter(|voter| voter.complaint.is_some());
-    let pods = pods.filter_map(|voter| roster.at(voter.ordinal?)?.pod);
-    let held_up: Vec<String> =
-        pods.filter_map(|pod| Some(format!("{}: {}", pod.name, pod.trouble.as_ref()?.in_words()))).collect();
+    let sick = || health.voters.iter().filter(|voter| voter.complaint.is_some());
+    let pods = || sick().filter_map(|voter| roster.at(voter.ordinal?)?.pod);
+    let held_up: Vec<String> = pods()
+        .filter_map(|pod| Some(format!("{}: {}", pod.name, pod.trouble.as_ref()?.in_words())))
+        .collect();
     let help = match held_up.is_empty() {
         true if intended.maintain => "check the pods named here. To replace a member that is lost, use \
              `--abandon` and `--replace`, without `--maintain`"
             .to_owned(),
         true => "check the pods named here, or use `--replace` to replace a member that is lost".to_owned(),
+        false if pods().any(|pod| pod.trouble.as_ref().is_some_and(Trouble::is_of_image)) => {
+            format!("if the stack file names the wrong image, correct or revert it ({})", held_up.join("; "))
+        }
         // Their data is intact, and a replacement would not start either.
         false => format!("first fix what keeps these pods from running ({})", held_up.join("; ")),
     };

@@ -46,7 +46,11 @@ pub fn progress(pod: &Object) -> Progress {
     if first.iter().any(|one| one.pointer("/state/running").is_some()) {
         return Progress::Receives;
     }
-    let waiting = first.iter().find_map(|one| text(one, "/state/waiting/reason"));
+    let waiting = first.iter().find_map(|one| {
+        let reason = text(one, "/state/waiting/reason")?;
+        let image = text(one, "/image").filter(|_| reason.contains("Image"));
+        Some(image.map_or(reason, |image| format!("{image} cannot be pulled")))
+    });
     let conditions = states("/status/conditions");
     let unscheduled = conditions.iter().find(|one| one["type"] == "PodScheduled" && one["status"] == "False");
     let why = unscheduled.and_then(|one| text(one, "/message")).or(waiting);
@@ -78,11 +82,14 @@ mod tests {
             |message: &str| json!([{ "name": "restore", "state": { "terminated": { "message": message } } }]);
         let sidecar = json!({ "name": "proxy", "started": true, "state": { "running": {} } });
         let done = json!({ "name": "restore", "state": { "terminated": { "exitCode": 0 } } });
+        let pulls = json!({ "waiting": { "reason": "ImagePullBackOff" } });
+        let no_image = json!({ "name": "receive", "image": "etcd:typo", "state": pulls });
         for (status, expected) in [
             (json!({ "initContainerStatuses": [sidecar, receiver(false)[0]] }), Progress::Receives),
             (json!({ "phase": "Running", "containerStatuses": [sidecar, done] }), Progress::Done),
             (json!({ "phase": "Pending", "conditions": unscheduled }), waits(" (0/3 nodes)")),
             (json!({ "phase": "Pending" }), waits("")),
+            (json!({ "initContainerStatuses": [no_image] }), waits(" (etcd:typo cannot be pulled)")),
             (json!({ "phase": "Pending", "initContainerStatuses": receiver(false) }), Progress::Receives),
             (json!({ "phase": "Running", "initContainerStatuses": receiver(true) }), Progress::Restores),
             (json!({ "phase": "Succeeded", "initContainerStatuses": receiver(true) }), Progress::Done),

@@ -206,6 +206,7 @@ fn a_member_whose_pod_cannot_start_is_not_to_be_replaced() {
     });
     let help = world.plan().blocked[0].help.clone().expect("a way out");
     assert!(help.contains("orders-2: its image cannot be pulled") && !help.contains("--replace"), "{help}");
+    assert!(help.contains("correct or revert it"), "{help}");
 }
 
 #[test]
