@@ -24,12 +24,16 @@ use crate::{
     roster::Known,
 };
 
+const SHARE_NODES: &str = "unless nodes are added, `apply` stops at the first member without one. With `nodes = \
+                           \"preferred\"` under `[placement]`, members can share a node";
+
 /// Every check with its result. A failed one comes with a [`Blocked`], except that too
-/// few nodes or volumes for a growing stack are only a warning.
+/// few nodes or volumes for a growing stack are only a warning: an autoscaler may help.
 pub fn checks(
     given: Given<'_>,
     moves: &[Moved],
     recreated: &BTreeMap<ObjectKey, Recreated>,
+    warnings: &mut Vec<String>,
 ) -> (Vec<Check>, Vec<Blocked>) {
     let Given { desired, observed, .. } = given;
     let stateful_set = observed.live.objects.get(&desired.names.stateful_set());
@@ -54,10 +58,13 @@ pub fn checks(
         add(storage_class(given));
     }
     if creating || growing {
-        add(nodes(given));
+        let check = nodes(given);
+        warnings.extend((check.outcome == Outcome::Fail).then(|| format!("{}: {SHARE_NODES}", check.detail)));
+        add((check, None));
     }
-    if creating || growing || !replaced.is_empty() {
-        volumes(given).into_iter().for_each(|check| add((check, None)));
+    if let Some(check) = volumes(given).filter(|_| creating || growing || !replaced.is_empty()) {
+        warnings.extend((check.outcome == Outcome::Fail).then(|| check.detail.clone()));
+        add((check, None));
     }
     if !restarted.is_empty() {
         nowhere(given).into_iter().for_each(&mut add);
@@ -83,13 +90,6 @@ pub fn checks(
         blocked.extend(stops);
     }
     (checks, blocked)
-}
-
-/// Failed checks that do not block the plan: an autoscaler may help.
-pub fn warnings(checks: &[Check]) -> impl Iterator<Item = String> {
-    let failed = checks.iter().filter(|check| check.outcome == Outcome::Fail);
-    let of_room = failed.filter(|check| ["nodes", "volumes"].contains(&check.name.as_str()));
-    of_room.map(|check| check.detail.clone())
 }
 
 /// The voter that a step removes so that another takes its place.
@@ -188,25 +188,23 @@ fn storage_class(given: Given<'_>) -> (Check, Option<Blocked>) {
     (check(NAME, Outcome::Pass, detail), None)
 }
 
-/// Counts nodes, if they may be listed. Too few is only a warning: an autoscaler may add
-/// some.
-fn nodes(given: Given<'_>) -> (Check, Option<Blocked>) {
+/// Counts nodes, if they may be listed.
+fn nodes(given: Given<'_>) -> Check {
     let Given { desired, observed, .. } = given;
     let Lookup::Found(all) = &observed.live.nodes else {
-        return (check("nodes", Outcome::Unchecked, "not allowed to list nodes".to_owned()), None);
+        return check("nodes", Outcome::Unchecked, "not allowed to list nodes".to_owned());
     };
     let usable = all.iter().filter(|node| placement::closed(desired, node).is_none()).count();
     let members = usize::from(desired.stack.members);
     let detail = format!("{usable} of {} nodes accept pods", all.len());
     if desired.needs_a_node_each() && usable < members {
         let detail = format!("{detail}, but {members} members need one each");
-        return (check("nodes", Outcome::Fail, detail), None);
+        return check("nodes", Outcome::Fail, detail);
     }
-    (check("nodes", Outcome::Pass, detail), None)
+    check("nodes", Outcome::Pass, detail)
 }
 
-/// Counts volumes, if none are provisioned on demand. Too few is only a warning, as with
-/// nodes.
+/// Counts volumes, if none are provisioned on demand.
 fn volumes(given: Given<'_>) -> Option<Check> {
     const NAME: &str = "volumes";
     let Given { desired, observed, .. } = given;

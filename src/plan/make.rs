@@ -129,9 +129,8 @@ fn made(desired: &Desired, observed: &Observed, intent: &Intent, now: Timestamp,
     let mut checks = Vec::new();
     if !is_idle {
         let failed;
-        (checks, failed) = check::checks(given, &moves, &inputs.recreated);
+        (checks, failed) = check::checks(given, &moves, &inputs.recreated, &mut warnings);
         blocked.extend(failed);
-        warnings.extend(check::warnings(&checks));
     }
     changes_by_moves::tell(desired, live, &steps, &mut changes, &mut unchanged);
     let inventory = inventory::inventory(desired, live);

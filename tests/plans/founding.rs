@@ -214,6 +214,10 @@ fn what_could_not_be_read_is_never_taken_for_absent() {
 fn too_few_nodes_are_a_warning_because_an_autoscaler_may_add_some() {
     let desired = stack("[cluster]\nmembers = 5\n");
     let plan = plan(&desired, &empty(&desired), &Intent::default(), NOW);
-    assert_eq!(plan.warnings, ["3 of 3 nodes accept pods, but 5 members need one each"]);
+    let [warning] = &plan.warnings[..] else { panic!("{:?}", plan.warnings) };
+    assert!(
+        warning.starts_with("3 of 3 nodes accept pods, but 5 members need one each: unless"),
+        "{warning}"
+    );
     assert!(plan.is_applicable());
 }

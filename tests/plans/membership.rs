@@ -237,7 +237,11 @@ fn three_grow_to_five_one_after_the_other_and_need_a_node_each() {
         ]
     );
     assert!(plan.is_applicable());
-    assert_eq!(plan.warnings, ["3 of 3 nodes accept pods, but 5 members need one each"]);
+    let [warning] = &plan.warnings[..] else { panic!("{:?}", plan.warnings) };
+    assert!(
+        warning.starts_with("3 of 3 nodes accept pods, but 5 members need one each: unless"),
+        "{warning}"
+    );
 }
 
 #[test]
