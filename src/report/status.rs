@@ -11,7 +11,7 @@ use crate::{
     desired::Desired,
     member::{Alarm, Id, Role, quorum},
     object::{Kind, Named, ObjectKey},
-    observed::{EtcdReading, Journal, Live, Lookup, Members, Observed, Unread},
+    observed::{EtcdReading, Journal, Live, Lookup, Members, Observed, Unread, journal::Ending},
     plan::{self, Against, DATA_GONE, Drift, MISSING_RIGHTS, NO_QUORUM, Plan, days_left, recorded_cluster},
     roster::Roster,
     stack::parse_and_check,
@@ -301,7 +301,16 @@ fn problems(
             let stateful_set = observed.live.objects.get(&desired.names.stateful_set());
             let founded = recorded_cluster(desired, &observed.live);
             let known = stateful_set.is_some_and(|one| one.found().is_some()) || !matches!(founded, Ok(None));
-            (known && !desired.stack.hibernate).then(|| "it has no pods".to_owned()).into_iter().collect()
+            let last = observed.live.journal.found().and_then(|journal| journal.run.as_ref());
+            let destroyed =
+                last.filter(|run| run.finished_at.is_some() && run.intended.end == Some(Ending::Destroy));
+            let problem = destroyed.map_or("it has no pods".to_owned(), |run| {
+                format!(
+                    "it was destroyed by {}; `apply` brings it back with the claims that were kept",
+                    short_name(&run.who)
+                )
+            });
+            (known && !desired.stack.hibernate).then_some(problem).into_iter().collect()
         }
         // If no pod is running, there is nobody to ask.
         Members::Failed(_) if !members.is_empty() && members.iter().all(|one| one.healthy == Some(false)) => {

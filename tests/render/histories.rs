@@ -15,7 +15,7 @@ use crate::{NARROW, WIDE, fits, shows};
 const NOW: Timestamp = Timestamp::constant(1_800_000_000, 0);
 const RUNNER: &str = "ci@runner/4711.81523.3f2a-pid4026531836";
 
-fn run() -> Run {
+pub fn run() -> Run {
     Run {
         digest: "c04d5e77".repeat(8),
         actions: Vec::new(),

@@ -7,6 +7,7 @@ use etcdctl_stack::{
     member::{Alarm, Id, Member, Membership, Role, Status},
     observed::{
         EtcdReading, LeaseHolder, Live, Lookup, Members, Observed, Pod, Right, Target, Trouble, each_once,
+        journal::{Ending, Journal, Run},
     },
     plan::{Intent, plan},
     render,
@@ -443,6 +444,10 @@ fn pods_that_are_all_gone_are_a_cluster_that_is_down() {
         (told.state, told.cluster_id, told.problems, told.next),
         (State::Unhealthy, Some(CLUSTER), vec!["it has no pods".to_owned()], Some(Next::Plan))
     );
+    let mut run = Run { finished_at: Some(NOW), ..crate::histories::run() };
+    run.intended.end = Some(Ending::Destroy);
+    observed.live.journal = Lookup::Found(Journal { run: Some(run), ..Journal::default() });
+    assert!(self::told(&observed).problems[0].starts_with("it was destroyed by"));
 }
 
 #[test]
