@@ -128,11 +128,16 @@ pub fn of_a_run(plan: &Plan, made_namespace: bool, had: Option<&str>) -> String 
     let first = if made_namespace { "created the namespace; " } else { "" };
     let had = had.filter(|had| *had != plan.version);
     let version = had.map(|had| format!(", etcd {had} -> {}", plan.version)).unwrap_or_default();
-    format!("{first}{}{version}{}", in_numbers(plan), requested(&unfinished::asked_for(&plan.intended)))
+    let numbers = with_steps(plan, plan.steps.len() + usize::from(made_namespace));
+    format!("{first}{numbers}{version}{}", requested(&unfinished::asked_for(&plan.intended)))
 }
 
 /// A plan in numbers.
 pub fn in_numbers(plan: &Plan) -> String {
+    with_steps(plan, plan.steps.len())
+}
+
+fn with_steps(plan: &Plan, steps: usize) -> String {
     let Counts { create, change, recreate, release, delete } = plan.counts();
     let release = if release > 0 { format!("{release} to release, ") } else { String::new() };
     let recreate = if recreate > 0 { format!("{recreate} to recreate, ") } else { String::new() };
@@ -141,7 +146,7 @@ pub fn in_numbers(plan: &Plan) -> String {
         changes => format!("{}, ", count(changes, "access change")),
     };
     let (before, after) = (plan.voters.before, plan.voters.after);
-    let steps = count(plan.steps.len(), "step");
+    let steps = count(steps, "step");
     format!(
         "{create} to create, {change} to change, {recreate}{delete} to delete, {release}{access}{steps}, voters {before} -> {after}"
     )

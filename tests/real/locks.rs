@@ -34,6 +34,7 @@ fn past_applies_are_told_and_a_stuck_lock_is_freed_by_name_alone() {
     );
     let told = place.tool("history", &[]).expect(0).stdout;
     assert!(told.contains("finished") && told.contains("to create"), "{told}");
+    assert_eq!(told.matches(&format!(" {} steps", runs[0]["steps"]["all"])).count(), 2, "{told}");
 
     locked_by(&place, "ci@gone/7.1.elsewhere", 3600);
     let refused = place.tool("apply", &["--auto-approve"]).expect(6);
