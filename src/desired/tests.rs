@@ -13,6 +13,13 @@ fn stack(rest: &str) -> Stack {
 }
 
 #[test]
+fn no_empty_limits_are_sent() {
+    let set = desired(&stack("[resources]\nlimits = { memory = \"none\" }\n")).stateful_set;
+    let resources = &set.body["spec"]["template"]["spec"]["containers"][0]["resources"];
+    assert!(resources.get("requests").is_some() && resources.get("limits").is_none(), "{resources}");
+}
+
+#[test]
 fn scaling_renewing_and_labelling_change_nothing_that_would_restart_a_member() {
     let template = |rest: &str| desired(&stack(rest)).stateful_set.body["spec"]["template"].clone();
     let one = template("[cluster]\nmembers = 1\n");

@@ -44,6 +44,10 @@ pub fn etcd(stack: &Stack, names: &Names) -> Value {
         "terminationMessagePolicy": "FallbackToLogsOnError",
         "volumeMounts": mounts(stack, names),
     });
+    // The API server would drop it, which would look like the work of a webhook.
+    if stack.resources.limits.is_empty() {
+        container["resources"] = json!({ "requests": stack.resources.requests });
+    }
     if stack.probes.liveness && !is_old {
         // A serializable read, which succeeds without a quorum, so that a lost
         // quorum does not restart all members.
