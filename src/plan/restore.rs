@@ -222,7 +222,8 @@ pub fn to_know(live: &Live, roster: &Roster<'_>, restored: &Restored, saves: boo
         |known: &Known<'_>| Some(format!("; {} is at revision {}", known.name, known.answer()?.revision));
     Some(match &restored.source {
         Source::Survivors => format!(
-            "writes that only the lost members had are lost{}. What the remaining members have now stays on their \
+            "writes that only the lost members had are lost{}. The cluster gets a new ID, and its revision jumps \
+             ahead by at least a billion. What the remaining members have now stays on their \
              volumes, in the folder `{folder}`",
             roster.members().filter_map(revision).collect::<String>()
         ),
