@@ -149,6 +149,9 @@ async fn endpoints(
     for ordinal in ordinals.iter().copied() {
         let pod = names.pod(ordinal);
         let live = reader.pod(names, ordinal).await;
+        if live.is_absent() {
+            output.say(&format!("{} has no pod, so its endpoint does not answer", names.member(ordinal)));
+        }
         let live = live.found();
         let port = live.map_or(names.ports.client, |live| client_port(names, live));
         // Before the pod exists, the stack file says how it will start.
