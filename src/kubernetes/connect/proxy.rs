@@ -25,7 +25,7 @@ fn is_direct(server: &Uri, exempt: &str) -> bool {
     let host = server.host().unwrap_or_default().trim_matches(['[', ']']);
     let is_local = host == "localhost" || host.parse::<IpAddr>().is_ok_and(|address| address.is_loopback());
     let matcher = Matcher::builder().all("http://proxy").no(exempt.replace("*.", ".")).build();
-    is_local || exempt == "*" || matcher.intercept(server).is_none()
+    is_local || exempt.split(',').any(|one| one.trim() == "*") || matcher.intercept(server).is_none()
 }
 
 #[cfg(test)]
@@ -39,5 +39,6 @@ mod tests {
         };
         assert!(["127.0.0.1", "[::1]", "localhost", "api.corp.test", "10.1.2.3"].into_iter().all(direct));
         assert!(!["api.example.test", "192.0.2.1"].into_iter().any(direct));
+        assert!(is_direct(&"https://192.0.2.1".parse().unwrap(), "*,"));
     }
 }
