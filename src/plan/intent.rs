@@ -83,24 +83,41 @@ impl Intent {
             let run = run.into_iter().collect();
             typed.is_subset(&run).then(|| typed.len().cmp(&run.len()))
         }
-        let restore = match (&self.restore, run.restore.as_ref().map(|restored| &restored.source)) {
+        // Whoever adds an operation decides here how it is compared.
+        let Intent {
+            replace,
+            restart,
+            rotate,
+            retire,
+            remove,
+            take,
+            adopt,
+            end,
+            delete,
+            maintain,
+            restore,
+            skip_snapshot: _,
+            abandon,
+            verify: _,
+        } = self;
+        let restore = match (restore, run.restore.as_ref().map(|restored| &restored.source)) {
             (Some(typed), Some(source)) => typed.is(source).then_some(Ordering::Equal),
             (typed, source) => Some(typed.is_some().cmp(&source.is_some())),
         };
         let operations = [
-            order(&self.replace, run.replace.keys().cloned()),
-            order(&self.rotate, run.rotate.keys().copied()),
-            order(&self.remove, run.remove.iter().copied()),
-            order(&self.take, run.take.iter().cloned()),
-            order(&self.adopt, run.adopt.iter().map(|one| Named::from(&one.object))),
-            Some(self.restart.cmp(&!run.restart.is_empty())),
-            Some(self.retire.cmp(&run.retire.is_some())),
-            Some(self.maintain.cmp(&run.maintain)),
+            order(replace, run.replace.keys().cloned()),
+            order(rotate, run.rotate.keys().copied()),
+            order(remove, run.remove.iter().copied()),
+            order(take, run.take.iter().cloned()),
+            order(adopt, run.adopt.iter().map(|one| Named::from(&one.object))),
+            Some(restart.cmp(&!run.restart.is_empty())),
+            Some(retire.cmp(&run.retire.is_some())),
+            Some(maintain.cmp(&run.maintain)),
             restore,
         ];
-        let deletes_all = run.delete.keys().all(|key| self.delete.contains(&key.into()));
-        let ends_alike = !self.abandon || (self.end == run.end && deletes_all);
-        let is_allowed = |order: Ordering| if self.abandon { order.is_eq() } else { order.is_le() };
+        let deletes_all = run.delete.keys().all(|key| delete.contains(&key.into()));
+        let ends_alike = !*abandon || (*end == run.end && deletes_all);
+        let is_allowed = |order: Ordering| if *abandon { order.is_eq() } else { order.is_le() };
         ends_alike && operations.into_iter().all(|order| order.is_some_and(is_allowed))
     }
 }
