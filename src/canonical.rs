@@ -4,6 +4,14 @@
 use serde_json::Value;
 use sha2::{Digest as _, Sha256};
 
+/// A schema with the keys that say what kind of document it is at the top.
+pub fn head_first(schema: Value) -> Value {
+    let Value::Object(mut rest) = schema else { return schema };
+    let head: Vec<(String, Value)> =
+        ["$schema", "title", "description"].iter().filter_map(|key| rest.shift_remove_entry(*key)).collect();
+    Value::Object(head.into_iter().chain(rest).collect())
+}
+
 /// The value with the keys of every object sorted.
 pub fn canonical(value: &Value) -> Value {
     match value {

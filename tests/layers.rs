@@ -75,7 +75,7 @@ const WORDS_NAMED_BY: &[(&str, &[&str])] = &[
     ("crash_log", &[]),
     ("canonical", &[]),
     ("field", &["object"]),
-    ("stack", &["access", "quantity", "version", "field", "object", "options"]),
+    ("stack", &["access", "canonical", "quantity", "version", "field", "object", "options"]),
     ("etcd", &["access", "certificate", "member", "version"]),
     ("pki", &["canonical", "certificate"]),
 ];

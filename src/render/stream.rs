@@ -212,7 +212,7 @@ pub fn events_schema() -> Value {
         }
         line["properties"]["@stack"] = json!({ "description": "The stack that the line belongs to, if several stacks are applied.", "type": "string" });
     }
-    json::with_head(schema)
+    crate::canonical::head_first(schema)
 }
 
 /// The first line of a stream.

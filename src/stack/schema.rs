@@ -36,15 +36,7 @@ pub fn schema() -> Value {
         .into_generator()
         .into_root_schema_for::<StackFile>()
         .to_value();
-    head_first(schema)
-}
-
-/// Moves what says which kind of document this is to the top.
-fn head_first(schema: Value) -> Value {
-    let Value::Object(mut rest) = schema else { return schema };
-    let head: Vec<(String, Value)> =
-        ["$schema", "title", "description"].iter().filter_map(|key| rest.shift_remove_entry(*key)).collect();
-    Value::Object(head.into_iter().chain(rest).collect())
+    crate::canonical::head_first(schema)
 }
 
 fn without_null(schema: &mut Schema) {
