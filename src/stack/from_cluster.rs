@@ -147,7 +147,8 @@ fn storage(theirs: &Theirs) -> Vec<Row> {
     let template = theirs.stateful_set.body.pointer("/spec/volumeClaimTemplates/0/spec");
     let class = template.and_then(|claim| claim["storageClassName"].as_str());
     let class = class.map(|class| row("class", quoted(class), "as before"));
-    let size = theirs.volumes.map(|size| row("size", quoted(&size.to_string()), "of the existing volumes"));
+    let size =
+        theirs.volumes.map(|size| row("size", quoted(&size.to_string()), "as the existing claims request"));
     size.into_iter().chain(class).collect()
 }
 

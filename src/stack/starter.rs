@@ -6,6 +6,7 @@ pub fn starter(name: &str) -> String {
 }
 
 const STARTER: &str = r#"#:schema ./stack.schema.json
+# For completion in your editor: etcdctl-stack schema > stack.schema.json
 
 [stack]
 name = "NAME"
