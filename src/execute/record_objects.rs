@@ -12,7 +12,8 @@ impl<W: World> Run<'_, W> {
     /// by the next run, the stack file may no longer name them.
     pub(super) async fn write_what_was_made(&mut self, step: &Step) -> Result<(), Halt> {
         let mut news = false;
-        for key in step.actions.iter().filter_map(made) {
+        let made: Vec<&ObjectKey> = step.actions.iter().filter_map(|action| self.made(action)).collect();
+        for key in made {
             let found = self.look(key).await?;
             let is_ours = |found: &Object| match key.kind {
                 Kind::Namespace => true,
@@ -28,7 +29,7 @@ impl<W: World> Run<'_, W> {
     /// Records that an object is about to be recreated after this run deleted it: the
     /// journal only has its old uid, which would not identify the new one.
     pub(super) async fn announce(&mut self, action: &Action) -> Result<(), Halt> {
-        match made(action) {
+        match self.made(action) {
             Some(key) if !self.journal.inventory.has(key) => {
                 self.journal.inventory.announce(key);
                 self.write_down().await
@@ -36,15 +37,15 @@ impl<W: World> Run<'_, W> {
             _ => Ok(()),
         }
     }
-}
 
-/// The object that an action creates if it does not exist, or adopts.
-fn made(action: &Action) -> Option<&ObjectKey> {
-    match action {
-        Action::CreateNamespace { object }
-        | Action::Apply { object, .. }
-        | Action::Issue { object, .. }
-        | Action::Adopt { object, .. } => Some(&object.key),
-        _ => None,
+    /// The object that an action creates if it does not exist, or adopts. Claims are not among them.
+    fn made<'a>(&self, action: &'a Action) -> Option<&'a ObjectKey> {
+        match action {
+            Action::CreateNamespace { object }
+            | Action::Apply { object, .. }
+            | Action::Issue { object, .. }
+            | Action::Adopt { object, .. } => Some(&object.key).filter(|key| self.names.may_make(key)),
+            _ => None,
+        }
     }
 }

@@ -110,6 +110,8 @@ fn a_cluster_goes_back_to_a_snapshot_and_returns() {
     killed_on_the_way(&place, &["--restore", "previous"]);
     place.is_settled(3);
     assert_eq!(has(&place, "key"), "new");
+    let journal = place.get("configmap", &format!("{}-journal", place.name)).to_string();
+    assert!(!journal.contains("PersistentVolumeClaim/"), "{journal}");
 
     // One flipped byte is found before anything begins.
     let mut bytes = fs::read(&file).expect("the snapshot");
