@@ -29,7 +29,7 @@ use tokio::io::{AsyncRead, AsyncWrite};
 pub use change::Change;
 pub use channel::CONNECT_TIMEOUT;
 pub use client::Client;
-pub use error::Error;
+pub use error::{Error, NO_USER};
 pub use receiver::send_snapshot;
 pub use snapshot::{SILENCE, Snapshot, TRAILER};
 pub use tls::{Hello, hello};

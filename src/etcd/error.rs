@@ -18,6 +18,8 @@ use tonic::{Code, ConnectError, Status, TimeoutExpired};
 
 use super::channel::{CONNECT_TIMEOUT, DialFailed};
 
+/// Why a member with auth enabled refuses a client that shows neither certificate nor password.
+pub const NO_USER: &str = "user name is empty";
 /// The error for a missed deadline where its length is not known.
 const NO_ANSWER: &str = "no answer within the deadline";
 /// Restarted without a quorum, a member accepts TCP and never answers TLS.
@@ -189,9 +191,9 @@ fn known(text: &str) -> Option<Error> {
         "mvcc: database space exceeded" => Error::NoSpace,
         "corrupt cluster" => Error::Corrupt,
         "cluster ID mismatch" => Error::ClusterIdMismatch,
-        "authentication failed, invalid user ID or password"
-        | "user name is empty"
-        | "revision of auth store is old" => Error::Refused(text.to_owned()),
+        "authentication failed, invalid user ID or password" | NO_USER | "revision of auth store is old" => {
+            Error::Refused(text.to_owned())
+        }
         // In 3.5, some errors come directly from the auth store, and their code
         // means nothing.
         _ if let Some(reason) = text.strip_prefix("auth: ") => Error::Refused(reason.to_owned()),

@@ -1,7 +1,8 @@
 //! What is still missing for each kind of wait.
 
-use super::{Halt, Run, World};
+use super::{Failure, Halt, Run, World};
 use crate::{
+    etcd::NO_USER,
     member::{Member, Membership, Role, Status, complaint},
     observed::Pod,
     plan::Wait,
@@ -35,8 +36,12 @@ impl<W: World> Run<'_, W> {
     /// Clients can only connect once the pod is Ready.
     async fn not_founded(&mut self, ordinal: usize) -> Result<Option<String>, Halt> {
         let name = self.names.member(ordinal);
-        let Ok(status) = self.world.status(ordinal).await else {
-            return Ok(Some(format!("{name} to answer")));
+        let status = match self.world.status(ordinal).await {
+            Ok(status) => status,
+            Err(Failure::Refused(reason)) if reason.contains(NO_USER) => {
+                return self.locked_out(ordinal).await;
+            }
+            Err(_) => return Ok(Some(format!("{name} to answer"))),
         };
         // A snapshot includes the alarms of its cluster, and etcd never clears one.
         if status.repeats_alarms() {
@@ -50,6 +55,19 @@ impl<W: World> Run<'_, W> {
             return Ok(Some(format!("{name} to become the leader")));
         }
         self.not_ready(ordinal).await
+    }
+
+    /// The first member has data with auth enabled, but does not ask who this tool is. A newer
+    /// template may correct that.
+    async fn locked_out(&mut self, ordinal: usize) -> Result<Option<String>, Halt> {
+        let name = self.names.member(ordinal);
+        match self.pod(ordinal).await?.filter(|pod| !pod.terminating) {
+            Some(pod) if self.is_current_or_delete(ordinal, &pod).await? => Err(Halt::because(format!(
+                "the data of {name} came with auth enabled, so members must check certificates: under \
+                 `[tls.client]`, set `mode = \"mutual\"`, and apply again"
+            ))),
+            _ => Ok(Some(format!("{name} to start from the new template"))),
+        }
     }
 
     async fn not_ready(&mut self, ordinal: usize) -> Result<Option<String>, Halt> {
@@ -181,7 +199,7 @@ impl<W: World> Run<'_, W> {
     }
 
     /// The status of the voter that returned the list.
-    async fn ask_again(&mut self) -> Option<Result<Status, super::Failure>> {
+    async fn ask_again(&mut self) -> Option<Result<Status, Failure>> {
         Some(self.world.status(self.answered?).await)
     }
 
@@ -271,6 +289,20 @@ mod tests {
         fake.raise(2, "CORRUPT");
         let ended = fake.run(async |run| run.lacks(&Wait::Founded { ordinal: 0 }).await);
         assert!(format!("{ended:?}").contains("alarm disarm"), "{ended:?}");
+    }
+
+    #[test]
+    fn auth_that_came_with_a_snapshot_is_named_and_a_newer_template_is_tried() {
+        let fake = Fake::of(1);
+        fake.state().wants_a_user = true;
+        let lacks = || fake.run(async |run| run.lacks(&Wait::Founded { ordinal: 0 }).await);
+        let status = json!({ "observedGeneration": 2, "updateRevision": "new" });
+        fake.state().set = json!({ "metadata": { "generation": 2 }, "status": status });
+        fake.state().pods.get_mut(&0).unwrap().revision = Some("new".into());
+        assert!(format!("{:?}", lacks()).contains("came with auth enabled"));
+        fake.state().pods.get_mut(&0).unwrap().revision = Some("old".into());
+        assert!(lacks().is_ok());
+        assert_eq!(fake.state().log, ["delete orders-0"]);
     }
 
     type Change = dyn Fn(&mut State);

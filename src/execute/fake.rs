@@ -45,6 +45,8 @@ pub struct State {
     pub hashes: BTreeMap<usize, DataHash>,
     /// Members that answer this tool but are cut off from the others.
     pub apart: BTreeSet<usize>,
+    /// Whether auth is enabled, and members do not know who asks.
+    pub wants_a_user: bool,
     /// Members that refuse to change the member list.
     pub refusing: BTreeSet<usize>,
     /// How many entries a lagging member applies in a tenth of a second.
@@ -366,6 +368,9 @@ impl World for Fake {
     }
 
     async fn status(&self, ordinal: usize) -> Result<Status, Failure> {
+        if self.state().wants_a_user {
+            return Err(crate::etcd::Error::Refused(crate::etcd::NO_USER.to_owned()).into());
+        }
         let status = self.state().statuses.get(&ordinal).cloned();
         status.ok_or_else(|| Failure::NotNow("connection refused".into()))
     }

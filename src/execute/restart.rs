@@ -188,15 +188,21 @@ impl<W: World> Run<'_, W> {
     pub(super) async fn take_up_template(&mut self, ordinal: usize) -> Result<(), Halt> {
         let Some(pod) = self.pod(ordinal).await? else { return Ok(()) };
         let is_pending = pod.phase == "Pending" && !pod.terminating;
-        if !(is_pending || has_ended(&pod)) {
-            return Ok(());
+        if is_pending || has_ended(&pod) {
+            self.is_current_or_delete(ordinal, &pod).await?;
         }
+        Ok(())
+    }
+
+    /// Whether a pod is known to have the current template. One with an older template is deleted.
+    pub(super) async fn is_current_or_delete(&mut self, ordinal: usize, pod: &Pod) -> Result<bool, Halt> {
         let Template { settled, revision } = self.template().await?;
-        if settled && revision.is_some() && pod.revision != revision {
+        let is_outdated = revision.is_some() && pod.revision != revision;
+        if settled && is_outdated {
             self.say(format!("{} to start from the new template", pod.name));
             self.delete(&self.names.pod(ordinal), &pod.uid).await?;
         }
-        Ok(())
+        Ok(settled && !is_outdated)
     }
 
     /// Deletes the pod of a member that has never started and whose process has ended: it
