@@ -305,6 +305,11 @@ pub struct SecretVersion {
     pub version: String,
 }
 
+impl SecretVersion {
+    /// For a user whose password came with a snapshot, if it has one at all.
+    pub const UNKNOWN: Self = SecretVersion { uid: String::new(), version: String::new() };
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -184,6 +184,14 @@ pub struct Password {
     pub secret: SecretVersion,
     /// Whether there is a password in it.
     pub is_set: bool,
+    /// Whether it is longer than [`Password::LONGEST`].
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_too_long: bool,
+}
+
+impl Password {
+    /// The most bytes that etcd accepts, because it hashes passwords with bcrypt.
+    pub const LONGEST: usize = 72;
 }
 
 /// A member's pod.

@@ -32,14 +32,16 @@ impl<W: World> Run<'_, W> {
 
     async fn record_access(&mut self, change: &Change, password: Option<&SecretVersion>) -> Result<(), Halt> {
         let before = self.journal.auth.clone();
-        let Made { enabled, roles, users } = &mut self.journal.auth;
+        let Made { enabled, roles, users, had_password } = &mut self.journal.auth;
         match change {
             Change::AddRole { role } => drop(roles.insert(role.clone())),
             Change::DeleteRole { role } => drop(roles.remove(role)),
             Change::AddUser { user, .. } | Change::ChangePassword { user, .. } => {
                 users.insert(user.clone(), password.cloned());
             }
-            Change::DeleteUser { user } => drop(users.remove(user)),
+            Change::DeleteUser { user } => {
+                had_password.extend(users.remove(user).flatten().map(|_| user.clone()))
+            }
             Change::Enable => *enabled = true,
             Change::Disable => *enabled = false,
             Change::Grant { .. }

@@ -108,7 +108,8 @@ pub fn password(body: &Value) -> (Password, Option<String>) {
     let password = values(body).remove("password").and_then(|password| String::from_utf8(password).ok());
     let password = password.filter(|password| !password.is_empty());
     let secret = SecretVersion { uid: metadata("uid"), version: metadata("resourceVersion") };
-    (Password { secret, is_set: password.is_some() }, password)
+    let is_too_long = password.as_ref().is_some_and(|password| password.len() > Password::LONGEST);
+    (Password { secret, is_set: password.is_some(), is_too_long }, password)
 }
 
 /// The body of an apply that only succeeds at this version of the live object. A

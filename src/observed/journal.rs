@@ -51,7 +51,7 @@ pub struct Journal {
     /// longer asks for.
     pub inventory: Inventory,
     /// What runs have made of etcd's own users and roles.
-    #[serde(default, skip_serializing_if = "Made::is_nothing")]
+    #[serde(default, skip_serializing_if = "Made::is_empty")]
     pub auth: Made,
     /// The folder with this cluster's data; `None` if it never had another one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -86,12 +86,20 @@ pub struct Made {
     /// Users, each with the Secret that its password was read from. Another version of
     /// the Secret means another password.
     pub users: BTreeMap<String, Option<SecretVersion>>,
+    /// Users that had a password when they were deleted or recreated: a snapshot may still have it.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub had_password: BTreeSet<String>,
 }
 
 impl Made {
+    /// Whether there is nothing to record.
+    pub fn is_empty(&self) -> bool {
+        *self == Made::default()
+    }
+
     /// Whether no run has made anything that is still there.
     pub fn is_nothing(&self) -> bool {
-        *self == Made::default()
+        !self.enabled && self.roles.is_empty() && self.users.is_empty()
     }
 }
 

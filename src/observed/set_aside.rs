@@ -34,7 +34,7 @@ pub struct SetAside {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub version: Option<String>,
     /// Its users and roles that runs have made.
-    #[serde(default, skip_serializing_if = "Made::is_nothing")]
+    #[serde(default, skip_serializing_if = "Made::is_empty")]
     pub auth: Made,
 }
 
@@ -83,10 +83,11 @@ impl Journal {
     }
 }
 
-/// The same users. A snapshot may have older passwords of theirs, so each is set again.
+/// The same users. In a snapshot, each one that ever had a password may have any, or none.
 fn with_any_password(mut auth: Made) -> Made {
-    let known = auth.users.values_mut().flatten();
-    known.for_each(|secret| *secret = SecretVersion { uid: String::new(), version: String::new() });
+    let users = auth.users.iter_mut();
+    let in_doubt = users.filter(|(name, secret)| secret.is_some() || auth.had_password.contains(*name));
+    in_doubt.for_each(|(_, secret)| *secret = Some(SecretVersion::UNKNOWN));
     auth
 }
 

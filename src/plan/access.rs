@@ -1,8 +1,8 @@
 //! etcd's own users and roles: the wanted ones compared with those that are there.
 //!
 //! No client may lose access that it keeps. So whatever gives access comes first, and
-//! whatever takes it away comes last. In between, auth is enabled and every member
-//! restarts, because watches that are already open are never checked.
+//! whatever takes it away comes last. Auth is only enabled once all of that is done. Then
+//! every member restarts, because watches that are already open are never checked.
 //!
 //! Roles and users that no run has created belong to others and are kept.
 
@@ -19,7 +19,7 @@ use crate::{
     certificate::Side,
     desired::Desired,
     object::{Kind, Named},
-    observed::{EtcdReading, Journal, Lookup, Members, Observed, Password, Pod, Unread, journal::Made},
+    observed::{EtcdReading, Journal, Live, Lookup, Members, Observed, Password, Pod, Unread, journal::Made},
 };
 
 /// What happens to a role, to a user, or to auth itself.
@@ -60,7 +60,7 @@ impl fmt::Display for Subject {
 pub struct Changes {
     /// Each of them, for people.
     pub shown: Vec<AccessChange>,
-    /// Gives access, then enables or disables auth.
+    /// Gives access, then enables or disables auth. Before auth is enabled, it also takes access away.
     pub gives: Vec<Step>,
     /// Takes access away.
     pub takes: Vec<Step>,
@@ -95,19 +95,39 @@ pub fn changes(desired: &Desired, observed: &Observed, intent: &Intent, founded:
             let parts = Compared { wanted: &wanted, there: &there, made: &made, delete: &intent.delete };
             let parts = parts.parts(&observed.live.passwords, &mut changes);
             let serves = observed.live.object(&desired.names.client_service()).is_some();
-            changes.switch(&wanted, &there, &made, journal, serves);
-            let revokes = parts.iter().any(|(_, parts)| !parts.takes.is_empty() || parts.password.is_some());
+            let enable = changes.switch(&wanted, &there, &made, journal, serves);
+            let revokes = parts.iter().any(|(_, parts)| parts.revokes());
             if revokes && there.enabled && (enables || !made.enabled) {
                 let warning = "watches that are already open keep their access: to end them, run \
                                `apply --restart` afterwards";
                 changes.warnings.push(warning.to_owned());
             }
-            changes.steps(parts);
+            changes.warnings.extend(planted(&wanted, &there, &made).filter(|_| enable.is_some() && serves));
+            changes.steps(parts, enable);
         }
         Ok(None) => changes.later = true,
         Err(unread) => changes.unread.push(unread),
     }
     changes
+}
+
+/// Whether the stack file names users and roles, or runs have created any.
+pub fn is_managed(desired: &Desired, live: &Live) -> bool {
+    desired.stack.auth.is_some() || live.journal.found().is_some_and(|journal| !journal.auth.is_nothing())
+}
+
+/// Warns that users which runs have created may not be as they were left.
+fn planted(wanted: &Auth, there: &Auth, made: &Made) -> Option<String> {
+    let kept =
+        wanted.users.keys().filter(|name| there.users.contains_key(*name) && made.users.contains_key(*name));
+    let names: Vec<String> = kept.map(|name| format!("`{name}`")).collect();
+    (!names.is_empty()).then(|| {
+        format!(
+            "while auth is disabled, any client can set a password for {}, and it would stay valid: if you \
+             can't rule that out, run `etcdctl user delete NAME` for each first",
+            names.join(", ")
+        )
+    })
 }
 
 /// Users and roles as they are; `None` if etcd cannot be asked yet: no member runs, there is
@@ -159,6 +179,15 @@ struct Parts {
     takes: Vec<Action>,
     costs: Vec<Cost>,
     words: Vec<String>,
+}
+
+impl Parts {
+    /// Whether a client may lose access, also because its user is recreated.
+    fn revokes(&self) -> bool {
+        let deletes =
+            |action: &Action| matches!(action, Action::ChangeAuth { change: Change::DeleteUser { .. }, .. });
+        !self.takes.is_empty() || self.password.is_some() || self.gives.iter().any(deletes)
+    }
 }
 
 fn action(change: Change) -> Action {
@@ -290,15 +319,19 @@ fn user(
     let user = || name.to_owned();
     let secret = wanted.password_secret.as_ref();
     let had_password = known.is_some_and(Option::is_some);
-    let kept = has.filter(|_| had_password == secret.is_some());
+    let may_stay = has.filter(|_| had_password == secret.is_some());
     let now =
-        secret.and_then(|secret| changes.password(name, secret, passwords.get(secret)?, kept.is_some()));
+        secret.and_then(|secret| changes.password(name, secret, passwords.get(secret)?, may_stay.is_some()));
+    // etcd reports success for changing the password of a user that has none, but changes nothing.
+    let is_restored = known == Some(&Some(SecretVersion::UNKNOWN));
+    let kept = may_stay.filter(|_| !is_restored || now.is_none());
     let mut parts = Parts::default();
     if kept.is_none() {
         if let Some(has) = has {
             parts.gives.push(action(Change::DeleteUser { user: user() }));
-            let how = if had_password { "without a password" } else { "with a password" };
-            parts.words.push(format!("recreated {how}: its clients are briefly refused"));
+            let how = if secret.is_some() { "with a password" } else { "without a password" };
+            let why = if is_restored { ", because the snapshot may have a different one" } else { "" };
+            parts.words.push(format!("recreated {how}{why}: its clients are briefly refused"));
             parts.words.extend(has.roles.difference(&wanted.roles).map(|role| format!("- role {role}")));
         }
         let change = Change::AddUser { user: user(), password_secret: secret.cloned() };
@@ -341,7 +374,10 @@ impl Changes {
         exists: bool,
     ) -> Option<SecretVersion> {
         let lacks = match secret {
-            Lookup::Found(Password { is_set: true, secret }) => return Some(secret.clone()),
+            Lookup::Found(Password { is_too_long: true, .. }) => {
+                &format!("has a password of more than {} bytes, which etcd refuses", Password::LONGEST)
+            }
+            Lookup::Found(Password { is_set: true, secret, .. }) => return Some(secret.clone()),
             Lookup::Failed(reason) => {
                 self.unread.push(Unread::read(format!("`Secret/{name}`"), reason));
                 return None;
@@ -369,21 +405,29 @@ impl Changes {
         self.shown.push(AccessChange { of: Subject::Auth, verb, detail: vec![detail.to_owned()] });
     }
 
-    /// Enables or disables auth. If others enabled it, it stays enabled. `serves` says whether
-    /// clients can have watches open.
-    fn switch(&mut self, wanted: &Auth, there: &Auth, made: &Made, journal: Option<&Journal>, serves: bool) {
+    /// Disables auth, or returns the step that enables it. If others enabled it, it stays enabled.
+    /// `serves` says whether clients can have watches open.
+    fn switch(
+        &mut self,
+        wanted: &Auth,
+        there: &Auth,
+        made: &Made,
+        journal: Option<&Journal>,
+        serves: bool,
+    ) -> Option<Step> {
         match (there.enabled, wanted.enabled) {
             (false, true) => {
                 let finished = journal.and_then(Journal::unfinished).is_none();
-                self.enable(serves, made.enabled && finished);
+                return Some(self.enable(serves, made.enabled && finished));
             }
             (true, false) if made.enabled => self.disable(),
             (true, false) => self.show(None, "enabled by others: it stays enabled"),
             (true, true) | (false, false) => {}
         }
+        None
     }
 
-    fn enable(&mut self, serves: bool, was_disabled: bool) {
+    fn enable(&mut self, serves: bool, was_disabled: bool) -> Step {
         if was_disabled {
             let warning = "auth was disabled since the last apply: until it is enabled again, every client with a \
                            certificate can read and write everything";
@@ -393,7 +437,7 @@ impl Changes {
         let restarts = "; all members restart, because etcd never checks watches that are already open";
         self.show(Some(Verb::Update), &format!("off -> on{}", if serves { restarts } else { "" }));
         let title = "enable auth: clients without a user are refused from now on";
-        self.gives.push(Step::new(title, vec![action(Change::Enable)]));
+        Step::new(title, vec![action(Change::Enable)])
     }
 
     fn disable(&mut self) {
@@ -405,8 +449,8 @@ impl Changes {
         self.gives.push(Step::new(title, vec![action(Change::Disable)]));
     }
 
-    /// Turns the changes into steps, around the one that enables or disables auth.
-    fn steps(&mut self, parts: Vec<(Subject, Parts)>) {
+    /// Turns the changes into steps, around the one that disables auth, or before the one that enables it.
+    fn steps(&mut self, parts: Vec<(Subject, Parts)>, enable: Option<Step>) {
         let titled = |verb: &str, subjects: Vec<&Subject>| {
             let names: Vec<String> = subjects.into_iter().map(Subject::to_string).collect();
             format!("{verb} {}", names.join(", "))
@@ -428,6 +472,11 @@ impl Changes {
             let costs = takes.iter().flat_map(|(_, parts)| parts.costs.clone()).collect();
             let title = titled("revoke access:", takes.iter().map(|(of, _)| of).collect());
             self.takes.push(Step { costs, ..Step::new(title, actions) });
+        }
+        // Otherwise watches would reconnect after the restarts with the access that is to be revoked.
+        if let Some(enable) = enable {
+            self.gives.append(&mut self.takes);
+            self.gives.push(enable);
         }
     }
 }

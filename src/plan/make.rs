@@ -86,7 +86,7 @@ fn made(desired: &Desired, observed: &Observed, intent: &Intent, now: Timestamp,
     let founded = restore.is_none() && !matches!(recorded, Ok(None));
     // Who may do what comes with the data.
     let access = match restore.is_some() || live.is_restored() && !founded {
-        true => access::Changes { later: desired.stack.auth.is_some(), ..access::Changes::default() },
+        true => access::Changes { later: access::is_managed(desired, live), ..access::Changes::default() },
         false => access::changes(desired, observed, intent, founded),
     };
     if access.restarts {

@@ -5,7 +5,8 @@
 //! template, which takes effect only at a restart; the bootstrap; the client Service once
 //! the cluster is sealed, so that no client writes to a cluster whose founder could still
 //! be replaced by an empty one; then one member after another. Access to etcd is granted
-//! before clients can connect, or else first, and revoked once the members are as wanted.
+//! before clients can connect, or else first, and revoked once the members are as wanted,
+//! or before auth is enabled.
 //! The disruption budget is raised before members join and lowered after they have left.
 //! What the stack file no longer names is deleted last.
 

@@ -29,7 +29,7 @@ pub struct Past {
     place: Option<DataPlace>,
     members: BTreeMap<String, RecordedMember>,
     inventory: Inventory,
-    #[serde(default, skip_serializing_if = "Made::is_nothing")]
+    #[serde(default, skip_serializing_if = "Made::is_empty")]
     auth: Made,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     folder: Option<String>,

@@ -11,7 +11,10 @@ use crate::{
     desired::Desired,
     member::{Alarm, Id, Role, quorum},
     object::{Kind, Named, ObjectKey},
-    observed::{EtcdReading, Journal, Live, Lookup, Members, Observed, Unread, journal::Ending},
+    observed::{
+        EtcdReading, Journal, Live, Lookup, Members, Observed, Unread,
+        journal::{Ending, Run},
+    },
     plan::{self, Against, DATA_GONE, Drift, MISSING_RIGHTS, NO_QUORUM, Plan, days_left, recorded_cluster},
     roster::Roster,
     stack::parse_and_check,
@@ -335,9 +338,10 @@ fn not_listed(desired: &Desired, observed: &Observed, roster: &Roster<'_>) -> Op
 /// Someone disabled auth, which no client notices.
 fn without_auth(desired: &Desired, observed: &Observed, reading: &EtcdReading) -> Option<String> {
     let wanted = desired.stack.auth.as_ref().is_some_and(|auth| auth.enabled);
-    let was_on = observed.live.journal.found().is_some_and(|journal| journal.auth.enabled);
+    let was_applied = |run: &Run| run.finished_at.is_some() && is_applied(desired, run);
+    let was_on = |journal: &Journal| journal.auth.enabled || journal.run.as_ref().is_some_and(was_applied);
     let is_off = reading.auth.found().is_some_and(|auth| !auth.enabled);
-    (wanted && was_on && is_off).then(|| {
+    (wanted && is_off && observed.live.journal.found().is_some_and(was_on)).then(|| {
         "auth was disabled since the last apply: every client with a certificate can read and write everything"
             .to_owned()
     })
@@ -425,9 +429,13 @@ fn changed_by_others(desired: &Desired, observed: &Observed) -> Option<(Drift, u
     let drift = plan::drift(desired, observed, since);
     // If the file has changed since then, the difference is no drift, but looks like
     // a field that someone removed.
-    let is_applied = parse_and_check("applied", &run.stack).is_ok_and(|one| one.stack == desired.stack);
-    let count = if is_applied { drift.count() } else { drift.by_others() };
+    let count = if is_applied(desired, run) { drift.count() } else { drift.by_others() };
     Some((drift, count))
+}
+
+/// Whether a run applied the stack file as it is now.
+fn is_applied(desired: &Desired, run: &Run) -> bool {
+    parse_and_check("applied", &run.stack).is_ok_and(|one| one.stack == desired.stack)
 }
 
 fn pending(plan: &Plan, unread: &[String]) -> Pending {

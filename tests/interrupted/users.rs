@@ -17,7 +17,11 @@ const KEYS: [(&[u8], Access); 2] = [(b"keys/1", Access::Write), (b"b", Access::R
 
 /// A version of a password's Secret.
 pub fn password(version: &str) -> Password {
-    Password { secret: SecretVersion { uid: "s".into(), version: version.into() }, is_set: true }
+    Password {
+        secret: SecretVersion { uid: "s".into(), version: version.into() },
+        is_set: true,
+        is_too_long: false,
+    }
 }
 
 fn refused(reason: &str) -> Failure {

@@ -7,7 +7,10 @@ use etcdctl_stack::{
     access::{Access, Auth, Change, Keys, ROOT, SecretVersion, User},
     certificate::Side,
     object::{Kind, Named},
-    observed::{Lookup, Members, Password, journal::Made},
+    observed::{
+        Lookup, Members, Password, SetAside,
+        journal::{Made, Run},
+    },
     plan::{AccessChange, Action, Cost, Plan, Subject, Verb, drift},
     report::status,
 };
@@ -32,7 +35,11 @@ password_secret = "legacy-etcd"
 "#;
 
 fn password(version: &str) -> Password {
-    Password { secret: SecretVersion { uid: "u".into(), version: version.into() }, is_set: true }
+    Password {
+        secret: SecretVersion { uid: "u".into(), version: version.into() },
+        is_set: true,
+        is_too_long: false,
+    }
 }
 
 /// A running cluster that has no users yet, with a stack file that wants some.
@@ -63,6 +70,7 @@ fn after(rest: &str) -> World {
         enabled: true,
         roles: there.roles.keys().cloned().collect(),
         users: there.users.keys().map(made).collect(),
+        ..Made::default()
     };
     world.reading().auth = Lookup::Found(there);
     world
@@ -220,6 +228,49 @@ fn a_user_that_gets_a_password_or_loses_it_is_created_again() {
 }
 
 #[test]
+fn a_restore_leaves_no_user_with_a_password_from_the_snapshot() {
+    let mut world = after(ORDERS);
+    let journal = world.journal();
+    journal.auth.had_password.insert("app".into());
+    journal.set_aside.insert("new".into(), SetAside { is_new: true, ..SetAside::default() });
+    let mut restored = journal.clone();
+    restored.use_folder("new");
+    (journal.auth, journal.set_aside) = (restored.auth, BTreeMap::new());
+    let plan = world.plan();
+    let deleted: Vec<String> = changes(&plan).into_iter().filter(|one| one.starts_with("delete")).collect();
+    assert_eq!(deleted, ["delete user app", "delete user legacy"]);
+    assert!(shown(&plan).iter().all(|one| one.2.contains("the snapshot may have")), "{:?}", shown(&plan));
+}
+
+#[test]
+fn no_user_is_deleted_for_a_password_that_etcd_would_refuse() {
+    let plan = |stack: &str| {
+        let mut world = after(stack);
+        let long = Password { is_too_long: true, ..password("2") };
+        world.live.passwords.insert("legacy-etcd".into(), Lookup::Found(long));
+        world.plan()
+    };
+    let gets =
+        ORDERS.replace("name = \"app\"\nroles", "name = \"app\"\npassword_secret = \"legacy-etcd\"\nroles");
+    assert_eq!(codes(&plan(&gets)), ["plan::no_password"]);
+    assert!(plan(ORDERS).is_empty() && plan(ORDERS).warnings.concat().contains("more than 72 bytes"));
+}
+
+#[test]
+fn access_is_revoked_before_auth_is_enabled() {
+    let mut world = after(&ORDERS.replace("orders/", "orders/eu/"));
+    there(&mut world).enabled = false;
+    let plan = world.plan();
+    assert_eq!(changes(&plan).last().map(String::as_str), Some("enable auth"), "{:?}", changes(&plan));
+}
+
+#[test]
+fn recreating_a_user_warns_about_open_watches() {
+    let plan = after(&ORDERS.replace("password_secret = \"legacy-etcd\"\n", "")).plan();
+    assert!(plan.warnings.concat().contains("watches that are already open"), "{:?}", plan.warnings);
+}
+
+#[test]
 fn a_user_without_its_password_blocks_the_plan() {
     let mut world = before(ORDERS);
     let reason =
@@ -306,11 +357,18 @@ fn auth_that_others_disabled_is_enabled_again_with_a_warning() {
     let plan = world.plan();
     assert_eq!((changes(&plan), plan.restarts().len()), (vec!["enable auth".to_owned()], 3));
     assert!(plan.warnings[0].starts_with("auth was disabled since the last apply"), "{:?}", plan.warnings);
+    assert!(plan.warnings.concat().contains("a password for `app`, `legacy`, `root`"), "{:?}", plan.warnings);
     let drift = drift(&world.desired, &world.observed(), NOW);
     assert_eq!(drift.access.iter().map(|one| &one.of).collect::<Vec<_>>(), [&Subject::Auth]);
     assert_eq!(drift.count(), 1);
     let told = status::of(&plan, &world.desired, &world.observed(), NOW);
     assert_eq!((told.auth, told.healthy, told.problems.len()), (Some(false), Some(false), 1));
+    // The same if it was enabled before the cluster was adopted.
+    let stack = format!("[stack]\nname = \"orders\"\nnamespace = \"etcd-orders\"\n{ORDERS}");
+    world.journal().auth.enabled = false;
+    world.journal().run =
+        Some(Run { stack, finished_at: Some(NOW), ..crate::leaving::run(Default::default(), None) });
+    assert_eq!(status::of(&world.plan(), &world.desired, &world.observed(), NOW).healthy, Some(false));
 }
 
 /// Someone has put another certificate into the operator's Secret.
