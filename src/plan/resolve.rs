@@ -144,6 +144,13 @@ fn replaced(desired: &Desired, roster: &Roster<'_>, name: &str) -> Result<Replac
     let highest = roster.members().filter(|known| known.listed.is_some()).map(|known| known.ordinal).max();
     // A member that does not exist yet joins without being asked to.
     let is_there = |known: &&Known<'_>| known.name == name && Some(known.ordinal) <= highest;
+    if highest.is_none() && roster.members().any(|known| known.name == name && known.record.is_some()) {
+        return Err(Blocked::new(
+            "plan::no_such_member",
+            format!("{name} cannot be replaced while no member answers"),
+            "first apply without `--replace`, to bring the other members back",
+        ));
+    }
     let Some(known) = roster.members().find(is_there) else {
         let all = roster.members().take(desired.stack.members.into());
         let all: Vec<&str> = all.map(|known| known.name.as_str()).collect();

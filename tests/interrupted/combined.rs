@@ -81,6 +81,19 @@ fn a_restore_ends_an_unfinished_replacement() {
 }
 
 #[test]
+fn a_destroyed_stack_comes_back_without_one_of_its_claims() {
+    let world = founded(3);
+    destroyed(&world);
+    world.state.borrow_mut().claims.remove(&0);
+    let plan = world.plan();
+    assert!(plan.is_applicable(), "{:?}", plan.blocked);
+    world.run(&plan);
+    let goal = Goal { members: 3, intent: replacing(0), data_loss: true, ..Goal::default() };
+    goal.reached_from(&world).expect("it is replaced");
+    resumes(&world);
+}
+
+#[test]
 fn a_cluster_shrinks_past_a_member_that_was_being_replaced() {
     let moments: [fn(&Action) -> bool; 3] = [
         |action| matches!(action, Action::RemoveMember { .. }),

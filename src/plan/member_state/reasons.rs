@@ -135,7 +135,8 @@ pub fn dispensable(given: Given<'_>, state: &State) -> BTreeSet<usize> {
     let lost: BTreeSet<usize> =
         listed.filter(|(ordinal, (id, _))| is_lost(*ordinal, *id)).map(|(ordinal, _)| ordinal).collect();
     let is_enough = state.voters().saturating_sub(lost.len()) >= quorum(state.voters());
-    let is_sealed = state.window == Some(Window::Sealed);
+    // After `destroy` there is no bootstrap list, and the new one is sealed before any pod starts.
+    let is_sealed = state.window.as_ref().map_or(state.gone.is_some(), |window| *window == Window::Sealed);
     let highest = state.members.keys().next_back();
     let some_come = state.gone.is_some() || highest.is_some_and(|highest| state.replicas <= *highest);
     let all = !state.quorum && !state.in_pods && is_sealed && is_enough && some_come;
