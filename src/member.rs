@@ -295,6 +295,15 @@ pub fn removal_needs(voters: usize, healthy: usize, target_is_healthy: bool) -> 
     if healthy >= needs { Ok(()) } else { Err(needs) }
 }
 
+/// What a snapshot says about its cluster.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Contents {
+    /// The minor version whose format the data has; etcd 3.5 does not say.
+    pub format: Option<u16>,
+    /// Whether auth is enabled.
+    pub has_auth: bool,
+}
+
 /// Where members keep their data.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]

@@ -33,8 +33,10 @@ use crate::{
 /// passed to another thread.
 const BUFFER: usize = 1 << 20;
 
+mod contents;
 mod kept;
 
+pub use contents::contents;
 pub use kept::{Kept, kept, named, outdated, proof_of, proven_at, record_proof, tail};
 
 /// How many bytes at the end of a snapshot are the SHA-256 of the rest.

@@ -9,6 +9,7 @@ use std::{
 
 use super::{arguments::Folder, backups, bucket, exit::Exit, output::Output, stacks::Loaded};
 use crate::{
+    member::Contents,
     plan::{Action, Plan, Restore, SnapshotFile},
     snapshot::{self, Kept},
 };
@@ -55,12 +56,22 @@ pub fn restored(typed: &str) -> Result<Restore, String> {
     }
     if typed == LATEST || typed.starts_with("s3://") {
         // Not on this machine yet: `fetched` gets it once the stack is known.
-        return Ok(Restore::Snapshot { path: typed.to_owned(), sha256: String::new(), bytes: 0 });
+        return Ok(Restore::Snapshot {
+            path: typed.to_owned(),
+            sha256: String::new(),
+            bytes: 0,
+            contents: Contents::default(),
+        });
     }
     let path = path::absolute(typed).map_err(|error| error.to_string())?;
     let sha256 = snapshot::sha256(&path).map_err(|error| error.to_string())?;
     let bytes = fs::metadata(&path).map_err(|error| error.to_string())?.len();
-    Ok(Restore::Snapshot { path: path.display().to_string(), sha256, bytes })
+    Ok(Restore::Snapshot {
+        path: path.display().to_string(),
+        sha256,
+        bytes,
+        contents: snapshot::contents(&path),
+    })
 }
 
 /// Finds the newest proven snapshot, and copies one that is in a bucket to the folder for

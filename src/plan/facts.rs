@@ -4,7 +4,7 @@ use serde_json::json;
 
 use super::Blocked;
 use crate::{
-    desired::{self, CLUSTER_ID, Desired},
+    desired::{self, CLUSTER_ID, Desired, Shows},
     field::{self, Owner},
     member::Id,
     object::{Object, etcd_container},
@@ -62,6 +62,16 @@ pub fn recorded_cluster(desired: &Desired, live: &Live) -> Result<Option<Id>, Bl
             format!("two clusters are recorded for `{}`: {first} and {last}", desired.stack.name),
             "find out which one holds the data before doing anything else",
         )),
+    }
+}
+
+/// Whether members with auth enabled would know this tool: by its certificate, or without TLS by
+/// the password of `root`.
+pub fn can_log_in(desired: &Desired) -> bool {
+    let accepted = desired::accepted_clients(&desired.stateful_set).unwrap_or_default();
+    match accepted.contains(&Shows::Certificate) {
+        true => !accepted.contains(&Shows::Tls),
+        false => desired.names.root_password().is_some(),
     }
 }
 

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::{
     certificate::Side,
     field::Owned,
-    member::Id,
+    member::{Contents, Id},
     object::Named,
     observed::{
         Intended, Journal, Live,
@@ -66,6 +66,9 @@ pub enum Restore {
         /// Its size.
         #[serde(default)]
         bytes: u64,
+        /// What it says about its cluster.
+        #[serde(default)]
+        contents: Contents,
     },
 }
 
@@ -145,8 +148,14 @@ mod tests {
         let source = Source::Snapshot { sha256: "a".to_owned(), path: "/here".to_owned() };
         let restore = Some(Restored { source, instead_of: None });
         let run = Intended { restore, remove: [Id(1)].into(), ..Intended::default() };
-        let snapshot =
-            |sha256: &str| Some(Restore::Snapshot { path: "/there".into(), sha256: sha256.into(), bytes: 0 });
+        let snapshot = |sha256: &str| {
+            Some(Restore::Snapshot {
+                path: "/there".into(),
+                sha256: sha256.into(),
+                bytes: 0,
+                contents: Contents::default(),
+            })
+        };
         let none = Intent::default;
         let all = || Intent { restore: snapshot("a"), remove: [Id(1)].into(), ..none() };
         for intent in [none(), all(), Intent { restore: None, ..all() }, Intent { abandon: true, ..all() }] {

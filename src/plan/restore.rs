@@ -11,12 +11,12 @@
 
 use super::{
     Blocked, Intent, Restore, admission_help, adopt_cluster,
-    facts::{data_folder, recorded_cluster, version_of_the_data},
+    facts::{can_log_in, data_folder, recorded_cluster, version_of_the_data},
     given::Given,
 };
 use crate::{
     desired::{Desired, restorer},
-    member::Id,
+    member::{Contents, Id},
     observed::{
         Claim, Intended, Journal, Live, Observed, Proposal, SetAside,
         journal::{Restored, Source},
@@ -43,7 +43,8 @@ pub fn resolve(
     let mut blocked = Vec::new();
     let source = match &intent.restore {
         None => return (begun, blocked),
-        Some(Restore::Snapshot { path, sha256, bytes }) => {
+        Some(Restore::Snapshot { path, sha256, bytes, contents }) => {
+            blocked.extend(unusable(desired, *contents));
             blocked.extend(no_room(roster, *bytes).or_else(|| over_quota(desired, live, roster, *bytes)));
             Source::Snapshot { sha256: sha256.clone(), path: path.clone() }
         }
@@ -66,6 +67,26 @@ pub fn resolve(
         None => in_use(desired, live),
     };
     (Some(Restored { source, instead_of }), blocked)
+}
+
+/// Why the members, once they are stopped, could not continue with a snapshot.
+fn unusable(desired: &Desired, contents: Contents) -> Option<Blocked> {
+    let stop = |reason: String, help: String| Blocked::new("plan::cannot_restore", reason, help);
+    let runs = desired.stack.version;
+    // etcd 3.5 ignores the format, but its next upgrade would not.
+    if let Some(format) = contents.format.filter(|format| *format > runs.minor.max(6)) {
+        return Some(stop(
+            format!("the snapshot has the data format of etcd 3.{format}, which is too new for {runs}"),
+            format!("choose an older snapshot, or restore this one into a stack that runs etcd 3.{format}"),
+        ));
+    }
+    (contents.has_auth && !can_log_in(desired)).then(|| {
+        stop(
+            "the snapshot has auth enabled, so members that check no certificates would refuse this tool"
+                .to_owned(),
+            "under `[tls.client]`, set `mode = \"mutual\"`".to_owned(),
+        )
+    })
 }
 
 /// Why a snapshot cannot fit next to the database that is on the first member's volume.

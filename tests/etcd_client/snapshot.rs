@@ -4,7 +4,8 @@ use std::{fs, path::Path, process::Command, sync::Arc};
 
 use etcdctl_stack::{
     etcd::{self, Client, Dial, Stream},
-    snapshot::{Confirmed, Error, Place, Saved, save},
+    member::Contents,
+    snapshot::{Confirmed, Error, Place, Saved, contents, save},
 };
 use futures::{FutureExt, StreamExt, TryStreamExt, stream};
 use serde_json::Value;
@@ -44,6 +45,9 @@ async fn a_saved_snapshot_is_what_etcdutl_accepts_and_restores() {
     // 3.5 also counts its own keys, such as members and versions.
     let more = told["totalKey"].as_u64().unwrap() as usize - KEYS;
     assert!(if status.version.starts_with("3.5.") { more < 10 } else { more == 0 }, "{told}");
+
+    let format = status.storage_version.split('.').nth(1).map(|minor| minor.parse().unwrap());
+    assert_eq!(contents(&saved.path), Contents { format, has_auth: false });
 
     let again = save(&client, Confirmed::ByQuorum, place(&folder), time).await.unwrap_err();
     assert!(matches!(again, Error::Exists(path) if path == saved.path));

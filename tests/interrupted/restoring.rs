@@ -15,7 +15,7 @@ pub fn restoring(restore: Restore, members: usize) -> Goal {
 }
 
 pub fn snapshot() -> Restore {
-    Restore::Snapshot { path: "kept.db".into(), sha256: "5a".into(), bytes: 9 }
+    Restore::Snapshot { path: "kept.db".into(), sha256: "5a".into(), bytes: 9, contents: Default::default() }
 }
 
 /// Saves what the members have now.

@@ -274,7 +274,12 @@ fn old_and_new_members_must_be_able_to_reach_each_other() {
 fn a_pod_that_waits_for_its_volume_is_not_stopped() {
     let mut world = World::applied(INHERITED);
     world.pods()[2].mounts_no_claim = true;
-    world.intent.restore = Some(Restore::Snapshot { path: "a.db".into(), sha256: "5a".into(), bytes: 1 });
+    world.intent.restore = Some(Restore::Snapshot {
+        path: "a.db".into(),
+        sha256: "5a".into(),
+        bytes: 1,
+        contents: Default::default(),
+    });
     assert!(codes(&world.plan()).contains(&"plan::adopt_cluster"));
     (world.intent.restore, world.intent.end) = (None, Some(Ending::Destroy));
     assert!(codes(&world.plan()).contains(&"plan::adopt_cluster"));

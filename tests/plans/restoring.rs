@@ -16,7 +16,12 @@ use crate::{
 };
 
 fn snapshot() -> Option<Restore> {
-    Some(Restore::Snapshot { path: "/backups/monday.db".into(), sha256: "5a".repeat(32), bytes: 1 << 20 })
+    Some(Restore::Snapshot {
+        path: "/backups/monday.db".into(),
+        sha256: "5a".repeat(32),
+        bytes: 1 << 20,
+        contents: Default::default(),
+    })
 }
 
 /// A cluster that was restored; what it had before is on all of its volumes.
@@ -73,7 +78,12 @@ fn a_running_cluster_is_saved_and_stopped_before_it_gets_a_snapshot() {
 fn another_file_is_another_plan_but_another_place_for_it_is_not() {
     let digest = |path: &str, sha256: &str| {
         let mut world = World::founded();
-        world.intent.restore = Some(Restore::Snapshot { path: path.into(), sha256: sha256.into(), bytes: 9 });
+        world.intent.restore = Some(Restore::Snapshot {
+            path: path.into(),
+            sha256: sha256.into(),
+            bytes: 9,
+            contents: Default::default(),
+        });
         world.plan().digest
     };
     assert_eq!(digest("/a/one.db", "5a"), digest("/b/one.db", "5a"));
@@ -188,17 +198,43 @@ fn repeating_a_return_does_not_undo_it() {
 #[test]
 fn a_snapshot_must_fit_next_to_the_current_data() {
     let mut world = World::founded();
-    world.intent.restore =
-        Some(Restore::Snapshot { path: "large.db".into(), sha256: "5a".into(), bytes: 9 << 30 });
+    world.intent.restore = Some(Restore::Snapshot {
+        path: "large.db".into(),
+        sha256: "5a".into(),
+        bytes: 9 << 30,
+        contents: Default::default(),
+    });
     assert_eq!(codes(&world.plan()), ["plan::no_room"]);
     for mut world in [World::founded(), World::with_namespace()] {
-        world.intent.restore =
-            Some(Restore::Snapshot { path: "a.db".into(), sha256: "5a".into(), bytes: 5 << 30 });
+        world.intent.restore = Some(Restore::Snapshot {
+            path: "a.db".into(),
+            sha256: "5a".into(),
+            bytes: 5 << 30,
+            contents: Default::default(),
+        });
         assert!(reasons(&world.plan())[0].1.contains("larger than `etcd.quota`"));
     }
     let mut world = restored();
     world.intent.restore = snapshot();
     assert!(world.plan().warnings.concat().contains("room for another copy"));
+}
+
+#[test]
+fn no_member_stops_for_a_snapshot_that_it_could_not_use() {
+    let table = [
+        ("", Some(7), false, Some("the data format of etcd 3.7")),
+        ("", Some(6), true, None),
+        ("[tls.client]\nmode = \"server\"\n", None, true, Some("has auth enabled")),
+    ];
+    for (file, format, has_auth, reason) in table {
+        let mut world = World::applied(file);
+        let contents = etcdctl_stack::member::Contents { format, has_auth };
+        world.intent.restore =
+            Some(Restore::Snapshot { path: "a.db".into(), sha256: "5a".into(), bytes: 1, contents });
+        let plan = world.plan();
+        let found = reason.is_none_or(|reason| reasons(&plan).iter().any(|one| one.1.contains(reason)));
+        assert!(found && plan.is_applicable() == reason.is_none(), "{:?}", reasons(&plan));
+    }
 }
 
 /// Its claims are still there, and a restore must not take their data out of reach.

@@ -15,7 +15,11 @@ use crate::{
     desired::{Shows, accepted_clients},
     object::Object,
     observed::Observed,
-    plan::{Blocked, facts::live_port, given::Given},
+    plan::{
+        Blocked,
+        facts::{can_log_in, live_port},
+        given::Given,
+    },
 };
 
 impl Comparison {
@@ -23,7 +27,7 @@ impl Comparison {
         let wanted = &given.desired.stateful_set;
         let before = given.observed.live.object(&wanted.key).and_then(accepted_clients).unwrap_or_default();
         let after = accepted_clients(wanted).unwrap_or_default();
-        self.blocked.extend(locks_us_out(given, &after));
+        self.blocked.extend(locks_us_out(given));
         if before == BTreeSet::from([Shows::Certificate]) && after.len() > 1 {
             self.warnings.push(
                 "clients will need no certificate: anyone who can reach the members can connect".to_owned(),
@@ -74,20 +78,15 @@ impl Comparison {
     }
 }
 
-/// While auth stays enabled, members know this tool only by its certificate, or without
-/// TLS by the password of `root`.
-fn locks_us_out(given: Given<'_>, accepted: &BTreeSet<Shows>) -> Option<Blocked> {
+/// Why the members would refuse this tool while auth stays enabled.
+fn locks_us_out(given: Given<'_>) -> Option<Blocked> {
     let is_ours = given.observed.live.journal.found().is_some_and(|journal| journal.auth.enabled);
-    let is_known = match accepted.contains(&Shows::Certificate) {
-        true => !accepted.contains(&Shows::Tls),
-        false => given.desired.names.root_password().is_some(),
-    };
     let (stays_on, help) = match given.roster.reading.and_then(|reading| reading.auth.found()) {
         Some(auth) => (auth.enabled && !is_ours, "and give clients certificates with `[[tls.users]]`"),
         // Only running members can disable it.
         None => (is_ours, "at least until the members are running and auth can be disabled"),
     };
-    (stays_on && !is_known).then(|| Blocked {
+    (stays_on && !can_log_in(given.desired)).then(|| Blocked {
         key: Some("tls.client".into()),
         ..Blocked::new(
             "plan::clients_cut_off",
