@@ -6,6 +6,7 @@ use serde_json::Value;
 
 use super::{
     Blocked, Change, Confidence, IssueReason, Source, Verb, adopt, adopt_cluster,
+    between_moves::settled,
     certificates::{self, Judge, Verdict},
     defaults::Defaults,
     dry_runs::{next_claim, next_pod},
@@ -212,6 +213,10 @@ impl Comparison {
         let Some((confidence, after)) = self.proposal(given, object) else { return };
         let defaults = Defaults::of(observed.live.kubernetes.as_deref());
         let mut one = match found {
+            None if confidence == Confidence::Verified => {
+                let sent = settled(desired, &observed.live, object);
+                Change { wanted: object.body.clone(), ..create(&sent, confidence, &after, defaults) }
+            }
             None => create(object, confidence, &after, defaults),
             Some(found) if !unchangeable.is_empty() => {
                 let (one, how) = recreate::change(object, found, &after, &unchangeable, defaults);

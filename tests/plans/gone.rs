@@ -41,6 +41,22 @@ fn forgotten() -> World {
 }
 
 #[test]
+fn the_folder_of_restored_data_is_not_blamed_on_admission() {
+    let mut world = destroyed();
+    world.delete(&world.desired.names.bootstrap());
+    world.journal().folder = Some("data-restored".into());
+    let key = world.desired.names.bootstrap();
+    let mut answer = world.observed().proposals[&key].clone();
+    let Proposal::Accepted { object, .. } = &mut answer else { panic!("{answer:?}") };
+    object.body["metadata"]["managedFields"] = serde_json::json!([
+        { "manager": "etcdctl-stack", "operation": "Apply", "fieldsV1": { "f:data": { "f:data-folder": {} } } },
+    ]);
+    world.answers.insert(key, answer);
+    let plan = world.plan();
+    assert!(plan.changes.iter().all(|change| change.fields.is_empty()), "{:?}", plan.changes);
+}
+
+#[test]
 fn members_whose_journal_is_gone_are_known_by_their_claims() {
     let plan = forgotten().plan();
     assert_eq!(reasons(&plan), []);
