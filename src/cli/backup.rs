@@ -1,6 +1,7 @@
 //! `backup` and `drill`: snapshots on request, and the proof that they can be restored.
 
 use std::{
+    collections::BTreeSet,
     fs, io,
     path::{Path, PathBuf},
 };
@@ -22,7 +23,7 @@ use crate::{
     desired::{Desired, desired, drill_pod},
     kubernetes::Cluster,
     observe::look,
-    observed::Observed,
+    observed::{Members, Observed},
     plan::settle,
     render, snapshot,
     stack::Address,
@@ -38,6 +39,11 @@ pub async fn backup(arguments: &Backup, global: &Global, output: &Output) -> Res
     let made = saved.map_err(|error| output.error(&error.to_string(), None))?;
     let saved = &made.saved;
     output.say(&format!("Saved a snapshot of {} ({})", made.member, render::size(saved.bytes)));
+    if let Members::Read(reading) = &observed.members {
+        for alarm in reading.alarms.iter().map(|alarm| &alarm.name).collect::<BTreeSet<_>>() {
+            output.say(&format!("It includes the active {alarm} alarm, which a restore brings back"));
+        }
+    }
     let mut proven_at = None;
     if !arguments.no_drill {
         let drill = backup::Drill {

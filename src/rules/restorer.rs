@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::object::Object;
+use crate::{crash_log, object::Object};
 
 /// How far the pod is that restores a snapshot.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -36,7 +36,7 @@ pub fn progress(pod: &Object) -> Progress {
             let ended = last.iter().chain(&first).filter_map(|one| text(one, "/state/terminated/message"));
             let why = ended.into_iter().find(|why| !why.trim().is_empty());
             let why = why.or_else(|| text(&pod.body, "/status/message")).unwrap_or_default();
-            return Progress::Failed(last_line(&why));
+            return Progress::Failed(cause(&why));
         }
         _ => {}
     }
@@ -57,8 +57,8 @@ pub fn progress(pod: &Object) -> Progress {
     Progress::Waits(why.map(|why| format!(" ({why})")).unwrap_or_default())
 }
 
-fn last_line(text: &str) -> String {
-    text.trim().lines().last().unwrap_or("it did not say why").to_owned()
+fn cause(text: &str) -> String {
+    Some(crash_log::said(text)).filter(|said| !said.is_empty()).unwrap_or("it did not say why".to_owned())
 }
 
 #[cfg(test)]

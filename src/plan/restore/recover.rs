@@ -11,7 +11,7 @@ use crate::{
         Journal, Live, Observed,
         journal::{Snapshot, Source},
     },
-    plan::{Blocked, DATA_GONE, NO_QUORUM, given::Given},
+    plan::{Blocked, DATA_GONE, NO_QUORUM, blocked::saves, given::Given},
     roster::{Known, Roster},
     rules::claims::{Doubt, doubt},
 };
@@ -44,8 +44,13 @@ pub fn survivors(given: Given<'_>) -> Result<BTreeSet<usize>, Blocked> {
     }
     let all = known().count();
     if all == 0 {
-        let help =
-            format!("restore `{}` from a backup: it records the members", given.desired.names.journal());
+        let help = format!(
+            "restore `{}` from a backup; or save the data of a member that answers with {}, and use `--restore SNAPSHOT`",
+            given.desired.names.journal(),
+            saves(
+                roster.members().find(|known| known.answer().is_some()).map_or("NAME", |known| &known.name)
+            )
+        );
         return stop("the journal has no record of the members".to_owned(), help);
     }
     let (lost, left): (Vec<&Known<'_>>, Vec<&Known<'_>>) = known().partition(|known| is_lost(live, known));
