@@ -26,6 +26,7 @@ impl<W: World> Run<'_, W> {
             if membership.at(peer_url).is_some() {
                 return Ok(());
             }
+            self.end_downgrade_to_oldest(&membership).await?;
             let via = self.via().await?;
             self.world.hold_lock().await?;
             match self.world.change(via, &Change::AddLearner(peer_url.to_owned())).await {

@@ -2,7 +2,13 @@
 //! the cluster be downgraded, or no longer does.
 
 use super::{Failure, Halt, Run, World, awaited::Missing, wait::SECOND};
-use crate::{desired::ORDINALS, etcd::Change, member::Status, plan::Wait, version::minor_of};
+use crate::{
+    desired::ORDINALS,
+    etcd::Change,
+    member::{Membership, Status},
+    plan::Wait,
+    version::minor_of,
+};
 
 impl<W: World> Run<'_, W> {
     /// Enables a downgrade or ends it, unless that is already done.
@@ -26,6 +32,25 @@ impl<W: World> Run<'_, W> {
                 let more = || Failure::NotNow("the earlier downgrade to end".to_owned());
                 if is_last { Ok(()) } else { Err(more()) }
             }))
+        })
+        .await
+    }
+
+    /// Cancels a downgrade to 3.5 that was only waiting for a member that has since been removed.
+    /// etcd would notice that some seconds later, but a member that is added before then cannot
+    /// start, and holds it up again. 3.5 does not say whether there is one.
+    pub(super) async fn end_downgrade_to_oldest(&mut self, membership: &Membership) -> Result<(), Halt> {
+        for ordinal in self.voters(membership) {
+            if minor_of(&self.answer(ordinal).await?.version) != "3.5" {
+                return Ok(());
+            }
+        }
+        self.repeated(SECOND, async |run| {
+            let via = run.via().await?;
+            run.world.hold_lock().await?;
+            let is_none = |failure: &Failure| failure.to_string().contains("no inflight downgrade");
+            let cancelled = run.world.change(via, &Change::Downgrade(None)).await;
+            Ok(cancelled.or_else(|failure| if is_none(&failure) { Ok(()) } else { Err(failure) }))
         })
         .await
     }

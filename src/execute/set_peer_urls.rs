@@ -27,13 +27,13 @@ impl<W: World> Run<'_, W> {
         .await
     }
 
-    /// Fails unless every listed member's pod was started with TLS between members, or
+    /// Fails unless every pod of a listed member was started with TLS between members, or
     /// every one without.
     pub(super) async fn peers_speak(&mut self, tls: bool) -> Result<(), Halt> {
         for member in self.list().await?.members {
             let Some(ordinal) = self.names.ordinal(&member) else { continue };
             let pod = self.pod(ordinal).await?;
-            if pod.is_none_or(|pod| pod.plain.contains(&Side::Peer) == tls) {
+            if pod.is_some_and(|pod| pod.plain.contains(&Side::Peer) == tls) {
                 let how = if tls { "with" } else { "without" };
                 let name = self.names.member(ordinal);
                 return Err(Halt::because(format!("{name} does not run {how} TLS between members")));

@@ -102,7 +102,7 @@ fn replaced(Moved { before, after, .. }: &Moved) -> Option<usize> {
 /// The replicas by the time that a replacement joins: members that left have freed their nodes.
 fn replicas_at_join(moves: &[Moved], ordinal: usize) -> usize {
     let joins = |one: &&Moved| one.after.members.get(&ordinal) == Some(&Listed::Invited);
-    moves.iter().find(joins).map_or(ORDINALS, |one| one.before.replicas)
+    moves.iter().find(joins).or(moves.last()).map_or(ORDINALS, |one| one.before.replicas)
 }
 
 /// The member that serves until a step restarts it.

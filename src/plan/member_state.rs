@@ -13,11 +13,11 @@ use super::{
     facts::{data_folder, other_peer_port, recorded_cluster, replicas},
     given::Given,
     loaded_authorities::{self, Outlived},
-    lost_in_pods,
+    lost_in_pods, peer_urls,
     procedures::{self, Data, Gone, Listed, Replacing, State, Volume},
     restore, rotation,
     template::{self, Template},
-    volumes,
+    upgrade, volumes,
 };
 use crate::{
     desired::Window,
@@ -193,6 +193,7 @@ fn founded(given: Given<'_>, template: &Template, outlived: Outlived, plain: Sta
         claims: claims(given, &members),
         // A member that has lost its claim would not survive a restart.
         outdated: outdated.union(&outlived.soon).copied().filter(|ordinal| !lost(*ordinal)).collect(),
+        without_claim: members.keys().copied().filter(|ordinal| lost(*ordinal)).collect(),
         reloading: outlived.soon.difference(&outdated).copied().collect(),
         clients_moved: rotation::retires(given.desired, &given.observed.live, given.intended),
         refusing: outlived.refusing,
@@ -201,6 +202,7 @@ fn founded(given: Given<'_>, template: &Template, outlived: Outlived, plain: Sta
         maintain: given.intended.maintain.then(|| to_defragment(given, &members)),
         is_compacted: given.intended.maintained.is_some(),
         gone: gone(given, &members),
+        joins_wait: !plain.in_pods && (upgrade::is_downgrade(given) || peer_urls::is_under_way(given)),
         members,
         replace,
         sick,
@@ -324,11 +326,16 @@ fn replace(given: Given<'_>, ids: &BTreeMap<usize, (Id, Listed)>) -> BTreeMap<us
     given.intended.replace.iter().filter_map(how).collect()
 }
 
-/// Voters that the journal does not have, or has with another ID, or whose claims name another folder.
+/// Voters that the journal does not have, or has with another ID or URL, or whose claims name another folder.
 fn unrecorded(given: Given<'_>, ids: &BTreeMap<usize, (Id, Listed)>) -> BTreeSet<usize> {
     let (roster, folder) = (given.roster, data_folder(given.desired, &given.observed.live));
     let misleads = |claim: &Claim| claim.folder.as_ref().is_some_and(|named| *named != folder);
-    let is_known = |known: &Known<'_>, id: Id| known.record.is_some_and(|recorded| recorded.id == id);
+    let is_known = |known: &Known<'_>, id: Id| {
+        let url = given.desired.names.peer_url(known.ordinal);
+        // Someone may have finished a change of `tls.peer.mode` by hand.
+        let is_there = known.listed.is_some_and(|member| member.peer_urls == [url.as_str()]);
+        known.record.is_some_and(|recorded| recorded.id == id && (recorded.peer_url == url || !is_there))
+    };
     let missing = |known: &&Known<'_>| match ids.get(&known.ordinal) {
         // One without a volume joins again.
         Some((id, Listed::Voter)) => {

@@ -69,6 +69,13 @@ pub fn membership(
         _ => found.warnings.extend(volumes::left_behind(desired, &moves)),
     }
     let last = moves.last().map(|last| &last.after).or(state.as_ref().ok());
+    if last.is_some_and(State::has_waiting_joins) {
+        found.warnings.push(
+            "members cannot join during a downgrade or a change of `tls.peer.mode`: this plan finishes the change. \
+             Apply again afterwards to let them join"
+                .to_owned(),
+        );
+    }
     if last.is_some_and(|last| last.rotations.contains_key(&Side::Client)) {
         found.warnings.extend(rotation::clients_to_move(desired, &observed.live));
         found.warnings.extend(rotation::already_begun(desired, &observed.live, given.intended));
@@ -109,7 +116,10 @@ pub fn membership(
 fn is_complete(state: &State, moves: &[Moved]) -> bool {
     let outlived = state.gone.as_ref().is_some_and(|gone| !gone.pods.is_empty());
     let last = moves.last().map_or(state, |last| &last.after);
-    !outlived && !last.needs_another_plan() && (state.hibernates || !state.recorded || last.quorum)
+    !outlived
+        && !last.needs_another_plan()
+        && !last.has_waiting_joins()
+        && (state.hibernates || !state.recorded || last.quorum)
 }
 
 /// Fields that the moves change and that others own too: without force, an apply would be

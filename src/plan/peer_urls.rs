@@ -37,7 +37,10 @@ pub fn peer_urls(given: Given<'_>, moves: &[Moved], found: &mut Comparison) -> P
     let wanted = |ordinal: usize| vec![names.peer_url(ordinal)];
     let alone = || {
         let title = format!("list each member only at its peer URL {how}");
-        set(given, title, wanted, |member, urls| member.peer_urls != urls)
+        let step = set(given, title, wanted, |member, urls| member.peer_urls != urls)?;
+        // A member that is lost could never be replaced if this waited for it.
+        let replaces = !given.intended.replace.is_empty();
+        Some(if replaces { Step { before: vec![Guard::PeersSpeak { tls }], ..step } } else { step })
     };
     if !is_switched(given) {
         return PeerUrls { first: alone().filter(|_| founded && is_confirmed), last: None };
@@ -48,14 +51,15 @@ pub fn peer_urls(given: Given<'_>, moves: &[Moved], found: &mut Comparison) -> P
     let first = set(given, title.to_owned(), both, |member, urls| member.peer_urls != urls);
     let is_listed = roster.members().any(|known| known.listed.is_some());
     let can_be_set = is_confirmed || is_listed && first.is_none();
-    if let Some(stop) = prevented(can_be_set, founded, names.data_in_pods, moves) {
+    if let Some(stop) = prevented(given, can_be_set, moves) {
         found.blocked.push(stop);
         return PeerUrls::default();
     }
     let is_done = |state: &State| state.quorum && state.outdated.is_empty();
-    let last = moves.last().filter(|last| is_done(&last.after)).and_then(|_| {
+    let last = moves.last().filter(|last| is_done(&last.after)).and_then(|last| {
         let title = format!("list each member only at its peer URL {how}");
-        set(given, title, wanted, |_, _| true)
+        let stays = |ordinal: usize| last.after.members.contains_key(&ordinal);
+        set(given, title, wanted, |member, _| names.ordinal(member).is_some_and(stays))
     });
     let guard = Guard::PeersSpeak { tls };
     let last = last.map(|last| Step { before: vec![Guard::VotersHealthy, guard], ..last });
@@ -65,14 +69,24 @@ pub fn peer_urls(given: Given<'_>, moves: &[Moved], found: &mut Comparison) -> P
 /// Whether members have the other mode: in their pods, or if none runs, in the URLs in their data.
 pub fn is_switched(given: Given<'_>) -> bool {
     let (roster, tls) = (given.roster, given.desired.names.peer_tls);
-    let mut pods = roster.members().filter_map(|known| known.pod).peekable();
+    // The pod of a member that was removed is recreated before another one joins.
+    let counts = |known: &&Known<'_>| known.listed.is_some() || !roster.has_quorum();
+    let mut pods = roster.members().filter(counts).filter_map(|known| known.pod).peekable();
     match pods.peek() {
         Some(_) => pods.any(|pod| pod.plain.contains(&Side::Peer) == tls),
-        None => roster
-            .members()
-            .filter_map(|known| known.record)
-            .any(|one| one.peer_url.starts_with("http:") == tls),
+        // Most of them decide: a member that was removed during a switch keeps its old URL.
+        None => {
+            let records = || roster.members().filter_map(|known| known.record);
+            2 * records().filter(|one| one.peer_url.starts_with("http:") == tls).count() > records().count()
+        }
     }
+}
+
+/// Whether members are listed at both URLs and have yet to restart. A new member is only told one
+/// URL of each, so it could not join.
+pub fn is_under_way(given: Given<'_>) -> bool {
+    let mut listed = given.roster.members().filter_map(|known| known.listed);
+    given.roster.has_quorum() && is_switched(given) && listed.all(|member| member.peer_urls.len() > 1)
 }
 
 /// A step that sets the peer URLs of all members that need it.
@@ -93,7 +107,8 @@ fn set(
 }
 
 /// Why TLS between members cannot be switched now.
-fn prevented(can_be_set: bool, founded: bool, in_pods: bool, moves: &[Moved]) -> Option<Blocked> {
+fn prevented(given: Given<'_>, can_be_set: bool, moves: &[Moved]) -> Option<Blocked> {
+    let (founded, names) = (given.founded, &given.desired.names);
     let joins_or_leaves = |action: &Action| {
         matches!(
             action,
@@ -109,14 +124,20 @@ fn prevented(can_be_set: bool, founded: bool, in_pods: bool, moves: &[Moved]) ->
             "the members have no quorum, and would no longer find each other",
             "first apply the stack with the old mode until every member is healthy",
         ),
-        () if in_pods => (
+        () if names.data_in_pods => (
             "the members keep their data in their pods, so a restart would delete it",
             "restore the old mode, or create another stack and move the data",
         ),
-        () if moves.iter().flat_map(|one| &one.step.actions).any(joins_or_leaves) => (
-            "members join or leave in the same plan",
-            "first apply with the old mode, which is \"off\" for an adopted cluster that had no TLS; then change it",
-        ),
+        () if !is_under_way(given) && moves.iter().flat_map(|one| &one.step.actions).any(joins_or_leaves) => {
+            (
+                "members join or leave in the same plan",
+                if names.peer_tls {
+                    "first apply with `mode = \"off\"`, then change it"
+                } else {
+                    "first apply with the old mode, then change it"
+                },
+            )
+        }
         () if moves.iter().any(|one| one.before.rotations.contains_key(&Side::Peer)) => {
             ("the peer authority is being replaced", "first apply the stack with the old mode")
         }

@@ -81,6 +81,7 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
         return first().or_else(|| grow::rescue(state)).or_else(seal);
     }
     let restart = || restart::next(state);
+    let may_join = |one: Option<Box<dyn Move>>| one.filter(|_| !state.joins_wait);
     first()
         .or_else(|| maintain::next(state))
         .or_else(|| disarm::next(state))
@@ -90,7 +91,7 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
         .or_else(seal)
         .or_else(|| grow::record(state))
         .or_else(|| shrink::to_make_room(state))
-        .or_else(|| replace::rejoin(state))
+        .or_else(|| may_join(replace::rejoin(state)))
         .or_else(|| restart::resizing(state))
         .or_else(|| resize::next(state))
         .or_else(|| recreate::next(state))
@@ -101,7 +102,7 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
         // New members may depend on a change to the running ones, such as being allowed
         // next to them.
         .or_else(|| restart().filter(|_| can_lose(state.voters()) > 0))
-        .or_else(|| grow::next(state))
+        .or_else(|| may_join(grow::next(state)))
         .or_else(restart)
         // By then every member has loaded the authorities that it needs.
         .or_else(|| rotate::next(state))

@@ -14,8 +14,8 @@
 use std::collections::BTreeSet;
 
 use super::{
-    Action, Blocked, Guard, Step, Wait, compare::Comparison, facts::running_version, given::Given,
-    procedures::Moved,
+    Action, Blocked, Guard, Step, Wait, adopt_cluster::half_adopted, compare::Comparison,
+    facts::running_version, given::Given, procedures::Moved,
 };
 use crate::{
     member::Status,
@@ -48,6 +48,17 @@ pub fn is_saved_first(given: Given<'_>) -> bool {
 pub fn is_under_way(given: Given<'_>) -> bool {
     let wanted = BTreeSet::from([given.desired.stack.version.minor]);
     Now::of(given).is_some_and(|now| now.minors != wanted || now.downgrade.is_some())
+}
+
+/// Whether etcd is being downgraded, or is about to be. A new member refuses to start until that is
+/// over. (`server/etcdserver/cluster_util.go`, `allowedVersionRange`)
+pub fn is_downgrade(given: Given<'_>) -> bool {
+    let wanted = given.desired.stack.version;
+    Now::of(given).is_some_and(|now| {
+        let is_newer = now.minors.iter().any(|minor| *minor > wanted.minor);
+        let enables = !now.has_format_of(wanted) || (now.begins(wanted) && !now.is_anybody_silent);
+        now.downgrade == Some(text(wanted)) || (is_newer && enables)
+    })
 }
 
 /// Plans the steps around the moves. What prevents them is added to the result of comparing
@@ -267,6 +278,15 @@ fn prevented(given: Given<'_>, now: &Now, moves: &[Moved], is_told: bool) -> Opt
         let why = format!("`{}` does not exist", given.desired.names.stateful_set());
         return stop(why, first(now.oldest));
     }
+    let is_half_adopted = half_adopted(given.desired, &given.observed.live).is_some();
+    if (given.desired.names.data_in_pods || is_half_adopted) && is_downgrade(given) {
+        return stop(
+            "members that keep their data in their pods rejoin after each restart, and none can join during a \
+             downgrade"
+                .to_owned(),
+            format!("keep \"{}\", or restore a snapshot into a stack with volumes and downgrade that", now.oldest),
+        );
+    }
     // Members that did not get to the newer version may be why.
     let is_early = now.is_early(wanted);
     let sick = given.roster.members().filter(|_| !is_told && !is_early).find_map(|known| {
@@ -276,9 +296,7 @@ fn prevented(given: Given<'_>, now: &Now, moves: &[Moved], is_told: bool) -> Opt
     if let Some(why) = sick {
         return stop(why, format!("{}, until every member is healthy", first(now.oldest)));
     }
-    let (before, after) =
-        (moves.first().map(|one| one.before.size()), moves.last().map(|one| one.after.size()));
-    (before != after).then(|| {
+    moves.first().is_some_and(|one| one.before.size() != one.before.wanted).then(|| {
         stop(
             "members join or leave in the same plan".to_owned(),
             "first apply one of the two changes, then the other".to_owned(),

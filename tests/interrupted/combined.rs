@@ -16,6 +16,7 @@ use crate::{
     operations::{replacing, wanting},
     restoring::{restoring, save, snapshot},
     simulator::{Ended, Simulator},
+    upgrading,
 };
 
 const PEERS_WITHOUT_TLS: &str = "[tls.peer]\nmode = \"off\"\n";
@@ -80,6 +81,48 @@ fn a_restore_ends_an_unfinished_replacement() {
     resumes(&world);
 }
 
+/// Loses the volume of a member, replaces it, and then expects three healthy members.
+#[track_caller]
+fn replaces_a_lost_member(world: &Simulator, ordinal: usize) {
+    world.wipe(ordinal);
+    world.let_time_pass(60);
+    let goal =
+        Goal { members: 3, downtime: true, intent: replacing(ordinal), data_loss: true, ..Goal::default() };
+    goal.reached_from(world).expect("it is replaced");
+    resumes(world);
+}
+
+#[test]
+fn a_member_joins_only_once_a_downgrade_is_over() {
+    let restarts = |action: &Action| matches!(action, Action::Restart { .. });
+    for (from, to) in [("3.7.3", "3.6.16"), ("3.6.16", "3.5.35")] {
+        for restarted in 0..3 {
+            let mut world = upgrading::founded(from);
+            world.desired = stack(3, &format!("version = \"{to}\"\n"));
+            (0..restarted).for_each(|_| interrupted_after(&world, &Intent::default(), restarts));
+            match restarted {
+                0 => {
+                    let goal = Goal { members: 3, intent: replacing(0), data_loss: true, ..Goal::default() };
+                    goal.reached_from(&world).expect("both in one apply");
+                    resumes(&world);
+                }
+                _ => replaces_a_lost_member(&world, 0),
+            }
+        }
+    }
+}
+
+#[test]
+fn a_lost_member_is_replaced_while_tls_between_members_changes() {
+    for wanted in [PEERS_WITHOUT_TLS, ""] {
+        let world = wanting(&founded(3), 3, PEERS_WITHOUT_TLS);
+        interrupted_after(&world, &Intent::default(), |action| matches!(action, Action::Restart { .. }));
+        let world = wanting(&world, 3, wanted);
+        world.state.borrow_mut().names = world.desired.names.clone().into();
+        replaces_a_lost_member(&world, 0);
+    }
+}
+
 #[test]
 fn a_destroyed_stack_comes_back_without_one_of_its_claims() {
     let world = founded(3);
@@ -141,6 +184,18 @@ fn tls_between_members_does_not_change_while_they_are_stopped() {
     destroyed(&world);
     world.desired = stack(3, "");
     assert!(world.plan().blocked.iter().any(|stop| stop.code == "plan::peer_tls"));
+    // A member that was removed during the switch keeps its old URL in the journal.
+    let old = world.desired.names.peer_url(2);
+    world
+        .state
+        .borrow_mut()
+        .journal
+        .as_mut()
+        .expect("kept")
+        .members
+        .get_mut("orders-2")
+        .expect("one")
+        .peer_url = old;
     resumes(&wanting(&world, 3, PEERS_WITHOUT_TLS));
 }
 
@@ -242,7 +297,12 @@ fn a_cluster_is_not_restored_before_it_is_adopted() {
 fn a_restore_that_never_started_is_not_the_previous_one() {
     let world = founded(3);
     half_restored(&world);
-    let other = Restore::Snapshot { path: "other.db".into(), sha256: "5b".into(), bytes: 9 };
+    let other = Restore::Snapshot {
+        path: "other.db".into(),
+        sha256: "5b".into(),
+        bytes: 9,
+        contents: Default::default(),
+    };
     restoring(other, 3).reached_from(&world).expect("without faults");
     assert_eq!(world.plan_with(&restoring(Restore::Previous, 3).intent).voters.after, 3);
 }

@@ -348,6 +348,10 @@ impl State {
         if role == Role::Learner && log.members.iter().any(|member| member.role == Role::Learner) {
             return Err(Failure::Refused("too many learner members in cluster".into()));
         }
+        // A real etcd lists the new member, which then never starts.
+        if self.format.downgrade.is_some() {
+            return Err(Failure::Refused("incompatible with current running cluster".into()));
+        }
         let unstarted = log.voters().filter(|voter| voter.name.is_empty()).count();
         if role == Role::Voter && unstarted > 0 {
             return Err(Failure::Refused("not enough started members".into()));

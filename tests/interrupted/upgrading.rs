@@ -11,7 +11,7 @@ fn version(version: &str) -> String {
 }
 
 /// Three members that run this version.
-fn founded(runs: &str) -> Simulator {
+pub fn founded(runs: &str) -> Simulator {
     let world = Simulator::new(stack(3, &version(runs)));
     let goal = Goal { members: 3, ..Goal::default() };
     goal.reached_from(&world).unwrap_or_else(|why| panic!("founding with {runs}: {why}"));

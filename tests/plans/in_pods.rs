@@ -10,7 +10,7 @@ use crate::worlds::{Change, World, codes, reasons, stack, titles};
 const MEMORY: &str = "[storage]\nkind = \"memory\"\n";
 
 /// Three healthy members.
-fn founded() -> World {
+pub fn founded() -> World {
     let mut world = World::applied(MEMORY);
     claim_pods(&mut world);
     for recorded in world.journal().members.values_mut() {

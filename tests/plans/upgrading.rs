@@ -151,6 +151,30 @@ fn only_a_healthy_cluster_changes_by_one_minor_version_and_by_nothing_else() {
     let mut grows = world("3.5.35", "3.6.16");
     grows.desired = settle(&stack("[cluster]\nversion = \"3.6.16\"\nmembers = 5\n"), &grows.live);
     assert!(code(&grows).ends_with("members join or leave in the same plan"));
+    let mut grows = world("3.7.3", "3.6.16");
+    grows.desired = settle(&stack("[cluster]\nversion = \"3.6.16\"\nmembers = 5\n"), &grows.live);
+    assert!(code(&grows).ends_with("members join or leave in the same plan"));
+}
+
+#[test]
+fn members_that_keep_their_data_in_their_pods_are_not_downgraded() {
+    let mut world = crate::in_pods::founded();
+    let file = "[cluster]\nversion = \"3.5.35\"\n[storage]\nkind = \"memory\"\n";
+    ["orders-0", "orders-1", "orders-2"].into_iter().for_each(|member| run(&mut world, member, "3.6.16"));
+    world.desired = settle(&stack(file), &world.live);
+    assert!(matches!(reasons(&world.plan())[..], [(_, reason)] if reason.contains("in their pods")));
+}
+
+#[test]
+fn a_member_that_could_not_restart_leaves_before_a_downgrade_ends() {
+    let mut world = world("3.7.3", "3.6.16");
+    world.intent.replace = ["orders-0", "orders-1"].map(str::to_owned).into();
+    world.claims()[1].terminating = true;
+    let plan = world.plan();
+    let changes: Vec<&str> =
+        titles(&plan).into_iter().filter(|one| one.starts_with("remove") || one.starts_with("add")).collect();
+    assert_eq!(changes, ["remove orders-1, so that a new member can take its place"]);
+    assert!(plan.is_applicable() && !plan.complete, "{:?}", plan.blocked);
 }
 
 #[test]

@@ -25,8 +25,12 @@ enum Replace {
 }
 
 pub fn next(state: &State) -> Option<Box<dyn Move>> {
+    let is_first = state.replace.values().all(|how| *how == Replacing::Listed);
+    // While none can join, only one member leaves, and only if the change could not end with it.
+    let may_leave =
+        |ordinal: &usize| !state.joins_wait || (is_first && state.without_claim.contains(ordinal));
     let listed = |(ordinal, how): (&usize, &Replacing)| (*how == Replacing::Listed).then_some(*ordinal);
-    let ordinal = state.replace.iter().find_map(listed)?;
+    let ordinal = state.replace.iter().filter_map(listed).find(may_leave)?;
     let has_volume = state.claims.contains_key(&ordinal) || state.in_pods;
     let one = if has_volume { Replace::Remove(ordinal) } else { Replace::Vacate(ordinal) };
     Some(saved_before(state, Box::new(one)))

@@ -108,6 +108,10 @@ pub struct State {
     pub maintain: Option<BTreeSet<usize>>,
     /// Whether the history was forgotten before that.
     pub is_compacted: bool,
+    /// Whether no member could join before this plan is finished, so that joins wait for the next.
+    pub joins_wait: bool,
+    /// Members that would not survive a restart, because their claims are gone or being deleted.
+    pub without_claim: BTreeSet<usize>,
     /// Whether the cluster is to hibernate.
     pub hibernates: bool,
 }
@@ -199,6 +203,11 @@ impl State {
     /// the pod that they delete, and those do not exist yet.
     pub fn needs_another_plan(&self) -> bool {
         self.in_pods && !self.outdated.is_disjoint(&self.left)
+    }
+
+    /// Whether a member has yet to join, and cannot in this plan.
+    pub fn has_waiting_joins(&self) -> bool {
+        self.joins_wait && (!self.replace.is_empty() || self.members.len() < self.wanted)
     }
 
     /// Every listed ordinal, ascending.
