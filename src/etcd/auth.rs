@@ -4,7 +4,6 @@
 use std::collections::BTreeMap;
 
 use futures::future::try_join_all;
-use tonic::Code;
 
 use super::{
     Client, Error,
@@ -13,19 +12,21 @@ use super::{
 };
 use crate::access::{Access, Auth, Change, Keys, ROOT, User};
 
-const UNIMPLEMENTED: i32 = Code::Unimplemented as i32;
-
 impl Client {
-    /// Returns the users and roles, and whether auth is enabled.
+    /// Returns the users and roles, and whether auth is enabled. No member may be older than 3.5: the
+    /// request goes through the log, and they would crash on it, again at every start.
     pub async fn auth(&self) -> Result<Auth, Error> {
         let call = async |channel, request| AuthClient::new(channel).auth_status(request).await;
-        let enabled = match self.ask(READ_DEADLINE, proto::AuthStatusRequest {}, call).await {
-            Ok(status) => status.enabled,
-            // etcd before 3.5 cannot say. But it accepts a password only if auth is enabled, and
-            // then refuses to list roles without one.
-            Err(Error::Other { code: UNIMPLEMENTED, .. }) => self.token().await?.is_some(),
-            Err(error) => return Err(error),
-        };
+        self.users_and_roles(self.ask(READ_DEADLINE, proto::AuthStatusRequest {}, call).await?.enabled).await
+    }
+
+    /// The same for a cluster with older members. They accept a password only if auth is enabled, and
+    /// then refuse to list roles without one.
+    pub async fn auth_before_3_5(&self) -> Result<Auth, Error> {
+        self.users_and_roles(self.token().await?.is_some()).await
+    }
+
+    async fn users_and_roles(&self, enabled: bool) -> Result<Auth, Error> {
         let call = async |channel, request| AuthClient::new(channel).role_list(request).await;
         let roles = self.ask(READ_DEADLINE, proto::AuthRoleListRequest {}, call).await?.roles;
         let call = async |channel, request| AuthClient::new(channel).user_list(request).await;

@@ -13,6 +13,7 @@ use crate::{
     observed::{EtcdReading, Handshakes, Live, Lookup, Members, Pod, each_once},
     stack::{ClientTls, Stack},
     tunnel::{self, Operator},
+    version::Version,
 };
 
 /// The members that could be asked, by name.
@@ -34,9 +35,10 @@ pub async fn read_auth(members: &mut Members, clients: &Clients, stack: &Stack, 
         let status = reading.statuses.get(*name).and_then(|status| status.as_ref().ok());
         status.is_some_and(|status| status.role == Role::Voter)
     };
+    let is_old = has_member_before_3_5(reading, stack, live);
     reading.auth = Lookup::Failed("no voter could be asked".to_owned());
     for client in clients.keys().filter(is_voter).filter_map(|name| clients.get(name)) {
-        match client.auth().await {
+        match if is_old { client.auth_before_3_5().await } else { client.auth().await } {
             Ok(auth) => {
                 reading.auth = Lookup::Found(auth);
                 return;
@@ -44,6 +46,22 @@ pub async fn read_auth(members: &mut Members, clients: &Clients, stack: &Stack, 
             Err(error) => reading.auth = Lookup::Failed(error.to_string()),
         }
     }
+}
+
+/// Whether a member may run etcd 3.4 or older. Of one that does not answer, the tag of its image
+/// tells; if it does not, only an adopted cluster can have such a member.
+fn has_member_before_3_5(reading: &EtcdReading, stack: &Stack, live: &Live) -> bool {
+    let version = |status: &Status| status.version.parse::<Version>().ok();
+    // They would not work together.
+    if reading.statuses.values().flatten().filter_map(version).any(|version| version.minor > 5) {
+        return false;
+    }
+    reading.statuses.iter().any(|(name, status)| {
+        let tag =
+            || Version::of_tag(live.pod(name)?.image.as_deref()?.split('@').next()?.rsplit_once(':')?.1);
+        let version = status.as_ref().ok().and_then(version).or_else(tag);
+        version.map_or(!stack.inherited.is_nothing(), |version| version.major == 3 && version.minor < 5)
+    })
 }
 
 /// What members say to one side in TLS handshakes, by name.

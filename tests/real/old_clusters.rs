@@ -227,6 +227,15 @@ fn members_without_volumes_get_one_after_another_and_then_tls() {
         place.kubectl(&["get", "pvc", "data-orders-etcd-0"]).code == 0
     });
     place.kubectl(&["delete", "pod", "orders-etcd-1", "--grace-period=1"]).expect(0);
+    // The first member runs 3.5 and the last one 3.4, which crashes on requests that it does not know.
+    let mut child = place.apply_command().stdout(Stdio::null()).spawn().expect("the tool starts");
+    let mut progress = BufReader::new(child.stderr.take().expect("piped")).lines().map_while(Result::ok);
+    assert!(progress.any(|line| line.contains("promote orders-etcd-0 once")), "it ended before");
+    child.kill().expect("our own child");
+    child.wait().expect("our own child");
+    place.tool("plan", &[]).expect(0);
+    let last = place.status()["members"][2].clone();
+    assert!(last["version"].as_str().is_some_and(|version| version.starts_with("3.4")), "{last}");
     place.tool("apply", &["--auto-approve", "--lock-timeout", "60s"]).expect(0);
     says(&place.tool("plan", &[]).expect(0), &["No changes"]);
     let text = fs::read_to_string(&place.file).expect("a stack file");
