@@ -260,6 +260,20 @@ fn members_without_a_node_are_not_restarted_to_save_their_data() {
 }
 
 #[test]
+fn a_member_without_its_claim_is_not_restarted_to_save_the_data() {
+    let plan = |file: &str| {
+        let mut world = destroyed(World::wanting(file), &[]);
+        (world.claims()[1].uid, world.claims()[1].cluster_id) = ("new".into(), None);
+        world.plan()
+    };
+    let blocked = plan(DELETES_DATA).blocked;
+    assert!(
+        blocked.iter().any(|stop| stop.help.as_ref().is_some_and(|help| help.contains("--replace orders-1")))
+    );
+    assert!(plan("").is_applicable() && titles(&plan("")).iter().all(|title| !title.contains("restart")));
+}
+
+#[test]
 fn a_plan_says_that_it_deletes_data_without_a_snapshot() {
     let warns = |file: &str| {
         let mut world = destroyed(World::wanting(file), &[]);

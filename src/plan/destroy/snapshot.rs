@@ -13,6 +13,7 @@ use crate::{
     },
     plan::{Blocked, blocked::saves},
     roster::Roster,
+    rules::claims::{Doubt, doubt},
 };
 
 /// Whether a snapshot is saved. If data is deleted, this machine must have a snapshot of
@@ -30,6 +31,8 @@ pub fn snapshot(
         return false;
     }
     let back = goes.pods.iter().filter(|ordinal| comes_back(desired, observed, **ordinal)).count();
+    let lost = without_its_claim(desired, observed).filter(|_| !is_disconnected(desired, live));
+    let replace = lost.as_ref().map(|(name, _)| format!("first run `apply --replace {name}`"));
     let mut first = None;
     let why = match &observed.members {
         // Members that answer now may not answer after a restart.
@@ -58,6 +61,10 @@ pub fn snapshot(
                 goes.pods.len()
             )
         }
+        Members::Read(_) if let Some((name, doubt)) = &lost => {
+            first = replace.as_deref();
+            format!("members have to restart to disconnect clients, but the claim of {name} {doubt}")
+        }
         Members::Read(_) if is_untried(desired, observed) => {
             first =
                 Some("first run `apply`, with the change taken out of the stack file if its rollout failed");
@@ -77,6 +84,15 @@ pub fn snapshot(
     };
     without(plan, saved(desired, live), goes.deletes_data(), &why, first);
     false
+}
+
+/// A member that `apply` would refuse to restart, and what happened to its claim.
+fn without_its_claim(desired: &Desired, observed: &Observed) -> Option<(String, Doubt)> {
+    let cluster = observed.live.journal.found().and_then(|journal| journal.cluster_id);
+    Roster::of(&desired.names, observed).members().filter(|known| known.pod.is_some()).find_map(|known| {
+        let doubt = doubt(known.claim, known.record, cluster).filter(|doubt| *doubt != Doubt::Unrecorded)?;
+        Some((known.name.clone(), doubt))
+    })
 }
 
 /// Warns of a pod whose deletion no kubelet would confirm.
