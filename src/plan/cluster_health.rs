@@ -214,9 +214,11 @@ fn too_few(Given { roster, intended, .. }: Given<'_>, few: &TooFew, health: &Hea
         .filter_map(|pod| Some(format!("{}: {}", pod.name, pod.trouble.as_ref()?.in_words())))
         .collect();
     let help = match held_up.is_empty() {
-        true if intended.maintain => "check the pods named here. To replace a member that is lost, use \
+        _ if intended.maintain && (held_up.is_empty() || !intended.replace.is_empty()) => {
+            "check the pods named here. To replace a member that is lost, use \
              `--abandon` and `--replace`, without `--maintain`"
-            .to_owned(),
+                .to_owned()
+        }
         true => "check the pods named here, or use `--replace` to replace a member that is lost".to_owned(),
         false if pods().any(|pod| pod.trouble.as_ref().is_some_and(Trouble::is_of_image)) => {
             format!("if the stack file names the wrong image, correct or revert it ({})", held_up.join("; "))

@@ -155,6 +155,17 @@ fn pods_that_are_still_stopping_do_not_wake_the_cluster() {
 }
 
 #[test]
+fn maintenance_is_given_up_to_replace_a_member() {
+    let mut world = World::founded();
+    (world.intent.maintain, world.intent.replace) = (true, ["orders-1".to_owned()].into());
+    world.reading().statuses.insert("orders-1".into(), Err("connection refused".into()));
+    let (reason, message) = ("Error".into(), String::new());
+    world.pods()[1].trouble =
+        Some(etcdctl_stack::observed::Trouble { reason, message, last_words: None, exit_code: Some(1) });
+    assert!(format!("{:?}", world.plan().blocked).contains("--abandon"));
+}
+
+#[test]
 fn a_full_database_with_a_dead_member_has_a_way_out() {
     let mut world = World::founded();
     world.intent.maintain = true;
