@@ -43,15 +43,15 @@ pub fn survivors(given: Given<'_>) -> Result<BTreeSet<usize>, Blocked> {
         );
     }
     let all = known().count();
-    if all == 0 {
+    // Members of an adopted cluster are only recorded once they have volumes.
+    if all == 0 || all < quorum(roster.voters()) {
         let help = format!(
-            "restore `{}` from a backup; or save the data of a member that answers with {}, and use `--restore SNAPSHOT`",
-            given.desired.names.journal(),
+            "save the data of a member that answers with {}, and use `--restore SNAPSHOT`",
             saves(
                 roster.members().find(|known| known.answer().is_some()).map_or("NAME", |known| &known.name)
             )
         );
-        return stop("the journal has no record of the members".to_owned(), help);
+        return stop("the journal does not record enough of the members".to_owned(), help);
     }
     let (lost, left): (Vec<&Known<'_>>, Vec<&Known<'_>>) = known().partition(|known| is_lost(live, known));
     let names =
@@ -169,8 +169,9 @@ pub fn way_out(given: Given<'_>) -> Option<Blocked> {
             Some(Blocked::new(
                 NO_QUORUM,
                 format!(
-                    "the cluster has no quorum, because {} have lost their data for good",
-                    lost.join(", ")
+                    "the cluster has no quorum, because {} {} data for good",
+                    lost.join(", "),
+                    if lost.len() == 1 { "has lost its" } else { "have lost their" }
                 ),
                 format!(
                     "do not restart {}, which would stop answering. `apply FILE --recover` saves what is left, and restores \
