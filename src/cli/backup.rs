@@ -40,7 +40,8 @@ pub async fn backup(arguments: &Backup, global: &Global, output: &Output) -> Res
     let saved = &made.saved;
     output.say(&format!("Saved a snapshot of {} ({})", made.member, render::size(saved.bytes)));
     if let Members::Read(reading) = &observed.members {
-        for alarm in reading.alarms.iter().map(|alarm| &alarm.name).collect::<BTreeSet<_>>() {
+        let stays = reading.alarms.iter().filter(|alarm| !alarm.is_of_space());
+        for alarm in stays.map(|alarm| &alarm.name).collect::<BTreeSet<_>>() {
             output.say(&format!("It includes the active {alarm} alarm, which a restore brings back"));
         }
     }

@@ -36,14 +36,16 @@ impl<W: World> Run<'_, W> {
     /// Clients can only connect once the pod is Ready.
     async fn not_founded(&mut self, ordinal: usize) -> Result<Option<String>, Halt> {
         let name = self.names.member(ordinal);
-        let status = match self.world.status(ordinal).await {
+        let mut status = match self.world.status(ordinal).await {
             Ok(status) => status,
             Err(Failure::Refused(reason)) if reason.contains(NO_USER) => {
                 return self.locked_out(ordinal).await;
             }
             Err(_) => return Ok(Some(format!("{name} to answer"))),
         };
-        // A snapshot includes the alarms of its cluster, and etcd never clears one.
+        // A snapshot includes the alarms of its cluster, and etcd never clears one. That of a
+        // full database is cleared when the cluster is recorded.
+        status.errors.retain(|error| !error.contains("alarm:NOSPACE"));
         if status.repeats_alarms() {
             return Err(Halt::because(format!(
                 "the data of {name} came with an alarm ({}): if you trust that data, run `etcdctl-stack connect \
@@ -289,6 +291,14 @@ mod tests {
         fake.raise(2, "CORRUPT");
         let ended = fake.run(async |run| run.lacks(&Wait::Founded { ordinal: 0 }).await);
         assert!(format!("{ended:?}").contains("alarm disarm"), "{ended:?}");
+    }
+
+    #[test]
+    fn the_alarm_of_a_full_database_is_left_behind_by_a_restore() {
+        let fake = Fake::of(1);
+        fake.raise(2, "NOSPACE");
+        fake.run(async |run| run.record_cluster().await).unwrap();
+        assert_eq!(fake.state().alarms, []);
     }
 
     #[test]

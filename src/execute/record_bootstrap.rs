@@ -2,6 +2,7 @@
 
 use super::{Halt, Run, World};
 use crate::{
+    member::Alarm,
     observed::journal::{Founding, Made},
     plan::Wait,
 };
@@ -51,6 +52,11 @@ impl<W: World> Run<'_, W> {
         self.wait(&Wait::Founded { ordinal: 0 }).await?;
         self.see_founding_claim().await?;
         let status = self.answer(0).await?;
+        // It came with a snapshot. If the database is still full, the next write raises it again.
+        if status.repeats_alarms() {
+            self.list().await?;
+            self.lower_alarms("NOSPACE", Alarm::is_of_space).await?;
+        }
         match self.journal.cluster_id {
             Some(id) if id != status.cluster_id => Err(Halt::because(format!(
                 "{} belongs to cluster {}, but the journal records cluster {id}",

@@ -90,7 +90,11 @@ impl<W: World> Run<'_, W> {
 
     /// Clears alarms, which etcd never does by itself: those of a member that was removed
     /// with its data, or those whose cause is gone.
-    async fn lower_alarms(&mut self, which: &str, is_one: impl Fn(&Alarm) -> bool) -> Result<(), Halt> {
+    pub(super) async fn lower_alarms(
+        &mut self,
+        which: &str,
+        is_one: impl Fn(&Alarm) -> bool,
+    ) -> Result<(), Halt> {
         let began = self.world.now();
         loop {
             let reason = match self.lower_now(&is_one).await {

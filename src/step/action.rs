@@ -105,7 +105,8 @@ pub enum Action {
     /// ordinal 0 may contain data.
     BeginFounding,
     /// Records in the journal the ID of the cluster that ordinal 0 bootstrapped, and the
-    /// claim of that member. From now on, the cluster can never be bootstrapped again.
+    /// claim of that member. From now on, the cluster can never be bootstrapped again. A
+    /// NOSPACE alarm that came with a snapshot is cleared first.
     RecordCluster,
     /// Adds a member to etcd as a learner, unless it is already listed.
     AddLearner {

@@ -187,6 +187,11 @@ fn a_full_database_takes_writes_again() {
     // A write copies its neighbours too, so the file may grow much faster than the data.
     assert!((4..20).contains(&written), "{written} megabytes");
     says(&place.tool("status", &[]).expect(0), &["NOSPACE alarm", "--maintain"]);
+    // With more room, a copy takes writes, although its snapshot has the alarm.
+    let copy = Place::new("roomy", &members(1));
+    copy.apply(&["--restore", &saved(&place)]);
+    copy.etcdctl(&["put", "key", "taken"]).expect(0);
+    drop(copy);
     place.etcdctl(&["del", "big", "--prefix"]).expect(0);
     let kills = killed_after_each_step(&place, &["--maintain"], &[], 10);
     place.is_settled(3);
