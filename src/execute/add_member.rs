@@ -2,10 +2,7 @@
 
 use std::time::Duration;
 
-use super::{
-    Failure, Halt, Run, World,
-    wait::{HEALTH_INTERVAL, SECOND},
-};
+use super::{Failure, Halt, Run, World, wait::SECOND};
 use crate::{
     etcd::Change,
     member::{Id, KEEPS_UP, Member, Membership, Role, Status},
@@ -34,7 +31,7 @@ impl<W: World> Run<'_, W> {
                 // The next read of the member list decides.
                 Err(Failure::Unknown(reason) | Failure::NotNow(reason)) => {
                     self.say(format!("etcd to add {name}: {reason}"));
-                    if self.passed(began, HEALTH_INTERVAL) {
+                    if self.passed(began, self.patience()) {
                         return Err(Halt::because(format!("etcd could not add {name}: {reason}")));
                     }
                     refusals += 1;

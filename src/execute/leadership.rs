@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use super::{Failure, Halt, Run, World, wait::HEALTH_INTERVAL};
+use super::{Failure, Halt, Run, World};
 use crate::{
     etcd::Change,
     member::{Id, Member, Membership, Role, complaint},
@@ -40,8 +40,8 @@ impl<W: World> Run<'_, W> {
             };
             let wanted = format!("a member other than {} to become the leader: {reason}", going.name);
             self.say(wanted.clone());
-            if self.passed(began, HEALTH_INTERVAL) {
-                return Err(Halt::because(format!("waited {} s for {wanted}", HEALTH_INTERVAL.as_secs())));
+            if self.passed(began, self.patience()) {
+                return Err(Halt::because(format!("waited {} s for {wanted}", self.patience().as_secs())));
             }
             self.pause(LOOK).await?;
         }

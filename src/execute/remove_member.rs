@@ -1,10 +1,6 @@
 //! Removes a member: first from etcd, then from the journal.
 
-use super::{
-    Failure, Halt, Run, World,
-    leadership::Going,
-    wait::{HEALTH_INTERVAL, SECOND},
-};
+use super::{Failure, Halt, Run, World, leadership::Going, wait::SECOND};
 use crate::{
     etcd::Change,
     member::{Alarm, Id, Member},
@@ -40,7 +36,7 @@ impl<W: World> Run<'_, W> {
             let Some(reason) = self.remove_now(id).await? else { continue };
             self.say(format!("etcd to remove {name}: {reason}"));
             let since = *refused.get_or_insert(self.world.now());
-            if self.passed(since, HEALTH_INTERVAL) {
+            if self.passed(since, self.patience()) {
                 return Err(Halt::because(format!("etcd could not remove {name}: {reason}")));
             }
             refusals += 1;
@@ -103,7 +99,7 @@ impl<W: World> Run<'_, W> {
                 Err(failure) => return Err(failure.into()),
             };
             self.say(format!("etcd to clear alarms ({which}): {reason}"));
-            if self.passed(began, HEALTH_INTERVAL) {
+            if self.passed(began, self.patience()) {
                 return Err(Halt::because(format!("alarms ({which}) cannot be cleared: {reason}")));
             }
             self.pause(SECOND).await?;

@@ -1,9 +1,6 @@
 //! Saves a snapshot before data is deleted.
 
-use super::{
-    Failure, Halt, Run, World,
-    wait::{HEALTH_INTERVAL, SECOND},
-};
+use super::{Failure, Halt, Run, World, wait::SECOND};
 use crate::{member::Id, observed::journal::Snapshot, report::Event, snapshot::Confirmed};
 
 impl<W: World> Run<'_, W> {
@@ -56,7 +53,7 @@ impl<W: World> Run<'_, W> {
                     Err(failure) => return Err(failure.into()),
                 }
             }
-            if self.passed(began, HEALTH_INTERVAL) {
+            if self.passed(began, self.patience()) {
                 return Err(Halt::because(format!("no snapshot could be saved: {reason}")));
             }
             self.pause(SECOND).await?;

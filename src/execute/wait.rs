@@ -10,7 +10,7 @@ use crate::plan::Wait;
 /// How long etcd may report a healthy cluster as unhealthy: it requires five seconds of
 /// connection to every peer after each start. (`server/etcdserver/server.go`,
 /// `isConnectedFullySince`)
-pub(super) const HEALTH_INTERVAL: Duration = Duration::from_secs(60);
+const HEALTH_INTERVAL: Duration = Duration::from_secs(60);
 /// How long to wait before checking again what changes slowly.
 pub(super) const SECOND: Duration = Duration::from_secs(1);
 
@@ -48,6 +48,11 @@ impl<W: World> Run<'_, W> {
     /// Whether the step's time is over.
     pub(super) fn is_over(&self, began: Timestamp) -> bool {
         self.passed(began, self.options.step_timeout)
+    }
+
+    /// How long to repeat a request that etcd refuses for now.
+    pub(super) fn patience(&self) -> Duration {
+        HEALTH_INTERVAL.min(self.options.step_timeout)
     }
 
     /// Whether this much time has passed.
