@@ -206,13 +206,16 @@ where
                 report.left = next.steps.into_iter().map(|step| step.title).collect();
                 return;
             }
-            Ok(left) => return report.outcome = not_done(report.done + 1, told(&left)),
-            Err(reason) => return report.outcome = not_done(report.done + 1, reason),
+            Ok(left) => {
+                let help = left.blocked.iter().filter_map(|blocked| blocked.help.clone()).collect();
+                return report.outcome = not_done(report.done + 1, told(&left), help);
+            }
+            Err(reason) => return report.outcome = not_done(report.done + 1, reason, Vec::new()),
         }
         if !plan.complete
             && let Err(failure) = finished(&self.world).await
         {
-            report.outcome = not_done(report.done + 1, failure.to_string());
+            report.outcome = not_done(report.done + 1, failure.to_string(), Vec::new());
         }
     }
 
@@ -237,14 +240,16 @@ where
     }
 }
 
-fn not_done(number: usize, reason: String) -> Outcome {
+fn not_done(number: usize, reason: String, details: Vec<String>) -> Outcome {
     let title = "check that nothing is left to do".to_owned();
-    Outcome::Stopped { number, title, reason, details: Vec::new() }
+    Outcome::Stopped { number, title, reason, details }
 }
 
 /// What is in a plan that should be empty.
 fn told(plan: &Plan) -> String {
-    let steps = plan.steps.iter().map(|step| step.title.clone());
-    let left: Vec<String> = reasons(plan).into_iter().chain(steps).collect();
-    format!("all steps are done, but planning again still finds changes: {}", left.join("; "))
+    let (finds, left) = match plan.is_applicable() {
+        true => ("still has steps", plan.steps.iter().map(|step| step.title.clone()).collect()),
+        false => ("is blocked", reasons(plan)),
+    };
+    format!("all steps are done, but the next plan {finds}: {}", left.join("; "))
 }
