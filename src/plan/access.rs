@@ -92,7 +92,12 @@ pub fn changes(desired: &Desired, observed: &Observed, intent: &Intent, founded:
         }
         Ok(Some(there)) => {
             let wanted = with_root(desired.stack.auth.clone().unwrap_or_default());
-            let parts = Compared { wanted: &wanted, there: &there, made: &made, delete: &intent.delete };
+            let origin = match observed.live.is_restored() {
+                true => "restored from a snapshot or created by others",
+                false => "created by others",
+            };
+            let parts =
+                Compared { wanted: &wanted, there: &there, made: &made, delete: &intent.delete, origin };
             let parts = parts.parts(&observed.live.passwords, &mut changes);
             let serves = observed.live.object(&desired.names.client_service()).is_some();
             let enable = changes.switch(&wanted, &there, &made, journal, serves);
@@ -200,6 +205,8 @@ struct Compared<'a> {
     there: &'a Auth,
     made: &'a Made,
     delete: &'a BTreeSet<Named>,
+    /// Where roles and users come from that the journal does not have.
+    origin: &'a str,
 }
 
 impl Compared<'_> {
@@ -252,7 +259,7 @@ impl Compared<'_> {
         let stays_on = self.there.enabled && !self.made.enabled;
         let asked = self.delete.contains(&named);
         if name == ROOT && stays_on || !is_ours && !asked {
-            let words = vec!["not in the stack file, and created by others: it is kept".to_owned()];
+            let words = vec![format!("not in the stack file, and {}: it is kept", self.origin)];
             return (None, Parts { words, ..Parts::default() });
         }
         let change = match kind {
@@ -260,8 +267,7 @@ impl Compared<'_> {
             _ => Change::DeleteUser { user: name.to_owned() },
         };
         let costs = if is_ours { Vec::new() } else { vec![Cost::Deletion { object: named }] };
-        let words =
-            vec![if is_ours { "no longer in the stack file" } else { "created by others" }.to_owned()];
+        let words = vec![if is_ours { "no longer in the stack file" } else { self.origin }.to_owned()];
         (Some(Verb::Delete), Parts { takes: vec![action(change)], costs, words, ..Parts::default() })
     }
 }

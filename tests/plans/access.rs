@@ -298,6 +298,10 @@ fn what_others_created_stays_unless_it_is_named() {
     let kept = "not in the stack file, and created by others: it is kept".to_owned();
     let expected = ["role audits", "user audit"].map(|of| (of.to_owned(), None, kept.clone()));
     assert_eq!(shown(&plan), expected);
+    // A run may have deleted them since the snapshot was saved.
+    world.journal().founding.as_mut().expect("founded").snapshot = Some("5a".into());
+    assert!(shown(&world.plan())[1].2.contains("restored from a snapshot or created by others"));
+    world.journal().founding.as_mut().expect("founded").snapshot = None;
 
     let audit: Named = "User/audit".parse().expect("a name");
     world.intent.delete = BTreeSet::from([audit.clone()]);
