@@ -147,7 +147,8 @@ fn with_steps(plan: &Plan, steps: usize) -> String {
     };
     let (before, after) = (plan.voters.before, plan.voters.after);
     let steps = count(steps, "step");
+    let voters = if before + after > 0 { format!(", voters {before} -> {after}") } else { String::new() };
     format!(
-        "{create} to create, {change} to change, {recreate}{delete} to delete, {release}{access}{steps}, voters {before} -> {after}"
+        "{create} to create, {change} to change, {recreate}{delete} to delete, {release}{access}{steps}{voters}"
     )
 }
