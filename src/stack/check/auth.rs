@@ -148,7 +148,7 @@ fn users(
                 &key,
                 format!("the user `{name}` has neither a password nor a certificate in `[[tls.users]]`"),
             )
-            .label("nobody can use it yet")
+            .label("if it is new, nobody can log in as it")
             .help("add it to `[[tls.users]]`, or issue a certificate with this common name yourself");
         }
         let roles: BTreeSet<String> = has.into_iter().collect();
