@@ -126,7 +126,8 @@ impl Intent {
 }
 
 impl Restore {
-    fn is(&self, source: &Source) -> bool {
+    /// Whether a run restores this. A snapshot is the same wherever its file is.
+    pub(super) fn is(&self, source: &Source) -> bool {
         match (self, source) {
             (Restore::Snapshot { sha256, .. }, Source::Snapshot { sha256: other, .. }) => sha256 == other,
             (Restore::Previous, Source::Folder(_)) | (Restore::Survivors, Source::Survivors) => true,

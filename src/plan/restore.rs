@@ -56,10 +56,7 @@ pub fn resolve(
             Err(stop) => return (None, vec![stop]),
         },
     };
-    let is_same = |begun: &Restored| match (&begun.source, &source) {
-        (Source::Snapshot { sha256, .. }, Source::Snapshot { sha256: other, .. }) => sha256 == other,
-        (one, other) => one == other,
-    };
+    let is_same = |begun: &Restored| intent.restore.as_ref().is_some_and(|asked| asked.is(&begun.source));
     // What members use by now does not begin again with the run that resumes it.
     // Unless that is lost too.
     let instead_of = match begun.filter(|begun| is_same(begun) && !is_mostly_lost(live, roster)) {
@@ -270,11 +267,26 @@ pub fn to_know(live: &Live, roster: &Roster<'_>, restored: &Restored, saves: boo
 
 /// Refuses a request that a restore would not carry out.
 pub fn dropped(intent: &Intent) -> Option<Blocked> {
-    let flags = [
-        ("--replace", !intent.replace.is_empty()),
-        ("--maintain", intent.maintain),
-        ("--retire-ca", intent.retire),
-    ];
+    let Intent {
+        replace,
+        maintain,
+        retire,
+        // A restore does these anyway: all members restart, and no unknown one is left.
+        restart: _,
+        remove: _,
+        // These are carried out with it.
+        rotate: _,
+        take: _,
+        adopt: _,
+        delete: _,
+        // These are not operations on members.
+        end: _,
+        restore: _,
+        skip_snapshot: _,
+        abandon: _,
+        verify: _,
+    } = intent;
+    let flags = [("--replace", !replace.is_empty()), ("--maintain", *maintain), ("--retire-ca", *retire)];
     let (flag, _) = flags.into_iter().find(|(_, is_given)| *is_given)?;
     Some(Blocked::new(
         "plan::cannot_restore",

@@ -6,8 +6,22 @@ use crate::plan::{Intent, Restore};
 /// The flags, ready to copy. Destroying and releasing the stack are not among
 /// them: each is a command of its own.
 pub fn asked(intent: &Intent) -> Vec<String> {
-    let Intent { replace, restart, rotate, retire, remove, take, adopt, end: _, delete, .. } = intent;
-    let Intent { maintain, restore, skip_snapshot, abandon, verify, .. } = intent;
+    let Intent {
+        replace,
+        restart,
+        rotate,
+        retire,
+        remove,
+        take,
+        adopt,
+        end: _,
+        delete,
+        maintain,
+        restore,
+        skip_snapshot,
+        abandon,
+        verify,
+    } = intent;
     let flag = |name: &str, given: bool| given.then(|| name.to_owned());
     let mut flags: Vec<String> = replace.iter().map(|name| format!("--replace {}", quoted(name))).collect();
     flags.extend(flag("--restart", *restart));
