@@ -222,11 +222,12 @@ pub(super) fn facts(status: &ClusterStatus, style: Style) -> Vec<Fact> {
 
 fn certificates(all: &[CertificateStatus], style: Style) -> Option<Fact> {
     let first = all.iter().min_by_key(|certificate| certificate.days_left)?;
+    let days = count(usize::try_from(first.days_left.unsigned_abs()).unwrap_or(usize::MAX), "day");
     let when = match first.days_left {
         // A started day counts as a whole one.
         -1 => format!("{} EXPIRED within the last day", first.secret),
-        days if days < 0 => format!("{} EXPIRED {} ago", first.secret, count_days(-days)),
-        days => format!("the next to expire is {} in {}", first.secret, count_days(days)),
+        ..0 => format!("{} EXPIRED {days} ago", first.secret),
+        _ => format!("the next to expire is {} in {days}", first.secret),
     };
     let mark = match first.days_left {
         days if days < 0 => format!("{} ", style.bad("✗")),
@@ -234,10 +235,6 @@ fn certificates(all: &[CertificateStatus], style: Style) -> Option<Fact> {
         _ => String::new(),
     };
     Some(Fact { name: "certificates", mark, words: format!("{}, {when}", all.len()) })
-}
-
-fn count_days(days: i64) -> String {
-    if days == 1 { "1 day".to_owned() } else { format!("{days} days") }
 }
 
 fn pending(Pending { state, summary }: &Pending, style: Style) -> Fact {
