@@ -44,7 +44,8 @@ pub struct Voter {
     pub peer_url: String,
     /// What is wrong, in words that follow the name.
     pub complaint: Option<String>,
-    /// Whether the others already do without it: it serves nothing, or cannot keep up.
+    /// Whether the others already do without it: it serves nothing, or cannot keep up. A plan
+    /// is stricter than a run: to a plan, any member that answers still serves.
     pub is_done_without: bool,
 }
 
