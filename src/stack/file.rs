@@ -293,7 +293,7 @@ pub(super) struct DisruptionSection {
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct NetworkSection {
-    /// Whether to create a NetworkPolicy, which only lets members connect to the
+    /// Whether to create a NetworkPolicy, which lets only members connect to the
     /// peer port. Defaults to `false`.
     #[schemars(extend("default" = false))]
     pub policy: Option<bool>,
@@ -368,8 +368,8 @@ pub(super) struct MonitoringSection {
     /// a member is missing or the database is nearly full. Defaults to `false`.
     #[schemars(extend("default" = false))]
     pub rules: Option<bool>,
-    /// Labels for both objects, in addition to `stack.labels`. Prometheus may only look
-    /// for objects with certain labels, often `release`.
+    /// Labels for both objects, in addition to `stack.labels`. Prometheus is often
+    /// configured to select objects by a label, such as `release`.
     pub labels: Option<Texts>,
 }
 
@@ -403,8 +403,8 @@ pub(super) struct InheritedSection {
     /// StatefulSet select by them.
     #[schemars(required)]
     pub labels: Option<Texts>,
-    /// Where the password of etcd's user `root` is, as `SECRET/KEY`. Only needed to adopt
-    /// a cluster with auth enabled: its members don't know the operator's certificate yet.
+    /// Where the password of etcd's user `root` is, as `SECRET/KEY`. Needed while you adopt
+    /// a cluster that has auth enabled, and afterwards for as long as `tls.client.mode` is `off`.
     #[schemars(extend("examples" = ["cache-etcd/etcd-root-password"]))]
     pub root_password: Option<String>,
 }

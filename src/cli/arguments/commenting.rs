@@ -64,7 +64,7 @@ pub struct Approved {
 #[derive(Debug, Args)]
 #[command(next_help_heading = "Pull request")]
 pub struct Place {
-    /// Where the pull request is; detected in GitHub Actions and GitLab CI
+    /// The service that hosts the pull request; detected in GitHub Actions and GitLab CI
     #[arg(long, value_enum, value_name = "FORGE")]
     pub on: Option<On>,
     /// The repository: OWNER/NAME on GitHub, the project's path or ID on GitLab

@@ -16,7 +16,7 @@ pub struct Connect {
     pub user: Option<String>,
     /// Connect to this member only, such as `orders-0`
     ///
-    /// `etcdctl snapshot save` takes only one endpoint, and works without a quorum.
+    /// Use this for `etcdctl snapshot save`, which accepts only one endpoint and works without a quorum.
     #[arg(long, value_name = "NAME")]
     pub member: Option<String>,
     /// The command and its arguments, after --
