@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde_json::Value;
 
 use super::{
-    Blocked, NO_QUORUM,
+    Blocked, NO_QUORUM, adopt_cluster,
     blocked::NOT_RUNNING,
     cluster_health,
     compare::Comparison,
@@ -202,6 +202,8 @@ fn founded(given: Given<'_>, template: &Template, outlived: Outlived, plain: Sta
         maintain: given.intended.maintain.then(|| to_defragment(given, &members)),
         is_compacted: given.intended.maintained.is_some(),
         gone: gone(given, &members),
+        is_theirs: adopt_cluster::theirs(given.desired, &given.observed.live, &given.intended.adopt)
+            .is_some(),
         joins_wait: !plain.in_pods && (upgrade::is_downgrade(given) || peer_urls::is_under_way(given)),
         members,
         replace,

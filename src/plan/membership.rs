@@ -2,7 +2,7 @@
 //! about them.
 
 use super::{
-    BeforeAfter, Blocked,
+    Action, BeforeAfter, Blocked,
     actions::Inputs,
     adopt_cluster, cluster_health,
     compare::{self, Comparison},
@@ -101,6 +101,7 @@ pub fn membership(
         found.blocked.extend(cluster_health::unhealthy(given, &moves));
     }
     found.blocked.extend(fields_of_others(given, &moves));
+    found.blocked.extend(needs_our_stateful_set(given, &moves));
     let voters = BeforeAfter { before, after: moves.last().map_or(before, |last| last.after.voters()) };
     if voters.after < voters.before && (1..3).contains(&voters.after) {
         let copy = if voters.after == 1 { ", and one member has the only copy of the data" } else { "" };
@@ -120,6 +121,25 @@ fn is_complete(state: &State, moves: &[Moved]) -> bool {
         && !last.needs_another_plan()
         && !last.has_waiting_joins()
         && (state.hibernates || !state.recorded || last.quorum)
+}
+
+/// Another tool's StatefulSet is only replaced while it has a pod for each member and no others.
+/// Until then, it cannot start one.
+fn needs_our_stateful_set(given: Given<'_>, moves: &[Moved]) -> Option<Blocked> {
+    let key = given.desired.names.stateful_set();
+    let changes_it = |action: &Action| matches!(action, Action::Apply { object, .. } if object.key == key);
+    let mut too_early = moves.iter().filter(|one| one.after.is_theirs && one.after.recreate);
+    too_early.any(|one| one.step.actions.iter().any(changes_it)).then(|| {
+        Blocked::new(
+            "plan::adopt_cluster",
+            format!("the members changed before `{key}` was adopted"),
+            format!(
+                "delete it without its pods, and plan again: `kubectl --namespace {} delete statefulset {} \
+                 --cascade=orphan`",
+                given.desired.stack.namespace, key.name
+            ),
+        )
+    })
 }
 
 /// Fields that the moves change and that others own too: without force, an apply would be

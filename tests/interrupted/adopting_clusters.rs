@@ -107,3 +107,43 @@ fn a_pod_that_is_lost_before_the_others_have_volumes_is_created_by_the_run() {
     world.let_time_pass(10);
     goal.reached_from(&world).unwrap_or_else(|why| panic!("{why}"));
 }
+
+/// Its replacement needs a volume, and the other tool's StatefulSet cannot be changed to give it one.
+#[test]
+fn the_stateful_set_is_replaced_before_a_member_that_was_lost_with_its_pod() {
+    for until in ["adopt Service", "orphan"] {
+        let (world, goal) = half_adopted(until);
+        // The other tool's next pod has no volume either.
+        world.wipe(1);
+        world.let_time_pass(10);
+        let titles: Vec<String> =
+            world.plan_with(&goal.intent).steps.into_iter().map(|step| step.title).collect();
+        let at = |start: &str| titles.iter().position(|title| title.contains(start)).expect(start);
+        assert!(at("replace StatefulSet/") < at("remove orders-1"), "{titles:#?}");
+        goal.reached_from(&world).unwrap_or_else(|why| panic!("{why}"));
+    }
+}
+
+#[test]
+fn a_member_that_left_before_the_stateful_set_is_replaced_blocks_the_plan() {
+    let (world, mut goal) = half_adopted("orphan");
+    world.remove_member(1);
+    world.let_time_pass(10);
+    goal.intent.replace.insert("orders-1".to_owned());
+    let blocked = format!("{:?}", world.plan_with(&goal.intent).blocked);
+    assert!(blocked.contains("--cascade=orphan"), "{blocked}");
+}
+
+/// Members without volumes, whose adoption was killed just before this call.
+fn half_adopted(until: &str) -> (Simulator, Goal) {
+    let world = without_volumes(3);
+    world.begin();
+    let adopt = ["StatefulSet/orders".parse().expect("an object")].into();
+    let goal = Goal { members: 3, intent: Intent { adopt, ..Intent::default() }, ..Goal::default() };
+    let whole = world.clone();
+    goal.reached_from(&whole).expect("adopted");
+    let call = whole.history().iter().position(|call| call.starts_with(until));
+    world.fault(call.expect("a call") - 1, Fault::CrashAfter);
+    assert!(matches!(world.run(&world.plan_with(&goal.intent)), Ended::Crashed));
+    (world, goal)
+}

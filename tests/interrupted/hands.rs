@@ -1,6 +1,7 @@
 //! What people, nodes and disks do between runs.
 
 use etcdctl_stack::{
+    etcd::Change,
     member::{Id, Role},
     object::ObjectKey,
 };
@@ -156,6 +157,13 @@ impl Simulator {
                 drop(state.add(leader, url, role));
             }
         });
+    }
+
+    /// `etcdctl member remove`.
+    pub fn remove_member(&self, ordinal: usize) {
+        self.let_time_pass(6);
+        let id = self.id_at(ordinal).expect("a member");
+        self.by_hand(|state| state.change(0, &Change::Remove(id)).expect("etcd takes it"));
     }
 
     /// How many members etcd lists.

@@ -42,10 +42,13 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
 /// volumes must grow first, so not if that needs a restart or a member that is down.
 pub fn for_the_dead(state: &State) -> Option<Box<dyn Move>> {
     let can_grow = state.resizing.is_empty() && state.small.is_disjoint(&state.sick);
-    let may = can_grow && state.window == Some(Window::Sealed);
-    let is_dead = |one: &usize| state.is_dead(*one) && state.claims.get(one) == Some(&Volume::Held);
-    let recreate = next(state).filter(|_| may && state.replace.keys().any(is_dead))?;
-    resize::next(state).or(Some(recreate))
+    let needs_it = |one: &usize| state.is_theirs || state.claims.get(one) == Some(&Volume::Held);
+    let is_dead = |one: &usize| state.is_dead(*one) && needs_it(one);
+    let recreate = next(state).filter(|_| can_grow && state.replace.keys().any(is_dead))?;
+    match state.window == Some(Window::Sealed) {
+        true => resize::next(state).or(Some(recreate)),
+        false => state.is_theirs.then(grow::seal),
+    }
 }
 
 /// Members that have started but have no pod: someone lowered the replicas. Those that

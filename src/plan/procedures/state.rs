@@ -80,6 +80,8 @@ pub struct State {
     pub gone: Option<Gone>,
     /// Whether the StatefulSet must be recreated, because an immutable field differs.
     pub recreate: bool,
+    /// Whether that is because it is another tool's, which cannot be changed until then.
+    pub is_theirs: bool,
     /// Members whose volumes must grow.
     pub small: BTreeSet<usize>,
     /// Those of them whose file systems grow when their pods restart.
