@@ -127,8 +127,10 @@ impl<W: World> Run<'_, W> {
     async fn show_connected(&mut self, ordinal: usize, member: &Member) -> Result<Option<String>, Halt> {
         let via = self.via().await?;
         self.world.hold_lock().await?;
-        if let Err(failure) = self.world.change(via, &Change::WriteEntry).await {
-            return Ok(Some(failure.to_string()));
+        match self.world.change(via, &Change::WriteEntry).await {
+            Ok(()) => {}
+            Err(Failure::Unknown(reason) | Failure::NotNow(reason)) => return Ok(Some(reason)),
+            Err(failure) => return Err(failure.into()),
         }
         let index = match self.world.status(via).await {
             Ok(status) => status.raft_index,

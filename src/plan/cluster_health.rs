@@ -95,6 +95,9 @@ fn no_room(desired: &Desired, reading: &EtcdReading) -> (String, String) {
 pub fn unhealthy(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
     let roster = given.roster;
     let Some(reading) = roster.reading else { return Vec::new() };
+    if let Some(stop) = full_learner(roster, moves) {
+        return vec![stop];
+    }
     let guarded: Vec<(&State, &Guard)> = moves
         .iter()
         .filter(|one| one.before.recorded && one.before.quorum)
@@ -140,6 +143,20 @@ pub fn unhealthy(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
     let is_resized = moves.first().map(|one| one.before.size()) != moves.last().map(|one| one.after.size());
     let skew = skew(reading).filter(|_| is_resized && guarded.iter().any(|(_, guard)| changes(guard)));
     leads.or(few).into_iter().chain(full).chain(raised).chain(skew).collect()
+}
+
+/// A learner can be neither restarted with a larger quota nor defragmented, so it would raise
+/// the alarm again.
+fn full_learner(roster: &Roster<'_>, moves: &[Moved]) -> Option<Blocked> {
+    let (first, last) = (&moves.first()?.before, &moves.last()?.after);
+    let stays = |known: &&Known<'_>| first.learns(known.ordinal) && !last.left.contains(&known.ordinal);
+    let name = &roster.members().find(stays).filter(|_| first.has_alarm && first.quorum)?.name;
+    let room = if last.space == Space::Full { ", and `--maintain` or a larger `etcd.quota`" } else { "" };
+    Some(Blocked::new(
+        "plan::alarm",
+        format!("the database became full while {name} was joining"),
+        format!("use `--replace {name}`{room}: it then joins again once there is room"),
+    ))
 }
 
 fn lowers_quota(Given { desired, observed, .. }: Given<'_>) -> bool {

@@ -81,7 +81,8 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
         return first().or_else(|| grow::rescue(state)).or_else(seal);
     }
     let restart = || restart::next(state);
-    let may_join = |one: Option<Box<dyn Move>>| one.filter(|_| !state.joins_wait);
+    let may_join =
+        |one: Option<Box<dyn Move>>| one.filter(|_| !state.joins_wait && state.space != Space::Regained);
     first()
         .or_else(|| maintain::next(state))
         .or_else(|| disarm::next(state))

@@ -2,6 +2,7 @@
 
 use etcdctl_stack::{
     member::Alarm,
+    member::Role::Learner,
     observed::{Lookup, Members, Trouble},
     plan::{Action, Cost, Guard, RestartReason, Tally, Wait},
 };
@@ -386,4 +387,26 @@ fn the_port_by_which_members_are_known_does_not_change() {
     let plan = World::wanting("[ports]\npeer = 12380\n").plan();
     // Nor is any member reported as unknown because of it.
     assert_eq!(codes(&plan), ["plan::not_supported_yet"]);
+}
+
+/// A learner can be neither restarted nor defragmented, and would raise the alarm again.
+#[test]
+fn a_learner_joins_again_once_a_full_database_has_room() {
+    for (file, maintain) in [("[etcd]\nquota = \"3Gi\"\n", false), ("", true)] {
+        let mut world = full(grown(World::wanting(file)));
+        world.intent.maintain = maintain;
+        (world.listed()[2].role, world.status("orders-2").role) = (Learner, Learner);
+        assert!(
+            world.plan().blocked[0].help.as_ref().is_some_and(|help| help.contains("`--replace orders-2`"))
+        );
+        world.intent.replace.insert("orders-2".into());
+        let plan = world.plan();
+        assert_eq!(reasons(&plan), []);
+        let titles = titles(&plan);
+        let at = |start: &str| titles.iter().position(|title| title.starts_with(start)).expect(start);
+        assert!(
+            at("remove orders-2") < at("clear the NOSPACE") && at("clear the") < at("add orders-2"),
+            "{titles:#?}"
+        );
+    }
 }

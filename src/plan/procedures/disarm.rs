@@ -1,6 +1,6 @@
 //! A database that was full has room again, but etcd accepts writes only once the alarm
 //! is cleared. That waits until every member has the larger quota, since one that has
-//! reached its own would raise the alarm again.
+//! reached its own would raise the alarm again. So would a learner that is being replaced.
 
 use super::{
     restart,
@@ -12,7 +12,8 @@ use crate::plan::{Action, Step, actions::Inputs};
 struct Disarm;
 
 pub fn next(state: &State) -> Option<Box<dyn Move>> {
-    let is_due = state.space == Space::Regained && restart::next(state).is_none();
+    let learner_leaves = state.replace.keys().any(|ordinal| state.learns(*ordinal));
+    let is_due = state.space == Space::Regained && restart::next(state).is_none() && !learner_leaves;
     is_due.then(|| Box::new(Disarm) as _)
 }
 
