@@ -236,7 +236,9 @@ fn too_few(Given { roster, intended, .. }: Given<'_>, few: &TooFew, health: &Hea
              `--abandon` and `--replace`, without `--maintain`"
                 .to_owned()
         }
-        true => "check the pods named here, or use `--replace` to replace a member that is lost".to_owned(),
+        true => "check the pods named here. Revert the stack file if a change to it broke them, or use \
+                 `--replace` to replace a member that is lost"
+            .to_owned(),
         false if pods().any(|pod| pod.trouble.as_ref().is_some_and(Trouble::is_of_image)) => {
             format!("if the stack file names the wrong image, correct or revert it ({})", held_up.join("; "))
         }
