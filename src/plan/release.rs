@@ -8,7 +8,7 @@ use super::{Change, Plan, Verb, inventory::known, object_owner::stays, order, or
 use crate::{
     desired::Desired,
     object::{Kind, ObjectKey},
-    observed::{Intended, Lookup, Observed, journal::Ending},
+    observed::{Intended, Journal, Lookup, Observed, journal::Ending},
 };
 
 /// Makes the plan that releases a stack.
@@ -28,6 +28,11 @@ pub fn release(plan: &mut Plan, desired: &Desired, observed: &Observed) {
     let records = live.journal.found().is_some() || live.lease.found().is_some();
     if targets.is_empty() && !records {
         return;
+    }
+    if live.journal.found().and_then(Journal::previous).is_some() {
+        let warning = "the journal is deleted, so `--restore previous` can never return to the data from before \
+                       the last restore";
+        plan.warnings.push(warning.to_owned());
     }
     let claims = live.claims.found().into_iter().flatten().filter(|claim| claim.cluster_id.is_some());
     targets.extend(claims.map(|claim| {

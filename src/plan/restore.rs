@@ -167,7 +167,7 @@ fn previous(desired: &Desired, live: &Live) -> Result<String, Blocked> {
     let Some((folder, previous)) = journal.and_then(|journal| journal.previous()) else {
         return stop(
             format!(
-                "stack `{}` was never restored, so there is no earlier data to return to",
+                "the journal of stack `{}` records no restore, so there is no earlier data to return to",
                 desired.stack.name
             ),
             "name a snapshot: `--restore SNAPSHOT`",

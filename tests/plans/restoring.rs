@@ -500,3 +500,10 @@ fn a_member_that_cannot_join_after_a_restore_is_replaced_with_its_volume() {
     let plan = world.plan();
     assert_eq!((reasons(&plan), plan.needs().data_loss.len()), (vec![], 1), "{:?}", titles(&plan));
 }
+
+#[test]
+fn a_release_says_that_the_last_restore_can_no_longer_be_undone() {
+    let mut world = restored();
+    world.intent.end = Some(etcdctl_stack::observed::journal::Ending::Release);
+    assert!(world.plan().warnings.concat().contains("`--restore previous` can never return"));
+}
