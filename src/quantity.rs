@@ -85,6 +85,12 @@ impl Quantity {
         Self { billionths: if billionths > MAX { MAX } else { billionths }, family: Family::Binary }
     }
 
+    /// Returns bytes, rounded up to whole mebibytes.
+    pub const fn in_mebibytes(bytes: u64) -> Self {
+        const MEBI: u64 = 1 << 20;
+        Self::from_bytes(bytes.div_ceil(MEBI).saturating_mul(MEBI))
+    }
+
     /// Returns the value in bytes, rounded up; 0 if it is negative.
     pub fn bytes(&self) -> u64 {
         u64::try_from(divide_away_from_zero(self.billionths, ONE)).unwrap_or(0)

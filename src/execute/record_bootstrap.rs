@@ -2,6 +2,7 @@
 
 use super::{Halt, Run, World};
 use crate::{
+    etcd::Change,
     member::Alarm,
     observed::journal::{Founding, Made},
     plan::Wait,
@@ -46,16 +47,24 @@ impl<W: World> Run<'_, W> {
         }
     }
 
+    /// Clears the NOSPACE alarm that came with a snapshot. If the database is still full, a write
+    /// raises it again now, before a member is added that could not be promoted.
+    async fn leave_alarm_behind(&mut self) -> Result<(), Halt> {
+        let via = self.via().await?;
+        self.lower_alarms("NOSPACE", Alarm::is_of_space).await?;
+        self.world.hold_lock().await?;
+        let _refused_if_full = self.world.change(via, &Change::WriteEntry).await;
+        Ok(())
+    }
+
     /// Ends the bootstrap for good. Waits until the first member leads, because a resumed
     /// run may find it in its first election.
     pub(super) async fn record_cluster(&mut self) -> Result<(), Halt> {
         self.wait(&Wait::Founded { ordinal: 0 }).await?;
         self.see_founding_claim().await?;
         let status = self.answer(0).await?;
-        // It came with a snapshot. If the database is still full, the next write raises it again.
         if status.repeats_alarms() {
-            self.list().await?;
-            self.lower_alarms("NOSPACE", Alarm::is_of_space).await?;
+            self.leave_alarm_behind().await?;
         }
         match self.journal.cluster_id {
             Some(id) if id != status.cluster_id => Err(Halt::because(format!(

@@ -57,9 +57,8 @@ pub fn space(given: Given<'_>) -> Space {
 
 /// Why the database does not fit the quota, in numbers, and what helps.
 fn no_room(desired: &Desired, reading: &EtcdReading) -> (String, String) {
-    const MEBI: u64 = 1 << 20;
-    let rounded = |bytes: u64| Quantity::from_bytes(bytes.div_ceil(MEBI) * MEBI);
-    let largest = |of: fn(&Status) -> i64| rounded(u64::try_from(largest(reading, of)).unwrap_or(0));
+    let largest =
+        |of: fn(&Status) -> i64| Quantity::in_mebibytes(u64::try_from(largest(reading, of)).unwrap_or(0));
     let quota = desired.stack.etcd.quota;
     let takes = largest(|status| status.db_size);
     let used = largest(|status| status.db_size_in_use);
@@ -78,7 +77,7 @@ fn no_room(desired: &Desired, reading: &EtcdReading) -> (String, String) {
             )
         }
     };
-    let more = rounded(takes.bytes() + request.bytes()).max(Quantity::from_bytes(quota));
+    let more = Quantity::in_mebibytes(takes.bytes() + request.bytes()).max(Quantity::from_bytes(quota));
     let help = match used.bytes() < quota {
         true => format!(
             "run `apply --maintain`, because only {used} of the database is in use; or set `etcd.quota` above {more}"

@@ -45,7 +45,9 @@ pub fn resolve(
         None => return (begun, blocked),
         Some(Restore::Snapshot { path, sha256, bytes, contents }) => {
             blocked.extend(unusable(desired, *contents));
-            blocked.extend(no_room(roster, *bytes).or_else(|| over_quota(desired, live, roster, *bytes)));
+            let is_down = !roster.has_quorum() && live.object(&desired.names.stateful_set()).is_some();
+            let is_full = || over_quota(desired, *bytes).filter(|_| !is_down);
+            blocked.extend(no_room(roster, *bytes).or_else(is_full));
             Source::Snapshot { sha256: sha256.clone(), path: path.clone() }
         }
         Some(Restore::Survivors) => Source::Survivors,
@@ -103,18 +105,40 @@ fn no_room(roster: &Roster<'_>, bytes: u64) -> Option<Blocked> {
     })
 }
 
-/// Why the restored cluster would refuse every write. That is still better than one that is down,
-/// whose volumes cannot grow first.
-fn over_quota(desired: &Desired, live: &Live, roster: &Roster<'_>, bytes: u64) -> Option<Blocked> {
-    let is_down = !roster.has_quorum() && live.object(&desired.names.stateful_set()).is_some();
-    let quota = desired.stack.etcd.quota;
-    (bytes >= quota && !is_down).then(|| {
+/// Why the restored cluster would refuse every write.
+fn over_quota(desired: &Desired, bytes: u64) -> Option<Blocked> {
+    let etcd = &desired.stack.etcd;
+    let needs = bytes.saturating_add(etcd.max_request);
+    (needs >= etcd.quota).then(|| {
         Blocked::new(
             "plan::no_room",
-            format!("the snapshot is larger than `etcd.quota`, which is {}", Quantity::from_bytes(quota)),
-            "raise `etcd.quota`, and `storage.size` with it",
+            format!(
+                "the restored data leaves no room for writes: `etcd.quota` is {}",
+                Quantity::from_bytes(etcd.quota)
+            ),
+            format!(
+                "set `etcd.quota` above {}, and raise `storage.size` if necessary",
+                Quantity::in_mebibytes(needs)
+            ),
         )
     })
+}
+
+/// Warns of the same for a cluster that is down. One member that serves reads is still a gain, and
+/// its volumes cannot grow first.
+pub fn stays_full(desired: &Desired, roster: &Roster<'_>, intent: &Intent) -> Option<String> {
+    let bytes = match intent.restore.as_ref()? {
+        Restore::Snapshot { bytes, .. } => *bytes,
+        Restore::Survivors => {
+            u64::try_from(roster.members().filter_map(Known::answer).map(|one| one.db_size).max()?).ok()?
+        }
+        Restore::Previous => return None,
+    };
+    let Blocked { reason, .. } = over_quota(desired, bytes)?;
+    Some(format!(
+        "{reason}. No member can join until there is room, so `apply` may stop at one member. Raise the quota now if \
+         `storage.size` allows it; otherwise run `apply --maintain` afterwards"
+    ))
 }
 
 /// Warns of data on the first member's volume that [`no_room`] cannot count.

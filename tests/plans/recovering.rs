@@ -160,3 +160,13 @@ fn the_history_names_a_recovery_and_a_new_version() {
     let line = of_a_run(&world.plan(), false, Some("3.6.1"));
     assert!(line.contains(", etcd 3.6.1 -> 3.6.") && line.contains("; requested: recover"), "{line}");
 }
+
+#[test]
+fn a_full_database_is_recovered_with_a_warning() {
+    let mut world = World::founded();
+    losing(&mut world, &[0, 1]);
+    world.intent.restore = Some(Restore::Survivors);
+    world.status("orders-2").db_size = i64::try_from(world.desired.stack.etcd.quota).expect("small");
+    let plan = world.plan();
+    assert!(plan.is_applicable() && plan.warnings.concat().contains("may stop at one member"), "{plan:?}");
+}

@@ -212,7 +212,7 @@ fn a_snapshot_must_fit_next_to_the_current_data() {
             bytes: 5 << 30,
             contents: Default::default(),
         });
-        assert!(reasons(&world.plan())[0].1.contains("larger than `etcd.quota`"));
+        assert!(reasons(&world.plan())[0].1.contains("leaves no room for writes"));
     }
     let mut world = restored();
     world.intent.restore = snapshot();
