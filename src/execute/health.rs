@@ -63,7 +63,7 @@ impl<W: World> Run<'_, W> {
         let mut others = health.voters.iter().filter(|voter| Some(*voter) != target);
         let of_others = others.find_map(Voter::complains).or_else(|| alarm.clone());
         let wanted = format!("{whom} to be healthy: {}", of_others.unwrap_or_else(|| reason.clone()));
-        let details = health.complaints().into_iter().chain(alarm).collect();
+        let details = health.complaints().into_iter().chain(alarm.filter(|alarm| *alarm != reason)).collect();
         Some(Objection { wanted, reason, details })
     }
 
