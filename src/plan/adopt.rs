@@ -158,8 +158,8 @@ pub fn predecessors(desired: &Desired, live: &Live, wanted: &Object, found: &Obj
 pub fn makers(predecessors: &[Predecessor]) -> String {
     let names: BTreeSet<&str> = predecessors.iter().map(|one| one.manager.as_str()).collect();
     match names.into_iter().collect::<Vec<_>>().as_slice() {
-        // The fields were already given to us when that run was interrupted.
-        [] => "an earlier, interrupted run".to_owned(),
+        // That run was interrupted after it had taken the fields, or it released the object.
+        [] => "an earlier run of this tool".to_owned(),
         [NOBODY] => "an unknown tool or user".to_owned(),
         names => names.join(", "),
     }

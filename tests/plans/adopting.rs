@@ -129,7 +129,7 @@ fn a_run_that_goes_on_adopts_without_a_flag_and_no_other_object_of_that_name() {
     assert_eq!(
         titles(&plan),
         [
-            format!("adopt {key} from an earlier, interrupted run"),
+            format!("adopt {key} from an earlier run of this tool"),
             format!(
                 "apply \
                                                                                                  {key}"
