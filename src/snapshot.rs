@@ -143,7 +143,7 @@ impl Error {
 }
 
 /// Saves a snapshot of this member, named
-/// `<namespace>-<stack>-<cluster id>-<revision>-<time>.db`. If a quorum confirms it, it has
+/// `<namespace>_<stack>-<cluster id>-<revision>-<time>.db`. If a quorum confirms it, it has
 /// every write that was acknowledged before this was called.
 pub async fn save(
     member: &Client,
@@ -158,7 +158,8 @@ pub async fn save(
     }
     let Status { cluster_id, revision, .. } = member.status().await?;
     let Place { folder, namespace, stack } = place;
-    let name = format!("{namespace}-{stack}-{cluster_id}-{revision}-{}.db", now.strftime(kept::TIME));
+    let prefix = kept::prefix(namespace, stack);
+    let name = format!("{prefix}{cluster_id}-{revision}-{}.db", now.strftime(kept::TIME));
     let in_folder = |reason| Error::Folder { folder: folder.to_owned(), reason };
     let path = path::absolute(folder).map_err(in_folder)?.join(name);
     let file = open(&path).map_err(in_folder)?;

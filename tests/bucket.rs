@@ -172,7 +172,7 @@ async fn a_bucket_that_does_not_exist_is_named() {
 #[ignore = "needs an S3 server: make test"]
 async fn a_proof_that_cannot_be_read_is_not_taken_for_a_missing_one() {
     let server = server().await;
-    let file = server.folder.path().join("data/backups/etcd/ns-orders-7f3a-2-20261225T094733Z.db");
+    let file = server.folder.path().join("data/backups/etcd/ns_orders-7f3a-2-20261225T094733Z.db");
     fs::create_dir(file.parent().expect("a folder")).expect("room for it");
     fs::write(&file, [0; 64]).expect("room for it");
     let kept = async || bucket(server.port, SECRET).kept(&below(), "ns", "orders").await;

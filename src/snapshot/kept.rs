@@ -62,12 +62,16 @@ pub fn kept(place: Place<'_>) -> io::Result<Vec<Kept>> {
 /// The snapshots that can be deleted once this many newer ones are proven. Those of a former
 /// cluster with the same name are kept: nobody can save them again.
 pub fn outdated<'a>(all: &'a [Kept], cluster_id: &str, keep: usize) -> Vec<&'a Kept> {
-    let of_this = || all.iter().filter(|one| one.cluster_id == cluster_id);
-    let mut proven: Vec<Timestamp> =
-        of_this().filter(|one| one.proven_at.is_some()).map(|one| one.saved_at).collect();
-    proven.sort_unstable_by_key(|at| std::cmp::Reverse(*at));
-    let Some(oldest) = keep.checked_sub(1).and_then(|last| proven.get(last)) else { return Vec::new() };
-    of_this().filter(|one| one.saved_at < *oldest).collect()
+    let mut ours: Vec<&Kept> = all.iter().filter(|one| one.cluster_id == cluster_id).collect();
+    ours.sort_by_key(|one| std::cmp::Reverse(one.saved_at));
+    // A chart gives a new cluster the ID of the old one, but its revisions start again. The
+    // first snapshot after that stays too, because only it shows this.
+    if let Some(first) = ours.windows(2).position(|pair| pair[0].revision < pair[1].revision) {
+        ours.truncate(first);
+    }
+    let mut proven = ours.iter().filter(|one| one.proven_at.is_some());
+    let Some(oldest) = keep.checked_sub(1).and_then(|last| proven.nth(last)) else { return Vec::new() };
+    ours.iter().copied().filter(|one| one.saved_at < oldest.saved_at).collect()
 }
 
 /// Records that this snapshot was restored and read.
@@ -92,10 +96,16 @@ pub fn proven_at(proof: &[u8], tail: &[u8]) -> Option<Timestamp> {
     (hex(tail) == proof.sha256).then_some(proof.proven_at)
 }
 
+/// What the names of a stack's snapshots start with. Both of its parts can have hyphens, but no
+/// underscores.
+pub(super) fn prefix(namespace: &str, stack: &str) -> String {
+    format!("{namespace}_{stack}-")
+}
+
 /// What a file of this stack is, by its name:
-/// `<namespace>-<stack>-<cluster id>-<revision>-<time>.db`.
+/// `<namespace>_<stack>-<cluster id>-<revision>-<time>.db`.
 pub fn named(namespace: &str, stack: &str, name: &str) -> Option<Kept> {
-    let rest = name.strip_suffix(".db")?.strip_prefix(&format!("{namespace}-{stack}-"))?;
+    let rest = name.strip_suffix(".db")?.strip_prefix(&prefix(namespace, stack))?;
     let [cluster_id, revision, time] = rest.split('-').collect::<Vec<_>>().try_into().ok()?;
     let time = DateTime::strptime(TIME, time).ok()?;
     Some(Kept {
@@ -133,9 +143,8 @@ pub fn tail(path: &Path) -> io::Result<[u8; TRAILER]> {
 mod tests {
     use super::*;
 
-    #[test]
-    fn old_snapshots_go_once_enough_newer_ones_are_proven() {
-        let kept = |cluster_id: &str, day: i64, is_proven: bool| Kept {
+    fn saved(cluster_id: &str, day: i64, is_proven: bool) -> Kept {
+        Kept {
             unreadable: None,
             path: PathBuf::from(format!("{cluster_id}-{day}")),
             saved_at: Timestamp::from_second(day * 86_400).unwrap(),
@@ -143,7 +152,11 @@ mod tests {
             cluster_id: cluster_id.to_owned(),
             bytes: 1,
             proven_at: is_proven.then_some(Timestamp::UNIX_EPOCH),
-        };
+        }
+    }
+
+    #[test]
+    fn old_snapshots_go_once_enough_newer_ones_are_proven() {
         let all = [
             ("a", 5, true),
             ("a", 4, false),
@@ -152,7 +165,7 @@ mod tests {
             ("a", 1, true),
             ("b", 1, true),
         ];
-        let all = all.map(|(cluster_id, day, is_proven)| kept(cluster_id, day, is_proven));
+        let all = all.map(|(cluster_id, day, is_proven)| saved(cluster_id, day, is_proven));
         let gone = |cluster_id: &str, keep: usize| {
             outdated(&all, cluster_id, keep).into_iter().map(|one| one.revision).collect::<Vec<_>>()
         };
@@ -164,6 +177,26 @@ mod tests {
     }
 
     #[test]
+    fn snapshots_of_an_earlier_cluster_with_the_same_id_stay() {
+        let gone = |revisions: &[(i64, i64)]| {
+            let all: Vec<Kept> = revisions
+                .iter()
+                .map(|(day, revision)| Kept { revision: *revision, ..saved("a", *day, true) })
+                .collect();
+            outdated(&all, "a", 1).into_iter().map(|one| one.revision).collect::<Vec<_>>()
+        };
+        assert!(gone(&[(3, 1), (2, 50), (1, 40)]).is_empty());
+        // Also once the new cluster has overtaken it.
+        assert_eq!(gone(&[(5, 90), (4, 70), (3, 1), (2, 50), (1, 40)]), [70]);
+    }
+
+    #[test]
+    fn a_hyphen_in_a_name_does_not_mix_up_two_stacks() {
+        let name = format!("{}9f1e-812-20261220T030000Z.db", prefix("shop", "eu-orders"));
+        assert!(named("shop", "eu-orders", &name).is_some() && named("shop-eu", "orders", &name).is_none());
+    }
+
+    #[test]
     fn snapshots_are_known_by_their_names_and_proven_by_their_hashes() {
         let home = tempfile::tempdir().unwrap();
         let file = |name: &str| {
@@ -171,10 +204,10 @@ mod tests {
             fs::write(&path, [7; 64]).unwrap();
             path
         };
-        let old = file("shop-orders-9f1e-812-20261220T030000Z.db");
-        let new = file("shop-orders-9f1e-2528-20261221T030000Z.db");
+        let old = file("shop_orders-9f1e-812-20261220T030000Z.db");
+        let new = file("shop_orders-9f1e-2528-20261221T030000Z.db");
         for other in
-            ["shop-orders-2-9f1e-1-20261222T030000Z.db", "shop-users-9f1e-1-20261222T030000Z.db", "a.db"]
+            ["shop_orders-2-9f1e-1-20261222T030000Z.db", "shop_users-9f1e-1-20261222T030000Z.db", "a.db"]
         {
             file(other);
         }

@@ -32,7 +32,7 @@ async fn a_saved_snapshot_is_what_etcdutl_accepts_and_restores() {
     let saved = save(&client, Confirmed::ByQuorum, place(&folder), time).await.unwrap();
 
     let status = client.status().await.unwrap();
-    let name = format!("shop-orders-{}-{revision}-20261121T111302Z.db", status.cluster_id);
+    let name = format!("shop_orders-{}-{revision}-20261121T111302Z.db", status.cluster_id);
     let file = fs::read(&saved.path).unwrap();
     let trailer: String = file[file.len() - 32..].iter().map(|byte| format!("{byte:02x}")).collect();
     let wanted = Saved { path: folder.join(&name), bytes: file.len() as u64, sha256: trailer, revision };
