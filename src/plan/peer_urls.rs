@@ -51,7 +51,7 @@ pub fn peer_urls(given: Given<'_>, moves: &[Moved], found: &mut Comparison) -> P
     let first = set(given, title.to_owned(), both, |member, urls| member.peer_urls != urls);
     let is_listed = roster.members().any(|known| known.listed.is_some());
     let can_be_set = is_confirmed || is_listed && first.is_none();
-    if let Some(stop) = prevented(given, can_be_set, moves) {
+    if let Some(stop) = prevented(given, can_be_set, first.is_some(), moves) {
         found.blocked.push(stop);
         return PeerUrls::default();
     }
@@ -106,8 +106,9 @@ fn set(
     (!actions.is_empty()).then(step)
 }
 
-/// Why TLS between members cannot be switched now.
-fn prevented(given: Given<'_>, can_be_set: bool, moves: &[Moved]) -> Option<Blocked> {
+/// Why TLS between members cannot be switched now. `begins` says whether members have yet to be
+/// listed at both URLs.
+fn prevented(given: Given<'_>, can_be_set: bool, begins: bool, moves: &[Moved]) -> Option<Blocked> {
     let (founded, names) = (given.founded, &given.desired.names);
     let joins_or_leaves = |action: &Action| {
         matches!(
@@ -138,6 +139,11 @@ fn prevented(given: Given<'_>, can_be_set: bool, moves: &[Moved]) -> Option<Bloc
                 },
             )
         }
+        () if begins && moves.first().is_some_and(|one| !one.before.sick.is_empty()) => (
+            "a member is unhealthy",
+            "first apply with the old mode until every member is healthy; `status` shows what is wrong, and \
+             `--replace` rebuilds a member that has lost its data",
+        ),
         () if moves.iter().any(|one| one.before.rotations.contains_key(&Side::Peer)) => {
             ("the peer authority is being replaced", "first apply the stack with the old mode")
         }

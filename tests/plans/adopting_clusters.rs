@@ -286,6 +286,17 @@ fn a_pod_that_waits_for_its_volume_is_not_stopped() {
 }
 
 #[test]
+fn members_get_no_second_peer_url_while_one_is_down() {
+    let mut world = World::applied("[tls.peer]\nmode = \"off\"\n");
+    world.pods().iter_mut().for_each(|pod| pod.plain = [etcdctl_stack::certificate::Side::Peer].into());
+    world.desired = settle(&stack(""), &world.live);
+    assert_eq!(reasons(&world.plan()), []);
+    world.pods()[1].ready = false;
+    world.reading().statuses.insert("orders-1".into(), Err("connection refused".into()));
+    assert_eq!(codes(&world.plan()), ["plan::peer_tls"]);
+}
+
+#[test]
 fn argo_cd_is_recognized_without_its_labels() {
     let mut world = theirs();
     let key = world.desired.names.stateful_set();
