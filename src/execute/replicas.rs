@@ -63,14 +63,17 @@ impl<W: World> Run<'_, W> {
             },
         };
         let unlisted = |ordinal: &usize| membership.at(&self.names.peer_url(*ordinal)).is_none();
-        match (has..wanted).find(unlisted) {
-            None => Ok(()),
-            Some(ordinal) => Err(Halt::because(format!(
-                "`{}` would have {wanted} replicas, but etcd does not list {}",
-                self.names.stateful_set(),
-                self.names.member(ordinal)
-            ))),
+        for ordinal in (has..wanted).filter(unlisted) {
+            // A pod that has outlived its StatefulSet is only adopted.
+            if has > 0 || self.pod(ordinal).await?.is_none_or(|pod| pod.terminating) {
+                return Err(Halt::because(format!(
+                    "`{}` would have {wanted} replicas, but etcd does not list {}",
+                    self.names.stateful_set(),
+                    self.names.member(ordinal)
+                )));
+            }
         }
+        Ok(())
     }
 
     /// The list of the first recorded voter that answers.

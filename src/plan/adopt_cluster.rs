@@ -17,6 +17,7 @@ use serde_json::Value;
 
 use super::{Blocked, given::Given, object_owner::others};
 use crate::{
+    certificate::Side,
     desired::Desired,
     member::Id,
     object::{Object, etcd_container, other_containers},
@@ -35,6 +36,16 @@ pub fn theirs<'a>(desired: &Desired, live: &'a Live, adopt: &BTreeSet<Adopted>) 
     let asked = adopt.iter().any(|one| one.object == found.key && found.uid() == Some(&one.uid));
     let is_theirs = asked && others(found, &desired.stack.name).is_some();
     (is_theirs && !desired.names.inherited.is_nothing()).then_some(found)
+}
+
+/// Whether that StatefulSet was deleted during the adoption, while no pod uses TLS yet.
+pub fn is_orphaned(desired: &Desired, live: &Live) -> bool {
+    let key = desired.names.stateful_set();
+    let run = live.journal.found().and_then(|journal| journal.unfinished());
+    let pods = live.pods.found().filter(|pods| !pods.is_empty());
+    run.is_some_and(|run| run.intended.adopt.iter().any(|one| one.object == key))
+        && live.object(&key).is_none()
+        && pods.is_some_and(|pods| pods.iter().all(|pod| pod.plain.len() == Side::BOTH.len()))
 }
 
 /// The ID of the cluster that is to be adopted, until it is recorded.

@@ -274,7 +274,10 @@ impl State {
             terminating: pod.leaves.is_some(),
             image: None,
             client_port: None,
-            plain: pod.plain.then_some(Side::Peer).into_iter().collect(),
+            plain: [(Side::Peer, pod.plain), (Side::Client, pod.revision == "theirs")]
+                .into_iter()
+                .filter_map(|(side, is_plain)| is_plain.then_some(side))
+                .collect(),
             mounts_no_claim: false,
             stop_hook: pod.armed.then(|| StopHook {
                 container: "etcd".to_owned(),
