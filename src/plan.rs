@@ -169,7 +169,7 @@ pub use digest::{Digest, Part};
 pub use drift::{Drift, Drifted, SetBy, drift};
 pub use dry_runs::{questions, restoring_pod, settle};
 pub use end_of_stack::deletes;
-pub(crate) use facts::{live_quota, recorded_cluster};
+pub(crate) use facts::{recorded_cluster, running_quota};
 pub use field_owner::forces;
 pub use foreign::Foreign;
 pub use immutable::never_changes;
@@ -346,8 +346,10 @@ pub struct Etcd {
     pub alarms: Vec<Alarm>,
     /// Size of the largest database file, in bytes.
     pub db_size: i64,
-    /// The quota in bytes.
+    /// The stack file's quota, in bytes.
     pub quota: u64,
+    /// The smallest quota that a member runs with, if that is known.
+    pub running_quota: Option<u64>,
 }
 
 impl Plan {

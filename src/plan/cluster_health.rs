@@ -4,13 +4,14 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::{
     Action, Blocked, Etcd, Guard,
+    facts::{live_quota, running_quota},
     given::Given,
     procedures::{Listed, Moved, Space, State},
 };
 use crate::{
     desired::Desired,
     member::{Alarm, Id, Member, Role, Status},
-    observed::{EtcdReading, Pod, Trouble},
+    observed::{EtcdReading, Live, Pod, Trouble},
     quantity::Quantity,
     roster::{Known, Roster},
     rules::health::{CORRUPT, Health, TooFew, Voter},
@@ -18,8 +19,9 @@ use crate::{
 };
 
 /// The cluster in a few numbers; `None` while no member can be asked.
-pub fn summary(desired: &Desired, roster: &Roster<'_>) -> Option<Etcd> {
+pub fn summary(desired: &Desired, live: &Live, roster: &Roster<'_>) -> Option<Etcd> {
     let reading = roster.reading?;
+    let stateful_set = live.object(&desired.names.stateful_set());
     let leads = |member: &&Member| Some(member.id) == reading.leader();
     let is_healthy = |one: &&Known<'_>| one.listed.is_some() && roster.complaint(one).is_none();
     let healthy = roster.members().filter(is_healthy);
@@ -31,6 +33,12 @@ pub fn summary(desired: &Desired, roster: &Roster<'_>) -> Option<Etcd> {
         alarms: reading.alarms.clone(),
         db_size: largest(reading, |status| status.db_size),
         quota: desired.stack.etcd.quota,
+        running_quota: reading
+            .statuses
+            .values()
+            .flatten()
+            .filter_map(|one| running_quota(one, stateful_set))
+            .min(),
     })
 }
 
@@ -160,7 +168,7 @@ fn full_learner(roster: &Roster<'_>, moves: &[Moved]) -> Option<Blocked> {
 
 fn lowers_quota(Given { desired, observed, .. }: Given<'_>) -> bool {
     let set = observed.live.object(&desired.names.stateful_set());
-    set.and_then(super::facts::live_quota).is_some_and(|has| desired.stack.etcd.quota < has)
+    set.and_then(live_quota).is_some_and(|has| desired.stack.etcd.quota < has)
 }
 
 /// Whether the guarded action needs healthy voters: restarting a member that serves

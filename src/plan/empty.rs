@@ -27,7 +27,7 @@ pub fn empty(desired: &Desired, observed: &Observed, roster: &Roster<'_>) -> Pla
         blocked: Vec::new(),
         warnings: Vec::new(),
         checks: Vec::new(),
-        etcd: cluster_health::summary(desired, roster),
+        etcd: cluster_health::summary(desired, live, roster),
         recorded: recorded_cluster(desired, live).ok().flatten(),
         version: desired.stack.version.to_string(),
         intended: Intended::default(),

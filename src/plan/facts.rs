@@ -6,7 +6,7 @@ use super::Blocked;
 use crate::{
     desired::{self, CLUSTER_ID, Desired, Shows},
     field::{self, Owner},
-    member::Id,
+    member::{Id, Status},
     object::{Object, etcd_container},
     observed::{
         Live, Members, Observed,
@@ -154,6 +154,13 @@ const IMAGE: &str = "spec.template.spec.containers[name=\"etcd\"].image";
 fn tag(image: &str) -> Option<Version> {
     let without_digest = image.split('@').next()?;
     Version::of_tag(without_digest.rsplit_once(':')?.1)
+}
+
+/// The quota that a member runs with: as it reports it, or before etcd 3.6, which
+/// does not, the argument in its StatefulSet.
+pub fn running_quota(status: &Status, stateful_set: Option<&Object>) -> Option<u64> {
+    let argument = || live_quota(stateful_set?);
+    u64::try_from(status.db_size_quota).ok().filter(|quota| *quota > 0).or_else(argument)
 }
 
 /// The quota that a StatefulSet starts its members with.

@@ -14,7 +14,7 @@ use super::{
 };
 use crate::{
     member::{Member, Role, quorum},
-    object::{Kind, ObjectKey},
+    object::Kind,
     plan::{self, Against, Check, Digest, Ending, Etcd, Outcome, Plan},
     report::{self, Permissions, Unfinished, in_numbers, needed, short_name, unread},
 };
@@ -158,7 +158,7 @@ fn whether_new(plan: &Plan) -> &'static str {
 
 /// The etcd cluster in a line: what responds now, not what did earlier.
 pub fn running(plan: &Plan, etcd: &Etcd, style: Style) -> Vec<String> {
-    let Etcd { cluster_id, members, healthy, leader, alarms, db_size: _, quota: _ } = etcd;
+    let Etcd { cluster_id, members, healthy, leader, alarms, db_size: _, quota: _, running_quota: _ } = etcd;
     let (voters, learners): (Vec<&Member>, Vec<&Member>) =
         members.iter().partition(|member| member.role == Role::Voter);
     let up = voters.iter().filter(|voter| healthy.contains(&voter.name)).count();
@@ -176,7 +176,7 @@ pub fn running(plan: &Plan, etcd: &Etcd, style: Style) -> Vec<String> {
         leader,
     ];
     // A recording does not hold what changes all the time.
-    parts.extend(plan.against.is_none().then(|| database(plan, etcd)));
+    parts.extend(plan.against.is_none().then(|| database(etcd)));
     if !learners.is_empty() {
         parts.insert(2, count(learners.len(), "learner"));
     }
@@ -185,20 +185,10 @@ pub fn running(plan: &Plan, etcd: &Etcd, style: Style) -> Vec<String> {
     parts
 }
 
-/// The size of the database, and the quota that the members were started with:
-/// that of the stack file, unless the plan changes it or could not compare it.
-fn database(plan: &Plan, etcd: &Etcd) -> String {
+/// The size of the database, and the quota that the members run with.
+fn database(etcd: &Etcd) -> String {
     let size = bytes(u64::try_from(etcd.db_size).unwrap_or(0));
-    let is_stateful_set = |key: &ObjectKey| key.kind == Kind::StatefulSet;
-    let changed = plan.changes.iter().find(|change| is_stateful_set(&change.key));
-    let mut fields = changed.iter().flat_map(|change| &change.fields);
-    let field = fields.find(|field| field.path.ends_with("args[--quota-backend-bytes]"));
-    let live = match field {
-        Some(field) => field.before.as_ref().and_then(|quota| quota.as_str()?.parse().ok()),
-        None if changed.is_some() || plan.unchanged.iter().any(is_stateful_set) => Some(etcd.quota),
-        None => None,
-    };
-    match live {
+    match etcd.running_quota {
         Some(quota) => format!("database {size} of {}", bytes(quota)),
         None => format!("database {size} (quota {} in the stack file)", bytes(etcd.quota)),
     }

@@ -2,7 +2,6 @@
 
 use etcdctl_stack::{
     member::Role,
-    observed::Unread,
     plan::{Etcd, Plan},
     render::{self, Style},
 };
@@ -41,20 +40,11 @@ fn the_cluster_is_described_by_the_voters_that_respond() {
 
 #[test]
 fn the_quota_is_the_one_that_the_members_run_with() {
-    let database = |world: &Plan| {
-        let line = running(world);
-        line.rsplit("  ·  ").next().unwrap_or_default().to_owned()
+    let database = |running_quota| {
+        let mut plan = worlds::unchanged();
+        plan.etcd.as_mut().expect("it runs").running_quota = running_quota;
+        running(&plan).rsplit("  ·  ").next().unwrap_or_default().to_owned()
     };
-    let mut edited = worlds::grow();
-    let path = "spec.template.spec.containers[etcd].args[--quota-backend-bytes]";
-    edited.changes[0].fields =
-        vec![worlds::field(path, Some("4294967296".into()), Some("6442450944".into()))];
-    assert_eq!(database(&edited), "database 1.2 GiB of 4 GiB");
-    // The StatefulSet could not be read.
-    let unread = Plan {
-        unchanged: Vec::new(),
-        unread: vec![Unread::read("pods", "it failed")],
-        ..worlds::unchanged()
-    };
-    assert_eq!(database(&unread), "database 1.2 GiB (quota 6 GiB in the stack file)");
+    assert_eq!(database(Some(4 << 30)), "database 1.2 GiB of 4 GiB");
+    assert_eq!(database(None), "database 1.2 GiB (quota 6 GiB in the stack file)");
 }

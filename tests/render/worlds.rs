@@ -353,6 +353,7 @@ fn etcd_of(voters: u64) -> Etcd {
         alarms: Vec::new(),
         db_size: 1_288_490_189,
         quota: 6 << 30,
+        running_quota: Some(6 << 30),
     }
 }
 

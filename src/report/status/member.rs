@@ -7,10 +7,10 @@ use jiff::Timestamp;
 use super::MemberStatus;
 use crate::{
     desired::Desired,
-    member::{Member, Status},
+    member::Member,
     object::Object,
     observed::{EtcdReading, Node, Observed, Pod},
-    plan::{Outlived, live_quota, outlived},
+    plan::{Outlived, outlived, running_quota},
     roster::{Known, Roster},
     rules::health::complaint,
 };
@@ -61,7 +61,7 @@ fn member(
         zone: known.node.and_then(|node| node.zone.clone()),
         db_size: answer.map(|status| status.db_size),
         db_size_in_use: answer.map(|status| status.db_size_in_use),
-        quota: answer.and_then(|status| quota(status, stateful_set)),
+        quota: answer.and_then(|status| running_quota(status, stateful_set)),
         restarts: known.pod.map(|pod| pod.restarts),
         tls: BTreeMap::new(),
     }
@@ -113,13 +113,6 @@ fn problem(
         Some(_) if known.answer().is_none() => stopped.unwrap_or(complaint),
         _ => complaint,
     })
-}
-
-/// The quota that the member runs with: as it reports it, or before etcd 3.6, which
-/// does not, the argument that it was started with.
-fn quota(status: &Status, stateful_set: Option<&Object>) -> Option<u64> {
-    let argument = || live_quota(stateful_set?);
-    u64::try_from(status.db_size_quota).ok().filter(|quota| *quota > 0).or_else(argument)
 }
 
 /// Why a pod is down, according to its own status; `None` if it may be up.
