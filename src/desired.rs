@@ -8,7 +8,7 @@
 use crate::{
     certificate::Request,
     object::{Object, ObjectKey},
-    stack::{Budget, ClientTls, OnScaleDown, Spread, Stack},
+    stack::{Budget, ClientTls, OnScaleDown, Spread, Stack, parse_and_check},
 };
 
 mod backup;
@@ -104,6 +104,11 @@ pub struct SecretRequest {
     pub authority: Option<ObjectKey>,
     /// The Secret that an authority is copied from; `None` if it is generated.
     pub copy_of: Option<ObjectKey>,
+}
+
+/// Whether the text of a stack file, such as the one that a run applied, enables auth.
+pub fn enables_auth(text: &str) -> bool {
+    parse_and_check("applied", text).is_ok_and(|file| file.stack.auth.is_some_and(|auth| auth.enabled))
 }
 
 /// Derives every object from a stack.

@@ -157,6 +157,7 @@ pub use crate::observed::journal::Ending;
 pub use crate::step::{
     Action, Cost, Expects, Fill, Guard, IssueReason, RestartReason, SnapshotFile, Step, Tally, Wait,
 };
+pub(crate) use access::had_auth;
 pub use access::{AccessChange, Subject};
 pub use adopt::{adoptions, makers};
 pub use as_applied::{as_applied, peers_are_as_mounted};

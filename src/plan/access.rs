@@ -17,7 +17,7 @@ use super::{Action, Blocked, Cost, Intent, Step, Verb};
 use crate::{
     access::{Access, Auth, Change, Keys, ROOT, SecretVersion, User},
     certificate::Side,
-    desired::Desired,
+    desired::{Desired, enables_auth},
     object::{Kind, Named},
     observed::{EtcdReading, Journal, Live, Lookup, Members, Observed, Password, Pod, Unread, journal::Made},
 };
@@ -119,6 +119,12 @@ pub fn changes(desired: &Desired, observed: &Observed, intent: &Intent, founded:
 /// Whether the stack file names users and roles, or runs have created any.
 pub fn is_managed(desired: &Desired, live: &Live) -> bool {
     desired.stack.auth.is_some() || live.journal.found().is_some_and(|journal| !journal.auth.is_nothing())
+}
+
+/// Whether auth was enabled after the last run: by this tool, or before it adopted the cluster.
+pub fn had_auth(journal: &Journal) -> bool {
+    let finished = journal.run.as_ref().filter(|run| run.finished_at.is_some());
+    journal.auth.enabled || finished.is_some_and(|run| enables_auth(&run.stack))
 }
 
 /// Warns that users which runs have created may not be as they were left.
@@ -423,8 +429,8 @@ impl Changes {
     ) -> Option<Step> {
         match (there.enabled, wanted.enabled) {
             (false, true) => {
-                let finished = journal.and_then(Journal::unfinished).is_none();
-                return Some(self.enable(serves, made.enabled && finished));
+                let finished = journal.filter(|journal| journal.unfinished().is_none());
+                return Some(self.enable(serves, finished.is_some_and(had_auth)));
             }
             (true, false) if made.enabled => self.disable(),
             (true, false) => self.show(None, "enabled by others: it stays enabled"),

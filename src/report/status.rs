@@ -338,10 +338,8 @@ fn not_listed(desired: &Desired, observed: &Observed, roster: &Roster<'_>) -> Op
 /// Someone disabled auth, which no client notices.
 fn without_auth(desired: &Desired, observed: &Observed, reading: &EtcdReading) -> Option<String> {
     let wanted = desired.stack.auth.as_ref().is_some_and(|auth| auth.enabled);
-    let was_applied = |run: &Run| run.finished_at.is_some() && is_applied(desired, run);
-    let was_on = |journal: &Journal| journal.auth.enabled || journal.run.as_ref().is_some_and(was_applied);
     let is_off = reading.auth.found().is_some_and(|auth| !auth.enabled);
-    (wanted && is_off && observed.live.journal.found().is_some_and(was_on)).then(|| {
+    (wanted && is_off && observed.live.journal.found().is_some_and(plan::had_auth)).then(|| {
         "auth was disabled since the last apply: every client with a certificate can read and write everything"
             .to_owned()
     })

@@ -372,7 +372,9 @@ fn auth_that_others_disabled_is_enabled_again_with_a_warning() {
     world.journal().auth.enabled = false;
     world.journal().run =
         Some(Run { stack, finished_at: Some(NOW), ..crate::leaving::run(Default::default(), None) });
-    assert_eq!(status::of(&world.plan(), &world.desired, &world.observed(), NOW).healthy, Some(false));
+    let plan = world.plan();
+    assert!(plan.warnings[0].starts_with("auth was disabled since the last apply"), "{:?}", plan.warnings);
+    assert_eq!(status::of(&plan, &world.desired, &world.observed(), NOW).healthy, Some(false));
 }
 
 /// Someone has put another certificate into the operator's Secret.
