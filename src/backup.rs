@@ -47,13 +47,16 @@ pub enum Error {
     /// A copy of the snapshot could not be restored or read.
     #[error("the snapshot cannot be restored: {0}")]
     Bad(String),
+    /// Its pod is gone, which says nothing about the snapshot.
+    #[error("the drill did not finish, because `{0}` was deleted")]
+    Deleted(ObjectKey),
     /// It took too long.
-    #[error("the drill timed out after {} s, waiting for {waits_for}; `--step-timeout` allows more time", .time.as_secs())]
+    #[error("the drill timed out after {} s: {last}; `--step-timeout` allows more time", .time.as_secs())]
     Late {
         /// How long it waited.
         time: Duration,
-        /// For what.
-        waits_for: String,
+        /// What it was doing by then.
+        last: String,
     },
 }
 
@@ -149,12 +152,14 @@ impl Source<'_> {
         pod: &Object,
         say: &mut impl FnMut(&str),
     ) -> Result<Copy, Error> {
-        let done = tokio::time::timeout(drill.time, self.prove(pod, &drill, say)).await;
+        let mut last = format!("creating {}", pod.key.name);
+        let mut remember = |text: &str| {
+            text.clone_into(&mut last);
+            say(text);
+        };
+        let done = tokio::time::timeout(drill.time, self.prove(pod, &drill, &mut remember)).await;
         self.end(&pod.key).await;
-        match done {
-            Ok(proven) => proven,
-            Err(_) => Err(Error::Late { time: drill.time, waits_for: format!("`{}`", pod.key) }),
-        }
+        done.unwrap_or(Err(Error::Late { time: drill.time, last }))
     }
 
     /// Deletes the pod of a drill. If that fails, it ends by itself.
@@ -176,7 +181,7 @@ impl Source<'_> {
         loop {
             let found = match self.reader.object(&pod.key).await {
                 Lookup::Found(found) => found,
-                Lookup::Absent => return Err(Error::Bad(format!("someone deleted `{}`", pod.key))),
+                Lookup::Absent => return Err(Error::Deleted(pod.key.clone())),
                 Lookup::Failed(reason) => {
                     say(&reason);
                     tokio::time::sleep(Duration::from_secs(1)).await;
@@ -186,7 +191,13 @@ impl Source<'_> {
             match progress(&found) {
                 Progress::Failed(why) => return Err(Error::Bad(why)),
                 Progress::Done => return Err(Error::Bad("etcd exited in the drill pod".to_owned())),
-                Progress::Waits(why) => say(&format!("waiting for {} to start{why}", pod.key.name)),
+                Progress::Waits(why) => {
+                    // Only an event tells of a Secret that cannot be mounted.
+                    let events = self.reader.events(&pod.key, found.uid().unwrap_or_default()).await;
+                    let of_mount = events.into_iter().find(|event| event.reason == "FailedMount");
+                    let why = of_mount.map_or(why, |event| format!(" ({})", event.message));
+                    say(&format!("waiting for {} to start{why}", pod.key.name));
+                }
                 Progress::Receives => {
                     say("sending a copy");
                     let receiver = tunnel::dial(&self.reader, pod.key.clone(), RECEIVER);

@@ -46,7 +46,7 @@ fn listed(all: &[Kept], folder: &str, now: Timestamp, style: Style) -> String {
         let proven = match one.proven_at {
             Some(at) => style.good(&format!("restore tested {}", when(at))),
             None if one.unreadable.is_some() => style.bad("cannot be read"),
-            None => style.mind("restore never tested"),
+            None => style.mind("no drill has tested it"),
         };
         let first = [
             style.bold(&when(one.saved_at)),
