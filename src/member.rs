@@ -193,6 +193,11 @@ impl Status {
     pub fn repeats_alarms(&self) -> bool {
         self.errors.iter().any(|error| is_alarm(error))
     }
+
+    /// Drops the errors that only say that a database is full.
+    pub fn forget_alarms_of_space(&mut self) {
+        self.errors.retain(|error| !error.contains("alarm:NOSPACE"));
+    }
 }
 
 fn is_alarm(error: &str) -> bool {

@@ -45,7 +45,7 @@ impl<W: World> Run<'_, W> {
         };
         // A snapshot includes the alarms of its cluster, and etcd never clears one. That of a
         // full database is cleared when the cluster is recorded.
-        status.errors.retain(|error| !error.contains("alarm:NOSPACE"));
+        status.forget_alarms_of_space();
         if status.repeats_alarms() {
             return Err(Halt::because(format!(
                 "the data of {name} came with an alarm ({}): if you trust that data, run `etcdctl-stack connect \
