@@ -93,16 +93,7 @@ fn members_that_keep_their_data_in_their_pods_get_volumes() {
 /// The StatefulSet's controller stops at the first pod that lacks the claim of its template.
 #[test]
 fn a_pod_that_is_lost_before_the_others_have_volumes_is_created_by_the_run() {
-    let world = without_volumes(3);
-    world.begin();
-    let adopt = ["StatefulSet/orders".parse().expect("an object")].into();
-    let goal = Goal { members: 3, intent: Intent { adopt, ..Intent::default() }, ..Goal::default() };
-    let whole = world.clone();
-    goal.reached_from(&whole).expect("adopted");
-    let replaced = whole.history().iter().position(|call| call.starts_with("apply StatefulSet"));
-    world.fault(replaced.expect("a call"), Fault::CrashAfter);
-    let plan = world.plan_with(&goal.intent);
-    assert!(matches!(world.run(&plan), Ended::Crashed));
+    let (world, goal) = half_adopted("apply StatefulSet", Fault::CrashAfter);
     world.delete_pod(2);
     world.let_time_pass(10);
     goal.reached_from(&world).unwrap_or_else(|why| panic!("{why}"));
@@ -112,7 +103,7 @@ fn a_pod_that_is_lost_before_the_others_have_volumes_is_created_by_the_run() {
 #[test]
 fn the_stateful_set_is_replaced_before_a_member_that_was_lost_with_its_pod() {
     for until in ["adopt Service", "orphan"] {
-        let (world, goal) = half_adopted(until);
+        let (world, goal) = half_adopted(until, Fault::CrashBefore);
         // The other tool's next pod has no volume either.
         world.wipe(1);
         world.let_time_pass(10);
@@ -126,7 +117,7 @@ fn the_stateful_set_is_replaced_before_a_member_that_was_lost_with_its_pod() {
 
 #[test]
 fn a_member_that_left_before_the_stateful_set_is_replaced_blocks_the_plan() {
-    let (world, mut goal) = half_adopted("disarm");
+    let (world, mut goal) = half_adopted("disarm", Fault::CrashBefore);
     world.remove_member(1);
     world.let_time_pass(10);
     goal.intent.replace.insert("orders-1".to_owned());
@@ -138,8 +129,8 @@ fn a_member_that_left_before_the_stateful_set_is_replaced_blocks_the_plan() {
     goal.reached_from(&world).unwrap_or_else(|why| panic!("{why}"));
 }
 
-/// Members without volumes, whose adoption was killed just before this call.
-fn half_adopted(until: &str) -> (Simulator, Goal) {
+/// Members without volumes, whose adoption was killed at this call.
+fn half_adopted(until: &str, crash: Fault) -> (Simulator, Goal) {
     let world = without_volumes(3);
     world.begin();
     let adopt = ["StatefulSet/orders".parse().expect("an object")].into();
@@ -147,7 +138,7 @@ fn half_adopted(until: &str) -> (Simulator, Goal) {
     let whole = world.clone();
     goal.reached_from(&whole).expect("adopted");
     let call = whole.history().iter().position(|call| call.starts_with(until));
-    world.fault(call.expect("a call") - 1, Fault::CrashAfter);
+    world.fault(call.expect("a call"), crash);
     assert!(matches!(world.run(&world.plan_with(&goal.intent)), Ended::Crashed));
     (world, goal)
 }
