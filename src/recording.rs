@@ -276,7 +276,7 @@ fn unread(live: &Live, members: &Members) -> Vec<String> {
         Unread::of("pods", &live.pods),
         Unread::of("claims", &live.claims),
         Unread::of("the journal", &live.journal),
-        Unread::of("what another tool has around the cluster", &live.former),
+        Unread::of("the other tool's objects", &live.former),
         members,
     ];
     objects.chain(passwords).chain(others.into_iter().flatten()).map(|one| one.to_string()).collect()

@@ -125,7 +125,7 @@ fn instead(typed: &str) -> Option<&'static str> {
         }
         "--namespace" | "-n" => "set the namespace in the stack file, as `stack.namespace`",
         "--lock-timeout" | "--lock" => {
-            "only apply takes the lock: `apply FILE --lock-timeout 5m` waits for it"
+            "only `apply`, `destroy` and `release` wait for the lock: `apply FILE --lock-timeout 5m`"
         }
         "--auto-approve" => "only `apply`, `destroy` and `release` ask for approval",
         "--detailed-exitcode" => {

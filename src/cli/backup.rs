@@ -107,7 +107,7 @@ pub async fn drill(arguments: &Drill, global: &Global, output: &Output) -> Resul
         None => PathBuf::from(&named),
     };
     let sha256 = snapshot::sha256(&path).map_err(|error| {
-        output.error(&error.to_string(), Some("`etcdctl-stack backups` lists the others"))
+        output.error(&error.to_string(), Some("`etcdctl-stack backups FILE` lists the others"))
     })?;
     let (cluster, desired, _) = looked(&loaded, global, output).await?;
     let source = source(&cluster, &desired);
@@ -133,7 +133,7 @@ async fn newest(loaded: &Loaded, given: &Folder, output: &Output) -> Result<Stri
     let (all, place) = all(loaded, given, output).await?;
     all.first().map(|one| one.path.display().to_string()).ok_or_else(|| {
         let what = format!("there is no snapshot of this stack in `{place}`");
-        output.error(&what, Some("save one with `etcdctl-stack backup`, or name a file"))
+        output.error(&what, Some("save one with `etcdctl-stack backup FILE`, or name a file"))
     })
 }
 

@@ -119,7 +119,7 @@ pub fn stack_or_plan(path: &Path, output: &Output) -> Result<(stacks::Loaded, Op
     let Saved { file, content, .. } = parse(path, &text, output)?;
     let crate::plan_file::Content::Plan(made) = content else {
         let what = format!("`{}` contains no plan: `{file}` could not be planned", path.display());
-        return Err(output.error(&what, Some("`etcdctl-stack show` says why")));
+        return Err(output.error(&what, Some("`etcdctl-stack show PLAN` says why")));
     };
     let loaded = stacks::checked(file, made.stack.clone(), output).map_err(|_| Exit::Error)?;
     edited(&loaded, output);

@@ -142,7 +142,7 @@ fn read(loaded: &Loaded, file: &Path) -> Result<Recording, (String, String)> {
         );
         return Err(unusable(
             why,
-            "name the recording of this stack, or create one with `etcdctl-stack record`",
+            "name the recording of this stack, or create one with `etcdctl-stack record FILE`",
         ));
     }
     Ok(recording)

@@ -91,7 +91,7 @@ pub async fn fetched(
         let snapshot_dir = folder.filter(|_| loaded.checked.stack.backup.is_none()).map(Path::to_owned);
         let (all, place) = backups::all(loaded, &Folder { snapshot_dir }, output).await?;
         path = latest(&all, &place).map_err(|what| {
-            output.error(&what, Some("`etcdctl-stack backups` lists them all: name the one to restore"))
+            output.error(&what, Some("`etcdctl-stack backups FILE` lists them all: name the one to restore"))
         })?;
     }
     if path.starts_with("s3://") {

@@ -362,7 +362,7 @@ impl World for LiveWorld {
 
     async fn snapshot(&self, via: usize, confirmed: Confirmed) -> Result<Snapshot, Failure> {
         let folder = self.snapshots.as_deref().ok_or_else(|| {
-            Failure::Refused("no snapshot directory is set: choose one with --snapshot-dir".to_owned())
+            Failure::Refused("no snapshot folder is set: choose one with --snapshot-dir".to_owned())
         })?;
         let place = Place { folder, namespace: &self.names.namespace, stack: &self.names.stack };
         let now = self.now();

@@ -36,7 +36,9 @@ impl<W: World> Run<'_, W> {
             if pod.is_some_and(|pod| pod.plain.contains(&Side::Peer) == tls) {
                 let how = if tls { "with" } else { "without" };
                 let name = self.names.member(ordinal);
-                return Err(Halt::because(format!("{name} does not run {how} TLS between members")));
+                return Err(Halt::because(format!(
+                    "{name} has not restarted {how} peer TLS yet: plan again"
+                )));
             }
         }
         Ok(())

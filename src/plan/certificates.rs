@@ -115,8 +115,8 @@ impl Judge<'_> {
             Some(_) if next.is_some_and(|next| next.key_sha256 == facts.key_sha256) => Verdict::Good,
             Some(_) if next.is_some() => refused("the current authority is already being replaced"),
             Some(ours) if ours.subject == facts.subject => refused(
-                "it has the same name as the current authority, but a different key. Members report only the names of the \
-                 authorities that they have loaded: issue it under another name",
+                "it has the same name as the current authority, but a different key. Members report their authorities \
+                 only by name, so the two could not be told apart: issue it under another name",
             ),
             Some(_) => Verdict::Issue(IssueReason::Rotation(name.clone())),
         }
@@ -371,7 +371,7 @@ pub fn note(secret: &SecretRequest, reason: &IssueReason) -> String {
             format!("renew authority `{subject}` for {days} days, with the same key{why}")
         }
         (Usage::Authority, IssueReason::Rotation(name)) => {
-            format!("create authority `{name}` for {days} days, to replace the present one")
+            format!("create authority `{name}` for {days} days, to replace the current one")
         }
         _ => format!("issue certificate `{subject}`, {names}, for {days} days{why}"),
     }

@@ -277,7 +277,7 @@ fn stranded(given: Given<'_>, ordinal: usize) -> Option<(Check, Option<Blocked>)
                 "make {on} accept pods again, or first use `--replace {member}`, which deletes the \
                  member's data and lets it rejoin on another node"
             );
-            let check = check("nodes", Outcome::Fail, format!("none can run {member}"));
+            let check = check("nodes", Outcome::Fail, format!("no node can run {member}"));
             Some((check, Some(Blocked::new("plan::no_node", reason, help))))
         }
         Lookup::Found(_) | Lookup::Absent => None,
@@ -289,7 +289,7 @@ fn no_node(whom: &str, reasons: &placement::Reasons, help: &str) -> (Check, Opti
     let nodes: usize = reasons.values().sum();
     let why: Vec<String> = reasons.iter().map(|(why, nodes)| format!("{nodes} {why}")).collect();
     let reason = format!("none of the {nodes} nodes could run {whom} again: {}", why.join("; "));
-    let check = check("nodes", Outcome::Fail, format!("none can run {whom}"));
+    let check = check("nodes", Outcome::Fail, format!("no node can run {whom}"));
     (check, Some(Blocked::new("plan::no_node", reason, help)))
 }
 

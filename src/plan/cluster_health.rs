@@ -158,7 +158,11 @@ fn full_learner(roster: &Roster<'_>, moves: &[Moved]) -> Option<Blocked> {
     let (first, last) = (&moves.first()?.before, &moves.last()?.after);
     let stays = |known: &&Known<'_>| first.learns(known.ordinal) && !last.left.contains(&known.ordinal);
     let name = &roster.members().find(stays).filter(|_| first.has_alarm && first.quorum)?.name;
-    let room = if last.space == Space::Full { ", and `--maintain` or a larger `etcd.quota`" } else { "" };
+    let room = if last.space == Space::Full {
+        " together with either `--maintain` or a larger `etcd.quota`"
+    } else {
+        ""
+    };
     Some(Blocked::new(
         "plan::alarm",
         format!("the database became full while {name} was joining"),

@@ -107,7 +107,7 @@ fn made(desired: &Desired, observed: &Observed, intent: &Intent, now: Timestamp,
     let mut found = compare::compare(given);
     found.warnings.extend(restore::stays_full(desired, &roster, intent).filter(|_| unknown.is_empty()));
     found.blocked.extend(unknown);
-    found.unread.extend(Unread::of("what another tool has around the cluster", &live.former));
+    found.unread.extend(Unread::of("the other tool's objects", &live.former));
     found.blocked.extend(access.blocked.iter().cloned());
     found.unread.extend(access.unread.iter().cloned());
     found.warnings.extend(access.warnings.iter().cloned());

@@ -264,7 +264,7 @@ pub fn to_know(live: &Live, roster: &Roster<'_>, restored: &Restored, saves: boo
         |known: &Known<'_>| Some(format!("; {} is at revision {}", known.name, known.answer()?.revision));
     Some(match &restored.source {
         Source::Survivors => format!(
-            "writes that only the lost members had are lost{}. The cluster gets a new ID, and its revision jumps \
+            "any writes that reached only the lost members are gone{}. The cluster gets a new ID, and its revision jumps \
              ahead by at least a billion. What the remaining members have now stays on their \
              volumes, in the folder `{folder}`",
             roster.members().filter_map(revision).collect::<String>()
@@ -282,8 +282,7 @@ pub fn to_know(live: &Live, roster: &Roster<'_>, restored: &Restored, saves: boo
              it. Until a member is replaced, its volume holds both databases"
         ),
         Source::Folder(_) => {
-            "revisions may go back too: restart every client that watches keys, because it would miss \
-                              changes without an error"
+            "revisions may go back too: restart every client that watches keys, or it will silently miss changes"
                 .to_owned()
         }
     })

@@ -294,7 +294,7 @@ fn prevented(given: Given<'_>, now: &Now, moves: &[Moved], is_told: bool) -> Opt
         Some(format!("{} {}", known.name, given.roster.complaint(known)?))
     });
     if let Some(why) = sick {
-        return stop(why, format!("{}, until every member is healthy", first(now.oldest)));
+        return stop(why, format!("{}; change the version once every member is healthy", first(now.oldest)));
     }
     moves.first().is_some_and(|one| one.before.size() != one.before.wanted).then(|| {
         stop(

@@ -38,7 +38,7 @@ pub fn in_words(action: &Action) -> String {
         Action::StartAgain { name, .. } => format!("restart the pod of {name} if it is in back-off"),
         Action::Downgrade { to: Some(to) } => format!("let the cluster be downgraded to {to}"),
         Action::Downgrade { to: None } => "end the downgrade".to_owned(),
-        Action::FlushLogs => "let members save what is in their logs".to_owned(),
+        Action::FlushLogs => "flush the members' write-ahead logs".to_owned(),
         Action::SetPeerUrls { name, peer_urls } => {
             format!("set the peer URLs of {name} to {}", peer_urls.join(" and "))
         }

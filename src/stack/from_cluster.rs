@@ -131,7 +131,7 @@ fn draft(theirs: &Theirs, etcd: &Value, version: Version) -> Draft {
 }
 
 fn image(pod: &Value, version: Version) -> Vec<Row> {
-    let elsewhere = "where etcd's own releases are; remove it with 3.5";
+    let elsewhere = "etcd's own registry; remove this line when you upgrade to 3.5";
     let older =
         version.is_on_the_way().then(|| row("repository", quoted("gcr.io/etcd-development/etcd"), elsewhere));
     older.into_iter().chain(pull_secrets(pod)).collect()

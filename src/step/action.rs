@@ -93,7 +93,7 @@ pub enum Action {
         /// Its name.
         release: String,
     },
-    /// Makes the stop hook of a pod fail that another tool created, so that its member stays
+    /// Disarms the stop hook of a pod that another tool created, so that its member stays
     /// in the cluster when the pod stops.
     DisarmStopHook {
         /// The member's ordinal.

@@ -22,7 +22,7 @@ fn flags_of_other_tools_are_answered_with_advice() {
         (&["scale", "good.toml"], "change `members`"),
         (&["force-unlock", "good.toml"], "use `unlock FILE`"),
         (&["logs", "good.toml"], "use `history FILE`"),
-        (&["plan", "good.toml", "--lock-timeout", "5m"], "`apply FILE --lock-timeout 5m` waits"),
+        (&["plan", "good.toml", "--lock-timeout", "5m"], "`apply FILE --lock-timeout 5m`"),
         (&["connect", "good.toml", "etcdctl", "get", "a"], "put `--` before the command"),
         (&["plan", "good.toml", "--target", "Service/orders"], "a plan always covers the whole stack"),
         (&["plan", "good.toml", "--only", "Service/orders"], "a plan always covers the whole stack"),

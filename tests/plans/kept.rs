@@ -97,7 +97,7 @@ fn an_authority_stays_as_long_as_a_volume_needs_it() {
         [(
             "plan::authority_needed",
             "PersistentVolumeClaim/data-orders-0, PersistentVolumeClaim/data-orders-1, \
-             PersistentVolumeClaim/data-orders-2 could not be used again without `Secret/etcd-orders/orders-peer-ca`"
+             PersistentVolumeClaim/data-orders-2 would be unusable without `Secret/etcd-orders/orders-peer-ca`"
         )]
     );
     let two = ["Secret/orders-client-ca", "PersistentVolumeClaim/data-orders-0"];

@@ -20,8 +20,7 @@ fn members_are_defragmented_one_by_one_the_leader_last() {
     assert_eq!(
         titles(&plan),
         [
-            "delete the old values of all keys, but not the current ones: clients that watch from an earlier revision \
-             must list them again",
+            "delete the old values of all keys, but not the current ones (compact): clients that watch from an earlier revision must list the keys again",
             "defragment orders-2: it does not answer until that is done",
             "defragment orders-1: it does not answer until that is done",
             "defragment orders-0, which transfers leadership first: it does not answer until that is done",

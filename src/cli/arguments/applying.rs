@@ -151,7 +151,7 @@ impl From<Release> for Apply {
 /// `90s`, `10m`, `1h30m`; not zero.
 pub(super) fn duration(text: &str) -> Result<Duration, String> {
     time(text).and_then(|time| {
-        if time.is_zero() { Err(format!("`{text}` is not more than zero")) } else { Ok(time) }
+        if time.is_zero() { Err(format!("`{text}` must be greater than zero")) } else { Ok(time) }
     })
 }
 

@@ -88,8 +88,8 @@ pub struct Intents {
     pub restore: Option<Restore>,
     /// Recover a cluster that has lost most of its members for good, from those that still answer
     ///
-    /// Saves a snapshot of each, stops them, and restores the newest one. Writes that only the lost
-    /// members had are lost. Refused while the lost members could still come back.
+    /// Saves a snapshot of each, stops them, and restores the newest one. Any writes that reached
+    /// only the lost members are gone. Refused while the lost members could still come back.
     #[arg(long, conflicts_with_all = ["restore", "skip_snapshot"])]
     pub recover: bool,
     /// Do not save a snapshot before members or data are deleted

@@ -79,7 +79,7 @@ fn around(former: &Lookup<Former>) -> Vec<(String, String)> {
     });
     let budgets = former.budgets.iter().map(|name| {
         (
-            format!("PodDisruptionBudget `{name}` also selects its pods, and Kubernetes refuses to evict pods with two"),
+            format!("PodDisruptionBudget `{name}` also selects its pods, and Kubernetes refuses to evict a pod that has two budgets"),
             format!("delete that budget: `kubectl delete pdb {name}`. The stack has one of its own"),
         )
     });
@@ -109,8 +109,8 @@ fn other_names(desired: &Desired, found: &Object) -> Vec<(&'static str, String, 
         )
     });
     let wal = etcd.and_then(|etcd| option(etcd, "wal-dir")).map(|folder| {
-        let help = "move the log into the data folder with the old tool first".to_owned();
-        ("inherited.data_dir", format!("its log has a folder of its own, `{folder}`"), help)
+        let help = "first use the old tool to move the write-ahead log into the data folder".to_owned();
+        ("inherited.data_dir", format!("its write-ahead log is in a separate folder, `{folder}`"), help)
     });
     let differs = |(key, what, has, wanted): (&'static str, &str, Option<String>, String)| {
         let has = has.filter(|has| *has != wanted)?;

@@ -94,7 +94,7 @@ fn authority(plan: &Plan, desired: &Desired, live: &Live, goes: &Goes, kept: &[&
     (!claims.is_empty() && !keys.is_empty()).then(|| {
         Blocked::new(
             "plan::authority_needed",
-            format!("{} could not be used again without {}", claims.join(", "), keys.join(", ")),
+            format!("{} would be unusable without {}", claims.join(", "), keys.join(", ")),
             "name the claims with `--delete` as well, or leave the authority out of `--delete`",
         )
     })

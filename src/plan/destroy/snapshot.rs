@@ -66,8 +66,9 @@ pub fn snapshot(
             format!("members have to restart to disconnect clients, but the claim of {name} {doubt}")
         }
         Members::Read(_) if is_untried(desired, observed) => {
-            first =
-                Some("first run `apply`, with the change taken out of the stack file if its rollout failed");
+            first = Some(
+                "first run `apply`; if the last rollout failed, revert that change in the stack file before you do",
+            );
             "members have to restart to disconnect clients, but no responding member runs the current pod template"
                 .to_owned()
         }

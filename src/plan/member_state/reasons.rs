@@ -184,8 +184,8 @@ pub fn lost_claims(given: Given<'_>, state: &State) -> Vec<Blocked> {
             },
             match what {
                 Doubt::Recreated if !state.has_pods || are_all_recreated => format!(
-                    "if every claim has the data that its member stopped with, delete `{}` and apply. That also \
-                     forgets past runs, and the way back from a restore",
+                    "if every claim holds the data that its member had when it stopped, delete `{}` and apply. \
+                     That also deletes the history of past runs, and `--restore previous` will no longer work",
                     names.journal()
                 ),
                 Doubt::Another if !state.has_pods => {

@@ -43,8 +43,8 @@ impl Move for Maintain {
 
     fn step(&self, inputs: &Inputs<'_>, before: &State, _: &State) -> Step {
         let Maintain::Defragment(ordinal) = self else {
-            let title = "delete the old values of all keys, but not the current ones: clients that watch from an earlier revision \
-                 must list them again";
+            let title = "delete the old values of all keys, but not the current ones (compact): clients that \
+                         watch from an earlier revision must list the keys again";
             return Step::new(title, vec![Action::Compact]);
         };
         let name = inputs.desired.names.member(*ordinal);

@@ -46,7 +46,7 @@ pub fn survivors(given: Given<'_>) -> Result<BTreeSet<usize>, Blocked> {
     // Members of an adopted cluster are only recorded once they have volumes.
     if all == 0 || all < quorum(roster.voters()) {
         let help = format!(
-            "save the data of a member that answers with {}, and use `--restore SNAPSHOT`",
+            "save a snapshot from a member that still answers: run {}, then use `--restore SNAPSHOT`",
             saves(
                 roster.members().find(|known| known.answer().is_some()).map_or("NAME", |known| &known.name)
             )

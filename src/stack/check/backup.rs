@@ -45,7 +45,7 @@ pub(super) fn backup(f: &mut Finder, stack: &str, has_token: bool, section: Back
     let schedule = schedule.map(|at| {
         let key = "backup.schedule";
         text(f, key, &at, "a valid cron expression", syntax::cron);
-        let help = "remove it, and run `etcdctl-stack backup` from cron";
+        let help = "remove it, and run `etcdctl-stack backup FILE` from cron";
         cron_job_name(f, key, stack, "-backup", help);
         if image.is_none() {
             f.error("stack::contradiction", key, format!("`{key}` needs `backup.image`"))

@@ -79,7 +79,10 @@ fn stack_name(f: &mut Finder, name: &str, longest: usize) {
     }
     if let Some(suffix) = OURS.iter().find(|suffix| name.ends_with(*suffix)) {
         f.error("stack::reserved", key, format!("`{key}` must not end in `{suffix}`"))
-            .label(format!("the objects of a stack `{}` have such names", name.trim_end_matches(suffix)))
+            .label(format!(
+                "would clash with the objects of a stack named `{}`",
+                name.trim_end_matches(suffix)
+            ))
             .help("choose another name");
     }
 }

@@ -64,7 +64,7 @@ pub(super) fn in_pods(f: &mut Finder, kind: StorageKind, members: u8) {
         f.error(
             "stack::contradiction",
             if typed { key } else { "storage.kind" },
-            format!("`{key}` is {members}, but members that keep their data in their pods need two others"),
+            format!("`{key}` is {members}, but a cluster that keeps its data in its pods needs at least 3"),
         )
         .label("at least 3")
         .help("a member that restarts copies the data from the others; use 3 members, or volumes");
