@@ -2,7 +2,7 @@
 //! reaches the network.
 //!
 //! ```text
-//! plan      a plan for a person: diff (objects), field (of an object), steps
+//! plan      a plan for a person: diff (objects), new_object, field (of an object), steps
 //! summary   several plans, a line each
 //! json      a plan for a program
 //! access    etcd's own users and roles
@@ -40,6 +40,7 @@ mod json;
 pub mod live;
 mod markdown;
 mod mismatch;
+mod new_object;
 mod plan;
 mod status;
 mod steps;

@@ -8,8 +8,8 @@ use crate::{
     plan::{Change, FieldChange, Source, Verb},
     render::{
         detail::Detail,
-        diff::{Fact, describe},
         field::{Line, chosen, is_nested, parts, tree},
+        new_object::{Fact, describe},
         style::count,
     },
 };

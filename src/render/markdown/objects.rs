@@ -12,7 +12,7 @@ use crate::{
     render::{
         cost::{Deleted, badge, deleted},
         detail::Detail,
-        diff::describe,
+        new_object::describe,
     },
 };
 

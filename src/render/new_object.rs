@@ -1,0 +1,138 @@
+//! What a reviewer wants to know about an object that is created.
+
+use serde_json::Value;
+
+use super::detail::Detail;
+use crate::object::{DATA_MOUNT, Kind, items, words};
+
+/// One fact that a reviewer wants to know about a new object.
+pub struct Fact {
+    /// What it is; empty where the value says that.
+    pub name: &'static str,
+    /// In words.
+    pub value: String,
+}
+
+fn fact(name: &'static str, value: String) -> Fact {
+    Fact { name, value }
+}
+
+/// The facts about a new object.
+pub fn describe(kind: Kind, body: &Value, detail: Detail) -> Vec<Fact> {
+    match kind {
+        Kind::Service => vec![fact("", service(body))],
+        Kind::PodDisruptionBudget => {
+            vec![fact("", budget(&body["spec"]["minAvailable"]))]
+        }
+        Kind::CronJob => {
+            let container = &body["spec"]["jobTemplate"]["spec"]["template"]["spec"]["containers"][0];
+            let bucket = items(&container["args"]).find_map(|one| one.as_str()?.strip_prefix("--bucket="));
+            let copies =
+                bucket.map(|to| format!("copies all data to {to}, using {}", words(&container["image"])));
+            let when = format!("runs on the schedule `{}` (UTC)", words(&body["spec"]["schedule"]));
+            [Some(when), copies].into_iter().flatten().map(|text| fact("", text)).collect()
+        }
+        Kind::NetworkPolicy => vec![fact("", "limits who can connect to the members".into())],
+        Kind::PodMonitor => vec![fact("", "lets Prometheus find the members' metrics".into())],
+        Kind::PrometheusRule => vec![fact("", "alerts for etcd".into())],
+        Kind::ConfigMap => {
+            vec![fact("", "bootstrap list, sealed at the end; token known after apply".into())]
+        }
+        Kind::StatefulSet => stateful_set(body, detail),
+        _ => Vec::new(),
+    }
+}
+
+fn budget(available: &Value) -> String {
+    match available.as_u64() {
+        Some(1) => "at least 1 member stays up".to_owned(),
+        _ => format!("at least {} members stay up", words(available)),
+    }
+}
+
+fn service(body: &Value) -> String {
+    let spec = &body["spec"];
+    let kind = if spec["clusterIP"] == "None" {
+        "headless".to_owned()
+    } else {
+        spec["type"].as_str().unwrap_or("ClusterIP").to_owned()
+    };
+    let ports =
+        items(&spec["ports"]).map(|port| format!("{} {}", words(&port["name"]), words(&port["port"])));
+    std::iter::once(kind).chain(ports).collect::<Vec<_>>().join(", ")
+}
+
+fn stateful_set(body: &Value, detail: Detail) -> Vec<Fact> {
+    let spec = &body["spec"];
+    let container = &spec["template"]["spec"]["containers"][0];
+    let resources = &container["resources"];
+    vec![
+        fact("replicas", replicas(spec)),
+        fact("image", words(&container["image"])),
+        fact(
+            "resources",
+            format!("{} (limit {})", amounts(&resources["requests"]), amounts(&resources["limits"])),
+        ),
+        fact("storage", in_pods(spec, container).unwrap_or_else(|| storage(spec))),
+        fact("args", arguments(container, detail)),
+    ]
+}
+
+/// The facts about a StatefulSet whose members exist already.
+pub fn around_members(body: &Value, detail: Detail) -> Vec<Fact> {
+    stateful_set(body, detail).into_iter().filter(|fact| fact.name != "replicas").collect()
+}
+
+fn replicas(spec: &Value) -> String {
+    let how = if spec["replicas"] == 1 { "" } else { ", scaled up one by one as members join" };
+    format!("{}{how}", words(&spec["replicas"]))
+}
+
+/// Where the data is, if it is in the pods.
+fn in_pods(spec: &Value, container: &Value) -> Option<String> {
+    let mount = items(&container["volumeMounts"]).find(|mount| mount["mountPath"] == DATA_MOUNT)?;
+    let volume =
+        items(&spec["template"]["spec"]["volumes"]).find(|volume| volume["name"] == mount["name"])?;
+    let folder = volume.get("emptyDir")?;
+    let place = if folder["medium"] == "Memory" { "in memory" } else { "on the node's disk" };
+    Some(format!("{} each, {place}, deleted with its pod", words(&folder["sizeLimit"])))
+}
+
+fn storage(spec: &Value) -> String {
+    let claim = &spec["volumeClaimTemplates"][0]["spec"];
+    let class = match claim["storageClassName"].as_str() {
+        None => "default class".to_owned(),
+        Some("") => "no class".to_owned(),
+        Some(name) => format!("class {name}"),
+    };
+    let retention = &spec["persistentVolumeClaimRetentionPolicy"];
+    let kept = if retention["whenDeleted"] == "Retain" && retention["whenScaled"] == "Retain" {
+        ", kept on deletion"
+    } else {
+        ""
+    };
+    format!("{} each, {class}{kept}", words(&claim["resources"]["requests"]["storage"]))
+}
+
+/// The arguments that a reviewer asks about, and how many more there are.
+fn arguments(container: &Value, detail: Detail) -> String {
+    const TELLING: [&str; 4] =
+        ["--quota-backend-bytes", "--auto-compaction-retention", "--feature-gates", "--experimental"];
+    let all: Vec<&str> = items(&container["args"]).filter_map(Value::as_str).collect();
+    if detail >= Detail::Listed {
+        return all.join(" ");
+    }
+    let told: Vec<&str> =
+        all.iter().copied().filter(|one| TELLING.iter().any(|flag| one.starts_with(flag))).collect();
+    match all.len() - told.len() {
+        0 => told.join(" "),
+        more if told.is_empty() => format!("{more}, -v lists them"),
+        more => format!("{} and {more} more, -v lists them", told.join(" ")),
+    }
+}
+
+fn amounts(table: &Value) -> String {
+    let all = table.as_object().into_iter().flatten();
+    let all: Vec<String> = all.map(|(name, amount)| format!("{name} {}", words(amount))).collect();
+    if all.is_empty() { "none".to_owned() } else { all.join(", ") }
+}
