@@ -56,6 +56,8 @@ runs:
         # The output contains text from the cluster, which must not be read as commands to the runner.
         token=$(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')
         echo "::stop-commands::$token"
+        # Plans that were committed to the branch must not be posted.
+        rm -rf plans
         code=0
         etcdctl-stack plan stacks/ --out plans/ || code=$?
         echo "::$token::"

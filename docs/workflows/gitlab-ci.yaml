@@ -40,6 +40,8 @@ plan:
       export KUBECONFIG="$PLAN_KUBECONFIG"
       # With merged results pipelines, the job's commit is a merge commit, which nobody approves.
       head="${CI_MERGE_REQUEST_SOURCE_BRANCH_SHA:-$CI_COMMIT_SHA}"
+      # Plans that were committed to the branch must not be posted.
+      rm -rf plans
       code=0
       etcdctl-stack plan stacks/ --out plans/ || code=$?
       if [ -d plans ]; then

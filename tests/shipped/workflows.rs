@@ -165,6 +165,16 @@ fn a_plan_on_a_pull_request_is_shown_and_ends_the_job_with_its_code() {
 }
 
 #[test]
+fn a_plan_that_was_committed_is_never_posted() {
+    for name in ["github-plan.yaml plan: Plan", "gitlab-ci.yaml plan"] {
+        let runner = Runner::new(&["a.toml"]);
+        fs::write(runner.path("work/plans/a.json"), "{}").expect("a writable folder");
+        run(&runner, name, &[("CODE_plan", "1")]);
+        assert!(!runner.path("work/plans/a.json").exists(), "{name}");
+    }
+}
+
+#[test]
 fn drift_fails_the_job() {
     for name in ["github-drift.yaml drift: Drift", "gitlab-ci.yaml drift"] {
         let runner = Runner::new(&["a.toml"]);
