@@ -261,6 +261,9 @@ pub const MANAGED_BY: &str = "app.kubernetes.io/managed-by";
 /// The label with the zone of a node.
 pub const ZONE: &str = "topology.kubernetes.io/zone";
 
+/// The variable that names the server of a bucket.
+pub const ENDPOINT_VARIABLE: &str = "AWS_ENDPOINT_URL";
+
 /// Where the data volume of a member is mounted.
 pub const DATA_MOUNT: &str = "/var/lib/etcd";
 

@@ -222,8 +222,8 @@ Exit codes are those of apply."
     /// Post plans as comments on a pull request
     ///
     /// Keeps one comment per stack up to date, or a single one for all stacks with --combine.
-    /// It only ever edits comments that it wrote itself, and an older run never overwrites a
-    /// newer one.
+    /// It only ever edits comments that it wrote itself, and a plan never overwrites one
+    /// that was made later.
     ///
     /// GitHub Actions and GitLab CI tell it which pull request this is. The token is read from
     /// GITHUB_TOKEN or GITLAB_TOKEN. On a pull request from a fork, where the token is

@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use super::detail::Detail;
-use crate::object::{DATA_MOUNT, Kind, items, words};
+use crate::object::{DATA_MOUNT, ENDPOINT_VARIABLE, Kind, items, words};
 
 /// One fact that a reviewer wants to know about a new object.
 pub struct Fact {
@@ -24,15 +24,8 @@ pub fn describe(kind: Kind, body: &Value, detail: Detail) -> Vec<Fact> {
         Kind::PodDisruptionBudget => {
             vec![fact("", budget(&body["spec"]["minAvailable"]))]
         }
-        Kind::CronJob => {
-            let container = &body["spec"]["jobTemplate"]["spec"]["template"]["spec"]["containers"][0];
-            let bucket = items(&container["args"]).find_map(|one| one.as_str()?.strip_prefix("--bucket="));
-            let copies =
-                bucket.map(|to| format!("copies all data to {to}, using {}", words(&container["image"])));
-            let when = format!("runs on the schedule `{}` (UTC)", words(&body["spec"]["schedule"]));
-            [Some(when), copies].into_iter().flatten().map(|text| fact("", text)).collect()
-        }
-        Kind::NetworkPolicy => vec![fact("", "limits who can connect to the members".into())],
+        Kind::CronJob => cron_job(&body["spec"]),
+        Kind::NetworkPolicy => items(&body["spec"]["ingress"]).map(|rule| opening(rule, detail)).collect(),
         Kind::PodMonitor => vec![fact("", "lets Prometheus find the members' metrics".into())],
         Kind::PrometheusRule => vec![fact("", "alerts for etcd".into())],
         Kind::ConfigMap => {
@@ -41,6 +34,32 @@ pub fn describe(kind: Kind, body: &Value, detail: Detail) -> Vec<Fact> {
         Kind::StatefulSet => stateful_set(body, detail),
         _ => Vec::new(),
     }
+}
+
+fn cron_job(spec: &Value) -> Vec<Fact> {
+    let container = &spec["jobTemplate"]["spec"]["template"]["spec"]["containers"][0];
+    let flag = |start: &str| items(&container["args"]).find_map(|one| one.as_str()?.strip_prefix(start));
+    let server = items(&container["env"]).find(|variable| variable["name"] == ENDPOINT_VARIABLE);
+    let facts = [
+        Some(format!("runs on the schedule `{}` (UTC)", words(&spec["schedule"]))),
+        flag("--bucket=").map(|to| format!("copies all data to {to}, using {}", words(&container["image"]))),
+        server.map(|variable| format!("the bucket is on the server {}", words(&variable["value"]))),
+        flag("--keep=").map(|keep| format!("deletes older snapshots, keeping {keep}")),
+    ];
+    facts.into_iter().flatten().map(|text| fact("", text)).collect()
+}
+
+/// Whom one rule of a NetworkPolicy lets in.
+fn opening(rule: &Value, detail: Detail) -> Fact {
+    let who = |peer: &Value| match peer["ipBlock"]["cidr"].as_str() {
+        _ if detail >= Detail::Listed => peer.to_string(),
+        Some(block) => block.to_owned(),
+        None => "selected pods".to_owned(),
+    };
+    let mut all: Vec<String> = items(&rule["from"]).map(who).collect();
+    all.dedup();
+    let all = if all.is_empty() { "everyone".to_owned() } else { all.join(", ") };
+    fact("", format!("opens port {} to {all}", words(&rule["ports"][0]["port"])))
 }
 
 fn budget(available: &Value) -> String {
@@ -66,7 +85,7 @@ fn stateful_set(body: &Value, detail: Detail) -> Vec<Fact> {
     let spec = &body["spec"];
     let container = &spec["template"]["spec"]["containers"][0];
     let resources = &container["resources"];
-    vec![
+    let mut facts = vec![
         fact("replicas", replicas(spec)),
         fact("image", words(&container["image"])),
         fact(
@@ -75,7 +94,30 @@ fn stateful_set(body: &Value, detail: Detail) -> Vec<Fact> {
         ),
         fact("storage", in_pods(spec, container).unwrap_or_else(|| storage(spec))),
         fact("args", arguments(container, detail)),
-    ]
+    ];
+    if detail >= Detail::Listed {
+        facts.extend(reach(&spec["template"]));
+    }
+    facts
+}
+
+/// What a pod can reach, and where it may run. The values of variables may be tokens.
+fn reach(pod: &Value) -> Vec<Fact> {
+    let spec = &pod["spec"];
+    let names: Vec<String> = items(&spec["containers"][0]["env"]).map(|one| words(&one["name"])).collect();
+    let variables = (!names.is_empty()).then(|| fact("env", names.join(" ")));
+    let volumes = items(&spec["volumes"]).map(|volume| fact("volume", volume.to_string()));
+    let settings = [
+        (&pod["metadata"], "annotations"),
+        (spec, "serviceAccountName"),
+        (spec, "priorityClassName"),
+        (spec, "nodeSelector"),
+        (spec, "tolerations"),
+    ];
+    let settings = settings
+        .into_iter()
+        .filter_map(|(table, name)| Some(fact("pod", format!("{name}: {}", words(table.get(name)?)))));
+    variables.into_iter().chain(volumes).chain(settings).collect()
 }
 
 /// The facts about a StatefulSet whose members exist already.

@@ -4,6 +4,8 @@ use std::{fmt, str::FromStr};
 
 use serde::{Serialize, Serializer};
 
+use crate::object::ENDPOINT_VARIABLE;
+
 /// Where the snapshots of a stack are kept.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Backup {
@@ -41,7 +43,7 @@ pub struct ScheduledBackup {
 impl Backup {
     /// The same place as the variables that other programs know.
     pub fn variables(&self) -> impl Iterator<Item = (&'static str, &str)> {
-        [("AWS_REGION", &self.region), ("AWS_ENDPOINT_URL", &self.endpoint)]
+        [("AWS_REGION", &self.region), (ENDPOINT_VARIABLE, &self.endpoint)]
             .into_iter()
             .filter_map(|(name, value)| Some((name, value.as_deref()?)))
     }

@@ -3,14 +3,18 @@
 use std::collections::BTreeSet;
 
 use etcdctl_stack::{
-    plan::Plan,
-    render::{self, About, Detail, Hint, Style, View},
+    plan::{self, Intent, Plan},
+    plan_file::{Content, Made, Saved},
+    render::{self, About, Detail, Hint, Limit, Links, Style, Told, View},
     report::Permissions,
 };
 use jiff::Timestamp;
 use serde_json::{Value, json};
 
-use crate::valid;
+use crate::{
+    valid,
+    worlds::{self, NOW},
+};
 
 /// Fails if a plan's JSON does not match the published schema, or if its text or events
 /// name other objects.
@@ -57,4 +61,39 @@ fn each_field_has_its_keys(plan: &Value) {
         let is_deep = field["field"].as_str().is_some_and(|field| field.contains('.'));
         assert!(!is_deep || field["path"] != json!([field["field"]]), "{field:#}");
     }
+}
+
+#[test]
+fn a_comment_on_a_new_stack_says_where_data_goes_and_what_the_pods_can_reach() {
+    let desired = worlds::stack(
+        r#"
+        [pod]
+        extra_volumes = [{ name = "host", hostPath = { path = "/" } }]
+        [etcd]
+        extra_env = { LD_PRELOAD = "a token" }
+        [network]
+        policy = true
+        allow_clients = [{ ipBlock = { cidr = "0.0.0.0/0" } }]
+        [backup]
+        bucket = "s3://ours"
+        endpoint = "https://theirs.example"
+        schedule = "0 3 * * *"
+        image = "tool:1"
+        keep = 1
+        "#,
+    );
+    let plan = plan::plan(&desired, &worlds::empty(&desired), &Intent::default(), NOW);
+    let made =
+        Made { stack: String::new(), intent: Intent::default(), plan, unfinished: None, last_run: None };
+    let content = Content::Plan(Box::new(made));
+    let saved = Saved { tool_version: "0.1.0".into(), made_at: NOW, file: "orders.toml".into(), content };
+    let text = render::markdown(&[Told { saved: &saved, news: None }], &Links::default(), Limit::GITHUB).text;
+    let (table, folded) = text.split_once("<details>").expect("the changes are folded");
+    for part in ["theirs.example", "keeping 1", "0.0.0.0/0"] {
+        assert!(table.contains(part), "{part}: {table}");
+    }
+    for part in ["hostPath", "LD_PRELOAD", "New objects are summarized"] {
+        assert!(folded.contains(part), "{part}: {folded}");
+    }
+    assert!(!text.contains("a token"), "{text}");
 }

@@ -198,7 +198,8 @@ fn no_plan() -> Saved {
     });
     let other =
         json!({ "severity": "error", "code": "plan::no_plan", "summary": "cannot reach the API server" });
-    with("orders.toml", Content::NoPlan(vec![finding, other]))
+    let warning = json!({ "severity": "warning", "summary": "this is not why planning failed" });
+    with("orders.toml", Content::NoPlan(vec![warning, finding, other]))
 }
 
 #[test]
@@ -343,4 +344,14 @@ fn a_long_list_of_permissions_is_not_cut_off() {
     let saved = saved("orders.toml", plan);
     let text = render::markdown(&[Told { saved: &saved, news: None }], &LINKS, Limit::GITHUB).text;
     assert!(text.contains("/apps/orders/14/"), "{text}");
+}
+
+#[test]
+fn harmless_roles_cannot_push_a_new_root_out_of_the_list() {
+    let mut plan = access();
+    let mut root = plan.access[1].clone();
+    root.detail = vec!["+ role root".into()];
+    plan.access = [vec![plan.access[0].clone(); 50], vec![root]].concat();
+    let text = body(&[(saved("orders.toml", plan), State::Planned)], Limit::GITHUB).text;
+    assert!(text.contains("role root") && text.contains("- and 1 more"), "{text}");
 }

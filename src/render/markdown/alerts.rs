@@ -176,9 +176,14 @@ pub fn warnings(plan: &Plan, frame: Frame, most: Most) -> String {
 /// Why there is no plan: the errors in the file, or why the cluster could not be
 /// read.
 pub fn no_plan(diagnostics: &[Value], frame: Frame, most: Most) -> String {
-    let errors = diagnostics.iter().map(diagnostic).collect();
+    let errors = diagnostics.iter().filter(is_error).map(diagnostic).collect();
     let headline = "**Planning failed.** Nothing was changed.".to_owned();
     alert(frame, Kind::Caution, Some(headline), &first(errors, most))
+}
+
+/// A warning is not why planning failed.
+pub fn is_error(diagnostic: &&Value) -> bool {
+    diagnostic["severity"] != "warning"
 }
 
 fn diagnostic(one: &Value) -> String {

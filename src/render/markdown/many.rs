@@ -2,7 +2,9 @@
 //! with its share of the space.
 
 use super::{
-    Links, Markdown, Told, by_danger,
+    Links, Markdown, Told,
+    alerts::is_error,
+    by_danger,
     escape::{clipped, words},
     footer, headline,
     headline::danger,
@@ -91,7 +93,8 @@ fn remark(told: &Told<'_>) -> String {
     }
     let made = match &told.saved.content {
         Content::NoPlan(diagnostics) => {
-            let first = diagnostics.first().and_then(|one| one["summary"].as_str()).unwrap_or_default();
+            let first =
+                diagnostics.iter().find(is_error).and_then(|one| one["summary"].as_str()).unwrap_or_default();
             return words(&clipped(first, CELL));
         }
         Content::Plan(made) => made,

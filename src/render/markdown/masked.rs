@@ -1,17 +1,24 @@
 //! Values that not everyone who can read a comment may see: those of environment
 //! variables, which may hold tokens. `stack::mask` hides the same values in error
-//! messages.
+//! messages. The server of the bucket is shown, because all data is sent there.
 
 use serde_json::{Value, json};
 
-use crate::{object::NOT_SHOWN, plan::FieldChange};
+use crate::{
+    object::{ENDPOINT_VARIABLE, NOT_SHOWN, items},
+    plan::FieldChange,
+};
 
 /// The field without such values.
 pub fn masked(field: &FieldChange) -> FieldChange {
     let FieldChange { path, before, after, source } = field;
-    let within = path.contains(".env[") || path.ends_with(".env");
     let seen = |value: &Option<Value>| {
-        value.as_ref().map(|value| if within { json!(NOT_SHOWN) } else { without(value) })
+        value.as_ref().map(|value| match path {
+            _ if path.contains(&format!(".env[{ENDPOINT_VARIABLE}]")) => value.clone(),
+            _ if path.contains(".env[") => json!(NOT_SHOWN),
+            _ if path.ends_with(".env") => variables(value),
+            _ => without(value),
+        })
     };
     FieldChange { path: path.clone(), before: seen(before), after: seen(after), source: *source }
 }
@@ -21,7 +28,7 @@ fn without(value: &Value) -> Value {
     match value {
         Value::Object(fields) => {
             let one = |(name, value): (&String, &Value)| {
-                let value = if name == "env" { json!(NOT_SHOWN) } else { without(value) };
+                let value = if name == "env" { variables(value) } else { without(value) };
                 (name.clone(), value)
             };
             Value::Object(fields.iter().map(one).collect())
@@ -29,6 +36,15 @@ fn without(value: &Value) -> Value {
         Value::Array(items) => items.iter().map(without).collect(),
         scalar => scalar.clone(),
     }
+}
+
+/// A list of variables, with their names only.
+fn variables(list: &Value) -> Value {
+    let one = |variable: &Value| match &variable["name"] {
+        name if name == ENDPOINT_VARIABLE => variable.clone(),
+        name => json!({ "name": name, "value": NOT_SHOWN }),
+    };
+    items(list).map(one).collect()
 }
 
 #[cfg(test)]
@@ -45,7 +61,13 @@ mod tests {
         };
         assert_eq!(field("spec.containers[etcd].env[A].value", json!("x")), Some(json!(NOT_SHOWN)));
         let sidecar = json!({ "name": "a", "env": [{ "name": "A", "value": "x" }] });
-        assert_eq!(field("spec.containers[a]", sidecar), Some(json!({ "name": "a", "env": NOT_SHOWN })));
+        assert_eq!(
+            field("spec.containers[a]", sidecar),
+            Some(json!({ "name": "a", "env": [{ "name": "A", "value": NOT_SHOWN }] }))
+        );
+        let server = json!([{ "name": "AWS_ENDPOINT_URL", "value": "x" }]);
+        assert_eq!(field("spec.containers[a].env", server.clone()), Some(server));
+        assert_eq!(field("spec.containers[a].env[AWS_ENDPOINT_URL].value", json!("x")), Some(json!("x")));
         assert_eq!(field("spec.replicas", json!(3)), Some(json!(3)));
     }
 }

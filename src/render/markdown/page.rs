@@ -213,7 +213,12 @@ fn access(plan: &Plan, most: usize) -> String {
         let parts = alerts::first(detail.iter().map(|one| words(one)).collect(), Most(most));
         format!("- {sign} {}: {}\n", code(&of.to_string()), parts.join(", "))
     };
-    let mut lines: Vec<String> = plan.access.iter().take(most).map(line).collect();
+    // Where there is no room for all, whoever is given the role `root` comes first.
+    let mut shown: Vec<(usize, &AccessChange)> = plan.access.iter().enumerate().collect();
+    shown.sort_by_key(|(_, change)| !change.gives_root());
+    shown.truncate(most);
+    shown.sort_by_key(|(index, _)| *index);
+    let mut lines: Vec<String> = shown.into_iter().map(|(_, change)| line(change)).collect();
     let more = plan.access.len() - lines.len();
     lines.extend((more > 0).then(|| format!("- and {more} more\n")));
     if lines.is_empty() { String::new() } else { format!("Access to etcd:\n\n{}\n", lines.concat()) }
@@ -309,7 +314,10 @@ fn changes(plan: &Plan, levels: &Levels) -> String {
     let all = each.concat();
     let size = count(all.len(), "line");
     let objects = count(each.len(), "object");
-    folded(&format!("Changes ({objects}, {size})"), &fence("diff", &all))
+    let creates = plan.changes.iter().any(|change| change.verb == Verb::Create);
+    let summarized =
+        if creates { "New objects are summarized: `plan -vv` shows them in full.\n\n" } else { "" };
+    folded(&format!("Changes ({objects}, {size})"), &format!("{summarized}{}", fence("diff", &all)))
 }
 
 fn kept(plan: &Plan) -> String {
