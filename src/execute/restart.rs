@@ -207,7 +207,7 @@ impl<W: World> Run<'_, W> {
 
     /// Deletes the pod of a member that has never started and whose process has ended: it
     /// read an earlier bootstrap list. Once started, a member has data and no longer
-    /// reads the list.
+    /// reads the list. A pod that another tool created without a volume is deleted even if it runs.
     pub(super) async fn start_again(
         &mut self,
         ordinal: usize,
@@ -221,12 +221,17 @@ impl<W: World> Run<'_, W> {
             return Ok(());
         }
         match self.pod(ordinal).await? {
-            Some(pod) if has_ended(&pod) => {
+            Some(pod) if has_ended(&pod) || self.lacks_its_volume(&pod) => {
                 self.say(format!("{name} to start again, now that it may join"));
+                self.disarm_stop_hook(ordinal).await?;
                 self.delete(&self.names.pod(ordinal), &pod.uid).await
             }
             _ => Ok(()),
         }
+    }
+
+    fn lacks_its_volume(&self, pod: &Pod) -> bool {
+        pod.mounts_no_claim && !pod.terminating && !self.names.data_in_pods
     }
 }
 
@@ -273,6 +278,18 @@ mod tests {
         let fake = Fake::of(3);
         restart(&fake).unwrap();
         assert_eq!(fake.state().log, ["delete orders-1"]);
+    }
+
+    /// The start script of a chart may loop for ever, while its pod is Ready.
+    #[test]
+    fn a_running_pod_without_a_volume_makes_way_for_the_member_that_joins() {
+        for (lacks_volume, log) in [(true, vec!["delete orders-1"]), (false, vec![])] {
+            let fake = Fake::of(3);
+            fake.state().pods.get_mut(&1).unwrap().mounts_no_claim = lacks_volume;
+            fake.state().membership.as_mut().unwrap().members[1].name.clear();
+            fake.run(async |run| run.start_again(1, "orders-1", &run.names.peer_url(1)).await).unwrap();
+            assert_eq!(fake.state().log, log);
+        }
     }
 
     /// With an image that cannot be pulled it would never run, and nothing else recreates it.
