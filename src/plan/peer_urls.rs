@@ -10,7 +10,7 @@
 //! ```
 
 use super::{
-    Action, Blocked, Guard, Step,
+    Action, Blocked, Guard, Step, adopt_cluster,
     compare::Comparison,
     given::Given,
     procedures::{Moved, State},
@@ -49,9 +49,12 @@ pub fn peer_urls(given: Given<'_>, moves: &[Moved], found: &mut Comparison) -> P
     let title = "list each member at two peer URLs, with and without TLS, so that members reach each other \
                  while they restart";
     let first = set(given, title.to_owned(), both, |member, urls| member.peer_urls != urls);
+    let is_sick = moves.first().is_some_and(|one| !one.before.sick.is_empty());
+    let despite = |step: Step| Step { before: Vec::new(), ..step };
+    let first = if is_sick && has_no_old_mode(given) { first.map(despite) } else { first };
     let is_listed = roster.members().any(|known| known.listed.is_some());
     let can_be_set = is_confirmed || is_listed && first.is_none();
-    if let Some(stop) = prevented(given, can_be_set, first.is_some(), moves) {
+    if let Some(stop) = prevented(given, can_be_set, first.is_some() && is_sick, moves) {
         found.blocked.push(stop);
         return PeerUrls::default();
     }
@@ -86,7 +89,17 @@ pub fn is_switched(given: Given<'_>) -> bool {
 /// URL of each, so it could not join.
 pub fn is_under_way(given: Given<'_>) -> bool {
     let mut listed = given.roster.members().filter_map(|known| known.listed);
-    given.roster.has_quorum() && is_switched(given) && listed.all(|member| member.peer_urls.len() > 1)
+    let has_begun = has_no_old_mode(given) || listed.all(|member| member.peer_urls.len() > 1);
+    given.roster.has_quorum() && is_switched(given) && has_begun
+}
+
+/// Whether an adoption has begun whose members use TLS that no stack file can describe, such as
+/// self-signed certificates. If one is lost now, it can only be replaced after the switch.
+fn has_no_old_mode(Given { desired, observed, intended, .. }: Given<'_>) -> bool {
+    let live = &observed.live;
+    let has_begun = adopt_cluster::theirs(desired, live, &intended.adopt).is_some()
+        && !adopt_cluster::is_new(desired, live);
+    has_begun && !desired.names.peer_tls && adopt_cluster::half_adopted(desired, live).is_none()
 }
 
 /// A step that sets the peer URLs of all members that need it.
@@ -106,9 +119,9 @@ fn set(
     (!actions.is_empty()).then(step)
 }
 
-/// Why TLS between members cannot be switched now. `begins` says whether members have yet to be
-/// listed at both URLs.
-fn prevented(given: Given<'_>, can_be_set: bool, begins: bool, moves: &[Moved]) -> Option<Blocked> {
+/// Why TLS between members cannot be switched now. `begins_sick` says whether members have yet to be
+/// listed at both URLs, and one of them is unhealthy.
+fn prevented(given: Given<'_>, can_be_set: bool, begins_sick: bool, moves: &[Moved]) -> Option<Blocked> {
     let (founded, names) = (given.founded, &given.desired.names);
     let joins_or_leaves = |action: &Action| {
         matches!(
@@ -139,7 +152,7 @@ fn prevented(given: Given<'_>, can_be_set: bool, begins: bool, moves: &[Moved]) 
                 },
             )
         }
-        () if begins && moves.first().is_some_and(|one| !one.before.sick.is_empty()) => (
+        () if begins_sick && !has_no_old_mode(given) => (
             "a member is unhealthy",
             "first apply with the old mode until every member is healthy; `status` shows what is wrong, and \
              `--replace` rebuilds a member that has lost its data",
