@@ -123,23 +123,21 @@ fn is_complete(state: &State, moves: &[Moved]) -> bool {
         && (state.hibernates || !state.recorded || last.quorum)
 }
 
-/// Another tool's StatefulSet is only replaced while it has a pod for each member and no others.
-/// Until then, it cannot start one.
+/// Another tool's StatefulSet is only replaced while it has a pod for each member. Until then, this
+/// tool cannot change it.
 fn needs_our_stateful_set(given: Given<'_>, moves: &[Moved]) -> Option<Blocked> {
     let key = given.desired.names.stateful_set();
     let changes_it = |action: &Action| matches!(action, Action::Apply { object, .. } if object.key == key);
     let mut too_early = moves.iter().filter(|one| one.after.is_theirs && one.after.recreate);
-    too_early.any(|one| one.step.actions.iter().any(changes_it)).then(|| {
-        Blocked::new(
-            "plan::adopt_cluster",
-            format!("the members changed before `{key}` was adopted"),
-            format!(
-                "delete it without its pods, and plan again: `kubectl --namespace {} delete statefulset {} \
-                 --cascade=orphan`",
-                given.desired.stack.namespace, key.name
-            ),
-        )
-    })
+    let first = too_early.find(|one| one.step.actions.iter().any(changes_it))?;
+    Some(Blocked::new(
+        "plan::adopt_cluster",
+        format!("`{key}` no longer runs every member, and it has not been adopted yet"),
+        format!(
+            "start them, and plan again: `kubectl --namespace {} scale statefulset {} --replicas {}`",
+            given.desired.stack.namespace, key.name, first.after.replicas
+        ),
+    ))
 }
 
 /// Fields that the moves change and that others own too: without force, an apply would be

@@ -86,6 +86,7 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
     first()
         .or_else(|| maintain::next(state))
         .or_else(|| disarm::next(state))
+        .or_else(|| recreate::for_the_missing(state))
         .or_else(|| recreate::for_the_dead(state))
         .or_else(|| replace::dead(state))
         .or_else(|| grow::join(state))

@@ -116,14 +116,21 @@ fn the_stateful_set_is_replaced_before_a_member_that_was_lost_with_its_pod() {
 }
 
 #[test]
-fn a_member_that_left_before_the_stateful_set_is_replaced_blocks_the_plan() {
-    let (world, mut goal) = half_adopted("disarm", Fault::CrashBefore);
+fn a_member_that_left_before_the_stateful_set_is_replaced_joins_again() {
+    for ordinal in [1, 2] {
+        let (world, mut goal) = half_adopted("disarm", Fault::CrashBefore);
+        world.remove_member(ordinal);
+        world.let_time_pass(10);
+        goal.intent.replace.insert(format!("orders-{ordinal}"));
+        goal.reached_from(&world).unwrap_or_else(|why| panic!("{ordinal}: {why}"));
+    }
+}
+
+#[test]
+fn authorities_that_never_existed_are_not_lost_with_the_stateful_set() {
+    let (world, _) = half_adopted("disarm", Fault::CrashBefore);
     world.remove_member(1);
     world.let_time_pass(10);
-    goal.intent.replace.insert("orders-1".to_owned());
-    let blocked = format!("{:?}", world.plan_with(&goal.intent).blocked);
-    assert!(blocked.contains("--cascade=orphan"), "{blocked}");
-    // No authority was lost: there never was one.
     world.delete_stateful_set(false);
     let goal = Goal { members: 3, ..Goal::default() };
     goal.reached_from(&world).unwrap_or_else(|why| panic!("{why}"));

@@ -51,6 +51,16 @@ pub fn for_the_dead(state: &State) -> Option<Box<dyn Move>> {
     }
 }
 
+/// The same, before a member that has left joins again: another tool's StatefulSet cannot start it.
+pub fn for_the_missing(state: &State) -> Option<Box<dyn Move>> {
+    let all_have_pods = state.members.keys().all(|ordinal| *ordinal < state.replicas);
+    let is_due = state.is_theirs && state.recreate && all_have_pods && state.members.len() < state.replicas;
+    is_due.then(|| match state.window == Some(Window::Sealed) {
+        true => Box::new(Recreate::Around) as _,
+        false => grow::seal(),
+    })
+}
+
 /// Members that have started but have no pod: someone lowered the replicas. Those that
 /// are leaving or being replaced need not come back, unless the quorum needs them.
 pub fn bring_back(state: &State) -> Option<Box<dyn Move>> {
@@ -157,13 +167,11 @@ fn around_its_pods(inputs: &Inputs<'_>, before: &State, after: &State) -> Step {
         None => format!("recreate {key} without restarting its pods: {what}"),
     };
     let orphan = Action::Orphan { uid: uid(inputs, &key), key: key.clone(), replicas };
+    let mut guards = vec![Guard::Sealed, Guard::Replicas { one_of: vec![replicas] }];
+    guards.extend((before.members.len() == replicas).then_some(Guard::FirstListed { members: replicas }));
+    guards.push(set_by_these(inputs, &key));
     Step {
-        before: vec![
-            Guard::Sealed,
-            Guard::Replicas { one_of: vec![replicas] },
-            Guard::FirstListed { members: replicas },
-            set_by_these(inputs, &key),
-        ],
+        before: guards,
         after: vec![Wait::Adopted { replicas }],
         ..Step::new(title, vec![orphan, sized(inputs, after.recreate, replicas)])
     }
