@@ -25,7 +25,9 @@ pub(super) fn masked(text: &str, places: &Places, whole: bool) -> String {
         let inside = format!("{path}.");
         let next = places.keys.range(inside.clone()..).next();
         let table = next.is_some_and(|(key, _)| key.starts_with(&inside));
-        if secret(path) && !table {
+        let has_password =
+            path == "backup.endpoint" && text.get(place.value.clone()).is_some_and(|url| url.contains('@'));
+        if secret(path) && !table || has_password {
             hide(&mut bytes, place.value.clone());
         }
     }

@@ -12,7 +12,7 @@ use super::{cron_job_name, text};
 pub(super) fn backup(f: &mut Finder, stack: &str, has_token: bool, section: BackupSection) -> Option<Backup> {
     let BackupSection { bucket, region, endpoint, schedule, image, keep, secret, service_account } = section;
     if let Some(endpoint) = &endpoint {
-        text(f, "backup.endpoint", endpoint, "a URL", url);
+        text(f, "backup.endpoint", endpoint, "the URL of a server", url);
     }
     let only_scheduled = [
         ("image", image.is_some()),
@@ -68,6 +68,7 @@ fn url(text: &str) -> Result<(), String> {
         Some(host) if host.is_empty() || host.contains(char::is_whitespace) => {
             Err("names no server".to_owned())
         }
+        Some(host) if host.contains('@') => Err("must not contain a user name or password".to_owned()),
         Some(_) => Ok(()),
     }
 }
