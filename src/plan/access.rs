@@ -33,13 +33,6 @@ pub struct AccessChange {
     pub detail: Vec<String>,
 }
 
-impl AccessChange {
-    /// Whether a user is given the role that can do everything.
-    pub fn gives_root(&self) -> bool {
-        self.detail.iter().any(|part| part.trim_start_matches("+ ") == format!("role {ROOT}"))
-    }
-}
-
 /// What a change of access is about.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]

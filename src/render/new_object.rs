@@ -1,6 +1,6 @@
 //! What a reviewer wants to know about an object that is created.
 
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::detail::Detail;
 use crate::object::{DATA_MOUNT, ENDPOINT_VARIABLE, Kind, items, words};
@@ -37,13 +37,17 @@ pub fn describe(kind: Kind, body: &Value, detail: Detail) -> Vec<Fact> {
 }
 
 fn cron_job(spec: &Value) -> Vec<Fact> {
-    let container = &spec["jobTemplate"]["spec"]["template"]["spec"]["containers"][0];
+    let pod = &spec["jobTemplate"]["spec"]["template"]["spec"];
+    let container = &pod["containers"][0];
+    let secret = container["envFrom"][0]["secretRef"]["name"].as_str();
     let flag = |start: &str| items(&container["args"]).find_map(|one| one.as_str()?.strip_prefix(start));
     let server = items(&container["env"]).find(|variable| variable["name"] == ENDPOINT_VARIABLE);
     let facts = [
         Some(format!("runs on the schedule `{}` (UTC)", words(&spec["schedule"]))),
         flag("--bucket=").map(|to| format!("copies all data to {to}, using {}", words(&container["image"]))),
         server.map(|variable| format!("the bucket is on the server {}", words(&variable["value"]))),
+        secret.map(|name| format!("takes its variables from Secret `{name}`")),
+        pod["serviceAccountName"].as_str().map(|name| format!("runs as ServiceAccount `{name}`")),
         flag("--keep=").map(|keep| format!("deletes older snapshots, keeping {keep}")),
     ];
     facts.into_iter().flatten().map(|text| fact("", text)).collect()
@@ -54,7 +58,9 @@ fn opening(rule: &Value, detail: Detail) -> Fact {
     let who = |peer: &Value| match peer["ipBlock"]["cidr"].as_str() {
         _ if detail >= Detail::Listed => peer.to_string(),
         Some(block) => block.to_owned(),
-        None => "selected pods".to_owned(),
+        None if peer["namespaceSelector"] == json!({}) => "pods in every namespace".to_owned(),
+        None if peer.get("namespaceSelector").is_some() => "pods in the selected namespaces".to_owned(),
+        None => "selected pods in this namespace".to_owned(),
     };
     let mut all: Vec<String> = items(&rule["from"]).map(who).collect();
     all.dedup();
@@ -106,7 +112,11 @@ fn reach(pod: &Value) -> Vec<Fact> {
     let spec = &pod["spec"];
     let names: Vec<String> = items(&spec["containers"][0]["env"]).map(|one| words(&one["name"])).collect();
     let variables = (!names.is_empty()).then(|| fact("env", names.join(" ")));
-    let volumes = items(&spec["volumes"]).map(|volume| fact("volume", volume.to_string()));
+    let mounts = |volume: &Value| {
+        let all = items(&spec["containers"][0]["volumeMounts"]).filter(|one| one["name"] == volume["name"]);
+        all.map(|one| format!(" at {}", words(&one["mountPath"]))).collect::<Vec<_>>().concat()
+    };
+    let volumes = items(&spec["volumes"]).map(|volume| fact("volume", format!("{volume}{}", mounts(volume))));
     let settings = [
         (&pod["metadata"], "annotations"),
         (spec, "serviceAccountName"),

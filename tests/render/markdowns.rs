@@ -350,8 +350,22 @@ fn a_long_list_of_permissions_is_not_cut_off() {
 fn harmless_roles_cannot_push_a_new_root_out_of_the_list() {
     let mut plan = access();
     let mut root = plan.access[1].clone();
-    root.detail = vec!["+ role root".into()];
+    root.detail = [vec!["+ role reader".into(); 50], vec!["+ role root".into()]].concat();
     plan.access = [vec![plan.access[0].clone(); 50], vec![root]].concat();
     let text = body(&[(saved("orders.toml", plan), State::Planned)], Limit::GITHUB).text;
     assert!(text.contains("role root") && text.contains("- and 1 more"), "{text}");
+}
+
+#[test]
+fn the_table_names_another_server_for_backups() {
+    let job = |server: &str| {
+        let pod = json!({ "containers": [{ "env": [{ "name": "AWS_ENDPOINT_URL", "value": server }] }] });
+        json!({ "spec": { "schedule": "0 3 * * *", "jobTemplate": { "spec": { "template": { "spec": pod } } } } })
+    };
+    let theirs = "https://s3.eu-west-1.amazonaws.com.theirs.example";
+    let new = made(key(Kind::CronJob, "orders-backup"), job(theirs));
+    let changes = vec![Change { verb: Verb::Update, before: Some(job("https://ours.example")), ..new }];
+    let text =
+        body(&[(saved("orders.toml", Plan { changes, ..access() }), State::Planned)], Limit::GITHUB).text;
+    assert!(text.contains(theirs) && !text.contains("schedule"), "{text}");
 }

@@ -107,11 +107,29 @@ fn what(change: &Change) -> String {
     let fields: Vec<String> = change.fields.iter().filter(ours).map(field).collect();
     let more = fields.len().saturating_sub(FIELDS);
     let more = (more > 0).then(|| format!("and {more} more"));
-    let told = verb.into_iter().chain(fields.into_iter().take(FIELDS)).chain(more).collect::<Vec<_>>();
+    let told = verb
+        .into_iter()
+        .chain(from_now_on(change))
+        .chain(fields.into_iter().take(FIELDS))
+        .chain(more)
+        .collect::<Vec<_>>();
     match told.is_empty() {
         true => first_note(change).unwrap_or_else(|| "reapplied".to_owned()),
         false => told.join(" · "),
     }
+}
+
+/// Where data is sent and who is let in, if that changes. The fields are too long for a cell.
+fn from_now_on(change: &Change) -> Vec<String> {
+    let kind = change.key.kind;
+    let Some(before) =
+        change.before.as_ref().filter(|_| [Kind::CronJob, Kind::NetworkPolicy].contains(&kind))
+    else {
+        return Vec::new();
+    };
+    let facts = |body| describe(kind, body, Detail::Counted).into_iter().map(|fact| fact.value);
+    let is_new = |fact: &String| !facts(before).any(|old| old == *fact);
+    facts(&change.after).filter(is_new).map(|fact| words(&clipped(&fact, CELL))).collect()
 }
 
 fn first_note(change: &Change) -> Option<String> {

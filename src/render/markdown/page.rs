@@ -11,6 +11,7 @@ use super::{
     objects::{ROWS, cells, rows, table},
 };
 use crate::{
+    access::ROOT,
     plan::{AccessChange, Check, Ending, Foreign, Outcome, Plan, Step, Verb},
     plan_file::{Content, Made},
     render::{
@@ -210,18 +211,24 @@ fn access(plan: &Plan, most: usize) -> String {
             Some(_) => "✏️",
             None => "❕",
         };
-        let parts = alerts::first(detail.iter().map(|one| words(one)).collect(), Most(most));
+        let (root, rest): (Vec<_>, Vec<_>) = detail.iter().partition(|part| gives_root(part));
+        let parts = alerts::first(root.into_iter().chain(rest).map(|one| words(one)).collect(), Most(most));
         format!("- {sign} {}: {}\n", code(&of.to_string()), parts.join(", "))
     };
     // Where there is no room for all, whoever is given the role `root` comes first.
     let mut shown: Vec<(usize, &AccessChange)> = plan.access.iter().enumerate().collect();
-    shown.sort_by_key(|(_, change)| !change.gives_root());
+    shown.sort_by_key(|(_, change)| !change.detail.iter().any(|part| gives_root(part)));
     shown.truncate(most);
     shown.sort_by_key(|(index, _)| *index);
     let mut lines: Vec<String> = shown.into_iter().map(|(_, change)| line(change)).collect();
     let more = plan.access.len() - lines.len();
     lines.extend((more > 0).then(|| format!("- and {more} more\n")));
     if lines.is_empty() { String::new() } else { format!("Access to etcd:\n\n{}\n", lines.concat()) }
+}
+
+/// Whether this part of a change gives a user the role that can do everything.
+fn gives_root(part: &str) -> bool {
+    part.trim_start_matches("+ ").strip_prefix("role ") == Some(ROOT)
 }
 
 /// Where the full plan is.
