@@ -15,7 +15,7 @@ use super::{
 use crate::{
     desired::Desired,
     field::{self, Owned},
-    member::Id,
+    member::{Id, Role},
     object::Object,
     observed::{Intended, Live, Observed, journal::Replaced},
     roster::{Known, Roster},
@@ -44,7 +44,11 @@ pub fn resolve(
     }
     for known in roster.members().filter(|known| adopt_cluster::has_no_volume(desired, observed, known)) {
         let replaced = Replaced { id: known.id(), started: true, claim_uid: None };
-        intended.replace.entry(known.name.clone()).or_insert(replaced);
+        // The start script of a chart may have added it again, with another ID.
+        let votes = known.listed.is_some_and(|member| member.role == Role::Voter);
+        if votes || !intended.replace.contains_key(&known.name) {
+            intended.replace.insert(known.name.clone(), replaced);
+        }
     }
     if desired.names.data_in_pods && roster.has_quorum() {
         for (known, lost) in lost_in_pods::lost(roster, desired.stack.members.into()) {

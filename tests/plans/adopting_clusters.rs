@@ -2,8 +2,11 @@
 
 use etcdctl_stack::{
     access::Auth,
-    member::{Alarm, Role},
-    observed::{Former, HelmRelease, Lookup, Members, Needs, StopHook, journal::Ending},
+    member::{Alarm, Id, Role},
+    observed::{
+        Former, HelmRelease, Lookup, Members, Needs, StopHook,
+        journal::{Ending, Intended, Replaced},
+    },
     plan::{Action, Restore, Verb, settle},
 };
 use serde_json::json;
@@ -247,6 +250,19 @@ fn a_claim_that_no_pod_uses_is_not_taken_for_the_data() {
     world.reading().linearizable = false;
     let steps = titles(&world.plan()).join("\n");
     assert!(!steps.contains("orders-1"), "{steps}");
+}
+
+#[test]
+fn a_member_that_its_chart_added_again_still_gets_a_volume() {
+    let mut world = World::applied(INHERITED);
+    world.journal().members.remove("orders-1");
+    world.claims()[1].cluster_id = None;
+    world.pods()[1].mounts_no_claim = true;
+    let earlier = Replaced { id: Some(Id(0xdead)), started: true, claim_uid: None };
+    let intended = Intended { replace: [("orders-1".to_owned(), earlier)].into(), ..Intended::default() };
+    world.journal().run = Some(crate::leaving::run(intended, None));
+    let steps = titles(&world.plan()).join("\n");
+    assert!(steps.contains("recreate the pod of orders-1"), "{steps}");
 }
 
 #[test]
