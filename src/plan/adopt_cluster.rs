@@ -94,6 +94,19 @@ pub fn half_adopted(desired: &Desired, live: &Live) -> Option<Blocked> {
     ))
 }
 
+/// Another tool's StatefulSet was scaled down before it was replaced, and this tool cannot change it.
+pub fn too_few_replicas(desired: &Desired, replicas: usize) -> Blocked {
+    let key = desired.names.stateful_set();
+    Blocked::new(
+        "plan::adopt_cluster",
+        format!("`{key}` no longer runs every member, and it has not been adopted yet"),
+        format!(
+            "start them, and plan again: `kubectl --namespace {} scale statefulset {} --replicas {replicas}`",
+            desired.stack.namespace, key.name
+        ),
+    )
+}
+
 /// Warns of what the pods lose. The plan does not show it, because the StatefulSet is a new one.
 pub fn dropped(given: Given<'_>) -> Option<String> {
     let found = theirs(given.desired, &given.observed.live, &given.intended.adopt)?;

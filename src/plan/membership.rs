@@ -130,14 +130,7 @@ fn needs_our_stateful_set(given: Given<'_>, moves: &[Moved]) -> Option<Blocked> 
     let changes_it = |action: &Action| matches!(action, Action::Apply { object, .. } if object.key == key);
     let mut too_early = moves.iter().filter(|one| one.after.is_theirs && one.after.recreate);
     let first = too_early.find(|one| one.step.actions.iter().any(changes_it))?;
-    Some(Blocked::new(
-        "plan::adopt_cluster",
-        format!("`{key}` no longer runs every member, and it has not been adopted yet"),
-        format!(
-            "start them, and plan again: `kubectl --namespace {} scale statefulset {} --replicas {}`",
-            given.desired.stack.namespace, key.name, first.after.replicas
-        ),
-    ))
+    Some(adopt_cluster::too_few_replicas(given.desired, first.after.replicas))
 }
 
 /// Fields that the moves change and that others own too: without force, an apply would be

@@ -13,6 +13,7 @@ use crate::{
     object::{Object, ObjectKey},
     observed::{Live, Lookup, Observed, Proposal, journal::Ending},
     quantity::count,
+    roster::Roster,
 };
 
 /// Why nothing can be planned next to it; nothing if there is no such cluster, or if it can be
@@ -20,7 +21,17 @@ use crate::{
 pub fn occupied(desired: &Desired, observed: &Observed, intent: &Intent) -> Vec<Blocked> {
     let is_new = adopt_cluster::is_new(desired, &observed.live);
     let refused = adopt_cluster::refused(desired, observed, intent).filter(|_| is_new);
-    refused.unwrap_or_else(|| in_the_way(desired, observed, intent).into_iter().collect())
+    let other = || in_the_way(desired, observed, intent).or_else(|| scaled_down(desired, observed, intent));
+    refused.unwrap_or_else(|| other().into_iter().collect())
+}
+
+/// Whether the cluster lost its quorum during its adoption, because someone scaled it down.
+fn scaled_down(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Blocked> {
+    let live = &observed.live;
+    let found = adopt_cluster::theirs(desired, live, &adopt::requested(desired, live, intent))?;
+    let members = usize::from(desired.stack.members);
+    let is_why = found.replicas()? < members && !Roster::of(&desired.names, observed).has_quorum();
+    (is_why && intent.end.is_none()).then(|| adopt_cluster::too_few_replicas(desired, members))
 }
 
 fn in_the_way(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Blocked> {

@@ -127,6 +127,15 @@ fn a_member_that_left_before_the_stateful_set_is_replaced_joins_again() {
 }
 
 #[test]
+fn a_quorum_that_was_scaled_away_is_brought_back_with_kubectl() {
+    let (world, goal) = half_adopted("orphan", Fault::CrashBefore);
+    world.scale(1);
+    world.let_time_pass(60);
+    let blocked = format!("{:?}", world.plan_with(&goal.intent).blocked);
+    assert!(blocked.contains("scale statefulset orders --replicas 3"), "{blocked}");
+}
+
+#[test]
 fn authorities_that_never_existed_are_not_lost_with_the_stateful_set() {
     let (world, _) = half_adopted("disarm", Fault::CrashBefore);
     world.remove_member(1);
