@@ -110,7 +110,7 @@ pub fn asked(permissions: &Permissions, plan: &Plan, output: &Output) -> Result<
 fn rolling_back(plan: &Plan) -> String {
     let stack = &plan.stack;
     format!(
-        "Clients may see older data. What the members have now stays on their volumes.{} Type the stack's name, `{stack}`, to \
+        "Clients may see older data: recent writes may be missing. What the members have now stays on their volumes.{} Type the stack's name, `{stack}`, to \
          confirm:",
         restarting(plan)
     )
@@ -119,7 +119,8 @@ fn rolling_back(plan: &Plan) -> String {
 /// The question for a plan that permanently deletes something.
 fn deleting(goes: &[String], plan: &Plan) -> String {
     let (goes, stack) = (goes.join(", and "), &plan.stack);
-    let older = if plan.needs().rollback { " Clients may see older data." } else { "" };
+    let older =
+        if plan.needs().rollback { " Clients may see older data: recent writes may be missing." } else { "" };
     format!(
         "This permanently deletes {goes}.{older}{} Type the stack's name, `{stack}`, to confirm:",
         restarting(plan)
@@ -135,7 +136,7 @@ fn restarting(plan: &Plan) -> String {
     };
     match plan.restarts().as_slice() {
         [] => plan.pause().map(|when| format!(" The cluster is unavailable {when}.")).unwrap_or_default(),
-        members => format!(" It restarts {}{down}.", members.join(", ")),
+        members => format!(" This plan restarts {}{down}.", members.join(", ")),
     }
 }
 
@@ -310,11 +311,11 @@ mod tests {
         };
         let member = |ordinal: usize| format!("orders-{ordinal}");
         let restarts = costs(vec![Cost::Restart { member: member(1) }, Cost::Restart { member: member(0) }]);
-        assert_eq!(restarting(&restarts), " It restarts orders-1, orders-0.");
+        assert_eq!(restarting(&restarts), " This plan restarts orders-1, orders-0.");
         let down = costs(vec![Cost::Downtime { member: member(0) }]);
         assert_eq!(
             deleting(&["the data of data-orders-4".to_owned()], &down),
-            "This permanently deletes the data of data-orders-4. It restarts orders-0, and the cluster is unavailable \
+            "This permanently deletes the data of data-orders-4. This plan restarts orders-0, and the cluster is unavailable \
              during the restart. Type the stack's name, `orders`, to confirm:"
         );
     }

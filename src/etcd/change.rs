@@ -18,7 +18,7 @@ pub enum Change {
     MoveLeader(Id),
     /// Clears an alarm. Does nothing if it is not raised.
     Disarm(Alarm),
-    /// Forgets the history of all keys, except what they are now.
+    /// Deletes the old values of all keys; the current values are kept.
     Compact,
     /// Gives free space in the database of the member that is asked back to its volume. It
     /// answers nobody meanwhile.

@@ -87,8 +87,8 @@ pub fn half_adopted(desired: &Desired, live: &Live) -> Option<Blocked> {
         "plan::adopt_cluster",
         format!("{} has no volume yet, so its data would be deleted with its pod", pod.name),
         format!(
-            "finish the adoption first; if that is not possible, save the data with `kubectl exec` and \
-             `etcdctl snapshot save`, then delete pod {}",
+            "finish the adoption first. If that is not possible, run `etcdctl snapshot save` with `kubectl \
+             exec`, copy the file out of the pod, and check the copy. Only then delete pod {}",
             pod.name
         ),
     ))

@@ -142,7 +142,8 @@ pub fn unhealthy(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
             "the database is full and a member is unhealthy, and each blocks the repair of the other"
                 .to_owned(),
             "bring that member back; or make room by hand with `connect`: delete keys if needed, then run `etcdctl \
-             compact REVISION`, `etcdctl defrag` and `etcdctl alarm disarm`, and plan again",
+             compact REVISION`, `etcdctl defrag` and `etcdctl alarm disarm`, and plan again. That deletes the old values \
+             of all keys, and the cluster may be unavailable while a member is defragmented",
         )];
     }
     // A restart may be what brings the members back to one version.

@@ -314,7 +314,7 @@ pub enum Action {
     /// Makes every member save what it has applied of its log, by changing the format of the
     /// data to that of etcd 3.5 and back.
     FlushLogs,
-    /// Forgets the history of all keys, except what they are now.
+    /// Deletes the old values of all keys; the current values are kept.
     Compact,
     /// Gives free space in a member's database back to its volume. If it leads, leadership is
     /// first transferred to the first member of `hand_over` that is healthy.

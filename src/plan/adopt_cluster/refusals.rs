@@ -45,14 +45,16 @@ pub fn refused(desired: &Desired, observed: &Observed, intent: &Intent) -> Optio
         );
         stop(format!("{manager} has applied it, and would undo the plan"), &help)
     }));
-    let former = around(&observed.live.former).into_iter().map(|(why, help)| stop(why, &help));
+    let former = around(&desired.names.namespace, &observed.live.former)
+        .into_iter()
+        .map(|(why, help)| stop(why, &help));
     let members = against_members(desired, observed, &roster, found);
     let members = members.into_iter().map(|(why, help)| stop(why, &help));
     Some(names.chain(others).chain(former).chain(members).collect())
 }
 
 /// What another tool has around the cluster that would harm it.
-fn around(former: &Lookup<Former>) -> Vec<(String, String)> {
+fn around(namespace: &str, former: &Lookup<Former>) -> Vec<(String, String)> {
     let former = match former {
         Lookup::Found(former) => former,
         Lookup::Absent => return Vec::new(),
@@ -80,7 +82,7 @@ fn around(former: &Lookup<Former>) -> Vec<(String, String)> {
     let budgets = former.budgets.iter().map(|name| {
         (
             format!("PodDisruptionBudget `{name}` also selects its pods, and Kubernetes refuses to evict a pod that has two budgets"),
-            format!("delete that budget: `kubectl delete pdb {name}`. The stack has one of its own"),
+            format!("delete that budget: `kubectl --namespace {namespace} delete pdb {name}`. The stack has one of its own"),
         )
     });
     release.into_iter().chain(budgets).collect()

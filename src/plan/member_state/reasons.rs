@@ -95,7 +95,7 @@ pub fn foreign_members(given: Given<'_>) -> Vec<Blocked> {
                 ),
                 if member.peer_urls.iter().any(|url| desired.names.ordinal_of(url).is_some()) {
                     format!(
-                        "use `etcdctl member update {}` to set the member's own address and no other",
+                        "run `etcdctl member update {} --peer-urls=URL` with that member's own peer URL",
                         member.id
                     )
                 } else if roster.has_quorum() {
