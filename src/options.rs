@@ -31,6 +31,11 @@ pub fn option(container: &Value, name: &str) -> Option<String> {
     Some(known.fold(value, |value, (name, is)| value.replace(&format!("$({name})"), is)))
 }
 
+/// Whether etcd makes its own certificate for the other members.
+pub fn has_self_signed_peers(container: &Value) -> bool {
+    option(container, "peer-auto-tls").is_some_and(|value| value == "true")
+}
+
 /// Every option with its value.
 pub fn all_options(container: &Value) -> BTreeMap<String, String> {
     let variables = container["env"].as_array().into_iter().flatten();

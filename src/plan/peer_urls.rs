@@ -15,7 +15,9 @@ use super::{
     given::Given,
     procedures::{Moved, State},
 };
-use crate::{certificate::Side, member::Member, roster::Known};
+use crate::{
+    certificate::Side, member::Member, object::etcd_container, options::has_self_signed_peers, roster::Known,
+};
 
 /// Changes to the peer URLs in etcd's member list.
 #[derive(Debug, Default)]
@@ -93,13 +95,15 @@ pub fn is_under_way(given: Given<'_>) -> bool {
     given.roster.has_quorum() && is_switched(given) && has_begun
 }
 
-/// Whether an adoption has begun whose members use TLS that no stack file can describe, such as
-/// self-signed certificates. If one is lost now, it can only be replaced after the switch.
+/// Whether an adoption has begun whose members use self-signed certificates, which no stack file
+/// can describe. If one is lost now, it can only be replaced after the switch.
 fn has_no_old_mode(Given { desired, observed, intended, .. }: Given<'_>) -> bool {
     let live = &observed.live;
-    let has_begun = adopt_cluster::theirs(desired, live, &intended.adopt).is_some()
-        && !adopt_cluster::is_new(desired, live);
-    has_begun && !desired.names.peer_tls && adopt_cluster::half_adopted(desired, live).is_none()
+    let theirs = adopt_cluster::theirs(desired, live, &intended.adopt);
+    let etcd = theirs.and_then(|set| etcd_container(&set.body, "/spec/template/spec/containers"));
+    etcd.is_some_and(has_self_signed_peers)
+        && !adopt_cluster::is_new(desired, live)
+        && adopt_cluster::half_adopted(desired, live).is_none()
 }
 
 /// A step that sets the peer URLs of all members that need it.

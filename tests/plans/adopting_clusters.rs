@@ -4,14 +4,14 @@ use etcdctl_stack::{
     access::Auth,
     member::{Alarm, Id, Role},
     observed::{
-        Former, HelmRelease, Lookup, Members, Needs, StopHook,
-        journal::{Ending, Intended, Replaced},
+        Former, HelmRelease, Journal, Lookup, Members, Needs, StopHook,
+        journal::{Adopted, Ending, Intended, Replaced},
     },
     plan::{Action, Restore, Verb, settle},
 };
 use serde_json::json;
 
-use crate::worlds::{World, codes, reasons, stack, titles};
+use crate::worlds::{World, codes, reasons, stack, titles, uid};
 
 pub const INHERITED: &str = "[cluster]\nversion = \"3.5.35\"\n[inherited]\npeer_service = \"orders\"\n\
                          client_service = \"orders-client\"\nclaim = \"datadir\"\n\
@@ -310,6 +310,30 @@ fn members_get_no_second_peer_url_while_one_is_down() {
     world.pods()[1].ready = false;
     world.reading().statuses.insert("orders-1".into(), Err("connection refused".into()));
     assert_eq!(codes(&world.plan()), ["plan::peer_tls"]);
+}
+
+#[test]
+fn only_self_signed_members_are_switched_while_one_is_lost() {
+    for (is_self_signed, expected) in [("true", vec![]), ("false", vec!["plan::peer_tls"])] {
+        let mut world = theirs();
+        let cluster_id = Some(world.reading().membership.cluster_id);
+        world.live.journal = Lookup::Found(Journal { cluster_id, ..Journal::default() });
+        let key = world.desired.names.stateful_set();
+        let adopt = [Adopted { object: key.clone(), uid: uid(&key) }].into();
+        world.journal().run = Some(crate::leaving::run(Intended { adopt, ..Intended::default() }, None));
+        let etcd = &mut world.body(&key)["spec"]["template"]["spec"]["containers"][0];
+        etcd["env"] = json!([{ "name": "ETCD_PEER_AUTO_TLS", "value": is_self_signed }]);
+        world.pods().iter_mut().for_each(|pod| pod.plain = [etcdctl_stack::certificate::Side::Client].into());
+        for member in world.listed() {
+            member.peer_urls = vec![format!("https://{}.orders:2380", member.name)];
+        }
+        world.desired = settle(&stack(&format!("{INHERITED}[tls.peer]\nmode = \"off\"\n")), &world.live);
+        world.pods()[1].ready = false;
+        world.reading().statuses.insert("orders-1".into(), Err("connection refused".into()));
+        world.intent.replace.insert("orders-1".into());
+        let plan = world.plan();
+        assert_eq!(codes(&plan), expected, "{:?}", reasons(&plan));
+    }
 }
 
 #[test]

@@ -168,6 +168,7 @@ fn around_its_pods(inputs: &Inputs<'_>, before: &State, after: &State) -> Step {
     };
     let orphan = Action::Orphan { uid: uid(inputs, &key), key: key.clone(), replicas };
     let mut guards = vec![Guard::Sealed, Guard::Replicas { one_of: vec![replicas] }];
+    // Applying it checks anyway that no listed member loses its pod, and that no other gets one.
     guards.extend((before.members.len() == replicas).then_some(Guard::FirstListed { members: replicas }));
     guards.push(set_by_these(inputs, &key));
     Step {

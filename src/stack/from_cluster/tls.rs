@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use crate::{
-    options::option,
+    options::{has_self_signed_peers, option},
     stack::draft::{Row, inline, quoted, row},
 };
 
@@ -15,7 +15,7 @@ pub fn tables(etcd: &Value, pod: &Value, has_volumes: bool) -> Vec<(&'static str
     let [clients_plain, peers_plain] = ["listen-client-urls", "listen-peer-urls"].map(plain);
     let client = certificate(etcd, pod, "cert-file").filter(|_| clients_plain != Some(true));
     let peer = certificate(etcd, pod, "peer-cert-file").filter(|_| peers_plain != Some(true));
-    let is_self_signed = option(etcd, "peer-auto-tls").is_some_and(|value| value == "true");
+    let is_self_signed = has_self_signed_peers(etcd);
     // An authority alone already makes etcd require a certificate.
     let needs_certificate = ["client-cert-auth", "trusted-ca-file"]
         .iter()
