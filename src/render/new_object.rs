@@ -60,6 +60,7 @@ fn opening(rule: &Value, detail: Detail) -> Fact {
         Some(block) => block.to_owned(),
         None if peer["namespaceSelector"] == json!({}) => "pods in every namespace".to_owned(),
         None if peer.get("namespaceSelector").is_some() => "pods in the selected namespaces".to_owned(),
+        None if peer["podSelector"] == json!({}) => "all pods in this namespace".to_owned(),
         None => "selected pods in this namespace".to_owned(),
     };
     let mut all: Vec<String> = items(&rule["from"]).map(who).collect();

@@ -12,9 +12,11 @@ use crate::{
 /// The field without such values.
 pub fn masked(field: &FieldChange) -> FieldChange {
     let FieldChange { path, before, after, source } = field;
+    let is_server =
+        path.starts_with("spec.jobTemplate.") && path.contains(&format!(".env[{ENDPOINT_VARIABLE}]"));
     let seen = |value: &Option<Value>| {
         value.as_ref().map(|value| match path {
-            _ if path.contains(&format!(".env[{ENDPOINT_VARIABLE}]")) => value.clone(),
+            _ if is_server => value.clone(),
             _ if path.contains(".env[") => json!(NOT_SHOWN),
             _ if path.ends_with(".env") => variables(value),
             _ => without(value),
@@ -40,11 +42,7 @@ fn without(value: &Value) -> Value {
 
 /// A list of variables, with their names only.
 fn variables(list: &Value) -> Value {
-    let one = |variable: &Value| match &variable["name"] {
-        name if name == ENDPOINT_VARIABLE => variable.clone(),
-        name => json!({ "name": name, "value": NOT_SHOWN }),
-    };
-    items(list).map(one).collect()
+    items(list).map(|variable| json!({ "name": variable["name"], "value": NOT_SHOWN })).collect()
 }
 
 #[cfg(test)]
@@ -65,9 +63,10 @@ mod tests {
             field("spec.containers[a]", sidecar),
             Some(json!({ "name": "a", "env": [{ "name": "A", "value": NOT_SHOWN }] }))
         );
-        let server = json!([{ "name": "AWS_ENDPOINT_URL", "value": "x" }]);
-        assert_eq!(field("spec.containers[a].env", server.clone()), Some(server));
-        assert_eq!(field("spec.containers[a].env[AWS_ENDPOINT_URL].value", json!("x")), Some(json!("x")));
+        let server =
+            |pod: &str| field(&format!("{pod}.containers[a].env[AWS_ENDPOINT_URL].value"), json!("x"));
+        assert_eq!(server("spec.jobTemplate.spec"), Some(json!("x")));
+        assert_eq!(server("spec.template.spec"), Some(json!(NOT_SHOWN)));
         assert_eq!(field("spec.replicas", json!(3)), Some(json!(3)));
     }
 }
