@@ -56,7 +56,10 @@ impl<W: World> Run<'_, W> {
         if let Some(revision) = self.settled_template().await?.revision {
             pod.body["metadata"]["labels"]["controller-revision-hash"] = json!(revision);
         }
-        self.world.create(&pod).await?;
-        Ok(())
+        match self.world.create(&pod).await {
+            // The controller may have been faster after all.
+            Err(failure) if self.pod(ordinal).await?.is_none() => Err(failure.into()),
+            _ => Ok(()),
+        }
     }
 }
