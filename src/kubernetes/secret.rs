@@ -252,7 +252,9 @@ fn hide_variables(body: &mut Value, sent: &Value, ours: &BTreeSet<String>, list:
         for (index, variable) in variables.into_iter().flatten().enumerate() {
             let is_ours =
                 ours.contains(&format!("{list}/{number}/env/{index}/value")) || wanted.contains(variable);
-            if let Some(text) = variable.get_mut("value").filter(|_| !is_ours) {
+            // An adoption depends on it.
+            let is_harmless = variable["name"] == "ETCD_PEER_AUTO_TLS" && variable["value"] == "true";
+            if let Some(text) = variable.get_mut("value").filter(|_| !is_ours && !is_harmless) {
                 *text = json!(NOT_SHOWN);
             }
         }
@@ -296,6 +298,17 @@ mod tests {
             json!({ "spec": { "jobTemplate": { "metadata": metadata, "spec": { "template": pod } } } });
         let seen = object(&ObjectKey::new(Kind::CronJob, "ns", "orders-backup"), live, &Value::Null).body;
         assert!(!seen.to_string().contains("hunter2"), "{seen:#}");
+    }
+
+    #[test]
+    fn a_plan_sees_that_peers_are_self_signed() {
+        let seen = |value: &str| {
+            let containers =
+                json!([{ "name": "etcd", "env": [{ "name": "ETCD_PEER_AUTO_TLS", "value": value }] }]);
+            let live = json!({ "spec": { "template": { "spec": { "containers": containers } } } });
+            object(&ObjectKey::new(Kind::StatefulSet, "ns", "orders"), live, &Value::Null).body.to_string()
+        };
+        assert!(seen("true").contains("true") && !seen("hunter2").contains("hunter2"));
     }
 
     #[test]

@@ -22,7 +22,7 @@ use crate::{
     member::Id,
     object::{Object, etcd_container, other_containers},
     observed::{Live, Members, Observed, journal::Adopted},
-    options::{LIMITS_ON_ACCESS, option},
+    options::{LIMITS_ON_ACCESS, has_self_signed_peers, option},
     roster::Known,
 };
 
@@ -36,6 +36,11 @@ pub fn theirs<'a>(desired: &Desired, live: &'a Live, adopt: &BTreeSet<Adopted>) 
     let asked = adopt.iter().any(|one| one.object == found.key && found.uid() == Some(&one.uid));
     let is_theirs = asked && others(found, &desired.stack.name).is_some();
     (is_theirs && !desired.names.inherited.is_nothing()).then_some(found)
+}
+
+/// Whether the members of this StatefulSet make their own certificates for each other.
+pub fn is_self_signed(set: &Object) -> bool {
+    etcd_container(&set.body, "/spec/template/spec/containers").is_some_and(has_self_signed_peers)
 }
 
 /// Whether that StatefulSet was deleted during the adoption, while no pod uses TLS yet.

@@ -21,17 +21,26 @@ use crate::{
 pub fn occupied(desired: &Desired, observed: &Observed, intent: &Intent) -> Vec<Blocked> {
     let is_new = adopt_cluster::is_new(desired, &observed.live);
     let refused = adopt_cluster::refused(desired, observed, intent).filter(|_| is_new);
-    let other = || in_the_way(desired, observed, intent).or_else(|| scaled_down(desired, observed, intent));
+    let other = || in_the_way(desired, observed, intent).or_else(|| cannot_resume(desired, observed, intent));
     refused.unwrap_or_else(|| other().into_iter().collect())
 }
 
-/// Whether the cluster lost its quorum during its adoption, because someone scaled it down.
-fn scaled_down(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Blocked> {
+/// Why an adoption that has begun cannot go on: someone has changed the mode of peer TLS, or scaled
+/// the quorum away.
+fn cannot_resume(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Blocked> {
     let live = &observed.live;
-    let found = adopt_cluster::theirs(desired, live, &adopt::requested(desired, live, intent))?;
+    let found = adopt_cluster::theirs(desired, live, &adopt::requested(desired, live, intent));
+    let found = found.filter(|_| intent.end.is_none())?;
+    if desired.names.peer_tls && adopt_cluster::is_self_signed(found) {
+        return Some(Blocked::new(
+            "plan::adopt_cluster",
+            "the members use self-signed peer certificates, which a new pod would reject".to_owned(),
+            "set `mode = \"off\"` under `[tls.peer]`, and remove it once the adoption has finished",
+        ));
+    }
     let members = usize::from(desired.stack.members);
     let is_why = found.replicas()? < members && !Roster::of(&desired.names, observed).has_quorum();
-    (is_why && intent.end.is_none()).then(|| adopt_cluster::too_few_replicas(desired, members))
+    is_why.then(|| adopt_cluster::too_few_replicas(desired, members))
 }
 
 fn in_the_way(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Blocked> {

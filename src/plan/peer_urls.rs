@@ -15,9 +15,7 @@ use super::{
     given::Given,
     procedures::{Moved, State},
 };
-use crate::{
-    certificate::Side, member::Member, object::etcd_container, options::has_self_signed_peers, roster::Known,
-};
+use crate::{certificate::Side, member::Member, roster::Known};
 
 /// Changes to the peer URLs in etcd's member list.
 #[derive(Debug, Default)]
@@ -100,8 +98,7 @@ pub fn is_under_way(given: Given<'_>) -> bool {
 fn has_no_old_mode(Given { desired, observed, intended, .. }: Given<'_>) -> bool {
     let live = &observed.live;
     let theirs = adopt_cluster::theirs(desired, live, &intended.adopt);
-    let etcd = theirs.and_then(|set| etcd_container(&set.body, "/spec/template/spec/containers"));
-    etcd.is_some_and(has_self_signed_peers)
+    theirs.is_some_and(adopt_cluster::is_self_signed)
         && !adopt_cluster::is_new(desired, live)
         && adopt_cluster::half_adopted(desired, live).is_none()
 }

@@ -333,6 +333,8 @@ fn only_self_signed_members_are_switched_while_one_is_lost() {
         world.intent.replace.insert("orders-1".into());
         let plan = world.plan();
         assert_eq!(codes(&plan), expected, "{:?}", reasons(&plan));
+        world.desired = settle(&stack(INHERITED), &world.live);
+        assert_eq!(codes(&world.plan()) == ["plan::adopt_cluster"], is_self_signed == "true");
     }
 }
 
