@@ -280,7 +280,7 @@ mod tests {
         assert_eq!(fake.state().log, ["delete orders-1"]);
     }
 
-    /// The start script of a chart may loop for ever, while its pod is Ready.
+    /// The start script of a chart may loop forever, while its pod is Ready.
     #[test]
     fn a_running_pod_without_a_volume_makes_way_for_the_member_that_joins() {
         for (lacks_volume, log) in [(true, vec!["delete orders-1"]), (false, vec![])] {

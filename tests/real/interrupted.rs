@@ -187,7 +187,7 @@ fn an_approval_holds_for_the_run_that_finishes_it_and_for_no_other() {
     }
     place.tool("apply", &["--expect", &digest, "--lock-timeout", "60s"]).expect(0);
     place.tool("apply", &["--expect", &digest]).expect(0);
-    // A finished run's last action is not approved for ever.
+    // A finished run's last action is not approved forever.
     place.kubectl(&["delete", "service", "approved"]).expect(0);
     place.tool("apply", &["--expect", &digest]).expect(4);
     place.tool("apply", &["--auto-approve"]).expect(0);

@@ -107,7 +107,7 @@ fn a_learner_is_added_to_one() {
     load.finish("a learner that was added by hand");
 }
 
-/// The one member waits for the other for ever: only a start helps.
+/// The one member waits for the other forever: only a start helps.
 #[test]
 #[ignore = "needs a real Kubernetes: make test"]
 fn a_voter_at_the_address_of_the_next_pod_is_added_to_one() {
