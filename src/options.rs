@@ -31,9 +31,11 @@ pub fn option(container: &Value, name: &str) -> Option<String> {
     Some(known.fold(value, |value, (name, is)| value.replace(&format!("$({name})"), is)))
 }
 
-/// Whether etcd makes its own certificate for the other members.
+/// Whether etcd makes its own certificate for the other members, if they use TLS. It ignores
+/// `--peer-auto-tls` when it is given one.
 pub fn has_self_signed_peers(container: &Value) -> bool {
     option(container, "peer-auto-tls").is_some_and(|value| value == "true")
+        && option(container, "peer-cert-file").is_none_or(|file| file.is_empty())
 }
 
 /// Every option with its value.

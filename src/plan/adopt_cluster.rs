@@ -39,8 +39,10 @@ pub fn theirs<'a>(desired: &Desired, live: &'a Live, adopt: &BTreeSet<Adopted>) 
 }
 
 /// Whether the members of this StatefulSet make their own certificates for each other.
-pub fn is_self_signed(set: &Object) -> bool {
+pub fn is_self_signed(set: &Object, live: &Live) -> bool {
+    let mut pods = live.pods.found().into_iter().flatten();
     etcd_container(&set.body, "/spec/template/spec/containers").is_some_and(has_self_signed_peers)
+        && !pods.any(|pod| pod.plain.contains(&Side::Peer))
 }
 
 /// Whether that StatefulSet was deleted during the adoption, while no pod uses TLS yet.

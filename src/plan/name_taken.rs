@@ -31,7 +31,7 @@ fn cannot_resume(desired: &Desired, observed: &Observed, intent: &Intent) -> Opt
     let live = &observed.live;
     let found = adopt_cluster::theirs(desired, live, &adopt::requested(desired, live, intent));
     let found = found.filter(|_| intent.end.is_none())?;
-    if desired.names.peer_tls && adopt_cluster::is_self_signed(found) {
+    if desired.names.peer_tls && adopt_cluster::is_self_signed(found, live) {
         return Some(Blocked::new(
             "plan::adopt_cluster",
             "the members use self-signed peer certificates, which a new pod would reject".to_owned(),

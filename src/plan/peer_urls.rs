@@ -98,7 +98,7 @@ pub fn is_under_way(given: Given<'_>) -> bool {
 fn has_no_old_mode(Given { desired, observed, intended, .. }: Given<'_>) -> bool {
     let live = &observed.live;
     let theirs = adopt_cluster::theirs(desired, live, &intended.adopt);
-    theirs.is_some_and(adopt_cluster::is_self_signed)
+    theirs.is_some_and(|set| adopt_cluster::is_self_signed(set, live))
         && !adopt_cluster::is_new(desired, live)
         && adopt_cluster::half_adopted(desired, live).is_none()
 }

@@ -9,7 +9,7 @@ use etcdctl_stack::{
     },
     plan::{Action, Restore, Verb, settle},
 };
-use serde_json::json;
+use serde_json::{Value, json};
 
 use crate::worlds::{World, codes, reasons, stack, titles, uid};
 
@@ -59,6 +59,22 @@ fn theirs() -> World {
     world.intent.adopt = ["StatefulSet/orders".parse().expect("an object")].into();
     world.desired = settle(&stack(INHERITED), &world.live);
     world
+}
+
+/// The same, after a run has recorded the cluster and before it has replaced the StatefulSet.
+fn interrupted() -> World {
+    let mut world = theirs();
+    let cluster_id = Some(world.reading().membership.cluster_id);
+    world.live.journal = Lookup::Found(Journal { cluster_id, ..Journal::default() });
+    let key = world.desired.names.stateful_set();
+    let adopt = [Adopted { uid: uid(&key), object: key }].into();
+    world.journal().run = Some(crate::leaving::run(Intended { adopt, ..Intended::default() }, None));
+    world
+}
+
+fn etcd(world: &mut World) -> &mut Value {
+    let key = world.desired.names.stateful_set();
+    &mut world.body(&key)["spec"]["template"]["spec"]["containers"][0]
 }
 
 /// A Helm release that runs the cluster, and these programs.
@@ -315,14 +331,8 @@ fn members_get_no_second_peer_url_while_one_is_down() {
 #[test]
 fn only_self_signed_members_are_switched_while_one_is_lost() {
     for (is_self_signed, expected) in [("true", vec![]), ("false", vec!["plan::peer_tls"])] {
-        let mut world = theirs();
-        let cluster_id = Some(world.reading().membership.cluster_id);
-        world.live.journal = Lookup::Found(Journal { cluster_id, ..Journal::default() });
-        let key = world.desired.names.stateful_set();
-        let adopt = [Adopted { object: key.clone(), uid: uid(&key) }].into();
-        world.journal().run = Some(crate::leaving::run(Intended { adopt, ..Intended::default() }, None));
-        let etcd = &mut world.body(&key)["spec"]["template"]["spec"]["containers"][0];
-        etcd["env"] = json!([{ "name": "ETCD_PEER_AUTO_TLS", "value": is_self_signed }]);
+        let mut world = interrupted();
+        etcd(&mut world)["env"] = json!([{ "name": "ETCD_PEER_AUTO_TLS", "value": is_self_signed }]);
         world.pods().iter_mut().for_each(|pod| pod.plain = [etcdctl_stack::certificate::Side::Client].into());
         for member in world.listed() {
             member.peer_urls = vec![format!("https://{}.orders:2380", member.name)];
@@ -336,6 +346,18 @@ fn only_self_signed_members_are_switched_while_one_is_lost() {
         world.desired = settle(&stack(INHERITED), &world.live);
         assert_eq!(codes(&world.plan()) == ["plan::adopt_cluster"], is_self_signed == "true");
     }
+}
+
+#[test]
+fn members_that_ignore_peer_auto_tls_are_not_taken_for_self_signed() {
+    let says_so = |world: &World| format!("{:?}", reasons(&world.plan())).contains("self-signed");
+    let mut world = interrupted();
+    etcd(&mut world)["args"] = json!(["--peer-auto-tls"]);
+    assert!(!says_so(&world), "they listen without TLS");
+    world.pods().iter_mut().for_each(|pod| pod.plain.clear());
+    assert!(says_so(&world));
+    etcd(&mut world)["env"] = json!([{ "name": "ETCD_PEER_CERT_FILE", "value": "/certs/tls.crt" }]);
+    assert!(!says_so(&world), "they were given a certificate");
 }
 
 #[test]

@@ -15,7 +15,7 @@ pub fn tables(etcd: &Value, pod: &Value, has_volumes: bool) -> Vec<(&'static str
     let [clients_plain, peers_plain] = ["listen-client-urls", "listen-peer-urls"].map(plain);
     let client = certificate(etcd, pod, "cert-file").filter(|_| clients_plain != Some(true));
     let peer = certificate(etcd, pod, "peer-cert-file").filter(|_| peers_plain != Some(true));
-    let is_self_signed = has_self_signed_peers(etcd);
+    let is_self_signed = has_self_signed_peers(etcd) && peers_plain != Some(true);
     // An authority alone already makes etcd require a certificate.
     let needs_certificate = ["client-cert-auth", "trusted-ca-file"]
         .iter()
