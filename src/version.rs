@@ -75,6 +75,11 @@ impl Version {
         Self::ON_THE_WAY.iter().any(|one| (one.major, one.minor) == (self.major, self.minor))
     }
 
+    /// Whether it is 3.4 or older, and lacks some of the requests that this tool sends.
+    pub fn is_before_3_5(self) -> bool {
+        self < Self::new(3, 5, 0)
+    }
+
     fn has_feature_gates(self) -> bool {
         self.minor >= 6
     }

@@ -21,6 +21,7 @@ use super::{
 use crate::{
     certificate::Credentials,
     member::{Alarm, DataHash, Id, Membership, Status},
+    version::Version,
 };
 
 /// For `Status`, which a member answers from memory. If it cannot serve requests
@@ -84,10 +85,17 @@ impl Client {
 
     /// Lists the members. A linearizable list proves that there is a quorum;
     /// otherwise it is what this member has applied, and may be outdated.
+    ///
+    /// For a linearizable list, it also asks for the status: an old member's list
+    /// proves nothing without a leader, so that is [`Error::NoLeader`].
     pub async fn members(&self, linearizable: bool) -> Result<Membership, Error> {
         let message = proto::MemberListRequest { linearizable };
         let call = async |channel, request| ClusterClient::new(channel).member_list(request).await;
-        answer::membership(self.ask(READ_DEADLINE, message, call).await?)
+        let is_alone = async { linearizable && self.status().await.is_ok_and(lists_without_a_quorum) };
+        match tokio::join!(self.ask(READ_DEADLINE, message, call), is_alone) {
+            (Ok(_), true) => Err(Error::NoLeader),
+            (list, _) => answer::membership(list?),
+        }
     }
 
     /// Lists the active alarms of all members. Needs a quorum, because etcd sends
@@ -269,11 +277,26 @@ impl Client {
     }
 }
 
+/// Before 3.5, etcd answers with its own list even if it is asked for one that a quorum confirms.
+fn lists_without_a_quorum(status: Status) -> bool {
+    status.leader.0 == 0 && status.version.parse().is_ok_and(Version::is_before_3_5)
+}
+
 #[cfg(test)]
 mod tests {
     use std::sync::Arc;
 
     use super::*;
+
+    #[test]
+    fn the_list_of_an_old_member_without_a_leader_proves_no_quorum() {
+        for (version, leader, expected) in [("3.4.23", 0, true), ("3.4.23", 1, false), ("3.5.0", 0, false)] {
+            let header = Some(proto::ResponseHeader::default());
+            let said =
+                proto::StatusResponse { header, version: version.into(), leader, ..Default::default() };
+            assert_eq!(lists_without_a_quorum(answer::status(said).unwrap()), expected, "{version} {leader}");
+        }
+    }
 
     /// Compiling is the test: every future can move to another thread.
     #[tokio::test]

@@ -60,7 +60,7 @@ fn has_member_before_3_5(reading: &EtcdReading, stack: &Stack, live: &Live) -> b
         let tag =
             || Version::of_tag(live.pod(name)?.image.as_deref()?.split('@').next()?.rsplit_once(':')?.1);
         let version = status.as_ref().ok().and_then(version).or_else(tag);
-        version.map_or(!stack.inherited.is_nothing(), |version| version.major == 3 && version.minor < 5)
+        version.map_or(!stack.inherited.is_nothing(), Version::is_before_3_5)
     })
 }
 
@@ -206,19 +206,13 @@ async fn ask(ordinal: usize, client: &Result<etcd::Client, etcd::Error>) -> Answ
     };
     let (status, list) = join(client.status(), client.members(true)).await;
     let list = match (&status, list) {
-        (_, Ok(membership)) => Ok((membership, !status.as_ref().is_ok_and(lists_without_a_quorum))),
+        (_, Ok(membership)) => Ok((membership, true)),
         // No member answers there.
         (Err(_), Err(error)) => Err(error),
         (Ok(_), Err(_)) => client.members(false).await.map(|membership| (membership, false)),
     };
     let in_words = |error: etcd::Error| error.to_string();
     Answer { ordinal, status: status.map_err(in_words), list: list.map_err(in_words) }
-}
-
-/// Before 3.5, etcd answers with its own list even if it is asked for one that a quorum confirms.
-fn lists_without_a_quorum(status: &Status) -> bool {
-    let is_old = status.version.parse::<Version>().is_ok_and(|version| version < Version::new(3, 5, 0));
-    is_old && status.leader.0 == 0
 }
 
 /// The alarms that are raised. Every member repeats them in its status, and asking for
@@ -275,14 +269,6 @@ mod tests {
         let list = json!({ "cluster_id": Id(9), "members": [voter(1), voter(2), voter(3)] });
         let list = Ok((serde_json::from_value(list).unwrap(), confirmed));
         Answer { ordinal: 0, status: Ok(serde_json::from_value(status).unwrap()), list }
-    }
-
-    #[test]
-    fn the_list_of_an_old_member_without_a_leader_proves_no_quorum() {
-        for (version, leader, expected) in [("3.4.23", 0, true), ("3.4.23", 1, false), ("3.5.0", 0, false)] {
-            let status = Status { version: version.into(), ..answer(leader, true).status.unwrap() };
-            assert_eq!(lists_without_a_quorum(&status), expected, "{version} {leader}");
-        }
     }
 
     #[test]
