@@ -15,7 +15,7 @@ use std::collections::BTreeSet;
 
 use serde_json::Value;
 
-use super::{Blocked, given::Given, object_owner::others};
+use super::{Blocked, blocked::saves, given::Given, object_owner::others};
 use crate::{
     certificate::Side,
     desired::Desired,
@@ -23,7 +23,7 @@ use crate::{
     object::{Object, etcd_container, other_containers},
     observed::{Live, Members, Observed, journal::Adopted},
     options::{LIMITS_ON_ACCESS, has_self_signed_peers, option},
-    roster::Known,
+    roster::{Known, Roster},
 };
 
 mod refusals;
@@ -99,6 +99,41 @@ pub fn half_adopted(desired: &Desired, live: &Live) -> Option<Blocked> {
             pod.name
         ),
     ))
+}
+
+/// What to do when members have no quorum and no volumes yet. Starting their pods again would not
+/// bring their data back.
+pub fn lost_with_pods(
+    desired: &Desired,
+    observed: &Observed,
+    roster: &Roster<'_>,
+    set: &Object,
+) -> Option<Blocked> {
+    if has_volumes(set) || matches!(observed.members, Members::Failed(_)) {
+        return None;
+    }
+    let run = observed.live.journal.found().and_then(|journal| journal.unfinished());
+    let saved = run.and_then(|run| run.snapshot.as_ref());
+    let snapshot = match (roster.members().find(|known| known.answer().is_some()), saved) {
+        (Some(known), _) => format!("save what {} has with {}", known.name, saves(&known.name)),
+        (None, Some(saved)) => format!("find the snapshot that the adoption saved as `{}`", saved.path),
+        (None, None) => "find the newest snapshot".to_owned(),
+    };
+    Some(Blocked::new(
+        "plan::adopt_cluster",
+        "the cluster has no quorum, and its members have no volumes yet".to_owned(),
+        format!(
+            "a member that still has its original pod can come back; one whose pod was deleted has lost its \
+             data. If too few are left, {snapshot}. Only then run `kubectl --namespace {} delete statefulset \
+             {}`, which deletes what the pods still have, and apply with `--restore SNAPSHOT`",
+            desired.stack.namespace, set.key.name
+        ),
+    ))
+}
+
+/// Whether the members of this StatefulSet keep their data outside their pods.
+fn has_volumes(set: &Object) -> bool {
+    set.body.pointer("/spec/volumeClaimTemplates/0").is_some()
 }
 
 /// Another tool's StatefulSet was scaled down before it was replaced, and this tool cannot change it.

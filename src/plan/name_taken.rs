@@ -25,8 +25,8 @@ pub fn occupied(desired: &Desired, observed: &Observed, intent: &Intent) -> Vec<
     refused.unwrap_or_else(|| other().into_iter().collect())
 }
 
-/// Why an adoption that has begun cannot go on: someone has changed the mode of peer TLS, or scaled
-/// the quorum away.
+/// Why an adoption that has begun cannot go on: someone has changed the mode of peer TLS, or the
+/// quorum is gone.
 fn cannot_resume(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Blocked> {
     let live = &observed.live;
     let found = adopt_cluster::theirs(desired, live, &adopt::requested(desired, live, intent));
@@ -38,9 +38,13 @@ fn cannot_resume(desired: &Desired, observed: &Observed, intent: &Intent) -> Opt
             "set `mode = \"off\"` under `[tls.peer]`, and remove it once the adoption has finished",
         ));
     }
+    let roster = Roster::of(&desired.names, observed);
+    if roster.has_quorum() {
+        return None;
+    }
     let members = usize::from(desired.stack.members);
-    let is_why = found.replicas()? < members && !Roster::of(&desired.names, observed).has_quorum();
-    is_why.then(|| adopt_cluster::too_few_replicas(desired, members))
+    adopt_cluster::lost_with_pods(desired, observed, &roster, found)
+        .or((found.replicas()? < members).then(|| adopt_cluster::too_few_replicas(desired, members)))
 }
 
 fn in_the_way(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Blocked> {

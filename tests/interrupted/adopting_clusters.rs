@@ -8,6 +8,7 @@ use serde_json::json;
 
 use crate::{
     drive::{Goal, interrupted, nothing_wrong, stack, stride},
+    restoring::{restoring, save, snapshot},
     simulator::{Ended, Fault, Simulator, State},
 };
 
@@ -127,12 +128,16 @@ fn a_member_that_left_before_the_stateful_set_is_replaced_joins_again() {
 }
 
 #[test]
-fn a_quorum_that_was_scaled_away_is_brought_back_with_kubectl() {
+fn data_that_was_scaled_away_with_its_pods_comes_back_from_a_snapshot() {
     let (world, goal) = half_adopted("orphan", Fault::CrashBefore);
     world.scale(1);
     world.let_time_pass(60);
     let blocked = format!("{:?}", world.plan_with(&goal.intent).blocked);
-    assert!(blocked.contains("scale statefulset orders --replicas 3"), "{blocked}");
+    assert!(blocked.contains("delete statefulset orders") && blocked.contains("--restore"), "{blocked}");
+    save(&world);
+    world.delete_stateful_set(true);
+    world.let_time_pass(60);
+    restoring(snapshot(), 3).reached_from(&world).unwrap_or_else(|why| panic!("{why}"));
 }
 
 #[test]

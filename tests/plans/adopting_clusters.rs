@@ -361,6 +361,25 @@ fn members_that_ignore_peer_auto_tls_are_not_taken_for_self_signed() {
 }
 
 #[test]
+fn pods_are_only_started_again_if_their_data_outlived_them() {
+    let mut world = interrupted();
+    let key = world.desired.names.stateful_set();
+    world.body(&key)["spec"]["replicas"] = json!(1);
+    world.pods().truncate(1);
+    world.reading().statuses.retain(|name, _| name == "orders-0");
+    world.reading().linearizable = false;
+    let help =
+        |world: &World| world.plan().blocked.into_iter().filter_map(|one| one.help).collect::<String>();
+    assert!(help(&world).contains("scale statefulset orders --replicas 3"), "{}", help(&world));
+    world.body(&key)["spec"]["volumeClaimTemplates"] = json!([]);
+    for replicas in [1, 3] {
+        world.body(&key)["spec"]["replicas"] = json!(replicas);
+        let help = help(&world);
+        assert!(help.contains("save what orders-0 has") && help.contains("--restore SNAPSHOT"), "{help}");
+    }
+}
+
+#[test]
 fn argo_cd_is_recognized_without_its_labels() {
     let mut world = theirs();
     let key = world.desired.names.stateful_set();

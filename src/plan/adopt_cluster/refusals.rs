@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use super::theirs;
+use super::{has_volumes, theirs};
 use crate::{
     certificate::Side,
     desired::Desired,
@@ -151,7 +151,7 @@ fn against_members(
     };
     let mut why = Vec::new();
     let (replicas, members) = (found.replicas().unwrap_or(1), usize::from(desired.stack.members));
-    if found.body.pointer("/spec/volumeClaimTemplates/0").is_none() {
+    if !has_volumes(found) {
         why.extend(against_new_volumes(desired, &observed.live, roster, replicas));
     }
     if replicas != members {
