@@ -12,6 +12,7 @@ const WORTH_IT: i64 = 100 << 20;
 /// A certificate with fewer days left should have been renewed.
 pub const SOON: i64 = 30;
 
+const FREE: &str = "`apply --maintain` frees it, and deletes the old values of all keys";
 const RENEW: &str = "run `apply`, or renew it with the program that issued it";
 
 /// Everything that needs attention, the most urgent first.
@@ -49,13 +50,13 @@ fn space(members: &[MemberStatus]) -> Vec<String> {
     let is_loose = free.into_iter().any(|(size, used)| size - used > WORTH_IT && used * 2 < size);
     match (fullest >= NEARLY_FULL, is_loose) {
         (true, true) => vec![format!(
-            "the database takes up {fullest}% of its quota, and most of that is free space: `apply --maintain` gives it back"
+            "the database takes up {fullest}% of its quota, and most of that is free space: {FREE}"
         )],
         (true, false) => vec![format!(
-            "the database takes up {fullest}% of its quota: run `apply --maintain`; if that frees too little, raise `etcd.quota` or delete keys"
+            "the database takes up {fullest}% of its quota: `apply --maintain` deletes the old values of all keys; if that frees too little, raise `etcd.quota` or delete keys"
         )],
         (false, true) => {
-            vec!["more than half of the database is free space: `apply --maintain` gives it back".to_owned()]
+            vec![format!("more than half of the database is free space: {FREE}")]
         }
         (false, false) => Vec::new(),
     }
