@@ -158,7 +158,7 @@ pub use crate::step::{
     Action, Cost, Expects, Fill, Guard, IssueReason, RestartReason, SnapshotFile, Step, Tally, Wait,
 };
 pub(crate) use access::had_auth;
-pub use access::{AccessChange, Subject};
+pub use access::{AccessChange, Subject, gives_root};
 pub use adopt::{adoptions, makers};
 pub use as_applied::{as_applied, peers_are_as_mounted};
 pub use basis::Basis;

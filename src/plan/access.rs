@@ -33,6 +33,11 @@ pub struct AccessChange {
     pub detail: Vec<String>,
 }
 
+/// Whether this part of [`AccessChange::detail`] gives a user the role that can do everything.
+pub fn gives_root(part: &str) -> bool {
+    part.trim_start_matches("+ ").strip_prefix("role ") == Some(ROOT)
+}
+
 /// What a change of access is about.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]

@@ -134,3 +134,12 @@ impl Levels {
         true
     }
 }
+
+/// At most this many, in their order. Where there is no room for all, the important ones stay.
+pub fn keeping<T>(all: &[T], most: usize, is_important: impl Fn(&T) -> bool) -> Vec<&T> {
+    let mut shown: Vec<(usize, &T)> = all.iter().enumerate().collect();
+    shown.sort_by_key(|(_, one)| !is_important(one));
+    shown.truncate(most);
+    shown.sort_by_key(|(index, _)| *index);
+    shown.into_iter().map(|(_, one)| one).collect()
+}

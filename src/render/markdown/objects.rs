@@ -4,6 +4,7 @@ use serde_json::Value;
 
 use super::{
     escape::{clipped, code, words},
+    levels::keeping,
     masked::masked,
 };
 use crate::{
@@ -34,11 +35,8 @@ pub fn table(plan: &Plan, most: usize) -> String {
     let gone: Vec<Row> = deleted(plan).iter().map(gone).collect();
     // Deletions are never left out.
     let room = most.saturating_sub(gone.len());
-    let mut shown: Vec<(usize, &Change)> = plan.changes.iter().enumerate().collect();
-    shown.sort_by_key(|(_, change)| change.verb != Verb::Delete);
-    shown.truncate(room);
-    shown.sort_by_key(|(index, _)| *index);
-    let changes = shown.into_iter().map(|(_, change)| row(plan, change));
+    let shown = keeping(&plan.changes, room, |change| change.verb == Verb::Delete);
+    let changes = shown.into_iter().map(|change| row(plan, change));
     let mut all: Vec<Row> = changes.chain(gone.into_iter().take(most)).collect();
     if all.is_empty() {
         return String::new();

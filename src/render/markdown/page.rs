@@ -6,13 +6,12 @@ use super::{
     changes::lines,
     escape::{clipped, code, fence, words},
     footer, headline,
-    levels::{Level, Levels, Rest, Shrinks, fitting},
+    levels::{Level, Levels, Rest, Shrinks, fitting, keeping},
     limit::Limit,
     objects::{ROWS, cells, rows, table},
 };
 use crate::{
-    access::ROOT,
-    plan::{AccessChange, Check, Ending, Foreign, Outcome, Plan, Step, Verb},
+    plan::{AccessChange, Check, Ending, Foreign, Outcome, Plan, Step, Verb, gives_root},
     plan_file::{Content, Made},
     render::{
         cost::in_total,
@@ -215,20 +214,11 @@ fn access(plan: &Plan, most: usize) -> String {
         let parts = alerts::first(root.into_iter().chain(rest).map(|one| words(one)).collect(), Most(most));
         format!("- {sign} {}: {}\n", code(&of.to_string()), parts.join(", "))
     };
-    // Where there is no room for all, whoever is given the role `root` comes first.
-    let mut shown: Vec<(usize, &AccessChange)> = plan.access.iter().enumerate().collect();
-    shown.sort_by_key(|(_, change)| !change.detail.iter().any(|part| gives_root(part)));
-    shown.truncate(most);
-    shown.sort_by_key(|(index, _)| *index);
-    let mut lines: Vec<String> = shown.into_iter().map(|(_, change)| line(change)).collect();
+    let shown = keeping(&plan.access, most, |change| change.detail.iter().any(|part| gives_root(part)));
+    let mut lines: Vec<String> = shown.into_iter().map(line).collect();
     let more = plan.access.len() - lines.len();
     lines.extend((more > 0).then(|| format!("- and {more} more\n")));
     if lines.is_empty() { String::new() } else { format!("Access to etcd:\n\n{}\n", lines.concat()) }
-}
-
-/// Whether this part of a change gives a user the role that can do everything.
-fn gives_root(part: &str) -> bool {
-    part.trim_start_matches("+ ").strip_prefix("role ") == Some(ROOT)
 }
 
 /// Where the full plan is.
