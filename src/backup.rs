@@ -50,6 +50,9 @@ pub enum Error {
     /// Its pod is gone, which says nothing about the snapshot.
     #[error("the drill did not finish, because `{0}` was deleted")]
     Deleted(ObjectKey),
+    /// Its pod needs a Secret that does not exist.
+    #[error("the drill cannot start: {0}; `apply` creates the Secrets of a stack")]
+    NoSecret(String),
     /// It took too long.
     #[error("the drill timed out after {} s: {last}; `--step-timeout` allows more time", .time.as_secs())]
     Late {
@@ -195,7 +198,13 @@ impl Source<'_> {
                     // Only an event tells of a Secret that cannot be mounted.
                     let events = self.reader.events(&pod.key, found.uid().unwrap_or_default()).await;
                     let of_mount = events.into_iter().find(|event| event.reason == "FailedMount");
-                    let why = of_mount.map_or(why, |event| format!(" ({})", event.message));
+                    let why = match of_mount.map(|event| event.message) {
+                        Some(why) if why.contains("secret \"") && why.ends_with("not found") => {
+                            return Err(Error::NoSecret(why));
+                        }
+                        Some(why) => format!(" ({why})"),
+                        None => why,
+                    };
                     say(&format!("waiting for {} to start{why}", pod.key.name));
                 }
                 Progress::Receives => {

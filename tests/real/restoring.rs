@@ -125,6 +125,9 @@ fn a_cluster_goes_back_to_a_snapshot_and_returns() {
     let proven: Vec<_> =
         all.as_array().into_iter().flatten().filter(|one| !one["proven_at"].is_null()).collect();
     assert!(proven.len() == 1 && proven[0]["path"] == *file, "{all}");
+
+    place.kubectl(&["delete", "secret", &format!("{}-server", place.name)]).expect(0);
+    says(&place.tool("drill", &[&file]).expect(1), &["the drill cannot start"]);
 }
 
 #[test]
