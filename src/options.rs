@@ -20,6 +20,16 @@ pub const LIMITS_ON_ACCESS: [&str; 5] = [
     "peer-crl-file",
 ];
 
+/// Options whose values a plan reads from another tool's StatefulSet. None is secret. The value of
+/// any other variable is hidden before a plan sees it.
+const READ_BY_PLANS: [&str; 5] =
+    ["data-dir", "listen-client-urls", "peer-auto-tls", "quota-backend-bytes", "wal-dir"];
+
+/// Whether this variable sets an option that plans must be able to read.
+pub fn is_read_by_plans(variable: &str) -> bool {
+    READ_BY_PLANS.iter().any(|name| in_capitals(name) == variable)
+}
+
 /// The value of an option, named without dashes; `None` if the container does not show it.
 /// As for etcd, arguments come before variables, and the last one counts.
 pub fn option(container: &Value, name: &str) -> Option<String> {

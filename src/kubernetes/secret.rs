@@ -12,7 +12,7 @@ use crate::{
     field::{self, OURS},
     object::{Kind, NOT_SHOWN, Object, ObjectKey},
     observed::{Password, SecretFacts},
-    pki,
+    options, pki,
 };
 
 /// The values of a Secret's `data`, decoded.
@@ -252,8 +252,7 @@ fn hide_variables(body: &mut Value, sent: &Value, ours: &BTreeSet<String>, list:
         for (index, variable) in variables.into_iter().flatten().enumerate() {
             let is_ours =
                 ours.contains(&format!("{list}/{number}/env/{index}/value")) || wanted.contains(variable);
-            // An adoption depends on it.
-            let is_harmless = variable["name"] == "ETCD_PEER_AUTO_TLS" && variable["value"] == "true";
+            let is_harmless = variable["name"].as_str().is_some_and(options::is_read_by_plans);
             if let Some(text) = variable.get_mut("value").filter(|_| !is_ours && !is_harmless) {
                 *text = json!(NOT_SHOWN);
             }
@@ -301,14 +300,15 @@ mod tests {
     }
 
     #[test]
-    fn a_plan_sees_that_peers_are_self_signed() {
-        let seen = |value: &str| {
-            let containers =
-                json!([{ "name": "etcd", "env": [{ "name": "ETCD_PEER_AUTO_TLS", "value": value }] }]);
+    fn a_plan_sees_the_options_that_an_adoption_depends_on() {
+        let seen = |name: &str| {
+            let containers = json!([{ "name": "etcd", "env": [{ "name": name, "value": "theirs" }] }]);
             let live = json!({ "spec": { "template": { "spec": { "containers": containers } } } });
-            object(&ObjectKey::new(Kind::StatefulSet, "ns", "orders"), live, &Value::Null).body.to_string()
+            let seen = object(&ObjectKey::new(Kind::StatefulSet, "ns", "orders"), live, &Value::Null);
+            seen.body.to_string().contains("theirs")
         };
-        assert!(seen("true").contains("true") && !seen("hunter2").contains("hunter2"));
+        assert!(["ETCD_DATA_DIR", "ETCD_LISTEN_CLIENT_URLS", "ETCD_PEER_AUTO_TLS"].into_iter().all(seen));
+        assert!(!seen("ETCD_ROOT_PASSWORD"));
     }
 
     #[test]

@@ -265,6 +265,16 @@ fn a_cluster_of_bitnami_is_adopted_with_its_two_services_and_its_passwords() {
     wait_until("auth is enabled", 30, || {
         place.kubectl(&["exec", &place.member(0), "--", "sh", "-c", enable]).code == 0
     });
+    // The chart sets its options as variables.
+    described(&place);
+    let text = fs::read_to_string(&place.file).expect("a stack file");
+    for (right, wrong, why) in [
+        ("accept_plain = true", "accept_plain = false", "would cut off every client"),
+        ("data_dir = \"data\"", "data_dir = \"other\"", "the folder with its data is `data`"),
+    ] {
+        fs::write(&place.file, text.replace(right, wrong)).expect("a writable file");
+        says(&place.tool("plan", &["--adopt", "StatefulSet/cache-etcd"]).expect(3), &[why]);
+    }
     is_adopted(&place);
     assert_eq!(place.status()["auth"], true);
     let read = ["exec", "cache-etcd-0", "--", "etcdctl", "get", "a"];
