@@ -12,8 +12,8 @@ use clap::{
 /// Puts advice into the error where there is any, instead of flags that are merely
 /// spelled alike.
 pub fn advise(error: &mut Error) {
-    // The flag is right here, and only its value is wrong.
-    if error.kind() == ErrorKind::ValueValidation {
+    // Otherwise the flag is right here, and only its value or its company is wrong.
+    if !matches!(error.kind(), ErrorKind::UnknownArgument | ErrorKind::InvalidSubcommand) {
         return;
     }
     let typed = [ContextKind::InvalidArg, ContextKind::InvalidSubcommand].into_iter().find_map(|kind| {
@@ -119,10 +119,13 @@ fn instead(typed: &str) -> Option<&'static str> {
             "a plan always covers the whole stack, because members and objects depend on each other"
         }
         "--replace" | "--restart" | "--rotate-ca" | "--retire-ca" | "--remove" | "--take" | "--adopt"
-        | "--skip-snapshot" | "--abandon" | "--allow-data-loss" | "--allow-delete" | "--allow-downtime"
-        | "--maintain" | "--restore" | "--recover" | "--allow-rollback" => {
+        | "--allow-downtime" | "--maintain" | "--restore" | "--recover" | "--allow-rollback" => {
             "only `plan` and `apply` accept it"
         }
+        "--skip-snapshot" | "--allow-data-loss" | "--allow-delete" => {
+            "only `plan`, `apply` and `destroy` accept it"
+        }
+        "--abandon" => "only `plan`, `apply`, `destroy` and `release` accept it",
         "--namespace" | "-n" => "set the namespace in the stack file, as `stack.namespace`",
         "--lock-timeout" | "--lock" => {
             "only `apply`, `destroy` and `release` wait for the lock: `apply FILE --lock-timeout 5m`"

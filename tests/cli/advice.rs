@@ -16,6 +16,7 @@ fn flags_of_other_tools_are_answered_with_advice() {
         (&["apply", "good.toml", "--wait"], "`--step-timeout 10m` limits each wait"),
         (&["apply", "good.toml", "--no-backup"], "--skip-snapshot"),
         (&["status", "good.toml", "--replace", "good-1"], "only `plan` and `apply` accept it"),
+        (&["release", "good.toml", "--skip-snapshot"], "only `plan`, `apply` and `destroy` accept it"),
         (&["down", "good.toml"], "use `destroy FILE`"),
         (&["apply", "good.toml", "--destroy"], "`destroy FILE`"),
         (&["restart", "good.toml"], "apply orders.toml --restart"),
@@ -57,6 +58,10 @@ fn flags_of_other_tools_are_answered_with_advice() {
 fn a_wrong_value_gets_no_advice_about_the_flag() {
     let said = err(&run(folder().path(), &["plan", "good.toml", "--remove", "orders-1"]));
     assert!(said.contains("not a member ID") && !said.contains("tip:"), "{said}");
+    for wrong in [&["--replace"][..], &["--rotate-ca", "both"], &["--recover", "--restore", "previous"]] {
+        let said = err(&run(folder().path(), &[&["apply", "good.toml"], wrong].concat()));
+        assert!(said.contains(wrong[0]) && !said.contains("accept it"), "{said}");
+    }
 }
 
 #[test]
