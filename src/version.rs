@@ -58,6 +58,11 @@ impl Version {
         tag.strip_prefix('v').unwrap_or(tag).split(['-', '_']).next()?.parse().ok()
     }
 
+    /// The same for the tag of an image, which may also have a digest.
+    pub fn of_image(image: &str) -> Option<Self> {
+        Self::of_tag(image.split('@').next()?.rsplit_once(':')?.1)
+    }
+
     /// The newest release of a minor version such as `3.6`: the one that the table of
     /// flags is based on.
     pub fn newest(minor: &str) -> Option<Self> {
@@ -260,6 +265,12 @@ pub fn features(version: Version, on: &BTreeSet<Feature>, extra_gates: Option<&s
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_digest_does_not_hide_the_version_of_an_image() {
+        assert_eq!(Version::of_image("host:5000/etcd:v3.5.9@sha256:ab"), Some(Version::new(3, 5, 9)));
+        assert_eq!(Version::of_image("host:5000/etcd@sha256:ab"), None);
+    }
 
     const OLD: Version = Version::new(3, 5, 35);
     const NEW: Version = Version::new(3, 7, 3);

@@ -57,8 +57,7 @@ fn has_member_before_3_5(reading: &EtcdReading, stack: &Stack, live: &Live) -> b
         return false;
     }
     reading.statuses.iter().any(|(name, status)| {
-        let tag =
-            || Version::of_tag(live.pod(name)?.image.as_deref()?.split('@').next()?.rsplit_once(':')?.1);
+        let tag = || Version::of_image(live.pod(name)?.image.as_deref()?);
         let version = status.as_ref().ok().and_then(version).or_else(tag);
         version.map_or(!stack.inherited.is_nothing(), Version::is_before_3_5)
     })

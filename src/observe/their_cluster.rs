@@ -33,7 +33,7 @@ pub async fn stack_file_of(reader: &Reader, found: TheirCluster) -> Result<Strin
         service.body["spec"]["clusterIP"] != "None" && *wanted != json!({}) && selects(wanted, &selector)
     };
     let nodes: BTreeSet<_> = pods.iter().filter_map(|pod| pod.node.as_ref()).collect();
-    let tag = pods.iter().find_map(|pod| Version::of_tag(pod.image.as_deref()?.rsplit_once(':')?.1));
+    let tag = pods.iter().find_map(|pod| Version::of_image(pod.image.as_deref()?));
     let theirs = Theirs {
         peer_service: peers.cloned(),
         client_service: services.iter().find(with_address).cloned(),

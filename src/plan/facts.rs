@@ -131,7 +131,7 @@ pub fn running_version(desired: &Desired, live: &Live) -> Option<Version> {
         return of_the_pods(live);
     }
     let container = etcd_container(&stateful_set.body, "/spec/template/spec/containers")?;
-    tag(container.get("image")?.as_str()?)
+    Version::of_image(container.get("image")?.as_str()?)
 }
 
 /// The version that the data was last used with, even if the tag of the image does not say.
@@ -146,15 +146,10 @@ fn recorded_version(live: &Live) -> Option<Version> {
 
 fn of_the_pods(live: &Live) -> Option<Version> {
     let pods = live.pods.found().into_iter().flatten();
-    pods.filter_map(|pod| tag(pod.image.as_deref()?)).max()
+    pods.filter_map(|pod| Version::of_image(pod.image.as_deref()?)).max()
 }
 
 const IMAGE: &str = "spec.template.spec.containers[name=\"etcd\"].image";
-
-fn tag(image: &str) -> Option<Version> {
-    let without_digest = image.split('@').next()?;
-    Version::of_tag(without_digest.rsplit_once(':')?.1)
-}
 
 /// The quota that a member runs with: as it reports it, or before etcd 3.6, which
 /// does not, the argument in its StatefulSet.
