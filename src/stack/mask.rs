@@ -96,6 +96,8 @@ fn bare(key: &str) -> String {
 /// Where the value of a secret key begins that is inside another value.
 fn inline(line: &str) -> Option<usize> {
     let names = SECRET.iter().filter_map(|path| path.rsplit('.').next());
+    // A URL may have a password in it.
+    let names = names.chain(line.contains('@').then_some("endpoint"));
     let after = names.filter_map(|name| Some(line.find(name)? + name.len())).min()?;
     Some(after + line[after..].find('=')? + 1)
 }
@@ -119,6 +121,7 @@ mod tests {
             ),
             ("[ etcd . \"extra_env\" ]\nA = 'b\n", "[ etcd . \"extra_env\" ]\nA = '*\n"),
             ("[etcd]\nextra_env.A = b\nquota = 1 1\n", "[etcd]\nextra_env.A = *\nquota = 1 1\n"),
+            ("x y\nendpoint = \"s://u:p@h\"\n", "x y\nendpoint = \"*********\"\n"),
             ("etcd = { extra_env = { A = b } }\n", "etcd = { extra_env = ***********\n"),
             (
                 "[cluster]\ntoken = \"\"\"\na = b\n\"\"\"\nx = y\n",
