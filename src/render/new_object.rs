@@ -1,4 +1,5 @@
-//! What a reviewer wants to know about an object that is created.
+//! What a reviewer wants to know about an object: all of it if it is new, and otherwise what to
+//! compare.
 
 use serde_json::{Value, json};
 
