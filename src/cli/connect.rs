@@ -45,8 +45,13 @@ pub async fn connect(arguments: &Arguments, global: &Global, output: &Output) ->
     let reader = cluster.reader();
     let secret = secret(arguments, &desired, output)?;
     let ordinals = ordinals(arguments, &desired, output)?;
+    let pods = reader.pods(&desired.names).await.ok();
+    let pods = pods.as_ref().and_then(Lookup::found);
+    let is_plain = pods.is_some_and(|pods| pods.iter().any(|pod| pod.plain.contains(&Side::Client)));
     let credentials = match reader.credentials_in(&desired.names, &secret).await {
-        Lookup::Found(credentials) => credentials,
+        Lookup::Found(credentials) => Some(credentials),
+        // Early in an adoption, no certificate has been issued yet.
+        Lookup::Absent if is_plain && arguments.user.is_none() => None,
         Lookup::Absent => {
             return Err(output.error(
                 &format!("`{secret}` does not exist"),
@@ -56,7 +61,7 @@ pub async fn connect(arguments: &Arguments, global: &Global, output: &Output) ->
         Lookup::Failed(reason) => return Err(output.error(&reason, None)),
     };
     // Some commands of etcdctl would wait forever, and the others blame the TLS handshake.
-    if matches!(reader.pods(&desired.names).await, Ok(Lookup::Found(pods)) if pods.is_empty()) {
+    if pods.is_some_and(Vec::is_empty) {
         let help = format!("`etcdctl-stack status {}` says why", loaded.target(global));
         return Err(output.error("cannot connect: the stack has no pods", Some(&help)));
     }
@@ -74,12 +79,13 @@ pub async fn connect(arguments: &Arguments, global: &Global, output: &Output) ->
     let failed = |error: std::io::Error| output.error(&format!("cannot prepare the command: {error}"), None);
     let verbose = global.verbose > 0;
     let endpoints = endpoints(&reader, &desired, &ordinals, verbose, output).await.map_err(failed)?;
-    let files = Files::new(&credentials).map_err(failed)?;
-    let environment = files.environment(&endpoints);
+    let files = credentials.as_ref().map(Files::new).transpose().map_err(failed)?;
+    let mut environment = vec![("ETCDCTL_ENDPOINTS", endpoints.into())];
+    environment.extend(files.iter().flat_map(Files::environment));
     let command = attached(&arguments.command, output);
     let ended = child::run(&command, environment, async || signals.next().await).await;
     let exit = ended.map_or_else(|error| not_run(&arguments.command[0], &error, output), Exit::Command);
-    files.close().map_err(|error| {
+    files.map_or(Ok(()), Files::close).map_err(|error| {
         let what = format!("cannot remove the credentials: {error}");
         output.error(&what, Some("delete the folder by hand"))
     })?;

@@ -187,6 +187,8 @@ fn until_a_member_restarts_a_cluster_can_go_back_to_helm() {
     wait_until("three members serve", 30, || members(&place).len() == 3);
     let (pods, before) = (place.pods(), members(&place));
     described(&place);
+    // Before there is any certificate.
+    place.tool("connect", &["--", "etcdctl", "endpoint", "health"]).expect(0);
     interrupted_before_a_restart(&place);
     place.tool("release", &["--auto-approve"]).expect(0);
     place.kubectl(&["label", "secret", "-l", "name=orders", "owner=helm"]).expect(0);

@@ -70,9 +70,8 @@ impl Files {
 
     /// What etcdctl reads. It complains, values included, of every variable
     /// with its prefix that it does not know: there must be no others.
-    pub fn environment(&self, endpoints: &str) -> Vec<(&'static str, OsString)> {
+    pub fn environment(&self) -> Vec<(&'static str, OsString)> {
         vec![
-            ("ETCDCTL_ENDPOINTS", endpoints.into()),
             ("ETCDCTL_CACERT", self.authority.clone().into()),
             ("ETCDCTL_CERT", self.certificate.clone().into()),
             ("ETCDCTL_KEY", self.key.clone().into()),
@@ -129,10 +128,11 @@ mod tests {
     }
 
     fn read(files: &Files) -> Vec<(&'static str, String)> {
-        let environment = files.environment("https://127.0.0.1:1");
-        assert_eq!(environment[0], ("ETCDCTL_ENDPOINTS", "https://127.0.0.1:1".into()));
-        let texts = environment[1..].iter().map(|(name, file)| (*name, fs::read_to_string(file).unwrap()));
-        texts.collect()
+        files
+            .environment()
+            .into_iter()
+            .map(|(name, file)| (name, fs::read_to_string(file).unwrap()))
+            .collect()
     }
 
     fn held() -> Vec<(&'static str, String)> {
