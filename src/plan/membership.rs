@@ -100,8 +100,9 @@ pub fn membership(
     if given.restore.is_none() {
         found.blocked.extend(cluster_health::unhealthy(given, &moves));
     }
-    found.blocked.extend(fields_of_others(given, &moves));
-    found.blocked.extend(needs_our_stateful_set(given, &moves));
+    // Scaling up by hand settles who owns the replicas, too.
+    let too_few = needs_our_stateful_set(given, &moves);
+    found.blocked.extend(too_few.map_or_else(|| fields_of_others(given, &moves), |stop| vec![stop]));
     let voters = BeforeAfter { before, after: moves.last().map_or(before, |last| last.after.voters()) };
     if voters.after < voters.before && (1..3).contains(&voters.after) {
         let copy = if voters.after == 1 { ", and one member has the only copy of the data" } else { "" };
