@@ -45,14 +45,18 @@ pub fn is_self_signed(set: &Object, live: &Live) -> bool {
         && !pods.any(|pod| pod.plain.contains(&Side::Peer))
 }
 
-/// Whether that StatefulSet was deleted during the adoption, while no pod uses TLS yet.
-pub fn is_orphaned(desired: &Desired, live: &Live) -> bool {
+/// Whether that StatefulSet was deleted during the adoption, before any member used the stack's
+/// certificates.
+pub fn was_deleted_early(desired: &Desired, live: &Live) -> bool {
     let key = desired.names.stateful_set();
-    let run = live.journal.found().and_then(|journal| journal.unfinished());
-    let pods = live.pods.found().filter(|pods| !pods.is_empty());
-    run.is_some_and(|run| run.intended.adopt.iter().any(|one| one.object == key))
+    let (Some(journal), Some(pods)) = (live.journal.found(), live.pods.found()) else { return false };
+    let is_unused = match pods.as_slice() {
+        [] => journal.members.is_empty(),
+        pods => pods.iter().all(|pod| pod.plain.len() == Side::BOTH.len()),
+    };
+    journal.unfinished().is_some_and(|run| run.intended.adopt.iter().any(|one| one.object == key))
         && live.object(&key).is_none()
-        && pods.is_some_and(|pods| pods.iter().all(|pod| pod.plain.len() == Side::BOTH.len()))
+        && is_unused
 }
 
 /// The ID of the cluster that is to be adopted, until it is recorded.
@@ -125,7 +129,7 @@ pub fn lost_with_pods(
         format!(
             "a member that still has its original pod can come back; one whose pod was deleted has lost its \
              data. If too few are left, {snapshot}. Only then run `kubectl --namespace {} delete statefulset \
-             {}`, which deletes what the pods still have, and apply with `--restore SNAPSHOT`",
+             {} --cascade=foreground`, which deletes what the pods still have, and apply with `--restore SNAPSHOT`",
             desired.stack.namespace, set.key.name
         ),
     ))

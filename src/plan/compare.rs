@@ -262,7 +262,7 @@ impl Comparison {
         // The members of another tool use none of ours.
         let theirs = adopt_cluster::theirs(desired, &observed.live, &given.intended.adopt);
         let has_run = founded || given.restore.is_some_and(|one| one.instead_of.is_some());
-        let held = has_run && theirs.is_none() && !adopt_cluster::is_orphaned(desired, &observed.live)
+        let held = has_run && theirs.is_none() && !adopt_cluster::was_deleted_early(desired, &observed.live)
             || founding.is_some_and(|founding| founding.claim_uid.is_some());
         let frozen = found.and_then(immutable::frozen);
         let judge =

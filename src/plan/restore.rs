@@ -263,6 +263,8 @@ pub fn to_know(live: &Live, roster: &Roster<'_>, restored: &Restored, saves: boo
     let revision =
         |known: &Known<'_>| Some(format!("; {} is at revision {}", known.name, known.answer()?.revision));
     Some(match &restored.source {
+        // Members that never had volumes have left nothing behind.
+        Source::Snapshot { .. } if journal.members.is_empty() && live.claims.found().is_some_and(Vec::is_empty) => return None,
         Source::Survivors => format!(
             "any writes that reached only the lost members are gone{}. The cluster gets a new ID, and its revision jumps \
              ahead by at least a billion. What the remaining members have now stays on their \

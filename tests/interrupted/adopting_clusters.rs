@@ -129,7 +129,8 @@ fn a_member_that_left_before_the_stateful_set_is_replaced_joins_again() {
 
 #[test]
 fn data_that_was_scaled_away_with_its_pods_comes_back_from_a_snapshot() {
-    let (world, goal) = half_adopted("orphan", Fault::CrashBefore);
+    // No certificate has been issued by then.
+    let (world, goal) = half_adopted("adopt Service", Fault::CrashBefore);
     world.scale(1);
     world.let_time_pass(60);
     let blocked = format!("{:?}", world.plan_with(&goal.intent).blocked);
@@ -137,7 +138,16 @@ fn data_that_was_scaled_away_with_its_pods_comes_back_from_a_snapshot() {
     save(&world);
     world.delete_stateful_set(true);
     world.let_time_pass(60);
-    restoring(snapshot(), 3).reached_from(&world).unwrap_or_else(|why| panic!("{why}"));
+    let (goal, whole) = (restoring(snapshot(), 3), world.clone());
+    whole.begin();
+    goal.reached_from(&whole).unwrap_or_else(|why| panic!("{why}"));
+    for (call, name) in whole.history().iter().enumerate().step_by(3) {
+        let world = world.clone();
+        world.begin();
+        world.fault(call, Fault::CrashBefore);
+        world.run(&world.plan_with(&goal.intent));
+        goal.reached_from(&world).unwrap_or_else(|why| panic!("killed before {name}: {why}"));
+    }
 }
 
 #[test]

@@ -40,6 +40,9 @@ pub fn nobody_to_come_back(given: Given<'_>, id: Id, state: &State) -> Option<Bl
     let names: Vec<&str> = of_it.iter().map(|claim| claim.name.as_str()).collect();
     let journal = desired.names.journal();
     let help = match others.iter().map(|claim| claim.name.as_str()).collect::<Vec<_>>().as_slice() {
+        [] if names.is_empty() => {
+            "there is no claim to start from: go back to a snapshot with `--restore SNAPSHOT`".to_owned()
+        }
         [] => format!("keep the claims, and restore `{journal}` from a backup: it records the members"),
         // The journal may never have existed, or be lost for good.
         others => format!(
