@@ -193,7 +193,7 @@ fn instead(typed: &str) -> Option<&'static str> {
         }
         "restore" => "`apply FILE --restore SNAPSHOT` restores a snapshot; `--restore previous` undoes it",
         "rollback" | "undo" => {
-            "restore the earlier stack file, then `plan` and `apply`; `history` shows past applies"
+            "revert the stack file, then `plan` and `apply`; to roll back data, use `apply FILE --restore SNAPSHOT`"
         }
         "log" | "logs" | "audit" | "runs" => "use `history FILE`",
         "up" | "deploy" | "install" | "upgrade" => "use `apply FILE`",

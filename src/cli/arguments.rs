@@ -328,8 +328,9 @@ Examples:
     /// Record the live state, so that you can plan without the cluster
     ///
     /// The recording holds everything that a plan depends on: the objects and who set their
-    /// fields, members, pods, claims, nodes, and details of certificates. It holds no secrets
-    /// and no values of variables that others set. Changes nothing in the cluster.
+    /// fields, members, pods, claims, nodes, and details of certificates. It holds no secrets.
+    /// Values of variables that others set are left out, except for a few etcd options such as
+    /// ETCD_DATA_DIR. Changes nothing in the cluster.
     ///
     /// Commit the recording next to the stack file, and anyone without access can plan: a
     /// fork, a test, a laptop on a train. As long as nothing changes in the cluster,
@@ -380,7 +381,8 @@ from the one you named.")]
     ///
     /// Forwards a local port to each member and sets ETCDCTL_ENDPOINTS, ETCDCTL_CACERT,
     /// ETCDCTL_CERT and ETCDCTL_KEY. Unless you choose a --user, the command connects as the
-    /// operator, who has full access to the data.
+    /// operator, who has full access to the data. If the members check passwords instead of
+    /// certificates, give etcdctl its own `--user root`, after the `--`.
     ///
     /// Pods may restart while the command runs: each connection gets a new port-forward.
     /// Signals are passed on to the command. The credentials are removed when it ends. If

@@ -129,7 +129,7 @@ fn objection(request: &Request, note: &Note, me: &str, review: &Review) -> Optio
         return Some(format!("`{by}` approved, but also opened the request"));
     }
     let (Some(of), Some(at)) = (&review.of, review.at) else {
-        return Some(format!("`{by}` approved, but it is unknown which commit and when"));
+        return Some(format!("`{by}` approved, but the commit or the time of the approval is unknown"));
     };
     if *of != request.head {
         return Some(format!("`{by}` approved {}, but the tip is {}", short(of), short(&request.head)));
@@ -234,8 +234,8 @@ mod tests {
         let asked = |review: Review| asked(&request(), &[note()], &[review]);
         refuses(asked(Review { at: Some(at(20)), ..yes() }), "approve again");
         refuses(asked(Review { of: Some("9be2f10".into()), ..yes() }), "approved 9be2f10");
-        refuses(asked(Review { of: None, ..yes() }), "it is unknown which commit");
-        refuses(asked(Review { at: None, ..yes() }), "it is unknown which commit");
+        refuses(asked(Review { of: None, ..yes() }), "the approval is unknown");
+        refuses(asked(Review { at: None, ..yes() }), "the approval is unknown");
         refuses(asked(Review { by: "ann".into(), ..yes() }), "also opened the request");
         refuses(asked(Review { by: "bot".into(), ..yes() }), "also wrote the comment");
         refuses(asked(Review { verdict: Verdict::Withdrawn, ..yes() }), "nobody");

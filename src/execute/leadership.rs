@@ -67,7 +67,7 @@ impl<W: World> Run<'_, W> {
         self.world.hold_lock().await?;
         match self.world.change(leader, &Change::MoveLeader(id)).await {
             // The others learn of it in a moment.
-            Ok(()) => Ok(format!("{} takes over", self.names.member(successor))),
+            Ok(()) => Ok(format!("leadership is being transferred to {}", self.names.member(successor))),
             Err(Failure::NotNow(reason) | Failure::Unknown(reason)) => Ok(reason),
             Err(failure) => Err(failure.into()),
         }

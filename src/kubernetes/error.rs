@@ -142,7 +142,7 @@ impl Error {
             }
             Error::Unauthorized => "log in again, then check with `kubectl auth whoami`",
             Error::Timeout { .. } | Error::Server(_) => {
-                "check the API server's health: `kubectl get --raw /readyz?verbose`"
+                "check the API server's health: `kubectl get --raw '/readyz?verbose'`"
             }
             Error::Webhook(_) => {
                 "restore the webhook, or exclude these objects from its rules; `kubectl get \

@@ -19,7 +19,7 @@ use super::{Blocked, blocked::saves, given::Given, object_owner::others};
 use crate::{
     certificate::Side,
     desired::Desired,
-    member::Id,
+    member::{Id, quorum},
     object::{Object, etcd_container, other_containers},
     observed::{Live, Members, Observed, journal::Adopted},
     options::{LIMITS_ON_ACCESS, has_self_signed_peers, option},
@@ -128,9 +128,12 @@ pub fn lost_with_pods(
         "the cluster has no quorum, and its members have no volumes yet".to_owned(),
         format!(
             "a member that still has its original pod can come back; one whose pod was deleted has lost its \
-             data. If too few are left, {snapshot}. Only then run `kubectl --namespace {} delete statefulset \
-             {} --cascade=foreground`, which deletes what the pods still have, and apply with `--restore SNAPSHOT`",
-            desired.stack.namespace, set.key.name
+             data. If fewer than {} are left: (1) {snapshot}; (2) run `kubectl --namespace {} delete \
+             statefulset {} --cascade=foreground`, which permanently deletes the data in the remaining \
+             pods; (3) apply with `--restore SNAPSHOT`",
+            quorum(desired.stack.members.into()),
+            desired.stack.namespace,
+            set.key.name
         ),
     ))
 }
@@ -147,7 +150,7 @@ pub fn too_few_replicas(desired: &Desired, replicas: usize) -> Blocked {
         "plan::adopt_cluster",
         format!("`{key}` no longer runs every member, and it has not been adopted yet"),
         format!(
-            "start them, and plan again: `kubectl --namespace {} scale statefulset {} --replicas {replicas}`",
+            "start the missing members, then plan again: `kubectl --namespace {} scale statefulset {} --replicas {replicas}`",
             desired.stack.namespace, key.name
         ),
     )

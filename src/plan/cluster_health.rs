@@ -307,7 +307,7 @@ fn raised(roster: &Roster<'_>, alarms: &[&Alarm]) -> Option<Blocked> {
 fn cure(alarm: &Alarm, whose: Option<&Known<'_>>) -> String {
     if alarm.is_of_space() {
         "clear the alarm with `etcdctl alarm disarm`, then plan again; if the members still run with a \
-         smaller quota, stop all clients that write first, or it comes back"
+         smaller quota, first stop all clients that write, or the alarm will return"
             .to_owned()
     } else if let Some(Known { name, .. }) = whose.filter(|_| alarm.is_of_corruption()) {
         format!("`--replace {name}` rebuilds it from the other members")

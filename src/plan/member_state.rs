@@ -122,7 +122,7 @@ fn restoring(
         return Err(vec![Blocked::new(
             "plan::no_snapshot",
             "the members seem to be serving clients, but cannot be asked for a snapshot".to_owned(),
-            "first fix what `status` reports, or go on without a snapshot of the current data: `--skip-snapshot`",
+            "first fix what `status` reports, or continue without a snapshot of the current data: `--skip-snapshot`",
         )]);
     }
     let claims = roster.members().filter(|known| known.claim.is_some());

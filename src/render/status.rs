@@ -66,9 +66,12 @@ pub fn statuses(all: &[(&str, Result<&ClusterStatus, String>)], style: Style) ->
         let _infallible = writeln!(text, "{name}  {}", style.join(widest + 2, &parts));
         text.push_str(&wrong(status, style));
     }
-    let needy =
-        all.iter().filter(|(_, status)| status.as_ref().is_ok_and(|one| !one.needs_attention())).count();
-    let _infallible = writeln!(text, "\n{} of {} need no attention.", needy, count(all.len(), "stack"));
+    let needy = all.iter().filter(|(_, status)| status.as_ref().map_or(true, |one| one.needs_attention()));
+    let _infallible = match (needy.count(), count(all.len(), "stack")) {
+        (0, _) => writeln!(text, "\nNo stack needs attention."),
+        (1, all) => writeln!(text, "\n1 of {all} needs attention."),
+        (needy, all) => writeln!(text, "\n{needy} of {all} need attention."),
+    };
     text
 }
 

@@ -241,7 +241,7 @@ pub(super) struct ServiceSection {
 #[serde(deny_unknown_fields)]
 pub(super) struct EtcdSection {
     /// Maximum size of the database, at most 45% of `storage.size`. Defaults to
-    /// that limit, but to no more than 8Gi.
+    /// that limit or 8Gi, whichever is less.
     pub quota: Option<String>,
     /// How much history etcd keeps: a duration such as `1h`, a number such as
     /// `1000 revisions`, or `off` to keep all of it. Defaults to `1h`.

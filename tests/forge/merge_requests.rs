@@ -160,7 +160,7 @@ fn without_a_time_the_note_of_the_approval_has_it() {
     let mut forge = approved();
     forge.approved_by[0].2 = None;
     forge.add(BOB, "approved this merge request", false);
-    refuses(forge, "it is unknown which commit");
+    refuses(forge, "the commit or the time of the approval is unknown");
 }
 
 #[test]

@@ -47,7 +47,8 @@ pub fn nobody_to_come_back(given: Given<'_>, id: Id, state: &State) -> Option<Bl
         // The journal may never have existed, or be lost for good.
         others => format!(
             "keep the claims, and restore `{journal}` from a backup: it records the members. Without a \
-             backup, mark each claim that holds data of this cluster: `kubectl annotate pvc -n {} {} \
+             backup, mark the claims that hold this cluster's data, and leave any others out of \
+             this command: `kubectl annotate pvc -n {} {} \
              {CLUSTER_ID}={id}`",
             desired.names.namespace,
             others.join(" ")

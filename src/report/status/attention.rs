@@ -12,7 +12,7 @@ const WORTH_IT: i64 = 100 << 20;
 /// A certificate with fewer days left should have been renewed.
 pub const SOON: i64 = 30;
 
-const FREE: &str = "`apply --maintain` frees it, and deletes the old values of all keys";
+const FREE: &str = "`apply --maintain` reclaims it, and deletes the old values of keys (current ones stay)";
 const RENEW: &str = "run `apply`, or renew it with the program that issued it";
 
 /// Everything that needs attention, the most urgent first.
@@ -53,7 +53,7 @@ fn space(members: &[MemberStatus]) -> Vec<String> {
             "the database takes up {fullest}% of its quota, and most of that is free space: {FREE}"
         )],
         (true, false) => vec![format!(
-            "the database takes up {fullest}% of its quota: `apply --maintain` deletes the old values of all keys; if that frees too little, raise `etcd.quota` or delete keys"
+            "the database takes up {fullest}% of its quota: `apply --maintain` deletes the old values of keys (current ones stay); if that frees too little, raise `etcd.quota` or delete keys"
         )],
         (false, true) => {
             vec![format!("more than half of the database is free space: {FREE}")]

@@ -92,7 +92,7 @@ pub(super) fn arguments(f: &mut Finder, version: Version, texts: &Texts) {
         let key = join("etcd.extra_args", name);
         if name.starts_with('-') {
             f.key_error("stack::bad_text", &key, format!("`{key}` starts with a dash"))
-                .label("must be without dashes")
+                .label("must not start with a dash")
                 .help(format!("write `{} = ...`", name.trim_start_matches('-')));
         } else if let Some(instead) = owned(f, name) {
             taken(f, &key, &format!("the flag `--{name}`"), instead);
