@@ -11,6 +11,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
 
+use crate::object::NOT_SHOWN;
+
 /// Options that limit who may connect, among those with a valid certificate.
 pub const LIMITS_ON_ACCESS: [&str; 5] = [
     "client-cert-allowed-hostname",
@@ -25,9 +27,13 @@ pub const LIMITS_ON_ACCESS: [&str; 5] = [
 const READ_BY_PLANS: [&str; 5] =
     ["data-dir", "listen-client-urls", "peer-auto-tls", "quota-backend-bytes", "wal-dir"];
 
-/// Whether this variable sets an option that plans must be able to read.
-pub fn is_read_by_plans(variable: &str) -> bool {
-    READ_BY_PLANS.iter().any(|name| in_capitals(name) == variable)
+/// The variables that set such an option, or from which the path of the data is put together.
+pub fn read_by_plans(container: &Value) -> BTreeSet<String> {
+    let path = data_path(container).unwrap_or_default();
+    let variables = container["env"].as_array().into_iter().flatten();
+    let known = variables.filter_map(|one| one["name"].as_str().zip(one["value"].as_str()));
+    let parts = known.filter(|(_, value)| value.starts_with('/') && path.starts_with(value));
+    parts.map(|(name, _)| name.to_owned()).chain(READ_BY_PLANS.map(in_capitals)).collect()
 }
 
 /// The value of an option, named without dashes; `None` if the container does not show it.
@@ -62,20 +68,28 @@ pub fn all_options(container: &Value) -> BTreeMap<String, String> {
 }
 
 /// The folder with etcd's data on a volume that the container mounts: `.` for the volume
-/// itself.
+/// itself. `None` rather than a guess: a member that looks in the wrong folder finds no data.
 pub fn data_folder(container: &Value, volume: &str) -> Option<String> {
-    let path = option(container, "data-dir")?;
-    let mounts = container["volumeMounts"].as_array()?.iter().filter(|mount| mount["name"] == volume);
-    let on_it = |mount: &Value| {
-        let rest = path.strip_prefix(mount["mountPath"].as_str()?)?.trim_matches('/');
-        Some(format!("{}/{rest}", mount["subPath"].as_str().unwrap_or_default()))
-    };
-    let on_it = mounts.filter_map(on_it).next();
-    // A script may name the mount by a variable.
-    let named = || path.strip_prefix('$')?.split_once('/').map(|(_, rest)| rest.to_owned());
-    let folder = on_it.or_else(named)?;
+    let path = data_path(container).filter(|path| !path.contains('$') && !path.contains(NOT_SHOWN))?;
+    let mut mounts = container["volumeMounts"].as_array()?.iter().filter(|mount| mount["name"] == volume);
+    let folder = mounts.find_map(|mount| {
+        let rest = path.strip_prefix(mount["mountPath"].as_str()?.trim_end_matches('/'))?;
+        let is_inside = (rest.is_empty() || rest.starts_with('/')) && mount["subPathExpr"].is_null();
+        is_inside.then(|| format!("{}{rest}", mount["subPath"].as_str().unwrap_or_default()))
+    })?;
     let folder = folder.trim_matches('/');
     Some(if folder.is_empty() { "." } else { folder }.to_owned())
+}
+
+/// The value of `--data-dir`. A script may begin it with a variable of its own, or of the container.
+fn data_path(container: &Value) -> Option<String> {
+    let path = option(container, "data-dir")?;
+    let Some(rest) = path.strip_prefix('$') else { return Some(path) };
+    let (name, rest) = rest.split_at(rest.find('/').unwrap_or(rest.len()));
+    let name = name.trim_matches(['{', '}', '"']);
+    let assigned =
+        words(container).into_iter().rev().find_map(|word| word.strip_prefix(name)?.strip_prefix('='));
+    Some(format!("{}{rest}", assigned.map(plain).or_else(|| variable(container, name))?))
 }
 
 /// The value of an environment variable.
@@ -151,15 +165,24 @@ mod tests {
 
     #[test]
     fn the_folder_with_the_data_is_relative_to_its_volume() {
-        let folder = |path: &str| {
-            let mounts = json!([{ "name": "tmp", "mountPath": "/tmp" }, { "name": "data", "mountPath": "/var/run/etcd" }]);
-            data_folder(&json!({ "args": [format!("--data-dir={path}")], "volumeMounts": mounts }), "data")
+        let folder = |script: &str, below: &str| {
+            let data = json!({ "name": "data", "mountPath": "/var/run/etcd", "subPath": below });
+            let mounts = json!([{ "name": "tmp", "mountPath": "/tmp" }, data]);
+            let env = json!([{ "name": "BASE", "value": "/var/run/etcd/store" }]);
+            data_folder(&json!({ "args": [script], "env": env, "volumeMounts": mounts }), "data")
         };
-        let paths = ["/var/run/etcd/default.etcd", "$at/default.etcd", "/var/run/etcd", "/elsewhere"];
-        assert_eq!(
-            paths.map(folder).map(Option::unwrap_or_default),
-            ["default.etcd", "default.etcd", ".", ""]
-        );
+        for (script, below, expected) in [
+            ("--data-dir=/var/run/etcd/default.etcd", "", Some("default.etcd")),
+            ("--data-dir=/var/run/etcd", "", Some(".")),
+            ("at=/var/run/etcd; etcd --data-dir $at/default.etcd", "etcd", Some("etcd/default.etcd")),
+            ("etcd --data-dir ${BASE}/data", "", Some("store/data")),
+            ("--data-dir=$(BASE)/data", "", Some("store/data")),
+            ("etcd --data-dir $unknown/data", "", None),
+            ("--data-dir=/var/run/etcd/$(POD)", "", None),
+            ("--data-dir=/var/run/etcd2", "", None),
+        ] {
+            assert_eq!(folder(script, below).as_deref(), expected, "{script}");
+        }
     }
 
     #[test]

@@ -67,7 +67,7 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
 const WORDS_NAMED_BY: &[(&str, &[&str])] = &[
     ("access", &[]),
     ("object", &["quantity", "version"]),
-    ("options", &[]),
+    ("options", &["object"]),
     ("member", &["quantity", "version"]),
     ("quantity", &[]),
     ("certificate", &[]),

@@ -248,11 +248,12 @@ fn hide_variables(body: &mut Value, sent: &Value, ours: &BTreeSet<String>, list:
     for (number, container) in containers.into_iter().flatten().enumerate() {
         let wanted = sent.iter().find(|one| one["name"] == container["name"]);
         let wanted = items(wanted.and_then(|one| one.get("env")));
+        let harmless = options::read_by_plans(container);
         let variables = container.get_mut("env").and_then(Value::as_array_mut);
         for (index, variable) in variables.into_iter().flatten().enumerate() {
             let is_ours =
                 ours.contains(&format!("{list}/{number}/env/{index}/value")) || wanted.contains(variable);
-            let is_harmless = variable["name"].as_str().is_some_and(options::is_read_by_plans);
+            let is_harmless = variable["name"].as_str().is_some_and(|name| harmless.contains(name));
             if let Some(text) = variable.get_mut("value").filter(|_| !is_ours && !is_harmless) {
                 *text = json!(NOT_SHOWN);
             }
@@ -302,12 +303,13 @@ mod tests {
     #[test]
     fn a_plan_sees_the_options_that_an_adoption_depends_on() {
         let seen = |name: &str| {
-            let containers = json!([{ "name": "etcd", "env": [{ "name": name, "value": "theirs" }] }]);
+            let env = json!([{ "name": name, "value": "/theirs" }]);
+            let containers = json!([{ "name": "etcd", "args": ["--data-dir=$(BASE)/data"], "env": env }]);
             let live = json!({ "spec": { "template": { "spec": { "containers": containers } } } });
             let seen = object(&ObjectKey::new(Kind::StatefulSet, "ns", "orders"), live, &Value::Null);
             seen.body.to_string().contains("theirs")
         };
-        assert!(["ETCD_DATA_DIR", "ETCD_LISTEN_CLIENT_URLS", "ETCD_PEER_AUTO_TLS"].into_iter().all(seen));
+        assert!(["ETCD_DATA_DIR", "ETCD_LISTEN_CLIENT_URLS", "BASE"].into_iter().all(seen));
         assert!(!seen("ETCD_ROOT_PASSWORD"));
     }
 

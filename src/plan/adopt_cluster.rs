@@ -22,7 +22,7 @@ use crate::{
     member::{Id, quorum},
     object::{Object, etcd_container, other_containers},
     observed::{Live, Members, Observed, journal::Adopted},
-    options::{LIMITS_ON_ACCESS, has_self_signed_peers, option},
+    options::{LIMITS_ON_ACCESS, data_folder, has_self_signed_peers, option},
     roster::{Known, Roster},
 };
 
@@ -167,4 +167,22 @@ pub fn dropped(given: Given<'_>) -> Option<String> {
     let containers = other_containers(old).map(|name| format!("container `{name}`"));
     let all: Vec<String> = containers.chain(limits.map(|name| format!("`--{name}`"))).collect();
     (!all.is_empty()).then(|| format!("once they restart, the pods will no longer have {}", all.join(", ")))
+}
+
+/// Warns if only the stack file says where the data is.
+pub fn unchecked_folder(given: Given<'_>) -> Option<String> {
+    let found = theirs(given.desired, &given.observed.live, &given.intended.adopt)?;
+    (has_volumes(found) && folder_of(found).is_none()).then(|| {
+        format!(
+            "the StatefulSet does not show where its members keep their data. Check that the folder `{}` \
+             on each volume contains `member`: `inherited.data_dir` cannot be corrected afterwards",
+            given.desired.names.data_folder()
+        )
+    })
+}
+
+/// The folder with the data on the volumes of this StatefulSet, if it shows that.
+fn folder_of(set: &Object) -> Option<String> {
+    let claim = set.body.pointer("/spec/volumeClaimTemplates/0/metadata/name")?.as_str()?;
+    data_folder(etcd_container(&set.body, "/spec/template/spec/containers")?, claim)
 }

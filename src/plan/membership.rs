@@ -58,6 +58,7 @@ pub fn membership(
     }
     found.warnings.extend(state.iter().filter_map(|_| member_state::told_by_claims(given)));
     found.warnings.extend(adopt_cluster::dropped(given));
+    found.warnings.extend(adopt_cluster::unchecked_folder(given));
     found.warnings.extend(lost_in_pods::to_know(given));
     found.warnings.extend(restore::unmeasured(given));
     let saves = state.as_ref().is_ok_and(|state| !state.saved);

@@ -380,6 +380,16 @@ fn pods_are_only_started_again_if_their_data_outlived_them() {
 }
 
 #[test]
+fn a_data_folder_that_cannot_be_checked_is_a_warning() {
+    let mut world = theirs();
+    let warns =
+        |world: &World| world.plan().warnings.concat().contains("folder `default.etcd` on each volume");
+    assert!(!warns(&world));
+    etcd(&mut world)["command"] = json!(["/scripts/start.sh"]);
+    assert!(warns(&world));
+}
+
+#[test]
 fn argo_cd_is_recognized_without_its_labels() {
     let mut world = theirs();
     let key = world.desired.names.stateful_set();

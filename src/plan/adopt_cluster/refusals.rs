@@ -2,14 +2,14 @@
 
 use serde_json::Value;
 
-use super::{has_volumes, theirs};
+use super::{folder_of, has_volumes, theirs};
 use crate::{
     certificate::Side,
     desired::Desired,
     member::Role,
     object::{Object, etcd_container, items},
     observed::{Former, Live, Lookup, Members, Observed},
-    options::{data_folder, option},
+    options::option,
     plan::{Blocked, Intent, adopt, object_owner},
     roster::{Known, Roster},
     version::Version,
@@ -95,7 +95,7 @@ fn other_names(desired: &Desired, found: &Object) -> Vec<(&'static str, String, 
     let text = |pointer: &str| found.body.pointer(pointer).and_then(Value::as_str);
     let claim = text("/spec/volumeClaimTemplates/0/metadata/name");
     let etcd = etcd_container(&found.body, "/spec/template/spec/containers");
-    let folder = etcd.zip(claim).and_then(|(etcd, claim)| data_folder(etcd, claim));
+    let folder = folder_of(found);
     let service = text("/spec/serviceName").map(str::to_owned);
     let all = [
         ("inherited.peer_service", "its headless Service", service, names.peer_service().name),
@@ -106,7 +106,7 @@ fn other_names(desired: &Desired, found: &Object) -> Vec<(&'static str, String, 
     let hidden = is_hidden.then(|| {
         (
             "inherited.data_dir",
-            "a script sets `--data-dir`, so the folder with its data cannot be seen".to_owned(),
+            "it does not show which folder has its data".to_owned(),
             "set `inherited.data_dir` to that folder, relative to the volume".to_owned(),
         )
     });
