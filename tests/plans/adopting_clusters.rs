@@ -134,7 +134,7 @@ fn what_stands_in_the_way_is_named_and_nothing_is_planned() {
     let is_enabled = auth(Lookup::Found(Auth { enabled: true, ..Auth::default() }));
     // etcd before 3.5 refuses to say.
     let is_refused = auth(Lookup::Failed("user name is empty".to_owned()));
-    let table: [(Change<'_>, &str); 17] = [
+    let table: [(Change<'_>, &str); 18] = [
         (&is_enabled, "its members check passwords, and this tool has none"),
         (&is_refused, "its members check passwords, and this tool has none"),
         (
@@ -174,6 +174,10 @@ fn what_stands_in_the_way_is_named_and_nothing_is_planned() {
         (
             &|world| world.body(&set)["spec"]["replicas"] = json!(4),
             "it has 4 members, but the stack file says 3",
+        ),
+        (
+            &|world| world.listed()[0].peer_urls = vec!["http://orders-0.orders:7001".into()],
+            "its members use peer port 7001, not 2380",
         ),
         (&|world| world.reading().linearizable = false, "its members have no quorum"),
         (

@@ -141,6 +141,11 @@ fn against_members(
     found: &Object,
 ) -> Vec<(String, String)> {
     let again = "plan again in a moment; if this lasts, repair the cluster with its old tool first";
+    // No member would be recognised.
+    if let Some(port) = listed_port(roster).filter(|port| *port != desired.names.ports.peer) {
+        let why = format!("its members use peer port {port}, not {}", desired.names.ports.peer);
+        return vec![(why, format!("set `ports.peer` to {port}"))];
+    }
     let Some(reading) = roster.reading.filter(|_| roster.has_quorum()) else {
         let why = match &observed.members {
             Members::NotRunning => "no pod has the labels in `inherited.labels`".to_owned(),
@@ -215,6 +220,11 @@ fn against_members(
         ))
     }));
     why
+}
+
+/// The peer port of the first member that etcd lists.
+fn listed_port(roster: &Roster<'_>) -> Option<u16> {
+    roster.reading?.membership.members.first()?.peer_urls.first()?.rsplit_once(':')?.1.parse().ok()
 }
 
 /// Why members that keep their data in their pods cannot join again, each with a new volume.
