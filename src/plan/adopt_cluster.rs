@@ -21,7 +21,10 @@ use crate::{
     desired::Desired,
     member::{Id, quorum},
     object::{Object, etcd_container, other_containers},
-    observed::{Live, Members, Observed, journal::Adopted},
+    observed::{
+        Live, Members, Observed,
+        journal::{Adopted, Run},
+    },
     options::{LIMITS_ON_ACCESS, data_folder, has_self_signed_peers, option},
     roster::{Known, Roster},
 };
@@ -48,15 +51,19 @@ pub fn is_self_signed(set: &Object, live: &Live) -> bool {
 /// Whether that StatefulSet was deleted during the adoption, before any member used the stack's
 /// certificates.
 pub fn was_deleted_early(desired: &Desired, live: &Live) -> bool {
-    let key = desired.names.stateful_set();
     let (Some(journal), Some(pods)) = (live.journal.found(), live.pods.found()) else { return false };
     let is_unused = match pods.as_slice() {
         [] => journal.members.is_empty(),
         pods => pods.iter().all(|pod| pod.plain.len() == Side::BOTH.len()),
     };
-    journal.unfinished().is_some_and(|run| run.intended.adopt.iter().any(|one| one.object == key))
-        && live.object(&key).is_none()
-        && is_unused
+    is_unused && deleted_during(desired, live).is_some()
+}
+
+/// The unfinished run that was adopting that StatefulSet, if the StatefulSet is gone.
+pub fn deleted_during<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Run> {
+    let key = desired.names.stateful_set();
+    let run = live.journal.found()?.unfinished().filter(|_| live.object(&key).is_none())?;
+    run.intended.adopt.iter().any(|one| one.object == key).then_some(run)
 }
 
 /// The ID of the cluster that is to be adopted, until it is recorded.

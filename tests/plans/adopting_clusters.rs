@@ -394,6 +394,18 @@ fn a_data_folder_that_cannot_be_checked_is_a_warning() {
 }
 
 #[test]
+fn a_cluster_that_is_uninstalled_before_it_is_recorded_has_its_snapshot() {
+    let mut world = interrupted();
+    world.journal().cluster_id = None;
+    world.journal().run.as_mut().expect("a run").snapshot = crate::ending::saved();
+    world.delete(&world.desired.names.stateful_set());
+    world.pods().clear();
+    (world.members, world.intent.adopt) = (Members::NotRunning, Default::default());
+    let blocked = format!("{:?}", world.plan().blocked);
+    assert!(blocked.contains("--restore ") && !blocked.contains("delete the claim"), "{blocked}");
+}
+
+#[test]
 fn argo_cd_is_recognized_without_its_labels() {
     let mut world = theirs();
     let key = world.desired.names.stateful_set();

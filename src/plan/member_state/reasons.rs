@@ -9,7 +9,7 @@ use crate::{
     member::{Id, Role, quorum},
     observed::{EtcdReading, Lookup},
     plan::{
-        Blocked, NO_QUORUM,
+        Blocked, NO_QUORUM, adopt_cluster,
         blocked::{NOT_RUNNING, saves},
         given::Given,
         restore,
@@ -363,6 +363,15 @@ pub fn unfounded(given: Given<'_>) -> Vec<Blocked> {
             ),
         ));
     }
+    let adoption = adopt_cluster::deleted_during(desired, &observed.live);
+    let help = match adoption.and_then(|run| run.snapshot.as_ref()) {
+        Some(saved) => format!(
+            "keep it: the cluster was deleted during its adoption. Bring it back with its old tool, or go back \
+             to the snapshot that was saved: `--restore {}`",
+            saved.path
+        ),
+        None => "delete the claim if its data is not needed, or choose another stack name".to_owned(),
+    };
     for claim in claims {
         match founding {
             Some(_) if claim.name == first => {}
@@ -373,7 +382,7 @@ pub fn unfounded(given: Given<'_>) -> Vec<Blocked> {
                     "claim `{}` exists, but no cluster is recorded, so it is unclear whose data it holds",
                     claim.name
                 ),
-                "delete the claim if its data is not needed, or choose another stack name",
+                help.as_str(),
             )),
         }
     }
