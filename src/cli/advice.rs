@@ -18,7 +18,7 @@ pub fn advise(error: &mut Error) {
     }
     let typed = [ContextKind::InvalidArg, ContextKind::InvalidSubcommand].into_iter().find_map(|kind| {
         let Some(ContextValue::String(typed)) = error.get(kind) else { return None };
-        instead(typed.split([' ', '=']).next()?)
+        in_command(&command(error), typed.split([' ', '=']).next()?)
     });
     let Some(text) = typed.or_else(|| without_dashes(error)) else { return };
     for spelled_alike in [ContextKind::SuggestedArg, ContextKind::SuggestedSubcommand] {
@@ -61,15 +61,16 @@ const WITH_ONE_DASH: [&str; 27] = [
 
 /// The error for the first flag that is typed as Terraform has it, with one dash.
 pub fn with_one_dash(typed: impl Iterator<Item = OsString>, command: &Command) -> Option<Error> {
-    let mut typed = typed.skip(1).take_while(|argument| argument != "--");
-    let (argument, name) = typed.find_map(|argument| {
+    let typed: Vec<OsString> = typed.skip(1).take_while(|argument| argument != "--").collect();
+    let inner = typed.iter().find_map(|argument| command.find_subcommand(argument));
+    let (argument, name) = typed.into_iter().find_map(|argument| {
         let argument = argument.into_string().ok()?;
         let name = argument.strip_prefix('-')?.split('=').next()?.to_owned();
         WITH_ONE_DASH.contains(&name.as_str()).then_some((argument, name))
     })?;
     let mut error = Error::new(ErrorKind::UnknownArgument).with_cmd(command);
     error.insert(ContextKind::InvalidArg, ContextValue::String(argument));
-    let text = match instead(&format!("--{name}")) {
+    let text = match in_command(inner.map_or("", Command::get_name), &format!("--{name}")) {
         Some(text) if !is_flag(command, &name) => text.to_owned(),
         _ => format!("flags start with two dashes: `--{name}`"),
     };
@@ -91,10 +92,29 @@ fn is_flag(command: &Command, name: &str) -> bool {
 /// A command for `connect` whose `--` was forgotten.
 fn without_dashes(error: &Error) -> Option<&'static str> {
     let Some(ContextValue::String(typed)) = error.get(ContextKind::InvalidArg) else { return None };
-    let Some(ContextValue::StyledStr(usage)) = error.get(ContextKind::Usage) else { return None };
-    let connect = usage.to_string().contains("etcdctl-stack connect");
-    (connect && !typed.starts_with('-'))
+    (command(error) == "connect" && !typed.starts_with('-'))
         .then_some("put `--` before the command: `etcdctl-stack connect orders.toml -- etcdctl get a`")
+}
+
+/// The command that an error is about, as its usage shows it.
+fn command(error: &Error) -> String {
+    let usage = error.get(ContextKind::Usage).map(ToString::to_string).unwrap_or_default();
+    usage.split_whitespace().nth(2).unwrap_or_default().to_owned()
+}
+
+/// The same flag means something else to each command.
+fn in_command(command: &str, typed: &str) -> Option<&'static str> {
+    match (command, typed) {
+        ("plan" | "apply", _) => instead(typed),
+        ("unlock", "--force" | "--yes" | "-y") => Some("`--force-unlock-of HOLDER` does not ask"),
+        ("destroy" | "release", "--force" | "--yes" | "-y") => Some("`--auto-approve` does not ask"),
+        ("destroy", "--dry-run") => Some("`plan FILE --destroy` shows what it would do"),
+        ("release", "--dry-run") => Some("`plan FILE --release` shows what it would do"),
+        ("backup", "--out" | "--output" | "-o") => Some("`--snapshot-dir` says where the snapshot is saved"),
+        ("status" | "history" | "backups" | "check" | "show", "-o") => instead("--output"),
+        (_, "--out" | "-o" | "--force" | "--yes" | "-y" | "--dry-run" | "--check" | "--prune") => None,
+        _ => instead(typed),
+    }
 }
 
 const NO_STATE: &str =
