@@ -92,6 +92,11 @@ fn data_path(container: &Value) -> Option<String> {
     Some(format!("{}{rest}", assigned.map(plain).or_else(|| variable(container, name))?))
 }
 
+/// The port of a URL, or of the first in a list.
+pub fn port_of(urls: &str) -> Option<u16> {
+    urls.split(',').next()?.rsplit_once(':')?.1.parse().ok()
+}
+
 /// The value of an environment variable.
 pub fn variable<'a>(container: &'a Value, name: &str) -> Option<&'a str> {
     let mut all = container["env"].as_array()?.iter();

@@ -7,7 +7,7 @@ use crate::{
     desired::{CLUSTER_ID, FOLDER, STACK_LABEL},
     object::{ZONE, etcd_container, items},
     observed::{Claim, Needs, Node, Pod, Revision, StopHook, StorageClass, Traits, Trouble, Volume},
-    options::option,
+    options::{option, port_of},
     quantity::Quantity,
 };
 
@@ -149,8 +149,7 @@ fn can_write_programs(pod: &Value, container: &Value) -> bool {
 
 /// The port in the first URL of an option.
 fn listening_port(value: &Value, name: &str) -> Option<u16> {
-    let urls = option(etcd_container(value, CONTAINERS)?, name)?;
-    urls.split(',').next()?.rsplit_once(':')?.1.parse().ok()
+    port_of(&option(etcd_container(value, CONTAINERS)?, name)?)
 }
 
 /// Whether etcd was started without TLS on this side. With both on the client port, TLS

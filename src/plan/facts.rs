@@ -12,7 +12,7 @@ use crate::{
         Live, Members, Observed,
         journal::{Restored, Source},
     },
-    options::option,
+    options::{option, port_of},
     version::Version,
 };
 
@@ -84,7 +84,7 @@ pub fn namespace_goes(desired: &Desired, live: &Live) -> bool {
 /// The peer port in the members' data, if it differs from the wanted one; changing it would make
 /// them unreachable. The journal records it even without a StatefulSet.
 pub fn other_peer_port(desired: &Desired, live: &Live, restore: Option<&Restored>) -> Option<u64> {
-    let recorded = recorded_urls(live, restore).find_map(|url| url.rsplit_once(':')?.1.parse().ok());
+    let recorded = recorded_urls(live, restore).find_map(port_of).map(u64::from);
     let port = recorded.or_else(|| live_port(desired, live, "peer"));
     port.filter(|port| *port != u64::from(desired.stack.ports.peer))
 }

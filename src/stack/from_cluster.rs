@@ -16,7 +16,7 @@ mod tls;
 use super::draft::{Draft, Options, Row, further, inline, of_etcd, quoted, row};
 use crate::{
     object::{MANAGED_BY, Object, etcd_container},
-    options::{LIMITS_ON_ACCESS, all_options, data_folder, option, variable},
+    options::{LIMITS_ON_ACCESS, all_options, data_folder, option, port_of, variable},
     quantity::Quantity,
     version::Version,
 };
@@ -184,7 +184,7 @@ fn ports(etcd: &Value, service: Option<&Object>) -> Vec<Row> {
     };
     let port = |name: &str| {
         let urls = option(etcd, name)?;
-        urls.split(',').next()?.rsplit_once(':')?.1.parse::<u64>().ok()
+        port_of(&urls).map(u64::from)
     };
     let client = port("listen-client-urls").or_else(|| of_service(["client", "client"]));
     let peer = port("listen-peer-urls").or_else(|| of_service(["peer", "server"]));

@@ -9,7 +9,7 @@ use crate::{
     member::Role,
     object::{Object, etcd_container, items},
     observed::{Former, Live, Lookup, Members, Observed},
-    options::option,
+    options::{option, port_of},
     plan::{Blocked, Intent, adopt, object_owner},
     roster::{Known, Roster},
     version::Version,
@@ -224,7 +224,7 @@ fn against_members(
 
 /// The peer port of the first member that etcd lists.
 fn listed_port(roster: &Roster<'_>) -> Option<u16> {
-    roster.reading?.membership.members.first()?.peer_urls.first()?.rsplit_once(':')?.1.parse().ok()
+    port_of(roster.reading?.membership.members.first()?.peer_urls.first()?)
 }
 
 /// Why members that keep their data in their pods cannot join again, each with a new volume.
