@@ -462,6 +462,14 @@ pub struct Observed {
     pub handshakes: Handshakes,
 }
 
+impl Observed {
+    /// The authorities whose client certificates a running member accepts; `None` if no member asks
+    /// for a certificate.
+    pub fn client_authorities(&self) -> Option<&[String]> {
+        self.handshakes.values().find_map(|said| said.get(&Side::Client)?.accepts.as_deref())
+    }
+}
+
 /// What the ports of running members say in TLS handshakes, by pod name. Those that did
 /// not answer are left out.
 pub type Handshakes = BTreeMap<String, BTreeMap<Side, Handshake>>;

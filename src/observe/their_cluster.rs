@@ -41,11 +41,13 @@ pub async fn stack_file_of(reader: &Reader, found: TheirCluster) -> Result<Strin
         volumes: claims.iter().filter_map(|claim| claim.requested).min(),
         share_a_node: nodes.len() < pods.len(),
         version: tag.unwrap_or(Version::DEFAULT),
+        asks_for_certificates: false,
         stateful_set,
     };
     let first = from_cluster(&theirs)?;
     let stack = parse_and_check("the new file", &first).map_err(|findings| findings.count())?.stack;
     let observed = look(reader, &stack).await.map_err(|error| error.to_string())?;
+    let theirs = Theirs { asks_for_certificates: observed.client_authorities().is_some(), ..theirs };
     let why = match observed.members {
         Members::Read(reading) => {
             let mut versions = reading.statuses.values().flatten().filter_map(|one| one.version.parse().ok());
@@ -60,7 +62,7 @@ pub async fn stack_file_of(reader: &Reader, found: TheirCluster) -> Result<Strin
         Members::Failed(reason) => reason,
     };
     if tag.is_some() {
-        Ok(first)
+        from_cluster(&theirs)
     } else {
         Err(format!("its members do not say which version they run: {why}"))
     }

@@ -38,6 +38,8 @@ pub struct Theirs {
     pub share_a_node: bool,
     /// The version that its members run.
     pub version: Version,
+    /// Whether its members ask clients for a certificate, wherever that is set.
+    pub asks_for_certificates: bool,
 }
 
 /// Labels that a chart changes with each of its versions, or that name another manager.
@@ -120,7 +122,7 @@ fn draft(theirs: &Theirs, etcd: &Value, version: Version) -> Draft {
     draft.add("ports", ports(etcd, theirs.peer_service.as_ref()));
     draft.add("service", service(theirs.client_service.as_ref()));
     let has_volumes = body.pointer("/spec/volumeClaimTemplates/0").is_some();
-    for (name, rows) in tls::tables(etcd, pod, has_volumes) {
+    for (name, rows) in tls::tables(etcd, pod, has_volumes, theirs.asks_for_certificates) {
         draft.add(name, rows);
     }
     draft.add("placement", placement(theirs, pod));

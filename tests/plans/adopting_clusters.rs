@@ -406,6 +406,27 @@ fn a_cluster_that_is_uninstalled_before_it_is_recorded_has_its_snapshot() {
 }
 
 #[test]
+fn members_show_which_clients_they_accept_wherever_that_is_set() {
+    let with = |more: &str, authority: Option<&str>| {
+        let mut world = theirs();
+        let ours = World::applied(INHERITED);
+        world.live.secrets = ours.live.secrets;
+        world.handshakes = ours.handshakes;
+        if let Some(name) = authority {
+            let all = world.handshakes.values_mut().flat_map(|said| said.values_mut());
+            all.for_each(|said| said.accepts = Some(vec![name.to_owned()]));
+        }
+        etcd(&mut world)["args"] = json!(["--listen-client-urls=https://0.0.0.0:2379"]);
+        world.desired = settle(&stack(&format!("{INHERITED}{more}")), &world.live);
+        let plan = world.plan();
+        format!("{:?} {:?}", plan.warnings, reasons(&plan))
+    };
+    assert!(!with("", None).contains("client"), "{}", with("", None));
+    assert!(with("[tls.client]\nmode = \"server\"\n", None).contains("clients will need no certificate"));
+    assert!(with("", Some("CN=apps")).contains("accept client certificates from `CN=apps`"));
+}
+
+#[test]
 fn argo_cd_is_recognized_without_its_labels() {
     let mut world = theirs();
     let key = world.desired.names.stateful_set();

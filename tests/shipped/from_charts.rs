@@ -30,6 +30,7 @@ fn cluster(chart: &str, version: &str) -> Theirs {
         peer_service,
         volumes: Some("1Gi".parse().expect("a size")),
         share_a_node: false,
+        asks_for_certificates: false,
         version: version.parse().expect("a version"),
         stateful_set,
     }

@@ -152,7 +152,16 @@ fn against_members(
             Members::Failed(reason) => format!("its members cannot be reached: {reason}"),
             Members::Read(_) => "its members have no quorum".to_owned(),
         };
-        return vec![(why, again.to_owned())];
+        let mut pods = observed.live.pods.found().into_iter().flatten();
+        let uses_tls = pods.any(|pod| !pod.plain.contains(&Side::Client));
+        let help = match observed.members {
+            Members::Failed(_) if uses_tls => format!(
+                "with TLS, `[tls.existing]` must name the members' certificate in `client_secret`, and one \
+                 that they accept in `operator_secret`; `--auto-tls` is not supported. Otherwise, {again}"
+            ),
+            _ => again.to_owned(),
+        };
+        return vec![(why, help)];
     };
     let mut why = Vec::new();
     let (replicas, members) = (found.replicas().unwrap_or(1), usize::from(desired.stack.members));

@@ -12,11 +12,12 @@ use std::collections::BTreeSet;
 
 use super::Comparison;
 use crate::{
+    certificate::Side,
     desired::{Shows, accepted_clients},
     object::Object,
     observed::Observed,
     plan::{
-        Blocked,
+        Blocked, adopt_cluster,
         facts::{can_log_in, live_port},
         given::Given,
     },
@@ -25,8 +26,16 @@ use crate::{
 impl Comparison {
     pub(super) fn clients(&mut self, given: Given<'_>) {
         let wanted = &given.desired.stateful_set;
-        let before = given.observed.live.object(&wanted.key).and_then(accepted_clients).unwrap_or_default();
+        let mut before =
+            given.observed.live.object(&wanted.key).and_then(accepted_clients).unwrap_or_default();
         let after = accepted_clients(wanted).unwrap_or_default();
+        // Another tool may set options where they cannot be seen, but its members show them.
+        let theirs = adopt_cluster::theirs(given.desired, &given.observed.live, &given.intended.adopt);
+        if let Some(loaded) = theirs.and(given.observed.client_authorities()) {
+            before.remove(&Shows::Tls);
+            before.insert(Shows::Certificate);
+            self.blocked.extend(loses_authorities(given, loaded));
+        }
         self.blocked.extend(locks_us_out(given));
         if before == BTreeSet::from([Shows::Certificate]) && after.len() > 1 {
             self.warnings.push(
@@ -76,6 +85,21 @@ impl Comparison {
             );
         }
     }
+}
+
+/// Why members would refuse clients that they accept now, once they restart from our template.
+fn loses_authorities(Given { desired, observed, .. }: Given<'_>, loaded: &[String]) -> Option<Blocked> {
+    let trusts = &observed.live.secrets.get(&desired.names.mounted(Side::Client))?.trusts;
+    let lost = loaded.iter().find(|name| trusts.iter().all(|one| one.name != **name))?;
+    desired.checks_certificates().then(|| Blocked {
+        key: Some("tls.existing".into()),
+        ..Blocked::new(
+            "plan::clients_cut_off",
+            format!("the members accept client certificates from `{lost}`, but would not after the adoption"),
+            "set `tls.existing.client_trust` to a ConfigMap or Secret whose `ca.crt` has that authority, and \
+             the one that signed the members' certificate",
+        )
+    })
 }
 
 /// Why the members would refuse this tool while auth stays enabled.

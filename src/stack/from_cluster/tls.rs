@@ -9,7 +9,12 @@ use crate::{
 
 /// The tables for it. Certificates stay what they are: another authority would cut off every
 /// client.
-pub fn tables(etcd: &Value, pod: &Value, has_volumes: bool) -> Vec<(&'static str, Vec<Row>)> {
+pub fn tables(
+    etcd: &Value,
+    pod: &Value,
+    has_volumes: bool,
+    asks_for_certificates: bool,
+) -> Vec<(&'static str, Vec<Row>)> {
     let plain =
         |name: &str| option(etcd, name).map(|urls| urls.contains("http://") && !urls.contains("https://"));
     let [clients_plain, peers_plain] = ["listen-client-urls", "listen-peer-urls"].map(plain);
@@ -17,9 +22,10 @@ pub fn tables(etcd: &Value, pod: &Value, has_volumes: bool) -> Vec<(&'static str
     let peer = certificate(etcd, pod, "peer-cert-file").filter(|_| peers_plain != Some(true));
     let is_self_signed = has_self_signed_peers(etcd) && peers_plain != Some(true);
     // An authority alone already makes etcd require a certificate.
-    let needs_certificate = ["client-cert-auth", "trusted-ca-file"]
-        .iter()
-        .any(|name| option(etcd, name).is_some_and(|value| value != "false"));
+    let needs_certificate = asks_for_certificates
+        || ["client-cert-auth", "trusted-ca-file"]
+            .iter()
+            .any(|name| option(etcd, name).is_some_and(|value| value != "false"));
     let mut of_clients = Vec::new();
     if clients_plain == Some(true) {
         of_clients.push(row(
