@@ -70,20 +70,37 @@ pub fn all_options(container: &Value) -> BTreeMap<String, String> {
 /// The folder with etcd's data on a volume that the container mounts: `.` for the volume
 /// itself. `None` rather than a guess: a member that looks in the wrong folder finds no data.
 pub fn data_folder(container: &Value, volume: &str) -> Option<String> {
-    let path = data_path(container).filter(|path| !path.contains('$') && !path.contains(NOT_SHOWN))?;
-    let mut mounts = container["volumeMounts"].as_array()?.iter().filter(|mount| mount["name"] == volume);
-    let folder = mounts.find_map(|mount| {
-        let rest = path.strip_prefix(mount["mountPath"].as_str()?.trim_end_matches('/'))?;
-        let is_inside = (rest.is_empty() || rest.starts_with('/')) && mount["subPathExpr"].is_null();
-        is_inside.then(|| format!("{}{rest}", mount["subPath"].as_str().unwrap_or_default()))
-    })?;
+    let path = literal_data_path(container)?;
+    let (mount, rest) =
+        mounted(container, volume, &path).filter(|(mount, _)| mount["subPathExpr"].is_null())?;
+    let folder = format!("{}{rest}", mount["subPath"].as_str().unwrap_or_default());
     let folder = folder.trim_matches('/');
     Some(if folder.is_empty() { "." } else { folder }.to_owned())
 }
 
+/// The path of etcd's data, if it is certainly not on this volume.
+pub fn data_outside(container: &Value, volume: &str) -> Option<String> {
+    literal_data_path(container).filter(|path| mounted(container, volume, path).is_none())
+}
+
+/// The mount of a volume that a path is in, and the rest of the path.
+fn mounted<'a>(container: &'a Value, volume: &str, path: &'a str) -> Option<(&'a Value, &'a str)> {
+    let mut mounts = container["volumeMounts"].as_array()?.iter().filter(|mount| mount["name"] == volume);
+    mounts.find_map(|mount| {
+        let rest = path.strip_prefix(mount["mountPath"].as_str()?.trim_end_matches('/'))?;
+        (rest.is_empty() || rest.starts_with('/')).then_some((mount, rest))
+    })
+}
+
+fn literal_data_path(container: &Value) -> Option<String> {
+    data_path(container)
+        .filter(|path| path.starts_with('/') && !path.contains('$') && !path.contains(NOT_SHOWN))
+}
+
 /// The value of `--data-dir`. A script may begin it with a variable of its own, or of the container.
 fn data_path(container: &Value) -> Option<String> {
-    let path = option(container, "data-dir")?;
+    // With a configuration file, etcd ignores arguments and variables.
+    let path = option(container, "data-dir").filter(|_| option(container, "config-file").is_none())?;
     let Some(rest) = path.strip_prefix('$') else { return Some(path) };
     let (name, rest) = rest.split_at(rest.find('/').unwrap_or(rest.len()));
     let name = name.trim_matches(['{', '}', '"']);
@@ -185,6 +202,7 @@ mod tests {
             ("etcd --data-dir $unknown/data", "", None),
             ("--data-dir=/var/run/etcd/$(POD)", "", None),
             ("--data-dir=/var/run/etcd2", "", None),
+            ("--data-dir=/var/run/etcd --config-file=/etcd.yaml", "", None),
         ] {
             assert_eq!(folder(script, below).as_deref(), expected, "{script}");
         }

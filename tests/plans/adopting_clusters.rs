@@ -134,7 +134,7 @@ fn what_stands_in_the_way_is_named_and_nothing_is_planned() {
     let is_enabled = auth(Lookup::Found(Auth { enabled: true, ..Auth::default() }));
     // etcd before 3.5 refuses to say.
     let is_refused = auth(Lookup::Failed("user name is empty".to_owned()));
-    let table: [(Change<'_>, &str); 18] = [
+    let table: [(Change<'_>, &str); 20] = [
         (&is_enabled, "its members check passwords, and this tool has none"),
         (&is_refused, "its members check passwords, and this tool has none"),
         (
@@ -178,6 +178,19 @@ fn what_stands_in_the_way_is_named_and_nothing_is_planned() {
         (
             &|world| world.listed()[0].peer_urls = vec!["http://orders-0.orders:7001".into()],
             "its members use peer port 7001, not 2380",
+        ),
+        (
+            &|world| etcd(world)["volumeMounts"][0]["mountPath"] = json!("/data"),
+            "its data is in `/var/run/etcd/default.etcd`, which is not on its volume",
+        ),
+        (
+            &|world| {
+                let spec = &mut world.body(&set)["spec"];
+                spec["volumeClaimTemplates"] = json!([]);
+                spec["template"]["spec"]["volumes"] =
+                    json!([{ "name": "datadir", "persistentVolumeClaim": { "claimName": "old" } }]);
+            },
+            "its data is on claim `old`, which does not come from a claim template",
         ),
         (&|world| world.reading().linearizable = false, "its members have no quorum"),
         (

@@ -9,7 +9,7 @@ use crate::{
     member::Role,
     object::{Object, etcd_container, items},
     observed::{Former, Live, Lookup, Members, Observed},
-    options::{option, port_of},
+    options::{data_folder, data_outside, option, port_of},
     plan::{Blocked, Intent, adopt, object_owner},
     roster::{Known, Roster},
     version::Version,
@@ -102,6 +102,10 @@ fn other_names(desired: &Desired, found: &Object) -> Vec<(&'static str, String, 
         ("inherited.claim", "its claim template", claim.map(str::to_owned), names.inherited.claim.clone()),
         ("inherited.data_dir", "the folder with its data", folder, names.data_folder().to_owned()),
     ];
+    let outside = etcd.zip(claim).and_then(|(etcd, claim)| data_outside(etcd, claim)).map(|path| {
+        let help = "do not restart its pods: save a snapshot, and restore it into a new stack".to_owned();
+        ("inherited.claim", format!("its data is in `{path}`, which is not on its volume"), help)
+    });
     let is_hidden = claim.is_some() && all[2].2.is_none() && names.inherited.data_dir.is_none();
     let hidden = is_hidden.then(|| {
         (
@@ -118,7 +122,7 @@ fn other_names(desired: &Desired, found: &Object) -> Vec<(&'static str, String, 
         let has = has.filter(|has| *has != wanted)?;
         Some((key, format!("{what} is `{has}`, not `{wanted}`"), format!("set `{key}` to \"{has}\"")))
     };
-    all.into_iter().filter_map(differs).chain(hidden).chain(wal).collect()
+    all.into_iter().filter_map(differs).chain(outside.or(hidden)).chain(wal).collect()
 }
 
 /// A Service whose clients would be cut off, because the stack gives it etcd's own port.
@@ -165,7 +169,12 @@ fn against_members(
     };
     let mut why = Vec::new();
     let (replicas, members) = (found.replicas().unwrap_or(1), usize::from(desired.stack.members));
-    if !has_volumes(found) {
+    if let Some(claim) = named_claim(found) {
+        why.push((
+            format!("its data is on claim `{claim}`, which does not come from a claim template"),
+            "save a snapshot, and restore it into a new stack".to_owned(),
+        ));
+    } else if !has_volumes(found) {
         why.extend(against_new_volumes(desired, &observed.live, roster, replicas));
     }
     if replicas != members {
@@ -229,6 +238,15 @@ fn against_members(
         ))
     }));
     why
+}
+
+/// A claim with the data that the pod template names, as one member alone may have.
+fn named_claim(set: &Object) -> Option<&str> {
+    let spec = &set.body["spec"]["template"]["spec"];
+    let etcd = etcd_container(spec, "/containers")?;
+    let has_data =
+        |volume: &&Value| volume["name"].as_str().is_some_and(|name| data_folder(etcd, name).is_some());
+    items(&spec["volumes"]).find(has_data)?["persistentVolumeClaim"]["claimName"].as_str()
 }
 
 /// The peer port of the first member that etcd lists.
