@@ -118,7 +118,7 @@ fn in_command(command: &str, typed: &str) -> Option<&'static str> {
 }
 
 const NO_STATE: &str =
-    "there is no state file: every plan reads the cluster; to plan without one, see `record --help`";
+    "there is no state file: every plan reads the cluster; to plan without a cluster, see `record --help`";
 
 fn instead(typed: &str) -> Option<&'static str> {
     Some(match typed {

@@ -131,7 +131,8 @@ fn unreadable(names: &Names, reason: &str) -> String {
     format!(
         "`{key}` is not a valid journal for this version: {reason}. If a newer version of the tool wrote it, use that \
          version. If it is damaged and all members are running, delete it with `kubectl -n {} delete configmap {}`: \
-         the next apply records the members again",
+         the next apply records the members again, but the history of past runs is lost, and `--restore previous` \
+         will no longer work",
         names.namespace, key.name
     )
 }

@@ -21,6 +21,7 @@ use crate::{
     desired::ORDINALS,
     object::ObjectKey,
     observed::{Lookup, Observed, Proposal, Right},
+    quantity::count,
     roster::Known,
 };
 
@@ -216,11 +217,12 @@ fn volumes(given: Given<'_>) -> Option<Check> {
     let claims = observed.live.claims.found().map_or(0, Vec::len);
     let (new, free) =
         (usize::from(desired.stack.members).saturating_sub(claims), placement::free_volumes(desired, all));
+    let suitable = count(free, "suitable free volume");
     if free < new {
-        let detail = format!("{free} free volumes are suitable, but {new} new members need one each");
+        let detail = format!("too few volumes: {suitable} for {}", count(new, "new member"));
         return Some(check(NAME, Outcome::Fail, detail));
     }
-    Some(check(NAME, Outcome::Pass, format!("{free} free volumes are suitable")))
+    Some(check(NAME, Outcome::Pass, suitable))
 }
 
 /// Looks for a node for the pod that takes a member's place. A removed member cannot come
@@ -286,9 +288,8 @@ fn stranded(given: Given<'_>, ordinal: usize) -> Option<(Check, Option<Blocked>)
 }
 
 fn no_node(whom: &str, reasons: &placement::Reasons, help: &str) -> (Check, Option<Blocked>) {
-    let nodes: usize = reasons.values().sum();
     let why: Vec<String> = reasons.iter().map(|(why, nodes)| format!("{nodes} {why}")).collect();
-    let reason = format!("none of the {nodes} nodes could run {whom} again: {}", why.join("; "));
+    let reason = format!("no node could run {whom} again: {}", why.join("; "));
     let check = check("nodes", Outcome::Fail, format!("no node can run {whom}"));
     (check, Some(Blocked::new("plan::no_node", reason, help)))
 }

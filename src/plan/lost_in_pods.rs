@@ -78,7 +78,7 @@ pub fn beyond_repair(given: Given<'_>) -> Option<Blocked> {
     Some(Blocked::new(
         DATA_GONE,
         format!(
-            "{} of {all} members kept their data in pods that are gone ({}), and {needed} are needed: the \
+            "{} of {all} members lost their data with their pods ({}); a quorum needs {needed} with data, so the \
              cluster cannot recover",
             lost.len(),
             names.join(", ")

@@ -326,7 +326,8 @@ pub fn refused(given: Given<'_>, recreate: bool) -> Vec<Blocked> {
     let stop = |reason: String, help: String| Blocked::new("plan::cannot_restore", reason, help);
     let in_pods = desired.names.data_in_pods.then(|| {
         stop(
-            "members keep their data in their pods, and no other pod can write there".to_owned(),
+            "a snapshot cannot be restored here, because the members keep their data in their pods"
+                .to_owned(),
             "restore the snapshot into a stack with volumes".to_owned(),
         )
     });

@@ -103,10 +103,10 @@ fn a_quorum_that_lost_its_pods_is_gone_for_good() {
     for (change, how, help) in [
         (
             lost_two,
-            "2 of 3 members kept their data in pods that are gone (orders-1, orders-2)",
+            "2 of 3 members lost their data with their pods (orders-1, orders-2)",
             "save the data of orders-0",
         ),
-        (lost_all, "3 of 3 members kept their data in pods that are gone", "restore a snapshot"),
+        (lost_all, "3 of 3 members lost their data with their pods", "restore a snapshot"),
     ] {
         let mut world = founded();
         change(&mut world);

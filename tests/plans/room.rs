@@ -24,7 +24,7 @@ fn why(file: &str, change: Change) -> Option<String> {
         return None;
     };
     assert_eq!(code, "plan::no_node");
-    Some(reason.strip_prefix("none of the 3 nodes could run orders-1 again: ").expect(reason).to_owned())
+    Some(reason.strip_prefix("no node could run orders-1 again: ").expect(reason).to_owned())
 }
 
 fn nodes(world: &mut World) -> &mut Vec<Node> {
@@ -184,10 +184,10 @@ fn members_that_come_are_counted_against_free_volumes() {
     world.live.volumes = Lookup::Found(vec![volume(1, true), volume(2, false)]);
     let plan = world.plan();
     assert!(plan.is_applicable(), "{:?}", plan.blocked);
-    let told = "1 free volumes are suitable, but 2 new members need one each";
+    let told = "too few volumes: 1 suitable free volume for 2 new members";
     assert!(plan.warnings.iter().any(|warning| warning == told), "{:?}", plan.warnings);
     world.live.volumes = Lookup::Found(vec![Volume { on_demand: true, ..volume(2, false) }]);
-    assert!(!world.plan().warnings.concat().contains("free volumes"));
+    assert!(!world.plan().warnings.concat().contains("free volume"));
 }
 
 /// If volumes are local to a node, another node does not help.
@@ -211,6 +211,6 @@ fn a_member_does_not_restart_away_from_its_volume() {
 #[test]
 fn nobody_restarts_where_no_node_takes_the_pods_as_they_are_wanted() {
     let plan = World::wanting("[placement]\nnode_selector = { disk = \"ssd\" }\n").plan();
-    let reason = "none of the 3 nodes could run a member again: 3 excluded by `placement`";
+    let reason = "no node could run a member again: 3 excluded by `placement`";
     assert_eq!(reasons(&plan), [("plan::no_node", reason)]);
 }

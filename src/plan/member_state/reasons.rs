@@ -228,8 +228,7 @@ pub fn refusing_in_pods(desired: &Desired, state: &State) -> Option<Blocked> {
     Some(Blocked::new(
         "plan::refusing",
         format!(
-            "{} have not loaded the authorities in use and must restart, but deleting their pods would delete \
-             their data",
+            "{} must restart to load the authorities in use, but members keep their data in their pods, and would lose it",
             names.join(", ")
         ),
         "kill the etcd processes on their nodes: Kubernetes starts the containers again, and they keep the data",
