@@ -181,8 +181,9 @@ Examples:
     ///
     /// The PersistentVolumeClaims with the data are kept, and so are the Secrets of the
     /// certificate authorities: `apply` with the same file brings the cluster back with its
-    /// data. Data is deleted only if you name the claims with --delete, or if the stack file
-    /// has `on_destroy = "delete"`.
+    /// data. Claims are deleted only if you name them with --delete, or if the stack file
+    /// has `on_destroy = "delete"`. With `storage.kind` "memory" or "node" there are no claims:
+    /// the data is deleted with the pods, which needs --allow-data-loss.
     ///
     /// Anything in the namespace that does not belong to the stack is left alone. If destroy
     /// is interrupted, the next one resumes.

@@ -7,6 +7,7 @@ use crate::{
     object::Object,
     observed::Claim,
     plan::Guard,
+    quantity::count,
     rules::claims::{Doubt, doubt},
 };
 
@@ -83,9 +84,9 @@ impl<W: World> Run<'_, W> {
         match live.map_or(Some(0), |live| live.replicas()) {
             Some(replicas) if one_of.contains(&replicas) => Ok(()),
             other => Err(Halt::because(format!(
-                "`{}` has {} replicas, but the step was planned for {}",
+                "`{}` has {}, but the step was planned for {}",
                 self.names.stateful_set(),
-                other.map_or("unknown".to_owned(), |replicas| replicas.to_string()),
+                other.map_or("an unknown size".to_owned(), |replicas| count(replicas, "replica")),
                 one_of.iter().map(ToString::to_string).collect::<Vec<_>>().join(" or ")
             ))),
         }

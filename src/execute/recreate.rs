@@ -10,6 +10,7 @@ use crate::{
     object::ObjectKey,
     observed::Pod,
     quantity::Quantity,
+    quantity::count,
 };
 
 impl<W: World> Run<'_, W> {
@@ -20,8 +21,8 @@ impl<W: World> Run<'_, W> {
             let has = live.replicas();
             if has != Some(replicas) {
                 return Err(Halt::because(format!(
-                    "`{key}` now has {} replicas, but the step was planned for {replicas}",
-                    has.map_or("unknown".to_owned(), |has| has.to_string())
+                    "`{key}` now has {}, but the step was planned for {replicas}",
+                    has.map_or("an unknown size".to_owned(), |has| count(has, "replica"))
                 )));
             }
             if live.uid() != Some(uid) {
@@ -90,7 +91,8 @@ impl<W: World> Run<'_, W> {
                 let name = self.names.member(ordinal);
                 let how = if ordinal < members { "does not list it" } else { "lists it" };
                 Err(Halt::because(format!(
-                    "the step was planned for {members} members, but {name} does not match: etcd {how}"
+                    "the step was planned for {}, but {name} does not match: etcd {how}",
+                    count(members, "member")
                 )))
             }
         }
@@ -112,8 +114,9 @@ impl<W: World> Run<'_, W> {
         match above.iter().find(|ordinal| membership.at(&self.names.peer_url(**ordinal)).is_some()) {
             None => Ok(()),
             Some(ordinal) => Err(Halt::because(format!(
-                "creating `{}` with {replicas} replicas would stop {}, which etcd still lists as a member",
+                "creating `{}` with {} would stop {}, which etcd still lists as a member",
                 self.names.stateful_set(),
+                count(replicas, "replica"),
                 self.names.member(*ordinal)
             ))),
         }

@@ -11,6 +11,7 @@ use super::{Halt, Run, World};
 use crate::{
     member::Membership,
     object::{Kind, Object},
+    quantity::count,
     rules::claims::Doubt,
 };
 
@@ -40,8 +41,9 @@ impl<W: World> Run<'_, W> {
         match (wanted..has).find(listed) {
             None => Ok(()),
             Some(ordinal) => Err(Halt::because(format!(
-                "`{}` now has {has} replicas and the step would set {wanted}, but etcd still lists {}",
+                "`{}` now has {} and the step would set {wanted}, but etcd still lists {}",
                 self.names.stateful_set(),
+                count(has, "replica"),
                 self.names.member(ordinal)
             ))),
         }
@@ -67,8 +69,9 @@ impl<W: World> Run<'_, W> {
             // A pod that has outlived its StatefulSet is only adopted.
             if has > 0 || self.pod(ordinal).await?.is_none_or(|pod| pod.terminating) {
                 return Err(Halt::because(format!(
-                    "`{}` would have {wanted} replicas, but etcd does not list {}",
+                    "`{}` would have {}, but etcd does not list {}",
                     self.names.stateful_set(),
+                    count(wanted, "replica"),
                     self.names.member(ordinal)
                 )));
             }

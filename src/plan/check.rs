@@ -129,7 +129,13 @@ pub fn rights(rights: &[Right]) -> (Check, Option<Blocked>) {
     }
     let blocked = Blocked::new(
         MISSING_RIGHTS,
-        format!("{} of {} permissions are missing: {}", missing.len(), rights.len(), missing.join(", ")),
+        format!(
+            "{} of {} permissions {} missing: {}",
+            missing.len(),
+            rights.len(),
+            if missing.len() == 1 { "is" } else { "are" },
+            missing.join(", ")
+        ),
         "ask an administrator for a Role with these; `deploy/` has one to copy",
     );
     (check("rights", Outcome::Fail, format!("{} of {} missing", missing.len(), rights.len())), Some(blocked))
@@ -197,9 +203,13 @@ fn nodes(given: Given<'_>) -> Check {
     };
     let usable = all.iter().filter(|node| placement::closed(desired, node).is_none()).count();
     let members = usize::from(desired.stack.members);
-    let detail = format!("{usable} of {} nodes accept pods", all.len());
+    let accept = if usable == 1 { "accepts" } else { "accept" };
+    let detail = format!("{usable} of {} {accept} pods", count(all.len(), "node"));
     if desired.needs_a_node_each() && usable < members {
-        let detail = format!("{detail}, but {members} members need one each");
+        let detail = match members {
+            1 => detail,
+            _ => format!("{detail}, but {members} members need one each"),
+        };
         return check("nodes", Outcome::Fail, detail);
     }
     check("nodes", Outcome::Pass, detail)

@@ -291,8 +291,8 @@ pub fn told_by_claims(given: Given<'_>) -> Option<String> {
     let names: Vec<&str> = known.map(|known| known.name.as_str()).collect();
     (observed.members == Members::NotRunning && !names.is_empty()).then(|| {
         format!(
-            "the journal, which records the members, was deleted: {} will come back because their claims are \
-             marked as holding this cluster's data",
+            "the journal, which records the members, was deleted: each member whose claim is marked as \
+             holding this cluster's data will come back ({})",
             names.join(", ")
         )
     })

@@ -27,7 +27,9 @@ pub fn in_words(action: &Action) -> String {
         Action::StopMembers { .. } => "stop all members".to_owned(),
         Action::Restore { .. } => "restore the snapshot".to_owned(),
         Action::EndPods { ordinals } => format!("delete {}", count(ordinals.len(), "pod")),
-        Action::RestartTogether { ordinals } => format!("restart {} members together", ordinals.len()),
+        Action::RestartTogether { ordinals } => {
+            format!("restart {} together", count(ordinals.len(), "member"))
+        }
         Action::Release { key, .. } => format!("release {key}"),
         Action::DeleteRecords => "delete the journal and the lock".to_owned(),
         Action::Empty { name, .. } => format!("delete the claim and the pod of {name}"),

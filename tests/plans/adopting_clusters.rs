@@ -100,8 +100,8 @@ fn it_is_saved_recorded_and_disarmed_before_anything_changes() {
     let first = [
         "save a snapshot and verify it",
         "record cluster c1: from now on, it belongs to this stack",
-        "set Helm release `shop` aside: `helm uninstall` would delete the cluster",
-        "disarm the stop hooks of orders-0, orders-1, orders-2, which would remove the members from the cluster",
+        "set Helm release `shop` aside, so that `helm uninstall` cannot delete the cluster",
+        "disarm the stop hooks of orders-0, orders-1, orders-2, so that stopping a pod does not remove its member",
     ];
     assert_eq!(titles(&plan)[..4], first);
     // No address of a member is lost: the Service selects as before.

@@ -37,7 +37,7 @@ fn two_that_do_not_answer_of_three_are_no_quorum() {
     stops(
         &world,
         "plan::no_quorum",
-        "the cluster has no quorum: 1 of 3 members answer, 2 are needed; not answering: \
+        "the cluster has no quorum: 1 of 3 members answers, 2 are needed; not answering: \
          orders-1 (CrashLoopBackOff: no space left), orders-2 (Unschedulable: 0/3 nodes)",
     );
 }

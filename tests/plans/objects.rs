@@ -108,7 +108,7 @@ fn a_right_that_is_missing_stops_whatever_changes_a_founded_cluster() {
     world.intent.restart = true;
     let blocked = world.plan().blocked;
     assert_eq!((blocked.len(), blocked[0].code.as_str()), (1, "plan::missing_rights"), "{blocked:?}");
-    assert!(blocked[0].reason.starts_with("1 of 2 permissions are missing: get nodes"), "{blocked:?}");
+    assert!(blocked[0].reason.starts_with("1 of 2 permissions is missing: get nodes"), "{blocked:?}");
 }
 
 #[test]

@@ -11,6 +11,7 @@ use crate::{
     observed::{Former, Live, Lookup, Members, Observed},
     options::{data_folder, data_outside, option, port_of},
     plan::{Blocked, Intent, adopt, object_owner},
+    quantity::count,
     roster::{Known, Roster},
     version::Version,
 };
@@ -179,7 +180,7 @@ fn against_members(
     }
     if replicas != members {
         why.push((
-            format!("it has {replicas} members, but the stack file says {members}"),
+            format!("it has {}, but the stack file says {members}", count(replicas, "member")),
             format!(
                 "set `cluster.members` to {replicas}, and change it once the cluster belongs to this stack"
             ),

@@ -69,11 +69,15 @@ fn going(desired: &Desired, goes: &Goes, kept: &[&Claim]) -> Option<Blocked> {
         claim.terminating && goes.pods.iter().any(|ordinal| desired.names.claim(*ordinal).name == claim.name)
     };
     let held: Vec<String> = kept.iter().filter(held).map(|claim| named(desired, claim)).collect();
+    let (are, pods_stop, them, their) = match held.len() {
+        1 => ("is", "its pod stops", "it", "its"),
+        _ => ("are", "their pods stop", "them", "their"),
+    };
     (!held.is_empty()).then(|| {
         Blocked::new(
             "plan::claims_not_kept",
-            format!("{} is marked for deletion, and will be gone once its pod stops", held.join(", ")),
-            "name it with `--delete`, or save its data first",
+            format!("{} {are} marked for deletion, and will be gone once {pods_stop}", held.join(", ")),
+            format!("name {them} with `--delete`, or save {their} data first"),
         )
     })
 }

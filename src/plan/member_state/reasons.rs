@@ -424,8 +424,9 @@ pub fn no_quorum(roster: &Roster<'_>, reading: &EtcdReading) -> Blocked {
     Blocked::new(
         NO_QUORUM,
         format!(
-            "the cluster has no quorum: {} of {voters} members answer, {} are needed; not answering: {}",
+            "the cluster has no quorum: {} of {voters} members {}, {} are needed; not answering: {}",
             answer.len(),
+            if answer.len() == 1 { "answers" } else { "answer" },
             quorum(voters),
             silent.join(", ")
         ),

@@ -22,7 +22,7 @@ pub fn adopt_cluster(inputs: &Inputs<'_>) -> Vec<Step> {
     steps.extend(release.filter(|_| theirs.is_some()).map(|found| {
         let (namespace, release) = (found.namespace.clone(), found.name.clone());
         Step::new(
-            format!("set Helm release `{release}` aside: `helm uninstall` would delete the cluster"),
+            format!("set Helm release `{release}` aside, so that `helm uninstall` cannot delete the cluster"),
             vec![Action::SetAside { namespace, release }],
         )
     }));
@@ -36,7 +36,7 @@ fn disarm(inputs: &Inputs<'_>) -> Option<Step> {
     let armed: Vec<(usize, String)> = armed.map(|known| (known.ordinal, known.name.clone())).collect();
     let names: Vec<&str> = armed.iter().map(|(_, name)| name.as_str()).collect();
     let title = format!(
-        "disarm the stop hooks of {}, which would remove the members from the cluster",
+        "disarm the stop hooks of {}, so that stopping a pod does not remove its member",
         names.join(", ")
     );
     let disarm =

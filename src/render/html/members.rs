@@ -5,6 +5,7 @@ use maud::{Markup, html};
 use crate::{
     member::Role,
     plan::Tally,
+    quantity::count,
     report::status::{ClusterStatus, MemberStatus},
 };
 
@@ -44,7 +45,7 @@ pub fn tally(Tally { voters, quorum, can_lose }: Tally) -> Markup {
         _ if index < spare => "spare",
         _ => "down",
     };
-    let words = format!("{voters} voters, quorum {quorum}, can lose {can_lose}");
+    let words = format!("{}, quorum {quorum}, can lose {can_lose}", count(voters, "voter"));
     row(
         voters,
         &words,
