@@ -308,6 +308,11 @@ impl Object {
         self.body.pointer("/metadata/resourceVersion").and_then(Value::as_str)
     }
 
+    /// The name of the first claim template of a StatefulSet.
+    pub fn claim_template(&self) -> Option<&str> {
+        self.body.pointer("/spec/volumeClaimTemplates/0/metadata/name")?.as_str()
+    }
+
     /// The desired number of pods of a StatefulSet; `None` if it is not set.
     pub fn replicas(&self) -> Option<usize> {
         self.body.pointer("/spec/replicas")?.as_u64()?.try_into().ok()

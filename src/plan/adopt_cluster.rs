@@ -120,7 +120,7 @@ pub fn lost_with_pods(
     roster: &Roster<'_>,
     set: &Object,
 ) -> Option<Blocked> {
-    if has_volumes(set) || matches!(observed.members, Members::Failed(_)) {
+    if set.claim_template().is_some() || matches!(observed.members, Members::Failed(_)) {
         return None;
     }
     let run = observed.live.journal.found().and_then(|journal| journal.unfinished());
@@ -137,17 +137,12 @@ pub fn lost_with_pods(
             "a member that still has its original pod can come back; one whose pod was deleted has lost its \
              data. If fewer than {} are left: (1) {snapshot}; (2) run `kubectl --namespace {} delete \
              statefulset {} --cascade=foreground`, which permanently deletes the data in the remaining \
-             pods; (3) apply with `--restore SNAPSHOT`",
+             pods; (3) apply with `--restore SNAPSHOT`, which needs a stack file with volumes",
             quorum(desired.stack.members.into()),
             desired.stack.namespace,
             set.key.name
         ),
     ))
-}
-
-/// Whether the members of this StatefulSet keep their data outside their pods.
-fn has_volumes(set: &Object) -> bool {
-    set.body.pointer("/spec/volumeClaimTemplates/0").is_some()
 }
 
 /// Another tool's StatefulSet was scaled down before it was replaced, and this tool cannot change it.
@@ -179,7 +174,7 @@ pub fn dropped(given: Given<'_>) -> Option<String> {
 /// Warns if only the stack file says where the data is.
 pub fn unchecked_folder(given: Given<'_>) -> Option<String> {
     let found = theirs(given.desired, &given.observed.live, &given.intended.adopt)?;
-    (has_volumes(found) && folder_of(found).is_none()).then(|| {
+    (found.claim_template().is_some() && folder_of(found).is_none()).then(|| {
         format!(
             "the StatefulSet does not show where its members keep their data. Check that the folder `{}` \
              on each volume contains `member`: `inherited.data_dir` cannot be corrected afterwards",
@@ -190,6 +185,5 @@ pub fn unchecked_folder(given: Given<'_>) -> Option<String> {
 
 /// The folder with the data on the volumes of this StatefulSet, if it shows that.
 fn folder_of(set: &Object) -> Option<String> {
-    let claim = set.body.pointer("/spec/volumeClaimTemplates/0/metadata/name")?.as_str()?;
-    data_folder(etcd_container(&set.body, "/spec/template/spec/containers")?, claim)
+    data_folder(etcd_container(&set.body, "/spec/template/spec/containers")?, set.claim_template()?)
 }

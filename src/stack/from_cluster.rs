@@ -121,7 +121,7 @@ fn draft(theirs: &Theirs, etcd: &Value, version: Version) -> Draft {
     draft.add("resources", resources(etcd));
     draft.add("ports", ports(etcd, theirs.peer_service.as_ref()));
     draft.add("service", service(theirs.client_service.as_ref()));
-    let has_volumes = body.pointer("/spec/volumeClaimTemplates/0").is_some();
+    let has_volumes = theirs.stateful_set.claim_template().is_some();
     for (name, rows) in tls::tables(etcd, pod, has_volumes, theirs.asks_for_certificates) {
         draft.add(name, rows);
     }
@@ -311,7 +311,7 @@ fn inherited(theirs: &Theirs, etcd: &Value) -> Vec<Row> {
     let client = client.unwrap_or_else(|| {
         if service == set.key.name { format!("{}-client", set.key.name) } else { set.key.name.clone() }
     });
-    let claim = text("/spec/volumeClaimTemplates/0/metadata/name");
+    let claim = set.claim_template();
     let folder = claim.and_then(|claim| data_folder(etcd, claim));
     let labels = theirs.selector.iter().map(|(name, value)| (name.clone(), value.clone().into()));
     let labels = Value::Object(labels.collect());

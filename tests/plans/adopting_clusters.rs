@@ -181,7 +181,7 @@ fn what_stands_in_the_way_is_named_and_nothing_is_planned() {
         ),
         (
             &|world| etcd(world)["volumeMounts"][0]["mountPath"] = json!("/data"),
-            "its data is in `/var/run/etcd/default.etcd`, which is not on its volume",
+            "its data is in `/var/run/etcd/default.etcd`, which is not on the volume of its first claim template",
         ),
         (
             &|world| {
@@ -437,6 +437,15 @@ fn members_show_which_clients_they_accept_wherever_that_is_set() {
     assert!(!with("", None).contains("client"), "{}", with("", None));
     assert!(with("[tls.client]\nmode = \"server\"\n", None).contains("clients will need no certificate"));
     assert!(with("", Some("CN=apps")).contains("accept client certificates from `CN=apps`"));
+}
+
+#[test]
+fn a_claim_template_takes_the_place_of_a_volume_with_its_name() {
+    let mut world = theirs();
+    let key = world.desired.names.stateful_set();
+    world.body(&key)["spec"]["template"]["spec"]["volumes"] =
+        json!([{ "name": "datadir", "persistentVolumeClaim": { "claimName": "datadir" } }]);
+    assert_eq!(reasons(&world.plan()), []);
 }
 
 #[test]

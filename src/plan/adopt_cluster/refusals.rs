@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use super::{folder_of, has_volumes, theirs};
+use super::{folder_of, theirs};
 use crate::{
     certificate::Side,
     desired::Desired,
@@ -94,7 +94,7 @@ fn around(namespace: &str, former: &Lookup<Former>) -> Vec<(String, String)> {
 fn other_names(desired: &Desired, found: &Object) -> Vec<(&'static str, String, String)> {
     let names = &desired.names;
     let text = |pointer: &str| found.body.pointer(pointer).and_then(Value::as_str);
-    let claim = text("/spec/volumeClaimTemplates/0/metadata/name");
+    let claim = found.claim_template();
     let etcd = etcd_container(&found.body, "/spec/template/spec/containers");
     let folder = folder_of(found);
     let service = text("/spec/serviceName").map(str::to_owned);
@@ -104,8 +104,12 @@ fn other_names(desired: &Desired, found: &Object) -> Vec<(&'static str, String, 
         ("inherited.data_dir", "the folder with its data", folder, names.data_folder().to_owned()),
     ];
     let outside = etcd.zip(claim).and_then(|(etcd, claim)| data_outside(etcd, claim)).map(|path| {
-        let help = "do not restart its pods: save a snapshot, and restore it into a new stack".to_owned();
-        ("inherited.claim", format!("its data is in `{path}`, which is not on its volume"), help)
+        let help = "save a snapshot before any pod restarts, and restore it into a new stack".to_owned();
+        (
+            "inherited.claim",
+            format!("its data is in `{path}`, which is not on the volume of its first claim template"),
+            help,
+        )
     });
     let is_hidden = claim.is_some() && all[2].2.is_none() && names.inherited.data_dir.is_none();
     let hidden = is_hidden.then(|| {
@@ -175,7 +179,7 @@ fn against_members(
             format!("its data is on claim `{claim}`, which does not come from a claim template"),
             "save a snapshot, and restore it into a new stack".to_owned(),
         ));
-    } else if !has_volumes(found) {
+    } else if found.claim_template().is_none() {
         why.extend(against_new_volumes(desired, &observed.live, roster, replicas));
     }
     if replicas != members {
@@ -241,13 +245,17 @@ fn against_members(
     why
 }
 
-/// A claim with the data that the pod template names, as one member alone may have.
+/// A claim with the data that the pod template names, as one member alone may have. A claim
+/// template with the same name would take its place.
 fn named_claim(set: &Object) -> Option<&str> {
     let spec = &set.body["spec"]["template"]["spec"];
     let etcd = etcd_container(spec, "/containers")?;
     let has_data =
         |volume: &&Value| volume["name"].as_str().is_some_and(|name| data_folder(etcd, name).is_some());
-    items(&spec["volumes"]).find(has_data)?["persistentVolumeClaim"]["claimName"].as_str()
+    let volume = items(&spec["volumes"]).find(has_data)?;
+    volume["persistentVolumeClaim"]["claimName"]
+        .as_str()
+        .filter(|_| volume["name"].as_str() != set.claim_template())
 }
 
 /// The peer port of the first member that etcd lists.
