@@ -111,8 +111,15 @@ fn in_command(command: &str, typed: &str) -> Option<&'static str> {
         ("destroy", "--dry-run") => Some("`plan FILE --destroy` shows what it would do"),
         ("release", "--dry-run") => Some("`plan FILE --release` shows what it would do"),
         ("backup", "--out" | "--output" | "-o") => Some("`--snapshot-dir` says where the snapshot is saved"),
-        ("status" | "history" | "backups" | "check" | "show", "-o") => instead("--output"),
-        (_, "--out" | "-o" | "--force" | "--yes" | "-y" | "--dry-run" | "--check" | "--prune") => None,
+        ("status" | "history" | "backups" | "check" | "show", "--output" | "-o") => instead("--output"),
+        ("init", "--values" | "-f") => {
+            Some("`init FILE --from VALUES --chart CHART` reads the values of a chart")
+        }
+        ("init", "-n") => Some("use `--namespace`"),
+        (
+            _,
+            "--output" | "--out" | "-o" | "--force" | "--yes" | "-y" | "--dry-run" | "--check" | "--prune",
+        ) => None,
         _ => instead(typed),
     }
 }

@@ -23,6 +23,7 @@ fn flags_of_other_tools_are_answered_with_advice() {
         (&["destroy", "good.toml", "--yes"], "tip: `--auto-approve`"),
         (&["backup", "good.toml", "-o", "a.db"], "`--snapshot-dir`"),
         (&["status", "good.toml", "-o", "json"], "use `--json`"),
+        (&["init", "new.toml", "--values", "a.yaml"], "--from VALUES --chart CHART"),
         (&["down", "good.toml"], "use `destroy FILE`"),
         (&["apply", "good.toml", "--destroy"], "`destroy FILE`"),
         (&["restart", "good.toml"], "apply orders.toml --restart"),
