@@ -22,12 +22,12 @@ pub const LIMITS_ON_ACCESS: [&str; 5] = [
     "peer-crl-file",
 ];
 
-/// Options whose values a plan reads from another tool's StatefulSet. None is secret. The value of
-/// any other variable is hidden before a plan sees it.
+/// Options whose values a plan reads from another tool's StatefulSet. None is secret.
 const READ_BY_PLANS: [&str; 5] =
     ["data-dir", "listen-client-urls", "peer-auto-tls", "quota-backend-bytes", "wal-dir"];
 
-/// The variables that set such an option, or from which the path of the data is put together.
+/// The variables that set such an option, or from which the path of the data is put together. The
+/// value of any other variable is hidden before a plan sees it.
 pub fn read_by_plans(container: &Value) -> BTreeSet<String> {
     let path = data_path(container).unwrap_or_default();
     let variables = container["env"].as_array().into_iter().flatten();
