@@ -20,10 +20,20 @@ impl Client {
         self.users_and_roles(self.ask(READ_DEADLINE, proto::AuthStatusRequest {}, call).await?.enabled).await
     }
 
-    /// The same for a cluster with older members. They accept a password only if auth is enabled, and
-    /// then refuse to list roles without one.
+    /// The same for a cluster with older members. They only look at a login if auth is enabled.
     pub async fn auth_before_3_5(&self) -> Result<Auth, Error> {
-        self.users_and_roles(self.token().await?.is_some()).await
+        let enabled = self.token().await?.is_some() || self.checks_logins().await?;
+        self.users_and_roles(enabled).await
+    }
+
+    /// Tries to log in as nobody, because a client with a certificate has no password to try.
+    async fn checks_logins(&self) -> Result<bool, Error> {
+        let call = async |channel, request| AuthClient::new(channel).authenticate(request).await;
+        match self.ask(READ_DEADLINE, proto::AuthenticateRequest::default(), call).await {
+            Err(error) if error.to_string().contains("authentication is not enabled") => Ok(false),
+            Ok(_) | Err(Error::Refused(_)) => Ok(true),
+            Err(error) => Err(error),
+        }
     }
 
     async fn users_and_roles(&self, enabled: bool) -> Result<Auth, Error> {

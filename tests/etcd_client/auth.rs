@@ -52,6 +52,7 @@ async fn each_change_can_be_made_twice_and_is_read_again() {
     let etcd = world.found();
     let client = world.client(&etcd);
     assert_eq!(eventually(async || client.auth().await).await, Auth::default());
+    assert_eq!(client.auth_before_3_5().await, Ok(Auth::default()));
 
     let (orders, one) = (Keys::prefix("orders/"), Keys::one("orders/"));
     let reads = || Change::AddRole { role: "reads".to_owned() };
@@ -140,6 +141,7 @@ async fn once_auth_is_enabled_the_certificate_says_who_a_client_is() {
     .await;
     let there = operator.auth().await.expect("the common name of the certificate is root");
     assert!(there.enabled && there.roles[ROOT].is_empty(), "{there:?}");
+    assert_eq!(operator.auth_before_3_5().await.as_ref(), Ok(&there));
     assert_eq!(operator.members(true).await.unwrap().voters(), 1);
     operator.put("payments/1", "refunded").await.expect("root may do everything");
 
