@@ -51,7 +51,9 @@ pub enum Error {
     #[error("the drill did not finish, because `{0}` was deleted")]
     Deleted(ObjectKey),
     /// Its pod needs a Secret that does not exist.
-    #[error("the drill cannot start: {0}; run `apply`, or create it yourself if `[tls.existing]` names it")]
+    #[error(
+        "the drill cannot start: {0}; run `apply`, or create it yourself if `[tls.existing]` names it. Before an adoption, use `backup --no-drill`"
+    )]
     NoSecret(String),
     /// It took too long.
     #[error("the drill timed out after {} s: {last}; `--step-timeout` allows more time", .time.as_secs())]

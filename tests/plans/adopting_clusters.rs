@@ -134,7 +134,7 @@ fn what_stands_in_the_way_is_named_and_nothing_is_planned() {
     let is_enabled = auth(Lookup::Found(Auth { enabled: true, ..Auth::default() }));
     // etcd before 3.5 refuses to say.
     let is_refused = auth(Lookup::Failed("user name is empty".to_owned()));
-    let table: [(Change<'_>, &str); 20] = [
+    let table: [(Change<'_>, &str); 21] = [
         (&is_enabled, "its members check passwords, and this tool has none"),
         (&is_refused, "its members check passwords, and this tool has none"),
         (
@@ -191,6 +191,15 @@ fn what_stands_in_the_way_is_named_and_nothing_is_planned() {
                     json!([{ "name": "datadir", "persistentVolumeClaim": { "claimName": "old" } }]);
             },
             "its data is on claim `old`, which does not come from a claim template",
+        ),
+        (
+            &|world| {
+                world.body(&set)["spec"]["volumeClaimTemplates"] = json!([]);
+                etcd(world)["args"] = json!(["--peer-auto-tls"]);
+                world.pods().iter_mut().for_each(|pod| pod.plain.clear());
+            },
+            "its members have no volumes, and a new member could not join them, because they use \
+             self-signed peer certificates",
         ),
         (&|world| world.reading().linearizable = false, "its members have no quorum"),
         (

@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use super::{folder_of, theirs};
+use super::{folder_of, is_self_signed, theirs};
 use crate::{
     certificate::Side,
     desired::Desired,
@@ -15,6 +15,8 @@ use crate::{
     roster::{Known, Roster},
     version::Version,
 };
+
+const INTO_A_NEW_STACK: &str = "save a snapshot with `backup FILE --no-drill`, and restore it into a new stack with `--restore SNAPSHOT`";
 
 /// Why a cluster cannot be adopted now; `None` if no one asks for that.
 pub fn refused(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Vec<Blocked>> {
@@ -172,12 +174,17 @@ fn against_members(
         };
         return vec![(why, help)];
     };
+    if found.claim_template().is_none() && is_self_signed(found, &observed.live) {
+        let why = "its members have no volumes, and a new member could not join them, because they use \
+                   self-signed peer certificates";
+        return vec![(why.to_owned(), INTO_A_NEW_STACK.to_owned())];
+    }
     let mut why = Vec::new();
     let (replicas, members) = (found.replicas().unwrap_or(1), usize::from(desired.stack.members));
     if let Some(claim) = named_claim(found) {
         why.push((
             format!("its data is on claim `{claim}`, which does not come from a claim template"),
-            "save a snapshot, and restore it into a new stack".to_owned(),
+            INTO_A_NEW_STACK.to_owned(),
         ));
     } else if found.claim_template().is_none() {
         why.extend(against_new_volumes(desired, &observed.live, roster, replicas));
