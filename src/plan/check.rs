@@ -261,7 +261,7 @@ fn room_for(given: Given<'_>, ordinal: usize, replicas: usize) -> (Check, Option
         );
         return (check("nodes", Outcome::Unchecked, detail), None);
     }
-    let help = "first bring a node back, add one, relax `[placement]`, or lower `members` by two if at least 3 remain: the old member cannot come back once it is removed";
+    let help = "the old member cannot come back once it is removed, so first bring a node back, add one, relax `[placement]`, or lower `members` by 2 (to no fewer than 3)";
     no_node(&member, &reasons, help)
 }
 

@@ -80,7 +80,7 @@ fn unfinished(plan: &Plan, run: &Run, begun: Ending) -> Blocked {
             plan.stack, run.who, run.steps.done, run.steps.all
         ),
         format!(
-            "`etcdctl-stack {command}` resumes it; `--abandon` gives it up and makes a new plan from the \
+            "`etcdctl-stack {command}` resumes it; `--abandon` drops it and makes a new plan from the \
              current state"
         ),
     )

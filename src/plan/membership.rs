@@ -107,9 +107,9 @@ pub fn membership(
     let voters = BeforeAfter { before, after: moves.last().map_or(before, |last| last.after.voters()) };
     if voters.after < voters.before && (1..3).contains(&voters.after) {
         let copy = if voters.after == 1 { ", and one member has the only copy of the data" } else { "" };
-        found
-            .warnings
-            .push(format!("afterwards the cluster tolerates no failure: every restart is an outage{copy}"));
+        found.warnings.push(format!(
+            "afterwards the cluster tolerates no failures: every restart means downtime{copy}"
+        ));
     }
     Moves { moves, voters, can_lose, complete }
 }

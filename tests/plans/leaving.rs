@@ -410,7 +410,10 @@ fn an_approval_holds_for_the_members_that_it_named_and_for_no_other() {
 #[test]
 fn a_reviewer_hears_that_no_failure_will_be_tolerated() {
     let warnings = World::wanting("[cluster]\nmembers = 1\n").plan().warnings.concat();
-    assert!(warnings.contains("every restart is an outage, and one member has the only copy"), "{warnings}");
+    assert!(
+        warnings.contains("every restart means downtime, and one member has the only copy"),
+        "{warnings}"
+    );
 }
 
 #[test]

@@ -333,7 +333,7 @@ fn leaving_anyway(desired: &Desired, state: &State) -> Vec<Blocked> {
                 desired.names.member(*ordinal),
                 state.wanted
             ),
-            "leave out `--replace`; if it comes from an interrupted apply, give that up with `--abandon`",
+            "leave out `--replace`; if it comes from an interrupted apply, drop it with `--abandon`",
         )
     };
     state.replace.iter().filter(leaves).map(blocked).collect()
@@ -414,7 +414,7 @@ pub fn no_quorum(roster: &Roster<'_>, reading: &EtcdReading) -> Blocked {
     }
     let voters = answer.len() + silent.len();
     let help = format!(
-        "bring members back with their volumes: once {} of them answer, the cluster recovers by itself. \
+        "bring members back with their volumes: once {} members answer in total, the cluster recovers by itself. \
          Until then, do not delete any claim, and do not restart {}, which would stop answering: save its \
          data with {}",
         quorum(voters),
