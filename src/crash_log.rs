@@ -33,7 +33,7 @@ const REMOVED: Option<Loss> = Some(Loss::RemovedFromCluster);
 
 const NO_DATABASE: &str = "the database is missing from its volume, or older than its write-ahead log";
 const NOT_LISTED: &str = "the bootstrap list does not match the member list";
-const V2_KEYS: &str = "it has keys from the old v2 API, which keep etcd 3.6 from starting: set `cluster.version` back to its 3.5 release, apply, and delete the v2 keys";
+const V2_KEYS: &str = "it has data from the old v2 API, which keeps etcd 3.6 from starting: set `cluster.version` back to its 3.5 release, apply, and see docs/migrating.md";
 const BAD_FLAGS: &str = "etcd rejected its flags: check `[etcd]`";
 
 const ROWS: &[Row] = &[
@@ -74,6 +74,8 @@ const ROWS: &[Row] = &[
     // Both sides log this, so it does not say whose volume is wrong.
     ("cluster ID mismatch", "it and a peer belong to different clusters", None),
     ("detected disallowed v2 WAL", V2_KEYS, None),
+    // A stack frame, in case the message before it is cut off.
+    ("etcdserver.v2ToV3Request(", V2_KEYS, None),
     ("detected disallowed custom content in v2store", V2_KEYS, None),
     (
         "unmarshal should never fail",
