@@ -209,13 +209,15 @@ fn text(version: Version) -> String {
     format!("{}.{}", version.major, version.minor)
 }
 
-/// Clusters of other tools may be that old.
+/// What the data of an adopted cluster may have from before 3.5.
 fn keys_of_v2(given: Given<'_>) -> Option<String> {
     let names = &given.desired.names;
     (!names.inherited.is_nothing()).then(|| {
         format!(
-            "etcd 3.6 does not start if clients ever wrote keys with the old v2 API. To see whether there are any: \
-             `kubectl exec -n {} {} -- etcdutl check v2store --data-dir={DATA_MOUNT}/{}`",
+            "etcd 3.6 does not start with data from the old v2 API. To see whether there is any: \
+             `kubectl exec -n {} {} -- etcdutl check v2store --data-dir={DATA_MOUNT}/{}`. If a member joined on 3.4 or older \
+             and no key was written until 3.5, etcd 3.6 may also reject that member: see \"Before etcd 3.6\" in \
+             docs/migrating.md",
             names.namespace,
             names.member(0),
             names.data_folder()
