@@ -12,7 +12,7 @@ use clap::{
 /// Puts advice into the error where there is any, instead of flags that are merely
 /// spelled alike.
 pub fn advise(error: &mut Error) {
-    // Otherwise the flag is right here, and only its value or its company is wrong.
+    // Any other error is about a flag that this command does accept.
     if !matches!(error.kind(), ErrorKind::UnknownArgument | ErrorKind::InvalidSubcommand) {
         return;
     }
