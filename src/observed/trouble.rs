@@ -33,6 +33,13 @@ impl Trouble {
         if self.is_of_memory() {
             return Some("it needs more memory than `resources.limits` allows");
         }
+        // Kubernetes keeps no last words of a process that reports success.
+        if self.reason == "CrashLoopBackOff" && self.exit_code == Some(0) && self.last_words.is_none() {
+            return Some(
+                "either the other members reject it as removed, or a probe stops it: `kubectl logs --previous` \
+                 shows which",
+            );
+        }
         crash_log::meaning(self.last_words.as_deref()?)
     }
 
@@ -121,5 +128,13 @@ mod tests {
         assert_eq!(killed.in_words(), "exit code 137: it needs more memory than `resources.limits` allows");
         let silent = Trouble { exit_code: Some(137), ..trouble("Error", "exit code 137") };
         assert_eq!(silent.in_words(), "Error, exit code 137");
+    }
+
+    #[test]
+    fn a_process_that_keeps_ending_without_an_error_is_explained_too() {
+        let ended = |reason: &str| Trouble { exit_code: Some(0), ..trouble(reason, "") };
+        assert!(ended("CrashLoopBackOff").in_words().contains("reject it as removed"));
+        // Every pod that is deleted ends like this.
+        assert_eq!(ended("Completed").meaning(), None);
     }
 }
