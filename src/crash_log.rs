@@ -33,7 +33,7 @@ const REMOVED: Option<Loss> = Some(Loss::RemovedFromCluster);
 
 const NO_DATABASE: &str = "the database is missing from its volume, or older than its write-ahead log";
 const NOT_LISTED: &str = "the bootstrap list does not match the member list";
-const V2_KEYS: &str = "it has data from the old v2 API, which keeps etcd 3.6 from starting: set `cluster.version` back to its 3.5 release, apply, and see docs/migrating.md";
+const V2_KEYS: &str = "it has data from the old v2 API, which keeps etcd 3.6 from starting: set `cluster.version` back to its 3.5 release, apply, and see \"Before etcd 3.6\" in docs/migrating.md";
 const BAD_FLAGS: &str = "etcd rejected its flags: check `[etcd]`";
 
 const ROWS: &[Row] = &[

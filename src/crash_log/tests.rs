@@ -88,6 +88,7 @@ fn truncated_logs_still_prove_what_happened_to_a_volume() {
         (words!("nobody-answers-3.7.3"), None),
         (words!("denied-3.6.16"), None),
         (words!("port-taken-3.6.16"), None),
+        (words!("v2-data-3.6.16"), None),
     ] {
         assert_eq!(loss(words), wanted, "{}", said(words));
         assert!(meaning(words).is_some(), "{}", said(words));
