@@ -47,6 +47,7 @@ mod health;
 mod leadership;
 mod live;
 mod maintain;
+mod marked_removed;
 mod record_bootstrap;
 mod record_objects;
 mod record_run;

@@ -26,7 +26,7 @@ use tokio::{
 use crate::{
     canonical::hex,
     etcd::{self, Client},
-    member::Status,
+    member::{Id, Status},
 };
 
 /// How much is written at a time. etcd sends pieces of 32 KiB, and every write is
@@ -167,6 +167,20 @@ pub async fn save(
     Ok(Saved { path, bytes, sha256, revision })
 }
 
+/// Which of these members this member's database marks as removed. The database is in the folder
+/// only while it is read.
+///
+/// # Errors
+///
+/// If it does not arrive whole, or there is no room for it.
+pub async fn marked_removed(member: &Client, folder: &Path, among: &[Id]) -> Result<Vec<Id>, Error> {
+    let in_folder = |reason| Error::Folder { folder: folder.to_owned(), reason };
+    let path = path::absolute(folder).map_err(in_folder)?.join("check");
+    let file = open(&path).map_err(in_folder)?;
+    write(&file, member.snapshot(), &path).await?;
+    Ok(contents::marked_removed(file.path(), among))
+}
+
 /// Saves a snapshot that comes from elsewhere, if it is complete and undamaged. Another file with
 /// that name stays as it is.
 ///
@@ -248,6 +262,16 @@ fn open(path: &Path) -> io::Result<NamedTempFile> {
 /// dropping the future.
 async fn fill<P: AsRef<[u8]>, E: Into<Error>>(
     partial: NamedTempFile,
+    snapshot: impl Stream<Item = Result<P, E>> + Unpin,
+    path: &Path,
+) -> Result<Verified, Error> {
+    let verified = write(&partial, snapshot, path).await?;
+    keep(partial, path)?;
+    Ok(verified)
+}
+
+async fn write<P: AsRef<[u8]>, E: Into<Error>>(
+    partial: &NamedTempFile,
     mut snapshot: impl Stream<Item = Result<P, E>> + Unpin,
     path: &Path,
 ) -> Result<Verified, Error> {
@@ -262,7 +286,6 @@ async fn fill<P: AsRef<[u8]>, E: Into<Error>>(
     let verified = hash.verified()?;
     writer.flush().await.map_err(in_folder)?;
     writer.get_ref().sync_all().await.map_err(in_folder)?;
-    keep(partial, path)?;
     Ok(verified)
 }
 

@@ -155,11 +155,11 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Repeats a write until its outcome is known, reading the live state each time.
-    pub(super) async fn repeated(
+    pub(super) async fn repeated<T>(
         &mut self,
         pause: Duration,
-        write: impl AsyncFn(&mut Self) -> Result<Result<(), Failure>, Halt>,
-    ) -> Result<(), Halt> {
+        write: impl AsyncFn(&mut Self) -> Result<Result<T, Failure>, Halt>,
+    ) -> Result<T, Halt> {
         let mut attempt = 0;
         loop {
             match write(self).await? {

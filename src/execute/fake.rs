@@ -43,6 +43,8 @@ pub struct State {
     pub alarms: Vec<Alarm>,
     /// The data hashes of members whose data differs from the rest.
     pub hashes: BTreeMap<usize, DataHash>,
+    /// The IDs that a member's database marks as removed.
+    pub marks: BTreeMap<usize, Vec<Id>>,
     /// Members that answer this tool but are cut off from the others.
     pub apart: BTreeSet<usize>,
     /// Whether auth is enabled, and members do not know who asks.
@@ -447,6 +449,11 @@ impl World for Fake {
         let mut state = self.state();
         state.log.push(format!("snapshot of {}", self.names.member(via)));
         Ok(Snapshot { path: format!("{via}.db"), revision: 7, sha256: "5a".into(), saved_at: state.now })
+    }
+
+    async fn marked_removed(&self, via: usize, among: &[Id]) -> Result<Vec<Id>, Failure> {
+        let marks = self.state().marks.get(&via).cloned().unwrap_or_default();
+        Ok(marks.into_iter().filter(|id| among.contains(id)).collect())
     }
 
     async fn send_snapshot(&self, _pod: &ObjectKey, _file: &SnapshotFile) -> Result<(), Failure> {

@@ -38,6 +38,7 @@ impl<W: World> Run<'_, W> {
             Guard::ClaimIsNot { ordinal, uid } => self.claim_is_not(*ordinal, uid).await,
             Guard::ClaimsStay { ordinals } => self.claims_stay(ordinals).await,
             Guard::SameData => self.same_data().await,
+            Guard::NobodyMarkedRemoved => self.nobody_marked_removed().await,
             Guard::NothingOfOthers => self.nothing_of_others().await,
             Guard::SetByNobodyElse { key } => self.set_by_nobody_else(key).await,
             Guard::SetByThese { key, these } => self.set_by_these(key, these).await,

@@ -17,7 +17,7 @@ use crate::{
     desired::{Names, RECEIVER},
     etcd::{self, Change},
     kubernetes::{self, Expect, Lock, Reader, Version, Writer},
-    member::{Alarm, DataHash, Membership, Status},
+    member::{Alarm, DataHash, Id, Membership, Status},
     object::{Kind, Object, ObjectKey},
     observed::{self, Claim, Conflict, Journal, Lookup, Neighbours, Node, Pod, journal::Snapshot},
     pki::{self, Signer},
@@ -132,6 +132,12 @@ impl LiveWorld {
             done = work => done,
             failure = hold => Err(failure),
         }
+    }
+
+    fn snapshot_folder(&self) -> Result<&Path, Failure> {
+        self.snapshots.as_deref().ok_or_else(|| {
+            Failure::Refused("no snapshot folder is set: choose one with --snapshot-dir".to_owned())
+        })
     }
 }
 
@@ -361,9 +367,7 @@ impl World for LiveWorld {
     }
 
     async fn snapshot(&self, via: usize, confirmed: Confirmed) -> Result<Snapshot, Failure> {
-        let folder = self.snapshots.as_deref().ok_or_else(|| {
-            Failure::Refused("no snapshot folder is set: choose one with --snapshot-dir".to_owned())
-        })?;
+        let folder = self.snapshot_folder()?;
         let place = Place { folder, namespace: &self.names.namespace, stack: &self.names.stack };
         let now = self.now();
         self.while_held(async {
@@ -373,6 +377,18 @@ impl World for LiveWorld {
             }
             let snapshot::Saved { path, revision, sha256, bytes: _ } = saved?;
             Ok(Snapshot { path: path.display().to_string(), revision, sha256, saved_at: now })
+        })
+        .await
+    }
+
+    async fn marked_removed(&self, via: usize, among: &[Id]) -> Result<Vec<Id>, Failure> {
+        let folder = self.snapshot_folder()?;
+        self.while_held(async {
+            let marked = snapshot::marked_removed(&self.client(via).await?, folder, among).await;
+            if let Err(snapshot::Error::Member(error)) = &marked {
+                self.forget(via, error).await;
+            }
+            Ok(marked?)
         })
         .await
     }

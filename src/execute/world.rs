@@ -10,7 +10,7 @@ use crate::{
     access::{self, SecretVersion},
     certificate::{Handshake, Request, Side, Writes},
     etcd::Change,
-    member::{Alarm, DataHash, Membership, Status},
+    member::{Alarm, DataHash, Id, Membership, Status},
     object::{Object, ObjectKey},
     observed::{Claim, Conflict, Event, Journal, Lookup, Neighbours, Node, Pod, journal::Snapshot},
     plan::SnapshotFile,
@@ -126,6 +126,8 @@ pub trait World {
     async fn send_snapshot(&self, pod: &ObjectKey, file: &SnapshotFile) -> Result<(), Failure>;
     /// Saves a snapshot of one voter's database, and verifies it.
     async fn snapshot(&self, via: usize, confirmed: Confirmed) -> Result<Snapshot, Failure>;
+    /// Which of these members one voter's database marks as removed.
+    async fn marked_removed(&self, via: usize, among: &[Id]) -> Result<Vec<Id>, Failure>;
 
     /// The journal; an empty one before the first run.
     async fn journal(&self) -> Result<Journal, Failure>;

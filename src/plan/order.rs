@@ -58,14 +58,15 @@ pub fn steps(inputs: &Inputs<'_>, access: &Changes, around: Around, moves: &[Mov
     steps.extend(certificates(inputs));
     steps.extend(upgrade.first.iter().cloned());
     steps.extend(peer_urls.first);
-    steps.extend(objects(inputs, moves).map(|step| upgrade.with_template(step)));
-    steps.extend(upgrade.second);
+    steps.extend(objects(inputs, moves));
+    steps.extend(upgrade.second.clone());
     steps.extend(recreating::peer_service(inputs));
     steps.extend(membership(inputs, &access.gives, moves));
     steps.extend(peer_urls.last);
-    steps.extend(upgrade.last);
+    steps.extend(upgrade.last.clone());
     steps.extend(access.takes.iter().cloned());
     steps.extend(pruning::prune(inputs));
+    upgrade.prepare(&mut steps, &inputs.desired.names.stateful_set());
     expect_what_earlier_steps_made(&mut steps);
     steps
 }

@@ -1,7 +1,7 @@
 //! Takes a running cluster to the next minor version of etcd, or back to the one before.
 //!
 //! ```text
-//! up     save a snapshot · save what is in the logs, template · restarts · wait for the new format
+//! up     save a snapshot · prepare the data, template · restarts · wait for the new format
 //! down   save a snapshot · change the format · template · restarts · wait for etcd to finish
 //! ```
 //!
@@ -19,7 +19,7 @@ use super::{
 };
 use crate::{
     member::Status,
-    object::DATA_MOUNT,
+    object::{DATA_MOUNT, ObjectKey},
     version::{Version, minor_of},
 };
 
@@ -28,12 +28,21 @@ use crate::{
 pub struct Upgrade {
     /// Before the template is applied.
     pub first: Vec<Step>,
-    /// Whether members save what is in their logs right before that.
-    flushes_logs: bool,
+    /// In the step that applies the template.
+    preparation: Option<Preparation>,
     /// Right after the template is applied.
     pub second: Option<Step>,
     /// After the last restart.
     pub last: Option<Step>,
+}
+
+/// What older versions leave in the data, and the next one cannot run with.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Preparation {
+    /// When it replays a log from 3.4, etcd 3.5 can mark current members as removed. 3.6 rejects them.
+    CheckMarks,
+    /// etcd 3.5 leaves entries in the logs that 3.6 reads, and 3.7 crashes on.
+    FlushLogs,
 }
 
 /// The oldest patch releases from which etcd can be upgraded to the next minor version.
@@ -81,6 +90,9 @@ pub fn upgrade(given: Given<'_>, saved: bool, moves: &[Moved], found: &mut Compa
     if !now.oldest.supported() {
         // These versions change the format of their data by themselves, and never back.
         let first = (begins && !saved).then(Step::snapshot);
+        if begins && wanted.minor == 5 {
+            found.warnings.push(WRITE_A_KEY.to_owned());
+        }
         return Upgrade { first: first.into_iter().collect(), ..Upgrade::default() };
     }
     let is_new = now.minors == BTreeSet::from([wanted.minor]);
@@ -96,15 +108,21 @@ pub fn upgrade(given: Given<'_>, saved: bool, moves: &[Moved], found: &mut Compa
         return Upgrade::default();
     }
     let is_up = now.minors.iter().all(|minor| *minor <= wanted.minor);
-    if begins && wanted.minor == 6 && is_up {
-        found.warnings.extend(keys_of_v2(given));
+    let is_adopted = !given.desired.names.inherited.is_nothing();
+    let preparation = match wanted.minor {
+        _ if !begins || !is_up => None,
+        6 if is_adopted => Some(Preparation::CheckMarks),
+        7 => Some(Preparation::FlushLogs),
+        _ => None,
+    };
+    if preparation == Some(Preparation::CheckMarks) {
+        found.warnings.push(keys_of_v2(given));
     }
     let mut first = Vec::new();
     if begins && !saved {
         first.push(Step::snapshot());
     }
-    // etcd 3.5 leaves entries in the logs that 3.6 reads, and 3.7 crashes on.
-    let flushes_logs = begins && is_up && wanted.minor == 7;
+    let flushes_logs = preparation == Some(Preparation::FlushLogs);
     // Until the template has changed, only the downgrade tells a later run that this is no upgrade.
     let second = now.turns_back(wanted).then(stay);
     match is_up {
@@ -122,23 +140,30 @@ pub fn upgrade(given: Given<'_>, saved: bool, moves: &[Moved], found: &mut Compa
     let is_settled = is_new && now.downgrade.is_none() && now.has_format_of(wanted);
     let ends = moves.last().is_none_or(|last| last.after.quorum && last.after.outdated.is_empty());
     let last = (ends && !is_settled).then(|| settle(wanted, is_up));
-    Upgrade { first, flushes_logs, second, last }
+    Upgrade { first, preparation, second, last }
 }
 
 impl Upgrade {
-    /// The step that applies the template. What it needs is in the same step, because nothing
-    /// else would tell a later run that it was done.
-    pub fn with_template(&self, step: Step) -> Step {
-        if !self.flushes_logs {
-            return step;
-        }
-        let title = format!(
-            "switch the data format to 3.5 and back, which clears log entries that 3.7 cannot read, then {}",
-            step.title
-        );
-        let actions = [Action::FlushLogs].into_iter().chain(step.actions).collect();
-        let before = [Guard::VotersHealthy].into_iter().chain(step.before).collect();
-        Step { title, actions, before, ..step }
+    /// Adds the preparation to the first step that applies the StatefulSet while members run. It is
+    /// in the same step, because nothing else would tell a later run that it was done.
+    pub fn prepare(&self, steps: &mut [Step], set: &ObjectKey) {
+        let applies = |one: &Action| matches!(one, Action::Apply { object, .. } if object.key == *set);
+        let stops = |one: &Action| matches!(one, Action::StopMembers { .. });
+        let mut running = steps.iter_mut().take_while(|step| !step.actions.iter().any(stops));
+        let Some(step) = running.find(|step| step.actions.iter().any(applies)) else { return };
+        let first = match self.preparation {
+            None => return,
+            Some(Preparation::CheckMarks) => {
+                step.before.insert(0, Guard::NobodyMarkedRemoved);
+                "check that no member is wrongly marked as removed, which 3.6 would reject"
+            }
+            Some(Preparation::FlushLogs) => {
+                step.before.insert(0, Guard::VotersHealthy);
+                step.actions.insert(0, Action::FlushLogs);
+                "switch the data format to 3.5 and back, which clears log entries that 3.7 cannot read"
+            }
+        };
+        step.title = format!("{first}, then {}", step.title);
     }
 }
 
@@ -209,20 +234,22 @@ fn text(version: Version) -> String {
     format!("{}.{}", version.major, version.minor)
 }
 
+/// Before 3.5, only a write to a key records how much of the log is already in the database.
+const WRITE_A_KEY: &str = "if no key has been written since the last member joined, write any key first. \
+                           Otherwise, etcd 3.5 can mark that member as removed, and you have to replace it \
+                           before an upgrade to 3.6";
+
 /// What the data of an adopted cluster may have from before 3.5.
-fn keys_of_v2(given: Given<'_>) -> Option<String> {
+fn keys_of_v2(given: Given<'_>) -> String {
     let names = &given.desired.names;
-    (!names.inherited.is_nothing()).then(|| {
-        format!(
-            "etcd 3.6 does not start with data from the old v2 API. To see whether there is any: \
-             `kubectl exec -n {} {} -- etcdutl check v2store --data-dir={DATA_MOUNT}/{}`. If a member joined on 3.4 or older \
-             and no key was written until 3.5, etcd 3.6 may also reject that member: see \"Before etcd 3.6\" in \
-             docs/migrating.md",
-            names.namespace,
-            names.member(0),
-            names.data_folder()
-        )
-    })
+    format!(
+        "etcd 3.6 does not start with data from the old v2 API. To see whether there is any: \
+         `kubectl exec -n {} {} -- etcdutl check v2store --data-dir={DATA_MOUNT}/{}`. If so, see \
+         \"Before etcd 3.6\" in docs/migrating.md",
+        names.namespace,
+        names.member(0),
+        names.data_folder()
+    )
 }
 
 /// etcd 3.5 accepts the request to downgrade, and then no member starts again.

@@ -5,7 +5,10 @@
 
 use std::{fs::File, os::unix::fs::FileExt as _, path::Path};
 
-use crate::{member::Contents, version::Version};
+use crate::{
+    member::{Contents, Id},
+    version::Version,
+};
 
 /// The bytes at the start of a page, and of each entry of its index.
 const HEADER: u64 = 16;
@@ -26,6 +29,12 @@ pub fn contents(path: &Path) -> Contents {
         format: version.and_then(|version| version.parse::<Version>().ok()).map(|one| one.minor),
         has_auth: database.get("auth", "authEnabled").is_some_and(|value| value == [1]),
     }
+}
+
+/// Which of these members it marks as removed.
+pub fn marked_removed(path: &Path, among: &[Id]) -> Vec<Id> {
+    let Some(database) = Database::open(path) else { return Vec::new() };
+    among.iter().copied().filter(|id| database.get("members_removed", &id.to_string()).is_some()).collect()
 }
 
 struct Database {

@@ -92,6 +92,9 @@ pub enum Guard {
     },
     /// All voters hold the same data, so a snapshot of one is a snapshot of all.
     SameData,
+    /// No voter's database marks a listed member as removed. etcd 3.5 ignores such a mark, but
+    /// 3.6 rejects the member.
+    NobodyMarkedRemoved,
     /// The namespace contains nothing that does not belong to this stack.
     NothingOfOthers,
     /// The object has no foreign fields, or is gone.

@@ -7,7 +7,7 @@ use etcdctl_stack::{
     certificate::{Handshake, Request, Side, Writes},
     etcd::Change,
     execute::{Failure, World},
-    member::{Alarm, DataHash, Membership, Status},
+    member::{Alarm, DataHash, Id, Membership, Status},
     object::{Kind, Object, ObjectKey},
     observed::{
         self, Conflict, Event, Journal, Lookup, Neighbours, Node, Pod, SecretFacts, journal::Snapshot,
@@ -296,6 +296,11 @@ impl World for Simulator {
             Ok(Snapshot { path, revision, sha256: "5a".into(), saved_at: state.now })
         })
         .await
+    }
+
+    /// No simulated member has run etcd 3.4.
+    async fn marked_removed(&self, via: usize, _: &[Id]) -> Result<Vec<Id>, Failure> {
+        self.read().served_by(via).map(|_| Vec::new())
     }
 
     async fn journal(&self) -> Result<Journal, Failure> {

@@ -473,3 +473,22 @@ fn a_service_with_another_port_is_not_renumbered() {
     world.store(service);
     assert!(reasons(&world.plan())[0].1.contains("would move to port 2379"));
 }
+
+#[test]
+fn an_upgrade_is_prepared_in_an_adoption_too() {
+    for (runs, wanted, first) in [
+        ("3.5.35", "3.6.16", "check that no member is wrongly marked as removed"),
+        ("3.6.16", "3.7.3", "switch the data format to 3.5 and back"),
+    ] {
+        let mut world = theirs();
+        etcd(&mut world)["image"] = json!(format!("k8s.gcr.io/etcd-amd64:{runs}"));
+        for member in ["orders-0", "orders-1", "orders-2"] {
+            crate::upgrading::run(&mut world, member, runs);
+        }
+        world.desired = settle(&stack(&INHERITED.replace("3.5.35", wanted)), &world.live);
+        let plan = world.plan();
+        assert_eq!(reasons(&plan), []);
+        let replaces = titles(&plan).into_iter().find(|title| title.contains("replace StatefulSet/"));
+        assert!(replaces.is_some_and(|title| title.starts_with(first)), "{:?}", titles(&plan));
+    }
+}

@@ -1,6 +1,6 @@
 //! Another minor version of etcd: what comes before and after the restarts, and what stops it.
 
-use etcdctl_stack::plan::settle;
+use etcdctl_stack::plan::{Guard, settle};
 
 use crate::{
     adopting_clusters::INHERITED,
@@ -17,7 +17,7 @@ fn world(runs: &str, wanted: &str) -> World {
     world
 }
 
-fn run(world: &mut World, member: &str, version: &str) {
+pub fn run(world: &mut World, member: &str, version: &str) {
     let status = world.status(member);
     version.clone_into(&mut status.version);
     let minor = &version[..3];
@@ -211,6 +211,19 @@ fn a_snapshot_is_saved_before_an_upgrade_that_has_no_way_back() {
     let plan = adopted("3.4.35", "3.5.35").plan();
     assert_eq!(reasons(&plan), []);
     assert_eq!(titles(&plan), [&[SAVE, APPLY], &RESTARTS[..]].concat());
+}
+
+#[test]
+fn members_that_may_be_marked_as_removed_are_checked_before_3_6() {
+    let is_checked = |world: World| {
+        let plan = world.plan();
+        plan.steps.iter().any(|step| step.before.contains(&Guard::NobodyMarkedRemoved))
+    };
+    assert!(is_checked(adopted("3.5.35", "3.6.16")));
+    assert!(!is_checked(adopted("3.6.16", "3.5.35")));
+    assert!(!is_checked(world("3.5.35", "3.6.16")));
+    let warnings = adopted("3.4.35", "3.5.35").plan().warnings;
+    assert!(warnings.iter().any(|one| one.contains("write any key first")), "{warnings:?}");
 }
 
 #[test]

@@ -292,10 +292,10 @@ fn members_that_join_anew_at_each_start_keep_their_certificates_and_get_volumes(
     says(&place.tool("plan", &[]).expect(0), &["No changes"]);
 }
 
-/// etcd is upgraded by one minor version at a time.
+/// etcd is upgraded by one minor version at a time, past the two traps in docs/migrating.md.
 #[test]
 #[ignore = "needs a real Kubernetes: make test"]
-fn a_cluster_with_etcd_3_3_comes_to_3_5_in_two_steps() {
+fn a_cluster_with_etcd_3_3_comes_to_3_6_in_three_steps() {
     let place = made_by("kubernetes-etcd-cluster-with-3.3", "etcd");
     described(&place);
     let text = fs::read_to_string(&place.file).expect("a stack file");
@@ -304,12 +304,28 @@ fn a_cluster_with_etcd_3_3_comes_to_3_5_in_two_steps() {
     fs::write(&place.file, here(&text)).expect("a writable file");
     let load = Load::without_tls(&place);
     place.tool("apply", &["--auto-approve", "--adopt", "StatefulSet/etcd"]).expect(0);
+    load.finish("from 3.3 to 3.4");
+    // It joins after the last write, so etcd 3.5 will mark it as removed.
+    let replace = ["--auto-approve", "--replace", "etcd-0", "--allow-data-loss", "data-etcd-0"];
+    place.tool("apply", &replace).expect(0);
     let (before, rest) = text.split_once("\n[image]\n").expect("another image");
     let (_, after) = rest.split_once("\n\n").expect("another table");
-    fs::write(&place.file, format!("{before}\n{after}").replace("3.4.35", "3.5.35"))
-        .expect("a writable file");
+    let without_v2 = format!("{before}\n{after}")
+        .replace("enable-v2", "# enable-v2")
+        .replace("\n[etcd]\n", "\n[etcd]\nsnapshot_count = 1\n");
+    let want = |version: &str| {
+        fs::write(&place.file, without_v2.replace("3.4.35", version)).expect("a writable file");
+    };
+    want("3.5.35");
     place.tool("apply", &["--auto-approve"]).expect(0);
-    load.finish("from 3.3 to 3.5");
-    says(&place.tool("status", &[]).expect(0), &["3.5.35"]);
+    let pods = place.pods();
+    want("3.6.16");
+    says(&place.tool("apply", &["--auto-approve"]).expect(5), &["etcd 3.6 would reject etcd-0,"]);
+    assert_eq!(place.pods(), pods);
+    want("3.5.35");
+    place.tool("apply", &replace).expect(0);
+    want("3.6.16");
+    place.tool("apply", &["--auto-approve"]).expect(0);
+    says(&place.tool("status", &[]).expect(0), &["3.6.16"]);
     says(&place.tool("plan", &[]).expect(0), &["No changes"]);
 }
