@@ -22,8 +22,7 @@ impl Client {
 
     /// The same for a cluster with older members. They only look at a login if auth is enabled.
     pub async fn auth_before_3_5(&self) -> Result<Auth, Error> {
-        let enabled = self.token().await?.is_some() || self.checks_logins().await?;
-        self.users_and_roles(enabled).await
+        self.users_and_roles(self.checks_logins().await?).await
     }
 
     /// Tries to log in as nobody, because a client with a certificate has no password to try.

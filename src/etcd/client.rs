@@ -85,17 +85,23 @@ impl Client {
 
     /// Lists the members. A linearizable list proves that there is a quorum;
     /// otherwise it is what this member has applied, and may be outdated.
-    ///
-    /// For a linearizable list, it also asks for the status: an old member's list
-    /// proves nothing without a leader, so that is [`Error::NoLeader`].
     pub async fn members(&self, linearizable: bool) -> Result<Membership, Error> {
+        if linearizable { self.status_and_members().await.1 } else { self.list(false).await }
+    }
+
+    /// The status and a linearizable list, which needs it: an old member's list proves nothing
+    /// without a leader, so that is [`Error::NoLeader`].
+    pub async fn status_and_members(&self) -> (Result<Status, Error>, Result<Membership, Error>) {
+        match tokio::join!(self.status(), self.list(true)) {
+            (Ok(status), Ok(_)) if lists_without_a_quorum(&status) => (Ok(status), Err(Error::NoLeader)),
+            both => both,
+        }
+    }
+
+    async fn list(&self, linearizable: bool) -> Result<Membership, Error> {
         let message = proto::MemberListRequest { linearizable };
         let call = async |channel, request| ClusterClient::new(channel).member_list(request).await;
-        let is_alone = async { linearizable && self.status().await.is_ok_and(lists_without_a_quorum) };
-        match tokio::join!(self.ask(READ_DEADLINE, message, call), is_alone) {
-            (Ok(_), true) => Err(Error::NoLeader),
-            (list, _) => answer::membership(list?),
-        }
+        answer::membership(self.ask(READ_DEADLINE, message, call).await?)
     }
 
     /// Lists the active alarms of all members. Needs a quorum, because etcd sends
@@ -265,7 +271,7 @@ impl Client {
     }
 
     /// What a password was exchanged for, if there is one and auth is enabled.
-    pub(super) async fn token(&self) -> Result<Option<MetadataValue<Ascii>>, Error> {
+    async fn token(&self) -> Result<Option<MetadataValue<Ascii>>, Error> {
         match &self.login {
             Some(login) => login.token(self.channel.clone()).await,
             None => Ok(None),
@@ -278,7 +284,7 @@ impl Client {
 }
 
 /// Before 3.5, etcd answers with its own list even if it is asked for one that a quorum confirms.
-fn lists_without_a_quorum(status: Status) -> bool {
+fn lists_without_a_quorum(status: &Status) -> bool {
     status.leader.0 == 0 && status.version.parse().is_ok_and(Version::is_before_3_5)
 }
 
@@ -294,7 +300,11 @@ mod tests {
             let header = Some(proto::ResponseHeader::default());
             let said =
                 proto::StatusResponse { header, version: version.into(), leader, ..Default::default() };
-            assert_eq!(lists_without_a_quorum(answer::status(said).unwrap()), expected, "{version} {leader}");
+            assert_eq!(
+                lists_without_a_quorum(&answer::status(said).unwrap()),
+                expected,
+                "{version} {leader}"
+            );
         }
     }
 

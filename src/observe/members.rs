@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeMap, time::Duration};
 
-use futures::future::{join, join_all};
+use futures::future::join_all;
 
 use crate::{
     certificate::{Handshake, Side},
@@ -203,7 +203,7 @@ async fn ask(ordinal: usize, client: &Result<etcd::Client, etcd::Error>) -> Answ
             return Answer { ordinal, status: Err(error.to_string()), list: Err(error.to_string()) };
         }
     };
-    let (status, list) = join(client.status(), client.members(true)).await;
+    let (status, list) = client.status_and_members().await;
     let list = match (&status, list) {
         (_, Ok(membership)) => Ok((membership, true)),
         // No member answers there.
