@@ -9,8 +9,7 @@ use crate::{
     field::takeover::{self, Predecessor},
     object::ObjectKey,
     observed::Pod,
-    quantity::Quantity,
-    quantity::count,
+    quantity::{Quantity, count},
 };
 
 impl<W: World> Run<'_, W> {

@@ -41,8 +41,7 @@ impl Reader {
         };
         let uid = stateful_set.uid().map(str::to_owned);
         let pods = pods?.iter().map(parse::pod).filter(|pod| pod.owner == uid).collect();
-        let template = stateful_set.body.pointer("/spec/volumeClaimTemplates/0/metadata/name");
-        let first = template.and_then(Value::as_str).map(|template| format!("{template}-{}-", key.name));
+        let first = stateful_set.claim_template().map(|template| format!("{template}-{}-", key.name));
         let is_of_it = |claim: &Claim| first.as_ref().is_some_and(|first| claim.name.starts_with(first));
         let claims = claims?.iter().map(parse::claim).filter(is_of_it).collect();
         let services = services?.into_iter().map(service).collect();

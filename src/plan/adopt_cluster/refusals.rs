@@ -4,6 +4,7 @@ use serde_json::Value;
 
 use super::{folder_of, is_self_signed, theirs};
 use crate::{
+    access::Auth,
     certificate::Side,
     desired::Desired,
     member::Role,
@@ -16,6 +17,7 @@ use crate::{
     version::Version,
 };
 
+const AGAIN: &str = "plan again in a moment; if this lasts, repair the cluster with its old tool first";
 const INTO_A_NEW_STACK: &str = "save a snapshot with `backup FILE --no-drill`, and restore it into a new stack with `--restore SNAPSHOT`";
 
 /// Why a cluster cannot be adopted now; `None` if no one asks for that.
@@ -106,7 +108,7 @@ fn other_names(desired: &Desired, found: &Object) -> Vec<(&'static str, String, 
         ("inherited.data_dir", "the folder with its data", folder, names.data_folder().to_owned()),
     ];
     let outside = etcd.zip(claim).and_then(|(etcd, claim)| data_outside(etcd, claim)).map(|path| {
-        let help = "save a snapshot before any pod restarts, and restore it into a new stack".to_owned();
+        let help = format!("before any pod restarts, {INTO_A_NEW_STACK}");
         (
             "inherited.claim",
             format!("its data is in `{path}`, which is not on the volume of its first claim template"),
@@ -151,28 +153,13 @@ fn against_members(
     roster: &Roster<'_>,
     found: &Object,
 ) -> Vec<(String, String)> {
-    let again = "plan again in a moment; if this lasts, repair the cluster with its old tool first";
     // No member would be recognised.
     if let Some(port) = listed_port(roster).filter(|port| *port != desired.names.ports.peer) {
         let why = format!("its members use peer port {port}, not {}", desired.names.ports.peer);
         return vec![(why, format!("set `ports.peer` to {port}"))];
     }
     let Some(reading) = roster.reading.filter(|_| roster.has_quorum()) else {
-        let why = match &observed.members {
-            Members::NotRunning => "no pod has the labels in `inherited.labels`".to_owned(),
-            Members::Failed(reason) => format!("its members cannot be reached: {reason}"),
-            Members::Read(_) => "its members have no quorum".to_owned(),
-        };
-        let mut pods = observed.live.pods.found().into_iter().flatten();
-        let uses_tls = pods.any(|pod| !pod.plain.contains(&Side::Client));
-        let help = match observed.members {
-            Members::Failed(_) if uses_tls => format!(
-                "with TLS, `[tls.existing]` must name the members' certificate in `client_secret`, and one \
-                 that they accept in `operator_secret`; `--auto-tls` is not supported. Otherwise, {again}"
-            ),
-            _ => again.to_owned(),
-        };
-        return vec![(why, help)];
+        return vec![unanswered(observed)];
     };
     if found.claim_template().is_none() && is_self_signed(found, &observed.live) {
         let why = "its members have no volumes, and a new member could not join them, because they use \
@@ -197,26 +184,7 @@ fn against_members(
             ),
         ));
     }
-    match &reading.auth {
-        Lookup::Found(auth) if !auth.enabled || desired.names.root_password().is_some() => {}
-        // They have accepted the certificate as that of `root`.
-        Lookup::Found(_) if desired.names.existing.client.is_some() => {}
-        Lookup::Absent => {}
-        Lookup::Failed(reason) if desired.names.existing.client.is_some() => why.push((
-            format!("its members do not accept this tool as `root`: {reason}"),
-            "with TLS, the tool uses no password: make the members check client certificates, and set \
-             `tls.existing.operator_secret` to a Secret with a certificate for `root`"
-                .to_owned(),
-        )),
-        Lookup::Failed(reason) if desired.names.root_password().is_some() => why.push((
-            format!("its members refuse the password of `root`: {reason}"),
-            "check `inherited.root_password`".to_owned(),
-        )),
-        _ => why.push((
-            "its members check passwords, and this tool has none".to_owned(),
-            "set `inherited.root_password` to the Secret with the password of `root`".to_owned(),
-        )),
-    }
+    why.extend(against_login(desired, &reading.auth));
     why.extend(against_peers(desired, &observed.live, roster));
     let others = observed.live.pods.found().into_iter().flatten();
     let others = others.filter(|pod| desired.names.ordinal_named(&pod.name).is_none());
@@ -237,7 +205,7 @@ fn against_members(
         format!("etcd lists member {} at {}, which has no pod", member.id, member.peer_urls.join(", "))
     });
     let alarms = reading.alarms.iter().map(|alarm| alarm.in_words());
-    why.extend(complaints.chain(unknown).chain(alarms).map(|why| (why, again.to_owned())));
+    why.extend(complaints.chain(unknown).chain(alarms).map(|why| (why, AGAIN.to_owned())));
     let pods = roster.members().filter_map(|known| known.pod);
     why.extend(pods.filter_map(|pod| {
         let hook = pod.stop_hook.as_ref().filter(|hook| hook.needs.is_none())?;
@@ -250,6 +218,50 @@ fn against_members(
         ))
     }));
     why
+}
+
+/// Why no quorum of members could be asked.
+fn unanswered(observed: &Observed) -> (String, String) {
+    let why = match &observed.members {
+        Members::NotRunning => "no pod has the labels in `inherited.labels`".to_owned(),
+        Members::Failed(reason) => format!("its members cannot be reached: {reason}"),
+        Members::Read(_) => "its members have no quorum".to_owned(),
+    };
+    let mut pods = observed.live.pods.found().into_iter().flatten();
+    let uses_tls = pods.any(|pod| !pod.plain.contains(&Side::Client));
+    let help = match observed.members {
+        Members::Failed(_) if uses_tls => format!(
+            "with TLS, `[tls.existing]` must name the members' certificate in `client_secret`, and one \
+                 that they accept in `operator_secret`; `--auto-tls` is not supported. Otherwise, {AGAIN}"
+        ),
+        _ => AGAIN.to_owned(),
+    };
+    (why, help)
+}
+
+/// Why this tool cannot act as `root`.
+fn against_login(desired: &Desired, auth: &Lookup<Auth>) -> Option<(String, String)> {
+    let (has_certificate, has_password) =
+        (desired.names.existing.client.is_some(), desired.names.root_password().is_some());
+    let (why, help) = match auth {
+        // With a certificate, they have accepted it as that of `root`.
+        Lookup::Found(auth) if !auth.enabled || has_password || has_certificate => return None,
+        Lookup::Absent => return None,
+        Lookup::Failed(reason) if has_certificate => (
+            format!("its members do not accept this tool as `root`: {reason}"),
+            "with TLS, the tool uses no password: make the members check client certificates, and set \
+             `tls.existing.operator_secret` to a Secret with a certificate for `root`",
+        ),
+        Lookup::Failed(reason) if has_password => (
+            format!("its members refuse the password of `root`: {reason}"),
+            "check `inherited.root_password`",
+        ),
+        _ => (
+            "its members check passwords, and this tool has none".to_owned(),
+            "set `inherited.root_password` to the Secret with the password of `root`",
+        ),
+    };
+    Some((why, help.to_owned()))
 }
 
 /// A claim with the data that the pod template names, as one member alone may have. A claim
@@ -281,7 +293,7 @@ fn against_new_volumes(
     if replicas < 3 {
         return Some((
             format!("{they}, and with fewer than 3 there is no quorum while one gets a volume"),
-            "save a snapshot, and restore it into a new stack with `--restore SNAPSHOT`".to_owned(),
+            INTO_A_NEW_STACK.to_owned(),
         ));
     }
     // It would add a voter instead, without saying so.
