@@ -270,8 +270,8 @@ fn say_what_stays(plan: &mut Plan, desired: &Desired, observed: &Observed, goes:
     let unknown = unknown_members(&Roster::of(&desired.names, observed));
     if !unknown.is_empty() && !kept.is_empty() {
         plan.warnings.push(format!(
-            "the journal has no record of {}: run `apply` first to record them, or their volumes cannot be \
-             used again",
+            "the journal has no record of {}: run `apply` first, because only the volumes of recorded \
+             members can be used again",
             unknown.join(", ")
         ));
     }

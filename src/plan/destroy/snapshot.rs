@@ -51,6 +51,9 @@ pub fn snapshot(
             return false;
         }
         Members::Read(_) if desired.names.data_in_pods => return true,
+        Members::Read(_) if goes.pods.is_empty() && !is_disconnected(desired, live) => {
+            format!("`{}` does not belong to this stack, and keeps running", desired.names.stateful_set())
+        }
         Members::Read(reading)
             if back < quorum(reading.membership.voters()) && !is_disconnected(desired, live) =>
         {

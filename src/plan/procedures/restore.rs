@@ -114,13 +114,14 @@ fn stop(inputs: &Inputs<'_>, before: &State) -> Step {
     let object = with_replicas(&as_it_is(inputs, &inputs.desired.stateful_set), 0);
     let take = field_owner::taken(inputs.live, inputs.intended, &object.key);
     let expects = expects(inputs, &object.key);
+    let pods = if members.len() == 1 { "its pod is" } else { "their pods are" };
     Step {
         before: vec![Guard::ClaimsStay { ordinals: ordinals.clone() }],
         after: ordinals.iter().map(|ordinal| Wait::Gone { ordinal: *ordinal }).collect(),
         costs: members.iter().cloned().map(cost).collect(),
         tally: (before.voters() > 0).then(|| Tally { can_lose: 0, ..before.tally() }),
         ..Step::new(
-            format!("stop {}, and wait until their pods are gone{tail}", members.join(", ")),
+            format!("stop {}, and wait until {pods} gone{tail}", members.join(", ")),
             vec![Action::StopMembers { object, expects, take }],
         )
     }

@@ -58,12 +58,18 @@ pub fn survivors(given: Given<'_>) -> Result<BTreeSet<usize>, Blocked> {
         |all: &[&Known<'_>]| all.iter().map(|known| known.name.as_str()).collect::<Vec<_>>().join(", ");
     if !is_mostly_lost(live, roster) {
         let help = format!(
-            "bring their pods back: once {} of them run, the cluster recovers by itself, and nothing is lost{}",
-            quorum(all),
+            "{}, the cluster recovers by itself, and nothing is lost{}",
+            match all {
+                1 => "bring its pod back: once it runs".to_owned(),
+                _ => format!("bring their pods back: once {} of them run", quorum(all)),
+            },
             unreachable(&left).map(|how| format!(". {how}")).unwrap_or_default()
         );
         return stop(
-            format!("{} of {all} members still have their volumes: {}", left.len(), names(&left)),
+            match all {
+                1 => format!("{}, the only member, still has its volume", names(&left)),
+                _ => format!("{} of {all} members still have their volumes: {}", left.len(), names(&left)),
+            },
             help,
         );
     }
