@@ -150,6 +150,7 @@ mod rotation;
 mod same_action;
 mod source;
 mod template;
+mod unreachable;
 mod upgrade;
 mod volumes;
 

@@ -108,7 +108,7 @@ const WITHIN_PLAN: &[&[&str]] = &[
     &["compare"],
     &["digest", "actions"],
     &["procedures"],
-    &["peer_urls", "upgrade"],
+    &["peer_urls", "unreachable", "upgrade"],
     &["cluster_health", "hibernate", "order", "quota", "volumes"],
     &["empty", "check", "member_state", "release"],
     &["destroy", "membership"],

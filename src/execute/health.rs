@@ -219,7 +219,11 @@ mod tests {
             fake.state().membership = None;
             silence(&mut fake.state(), 1);
             change(&mut fake.state());
-            assert_eq!(guard(&fake, &Guard::MayRestart { ordinal: 1, full: false }).is_ok(), may, "{number}");
+            assert_eq!(
+                guard(&fake, &Guard::MayRestart { ordinal: 1, full: false, unreachable: false }).is_ok(),
+                may,
+                "{number}"
+            );
         }
     }
 
@@ -232,7 +236,7 @@ mod tests {
         fake.raise(2, "CORRUPT");
         assert!(removable(&fake, 2) && !removable(&fake, 1));
         assert!(guard(&fake, &Guard::VotersHealthy).is_err());
-        assert!(guard(&fake, &Guard::MayRestart { ordinal: 1, full: false }).is_err());
+        assert!(guard(&fake, &Guard::MayRestart { ordinal: 1, full: false, unreachable: false }).is_err());
         silence(&mut fake.state(), 1);
         assert!(!removable(&fake, 2), "one of two would be left");
     }
@@ -241,8 +245,9 @@ mod tests {
     fn a_full_database_stands_in_the_way_of_all_but_restarts_that_give_it_room() {
         let fake = Fake::of(3);
         fake.raise(2, "NOSPACE");
-        assert!(guard(&fake, &Guard::MayRestart { ordinal: 1, full: true }).is_ok());
-        let Err(Halt::Stopped { reason, .. }) = guard(&fake, &Guard::MayRestart { ordinal: 1, full: false })
+        assert!(guard(&fake, &Guard::MayRestart { ordinal: 1, full: true, unreachable: false }).is_ok());
+        let Err(Halt::Stopped { reason, .. }) =
+            guard(&fake, &Guard::MayRestart { ordinal: 1, full: false, unreachable: false })
         else {
             panic!("it may restart")
         };
@@ -266,7 +271,11 @@ mod tests {
     fn while_a_voter_cannot_keep_up_no_other_one_is_touched() {
         let guards = |fake: &Fake| {
             let removable = Guard::Removable { peer_url: fake.names.peer_url(2) };
-            [removable, Guard::MayRestart { ordinal: 2, full: false }, Guard::VotersHealthy]
+            [
+                removable,
+                Guard::MayRestart { ordinal: 2, full: false, unreachable: false },
+                Guard::VotersHealthy,
+            ]
         };
         for index in 0..3 {
             let fake = behind(1);

@@ -64,7 +64,12 @@ impl<W: World> Run<'_, W> {
             let is_of_it =
                 |guard: &&Guard| matches!(guard, Guard::MayRestart { ordinal: of, .. } if *of == ordinal);
             let guard = self.guards.iter().find(is_of_it).cloned();
-            self.healthy_enough(&guard.unwrap_or(Guard::MayRestart { ordinal, full: false })).await?;
+            self.healthy_enough(&guard.unwrap_or(Guard::MayRestart {
+                ordinal,
+                full: false,
+                unreachable: false,
+            }))
+            .await?;
         }
         if why != RestartReason::NoVolume {
             self.keeps_its_data(ordinal).await?;

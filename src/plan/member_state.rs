@@ -17,7 +17,7 @@ use super::{
     procedures::{self, Data, Gone, Listed, Replacing, State, Volume},
     restore, rotation,
     template::{self, Template},
-    upgrade, volumes,
+    unreachable, upgrade, volumes,
 };
 use crate::{
     desired::Window,
@@ -185,6 +185,7 @@ fn founded(given: Given<'_>, template: &Template, outlived: Outlived, plain: Sta
         quorum,
         strangers: strangers(given),
         crashing: roster.members().filter(crashes).map(|known| known.ordinal).collect(),
+        unreachable: unreachable::since_its_change(roster),
         behind: cluster_health::behind(roster),
         corrupt: cluster_health::corrupt(roster),
         leader: roster.leader().map(|known| known.ordinal),

@@ -10,7 +10,7 @@ use super::{
     given::Given,
     lost_in_pods, member_state,
     procedures::{self, Moved, State},
-    restore, rotation, volumes,
+    restore, rotation, unreachable, volumes,
 };
 use crate::{certificate::Side, field::Path, object::Object};
 
@@ -61,6 +61,7 @@ pub fn membership(
     found.warnings.extend(adopt_cluster::unchecked_folder(given));
     found.warnings.extend(lost_in_pods::to_know(given));
     found.warnings.extend(restore::unmeasured(given));
+    found.warnings.extend(unreachable::to_revert_by_hand(given));
     let saves = state.as_ref().is_ok_and(|state| !state.saved);
     found
         .warnings

@@ -145,10 +145,11 @@ impl Health {
                 self.voters.iter().find(is_it)
             }
             Guard::MayPause { ordinal } => self.voters.iter().find(|voter| voter.ordinal == Some(*ordinal)),
-            Guard::MayRestart { ordinal, .. } => {
+            Guard::MayRestart { ordinal, unreachable, .. } => {
                 let target = self.voters.iter().find(|voter| voter.ordinal == Some(*ordinal))?;
                 let others = self.healthy() - usize::from(target.is_healthy());
-                (!target.is_done_without || others < quorum(self.voters.len())).then_some(target)
+                let is_spared = target.is_done_without || (*unreachable && !target.is_healthy());
+                (!is_spared || others < quorum(self.voters.len())).then_some(target)
             }
             _ => None,
         }
@@ -179,7 +180,7 @@ mod tests {
     #[test]
     fn a_refusal_has_the_numbers() {
         let removing = |ordinal: usize| Guard::Removable { peer_url: format!("https://orders-{ordinal}") };
-        let restarting = |ordinal| Guard::MayRestart { ordinal, full: false };
+        let restarting = |ordinal| Guard::MayRestart { ordinal, full: false, unreachable: false };
         let table = [
             (3, 1, Guard::VotersHealthy, Some("only 2 of 3 voters are healthy, but this change needs 3")),
             (3, 1, removing(0), Some("only 2 of 3 voters are healthy, but removing orders-0 needs 3")),

@@ -71,6 +71,10 @@ pub enum Guard {
         /// with enough quota.
         #[serde(default)]
         full: bool,
+        /// Whether the member itself need not answer, because it stopped doing so with the
+        /// pod template that it now leaves. The healthy voters must then be a quorum.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        unreachable: bool,
     },
     /// The member can be unavailable for a while: every voter is healthy, and no alarm is raised
     /// but that of a full database.

@@ -43,7 +43,7 @@ fn each_restart_names_the_pod_that_it_is_about_and_waits_for_another() {
             hand_over: vec![0, 1],
         }]
     );
-    assert_eq!(step.before, [Guard::MayRestart { ordinal: 2, full: false }]);
+    assert_eq!(step.before, [Guard::MayRestart { ordinal: 2, full: false, unreachable: false }]);
     let peer_url = world.desired.names.peer_url(2);
     assert_eq!(step.after, [Wait::Restarted { ordinal: 2, peer_url, pod_uid: "pod 2".into() }]);
     assert_eq!(step.costs, [Cost::Restart { member: "orders-2".into() }]);
@@ -156,6 +156,32 @@ fn who_may_serve_where_it_cannot_be_asked_is_not_restarted_unasked() {
     world.members = Members::Failed("the operator's Secret may not be read".into());
     let plan = world.plan();
     assert_eq!((plan.unread.len(), plan.restarts().len(), plan.digest), (1, 0, None));
+}
+
+#[test]
+fn a_change_that_made_a_member_refuse_this_tool_can_be_reverted() {
+    let mut world = World::founded();
+    let now = jiff::Timestamp::constant(4_000_000_000, 0);
+    (world.pods()[1].revision, world.pods()[1].created) = (Some("orders-5b".into()), Some(now));
+    world.reading().statuses.insert("orders-1".into(), Err("the connection was closed".into()));
+    let plan = world.plan();
+    assert_eq!(reasons(&plan), []);
+    assert_eq!(titles(&plan), ["restart orders-1, which has not answered since its pod changed"]);
+    // Not if the quorum may depend on it.
+    world.reading().statuses.insert("orders-2".into(), Err("the connection was closed".into()));
+    assert_eq!(codes(&world.plan()), ["plan::unhealthy"]);
+}
+
+#[test]
+fn the_only_member_that_refuses_this_tool_is_put_right_by_hand() {
+    let mut world = World::of(1, "[cluster]\nmembers = 1\n");
+    world.members = Members::Failed("the connection was closed".into());
+    let is_told = |world: &World| world.plan().warnings.iter().any(|one| one.contains("rollout undo"));
+    assert!(!is_told(&world));
+    let run = crate::leaving::run(Default::default(), None);
+    world.pods()[0].created = Some(run.started_at);
+    world.journal().run = Some(run);
+    assert!(is_told(&world));
 }
 
 #[test]
@@ -280,7 +306,7 @@ fn a_larger_quota_ends_with_writes_accepted() {
             "add orders-3 as a learner (only orders-3 may join)",
         ]
     );
-    assert_eq!(plan.steps[1].before, [Guard::MayRestart { ordinal: 2, full: true }]);
+    assert_eq!(plan.steps[1].before, [Guard::MayRestart { ordinal: 2, full: true, unreachable: false }]);
     // The alarm is raised shortly before the quota is reached.
     let mut world = full(grown(World::founded()));
     world.desired.stack.etcd.quota = 51 << 20;

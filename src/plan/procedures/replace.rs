@@ -123,7 +123,7 @@ fn vacate(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
         hand_over: before.heirs(ordinal),
     };
     Step {
-        before: vec![Guard::Sealed, Guard::MayRestart { ordinal, full: false }],
+        before: vec![Guard::Sealed, Guard::MayRestart { ordinal, full: false, unreachable: false }],
         after: vec![Wait::Emptied { ordinal, claim_uid: String::new() }],
         costs: vec![Cost::Restart { member: name.clone() }],
         ..Step::new(

@@ -26,13 +26,13 @@ enum Restart {
 }
 
 /// Followers from the highest ordinal down, the leader last. A member that does not keep
-/// up goes first: the change may be what it needs, and no other can restart before it has
-/// caught up.
+/// up or cannot be reached goes first: the change may be what it needs, and no other can
+/// restart before it is healthy.
 pub fn next(state: &State) -> Option<Box<dyn Move>> {
     let follows = |ordinal: &&usize| Some(**ordinal) != state.leader;
     let voters = || state.outdated.iter().filter(|ordinal| state.members.contains_key(ordinal));
-    let behind = voters().find(|ordinal| state.behind.contains(ordinal));
-    let one = behind.or_else(|| voters().rev().find(follows)).or_else(|| voters().next())?;
+    let ails = |one: &&usize| state.behind.contains(one) || state.unreachable == Some(**one);
+    let one = voters().find(ails).or_else(|| voters().rev().find(follows)).or_else(|| voters().next())?;
     if state.in_pods {
         return Some(replace::renew(state, *one));
     }
@@ -94,6 +94,7 @@ fn one(inputs: &Inputs<'_>, before: &State, after: &State, ordinal: usize) -> St
         if before.leader == Some(ordinal) && !down { ", which transfers leadership first" } else { "" };
     let reason = match () {
         () if before.resizing.contains(&ordinal) => ", because its file system grows only during a restart",
+        () if before.unreachable == Some(ordinal) => ", which has not answered since its pod changed",
         () if before.behind.contains(&ordinal) => {
             ", which is not keeping up with the leader, and wait until it has caught up"
         }
@@ -157,7 +158,8 @@ fn members(inputs: &Inputs<'_>, ordinals: &BTreeSet<usize>) -> Vec<String> {
 }
 
 fn may_restart(before: &State, ordinal: usize) -> Guard {
-    Guard::MayRestart { ordinal, full: before.space == Space::Regained }
+    let unreachable = before.unreachable == Some(ordinal);
+    Guard::MayRestart { ordinal, full: before.space == Space::Regained, unreachable }
 }
 
 fn restart(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Action {
