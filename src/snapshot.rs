@@ -167,8 +167,8 @@ pub async fn save(
     Ok(Saved { path, bytes, sha256, revision })
 }
 
-/// Which of these members this member's database marks as removed. The database is in the folder
-/// only while it is read.
+/// Which of these members this member's database marks as removed. The database takes up room in
+/// the folder while it is read, but has no name there.
 ///
 /// # Errors
 ///
@@ -176,9 +176,9 @@ pub async fn save(
 pub async fn marked_removed(member: &Client, folder: &Path, among: &[Id]) -> Result<Vec<Id>, Error> {
     let in_folder = |reason| Error::Folder { folder: folder.to_owned(), reason };
     let path = path::absolute(folder).map_err(in_folder)?.join("check");
-    let file = open(&path).map_err(in_folder)?;
+    let file = open(&path).map_err(in_folder)?.into_file();
     write(&file, member.snapshot(), &path).await?;
-    Ok(contents::marked_removed(file.path(), among))
+    Ok(contents::marked_removed(file, among))
 }
 
 /// Saves a snapshot that comes from elsewhere, if it is complete and undamaged. Another file with
@@ -253,7 +253,7 @@ fn open(path: &Path) -> io::Result<NamedTempFile> {
     }
     let name = path.file_name().unwrap_or_default().to_string_lossy();
     let mut private = File::options();
-    private.write(true).create_new(true).mode(0o600);
+    private.read(true).write(true).create_new(true).mode(0o600);
     let (prefix, suffix) = (format!(".{name}."), ".partial");
     tempfile::Builder::new().prefix(&prefix).suffix(suffix).make_in(folder, |path| private.open(path))
 }
@@ -265,18 +265,18 @@ async fn fill<P: AsRef<[u8]>, E: Into<Error>>(
     snapshot: impl Stream<Item = Result<P, E>> + Unpin,
     path: &Path,
 ) -> Result<Verified, Error> {
-    let verified = write(&partial, snapshot, path).await?;
+    let verified = write(partial.as_file(), snapshot, path).await?;
     keep(partial, path)?;
     Ok(verified)
 }
 
 async fn write<P: AsRef<[u8]>, E: Into<Error>>(
-    partial: &NamedTempFile,
+    file: &File,
     mut snapshot: impl Stream<Item = Result<P, E>> + Unpin,
     path: &Path,
 ) -> Result<Verified, Error> {
     let in_folder = |reason| Error::Folder { folder: folder(path).to_owned(), reason };
-    let file = partial.as_file().try_clone().map_err(in_folder)?;
+    let file = file.try_clone().map_err(in_folder)?;
     let mut writer = BufWriter::with_capacity(BUFFER, tokio::fs::File::from_std(file));
     let mut hash = Hash::default();
     while let Some(piece) = snapshot.try_next().await.map_err(Into::into)? {

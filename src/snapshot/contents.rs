@@ -23,7 +23,7 @@ const LONGEST: u64 = 64;
 
 /// Reads it. What cannot be read is left out: etcd has the last word on a snapshot.
 pub fn contents(path: &Path) -> Contents {
-    let Some(database) = Database::open(path) else { return Contents::default() };
+    let Some(database) = File::open(path).ok().and_then(Database::open) else { return Contents::default() };
     let version = database.get("meta", "storageVersion").and_then(|text| String::from_utf8(text).ok());
     Contents {
         format: version.and_then(|version| version.parse::<Version>().ok()).map(|one| one.minor),
@@ -32,8 +32,8 @@ pub fn contents(path: &Path) -> Contents {
 }
 
 /// Which of these members it marks as removed.
-pub fn marked_removed(path: &Path, among: &[Id]) -> Vec<Id> {
-    let Some(database) = Database::open(path) else { return Vec::new() };
+pub fn marked_removed(file: File, among: &[Id]) -> Vec<Id> {
+    let Some(database) = Database::open(file) else { return Vec::new() };
     among.iter().copied().filter(|id| database.get("members_removed", &id.to_string()).is_some()).collect()
 }
 
@@ -45,8 +45,8 @@ struct Database {
 }
 
 impl Database {
-    fn open(path: &Path) -> Option<Self> {
-        let start = Database { file: File::open(path).ok()?, page_size: 0, root: 0 };
+    fn open(file: File) -> Option<Self> {
+        let start = Database { file, page_size: 0, root: 0 };
         let (page_size, root) = (start.number(HEADER + 8, 4)?, start.number(HEADER + 16, 8)?);
         (start.number(HEADER, 4)? == MAGIC).then_some(Database { page_size, root, ..start })
     }
