@@ -98,7 +98,7 @@ fn literal_data_path(container: &Value) -> Option<String> {
 }
 
 /// The value of `--data-dir`. A script may begin it with a variable of its own, or of the container.
-fn data_path(container: &Value) -> Option<String> {
+pub fn data_path(container: &Value) -> Option<String> {
     // With a configuration file, etcd ignores arguments and variables.
     let path = option(container, "data-dir").filter(|_| option(container, "config-file").is_none())?;
     let Some(rest) = path.strip_prefix('$') else { return Some(path) };

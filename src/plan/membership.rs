@@ -118,9 +118,8 @@ pub fn membership(
 /// Whether nothing is left after the last move. If pods outlived their StatefulSet, their
 /// template is unknown until the new one has adopted them.
 fn is_complete(state: &State, moves: &[Moved]) -> bool {
-    let outlived = state.gone.as_ref().is_some_and(|gone| !gone.pods.is_empty());
     let last = moves.last().map_or(state, |last| &last.after);
-    !outlived
+    !state.has_orphans()
         && !last.needs_another_plan()
         && !last.has_waiting_joins()
         && (state.hibernates || !state.recorded || last.quorum)

@@ -58,7 +58,9 @@ pub fn peer_urls(given: Given<'_>, moves: &[Moved], found: &mut Comparison) -> P
         found.blocked.push(stop);
         return PeerUrls::default();
     }
-    let is_done = |state: &State| state.quorum && state.outdated.is_empty();
+    // Pods that outlived their StatefulSet restart in the next plan.
+    let outlived = moves.first().is_some_and(|first| first.before.has_orphans());
+    let is_done = |state: &State| state.quorum && state.outdated.is_empty() && !outlived;
     let last = moves.last().filter(|last| is_done(&last.after)).and_then(|last| {
         let title = format!("list each member only at its peer URL {how}");
         let stays = |ordinal: usize| last.after.members.contains_key(&ordinal);

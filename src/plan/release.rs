@@ -8,7 +8,8 @@ use super::{Change, Plan, Verb, inventory::known, object_owner::stays, order, or
 use crate::{
     desired::Desired,
     object::{Kind, ObjectKey},
-    observed::{Intended, Journal, Lookup, Observed, journal::Ending},
+    observed::{Intended, Journal, Lookup, Members, Observed, journal::Ending},
+    version::minor_of,
 };
 
 /// Makes the plan that releases a stack.
@@ -34,6 +35,7 @@ pub fn release(plan: &mut Plan, desired: &Desired, observed: &Observed) {
                        the last restore";
         plan.warnings.push(warning.to_owned());
     }
+    plan.warnings.extend(downgrade(observed));
     let claims = live.claims.found().into_iter().flatten().filter(|claim| claim.cluster_id.is_some());
     targets.extend(claims.map(|claim| {
         let key = ObjectKey::new(Kind::PersistentVolumeClaim, &desired.stack.namespace, &claim.name);
@@ -41,4 +43,15 @@ pub fn release(plan: &mut Plan, desired: &Desired, observed: &Observed) {
     }));
     plan.changes = targets.iter().map(|target| Change::new(&target.key, Verb::Release)).collect();
     plan.steps = order::end_of_stack::release(&targets);
+}
+
+/// An interrupted run can leave one enabled, even on the way to a newer version.
+fn downgrade(observed: &Observed) -> Option<String> {
+    let Members::Read(reading) = &observed.members else { return None };
+    let to = reading.statuses.values().flatten().find_map(|status| status.downgrade.as_deref())?;
+    Some(format!(
+        "a downgrade to etcd {} is enabled, so no new member can join. First finish the change of version \
+         with `apply`, or run `etcdctl downgrade cancel`",
+        minor_of(to)
+    ))
 }

@@ -14,12 +14,17 @@
 use std::collections::BTreeSet;
 
 use super::{
-    Action, Blocked, Guard, Step, Wait, adopt_cluster::half_adopted, compare::Comparison,
-    facts::running_version, given::Given, procedures::Moved,
+    Action, Blocked, Guard, Step, Wait,
+    adopt_cluster::{half_adopted, theirs},
+    compare::Comparison,
+    facts::{data_folder, running_version},
+    given::Given,
+    procedures::Moved,
 };
 use crate::{
     member::Status,
-    object::{DATA_MOUNT, ObjectKey},
+    object::{DATA_MOUNT, ObjectKey, etcd_container},
+    options::data_path,
     version::{Version, minor_of},
 };
 
@@ -139,7 +144,8 @@ pub fn upgrade(given: Given<'_>, saved: bool, moves: &[Moved], found: &mut Compa
     }
     let is_settled = is_new && now.downgrade.is_none() && now.has_format_of(wanted);
     let ends = moves.last().is_none_or(|last| last.after.quorum && last.after.outdated.is_empty());
-    let last = (ends && !is_settled).then(|| settle(wanted, is_up));
+    let outlived = moves.first().is_some_and(|first| first.before.has_orphans());
+    let last = (ends && !outlived && !is_settled).then(|| settle(wanted, is_up));
     Upgrade { first, preparation, second, last }
 }
 
@@ -240,15 +246,18 @@ const WRITE_A_KEY: &str = "if no key has been written since the last member join
                            before an upgrade to 3.6";
 
 /// What the data of an adopted cluster may have from before 3.5.
-fn keys_of_v2(given: Given<'_>) -> String {
-    let names = &given.desired.names;
+fn keys_of_v2(Given { desired, observed, intended, .. }: Given<'_>) -> String {
+    let path = match theirs(desired, &observed.live, &intended.adopt) {
+        Some(set) => etcd_container(&set.body, "/spec/template/spec/containers").and_then(data_path),
+        None => Some(format!("{DATA_MOUNT}/{}", data_folder(desired, &observed.live))),
+    };
     format!(
         "etcd 3.6 does not start with data from the old v2 API. To see whether there is any: \
-         `kubectl exec -n {} {} -- etcdutl check v2store --data-dir={DATA_MOUNT}/{}`. If so, see \
+         `kubectl exec -n {} {} -- etcdutl check v2store --data-dir={}`. If so, see \
          \"Before etcd 3.6\" in docs/migrating.md",
-        names.namespace,
-        names.member(0),
-        names.data_folder()
+        desired.names.namespace,
+        desired.names.member(0),
+        path.as_deref().unwrap_or("DATA_DIR")
     )
 }
 

@@ -490,5 +490,19 @@ fn an_upgrade_is_prepared_in_an_adoption_too() {
         assert_eq!(reasons(&plan), []);
         let replaces = titles(&plan).into_iter().find(|title| title.contains("replace StatefulSet/"));
         assert!(replaces.is_some_and(|title| title.starts_with(first)), "{:?}", titles(&plan));
+        // The pods are still those of the chart.
+        let names_their_folder = |one: &String| one.contains("--data-dir=/var/run/etcd/default.etcd`");
+        assert_eq!(plan.warnings.iter().any(names_their_folder), wanted == "3.6.16");
     }
+}
+
+#[test]
+fn members_keep_both_peer_urls_while_their_restarts_are_left_to_the_next_plan() {
+    let mut world = interrupted();
+    world.intent.adopt.clear();
+    let key = world.desired.names.stateful_set();
+    world.delete(&key);
+    let plan = world.plan();
+    assert_eq!((reasons(&plan), plan.restarts().len(), plan.complete), (vec![], 0, false));
+    assert!(!titles(&plan).iter().any(|title| title.contains("only at")), "{:?}", titles(&plan));
 }

@@ -1,6 +1,6 @@
 //! Another minor version of etcd: what comes before and after the restarts, and what stops it.
 
-use etcdctl_stack::plan::{Guard, settle};
+use etcdctl_stack::plan::{Ending, Guard, settle};
 
 use crate::{
     adopting_clusters::INHERITED,
@@ -224,6 +224,35 @@ fn members_that_may_be_marked_as_removed_are_checked_before_3_6() {
     assert!(!is_checked(world("3.5.35", "3.6.16")));
     let warnings = adopted("3.4.35", "3.5.35").plan().warnings;
     assert!(warnings.iter().any(|one| one.contains("write any key first")), "{warnings:?}");
+}
+
+#[test]
+fn nothing_waits_for_the_new_format_while_restarts_are_left_to_the_next_plan() {
+    let mut world = world("3.5.35", "3.6.16");
+    run(&mut world, "orders-2", "3.6.16");
+    let key = world.desired.names.stateful_set();
+    world.delete(&key);
+    let plan = world.plan();
+    assert_eq!((reasons(&plan), plan.complete), (vec![], false));
+    assert!(!titles(&plan).iter().any(|title| title.starts_with("wait until")), "{:?}", titles(&plan));
+}
+
+#[test]
+fn the_check_for_v2_data_names_the_folder_that_is_in_use() {
+    let mut world = adopted("3.5.35", "3.6.16");
+    world.journal().folder = Some("restored".to_owned());
+    let warnings = world.plan().warnings;
+    assert!(warnings.iter().any(|one| one.contains("--data-dir=/var/lib/etcd/restored`")), "{warnings:?}");
+}
+
+#[test]
+fn a_release_does_not_leave_a_downgrade_enabled_without_saying_so() {
+    let mut world = world("3.6.16", "3.7.3");
+    world.intent.end = Some(Ending::Release);
+    let is_told = |world: &World| world.plan().warnings.iter().any(|one| one.contains("downgrade cancel"));
+    assert!(!is_told(&world));
+    world.status("orders-1").downgrade = Some("3.5.0".to_owned());
+    assert!(is_told(&world));
 }
 
 #[test]

@@ -248,6 +248,11 @@ impl State {
         Tally { voters, quorum, can_lose: self.healthy().saturating_sub(quorum) }
     }
 
+    /// Whether pods have outlived their StatefulSet.
+    pub fn has_orphans(&self) -> bool {
+        self.gone.as_ref().is_some_and(|gone| !gone.pods.is_empty())
+    }
+
     /// Notes that a pod has the current template, and serves.
     pub fn answers(&mut self, ordinal: usize) {
         self.outdated.remove(&ordinal);
