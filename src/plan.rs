@@ -297,12 +297,6 @@ impl Change {
             adopting: Vec::new(),
         }
     }
-
-    /// Whether an apply makes this change. Removing fields that others set needs none.
-    fn is_applied(&self) -> bool {
-        let goes = |field: &FieldChange| field.source == Source::Other && field.after.is_none();
-        self.fields.is_empty() || !self.fields.iter().all(goes)
-    }
 }
 
 /// What happens to an object.

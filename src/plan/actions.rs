@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use serde_json::json;
 
 use super::{
-    Action, Expects, Fill, Guard, IssueReason, Verb,
+    Action, Change, Expects, Fill, Guard, IssueReason, Verb,
     between_moves::{in_folder, settled, with_cluster_id, with_token},
     compare::Comparison,
     facts::data_folder,
@@ -63,7 +63,12 @@ impl<'a> Inputs<'a> {
     /// Takes them from the result of comparing objects.
     pub fn of(given: Given<'a>, found: &Comparison) -> Self {
         let Given { desired, observed, roster, intended, removals, recorded, .. } = given;
-        let applied = found.changes.iter().filter(|change| change.is_applied());
+        // Removing fields that others set needs no apply.
+        let only_removes = |change: &Change| {
+            let goes = |path: &str| removals.iter().any(|one| one.key == change.key && one.field == path);
+            !change.fields.is_empty() && change.fields.iter().all(|field| goes(&field.path))
+        };
+        let applied = found.changes.iter().filter(|change| !only_removes(change));
         let adopted = found.changes.iter().filter(|change| change.verb == Verb::Adopt);
         Inputs {
             desired,
