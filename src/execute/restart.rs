@@ -35,6 +35,8 @@ impl<W: World> Run<'_, W> {
     ) -> Result<(), Halt> {
         let template = match why {
             RestartReason::Outdated => self.settled_template().await?.revision,
+            // It may also restart on request, so whatever its template is.
+            RestartReason::Unreachable => self.settled_template().await.map(|_| None)?,
             RestartReason::Asked
             | RestartReason::Volume
             | RestartReason::Authority
@@ -60,16 +62,12 @@ impl<W: World> Run<'_, W> {
             self.stop_leading(ordinal, name, &pod, hand_over).await?;
         }
         // The step's guard was checked for all members, before the first one restarted.
-        if why != RestartReason::Refusing {
-            let is_of_it =
-                |guard: &&Guard| matches!(guard, Guard::MayRestart { ordinal: of, .. } if *of == ordinal);
-            let guard = self.guards.iter().find(is_of_it).cloned();
-            self.healthy_enough(&guard.unwrap_or(Guard::MayRestart {
-                ordinal,
-                full: false,
-                unreachable: false,
-            }))
-            .await?;
+        let is_of_it =
+            |guard: &&Guard| matches!(guard, Guard::MayRestart { ordinal: of, .. } if *of == ordinal);
+        let usual = Guard::MayRestart { ordinal, full: false, unreachable: false };
+        let needs_one = !matches!(why, RestartReason::Refusing | RestartReason::Unreachable);
+        if let Some(guard) = self.guards.iter().find(is_of_it).cloned().or(needs_one.then_some(usual)) {
+            self.healthy_enough(&guard).await?;
         }
         if why != RestartReason::NoVolume {
             self.keeps_its_data(ordinal).await?;

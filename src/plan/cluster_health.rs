@@ -29,6 +29,7 @@ pub fn summary(desired: &Desired, live: &Live, roster: &Roster<'_>) -> Option<Et
         cluster_id: reading.membership.cluster_id,
         members: reading.membership.members.clone(),
         healthy: healthy.map(|one| one.name.clone()).collect(),
+        has_quorum: roster.has_quorum(),
         leader: reading.membership.members.iter().find(leads).map(|member| member.name.clone()),
         alarms: reading.alarms.clone(),
         db_size: largest(reading, |status| status.db_size),

@@ -185,7 +185,7 @@ fn founded(given: Given<'_>, template: &Template, outlived: Outlived, plain: Sta
         quorum,
         strangers: strangers(given),
         crashing: roster.members().filter(crashes).map(|known| known.ordinal).collect(),
-        unreachable: unreachable::since_its_change(roster),
+        unreachable: unreachable::since_their_change(given),
         behind: cluster_health::behind(roster),
         corrupt: cluster_health::corrupt(roster),
         leader: roster.leader().map(|known| known.ordinal),

@@ -61,7 +61,6 @@ pub fn membership(
     found.warnings.extend(adopt_cluster::unchecked_folder(given));
     found.warnings.extend(lost_in_pods::to_know(given));
     found.warnings.extend(restore::unmeasured(given));
-    found.warnings.extend(unreachable::to_revert_by_hand(given));
     let saves = state.as_ref().is_ok_and(|state| !state.saved);
     found
         .warnings
@@ -86,6 +85,7 @@ pub fn membership(
     if let Some(state) = state_now {
         volumes::tell(given, state, found);
         found.warnings.extend(member_state::to_replace(given, state));
+        found.warnings.extend(unreachable::learner(given, state));
     }
     let before = state_now.filter(|_| given.restore.is_none()).map_or_else(|| roster.voters(), State::voters);
     let mut complete = state_now.map_or(!found.cut_off, |state| is_complete(state, &moves));

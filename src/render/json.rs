@@ -123,8 +123,17 @@ fn members(plan: &Plan) -> Members {
 }
 
 fn etcd(plan: &Plan, etcd: &crate::plan::Etcd) -> Etcd {
-    let crate::plan::Etcd { cluster_id, members, healthy, leader, alarms, db_size, quota, running_quota: _ } =
-        etcd.clone();
+    let crate::plan::Etcd {
+        cluster_id,
+        members,
+        healthy,
+        has_quorum: _,
+        leader,
+        alarms,
+        db_size,
+        quota,
+        running_quota: _,
+    } = etcd.clone();
     let db_size = plan.against.is_none().then_some(db_size);
     Etcd { cluster_id, members, healthy, leader, alarms, db_size, quota }
 }

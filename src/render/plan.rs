@@ -158,7 +158,17 @@ fn whether_new(plan: &Plan) -> &'static str {
 
 /// The etcd cluster in a line: what responds now, not what did earlier.
 pub fn running(plan: &Plan, etcd: &Etcd, style: Style) -> Vec<String> {
-    let Etcd { cluster_id, members, healthy, leader, alarms, db_size: _, quota: _, running_quota: _ } = etcd;
+    let Etcd {
+        cluster_id,
+        members,
+        healthy,
+        has_quorum,
+        leader,
+        alarms,
+        db_size: _,
+        quota: _,
+        running_quota: _,
+    } = etcd;
     let (voters, learners): (Vec<&Member>, Vec<&Member>) =
         members.iter().partition(|member| member.role == Role::Voter);
     let up = voters.iter().filter(|voter| healthy.contains(&voter.name)).count();
@@ -166,6 +176,7 @@ pub fn running(plan: &Plan, etcd: &Etcd, style: Style) -> Vec<String> {
     // A member that was deleted is still the leader of those that have not
     // noticed.
     let leader = match leader {
+        Some(name) if up < quorum(voters.len()) && *has_quorum => format!("leader {}", plain(name)),
         _ if up < quorum(voters.len()) => style.bad("no quorum"),
         Some(name) if healthy.contains(name) => format!("leader {}", plain(name)),
         _ => style.bad("no leader"),

@@ -158,30 +158,54 @@ fn who_may_serve_where_it_cannot_be_asked_is_not_restarted_unasked() {
     assert_eq!((plan.unread.len(), plan.restarts().len(), plan.digest), (1, 0, None));
 }
 
-#[test]
-fn a_change_that_made_a_member_refuse_this_tool_can_be_reverted() {
-    let mut world = World::founded();
-    let now = jiff::Timestamp::constant(4_000_000_000, 0);
-    (world.pods()[1].revision, world.pods()[1].created) = (Some("orders-5b".into()), Some(now));
-    world.reading().statuses.insert("orders-1".into(), Err("the connection was closed".into()));
-    let plan = world.plan();
-    assert_eq!(reasons(&plan), []);
-    assert_eq!(titles(&plan), ["restart orders-1, which has not answered since its pod changed"]);
-    // Not if the quorum may depend on it.
-    world.reading().statuses.insert("orders-2".into(), Err("the connection was closed".into()));
-    assert_eq!(codes(&world.plan()), ["plan::unhealthy"]);
+/// Gives these members a newer pod from another template, which is Ready but does not answer.
+fn lock_out(world: &mut World, ordinals: &[usize]) {
+    for ordinal in ordinals {
+        let pod = &mut world.pods()[*ordinal];
+        (pod.revision, pod.created) = (Some("orders-5b".into()), Some(jiff::Timestamp::MAX));
+        world.reading().statuses.insert(format!("orders-{ordinal}"), Err("the connection was closed".into()));
+    }
 }
 
 #[test]
-fn the_only_member_that_refuses_this_tool_is_put_right_by_hand() {
+fn a_change_that_made_members_refuse_this_tool_can_be_reverted() {
+    for (members, ordinals, is_down) in
+        [(3, &[1][..], false), (5, &[0, 4], false), (3, &[0, 2], true), (2, &[1], true)]
+    {
+        let mut world = World::of(members, &format!("[cluster]\nmembers = {members}\n"));
+        lock_out(&mut world, ordinals);
+        let plan = world.plan();
+        assert_eq!(reasons(&plan), []);
+        assert!(
+            matches!(titles(&plan)[..], [one] if one.contains("not answered since")),
+            "{:?}",
+            titles(&plan)
+        );
+        assert_eq!(plan.restarts().len(), ordinals.len());
+        assert_eq!(!plan.needs().downtime.is_empty(), is_down, "{ordinals:?} of {members}");
+    }
+}
+
+#[test]
+fn the_only_member_restarts_without_an_answer_only_if_an_unfinished_run_changed_it() {
     let mut world = World::of(1, "[cluster]\nmembers = 1\n");
+    lock_out(&mut world, &[0]);
     world.members = Members::Failed("the connection was closed".into());
-    let is_told = |world: &World| world.plan().warnings.iter().any(|one| one.contains("rollout undo"));
-    assert!(!is_told(&world));
-    let run = crate::leaving::run(Default::default(), None);
-    world.pods()[0].created = Some(run.started_at);
-    world.journal().run = Some(run);
-    assert!(is_told(&world));
+    assert_eq!(world.plan().restarts(), [""; 0]);
+    world.journal().run = Some(crate::leaving::run(Default::default(), None));
+    let plan = world.plan();
+    assert!(plan.is_applicable(), "{:?}", plan.blocked);
+    assert_eq!(plan.needs().downtime, ["orders-0".to_owned()].into());
+}
+
+#[test]
+fn a_learner_that_refuses_this_tool_is_pointed_out() {
+    let mut world = World::founded();
+    world.listed()[2].role = Learner;
+    lock_out(&mut world, &[2]);
+    world.pods()[2].ready = false;
+    let warnings = world.plan().warnings;
+    assert!(warnings.iter().any(|one| one.contains("`--replace orders-2` lets it join")), "{warnings:?}");
 }
 
 #[test]

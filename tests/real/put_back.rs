@@ -83,4 +83,12 @@ fn a_file_that_is_reverted_amid_a_roll_restarts_only_members_that_had_taken_it_u
     let after = place.pods();
     assert!(stay.iter().all(|pod| after.contains(pod)), "a pod restarted for nothing: {stay:?} {after:?}");
     assert!(!go.iter().any(|pod| after.contains(pod)), "a pod stayed as it was: {go:?} {after:?}");
+
+    // With a revocation list that does not exist, a member is Ready but refuses every client.
+    place.write(&format!("{}[etcd.extra_args]\nclient-crl-file = \"/missing\"\n", members(3)));
+    place.tool("apply", &["--auto-approve", "--step-timeout", "15s"]).expect(5);
+    wait_until("three pods are Ready", 120, || (0..3).all(|ordinal| place.is_ready(&place.member(ordinal))));
+    place.write(&members(3));
+    says(&place.apply(&[]), &["which has not answered since its pod changed", "Restarts 1 member."]);
+    place.is_settled(3);
 }

@@ -25,7 +25,10 @@ fn the_cluster_is_described_by_the_voters_that_respond() {
         running(gone),
         "cluster 9f1e  ·  2 of 3 voters healthy  ·  no leader  ·  database 1.2 GiB of 6 GiB"
     );
-    let alone = Etcd { healthy: healthy(&["orders-2"]), ..etcd() };
+    // The others only refuse this tool.
+    let apart = Etcd { healthy: healthy(&["orders-2"]), ..etcd() };
+    assert!(running(apart.clone()).contains("1 of 3 voters healthy  ·  leader orders-2"));
+    let alone = Etcd { has_quorum: false, ..apart };
     assert_eq!(
         running(alone),
         "cluster 9f1e  ·  1 of 3 voters healthy  ·  no quorum  ·  database 1.2 GiB of 6 GiB"

@@ -346,6 +346,7 @@ fn etcd_of(voters: u64) -> Etcd {
         role: Role::Voter,
     };
     Etcd {
+        has_quorum: true,
         cluster_id: Id(0x9f1e),
         members: (0..voters).map(member).collect(),
         healthy: (0..voters).map(|ordinal| format!("orders-{ordinal}")).collect(),

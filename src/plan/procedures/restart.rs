@@ -21,18 +21,20 @@ enum Restart {
     One(usize),
     /// Members that serve nothing, all at once.
     Revive(BTreeSet<usize>),
+    /// Members that have not answered since their last change, all at once.
+    Unreachable(BTreeSet<usize>),
     /// Members that refuse each other, all at once.
     Together(BTreeSet<usize>),
 }
 
 /// Followers from the highest ordinal down, the leader last. A member that does not keep
-/// up or cannot be reached goes first: the change may be what it needs, and no other can
-/// restart before it is healthy.
+/// up goes first: the change may be what it needs, and no other can restart before it has
+/// caught up.
 pub fn next(state: &State) -> Option<Box<dyn Move>> {
     let follows = |ordinal: &&usize| Some(**ordinal) != state.leader;
     let voters = || state.outdated.iter().filter(|ordinal| state.members.contains_key(ordinal));
-    let ails = |one: &&usize| state.behind.contains(one) || state.unreachable == Some(**one);
-    let one = voters().find(ails).or_else(|| voters().rev().find(follows)).or_else(|| voters().next())?;
+    let behind = voters().find(|ordinal| state.behind.contains(ordinal));
+    let one = behind.or_else(|| voters().rev().find(follows)).or_else(|| voters().next())?;
     if state.in_pods {
         return Some(replace::renew(state, *one));
     }
@@ -45,16 +47,22 @@ pub fn resizing(state: &State) -> Option<Box<dyn Move>> {
 }
 
 /// Pods that serve nothing and are due for a restart anyway need not wait for healthy
-/// voters. Members that are leaving are skipped, and so are pods that hold their data themselves.
+/// voters, and nor need those that their last change made unreachable. Members that are leaving
+/// are skipped, and so are pods that hold their data themselves.
 pub fn revive(state: &State) -> Option<Box<dyn Move>> {
     let goes =
         |ordinal: &usize| state.quorum && (*ordinal >= state.wanted || state.replace.contains_key(ordinal));
     let holds_data = |ordinal: &usize| {
         state.in_pods || (state.replace.contains_key(ordinal) && !state.claims.contains_key(ordinal))
     };
-    let outdated = state.silent.intersection(&state.outdated).copied();
-    let silent: BTreeSet<usize> = outdated.filter(|ordinal| !goes(ordinal) && !holds_data(ordinal)).collect();
-    (!silent.is_empty()).then(|| Box::new(Restart::Revive(silent)) as _)
+    let due = |among: &BTreeSet<usize>| {
+        let outdated = among.intersection(&state.outdated).copied();
+        let due: BTreeSet<usize> =
+            outdated.filter(|ordinal| !goes(ordinal) && !holds_data(ordinal)).collect();
+        Some(due).filter(|due| !due.is_empty())
+    };
+    let restart = due(&state.silent).map(Restart::Revive);
+    Some(Box::new(restart.or_else(|| due(&state.unreachable).map(Restart::Unreachable))?))
 }
 
 /// Members that refuse every new connection.
@@ -69,7 +77,9 @@ impl Move for Restart {
                 state.restarted(*ordinal);
                 state.resizing.remove(ordinal);
             }
-            Restart::Revive(ordinals) => ordinals.iter().for_each(|ordinal| state.restarted(*ordinal)),
+            Restart::Revive(ordinals) | Restart::Unreachable(ordinals) => {
+                ordinals.iter().for_each(|ordinal| state.restarted(*ordinal))
+            }
             Restart::Together(ordinals) => {
                 ordinals.iter().for_each(|ordinal| state.restarted(*ordinal));
                 state.refusing.clear();
@@ -81,6 +91,7 @@ impl Move for Restart {
         match self {
             Restart::One(ordinal) => one(inputs, before, after, *ordinal),
             Restart::Revive(ordinals) => dead(inputs, before, ordinals),
+            Restart::Unreachable(ordinals) => unreachable(inputs, before, ordinals),
             Restart::Together(ordinals) => refusing(inputs, before, ordinals),
         }
     }
@@ -94,7 +105,6 @@ fn one(inputs: &Inputs<'_>, before: &State, after: &State, ordinal: usize) -> St
         if before.leader == Some(ordinal) && !down { ", which transfers leadership first" } else { "" };
     let reason = match () {
         () if before.resizing.contains(&ordinal) => ", because its file system grows only during a restart",
-        () if before.unreachable == Some(ordinal) => ", which has not answered since its pod changed",
         () if before.behind.contains(&ordinal) => {
             ", which is not keeping up with the leader, and wait until it has caught up"
         }
@@ -128,6 +138,23 @@ fn dead(inputs: &Inputs<'_>, before: &State, ordinals: &BTreeSet<usize>) -> Step
     }
 }
 
+/// They may still vote. So unless the healthy voters are a quorum, it counts as downtime, and
+/// there is no health to wait for.
+fn unreachable(inputs: &Inputs<'_>, before: &State, ordinals: &BTreeSet<usize>) -> Step {
+    let members = members(inputs, ordinals);
+    let since = match members.len() {
+        1 => "has not answered since its pod changed",
+        _ => "have not answered since their pods changed",
+    };
+    let title = format!("restart {}, which {since}", members.join(", "));
+    let step = Step { title, ..dead(inputs, before, ordinals) };
+    if before.quorum && before.healthy() >= before.tally().quorum {
+        return step;
+    }
+    let costs = members.into_iter().map(|member| Cost::Downtime { member }).collect();
+    Step { before: Vec::new(), costs, ..step }
+}
+
 /// Nothing is asked of them first: they refuse every new connection, and one that
 /// restarted alone would be refused by the others.
 fn refusing(inputs: &Inputs<'_>, before: &State, ordinals: &BTreeSet<usize>) -> Step {
@@ -158,7 +185,7 @@ fn members(inputs: &Inputs<'_>, ordinals: &BTreeSet<usize>) -> Vec<String> {
 }
 
 fn may_restart(before: &State, ordinal: usize) -> Guard {
-    let unreachable = before.unreachable == Some(ordinal);
+    let unreachable = before.unreachable.contains(&ordinal);
     Guard::MayRestart { ordinal, full: before.space == Space::Regained, unreachable }
 }
 
@@ -167,6 +194,7 @@ fn restart(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Action {
     let pod_uid = pod_uid(inputs, ordinal);
     let asked = inputs.intended.restart.get(&name) == Some(&pod_uid);
     let why = match (asked, before.resizing.contains(&ordinal)) {
+        _ if before.unreachable.contains(&ordinal) => RestartReason::Unreachable,
         (true, _) => RestartReason::Asked,
         (_, true) if !before.outdated.contains(&ordinal) => RestartReason::Volume,
         _ if before.reloading.contains(&ordinal) => RestartReason::Authority,

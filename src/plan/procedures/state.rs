@@ -47,8 +47,8 @@ pub struct State {
     /// Those of them that do not answer. One that answers without a quorum is a survivor:
     /// after a restart, it would not even do that.
     pub silent: BTreeSet<usize>,
-    /// The voter that has not answered since it got another pod template, although it is Ready.
-    pub unreachable: Option<usize>,
+    /// Voters that have not answered since they got another pod template, although they are Ready.
+    pub unreachable: BTreeSet<usize>,
     /// Voters that do not keep up with the leader: the others already manage without
     /// them.
     pub behind: BTreeSet<usize>,
@@ -259,7 +259,7 @@ impl State {
         self.reloading.remove(&ordinal);
         self.sick.remove(&ordinal);
         self.silent.remove(&ordinal);
-        self.unreachable = self.unreachable.filter(|one| *one != ordinal);
+        self.unreachable.remove(&ordinal);
         self.behind.remove(&ordinal);
     }
 
