@@ -336,7 +336,7 @@ pub struct Etcd {
     pub members: Vec<Member>,
     /// Names of members that answer, know a leader and report no error.
     pub healthy: Vec<String>,
-    /// Whether a quorum confirmed the list. It may include members that do not answer this tool.
+    /// Whether a quorum confirmed the member list. That quorum may include members that do not answer this tool.
     #[serde(default)]
     pub has_quorum: bool,
     /// The leader's name, if there is one.

@@ -167,8 +167,8 @@ pub async fn save(
     Ok(Saved { path, bytes, sha256, revision })
 }
 
-/// Which of these members this member's database marks as removed. The database takes up room in
-/// the folder while it is read, but has no name there.
+/// Which of these members this member's database marks as removed. The download uses space in the
+/// folder, but the file is unlinked, so nothing is left behind.
 ///
 /// # Errors
 ///

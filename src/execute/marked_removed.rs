@@ -27,7 +27,7 @@ impl<W: World> Run<'_, W> {
         }
         let next = match membership.members.len() {
             1 => "restore a fresh snapshot".to_owned(),
-            _ => format!("apply it with `--replace {}`", names.join(" --replace ")),
+            _ => format!("run `apply --replace {}`", names.join(" --replace ")),
         };
         Err(Halt::Stopped {
             reason: format!(
@@ -58,6 +58,6 @@ mod tests {
         assert!(check(vec![id(5)]).is_ok());
         let stopped = format!("{:?}", check(vec![id(5), id(1)]));
         assert!(stopped.contains("would reject orders-1, which"), "{stopped}");
-        assert!(stopped.contains("`--replace orders-1`"), "{stopped}");
+        assert!(stopped.contains("`apply --replace orders-1`"), "{stopped}");
     }
 }

@@ -35,7 +35,7 @@ impl<W: World> Run<'_, W> {
     ) -> Result<(), Halt> {
         let template = match why {
             RestartReason::Outdated => self.settled_template().await?.revision,
-            // It may also restart on request, so whatever its template is.
+            // The restart may also have been requested, so templates are not compared.
             RestartReason::Unreachable => self.settled_template().await.map(|_| None)?,
             RestartReason::Asked
             | RestartReason::Volume

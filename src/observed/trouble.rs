@@ -33,10 +33,10 @@ impl Trouble {
         if self.is_of_memory() {
             return Some("it needs more memory than `resources.limits` allows");
         }
-        // Kubernetes keeps no last words of a process that reports success.
+        // Kubernetes keeps no log excerpt if a process exits with 0.
         if self.reason == "CrashLoopBackOff" && self.exit_code == Some(0) && self.last_words.is_none() {
             return Some(
-                "either the other members reject it as removed, or a probe stops it: `kubectl logs --previous` \
+                "either the other members consider it removed, or a failing probe keeps restarting it: `kubectl logs --previous` \
                  shows which",
             );
         }
@@ -131,9 +131,9 @@ mod tests {
     }
 
     #[test]
-    fn a_process_that_keeps_ending_without_an_error_is_explained_too() {
+    fn a_crash_loop_with_exit_code_0_is_explained() {
         let ended = |reason: &str| Trouble { exit_code: Some(0), ..trouble(reason, "") };
-        assert!(ended("CrashLoopBackOff").in_words().contains("reject it as removed"));
+        assert!(ended("CrashLoopBackOff").in_words().contains("consider it removed"));
         // Every pod that is deleted ends like this.
         assert_eq!(ended("Completed").meaning(), None);
     }

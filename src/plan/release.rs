@@ -45,12 +45,12 @@ pub fn release(plan: &mut Plan, desired: &Desired, observed: &Observed) {
     plan.steps = order::end_of_stack::release(&targets);
 }
 
-/// An interrupted run can leave one enabled, even on the way to a newer version.
+/// An interrupted run can leave a downgrade enabled, even during an upgrade.
 fn downgrade(observed: &Observed) -> Option<String> {
     let Members::Read(reading) = &observed.members else { return None };
     let to = reading.statuses.values().flatten().find_map(|status| status.downgrade.as_deref())?;
     Some(format!(
-        "a downgrade to etcd {} is enabled, so no new member can join. First finish the change of version \
+        "a downgrade to etcd {} is enabled, so no new member can join. First finish the version change \
          with `apply`, or run `etcdctl downgrade cancel`",
         minor_of(to)
     ))

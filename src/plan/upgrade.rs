@@ -161,7 +161,7 @@ impl Upgrade {
             None => return,
             Some(Preparation::CheckMarks) => {
                 step.before.insert(0, Guard::NobodyMarkedRemoved);
-                "check that no member is wrongly marked as removed, which 3.6 would reject"
+                "check that no member is wrongly marked as removed (3.6 would reject it)"
             }
             Some(Preparation::FlushLogs) => {
                 step.before.insert(0, Guard::VotersHealthy);
@@ -252,8 +252,8 @@ fn keys_of_v2(Given { desired, observed, intended, .. }: Given<'_>) -> String {
         None => Some(format!("{DATA_MOUNT}/{}", data_folder(desired, &observed.live))),
     };
     format!(
-        "etcd 3.6 does not start with data from the old v2 API. To see whether there is any: \
-         `kubectl exec -n {} {} -- etcdutl check v2store --data-dir={}`. If so, see \
+        "etcd 3.6 does not start with data from the old v2 API. Check each member, for example with \
+         `kubectl exec -n {} {} -- etcdutl check v2store --data-dir={}`. If it finds any, see \
          \"Before etcd 3.6\" in docs/migrating.md",
         desired.names.namespace,
         desired.names.member(0),

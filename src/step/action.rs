@@ -403,8 +403,8 @@ pub enum RestartReason {
     /// It has loaded an authority that is not valid. Members reject each other because of
     /// it, so all of them restart at once, whatever their health.
     Refusing,
-    /// It has not answered since it got the template that it now leaves. Unless its step has a
-    /// guard for it, it restarts whatever the health of the others.
+    /// It has not answered since it got the pod template that is being replaced. Unless its
+    /// step has a guard for it, it restarts whatever the health of the others.
     Unreachable,
 }
 

@@ -72,7 +72,7 @@ pub enum Guard {
         #[serde(default)]
         full: bool,
         /// Whether the member itself need not answer, because it stopped doing so with the
-        /// pod template that it now leaves. The healthy voters must then be a quorum.
+        /// pod template that is being replaced. The healthy voters must then be a quorum.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         unreachable: bool,
     },

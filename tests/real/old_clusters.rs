@@ -295,7 +295,7 @@ fn members_that_join_anew_at_each_start_keep_their_certificates_and_get_volumes(
 /// etcd is upgraded by one minor version at a time, past the two traps in docs/migrating.md.
 #[test]
 #[ignore = "needs a real Kubernetes: make test"]
-fn a_cluster_with_etcd_3_3_comes_to_3_6_in_three_steps() {
+fn a_cluster_on_etcd_3_3_reaches_3_6_in_three_steps() {
     let place = made_by("kubernetes-etcd-cluster-with-3.3", "etcd");
     described(&place);
     let text = fs::read_to_string(&place.file).expect("a stack file");

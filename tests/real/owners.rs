@@ -95,7 +95,7 @@ fn what_others_set_is_named_and_taken_back_field_by_field() {
     place.kubectl(&relabel).expect(0);
     is_named_and_taken(&place, &["`Service/", "owners-peer`", "kubectl-label", "now other"]);
 
-    // The list is one field, so the added flag goes with an apply.
+    // The list is one field, so the added flag is removed by an apply.
     let flag = json!([{ "op": "add", "path": "/spec/template/spec/containers/0/args/-", "value": "--max-txn-ops=5" }]);
     place.kubectl(&["patch", "statefulset", "owners", "--type=json", "-p", &flag.to_string()]).expect(0);
     is_named_and_taken(&place, &["containers[name=\"etcd\"].args`", "kubectl-patch"]);

@@ -47,8 +47,8 @@ pub fn resizing(state: &State) -> Option<Box<dyn Move>> {
 }
 
 /// Pods that serve nothing and are due for a restart anyway need not wait for healthy
-/// voters, and nor need those that their last change made unreachable. Members that are leaving
-/// are skipped, and so are pods that hold their data themselves.
+/// voters. The same goes for pods that have been unreachable since their last change. Members
+/// that are leaving are skipped, and so are pods that hold their data themselves.
 pub fn revive(state: &State) -> Option<Box<dyn Move>> {
     let goes =
         |ordinal: &usize| state.quorum && (*ordinal >= state.wanted || state.replace.contains_key(ordinal));
