@@ -100,6 +100,9 @@ pub enum Error {
         /// The member's own.
         wanted: String,
     },
+    /// It arrived whole, but is not a database as this tool knows it.
+    #[error("the member's database cannot be read")]
+    Unreadable,
     /// Another snapshot of the same second.
     #[error("the snapshot `{}` already exists", .0.display())]
     Exists(PathBuf),
@@ -130,7 +133,9 @@ impl Error {
         match self {
             Error::NotSent(_) => "nothing was saved; try again",
             Error::Member(_) => "nothing was saved; try again once the member answers",
-            Error::NoTrailer { .. } => "nothing was saved; try again, and check the member's log",
+            Error::NoTrailer { .. } | Error::Unreadable => {
+                "nothing was saved; try again, and check the member's log"
+            }
             Error::Damaged { .. } => {
                 "nothing was saved; try again, and check the network between here and the member"
             }
@@ -172,13 +177,13 @@ pub async fn save(
 ///
 /// # Errors
 ///
-/// If it does not arrive whole, or there is no room for it.
+/// If it does not arrive whole, cannot be read, or there is no room for it.
 pub async fn marked_removed(member: &Client, folder: &Path, among: &[Id]) -> Result<Vec<Id>, Error> {
     let in_folder = |reason| Error::Folder { folder: folder.to_owned(), reason };
     let path = path::absolute(folder).map_err(in_folder)?.join("check");
     let file = open(&path).map_err(in_folder)?.into_file();
     write(&file, member.snapshot(), &path).await?;
-    Ok(contents::marked_removed(file, among))
+    contents::marked_removed(file, among).ok_or(Error::Unreadable)
 }
 
 /// Saves a snapshot that comes from elsewhere, if it is complete and undamaged. Another file with

@@ -154,15 +154,15 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// Repeats a write until its outcome is known, reading the live state each time.
+    /// Repeats a call until its outcome is known, reading the live state each time.
     pub(super) async fn repeated<T>(
         &mut self,
         pause: Duration,
-        write: impl AsyncFn(&mut Self) -> Result<Result<T, Failure>, Halt>,
+        call: impl AsyncFn(&mut Self) -> Result<Result<T, Failure>, Halt>,
     ) -> Result<T, Halt> {
         let mut attempt = 0;
         loop {
-            match write(self).await? {
+            match call(self).await? {
                 Err(Failure::Stale(_) | Failure::Unknown(_) | Failure::NotNow(_)) if attempt < ATTEMPTS => {
                     attempt += 1
                 }

@@ -31,10 +31,12 @@ pub fn contents(path: &Path) -> Contents {
     }
 }
 
-/// Which of these members it marks as removed.
-pub fn marked_removed(file: File, among: &[Id]) -> Vec<Id> {
-    let Some(database) = Database::open(file) else { return Vec::new() };
-    among.iter().copied().filter(|id| database.get("members_removed", &id.to_string()).is_some()).collect()
+/// Which of these members it marks as removed; `None` if it does not even have a list of members.
+pub fn marked_removed(file: File, among: &[Id]) -> Option<Vec<Id>> {
+    let database = Database::open(file)?;
+    database.find(database.page(database.root)?, "members")?;
+    let is_marked = |id: &Id| database.get("members_removed", &id.to_string()).is_some();
+    Some(among.iter().copied().filter(is_marked).collect())
 }
 
 struct Database {
@@ -116,6 +118,7 @@ mod tests {
         for length in [0, 20, PAGE, PAGE + 20, 2 * PAGE] {
             std::fs::write(file.path(), &bytes[..length]).unwrap();
             assert_eq!(contents(file.path()), Contents::default());
+            assert_eq!(marked_removed(file.reopen().unwrap(), &[Id(1)]), None);
         }
     }
 }
