@@ -35,8 +35,12 @@ impl<W: World> Run<'_, W> {
     ) -> Result<(), Halt> {
         let template = match why {
             RestartReason::Outdated => self.settled_template().await?.revision,
-            // The restart may also have been requested, so templates are not compared.
-            RestartReason::Unreachable => self.settled_template().await.map(|_| None)?,
+            // The new pod must get the new template. The restart may also have been requested, so
+            // templates are not compared.
+            RestartReason::Unreachable => {
+                self.settled_template().await?;
+                None
+            }
             RestartReason::Asked
             | RestartReason::Volume
             | RestartReason::Authority

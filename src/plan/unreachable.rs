@@ -16,11 +16,13 @@ use crate::{
 pub fn since_their_change(given: Given<'_>) -> BTreeSet<usize> {
     let answers = |known: &&Known<'_>| known.answer().is_some();
     let answering: Vec<&Pod> = given.roster.members().filter(answers).filter_map(|known| known.pod).collect();
-    let run = given.observed.live.journal.found().and_then(Journal::unfinished);
+    // A change stops at the first member that does not answer, so it cannot silence several.
+    let is_alone = given.roster.members().filter(|known| known.record.is_some()).count() == 1;
+    let since = given.observed.live.journal.found().and_then(Journal::unfinished_since).filter(|_| is_alone);
     // Otherwise, only our connection to it may be broken.
     let has_changed = |pod: &Pod| match answering.as_slice() {
         // Pods are dated in whole seconds.
-        [] => run.zip(pod.created).is_some_and(|(run, at)| at.as_second() >= run.started_at.as_second()),
+        [] => since.zip(pod.created).is_some_and(|(since, at)| at.as_second() >= since.as_second()),
         others => {
             others.iter().all(|other| other.revision != pod.revision)
                 && others.iter().any(|other| other.created < pod.created)
@@ -32,7 +34,7 @@ pub fn since_their_change(given: Given<'_>) -> BTreeSet<usize> {
     given.roster.members().filter(is_it).map(|known| known.ordinal).collect()
 }
 
-/// Warns of a learner in that state. It only restarts once it is a voter, which it never becomes.
+/// Warns of an outdated learner that runs but does not answer. It would only restart as a voter.
 pub fn learner(given: Given<'_>, state: &State) -> Option<String> {
     let is_it = |known: &&Known<'_>| {
         let runs = known.pod.is_some_and(|pod| pod.phase == "Running" && pod.trouble.is_none());

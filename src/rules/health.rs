@@ -178,6 +178,16 @@ mod tests {
     }
 
     #[test]
+    fn a_member_that_may_still_serve_restarts_unanswered_only_if_the_plan_says_so() {
+        for (silent, unreachable, may) in [(1, false, false), (1, true, true), (2, true, false)] {
+            let mut health = health(3, silent);
+            health.voters[2].is_done_without = false;
+            let guard = Guard::MayRestart { ordinal: 2, full: false, unreachable };
+            assert_eq!(told(&health, &guard).is_none(), may, "{silent} {unreachable}");
+        }
+    }
+
+    #[test]
     fn a_refusal_has_the_numbers() {
         let removing = |ordinal: usize| Guard::Removable { peer_url: format!("https://orders-{ordinal}") };
         let restarting = |ordinal| Guard::MayRestart { ordinal, full: false, unreachable: false };

@@ -3,12 +3,12 @@
 use etcdctl_stack::{
     member::Alarm,
     member::Role::Learner,
-    observed::{Lookup, Members, Trouble},
+    observed::{Lookup, Members, Trouble, journal::PastRun},
     plan::{Action, Cost, Guard, RestartReason, Tally, Wait},
 };
 use serde_json::json;
 
-use crate::worlds::{World, codes, reasons, titles};
+use crate::worlds::{NOW, World, codes, reasons, titles};
 
 const QUOTA: &str = "[etcd]\nquota = \"1Gi\"\n";
 
@@ -187,15 +187,41 @@ fn a_change_that_made_members_refuse_this_tool_can_be_reverted() {
 }
 
 #[test]
-fn the_only_member_restarts_without_an_answer_only_if_an_unfinished_run_changed_it() {
-    let mut world = World::of(1, "[cluster]\nmembers = 1\n");
-    lock_out(&mut world, &[0]);
-    world.members = Members::Failed("the connection was closed".into());
-    assert_eq!(world.plan().restarts(), [""; 0]);
-    world.journal().run = Some(crate::leaving::run(Default::default(), None));
+fn a_member_is_not_taken_for_locked_out_if_its_template_works_elsewhere_or_is_the_oldest() {
+    let mut world = World::founded();
+    lock_out(&mut world, &[1]);
+    world.pods()[2].revision = Some("orders-5b".into());
+    assert_eq!(codes(&world.plan()), ["plan::unhealthy"]);
+    let mut world = World::founded();
+    lock_out(&mut world, &[1]);
+    world.pods().iter_mut().for_each(|pod| pod.created = Some(NOW));
+    assert_eq!(codes(&world.plan()), ["plan::unhealthy"]);
+}
+
+#[test]
+fn if_nobody_answers_only_a_single_member_restarts_and_only_if_an_unfinished_run_changed_it() {
+    let silenced = |members: usize| {
+        let mut world = World::of(members, &format!("[cluster]\nmembers = {members}\n"));
+        lock_out(&mut world, &Vec::from_iter(0..members));
+        world.members = Members::Failed("the connection was closed".into());
+        assert_eq!(world.plan().restarts(), [""; 0]);
+        world.journal().run = Some(crate::leaving::run(Default::default(), None));
+        world
+    };
+    assert_eq!(silenced(3).plan().restarts(), [""; 0]);
+    let mut world = silenced(1);
     let plan = world.plan();
     assert!(plan.is_applicable(), "{:?}", plan.blocked);
     assert_eq!(plan.needs().downtime, ["orders-0".to_owned()].into());
+    // The pod is older than this run, which may be the revert of the one that changed it.
+    let before = NOW - jiff::SignedDuration::from_mins(1);
+    world.pods()[0].created = Some(before);
+    assert_eq!(world.plan().restarts(), [""; 0]);
+    let [digest, who, tool_version, summary] = Default::default();
+    let (started_at, finished_at, steps, snapshot) = (before, None, Default::default(), None);
+    let past = PastRun { digest, who, tool_version, started_at, finished_at, summary, steps, snapshot };
+    world.journal().history.push(past);
+    assert_eq!(world.plan().restarts(), ["orders-0"]);
 }
 
 #[test]

@@ -47,7 +47,7 @@ pub struct State {
     /// Those of them that do not answer. One that answers without a quorum is a survivor:
     /// after a restart, it would not even do that.
     pub silent: BTreeSet<usize>,
-    /// Voters that have not answered since they got another pod template, although they are Ready.
+    /// Members that have not answered since they got another pod template, although they are Ready.
     pub unreachable: BTreeSet<usize>,
     /// Voters that do not keep up with the leader: the others already manage without
     /// them.
