@@ -313,6 +313,11 @@ impl Object {
         self.body.pointer("/spec/volumeClaimTemplates/0/metadata/name")?.as_str()
     }
 
+    /// The container that runs etcd in the pod template of a StatefulSet.
+    pub fn etcd(&self) -> Option<&Value> {
+        etcd_container(&self.body, "/spec/template/spec/containers")
+    }
+
     /// The desired number of pods of a StatefulSet; `None` if it is not set.
     pub fn replicas(&self) -> Option<usize> {
         self.body.pointer("/spec/replicas")?.as_u64()?.try_into().ok()

@@ -44,8 +44,7 @@ pub fn theirs<'a>(desired: &Desired, live: &'a Live, adopt: &BTreeSet<Adopted>) 
 /// Whether the members of this StatefulSet make their own certificates for each other.
 pub fn is_self_signed(set: &Object, live: &Live) -> bool {
     let mut pods = live.pods.found().into_iter().flatten();
-    etcd_container(&set.body, "/spec/template/spec/containers").is_some_and(has_self_signed_peers)
-        && !pods.any(|pod| pod.plain.contains(&Side::Peer))
+    set.etcd().is_some_and(has_self_signed_peers) && !pods.any(|pod| pod.plain.contains(&Side::Peer))
 }
 
 /// Whether that StatefulSet was deleted during the adoption, before any member used the stack's
@@ -185,5 +184,5 @@ pub fn unchecked_folder(given: Given<'_>) -> Option<String> {
 
 /// The folder with the data on the volumes of this StatefulSet, if it shows that.
 fn folder_of(set: &Object) -> Option<String> {
-    data_folder(etcd_container(&set.body, "/spec/template/spec/containers")?, set.claim_template()?)
+    data_folder(set.etcd()?, set.claim_template()?)
 }

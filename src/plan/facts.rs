@@ -7,7 +7,7 @@ use crate::{
     desired::{self, CLUSTER_ID, Desired, Shows},
     field::{self, Owner},
     member::{Id, Status},
-    object::{Object, etcd_container},
+    object::Object,
     observed::{
         Live, Members, Observed,
         journal::{Restored, Source},
@@ -99,7 +99,7 @@ pub fn recorded_urls<'a>(live: &'a Live, restore: Option<&Restored>) -> impl Ite
 /// The port with this name that members start with now.
 pub fn live_port(desired: &Desired, live: &Live, name: &str) -> Option<u64> {
     let found = live.object(&desired.names.stateful_set())?;
-    let ports = etcd_container(&found.body, "/spec/template/spec/containers")?.get("ports")?.as_array()?;
+    let ports = found.etcd()?.get("ports")?.as_array()?;
     ports.iter().find(|port| port["name"] == name)?["containerPort"].as_u64()
 }
 
@@ -130,7 +130,7 @@ pub fn running_version(desired: &Desired, live: &Live) -> Option<Version> {
     if ours.is_empty() && !others.is_empty() {
         return of_the_pods(live);
     }
-    let container = etcd_container(&stateful_set.body, "/spec/template/spec/containers")?;
+    let container = stateful_set.etcd()?;
     Version::of_image(container.get("image")?.as_str()?)
 }
 
@@ -160,6 +160,6 @@ pub fn running_quota(status: &Status, stateful_set: Option<&Object>) -> Option<u
 
 /// The quota that a StatefulSet starts its members with.
 pub fn live_quota(stateful_set: &Object) -> Option<u64> {
-    let etcd = etcd_container(&stateful_set.body, "/spec/template/spec/containers")?;
+    let etcd = stateful_set.etcd()?;
     option(etcd, "quota-backend-bytes")?.parse().ok()
 }

@@ -13,7 +13,7 @@ use super::{
     Action, Blocked, Guard, Step, adopt_cluster,
     compare::Comparison,
     given::Given,
-    procedures::{Moved, State},
+    procedures::{Moved, leaves_no_restarts},
 };
 use crate::{certificate::Side, member::Member, roster::Known};
 
@@ -58,10 +58,7 @@ pub fn peer_urls(given: Given<'_>, moves: &[Moved], found: &mut Comparison) -> P
         found.blocked.push(stop);
         return PeerUrls::default();
     }
-    // Pods that outlived their StatefulSet restart in the next plan.
-    let outlived = moves.first().is_some_and(|first| first.before.has_orphans());
-    let is_done = |state: &State| state.quorum && state.outdated.is_empty() && !outlived;
-    let last = moves.last().filter(|last| is_done(&last.after)).and_then(|last| {
+    let last = moves.last().filter(|_| leaves_no_restarts(moves)).and_then(|last| {
         let title = format!("list each member only at its peer URL {how}");
         let stays = |ordinal: usize| last.after.members.contains_key(&ordinal);
         set(given, title, wanted, |member, _| names.ordinal(member).is_some_and(stays))

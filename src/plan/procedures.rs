@@ -121,6 +121,13 @@ pub struct Moved {
     pub after: State,
 }
 
+/// Whether every member has the current template after these moves. Pods that have outlived their
+/// StatefulSet only restart in the next plan.
+pub fn leaves_no_restarts(moves: &[Moved]) -> bool {
+    let outlived = moves.first().is_some_and(|first| first.before.has_orphans());
+    !outlived && moves.last().is_none_or(|last| last.after.quorum && last.after.outdated.is_empty())
+}
+
 /// All remaining moves, as steps.
 pub fn moves(state: State, inputs: &Inputs<'_>) -> Vec<Moved> {
     let steps = every(state).into_iter().map(|(before, one, after)| {

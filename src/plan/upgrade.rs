@@ -19,11 +19,11 @@ use super::{
     compare::Comparison,
     facts::{data_folder, running_version},
     given::Given,
-    procedures::Moved,
+    procedures::{Moved, leaves_no_restarts},
 };
 use crate::{
     member::Status,
-    object::{DATA_MOUNT, ObjectKey, etcd_container},
+    object::{DATA_MOUNT, ObjectKey},
     options::data_path,
     version::{Version, minor_of},
 };
@@ -143,9 +143,7 @@ pub fn upgrade(given: Given<'_>, saved: bool, moves: &[Moved], found: &mut Compa
         _ => {}
     }
     let is_settled = is_new && now.downgrade.is_none() && now.has_format_of(wanted);
-    let ends = moves.last().is_none_or(|last| last.after.quorum && last.after.outdated.is_empty());
-    let outlived = moves.first().is_some_and(|first| first.before.has_orphans());
-    let last = (ends && !outlived && !is_settled).then(|| settle(wanted, is_up));
+    let last = (leaves_no_restarts(moves) && !is_settled).then(|| settle(wanted, is_up));
     Upgrade { first, preparation, second, last }
 }
 
@@ -248,7 +246,7 @@ const WRITE_A_KEY: &str = "if no key has been written since the last member join
 /// What the data of an adopted cluster may have from before 3.5.
 fn keys_of_v2(Given { desired, observed, intended, .. }: Given<'_>) -> String {
     let path = match theirs(desired, &observed.live, &intended.adopt) {
-        Some(set) => etcd_container(&set.body, "/spec/template/spec/containers").and_then(data_path),
+        Some(set) => set.etcd().and_then(data_path),
         None => Some(format!("{DATA_MOUNT}/{}", data_folder(desired, &observed.live))),
     };
     format!(

@@ -4,7 +4,7 @@
 use etcdctl_stack::{
     object::Object,
     observed::{Conflict, Proposal},
-    plan::{Action, Plan, settle},
+    plan::{Action, Plan, Source, settle},
 };
 use serde_json::json;
 
@@ -167,4 +167,31 @@ fn a_quantity_in_another_spelling_is_sent_as_it_stands_there() {
     assert_eq!(resources["requests"], json!({ "cpu": "250m", "memory": "512Mi" }));
     let claim = &settled["spec"]["volumeClaimTemplates"][0]["spec"];
     assert_eq!(claim["resources"]["requests"]["storage"], "8589934592");
+}
+
+#[test]
+fn a_flag_that_somebody_added_is_removed_by_the_apply_that_takes_the_arguments() {
+    let mut world = World::founded();
+    let key = world.desired.names.stateful_set();
+    let body = world.body(&key);
+    let owned_by = |manager: &str| {
+        let containers = json!({ "f:containers": { "k:{\"name\":\"etcd\"}": { "f:args": {} } } });
+        let fields = json!({ "f:spec": { "f:template": { "f:spec": containers } } });
+        json!([{ "manager": manager, "operation": "Apply", "fieldsV1": fields }])
+    };
+    let mut forced = body.clone();
+    forced["metadata"]["managedFields"] = owned_by("etcdctl-stack");
+    body["metadata"]["managedFields"] = owned_by("helm");
+    let arguments = body["spec"]["template"]["spec"]["containers"][0]["args"].as_array_mut();
+    arguments.expect("arguments").push(json!("--max-txn-ops=5"));
+    let field = "spec.template.spec.containers[name=\"etcd\"].args";
+    let conflicts = vec![Conflict { field: field.into(), manager: "helm".into() }];
+    let object = Object { key: key.clone(), body: forced };
+    let forced = Box::new(Proposal::Accepted { object, warnings: Vec::new() });
+    world.answers.insert(key, Proposal::Conflict { conflicts, forced });
+    world.intent.take.insert(format!("StatefulSet/orders:{field}@helm").parse().expect("a field"));
+    let plan = world.plan();
+    assert_eq!(reasons(&plan), []);
+    assert_eq!(plan.changes[0].fields[0].source, Source::Other);
+    assert_eq!(taken(&plan).len(), 1, "{:?}", plan.steps);
 }

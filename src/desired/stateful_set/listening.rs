@@ -51,7 +51,7 @@ impl fmt::Display for Shows {
 /// The ways in which clients can connect to the members of a StatefulSet; `None` if it does
 /// not say where they listen.
 pub fn accepted_clients(stateful_set: &Object) -> Option<BTreeSet<Shows>> {
-    let etcd = etcd_container(&stateful_set.body, "/spec/template/spec/containers")?;
+    let etcd = stateful_set.etcd()?;
     let urls = option(etcd, "listen-client-urls")?;
     // An authority alone already makes etcd require a certificate.
     let is_mutual = option(etcd, "trusted-ca-file").is_some();

@@ -99,7 +99,7 @@ fn other_names(desired: &Desired, found: &Object) -> Vec<(&'static str, String, 
     let names = &desired.names;
     let text = |pointer: &str| found.body.pointer(pointer).and_then(Value::as_str);
     let claim = found.claim_template();
-    let etcd = etcd_container(&found.body, "/spec/template/spec/containers");
+    let etcd = found.etcd();
     let folder = folder_of(found);
     let service = text("/spec/serviceName").map(str::to_owned);
     let all = [

@@ -13,7 +13,7 @@
 use super::Comparison;
 use crate::{
     desired::Desired,
-    object::{Object, etcd_container},
+    object::Object,
     observed::{Members, Observed},
     plan::{
         facts::{reported_version, version_of_the_data},
@@ -126,12 +126,7 @@ fn untold(desired: &Desired) -> Option<String> {
 /// Whether members would start from a different image than they have now.
 fn image_changes(desired: &Desired, observed: &Observed) -> bool {
     let live = &observed.live;
-    let image = |object: &Object| {
-        etcd_container(&object.body, "/spec/template/spec/containers")?
-            .get("image")?
-            .as_str()
-            .map(str::to_owned)
-    };
+    let image = |object: &Object| object.etcd()?.get("image")?.as_str().map(str::to_owned);
     let Some(wanted) = image(&desired.stateful_set) else { return false };
     match live.object(&desired.names.stateful_set()) {
         Some(found) => image(found).is_some_and(|has| has != wanted),
