@@ -19,12 +19,13 @@ use super::{
     compare::Comparison,
     facts::{data_folder, running_version},
     given::Given,
-    procedures::{Moved, leaves_no_restarts},
+    procedures::{Moved, State, leaves_no_restarts},
 };
 use crate::{
-    member::Status,
+    member::{Role, Status},
     object::{DATA_MOUNT, ObjectKey},
     options::data_path,
+    roster::Known,
     version::{Version, minor_of},
 };
 
@@ -85,11 +86,17 @@ pub fn upgrade(given: Given<'_>, saved: bool, moves: &[Moved], found: &mut Compa
         return Upgrade::default();
     }
     let begins = now.begins(wanted);
-    // If an upgrade stopped at its last member, the data is still that of the older version.
+    // If an upgrade stopped at its last voter, the data is still that of the older version.
     let journal = given.observed.live.journal.found();
-    let is_stuck = now.is_anybody_silent && journal.is_some_and(|journal| journal.unfinished().is_some());
-    if begins && wanted < now.oldest && !wanted.supported() && !is_stuck {
+    let votes = |known: &Known<'_>| known.listed.is_some_and(|member| member.role == Role::Voter);
+    let is_stuck = given.roster.members().any(|known| votes(known) && known.answer().is_none())
+        && (!begins || journal.is_some_and(|journal| journal.unfinished().is_some()));
+    if wanted.minor < now.oldest.minor && !wanted.supported() && !is_stuck {
         found.blocked.push(no_way_back(now.oldest, wanted));
+        return Upgrade::default();
+    }
+    if let Some(stop) = loses_its_last_old_member(given, moves) {
+        found.blocked.push(stop);
         return Upgrade::default();
     }
     if !now.oldest.supported() {
@@ -275,6 +282,38 @@ fn no_way_back(runs: Version, wanted: Version) -> Blocked {
             ),
         )
     }
+}
+
+/// On the way back from a half-done upgrade, a member without the new version must stay listed.
+/// Otherwise etcd finishes the upgrade within seconds, and the old version can no longer join.
+fn loses_its_last_old_member(given: Given<'_>, moves: &[Moved]) -> Option<Blocked> {
+    let wanted = given.desired.stack.version;
+    let newer = |ordinal: usize| {
+        let version: Version = given.roster.at(ordinal)?.answer()?.version.parse().ok()?;
+        Some(version).filter(|version| version.minor > wanted.minor)
+    };
+    let old = |state: &State| {
+        state.members.keys().copied().find(|one| newer(*one).is_none() || !state.outdated.contains(one))
+    };
+    let leaves = |one: &Moved| old(&one.before).filter(|_| old(&one.after).is_none());
+    let name = given.desired.names.member(moves.iter().find_map(leaves).filter(|_| !is_downgrade(given))?);
+    let runs = given.roster.members().find_map(|known| newer(known.ordinal))?;
+    let or = match half_adopted(given.desired, &given.observed.live) {
+        Some(_) => "",
+        None => "; or go back without `--replace`",
+    };
+    Some(Blocked {
+        key: Some("cluster.version".into()),
+        ..Blocked::new(
+            "plan::upgrade",
+            format!(
+                "etcd cannot go back to {wanted} now: {name} has to rejoin, and without it, the other members \
+                 would finish the upgrade to {}",
+                text(runs)
+            ),
+            format!("set `cluster.version` to \"{runs}\" and apply{or}"),
+        )
+    })
 }
 
 fn half_done(now: &Now, wanted: Version) -> Blocked {

@@ -238,6 +238,34 @@ fn nothing_waits_for_the_new_format_while_restarts_are_left_to_the_next_plan() {
 }
 
 #[test]
+fn the_last_old_member_does_not_leave_on_the_way_back() {
+    for (old, new) in [("3.5.35", "3.6.16"), ("3.4.35", "3.5.35")] {
+        let mut world = adopted(new, old);
+        run(&mut world, "orders-0", old);
+        for member in ["orders-1", "orders-2"] {
+            world.status(member).storage_version.clear();
+        }
+        assert_eq!(reasons(&world.plan()), []);
+        world.intent.replace.insert("orders-0".into());
+        let plan = world.plan();
+        let is_told = |reason: &str| reason.contains("orders-0 has to rejoin");
+        assert!(matches!(reasons(&plan)[..], [(_, reason)] if is_told(reason)), "{:?}", reasons(&plan));
+        // Another old member keeps the upgrade from finishing.
+        run(&mut world, "orders-1", old);
+        assert_eq!(reasons(&world.plan()), []);
+    }
+}
+
+#[test]
+fn a_silent_learner_keeps_no_way_back_to_3_4_open() {
+    let mut world = adopted("3.5.35", "3.4.35");
+    world.journal().run = Some(crate::leaving::run(Default::default(), None));
+    world.listed()[2].role = etcdctl_stack::member::Role::Learner;
+    world.reading().statuses.insert("orders-2".to_owned(), Err("connection refused".to_owned()));
+    assert!(reasons(&world.plan()).iter().any(|(_, reason)| reason.contains("cannot be downgraded")));
+}
+
+#[test]
 fn the_check_for_v2_data_names_the_folder_that_is_in_use() {
     let mut world = adopted("3.5.35", "3.6.16");
     world.journal().folder = Some("restored".to_owned());
