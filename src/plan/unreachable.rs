@@ -16,22 +16,32 @@ use crate::{
 pub fn since_their_change(given: Given<'_>) -> BTreeSet<usize> {
     let answers = |known: &&Known<'_>| known.answer().is_some();
     let answering: Vec<&Pod> = given.roster.members().filter(answers).filter_map(|known| known.pod).collect();
-    // A change stops at the first member that does not answer, so it cannot silence several.
-    let is_alone = given.roster.members().filter(|known| known.record.is_some()).count() == 1;
-    let since = given.observed.live.journal.found().and_then(Journal::unfinished_since).filter(|_| is_alone);
+    let since = given.observed.live.journal.found().and_then(Journal::unfinished_since);
+    // Pods are dated in whole seconds.
+    let is_of_a_run =
+        |pod: &Pod| since.zip(pod.created).is_some_and(|(since, at)| at.as_second() >= since.as_second());
     // Otherwise, only our connection to it may be broken.
     let has_changed = |pod: &Pod| match answering.as_slice() {
-        // Pods are dated in whole seconds.
-        [] => since.zip(pod.created).is_some_and(|(since, at)| at.as_second() >= since.as_second()),
+        // A change stops at the first member that does not answer, so it cannot silence several.
+        [] => is_of_a_run(pod) && given.roster.members().filter(|known| known.record.is_some()).count() == 1,
         others => {
             others.iter().all(|other| other.revision != pod.revision)
-                && others.iter().any(|other| other.created < pod.created)
+                && (is_of_a_run(pod) || others.iter().any(|other| other.created < pod.created))
         }
     };
     let is_it = |known: &&Known<'_>| {
         !answers(known) && known.pod.is_some_and(|pod| pod.ready && !pod.terminating && has_changed(pod))
     };
     given.roster.members().filter(is_it).map(|known| known.ordinal).collect()
+}
+
+/// What to do about such a member while the stack file still has the change.
+pub fn to_revert(given: Given<'_>) -> Option<String> {
+    let name = given.desired.names.member(*since_their_change(given).first()?);
+    Some(format!(
+        "{name} has not answered since its pod changed. If a change to the stack file caused that, revert it \
+         and apply"
+    ))
 }
 
 /// Warns of an outdated learner that runs but does not answer. It would only restart as a voter.

@@ -179,6 +179,7 @@ pub fn running(plan: &Plan, etcd: &Etcd, style: Style) -> Vec<String> {
         Some(name) if up < quorum(voters.len()) && *has_quorum => format!("leader {}", plain(name)),
         _ if up < quorum(voters.len()) => style.bad("no quorum"),
         Some(name) if healthy.contains(name) => format!("leader {}", plain(name)),
+        _ if *has_quorum => style.bad("leader unknown"),
         _ => style.bad("no leader"),
     };
     let mut parts = vec![

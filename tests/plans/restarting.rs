@@ -196,6 +196,9 @@ fn a_member_is_not_taken_for_locked_out_if_its_template_works_elsewhere_or_is_th
     lock_out(&mut world, &[1]);
     world.pods().iter_mut().for_each(|pod| pod.created = Some(NOW));
     assert_eq!(codes(&world.plan()), ["plan::unhealthy"]);
+    // Unless a run that did not finish created it: the others may have been evicted since.
+    world.journal().run = Some(crate::leaving::run(Default::default(), None));
+    assert_eq!(reasons(&world.plan()), []);
 }
 
 #[test]
@@ -213,6 +216,9 @@ fn if_nobody_answers_only_a_single_member_restarts_and_only_if_an_unfinished_run
     let plan = world.plan();
     assert!(plan.is_applicable(), "{:?}", plan.blocked);
     assert_eq!(plan.needs().downtime, ["orders-0".to_owned()].into());
+    let revision = world.pods()[0].revision.replace(crate::worlds::TEMPLATE.into());
+    assert!(world.plan().warnings.iter().any(|one| one.contains("revert it and apply")));
+    world.pods()[0].revision = revision;
     // The pod is older than this run, which may be the revert of the one that changed it.
     let before = NOW - jiff::SignedDuration::from_mins(1);
     world.pods()[0].created = Some(before);

@@ -20,7 +20,8 @@ fn the_cluster_is_described_by_the_voters_that_respond() {
     let running = |etcd: Etcd| running(&Plan { etcd: Some(etcd), ..worlds::unchanged() });
     let healthy = |names: &[&str]| names.iter().map(|name| (*name).to_owned()).collect::<Vec<_>>();
     // The leader's pod was deleted, and the rest still name it.
-    let gone = Etcd { healthy: healthy(&["orders-0", "orders-1"]), ..etcd() };
+    let gone = Etcd { healthy: healthy(&["orders-0", "orders-1"]), has_quorum: false, ..etcd() };
+    assert!(running(Etcd { has_quorum: true, ..gone.clone() }).contains("leader unknown"));
     assert_eq!(
         running(gone),
         "cluster 9f1e  ·  2 of 3 voters healthy  ·  no leader  ·  database 1.2 GiB of 6 GiB"
