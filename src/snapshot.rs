@@ -100,8 +100,8 @@ pub enum Error {
         /// The member's own.
         wanted: String,
     },
-    /// It arrived whole, but is not a database as this tool knows it.
-    #[error("the member's database cannot be read")]
+    /// It arrived whole, but is not in a format that this tool can read.
+    #[error("a member's database cannot be read")]
     Unreadable,
     /// Another snapshot of the same second.
     #[error("the snapshot `{}` already exists", .0.display())]
@@ -133,9 +133,8 @@ impl Error {
         match self {
             Error::NotSent(_) => "nothing was saved; try again",
             Error::Member(_) => "nothing was saved; try again once the member answers",
-            Error::NoTrailer { .. } | Error::Unreadable => {
-                "nothing was saved; try again, and check the member's log"
-            }
+            Error::Unreadable => "please report this, with the version of etcd",
+            Error::NoTrailer { .. } => "nothing was saved; try again, and check the member's log",
             Error::Damaged { .. } => {
                 "nothing was saved; try again, and check the network between here and the member"
             }

@@ -56,11 +56,11 @@ impl From<snapshot::Error> for Failure {
             | snapshot::Error::NotSent(_)
             | snapshot::Error::Damaged { .. }
             | snapshot::Error::NoTrailer { .. }
-            | snapshot::Error::Unreadable
             | snapshot::Error::Exists(_) => Failure::NotNow(text),
-            snapshot::Error::Folder { .. } | snapshot::Error::File { .. } | snapshot::Error::Another(_) => {
-                Failure::Refused(text)
-            }
+            snapshot::Error::Folder { .. }
+            | snapshot::Error::File { .. }
+            | snapshot::Error::Another(_)
+            | snapshot::Error::Unreadable => Failure::Refused(text),
         }
     }
 }

@@ -74,7 +74,7 @@ impl Journal {
         self.run.as_ref().filter(|run| run.finished_at.is_none())
     }
 
-    /// When the first of the runs started that have not finished since one last did.
+    /// When the current series of unfinished runs began.
     pub fn unfinished_since(&self) -> Option<Timestamp> {
         let earlier = self.history.iter().take_while(|run| run.finished_at.is_none());
         self.unfinished().map(|run| earlier.last().map_or(run.started_at, |first| first.started_at))

@@ -61,7 +61,7 @@ pub fn membership(
     found.warnings.extend(adopt_cluster::unchecked_folder(given));
     found.warnings.extend(lost_in_pods::to_know(given));
     found.warnings.extend(restore::unmeasured(given));
-    found.warnings.extend(unreachable::to_revert(given).filter(|_| state.is_err()));
+    found.warnings.extend(unreachable::to_revert(given, &state));
     let saves = state.as_ref().is_ok_and(|state| !state.saved);
     found
         .warnings

@@ -135,8 +135,12 @@ fn prevented(given: Given<'_>, can_be_set: bool, begins_sick: bool, moves: &[Mov
     let (why, help) = match () {
         () if !founded => ("the cluster is not bootstrapped yet", "first apply the stack with the old mode"),
         () if !can_be_set => (
-            "the members have no quorum, and would no longer find each other",
-            "first apply the stack with the old mode until every member is healthy",
+            "the members have no quorum, so their peer URLs cannot be changed",
+            if names.peer_tls {
+                "their pods run without TLS: first apply with `mode = \"off\"` until every member is healthy"
+            } else {
+                "their pods run with TLS: first apply without `mode = \"off\"` until every member is healthy"
+            },
         ),
         () if names.data_in_pods => (
             "the members keep their data in their pods, so a restart would delete it",

@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 
 use super::{
+    Blocked,
     given::Given,
     procedures::{Listed, State},
 };
@@ -18,15 +19,18 @@ pub fn since_their_change(given: Given<'_>) -> BTreeSet<usize> {
     let answering: Vec<&Pod> = given.roster.members().filter(answers).filter_map(|known| known.pod).collect();
     let since = given.observed.live.journal.found().and_then(Journal::unfinished_since);
     // Pods are dated in whole seconds.
-    let is_of_a_run =
+    let is_from_unfinished_run =
         |pod: &Pod| since.zip(pod.created).is_some_and(|(since, at)| at.as_second() >= since.as_second());
     // Otherwise, only our connection to it may be broken.
     let has_changed = |pod: &Pod| match answering.as_slice() {
-        // A change stops at the first member that does not answer, so it cannot silence several.
-        [] => is_of_a_run(pod) && given.roster.members().filter(|known| known.record.is_some()).count() == 1,
+        // If several members are all silent, our connection is the likelier cause.
+        [] => {
+            is_from_unfinished_run(pod)
+                && given.roster.members().filter(|known| known.record.is_some()).count() == 1
+        }
         others => {
             others.iter().all(|other| other.revision != pod.revision)
-                && (is_of_a_run(pod) || others.iter().any(|other| other.created < pod.created))
+                && (is_from_unfinished_run(pod) || others.iter().any(|other| other.created < pod.created))
         }
     };
     let is_it = |known: &&Known<'_>| {
@@ -36,15 +40,21 @@ pub fn since_their_change(given: Given<'_>) -> BTreeSet<usize> {
 }
 
 /// What to do about such a member while the stack file still has the change.
-pub fn to_revert(given: Given<'_>) -> Option<String> {
-    let name = given.desired.names.member(*since_their_change(given).first()?);
+pub fn to_revert(given: Given<'_>, state: &Result<State, Vec<Blocked>>) -> Option<String> {
+    let stays = |ordinal: &usize| match state {
+        Ok(state) => !state.outdated.contains(ordinal),
+        // Without another reason, nothing was found to restart.
+        Err(reasons) => reasons.is_empty(),
+    };
+    let name = given.desired.names.member(since_their_change(given).into_iter().find(stays)?);
     Some(format!(
         "{name} has not answered since its pod changed. If a change to the stack file caused that, revert it \
          and apply"
     ))
 }
 
-/// Warns of an outdated learner that runs but does not answer. It would only restart as a voter.
+/// Warns of an outdated learner that runs but does not answer. Learners are not restarted until
+/// they are promoted.
 pub fn learner(given: Given<'_>, state: &State) -> Option<String> {
     let is_it = |known: &&Known<'_>| {
         let runs = known.pod.is_some_and(|pod| pod.phase == "Running" && pod.trouble.is_none());

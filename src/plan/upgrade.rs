@@ -258,7 +258,7 @@ fn keys_of_v2(Given { desired, observed, intended, .. }: Given<'_>) -> String {
     };
     format!(
         "etcd 3.6 does not start with data from the old v2 API. Check each member, for example with \
-         `kubectl exec -n {} {} -- etcdutl check v2store --data-dir={}`. If it finds any, see \
+         `kubectl exec -n {} {} -- etcdutl check v2store --data-dir={}`. If the check finds v2 data, see \
          \"Before etcd 3.6\" in docs/migrating.md",
         desired.names.namespace,
         desired.names.member(0),
@@ -287,28 +287,31 @@ fn no_way_back(runs: Version, wanted: Version) -> Blocked {
 /// On the way back from a half-done upgrade, a member without the new version must stay listed.
 /// Otherwise etcd finishes the upgrade within seconds, and the old version can no longer join.
 fn loses_its_last_old_member(given: Given<'_>, moves: &[Moved]) -> Option<Blocked> {
+    if is_downgrade(given) {
+        return None;
+    }
     let wanted = given.desired.stack.version;
     let newer = |ordinal: usize| {
         let version: Version = given.roster.at(ordinal)?.answer()?.version.parse().ok()?;
         Some(version).filter(|version| version.minor > wanted.minor)
     };
+    // A member that does not answer counts as old: etcd waits for it too.
     let old = |state: &State| {
         state.members.keys().copied().find(|one| newer(*one).is_none() || !state.outdated.contains(one))
     };
     let leaves = |one: &Moved| old(&one.before).filter(|_| old(&one.after).is_none());
-    let name = given.desired.names.member(moves.iter().find_map(leaves).filter(|_| !is_downgrade(given))?);
+    let name = given.desired.names.member(moves.iter().find_map(leaves)?);
     let runs = given.roster.members().find_map(|known| newer(known.ordinal))?;
-    let or = match half_adopted(given.desired, &given.observed.live) {
-        Some(_) => "",
-        None => "; or go back without `--replace`",
-    };
+    let is_requested =
+        !given.desired.names.data_in_pods && half_adopted(given.desired, &given.observed.live).is_none();
+    let or = if is_requested { "; or go back first, without replacing or removing that member" } else { "" };
     Some(Blocked {
         key: Some("cluster.version".into()),
         ..Blocked::new(
             "plan::upgrade",
             format!(
-                "etcd cannot go back to {wanted} now: {name} has to rejoin, and without it, the other members \
-                 would finish the upgrade to {}",
+                "etcd cannot go back to {wanted} now: {name} would leave the cluster, and the other members \
+                 would then finish the upgrade to {}",
                 text(runs)
             ),
             format!("set `cluster.version` to \"{runs}\" and apply{or}"),

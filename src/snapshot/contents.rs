@@ -31,10 +31,10 @@ pub fn contents(path: &Path) -> Contents {
     }
 }
 
-/// Which of these members it marks as removed; `None` if it does not even have a list of members.
+/// Which of these members it marks as removed; `None` if its list of them cannot be found.
 pub fn marked_removed(file: File, among: &[Id]) -> Option<Vec<Id>> {
     let database = Database::open(file)?;
-    database.find(database.page(database.root)?, "members")?;
+    database.find(database.page(database.root)?, "members_removed")?;
     let is_marked = |id: &Id| database.get("members_removed", &id.to_string()).is_some();
     Some(among.iter().copied().filter(is_marked).collect())
 }

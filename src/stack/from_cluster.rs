@@ -15,7 +15,7 @@ mod tls;
 
 use super::draft::{Draft, Options, Row, further, inline, of_etcd, quoted, row};
 use crate::{
-    object::{MANAGED_BY, Object, etcd_container},
+    object::{MANAGED_BY, Object},
     options::{LIMITS_ON_ACCESS, all_options, data_folder, option, port_of, variable},
     quantity::Quantity,
     version::Version,
@@ -52,7 +52,9 @@ const OF_GO: [&str; 4] = ["GODEBUG", "GOGC", "GOMAXPROCS", "GOMEMLIMIT"];
 /// The stack file that adopts this cluster, or why there is none.
 pub fn from_cluster(theirs: &Theirs) -> Result<String, String> {
     let body = &theirs.stateful_set.body;
-    let etcd = etcd_container(body, "/spec/template/spec/containers")
+    let etcd = theirs
+        .stateful_set
+        .etcd()
         .ok_or_else(|| format!("`{}` does not run etcd", theirs.stateful_set.key))?;
     let version = next_version(theirs.version)?;
     let mut draft = draft(theirs, etcd, version);

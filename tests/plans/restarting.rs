@@ -187,7 +187,7 @@ fn a_change_that_made_members_refuse_this_tool_can_be_reverted() {
 }
 
 #[test]
-fn a_member_is_not_taken_for_locked_out_if_its_template_works_elsewhere_or_is_the_oldest() {
+fn a_member_is_not_locked_out_if_its_template_works_elsewhere_or_its_pod_is_not_newer() {
     let mut world = World::founded();
     lock_out(&mut world, &[1]);
     world.pods()[2].revision = Some("orders-5b".into());

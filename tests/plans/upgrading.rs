@@ -1,10 +1,13 @@
 //! Another minor version of etcd: what comes before and after the restarts, and what stops it.
 
-use etcdctl_stack::plan::{Ending, Guard, settle};
+use etcdctl_stack::{
+    observed::{Members, journal::Snapshot},
+    plan::{Ending, Guard, settle},
+};
 
 use crate::{
     adopting_clusters::INHERITED,
-    worlds::{World, reasons, stack, titles},
+    worlds::{NOW, World, reasons, stack, titles},
 };
 
 /// Three members that run this version, and a stack file that wants another one.
@@ -180,7 +183,7 @@ fn a_member_that_could_not_restart_leaves_before_a_downgrade_ends() {
 #[test]
 fn no_upgrade_begins_while_nobody_can_be_asked() {
     let mut world = world("3.6.16", "3.7.3");
-    world.members = etcdctl_stack::observed::Members::Failed("certificate has expired".into());
+    world.members = Members::Failed("certificate has expired".into());
     let key = world.desired.names.operator_secret();
     world.certificate(&key).not_after = crate::worlds::days(-3);
     assert!(reasons(&world.plan()).iter().any(|(code, _)| *code == "plan::upgrade"));
@@ -189,7 +192,7 @@ fn no_upgrade_begins_while_nobody_can_be_asked() {
 #[test]
 fn an_unrelated_run_allows_no_upgrade_without_answers() {
     let mut world = world("3.6.16", "3.7.3");
-    world.members = etcdctl_stack::observed::Members::Failed("expired".into());
+    world.members = Members::Failed("expired".into());
     world.pods().iter_mut().for_each(|pod| pod.ready = false);
     world.journal().run = Some(crate::leaving::run(Default::default(), None));
     assert!(reasons(&world.plan()).iter().any(|(code, _)| *code == "plan::upgrade"));
@@ -248,7 +251,7 @@ fn the_last_old_member_does_not_leave_on_the_way_back() {
         assert_eq!(reasons(&world.plan()), []);
         world.intent.replace.insert("orders-0".into());
         let plan = world.plan();
-        let is_told = |reason: &str| reason.contains("orders-0 has to rejoin");
+        let is_told = |reason: &str| reason.contains("orders-0 would leave the cluster");
         assert!(matches!(reasons(&plan)[..], [(_, reason)] if is_told(reason)), "{:?}", reasons(&plan));
         // Another old member keeps the upgrade from finishing.
         run(&mut world, "orders-1", old);
@@ -257,12 +260,24 @@ fn the_last_old_member_does_not_leave_on_the_way_back() {
 }
 
 #[test]
-fn a_silent_learner_keeps_no_way_back_to_3_4_open() {
+fn a_silent_learner_does_not_allow_a_return_to_3_4() {
     let mut world = adopted("3.5.35", "3.4.35");
     world.journal().run = Some(crate::leaving::run(Default::default(), None));
     world.listed()[2].role = etcdctl_stack::member::Role::Learner;
     world.reading().statuses.insert("orders-2".to_owned(), Err("connection refused".to_owned()));
     assert!(reasons(&world.plan()).iter().any(|(_, reason)| reason.contains("cannot be downgraded")));
+}
+
+#[test]
+fn a_revert_that_leaves_the_version_open_says_which_one_starts() {
+    let mut world = World::applied("[cluster]\nversion = \"3.7.3\"\n");
+    world.members = Members::Failed("connection refused".into());
+    let saved = Snapshot { path: "a.db".into(), revision: 1, sha256: "5a".into(), saved_at: NOW };
+    world.journal().run = Some(crate::leaving::run(Default::default(), Some(saved)));
+    let is_told = |world: &World| world.plan().warnings.iter().any(|one| one.contains("with etcd 3.7.3"));
+    assert!(!is_told(&world));
+    world.desired = settle(&stack(""), &world.live);
+    assert!(is_told(&world));
 }
 
 #[test]
@@ -311,7 +326,7 @@ fn members_that_are_stopped_keep_their_version_whatever_their_image_is_called() 
     let file = |version: &str| format!("[cluster]\nversion = \"{version}\"\n[image]\ntag = \"stable\"\n");
     let mut world = World::applied(&file("3.5.35"));
     world.journal().version = Some("3.5.35".to_owned());
-    world.members = etcdctl_stack::observed::Members::NotRunning;
+    world.members = Members::NotRunning;
     world.pods().clear();
     world.desired = settle(&stack(&file("3.7.3")), &world.live);
     let reason = "etcd cannot change from 3.5.35 to 3.7.3 while no member is running";

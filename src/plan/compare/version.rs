@@ -14,7 +14,7 @@ use super::Comparison;
 use crate::{
     desired::Desired,
     object::Object,
-    observed::{Members, Observed},
+    observed::{Journal, Members, Observed},
     plan::{
         facts::{reported_version, version_of_the_data},
         given::Given,
@@ -62,6 +62,10 @@ impl Comparison {
                 format!("etcd cannot change from {runs} to {} while no member answers", desired.stack.version),
                 &format!("first fix what `status` reports; if that takes an apply, keep `cluster.version` at \"{runs}\" for it"),
             ),
+            None if runs == desired.stack.version && may_keep_an_upgrade(given) => self.warnings.push(format!(
+                "`cluster.version` is not set, so members start with etcd {runs}, as in their current pod \
+                 template. If the last run changed the version and you want to go back, set it to the old one"
+            )),
             None => self.another_version(runs, desired.stack.version),
         }
     }
@@ -93,6 +97,16 @@ impl Comparison {
             self.warnings.push(format!("etcd will be downgraded from {runs} to {wanted}"));
         }
     }
+}
+
+/// Whether a reverted stack file may leave a failed upgrade in place, with no member to show that.
+/// Every such run has saved a snapshot.
+fn may_keep_an_upgrade(Given { desired, observed, restore, .. }: Given<'_>) -> bool {
+    let run = observed.live.journal.found().and_then(Journal::unfinished);
+    !desired.stack.version_pinned
+        && matches!(observed.members, Members::Failed(_))
+        && restore.is_none()
+        && run.is_some_and(|run| run.snapshot.is_some())
 }
 
 /// Whether a change of version would begin without its checks and its snapshot. Taking back
