@@ -48,13 +48,17 @@ pub async fn read_auth(members: &mut Members, clients: &Clients, stack: &Stack, 
     }
 }
 
-/// Whether a member may run etcd 3.4 or older. Of one that does not answer, the tag of its image
-/// tells; if it does not, only an adopted cluster can have such a member.
+/// Whether a member may run etcd 3.4 or older. In an adopted cluster, any member that does not
+/// answer may: even if its pod has a newer image, it can still go back.
 fn has_member_before_3_5(reading: &EtcdReading, stack: &Stack, live: &Live) -> bool {
     let version = |status: &Status| status.version.parse::<Version>().ok();
     // They would not work together.
     if reading.statuses.values().flatten().filter_map(version).any(|version| version.minor > 5) {
         return false;
+    }
+    let is_anybody_silent = reading.statuses.values().flatten().count() < reading.membership.members.len();
+    if is_anybody_silent && !stack.inherited.is_nothing() {
+        return true;
     }
     reading.statuses.iter().any(|(name, status)| {
         let tag = || Version::of_image(live.pod(name)?.image.as_deref()?);
