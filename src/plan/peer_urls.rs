@@ -42,14 +42,19 @@ pub fn peer_urls(given: Given<'_>, moves: &[Moved], found: &mut Comparison) -> P
         let replaces = !given.intended.replace.is_empty();
         Some(if replaces { Step { before: vec![Guard::PeersSpeak { tls }], ..step } } else { step })
     };
+    let is_sick = moves.first().is_some_and(|one| !one.before.sick.is_empty());
     if !is_switched(given) {
-        return PeerUrls { first: alone().filter(|_| founded && is_confirmed), last: None };
+        let step = alone().filter(|_| founded && is_confirmed);
+        // It needs every voter, so a restart that may heal one comes first.
+        return match is_sick && !changes_members(moves) {
+            true => PeerUrls { first: None, last: step },
+            false => PeerUrls { first: step, last: None },
+        };
     }
     let both = |ordinal: usize| names.both_peer_urls(ordinal).to_vec();
     let title = "list each member at two peer URLs, with and without TLS, so that members reach each other \
                  while they restart";
     let first = set(given, title.to_owned(), both, |member, urls| member.peer_urls != urls);
-    let is_sick = moves.first().is_some_and(|one| !one.before.sick.is_empty());
     let despite = |step: Step| Step { before: Vec::new(), ..step };
     let first = if is_sick && has_no_old_mode(given) { first.map(despite) } else { first };
     let is_listed = roster.members().any(|known| known.listed.is_some());
@@ -119,10 +124,7 @@ fn set(
     (!actions.is_empty()).then(step)
 }
 
-/// Why TLS between members cannot be switched now. `begins_sick` says whether members have yet to be
-/// listed at both URLs, and one of them is unhealthy.
-fn prevented(given: Given<'_>, can_be_set: bool, begins_sick: bool, moves: &[Moved]) -> Option<Blocked> {
-    let (founded, names) = (given.founded, &given.desired.names);
+fn changes_members(moves: &[Moved]) -> bool {
     let joins_or_leaves = |action: &Action| {
         matches!(
             action,
@@ -132,6 +134,13 @@ fn prevented(given: Given<'_>, can_be_set: bool, begins_sick: bool, moves: &[Mov
                 | Action::Empty { .. }
         )
     };
+    moves.iter().flat_map(|one| &one.step.actions).any(joins_or_leaves)
+}
+
+/// Why TLS between members cannot be switched now. `begins_sick` says whether members have yet to be
+/// listed at both URLs, and one of them is unhealthy.
+fn prevented(given: Given<'_>, can_be_set: bool, begins_sick: bool, moves: &[Moved]) -> Option<Blocked> {
+    let (founded, names) = (given.founded, &given.desired.names);
     let (why, help) = match () {
         () if !founded => ("the cluster is not bootstrapped yet", "first apply the stack with the old mode"),
         () if !can_be_set => (
@@ -146,16 +155,14 @@ fn prevented(given: Given<'_>, can_be_set: bool, begins_sick: bool, moves: &[Mov
             "the members keep their data in their pods, so a restart would delete it",
             "restore the old mode, or create another stack and move the data",
         ),
-        () if !is_under_way(given) && moves.iter().flat_map(|one| &one.step.actions).any(joins_or_leaves) => {
-            (
-                "members join or leave in the same plan",
-                if names.peer_tls {
-                    "first apply with `mode = \"off\"`, then change it"
-                } else {
-                    "first apply with the old mode, then change it"
-                },
-            )
-        }
+        () if !is_under_way(given) && changes_members(moves) => (
+            "members join or leave in the same plan",
+            if names.peer_tls {
+                "first apply with `mode = \"off\"`, then change it"
+            } else {
+                "first apply with the old mode, then change it"
+            },
+        ),
         () if begins_sick && !has_no_old_mode(given) => (
             "a member is unhealthy",
             "first apply with the old mode until every member is healthy; `status` shows what is wrong, and \

@@ -20,6 +20,7 @@ use super::{
     facts::{data_folder, running_version},
     given::Given,
     procedures::{Moved, State, leaves_no_restarts},
+    same_action::may_be_upgrading,
 };
 use crate::{
     member::{Role, Status},
@@ -90,7 +91,7 @@ pub fn upgrade(given: Given<'_>, saved: bool, moves: &[Moved], found: &mut Compa
     let journal = given.observed.live.journal.found();
     let votes = |known: &Known<'_>| known.listed.is_some_and(|member| member.role == Role::Voter);
     let is_stuck = given.roster.members().any(|known| votes(known) && known.answer().is_none())
-        && (!begins || journal.is_some_and(|journal| journal.unfinished().is_some()));
+        && (!begins || journal.is_some_and(may_be_upgrading));
     if wanted.minor < now.oldest.minor && !wanted.supported() && !is_stuck {
         found.blocked.push(no_way_back(now.oldest, wanted));
         return Upgrade::default();
@@ -302,8 +303,10 @@ fn loses_its_last_old_member(given: Given<'_>, moves: &[Moved]) -> Option<Blocke
     let leaves = |one: &Moved| old(&one.before).filter(|_| old(&one.after).is_none());
     let name = given.desired.names.member(moves.iter().find_map(leaves)?);
     let runs = given.roster.members().find_map(|known| newer(known.ordinal))?;
-    let is_requested =
-        !given.desired.names.data_in_pods && half_adopted(given.desired, &given.observed.live).is_none();
+    let has_lost = moves.first().is_some_and(|first| !first.before.without_claim.is_empty());
+    let is_requested = !has_lost
+        && !given.desired.names.data_in_pods
+        && half_adopted(given.desired, &given.observed.live).is_none();
     let or = if is_requested { "; or go back first, without replacing or removing that member" } else { "" };
     Some(Blocked {
         key: Some("cluster.version".into()),

@@ -506,3 +506,20 @@ fn members_keep_both_peer_urls_while_their_restarts_are_left_to_the_next_plan() 
     assert_eq!((reasons(&plan), plan.restarts().len(), plan.complete), (vec![], 0, false));
     assert!(!titles(&plan).iter().any(|title| title.contains("only at")), "{:?}", titles(&plan));
 }
+
+#[test]
+fn a_last_member_that_does_not_start_restarts_before_the_old_peer_urls_go() {
+    let mut world = World::applied(INHERITED);
+    for member in world.listed() {
+        member.peer_urls.push(member.peer_urls[0].replace("https:", "http:"));
+    }
+    for member in ["orders-1", "orders-2"] {
+        crate::upgrading::run(&mut world, member, "3.5.35");
+    }
+    (world.pods()[0].ready, world.pods()[0].revision) = (false, Some("orders-5b".into()));
+    world.reading().statuses.insert("orders-0".into(), Err("connection refused".into()));
+    let plan = world.plan();
+    assert_eq!(reasons(&plan), []);
+    assert_eq!(titles(&plan)[0], "restart orders-0, which currently serves no requests");
+    assert_eq!(titles(&plan).last(), Some(&"list each member only at its peer URL with TLS"));
+}

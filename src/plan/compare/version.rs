@@ -14,10 +14,11 @@ use super::Comparison;
 use crate::{
     desired::Desired,
     object::Object,
-    observed::{Journal, Members, Observed},
+    observed::{Members, Observed},
     plan::{
         facts::{reported_version, version_of_the_data},
         given::Given,
+        same_action::may_be_upgrading,
     },
     version::Version,
 };
@@ -100,13 +101,11 @@ impl Comparison {
 }
 
 /// Whether a reverted stack file may leave a failed upgrade in place, with no member to show that.
-/// Every such run has saved a snapshot.
 fn may_keep_an_upgrade(Given { desired, observed, restore, .. }: Given<'_>) -> bool {
-    let run = observed.live.journal.found().and_then(Journal::unfinished);
     !desired.stack.version_pinned
         && matches!(observed.members, Members::Failed(_))
         && restore.is_none()
-        && run.is_some_and(|run| run.snapshot.is_some())
+        && observed.live.journal.found().is_some_and(may_be_upgrading)
 }
 
 /// Whether a change of version would begin without its checks and its snapshot. Taking back
