@@ -18,7 +18,7 @@ pub const INHERITED: &str = "[cluster]\nversion = \"3.5.35\"\n[inherited]\npeer_
                          data_dir = \"default.etcd\"\nlabels = { app = \"etcd\" }\n";
 
 /// Three members that an older chart runs, as the stack file describes them.
-fn theirs() -> World {
+pub fn theirs() -> World {
     let mut world = World::applied(INHERITED);
     let names = world.desired.names.clone();
     world.live.journal = Lookup::Absent;
@@ -62,7 +62,7 @@ fn theirs() -> World {
 }
 
 /// The same, after a run has recorded the cluster and before it has replaced the StatefulSet.
-fn interrupted() -> World {
+pub fn interrupted() -> World {
     let mut world = theirs();
     let cluster_id = Some(world.reading().membership.cluster_id);
     world.live.journal = Lookup::Found(Journal { cluster_id, ..Journal::default() });
@@ -72,7 +72,7 @@ fn interrupted() -> World {
     world
 }
 
-fn etcd(world: &mut World) -> &mut Value {
+pub fn etcd(world: &mut World) -> &mut Value {
     let key = world.desired.names.stateful_set();
     &mut world.body(&key)["spec"]["template"]["spec"]["containers"][0]
 }
@@ -318,17 +318,6 @@ fn members_without_volumes_must_be_able_to_join_again() {
 }
 
 #[test]
-fn old_and_new_members_must_be_able_to_reach_each_other() {
-    let mut world = theirs();
-    world.pods().iter_mut().for_each(|pod| pod.plain.clear());
-    assert!(reasons(&world.plan())[0].1.contains("does not show how it listens"));
-    for member in world.listed() {
-        member.peer_urls = vec![format!("https://{}.orders:2380", member.name)];
-    }
-    assert!(reasons(&world.plan())[0].1.contains("would reject a new certificate authority"));
-}
-
-#[test]
 fn a_pod_that_waits_for_its_volume_is_not_stopped() {
     let mut world = World::applied(INHERITED);
     world.pods()[2].mounts_no_claim = true;
@@ -341,49 +330,6 @@ fn a_pod_that_waits_for_its_volume_is_not_stopped() {
     assert!(codes(&world.plan()).contains(&"plan::adopt_cluster"));
     (world.intent.restore, world.intent.end) = (None, Some(Ending::Destroy));
     assert!(codes(&world.plan()).contains(&"plan::adopt_cluster"));
-}
-
-#[test]
-fn members_get_no_second_peer_url_while_one_is_down() {
-    let mut world = World::applied("[tls.peer]\nmode = \"off\"\n");
-    world.pods().iter_mut().for_each(|pod| pod.plain = [etcdctl_stack::certificate::Side::Peer].into());
-    world.desired = settle(&stack(""), &world.live);
-    assert_eq!(reasons(&world.plan()), []);
-    world.pods()[1].ready = false;
-    world.reading().statuses.insert("orders-1".into(), Err("connection refused".into()));
-    assert_eq!(codes(&world.plan()), ["plan::peer_tls"]);
-}
-
-#[test]
-fn only_self_signed_members_are_switched_while_one_is_lost() {
-    for (is_self_signed, expected) in [("true", vec![]), ("false", vec!["plan::peer_tls"])] {
-        let mut world = interrupted();
-        etcd(&mut world)["env"] = json!([{ "name": "ETCD_PEER_AUTO_TLS", "value": is_self_signed }]);
-        world.pods().iter_mut().for_each(|pod| pod.plain = [etcdctl_stack::certificate::Side::Client].into());
-        for member in world.listed() {
-            member.peer_urls = vec![format!("https://{}.orders:2380", member.name)];
-        }
-        world.desired = settle(&stack(&format!("{INHERITED}[tls.peer]\nmode = \"off\"\n")), &world.live);
-        world.pods()[1].ready = false;
-        world.reading().statuses.insert("orders-1".into(), Err("connection refused".into()));
-        world.intent.replace.insert("orders-1".into());
-        let plan = world.plan();
-        assert_eq!(codes(&plan), expected, "{:?}", reasons(&plan));
-        world.desired = settle(&stack(INHERITED), &world.live);
-        assert_eq!(codes(&world.plan()) == ["plan::adopt_cluster"], is_self_signed == "true");
-    }
-}
-
-#[test]
-fn members_that_ignore_peer_auto_tls_are_not_taken_for_self_signed() {
-    let says_so = |world: &World| format!("{:?}", reasons(&world.plan())).contains("self-signed");
-    let mut world = interrupted();
-    etcd(&mut world)["args"] = json!(["--peer-auto-tls"]);
-    assert!(!says_so(&world), "they listen without TLS");
-    world.pods().iter_mut().for_each(|pod| pod.plain.clear());
-    assert!(says_so(&world));
-    etcd(&mut world)["env"] = json!([{ "name": "ETCD_PEER_CERT_FILE", "value": "/certs/tls.crt" }]);
-    assert!(!says_so(&world), "they were given a certificate");
 }
 
 #[test]
@@ -425,27 +371,6 @@ fn a_cluster_that_is_uninstalled_before_it_is_recorded_has_its_snapshot() {
     (world.members, world.intent.adopt) = (Members::NotRunning, Default::default());
     let blocked = format!("{:?}", world.plan().blocked);
     assert!(blocked.contains("--restore ") && !blocked.contains("delete the claim"), "{blocked}");
-}
-
-#[test]
-fn members_show_which_clients_they_accept_wherever_that_is_set() {
-    let with = |more: &str, authority: Option<&str>| {
-        let mut world = theirs();
-        let ours = World::applied(INHERITED);
-        world.live.secrets = ours.live.secrets;
-        world.handshakes = ours.handshakes;
-        if let Some(name) = authority {
-            let all = world.handshakes.values_mut().flat_map(|said| said.values_mut());
-            all.for_each(|said| said.accepts = Some(vec![name.to_owned()]));
-        }
-        etcd(&mut world)["args"] = json!(["--listen-client-urls=https://0.0.0.0:2379"]);
-        world.desired = settle(&stack(&format!("{INHERITED}{more}")), &world.live);
-        let plan = world.plan();
-        format!("{:?} {:?}", plan.warnings, reasons(&plan))
-    };
-    assert!(!with("", None).contains("client"), "{}", with("", None));
-    assert!(with("[tls.client]\nmode = \"server\"\n", None).contains("clients will need no certificate"));
-    assert!(with("", Some("CN=apps")).contains("accept client certificates from `CN=apps`"));
 }
 
 #[test]
@@ -494,32 +419,4 @@ fn an_upgrade_is_prepared_in_an_adoption_too() {
         let names_their_folder = |one: &String| one.contains("--data-dir=/var/run/etcd/default.etcd`");
         assert_eq!(plan.warnings.iter().any(names_their_folder), wanted == "3.6.16");
     }
-}
-
-#[test]
-fn members_keep_both_peer_urls_while_their_restarts_are_left_to_the_next_plan() {
-    let mut world = interrupted();
-    world.intent.adopt.clear();
-    let key = world.desired.names.stateful_set();
-    world.delete(&key);
-    let plan = world.plan();
-    assert_eq!((reasons(&plan), plan.restarts().len(), plan.complete), (vec![], 0, false));
-    assert!(!titles(&plan).iter().any(|title| title.contains("only at")), "{:?}", titles(&plan));
-}
-
-#[test]
-fn a_last_member_that_does_not_start_restarts_before_the_old_peer_urls_go() {
-    let mut world = World::applied(INHERITED);
-    for member in world.listed() {
-        member.peer_urls.push(member.peer_urls[0].replace("https:", "http:"));
-    }
-    for member in ["orders-1", "orders-2"] {
-        crate::upgrading::run(&mut world, member, "3.5.35");
-    }
-    (world.pods()[0].ready, world.pods()[0].revision) = (false, Some("orders-5b".into()));
-    world.reading().statuses.insert("orders-0".into(), Err("connection refused".into()));
-    let plan = world.plan();
-    assert_eq!(reasons(&plan), []);
-    assert_eq!(titles(&plan)[0], "restart orders-0, which currently serves no requests");
-    assert_eq!(titles(&plan).last(), Some(&"list each member only at its peer URL with TLS"));
 }

@@ -3,6 +3,7 @@
 mod access;
 mod adopting;
 mod adopting_clusters;
+mod adopting_tls;
 mod attention;
 mod certificates;
 mod digests;

@@ -7,7 +7,7 @@ use etcdctl_stack::{
     plan::{Action, Plan, settle},
 };
 
-use crate::worlds::{TEMPLATE, World, codes, stack, titles};
+use crate::worlds::{TEMPLATE, World, codes, reasons, stack, titles};
 
 /// A cluster that was applied with the first stack file, and wants the second one.
 fn changed(from: &str, to: &str) -> World {
@@ -120,9 +120,25 @@ fn an_interrupted_switch_resumes_with_what_is_left() {
 fn tls_between_members_stays_while_members_join_or_have_no_quorum() {
     let growing = changed("", &format!("[cluster]\nmembers = 5\n{PLAIN}"));
     assert_eq!(codes(&growing.plan()), ["plan::peer_tls"]);
-    let mut lost = changed("", PLAIN);
-    lost.reading().linearizable = false;
-    assert!(codes(&lost.plan()).contains(&"plan::peer_tls"));
+    for (from, to, advice) in [("", PLAIN, "without `mode = \"off\"`"), (PLAIN, "", "with `mode = \"off\"`")]
+    {
+        let mut lost = changed(from, to);
+        lost.reading().linearizable = false;
+        let stop = lost.plan().blocked.into_iter().find(|stop| stop.code == "plan::peer_tls");
+        let help = stop.and_then(|stop| stop.help).unwrap_or_default();
+        assert!(help.contains(advice), "{help}");
+    }
+}
+
+#[test]
+fn members_get_no_second_peer_url_while_one_is_down() {
+    let mut world = World::applied(PLAIN);
+    world.pods().iter_mut().for_each(|pod| pod.plain = [Side::Peer].into());
+    world.desired = settle(&stack(""), &world.live);
+    assert_eq!(reasons(&world.plan()), []);
+    world.pods()[1].ready = false;
+    world.reading().statuses.insert("orders-1".into(), Err("connection refused".into()));
+    assert_eq!(codes(&world.plan()), ["plan::peer_tls"]);
 }
 
 #[test]
