@@ -370,27 +370,14 @@ impl World for LiveWorld {
         let folder = self.snapshot_folder()?;
         let place = Place { folder, namespace: &self.names.namespace, stack: &self.names.stack };
         let now = self.now();
-        self.while_held(async {
-            let saved = snapshot::save(&self.client(via).await?, confirmed, place, now).await;
-            if let Err(snapshot::Error::Member(error)) = &saved {
-                self.forget(via, error).await;
-            }
-            let snapshot::Saved { path, revision, sha256, bytes: _ } = saved?;
-            Ok(Snapshot { path: path.display().to_string(), revision, sha256, saved_at: now })
-        })
-        .await
+        let save = async |client| snapshot::save(&client, confirmed, place, now).await;
+        let snapshot::Saved { path, revision, sha256, bytes: _ } = self.download(via, save).await?;
+        Ok(Snapshot { path: path.display().to_string(), revision, sha256, saved_at: now })
     }
 
     async fn marked_removed(&self, via: usize, among: &[Id]) -> Result<Vec<Id>, Failure> {
         let folder = self.snapshot_folder()?;
-        self.while_held(async {
-            let marked = snapshot::marked_removed(&self.client(via).await?, folder, among).await;
-            if let Err(snapshot::Error::Member(error)) = &marked {
-                self.forget(via, error).await;
-            }
-            Ok(marked?)
-        })
-        .await
+        self.download(via, async |client| snapshot::marked_removed(&client, folder, among).await).await
     }
 
     async fn send_snapshot(&self, pod: &ObjectKey, file: &SnapshotFile) -> Result<(), Failure> {

@@ -7,7 +7,7 @@ use crate::{
     etcd,
     execute::Failure,
     observed::Lookup,
-    pki,
+    pki, snapshot,
     tunnel::{self, Operator},
 };
 
@@ -26,7 +26,23 @@ impl LiveWorld {
         Ok(answer)
     }
 
-    pub(super) async fn forget(&self, ordinal: usize, error: &etcd::Error) {
+    /// The same for a member's database, which can take long enough for the lock to need renewing.
+    pub(super) async fn download<T>(
+        &self,
+        ordinal: usize,
+        read: impl AsyncFnOnce(etcd::Client) -> Result<T, snapshot::Error>,
+    ) -> Result<T, Failure> {
+        self.while_held(async {
+            let answer = read(self.client(ordinal).await?).await;
+            if let Err(snapshot::Error::Member(error)) = &answer {
+                self.forget(ordinal, error).await;
+            }
+            Ok(answer?)
+        })
+        .await
+    }
+
+    async fn forget(&self, ordinal: usize, error: &etcd::Error) {
         if matches!(error, etcd::Error::Unreachable(_) | etcd::Error::Refused(_) | etcd::Error::Ambiguous(_))
         {
             self.members.lock().await.remove(&ordinal);
