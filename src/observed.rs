@@ -17,6 +17,7 @@ use crate::{
     member::{Alarm, Id, Membership, Status, quorum},
     object::{Kind, Object, ObjectKey},
     quantity::Quantity,
+    version::Version,
 };
 
 mod event;
@@ -432,6 +433,11 @@ pub struct EtcdReading {
 }
 
 impl EtcdReading {
+    /// The etcd versions that members report, oldest first.
+    pub fn versions(&self) -> BTreeSet<Version> {
+        self.statuses.values().flatten().filter_map(|status| status.version.parse().ok()).collect()
+    }
+
     /// The leader: the voter that most members name, if they are a quorum or if a
     /// quorum confirmed the list. An isolated voter may still name a leader that
     /// is gone.

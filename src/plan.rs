@@ -349,6 +349,8 @@ pub struct Etcd {
     pub quota: u64,
     /// The smallest quota that a member runs with, if that is known.
     pub running_quota: Option<u64>,
+    /// The oldest version that a member reports.
+    pub oldest_version: Option<String>,
 }
 
 impl Plan {

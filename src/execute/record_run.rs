@@ -8,7 +8,7 @@ use crate::{
     desired::FOLDER,
     object::Object,
     observed::journal::{self, Ending, Journal, PastRun, RecordedMember, StepCount},
-    plan::{Expects, Fill, Plan, action_hashes, not_ours, removed},
+    plan::{Etcd, Expects, Fill, Plan, action_hashes, not_ours, removed},
 };
 
 /// How many earlier runs the journal keeps.
@@ -37,6 +37,8 @@ impl<W: World> Run<'_, W> {
             tool_version: tool_version.clone(),
             started_at: self.world.now(),
             finished_at: None,
+            earliest_start: None,
+            from_version: from_version(&self.journal, plan.etcd.as_ref()),
             intended: plan.intended.clone(),
             summary: crate::report::of_a_run(plan, *steps_before > 0, self.journal.version.as_deref()),
             steps: StepCount { all: steps_before + plan.steps.len(), done: *steps_before },
@@ -136,10 +138,19 @@ pub async fn finished<W: World>(world: &W) -> Result<(), Failure> {
     world.write_journal(&journal).await
 }
 
+/// The version that a run starts from. While a member is unhealthy, the others may be ahead of it,
+/// so what an unfinished run has recorded still counts.
+fn from_version(journal: &Journal, etcd: Option<&Etcd>) -> Option<String> {
+    let is_whole = etcd.is_some_and(|etcd| etcd.healthy.len() == etcd.members.len());
+    let earlier = journal.unfinished().filter(|_| !is_whole).and_then(|run| run.from_version.as_ref());
+    earlier.or_else(|| etcd?.oldest_version.as_ref()).or(journal.version.as_ref()).cloned()
+}
+
 /// Makes this the current run. If it resumes one with the same approval, it keeps what
 /// was approved, and the snapshot, so that the planner knows about it. When a stack is
 /// destroyed, the planner has already chosen the snapshot.
 fn take_over(journal: &mut Journal, mut run: journal::Run) {
+    run.earliest_start = journal.unfinished().map(journal::Run::changing_since);
     if let Some(last) = journal.run.take() {
         let goes_on = last.finished_at.is_none() && last.digest == run.digest;
         if goes_on && run.intended.end != Some(Ending::Destroy) {
@@ -170,6 +181,8 @@ fn past(run: journal::Run) -> PastRun {
         tool_version,
         started_at,
         finished_at,
+        earliest_start: _,
+        from_version: _,
         intended: _,
         summary,
         steps,
@@ -188,7 +201,7 @@ mod tests {
     use super::*;
     use crate::{
         execute::fake::Fake,
-        member::Id,
+        member::{Id, Role},
         observed::{Intended, journal::Snapshot},
     };
 
@@ -202,6 +215,8 @@ mod tests {
             tool_version: "1".to_owned(),
             started_at: Timestamp::constant(seconds, 0),
             finished_at: None,
+            earliest_start: None,
+            from_version: None,
             intended: Intended::default(),
             summary: "1 to add".to_owned(),
             steps: StepCount { all: 3, done: 1 },
@@ -232,6 +247,35 @@ mod tests {
             take_over(&mut journal, run(next, 3));
             assert_eq!(journal.run.as_ref().unwrap().snapshot, expected);
             assert_eq!(journal.history[0].snapshot, saved());
+        }
+    }
+
+    #[test]
+    fn an_unfinished_run_passes_on_its_version_until_every_member_is_healthy() {
+        let member = serde_json::json!({ "id": Id(1), "name": "a", "peer_urls": [], "client_urls": [], "role": Role::Voter });
+        let etcd = |healthy: usize| Etcd {
+            cluster_id: Id(9),
+            members: vec![serde_json::from_value(member.clone()).unwrap(); 3],
+            healthy: vec!["a".to_owned(); healthy],
+            has_quorum: true,
+            leader: None,
+            alarms: Vec::new(),
+            db_size: 0,
+            quota: 0,
+            running_quota: None,
+            oldest_version: Some("reported".into()),
+        };
+        let done = Some(Timestamp::constant(2, 0));
+        for (finished_at, healthy, expected) in [
+            (None, Some(2), "earlier"),
+            (None, None, "earlier"),
+            (None, Some(3), "reported"),
+            (done, Some(2), "reported"),
+            (done, None, "applied"),
+        ] {
+            let last = journal::Run { finished_at, from_version: Some("earlier".into()), ..run("a", 1) };
+            let journal = Journal { run: Some(last), version: Some("applied".into()), ..Journal::default() };
+            assert_eq!(from_version(&journal, healthy.map(etcd).as_ref()).unwrap(), expected);
         }
     }
 
@@ -285,6 +329,8 @@ mod tests {
         }
         let began: Vec<i64> = journal.history.iter().map(|past| past.started_at.as_second()).collect();
         assert_eq!(began, (9..39).rev().collect::<Vec<_>>());
-        assert_eq!(journal.run, Some(run("a", 39)));
+        // None of them finished.
+        let earliest_start = Some(Timestamp::UNIX_EPOCH);
+        assert_eq!(journal.run, Some(journal::Run { earliest_start, ..run("a", 39) }));
     }
 }

@@ -8,7 +8,8 @@
 //! - which claim has a member's data, and so which member has lost it;
 //! - which objects, and which of etcd's users and roles, runs have created, and can
 //!   therefore delete;
-//! - what an unfinished run was asked to do, and the snapshot that it saved.
+//! - what an unfinished run was asked to do, the etcd version that it began with, and the
+//!   snapshot that it saved.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -23,6 +24,7 @@ use crate::{
     field::Owned,
     member::{DataPlace, Id},
     object::ObjectKey,
+    version::Version,
 };
 
 /// The journal of one stack.
@@ -31,7 +33,7 @@ use crate::{
 pub struct Journal {
     /// The current or last run.
     pub run: Option<Run>,
-    /// The runs before it, newest first.
+    /// The runs before it, newest first. Plans never depend on them.
     #[serde(default)]
     pub history: Vec<PastRun>,
     /// The bootstrap, recorded just before its first effect.
@@ -74,10 +76,9 @@ impl Journal {
         self.run.as_ref().filter(|run| run.finished_at.is_none())
     }
 
-    /// When the current series of unfinished runs began.
-    pub fn unfinished_since(&self) -> Option<Timestamp> {
-        let earlier = self.history.iter().take_while(|run| run.finished_at.is_none());
-        self.unfinished().map(|run| earlier.last().map_or(run.started_at, |first| first.started_at))
+    /// The etcd version that the unfinished run started from.
+    pub fn version_before(&self) -> Option<Version> {
+        self.unfinished()?.from_version.as_deref()?.parse().ok()
     }
 }
 
@@ -132,6 +133,13 @@ pub struct Run {
     pub started_at: Timestamp,
     /// When it finished its plan.
     pub finished_at: Option<Timestamp>,
+    /// When the first of the unfinished runs right before it started; `None` if there are none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub earliest_start: Option<Timestamp>,
+    /// The oldest etcd version that a member ran when this run started. If a member was unhealthy
+    /// then, it is taken over from an unfinished run before it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub from_version: Option<String>,
     /// The one-time operations that it was asked for.
     #[serde(default)]
     pub intended: Intended,
@@ -147,6 +155,13 @@ pub struct Run {
     /// The text of the stack file that it applies, which drift is compared with.
     #[serde(default)]
     pub stack: String,
+}
+
+impl Run {
+    /// When this run started, or the first of the unfinished ones right before it.
+    pub fn changing_since(&self) -> Timestamp {
+        self.earliest_start.unwrap_or(self.started_at)
+    }
 }
 
 /// The progress of a run.

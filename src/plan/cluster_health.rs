@@ -40,6 +40,7 @@ pub fn summary(desired: &Desired, live: &Live, roster: &Roster<'_>) -> Option<Et
             .flatten()
             .filter_map(|one| running_quota(one, stateful_set))
             .min(),
+        oldest_version: reading.versions().first().map(Version::to_string),
     })
 }
 

@@ -112,9 +112,10 @@ pub fn replicas(stateful_set: &Object) -> usize {
 /// members run two minor versions, which blocks the plan for its own reason.
 pub fn reported_version(observed: &Observed) -> Option<Version> {
     let Members::Read(reading) = &observed.members else { return None };
-    let all =
-        || reading.statuses.values().flatten().filter_map(|status| status.version.parse::<Version>().ok());
-    all().max().filter(|newest| all().all(|one| (one.major, one.minor) == (newest.major, newest.minor)))
+    let all = reading.versions();
+    all.last()
+        .copied()
+        .filter(|newest| all.iter().all(|one| (one.major, one.minor) == (newest.major, newest.minor)))
 }
 
 /// The version that members start with, which is known before any of them has answered:

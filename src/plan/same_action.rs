@@ -7,12 +7,8 @@ use serde_json::{Value, json};
 
 use super::{Action, FieldChange, Foreign, Plan, Source, Step};
 use crate::{
-    canonical::sha256,
-    certificate::Writes,
-    desired::CLUSTER_ID,
-    member::Id,
-    object::ObjectKey,
-    observed::{Journal, journal::Run},
+    canonical::sha256, certificate::Writes, desired::CLUSTER_ID, member::Id, object::ObjectKey,
+    observed::journal::Run,
 };
 
 /// The content hash of every action in these steps, in order: this is how an approval is
@@ -73,14 +69,6 @@ pub fn not_ours(plan: &Plan) -> BTreeMap<String, String> {
 /// Whether a run was to save a snapshot but has not.
 pub fn owes_snapshot(run: &Run) -> bool {
     run.snapshot.is_none() && run.actions.contains(&action_hash(&Action::Snapshot))
-}
-
-/// Whether the current series of unfinished runs may be an upgrade, which always begins with a
-/// snapshot.
-pub fn may_be_upgrading(journal: &Journal) -> bool {
-    let mut earlier = journal.history.iter().take_while(|run| run.finished_at.is_none());
-    let saves = |run: &Run| run.snapshot.is_some() || owes_snapshot(run);
-    journal.unfinished().is_some_and(|run| saves(run) || earlier.any(|run| run.snapshot.is_some()))
 }
 
 /// The members that these steps remove.

@@ -9,7 +9,7 @@ use super::{
     procedures::{Listed, State},
 };
 use crate::{
-    observed::{Journal, Pod},
+    observed::{Journal, Pod, journal::Run},
     roster::Known,
 };
 
@@ -17,7 +17,7 @@ use crate::{
 pub fn since_their_change(given: Given<'_>) -> BTreeSet<usize> {
     let answers = |known: &&Known<'_>| known.answer().is_some();
     let answering: Vec<&Pod> = given.roster.members().filter(answers).filter_map(|known| known.pod).collect();
-    let since = given.observed.live.journal.found().and_then(Journal::unfinished_since);
+    let since = given.observed.live.journal.found().and_then(Journal::unfinished).map(Run::changing_since);
     // Pods are dated in whole seconds.
     let is_from_unfinished_run =
         |pod: &Pod| since.zip(pod.created).is_some_and(|(since, at)| at.as_second() >= since.as_second());

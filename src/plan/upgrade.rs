@@ -20,11 +20,11 @@ use super::{
     facts::{data_folder, running_version},
     given::Given,
     procedures::{Moved, State, leaves_no_restarts},
-    same_action::may_be_upgrading,
 };
 use crate::{
     member::{Role, Status},
     object::{DATA_MOUNT, ObjectKey},
+    observed::Journal,
     options::data_path,
     roster::Known,
     version::{Version, minor_of},
@@ -71,9 +71,8 @@ pub fn is_under_way(given: Given<'_>) -> bool {
 pub fn is_downgrade(given: Given<'_>) -> bool {
     let wanted = given.desired.stack.version;
     Now::of(given).is_some_and(|now| {
-        let is_newer = now.minors.iter().any(|minor| *minor > wanted.minor);
         let enables = !now.has_format_of(wanted) || (now.begins(wanted) && !now.is_anybody_silent);
-        now.downgrade == Some(text(wanted)) || (is_newer && enables)
+        now.downgrade == Some(text(wanted)) || (!now.is_up(wanted) && enables)
     })
 }
 
@@ -82,33 +81,19 @@ pub fn is_downgrade(given: Given<'_>) -> bool {
 pub fn upgrade(given: Given<'_>, saved: bool, moves: &[Moved], found: &mut Comparison) -> Upgrade {
     let Some(now) = Now::of(given) else { return Upgrade::default() };
     let wanted = given.desired.stack.version;
-    if now.minors.len() > 1 && !now.minors.contains(&wanted.minor) {
-        found.blocked.push(half_done(&now, wanted));
-        return Upgrade::default();
-    }
-    let begins = now.begins(wanted);
-    // If an upgrade stopped at its last voter, the data is still that of the older version.
-    let journal = given.observed.live.journal.found();
-    let votes = |known: &Known<'_>| known.listed.is_some_and(|member| member.role == Role::Voter);
-    let is_stuck = given.roster.members().any(|known| votes(known) && known.answer().is_none())
-        && (!begins || journal.is_some_and(may_be_upgrading));
-    if wanted.minor < now.oldest.minor && !wanted.supported() && !is_stuck {
-        found.blocked.push(no_way_back(now.oldest, wanted));
-        return Upgrade::default();
-    }
-    if let Some(stop) = loses_its_last_old_member(given, moves) {
+    if let Some(stop) = out_of_reach(given, &now).or_else(|| loses_its_last_old_member(given, moves)) {
         found.blocked.push(stop);
         return Upgrade::default();
     }
+    let begins = now.begins(wanted);
+    let snapshot = (begins && !saved).then(Step::snapshot);
     if !now.oldest.supported() {
         // These versions change the format of their data by themselves, and never back.
-        let first = (begins && !saved).then(Step::snapshot);
         if begins && wanted.minor == 5 {
             found.warnings.push(WRITE_A_KEY.to_owned());
         }
-        return Upgrade { first: first.into_iter().collect(), ..Upgrade::default() };
+        return Upgrade { first: snapshot.into_iter().collect(), ..Upgrade::default() };
     }
-    let is_new = now.minors == BTreeSet::from([wanted.minor]);
     // Another reason would only say the same.
     let is_said =
         |stop: &Blocked| stop.code == "plan::unknown_version" || (begins && stop.code == "plan::upgrade");
@@ -120,10 +105,9 @@ pub fn upgrade(given: Given<'_>, saved: bool, moves: &[Moved], found: &mut Compa
         found.blocked.push(stop);
         return Upgrade::default();
     }
-    let is_up = now.minors.iter().all(|minor| *minor <= wanted.minor);
     let is_adopted = !given.desired.names.inherited.is_nothing();
     let preparation = match wanted.minor {
-        _ if !begins || !is_up => None,
+        _ if !begins || !now.is_up(wanted) => None,
         6 if is_adopted => Some(Preparation::CheckMarks),
         7 => Some(Preparation::FlushLogs),
         _ => None,
@@ -131,28 +115,30 @@ pub fn upgrade(given: Given<'_>, saved: bool, moves: &[Moved], found: &mut Compa
     if preparation == Some(Preparation::CheckMarks) {
         found.warnings.push(keys_of_v2(given));
     }
-    let mut first = Vec::new();
-    if begins && !saved {
-        first.push(Step::snapshot());
-    }
-    let flushes_logs = preparation == Some(Preparation::FlushLogs);
     // Until the template has changed, only the downgrade tells a later run that this is no upgrade.
     let second = now.turns_back(wanted).then(stay);
-    match is_up {
-        _ if second.is_some() => {}
-        // With all members up, etcd is about to change the format.
-        false if begins && now.is_early(wanted) && !now.is_anybody_silent => {
-            first.extend([settle(now.oldest, true), give_way(wanted)]);
-        }
-        true if !flushes_logs && now.downgrade.as_deref().is_some_and(|to| to != text(wanted)) => {
-            first.push(stay())
-        }
-        false if !now.has_format_of(wanted) => first.push(give_way(wanted)),
-        _ => {}
+    let mut first: Vec<Step> = snapshot.into_iter().collect();
+    if second.is_none() {
+        first.extend(format_steps(&now, wanted, preparation));
     }
+    let is_new = now.minors == BTreeSet::from([wanted.minor]);
     let is_settled = is_new && now.downgrade.is_none() && now.has_format_of(wanted);
-    let last = (leaves_no_restarts(moves) && !is_settled).then(|| settle(wanted, is_up));
+    let last = (leaves_no_restarts(moves) && !is_settled).then(|| settle(wanted, now.is_up(wanted)));
     Upgrade { first, preparation, second, last }
+}
+
+/// The steps that give the data a format that the wanted version starts with.
+fn format_steps(now: &Now, wanted: Version, preparation: Option<Preparation>) -> Vec<Step> {
+    let is_other_downgrade = now.downgrade.as_deref().is_some_and(|to| to != text(wanted));
+    match now.is_up(wanted) {
+        true if is_other_downgrade && preparation != Some(Preparation::FlushLogs) => vec![stay()],
+        // With all members up, etcd is about to change the format.
+        false if now.begins(wanted) && now.is_early(wanted) && !now.is_anybody_silent => {
+            vec![settle(now.oldest, true), give_way(wanted)]
+        }
+        false if !now.has_format_of(wanted) => vec![give_way(wanted)],
+        _ => Vec::new(),
+    }
 }
 
 impl Upgrade {
@@ -195,8 +181,7 @@ impl Now {
     fn of(given: Given<'_>) -> Option<Now> {
         let reading = given.roster.reading.filter(|_| given.founded)?;
         let statuses: Vec<&Status> = reading.statuses.values().flatten().collect();
-        let versions: BTreeSet<Version> =
-            statuses.iter().filter_map(|one| one.version.parse().ok()).collect();
+        let versions = reading.versions();
         let oldest = *versions.first()?;
         let template = running_version(given.desired, &given.observed.live);
         Some(Now {
@@ -209,6 +194,11 @@ impl Now {
                 .find_map(|one| one.downgrade.as_deref().map(|to| minor_of(to).to_owned())),
             formats: statuses.iter().map(|one| minor_of(&one.storage_version).to_owned()).collect(),
         })
+    }
+
+    /// Whether no member runs a newer minor version than the wanted one.
+    fn is_up(&self, wanted: Version) -> bool {
+        self.minors.iter().all(|minor| *minor <= wanted.minor)
     }
 
     /// Whether a new change of version begins.
@@ -265,6 +255,21 @@ fn keys_of_v2(Given { desired, observed, intended, .. }: Given<'_>) -> String {
         desired.names.member(0),
         path.as_deref().unwrap_or("DATA_DIR")
     )
+}
+
+/// Why the members cannot get to the wanted version from those that they run.
+fn out_of_reach(given: Given<'_>, now: &Now) -> Option<Blocked> {
+    let wanted = given.desired.stack.version;
+    if now.minors.len() > 1 && !now.minors.contains(&wanted.minor) {
+        return Some(half_done(now, wanted));
+    }
+    // If an upgrade stopped at its last voter, the data is still that of the older version.
+    let before = given.observed.live.journal.found().and_then(Journal::version_before);
+    let votes = |known: &Known<'_>| known.listed.is_some_and(|member| member.role == Role::Voter);
+    let is_stuck = given.roster.members().any(|known| votes(known) && known.answer().is_none())
+        && (!now.begins(wanted) || before.is_some_and(|before| before.minor <= wanted.minor));
+    (wanted.minor < now.oldest.minor && !wanted.supported() && !is_stuck)
+        .then(|| no_way_back(now.oldest, wanted))
 }
 
 /// etcd 3.5 accepts the request to downgrade, and then no member starts again.

@@ -156,6 +156,8 @@ fn run(Finished { at, end, snapshot }: Finished) -> Run {
         tool_version: String::new(),
         started_at: at,
         finished_at: Some(at),
+        earliest_start: None,
+        from_version: None,
         intended: Intended { end, ..Intended::default() },
         summary: String::new(),
         steps: StepCount::default(),

@@ -133,6 +133,7 @@ fn etcd(plan: &Plan, etcd: &crate::plan::Etcd) -> Etcd {
         db_size,
         quota,
         running_quota: _,
+        oldest_version: _,
     } = etcd.clone();
     let db_size = plan.against.is_none().then_some(db_size);
     Etcd { cluster_id, members, healthy, leader, alarms, db_size, quota }

@@ -168,6 +168,7 @@ pub fn running(plan: &Plan, etcd: &Etcd, style: Style) -> Vec<String> {
         db_size: _,
         quota: _,
         running_quota: _,
+        oldest_version: _,
     } = etcd;
     let (voters, learners): (Vec<&Member>, Vec<&Member>) =
         members.iter().partition(|member| member.role == Role::Voter);

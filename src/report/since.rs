@@ -84,6 +84,8 @@ mod tests {
             not_ours: BTreeSet::new(),
             who: "ann@laptop".into(),
             tool_version: "1".into(),
+            earliest_start: None,
+            from_version: None,
             started_at: Timestamp::UNIX_EPOCH,
             finished_at,
             intended: Intended { end, ..Intended::default() },

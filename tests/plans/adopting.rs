@@ -106,6 +106,8 @@ fn remembered(world: &mut World, plan: &Plan) {
         tool_version: "1".into(),
         started_at: NOW,
         finished_at: None,
+        earliest_start: None,
+        from_version: None,
         intended: plan.intended.clone(),
         summary: String::new(),
         steps: StepCount::default(),

@@ -44,6 +44,8 @@ pub fn begun(end: Ending, plan: &Plan, snapshot: Option<Snapshot>) -> Run {
         tool_version: "1".into(),
         started_at: NOW,
         finished_at: None,
+        earliest_start: None,
+        from_version: None,
         intended: Intended { end: Some(end), ..Intended::default() },
         summary: String::new(),
         steps: StepCount { all: 5, done: 2 },

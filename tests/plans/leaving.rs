@@ -138,6 +138,8 @@ pub fn run(intended: Intended, snapshot: Option<Snapshot>) -> Run {
         tool_version: "0".into(),
         started_at: NOW,
         finished_at: None,
+        earliest_start: None,
+        from_version: None,
         intended,
         summary: String::new(),
         steps: StepCount::default(),

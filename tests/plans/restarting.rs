@@ -3,7 +3,7 @@
 use etcdctl_stack::{
     member::Alarm,
     member::Role::Learner,
-    observed::{Lookup, Members, Trouble, journal::PastRun},
+    observed::{Lookup, Members, Trouble},
     plan::{Action, Cost, Guard, RestartReason, Tally, Wait},
 };
 use serde_json::json;
@@ -223,10 +223,7 @@ fn if_nobody_answers_only_a_single_member_restarts_and_only_if_an_unfinished_run
     let before = NOW - jiff::SignedDuration::from_mins(1);
     world.pods()[0].created = Some(before);
     assert_eq!(world.plan().restarts(), [""; 0]);
-    let [digest, who, tool_version, summary] = Default::default();
-    let (started_at, finished_at, steps, snapshot) = (before, None, Default::default(), None);
-    let past = PastRun { digest, who, tool_version, started_at, finished_at, summary, steps, snapshot };
-    world.journal().history.push(past);
+    world.journal().run.as_mut().expect("a run").earliest_start = Some(before);
     assert_eq!(world.plan().restarts(), ["orders-0"]);
 }
 

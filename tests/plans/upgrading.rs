@@ -1,16 +1,13 @@
 //! Another minor version of etcd: what comes before and after the restarts, and what stops it.
 
 use etcdctl_stack::{
-    observed::{
-        Members,
-        journal::{Run, Snapshot},
-    },
-    plan::{Action, Ending, Guard, Step, action_hashes, settle},
+    observed::{Members, journal::Run},
+    plan::{Ending, Guard, settle},
 };
 
 use crate::{
     adopting_clusters::INHERITED,
-    worlds::{NOW, World, reasons, stack, titles},
+    worlds::{World, reasons, stack, titles},
 };
 
 /// Three members that run this version, and a stack file that wants another one.
@@ -34,11 +31,10 @@ fn want(world: &mut World, version: &str) {
     world.desired = settle(&stack(&format!("[cluster]\nversion = \"{version}\"\n")), &world.live);
 }
 
-/// Records a run that saved a snapshot and did not finish.
-fn is_upgrading(world: &mut World) {
-    let saved = Snapshot { path: "a.db".into(), revision: 1, sha256: "5a".into(), saved_at: NOW };
-    let actions = action_hashes(&[Step::new("save", vec![Action::Snapshot])]);
-    world.journal().run = Some(Run { actions, ..crate::leaving::run(Default::default(), Some(saved)) });
+/// Records a run that began with this version, saved a snapshot and did not finish.
+fn unfinished_from(world: &mut World, version: &str) {
+    let run = crate::leaving::run(Default::default(), crate::ending::saved());
+    world.journal().run = Some(Run { from_version: Some(version.to_owned()), ..run });
 }
 
 const SAVE: &str = "save a snapshot and verify it";
@@ -272,7 +268,7 @@ fn the_last_old_member_does_not_leave_on_the_way_back() {
 #[test]
 fn a_silent_learner_does_not_allow_a_return_to_3_4() {
     let mut world = adopted("3.5.35", "3.4.35");
-    is_upgrading(&mut world);
+    unfinished_from(&mut world, "3.4.35");
     world.listed()[2].role = etcdctl_stack::member::Role::Learner;
     world.reading().statuses.insert("orders-2".to_owned(), Err("connection refused".to_owned()));
     assert!(reasons(&world.plan()).iter().any(|(_, reason)| reason.contains("cannot be downgraded")));
@@ -282,11 +278,14 @@ fn a_silent_learner_does_not_allow_a_return_to_3_4() {
 fn a_revert_that_leaves_the_version_open_says_which_one_starts() {
     let mut world = World::applied("[cluster]\nversion = \"3.7.3\"\n");
     world.members = Members::Failed("connection refused".into());
-    is_upgrading(&mut world);
-    let is_told = |world: &World| world.plan().warnings.iter().any(|one| one.contains("with etcd 3.7.3"));
+    unfinished_from(&mut world, "3.6.16");
+    let names_both = |one: &String| one.contains("with etcd 3.7.3") && one.ends_with("set it to \"3.6.16\"");
+    let is_told = |world: &World| world.plan().warnings.iter().any(names_both);
     assert!(!is_told(&world));
     world.desired = settle(&stack(""), &world.live);
     assert!(is_told(&world));
+    unfinished_from(&mut world, "3.7.3");
+    assert!(!world.plan().warnings.concat().contains("is not set"));
 }
 
 #[test]
@@ -315,11 +314,11 @@ fn there_is_no_downgrade_to_a_version_before_3_5() {
     world.reading().statuses.insert("orders-0".to_owned(), Err("connection refused".to_owned()));
     world.pods()[0].ready = false;
     assert_eq!(reasons(&world.plan()), [("plan::upgrade", reason)]);
-    // A run that saved no snapshot was not the upgrade.
-    world.journal().run = Some(crate::leaving::run(Default::default(), None));
+    // A run that began with 3.5, such as a failed `--replace`, was not the upgrade.
+    unfinished_from(&mut world, "3.5.35");
     assert_eq!(reasons(&world.plan()), [("plan::upgrade", reason)]);
     // The last member did not start with 3.5, so the data is still that of 3.4.
-    is_upgrading(&mut world);
+    unfinished_from(&mut world, "3.4.35");
     let plan = world.plan();
     assert_eq!(reasons(&plan), []);
     assert!(!titles(&plan).iter().any(|title| title.contains("change the format")), "{:?}", titles(&plan));

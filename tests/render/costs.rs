@@ -296,6 +296,8 @@ fn killed(plan: &Plan, who: &str) -> Live {
         tool_version: "0.1.0".into(),
         started_at: NOW,
         finished_at: None,
+        earliest_start: None,
+        from_version: None,
         intended: Intended {
             replace: BTreeMap::from([("orders-1".into(), replaced)]),
             ..Intended::default()

@@ -25,6 +25,8 @@ pub fn run() -> Run {
         tool_version: "0.2.0".into(),
         started_at: NOW,
         finished_at: None,
+        earliest_start: None,
+        from_version: None,
         intended: Default::default(),
         summary: "0 to create, 1 to change, 2 to delete, 7 steps, voters 5 -> 3".into(),
         steps: StepCount { all: 7, done: 3 },

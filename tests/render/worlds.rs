@@ -355,6 +355,7 @@ fn etcd_of(voters: u64) -> Etcd {
         db_size: 1_288_490_189,
         quota: 6 << 30,
         running_quota: Some(6 << 30),
+        oldest_version: None,
     }
 }
 

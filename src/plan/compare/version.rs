@@ -18,7 +18,6 @@ use crate::{
     plan::{
         facts::{reported_version, version_of_the_data},
         given::Given,
-        same_action::may_be_upgrading,
     },
     version::Version,
 };
@@ -63,10 +62,7 @@ impl Comparison {
                 format!("etcd cannot change from {runs} to {} while no member answers", desired.stack.version),
                 &format!("first fix what `status` reports; if that takes an apply, keep `cluster.version` at \"{runs}\" for it"),
             ),
-            None if runs == desired.stack.version && may_keep_an_upgrade(given) => self.warnings.push(format!(
-                "`cluster.version` is not set, so members start with etcd {runs}, as in their current pod \
-                 template. If the last run changed the version and you want to go back, set it to the old one"
-            )),
+            None if runs == desired.stack.version => self.warnings.extend(kept_upgrade(given)),
             None => self.another_version(runs, desired.stack.version),
         }
     }
@@ -100,12 +96,16 @@ impl Comparison {
     }
 }
 
-/// Whether a reverted stack file may leave a failed upgrade in place, with no member to show that.
-fn may_keep_an_upgrade(Given { desired, observed, restore, .. }: Given<'_>) -> bool {
-    !desired.stack.version_pinned
-        && matches!(observed.members, Members::Failed(_))
-        && restore.is_none()
-        && observed.live.journal.found().is_some_and(may_be_upgrading)
+/// Warns if a reverted stack file leaves a failed upgrade in place, with no member to show that.
+fn kept_upgrade(Given { desired, observed, restore, .. }: Given<'_>) -> Option<String> {
+    let (before, kept) = (observed.live.journal.found()?.version_before()?, desired.stack.version);
+    let is_unseen = matches!(observed.members, Members::Failed(_)) && restore.is_none();
+    (before != kept && is_unseen && !desired.stack.version_pinned).then(|| {
+        format!(
+            "`cluster.version` is not set, so members start with etcd {kept}, as in their current pod \
+             template. To go back to the version from before the unfinished run, set it to \"{before}\""
+        )
+    })
 }
 
 /// Whether a change of version would begin without its checks and its snapshot. Taking back
