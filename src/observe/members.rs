@@ -35,7 +35,11 @@ pub async fn read_auth(members: &mut Members, clients: &Clients, stack: &Stack, 
         let status = reading.statuses.get(*name).and_then(|status| status.as_ref().ok());
         status.is_some_and(|status| status.role == Role::Voter)
     };
-    let is_old = has_member_before_3_5(reading, stack, live);
+    let is_old = has_member_before_3_5(
+        reading,
+        !stack.inherited.is_nothing(),
+        live.pods.found().map_or(&[], Vec::as_slice),
+    );
     reading.auth = Lookup::Failed("no voter could be asked".to_owned());
     for client in clients.keys().filter(is_voter).filter_map(|name| clients.get(name)) {
         match if is_old { client.auth_before_3_5().await } else { client.auth().await } {
@@ -50,21 +54,16 @@ pub async fn read_auth(members: &mut Members, clients: &Clients, stack: &Stack, 
 
 /// Whether a member may run etcd 3.4 or older. In an adopted cluster, any member that does not
 /// answer may: even if its pod has a newer image, it can still go back.
-fn has_member_before_3_5(reading: &EtcdReading, stack: &Stack, live: &Live) -> bool {
-    let version = |status: &Status| status.version.parse::<Version>().ok();
+fn has_member_before_3_5(reading: &EtcdReading, is_adopted: bool, pods: &[Pod]) -> bool {
+    let reported = reading.versions();
     // They would not work together.
-    if reading.statuses.values().flatten().filter_map(version).any(|version| version.minor > 5) {
+    if reported.iter().any(|version| version.minor > 5) {
         return false;
     }
     let is_anybody_silent = reading.statuses.values().flatten().count() < reading.membership.members.len();
-    if is_anybody_silent && !stack.inherited.is_nothing() {
-        return true;
-    }
-    reading.statuses.iter().any(|(name, status)| {
-        let tag = || Version::of_image(live.pod(name)?.image.as_deref()?);
-        let version = status.as_ref().ok().and_then(version).or_else(tag);
-        version.map_or(!stack.inherited.is_nothing(), Version::is_before_3_5)
-    })
+    let silent = pods.iter().filter(|pod| reading.statuses.get(&pod.name).is_some_and(Result::is_err));
+    let tags = silent.filter_map(|pod| Version::of_image(pod.image.as_deref()?));
+    (is_adopted && is_anybody_silent) || reported.into_iter().chain(tags).any(Version::is_before_3_5)
 }
 
 /// What members say to one side in TLS handshakes, by name.
@@ -272,6 +271,30 @@ mod tests {
         let list = json!({ "cluster_id": Id(9), "members": [voter(1), voter(2), voter(3)] });
         let list = Ok((serde_json::from_value(list).unwrap(), confirmed));
         Answer { ordinal: 0, status: Ok(serde_json::from_value(status).unwrap()), list }
+    }
+
+    #[test]
+    fn a_silent_member_of_an_adopted_cluster_may_be_older_than_the_others() {
+        let may_be_old = |versions: [Option<&str>; 3], is_adopted| {
+            let Answer { status, list, .. } = answer(1, true);
+            let status = |version: &str| Status { version: version.to_owned(), ..status.clone().unwrap() };
+            let statuses = versions.map(|version| version.map(status).ok_or_else(String::new));
+            let reading = EtcdReading {
+                membership: list.unwrap().0,
+                linearizable: true,
+                statuses: ["a", "b", "c"].map(str::to_owned).into_iter().zip(statuses).collect(),
+                alarms: Vec::new(),
+                due: Default::default(),
+                auth: Lookup::Absent,
+            };
+            has_member_before_3_5(&reading, is_adopted, &[])
+        };
+        let [old, middle, new] = ["3.4.35", "3.5.35", "3.6.16"].map(Some);
+        assert!(may_be_old([middle, middle, old], false));
+        assert!(may_be_old([middle, middle, None], true));
+        assert!(!may_be_old([middle, middle, None], false));
+        assert!(!may_be_old([middle, middle, middle], true));
+        assert!(!may_be_old([new, middle, None], true));
     }
 
     #[test]
