@@ -11,7 +11,7 @@ use futures::FutureExt;
 
 use crate::{
     certificate::{Credentials, Handshake, Side},
-    desired::Names,
+    desired::{Names, ORDINALS},
     etcd::{self, Hello},
     kubernetes::Reader,
     object::ObjectKey,
@@ -54,9 +54,13 @@ pub fn client(
     pod: &Pod,
     operator: &Operator,
 ) -> Result<etcd::Client, etcd::Error> {
-    let (host, dial) = (names.host(ordinal), dial(reader, names.pod(ordinal), client_port(names, pod)));
+    let at = |one: usize| (names.host(one), dial(reader, names.pod(one), client_port(names, pod)));
+    let (host, dial) = at(ordinal);
     match &operator.credentials {
-        _ if pod.plain.contains(&Side::Client) => etcd::Client::plain(&host, dial, operator.password.clone()),
+        _ if pod.plain.contains(&Side::Client) => {
+            let others = (0..ORDINALS).filter(|one| *one != ordinal).map(at);
+            etcd::Client::plain(&host, dial, operator.password.clone())?.among(others)
+        }
         Some(credentials) => etcd::Client::new(&host, dial, credentials),
         None => Err(etcd::Error::Unreachable(format!("`{}` does not exist", names.operator_secret()))),
     }

@@ -72,6 +72,15 @@ impl Client {
         Ok(Client { channel, tls: None, login: password.map(Login::new) })
     }
 
+    /// Lets a client with a password log in at these members while its own is a learner.
+    pub fn among(mut self, others: impl IntoIterator<Item = (String, Dial)>) -> Result<Client, Error> {
+        if let Some(login) = &mut self.login {
+            let channels = others.into_iter().map(|(name, dial)| channel::channel(&name, dial, None));
+            login.others = channels.collect::<Result<_, _>>()?;
+        }
+        Ok(self)
+    }
+
     /// What the member said in the last TLS handshake.
     pub fn hello(&self) -> Hello {
         self.tls.as_ref().map(Tls::heard).unwrap_or_default()

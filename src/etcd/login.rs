@@ -1,5 +1,5 @@
-//! Logs in as `root` with a password, at a member that another tool started without TLS.
-//! Our own members know this tool by its certificate.
+//! Logs in as `root` with a password, at a member without TLS. Members with TLS know this tool by
+//! its certificate.
 
 use std::{
     fmt,
@@ -7,9 +7,10 @@ use std::{
     time::{Duration, Instant},
 };
 
+use futures::{StreamExt, stream::FuturesUnordered};
 use tokio::sync::Mutex;
 use tonic::{
-    Code, Request,
+    Request,
     metadata::{Ascii, MetadataValue},
     transport::Channel,
 };
@@ -29,6 +30,8 @@ type Token = MetadataValue<Ascii>;
 #[derive(Clone)]
 pub(super) struct Login {
     password: String,
+    /// The other members. A learner accepts a token, but only a voter can issue one.
+    pub others: Vec<Channel>,
     token: Arc<Mutex<Option<(Token, Instant)>>>,
 }
 
@@ -40,7 +43,7 @@ impl fmt::Debug for Login {
 
 impl Login {
     pub fn new(password: String) -> Login {
-        Login { password, token: Arc::default() }
+        Login { password, others: Vec::new(), token: Arc::default() }
     }
 
     /// The token for a request; `None` if auth is disabled.
@@ -49,18 +52,37 @@ impl Login {
         if let Some((token, _)) = known.as_ref().filter(|(_, since)| since.elapsed() < KEPT) {
             return Ok(Some(token.clone()));
         }
+        let token = match self.authenticate(channel).await {
+            Err(Error::RpcNotSupportedForLearner) => self.at_a_voter().await?,
+            answer => answer?,
+        };
+        *known = token.clone().map(|token| (token, Instant::now()));
+        Ok(token)
+    }
+
+    /// Most of the others have no pod, so only a refusal is worth reporting.
+    async fn at_a_voter(&self) -> Result<Option<Token>, Error> {
+        let mut answers: FuturesUnordered<_> =
+            self.others.iter().map(|other| self.authenticate(other.clone())).collect();
+        while let Some(answer) = answers.next().await {
+            if matches!(answer, Ok(_) | Err(Error::Refused(_))) {
+                return answer;
+            }
+        }
+        Err(Error::Unreachable("it is a learner, and no voter answers to check the password".to_owned()))
+    }
+
+    async fn authenticate(&self, channel: Channel) -> Result<Option<Token>, Error> {
         let message = AuthenticateRequest { name: ROOT.to_owned(), password: self.password.clone() };
         let mut request = Request::new(message);
         request.set_timeout(super::client::READ_DEADLINE);
         let answer = match AuthClient::new(channel).authenticate(request).await {
             Ok(answer) => answer.into_inner(),
-            // Auth is not enabled.
-            Err(status) if status.code() == Code::FailedPrecondition => return Ok(None),
+            Err(status) if status.message().ends_with("authentication is not enabled") => return Ok(None),
             Err(status) => return Err(status.into()),
         };
         let token = Token::try_from(answer.token)
             .map_err(|_| Error::Unusable("the token is not ASCII text".to_owned()))?;
-        *known = Some((token.clone(), Instant::now()));
         Ok(Some(token))
     }
 }

@@ -6,6 +6,7 @@ use etcdctl_stack::{
     access::{Access, Auth, Change, Keys, ROOT, User},
     certificate::{Credentials, Usage},
     etcd::{Client, Error},
+    member::Role,
     pki,
 };
 
@@ -189,6 +190,20 @@ async fn without_tls_the_password_of_root_says_who_asks() {
         let refused = stranger.put("a", "c").await.expect_err("it is not root");
         assert!(!refused.is_ambiguous(), "{refused:?}");
     }
+
+    // A learner checks no passwords.
+    let joiner = Etcd { tls: Tls::Off, ..world.joiner(&etcd) };
+    eventually(async || root.add_learner(&joiner.peer_url()).await).await;
+    let joiner = joiner.start();
+    let with = |password: &str| {
+        let others = [1, etcd.client_port].map(|port| (SERVER_NAME.to_owned(), etcd.dial(port)));
+        let client = Client::plain(SERVER_NAME, joiner.dial(joiner.client_port), Some(password.to_owned()));
+        client.and_then(|client| client.among(others)).expect("a client")
+    };
+    let learner = with("sesame");
+    assert_eq!(eventually(async || learner.status().await).await.role, Role::Learner);
+    assert!(eventually(async || learner.get("a", false).await).await.is_some());
+    assert!(matches!(with("open").status().await, Err(Error::Refused(_))));
 }
 
 /// A client whose certificate has this common name.
