@@ -89,7 +89,6 @@ const ROWS: &[Row] = &[
     ),
     ("found data inconsistency with peers", "its data differs from that of its peers", None),
     ("too many learner member", "its volume still lists promoted members as learners", None),
-    ("match any of DNSNames", "a peer's certificate does not match its address", None),
     (
         "shadowed by corresponding command-line flag",
         "an `ETCD_` variable and a flag set the same option",
@@ -100,6 +99,11 @@ const ROWS: &[Row] = &[
     ("flag provided but not defined", BAD_FLAGS, None),
     ("for flag -", BAD_FLAGS, None),
     ("failed to verify flags", BAD_FLAGS, None),
+];
+
+/// Warnings that healthy members log too, so they do not explain another, fatal error.
+const COMMON: &[Row] = &[
+    ("match any of DNSNames", "a peer's certificate does not match its address", None),
     ("failed to reach the peer URL", "a peer does not answer", None),
     ("took too long", "the disk, the processor or the network is slow", None),
 ];
@@ -133,8 +137,10 @@ pub fn said(words: &str) -> String {
 fn row(words: &str) -> Option<&'static Row> {
     let informs = |line: &str| entry(line, &["debug", "info"]).is_some();
     let rest: Vec<&str> = words.lines().filter(|line| !informs(line)).collect();
-    let find = |text: &str| ROWS.iter().find(|row| text.contains(row.0));
-    find(&said(words)).or_else(|| find(&rest.join("\n")))
+    let is_fatal = rest.iter().any(|line| entry(line, &["fatal", "panic"]).is_some());
+    let find =
+        |text: &str, common: &'static [Row]| ROWS.iter().chain(common).find(|row| text.contains(row.0));
+    find(&said(words), COMMON).or_else(|| find(&rest.join("\n"), if is_fatal { &[] } else { COMMON }))
 }
 
 /// Whether a line is informative: every member warns about its ports at startup.

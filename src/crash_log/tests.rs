@@ -104,6 +104,14 @@ fn a_warning_does_not_outweigh_the_line_that_says_why() {
 }
 
 #[test]
+fn a_common_warning_does_not_explain_an_unknown_fatal_error() {
+    let warning = r#"{"level":"warn","msg":"rejected connection","error":"does not match any of DNSNames"}"#;
+    let fatal = r#"{"level":"fatal","msg":"discovery failed","error":"auth: invalid auth options"}"#;
+    assert_eq!(meaning(warning), Some("a peer's certificate does not match its address"));
+    assert_eq!(meaning(&format!("{warning}\n{fatal}")), None);
+}
+
+#[test]
 fn an_argument_that_reads_like_a_loss_is_ignored() {
     let started = r#"{"level":"info","msg":"Running: ","args":["etcd","--name","crc mismatch"]}"#;
     let slow = r#"{"level":"warn","msg":"apply request took too long"}"#;
