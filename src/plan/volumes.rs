@@ -118,11 +118,9 @@ fn cannot_shrink(desired: &Desired, size: Quantity, large: &[&(usize, &Claim)]) 
         "`storage.size` is {size}, but {}: a volume can never shrink",
         listed(large, |claim| claim.requested)
     );
-    sized(Blocked::new(
-        "plan::volume_cannot_shrink",
-        reason,
-        with_replace(desired, "restore the old size", large),
-    ))
+    let largest = large.iter().filter_map(|(_, claim)| claim.requested).max().unwrap_or(size);
+    let help = with_replace(desired, &format!("set `storage.size` to \"{largest}\""), large);
+    sized(Blocked::new("plan::volume_cannot_shrink", reason, help))
 }
 
 /// Claims with their sizes: `claim data-orders-0 has 8Gi`.

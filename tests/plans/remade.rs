@@ -197,6 +197,8 @@ fn a_volume_never_becomes_smaller() {
         "`storage.size` is 4Gi, but claim `data-orders-0` has 8Gi, claim `data-orders-1` has 8Gi: a volume \
          can never shrink",
     );
+    let help = world.plan().blocked.remove(0).help.unwrap_or_default();
+    assert!(help.starts_with("set `storage.size` to \"8Gi\"; or"), "{help}");
 }
 
 #[test]
