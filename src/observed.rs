@@ -433,6 +433,12 @@ pub struct EtcdReading {
 }
 
 impl EtcdReading {
+    /// Whether a listed member has not answered, with or without a pod.
+    pub fn is_anybody_silent(&self) -> bool {
+        let answers = |id: Id| self.statuses.values().flatten().any(|status| status.member_id == id);
+        !self.membership.members.iter().all(|member| answers(member.id))
+    }
+
     /// The etcd versions that members report, oldest first.
     pub fn versions(&self) -> BTreeSet<Version> {
         self.statuses.values().flatten().filter_map(|status| status.version.parse().ok()).collect()

@@ -60,10 +60,10 @@ fn has_member_before_3_5(reading: &EtcdReading, is_adopted: bool, pods: &[Pod]) 
     if reported.iter().any(|version| version.minor > 5) {
         return false;
     }
-    let is_anybody_silent = reading.statuses.values().flatten().count() < reading.membership.members.len();
     let silent = pods.iter().filter(|pod| reading.statuses.get(&pod.name).is_some_and(Result::is_err));
     let tags = silent.filter_map(|pod| Version::of_image(pod.image.as_deref()?));
-    (is_adopted && is_anybody_silent) || reported.into_iter().chain(tags).any(Version::is_before_3_5)
+    (is_adopted && reading.is_anybody_silent())
+        || reported.into_iter().chain(tags).any(Version::is_before_3_5)
 }
 
 /// What members say to one side in TLS handshakes, by name.
@@ -277,8 +277,11 @@ mod tests {
     fn a_silent_member_of_an_adopted_cluster_may_be_older_than_the_others() {
         let may_be_old = |versions: [Option<&str>; 3], is_adopted| {
             let Answer { status, list, .. } = answer(1, true);
-            let status = |version: &str| Status { version: version.to_owned(), ..status.clone().unwrap() };
-            let statuses = versions.map(|version| version.map(status).ok_or_else(String::new));
+            let status = |(version, id): (Option<&str>, u64)| {
+                let version = version.ok_or_else(String::new)?.to_owned();
+                Ok(Status { version, member_id: Id(id), ..status.clone()? })
+            };
+            let statuses = versions.into_iter().zip(1..).map(status);
             let reading = EtcdReading {
                 membership: list.unwrap().0,
                 linearizable: true,

@@ -87,6 +87,9 @@ pub fn upgrade(given: Given<'_>, saved: bool, moves: &[Moved], found: &mut Compa
     }
     let begins = now.begins(wanted);
     let snapshot = (begins && !saved).then(Step::snapshot);
+    if begins && wanted < now.oldest && !wanted.supported() && now.oldest.supported() {
+        found.warnings.push(only_if_never_started(now.oldest, wanted));
+    }
     if !now.oldest.supported() {
         // These versions change the format of their data by themselves, and never back.
         if begins && wanted.minor == 5 {
@@ -122,7 +125,7 @@ pub fn upgrade(given: Given<'_>, saved: bool, moves: &[Moved], found: &mut Compa
         first.extend(format_steps(&now, wanted, preparation));
     }
     let is_new = now.minors == BTreeSet::from([wanted.minor]);
-    let is_settled = is_new && now.downgrade.is_none() && now.has_format_of(wanted);
+    let is_settled = !wanted.supported() || (is_new && now.downgrade.is_none() && now.has_format_of(wanted));
     let last = (leaves_no_restarts(moves) && !is_settled).then(|| settle(wanted, now.is_up(wanted)));
     Upgrade { first, preparation, second, last }
 }
@@ -132,6 +135,8 @@ fn format_steps(now: &Now, wanted: Version, preparation: Option<Preparation>) ->
     let is_other_downgrade = now.downgrade.as_deref().is_some_and(|to| to != text(wanted));
     match now.is_up(wanted) {
         true if is_other_downgrade && preparation != Some(Preparation::FlushLogs) => vec![stay()],
+        // etcd 3.5 would accept the request, and no member would start again.
+        false if !wanted.supported() => Vec::new(),
         // With all members up, etcd is about to change the format.
         false if now.begins(wanted) && now.is_early(wanted) && !now.is_anybody_silent => {
             vec![settle(now.oldest, true), give_way(wanted)]
@@ -185,7 +190,7 @@ impl Now {
         let oldest = *versions.first()?;
         let template = running_version(given.desired, &given.observed.live);
         Some(Now {
-            is_anybody_silent: reading.statuses.values().any(Result::is_err),
+            is_anybody_silent: reading.is_anybody_silent(),
             minors: versions.iter().map(|version| version.minor).collect(),
             oldest,
             template,
@@ -270,6 +275,15 @@ fn out_of_reach(given: Given<'_>, now: &Now) -> Option<Blocked> {
         && (!now.begins(wanted) || before.is_some_and(|before| before.minor <= wanted.minor));
     (wanted.minor < now.oldest.minor && !wanted.supported() && !is_stuck)
         .then(|| no_way_back(now.oldest, wanted))
+}
+
+/// Members before 3.6 do not say whether etcd has finished the upgrade.
+fn only_if_never_started(runs: Version, wanted: Version) -> String {
+    format!(
+        "going back to {wanted} only works if at least one member has never run {}. Otherwise, `apply` stops at \
+         the first restart, and you have to set `cluster.version` to \"{runs}\" again",
+        text(runs)
+    )
 }
 
 /// etcd 3.5 accepts the request to downgrade, and then no member starts again.

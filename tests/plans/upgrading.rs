@@ -275,6 +275,21 @@ fn a_silent_learner_does_not_allow_a_return_to_3_4() {
 }
 
 #[test]
+fn a_member_without_a_pod_holds_up_an_upgrade_like_one_that_does_not_answer() {
+    for (before, runs) in [("3.4.35", "3.5.35"), ("3.5.35", "3.6.16")] {
+        let mut world = adopted(runs, before);
+        unfinished_from(&mut world, before);
+        world.reading().statuses.values_mut().flatten().for_each(|status| status.storage_version.clear());
+        world.pods().remove(0);
+        world.reading().statuses.remove("orders-0");
+        let plan = world.plan();
+        assert_eq!(reasons(&plan), [], "{runs}");
+        assert_eq!(plan.warnings.concat().contains("has never run 3.5"), before == "3.4.35");
+        assert!(!titles(&plan).iter().any(|title| title.contains("format")), "{:?}", titles(&plan));
+    }
+}
+
+#[test]
 fn a_revert_that_leaves_the_version_open_says_which_one_starts() {
     let mut world = World::applied("[cluster]\nversion = \"3.7.3\"\n");
     world.members = Members::Failed("connection refused".into());
@@ -286,6 +301,15 @@ fn a_revert_that_leaves_the_version_open_says_which_one_starts() {
     assert!(is_told(&world));
     unfinished_from(&mut world, "3.7.3");
     assert!(!world.plan().warnings.concat().contains("is not set"));
+    // The first member failed, and the others still run the old version.
+    let mut world = World::applied("[cluster]\nversion = \"3.7.3\"\n");
+    unfinished_from(&mut world, "3.6.16");
+    for member in ["orders-0", "orders-1"] {
+        run(&mut world, member, "3.6.16");
+    }
+    world.reading().statuses.insert("orders-2".to_owned(), Err("connection refused".to_owned()));
+    world.desired = settle(&stack(""), &world.live);
+    assert!(is_told(&world), "{:?}", world.plan().warnings);
 }
 
 #[test]

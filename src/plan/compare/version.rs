@@ -62,8 +62,10 @@ impl Comparison {
                 format!("etcd cannot change from {runs} to {} while no member answers", desired.stack.version),
                 &format!("first fix what `status` reports; if that takes an apply, keep `cluster.version` at \"{runs}\" for it"),
             ),
-            None if runs == desired.stack.version => self.warnings.extend(kept_upgrade(given)),
-            None => self.another_version(runs, desired.stack.version),
+            None => {
+                self.another_version(runs, desired.stack.version);
+                self.warnings.extend(kept_upgrade(given));
+            }
         }
     }
 
@@ -96,11 +98,14 @@ impl Comparison {
     }
 }
 
-/// Warns if a reverted stack file leaves a failed upgrade in place, with no member to show that.
+/// Warns if a reverted stack file leaves an unfinished change of version in place.
 fn kept_upgrade(Given { desired, observed, restore, .. }: Given<'_>) -> Option<String> {
     let (before, kept) = (observed.live.journal.found()?.version_before()?, desired.stack.version);
-    let is_unseen = matches!(observed.members, Members::Failed(_)) && restore.is_none();
-    (before != kept && is_unseen && !desired.stack.version_pinned).then(|| {
+    let is_half_done = match &observed.members {
+        Members::Read(reading) => reading.versions().contains(&before),
+        members => matches!(members, Members::Failed(_)),
+    };
+    (before != kept && is_half_done && restore.is_none() && !desired.stack.version_pinned).then(|| {
         format!(
             "`cluster.version` is not set, so members start with etcd {kept}, as in their current pod \
              template. To go back to the version from before the unfinished run, set it to \"{before}\""
