@@ -122,7 +122,7 @@ fn is_blind(Given { desired, observed, roster, founded, .. }: Given<'_>) -> bool
     };
     let takes_back = observed.live.journal.found().is_some_and(|journal| {
         let applied = journal.version.as_deref().and_then(|version| version.parse::<Version>().ok());
-        journal.unfinished().is_some_and(|run| fails_since(run.started_at))
+        journal.unfinished().is_some_and(|run| fails_since(run.changing_since()))
             || applied.is_some_and(|one| one.minor == desired.stack.version.minor)
     });
     founded && roster.reading.is_none() && (roster.serves_unseen() || !takes_back)
