@@ -53,7 +53,8 @@ pub async fn read_auth(members: &mut Members, clients: &Clients, stack: &Stack, 
 }
 
 /// Whether a member may run etcd 3.4 or older. In an adopted cluster, any member that does not
-/// answer may: even if its pod has a newer image, it can still go back.
+/// answer may: even if its pod has a newer image, it can still go back. In any other cluster, the
+/// tag of its image tells.
 fn has_member_before_3_5(reading: &EtcdReading, is_adopted: bool, pods: &[Pod]) -> bool {
     let reported = reading.versions();
     // They would not work together.

@@ -49,15 +49,10 @@ pub async fn stack_file_of(reader: &Reader, found: TheirCluster) -> Result<Strin
     let observed = look(reader, &stack).await.map_err(|error| error.to_string())?;
     let theirs = Theirs { asks_for_certificates: observed.client_authorities().is_some(), ..theirs };
     let why = match observed.members {
-        Members::Read(reading) => {
-            let mut versions = reading.statuses.values().flatten().filter_map(|one| one.version.parse().ok());
-            match versions.next() {
-                Some(first) => {
-                    return from_cluster(&Theirs { version: versions.fold(first, Version::min), ..theirs });
-                }
-                None => "no member answers".to_owned(),
-            }
-        }
+        Members::Read(reading) => match reading.versions().first() {
+            Some(oldest) => return from_cluster(&Theirs { version: *oldest, ..theirs }),
+            None => "no member answers".to_owned(),
+        },
         Members::NotRunning => "it has no pods".to_owned(),
         Members::Failed(reason) => reason,
     };

@@ -43,7 +43,7 @@ pub fn since_their_change(given: Given<'_>) -> BTreeSet<usize> {
 pub fn to_revert(given: Given<'_>, state: &Result<State, Vec<Blocked>>) -> Option<String> {
     let stays = |ordinal: &usize| match state {
         Ok(state) => !state.outdated.contains(ordinal),
-        // Without another reason, nothing was found to restart.
+        // An empty list means that nothing else blocks the plan, and no restart is planned.
         Err(reasons) => reasons.is_empty(),
     };
     let name = given.desired.names.member(since_their_change(given).into_iter().find(stays)?);

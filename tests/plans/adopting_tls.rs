@@ -84,7 +84,7 @@ fn members_keep_both_peer_urls_while_their_restarts_are_left_to_the_next_plan() 
 }
 
 #[test]
-fn a_last_member_that_does_not_start_restarts_before_the_old_peer_urls_go() {
+fn a_failed_last_member_is_restarted_before_the_old_peer_urls_are_removed() {
     let mut world = World::applied(INHERITED);
     for member in world.listed() {
         member.peer_urls.push(member.peer_urls[0].replace("https:", "http:"));

@@ -202,6 +202,18 @@ fn a_member_is_not_locked_out_if_its_template_works_elsewhere_or_its_pod_is_not_
 }
 
 #[test]
+fn a_revert_is_suggested_while_the_stack_file_still_has_the_change() {
+    let suggests = |world: &World| world.plan().warnings.concat().contains("revert it and apply");
+    let mut world = World::founded();
+    lock_out(&mut world, &[1]);
+    assert!(!suggests(&world), "it is reverted already");
+    for (ordinal, pod) in world.pods().iter_mut().enumerate() {
+        pod.revision = Some(if ordinal == 1 { crate::worlds::TEMPLATE } else { "orders-5b" }.into());
+    }
+    assert!(suggests(&world));
+}
+
+#[test]
 fn if_nobody_answers_only_a_single_member_restarts_and_only_if_an_unfinished_run_changed_it() {
     let silenced = |members: usize| {
         let mut world = World::of(members, &format!("[cluster]\nmembers = {members}\n"));

@@ -290,7 +290,7 @@ fn a_member_without_a_pod_holds_up_an_upgrade_like_one_that_does_not_answer() {
 }
 
 #[test]
-fn a_revert_that_leaves_the_version_open_says_which_one_starts() {
+fn a_revert_that_unsets_the_version_warns_which_version_members_will_run() {
     let mut world = World::applied("[cluster]\nversion = \"3.7.3\"\n");
     world.members = Members::Failed("connection refused".into());
     unfinished_from(&mut world, "3.6.16");
