@@ -86,3 +86,44 @@ fn a_plan_writes_nothing_and_a_second_apply_only_lease_and_journal() {
         .collect();
     assert!(others.is_empty(), "a second apply wrote {others:?}");
 }
+
+/// A plan skips its dry-runs if everything is as it was applied. The server's defaults must not
+/// prevent that, and an entry that has left the stack file must.
+#[test]
+#[ignore = "needs a real Kubernetes: make test"]
+fn a_plan_sends_no_dry_run_until_something_is_removed_from_the_stack_file() {
+    let removable = [
+        "enable-pprof = \"true\"\n",
+        ", \"kubernetes.io/os\" = \"linux\"",
+        ", effect = \"NoSchedule\"",
+        "allow_clients = [{ podSelector = {} }]\n",
+    ];
+    let [option, label, effect, clients] = removable;
+    let arch = if cfg!(target_arch = "aarch64") { "arm64" } else { "amd64" };
+    let all = format!(
+        "[cluster]\nmembers = 1\n[etcd.extra_args]\n{option}[network]\npolicy = true\n{clients}\
+         [placement]\nnode_selector = {{ \"kubernetes.io/arch\" = \"{arch}\"{label} }}\n\
+         tolerations = [{{ key = \"etcd\", operator = \"Exists\"{effect} }}]\n"
+    );
+    let place = Place::new("removals", &all);
+    place.tool("apply", &["--auto-approve"]).expect(0);
+    if let Ok(log) = std::env::var("CLUSTER_AUDIT_LOG") {
+        let dry_runs = |flags: &[&str]| {
+            let start = lines(&log);
+            place.tool("plan", flags).expect(0);
+            let text = fs::read_to_string(&log).expect("the audit log");
+            let ours = format!("/namespaces/{}/", place.namespace);
+            text.lines()
+                .skip(start)
+                .filter(|line| line.contains(&ours) && line.contains("dryRun=All"))
+                .count()
+        };
+        assert_eq!(dry_runs(&["--detailed-exitcode"]), 0);
+        assert_ne!(dry_runs(&["--detailed-exitcode", "--verify"]), 0);
+    }
+    for entry in removable {
+        place.write(&all.replace(entry, ""));
+        let shown = place.tool("plan", &[]).stdout;
+        assert!(shown.contains("1 to change"), "{entry}: {shown}");
+    }
+}
