@@ -1,6 +1,7 @@
 //! `--recover`: a cluster that has lost most of its volumes continues with what is left.
 
 use etcdctl_stack::{
+    certificate::Side,
     observed::{
         Intended, Lookup, Members, Trouble,
         journal::{Restored, Snapshot, Source},
@@ -88,6 +89,21 @@ fn nothing_is_recovered_while_the_others_may_come_back() {
     let reason =
         "3 of 3 members have lost their data (orders-0, orders-1, orders-2), and no other one answers";
     assert_eq!(refused(&all), reason);
+}
+
+#[test]
+fn a_survivor_that_cannot_check_the_password_is_not_given_up() {
+    for (password, is_told) in [("root_password = \"etcd/password\"\n", true), ("", false)] {
+        let mut world = World::applied(&format!(
+            "[tls.client]\nmode = \"off\"\n[inherited]\nlabels = {{ app = \"etcd\" }}\n{password}"
+        ));
+        losing(&mut world, &[0, 1]);
+        world.pods()[2].plain = [Side::Client].into();
+        world.members = Members::Failed("no answer within the deadline".into());
+        let help: String = world.plan().blocked.into_iter().filter_map(|stop| stop.help).collect();
+        assert!(help.contains("--restore SNAPSHOT"), "{help}");
+        assert_eq!(help.contains("orders-2 is running, but cannot check the password"), is_told, "{help}");
+    }
 }
 
 #[test]

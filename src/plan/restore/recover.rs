@@ -4,11 +4,12 @@ use std::collections::BTreeSet;
 
 use super::pending;
 use crate::{
+    certificate::Side,
     crash_log,
     desired::Desired,
     member::quorum,
     observed::{
-        Journal, Live, Observed,
+        Journal, Live, Observed, Pod,
         journal::{Snapshot, Source},
     },
     plan::{Blocked, DATA_GONE, NO_QUORUM, blocked::saves, given::Given},
@@ -94,14 +95,27 @@ pub fn survivors(given: Given<'_>) -> Result<BTreeSet<usize>, Blocked> {
                         ". Do not delete the claims of members that still have their volumes: their data may be newer"
                     }
                 };
+                let copy = cannot_log_in(given.desired, &left).unwrap_or_default();
                 format!(
-                    "go back to the newest snapshot with `apply FILE --restore SNAPSHOT`; `etcdctl-stack backups FILE` \
+                    "{copy}go back to the newest snapshot with `apply FILE --restore SNAPSHOT`; `etcdctl-stack backups FILE` \
                      lists them{kept}"
                 )
             }),
         )),
         false => Ok(answers),
     }
+}
+
+/// Checking a password takes a quorum, so a running member without client TLS can seem dead.
+fn cannot_log_in(desired: &Desired, left: &[&Known<'_>]) -> Option<String> {
+    desired.names.root_password()?;
+    let is_it =
+        |pod: &Pod| pod.phase == "Running" && pod.trouble.is_none() && pod.plain.contains(&Side::Client);
+    let name = &left.iter().find(|known| known.pod.is_some_and(is_it))?.name;
+    Some(format!(
+        "{name} is running, but cannot check the password of `root` without a quorum. To keep its data, follow \
+         \"Copying a member's database\" in docs/runbooks.md. Otherwise, "
+    ))
 }
 
 /// What to do about volumes that no node can use. Their node may come back, and only people
