@@ -16,6 +16,7 @@
 //! Objects
 //!   dry_runs            which dry-runs to ask the API server for
 //!   as_applied          objects that an apply would not change, so the server need not be asked
+//!   same_value          whether a field that we own would keep its value
 //!   predict             what the API server would store, when it cannot be asked
 //!   offline             a plan without a cluster
 //!   quantities          quantities as the server spells them
@@ -148,6 +149,7 @@ mod resolve;
 mod restore;
 mod rotation;
 mod same_action;
+mod same_value;
 mod source;
 mod template;
 mod unreachable;

@@ -92,6 +92,7 @@ const WITHIN_PLAN: &[&[&str]] = &[
         "renamed_stack",
         "placement",
         "quantities",
+        "same_value",
         "known_after_apply",
         "object_owner",
     ],

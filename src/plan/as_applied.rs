@@ -9,9 +9,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
-use serde_json::{Value, json};
+use serde_json::Value;
 
-use super::dry_runs::questions;
+use super::{dry_runs::questions, same_value::stays};
 use crate::{
     desired::Desired,
     field::{self, Owner, Path, token},
@@ -59,45 +59,14 @@ fn is_as_applied(wanted: &Object, live: &Object, applied: &Owner) -> bool {
     // The values of a Secret are sent back unchanged, whatever they are.
     let data = Path::of(&["data"]);
     let is_sent = |path: &&Path| wanted.key.kind != Kind::Secret || !path.is_within(&data);
-    let owned = applied.leaves().filter(is_sent).map(|path| {
-        let is_there = is_same(&path.words().pop()?, path.get(&wanted.body)?, path.get(&live.body)?);
-        path.pointer(&wanted.body).filter(|_| is_there)
-    });
+    let owned = applied.leaves().filter(is_sent);
+    let owned = owned.map(|path| path.pointer(&wanted.body).filter(|_| stays(path, wanted, live)));
     let Some(owned) = owned.collect::<Option<BTreeSet<String>>>() else { return false };
     let mut leaves = Vec::new();
     collect(&wanted.body, String::new(), &mut leaves);
     leaves
         .iter()
         .all(|leaf| NAMES.contains(&leaf.as_str()) || prefixes(leaf).any(|part| owned.contains(part)))
-}
-
-/// Whether the server stores this for what is sent as the field `name`. Many lists and maps have
-/// one owner as a whole, so whatever else they hold was sent earlier, unless it is a default.
-fn is_same(name: &str, sent: &Value, stored: &Value) -> bool {
-    match (sent, stored) {
-        (Value::Object(sent), Value::Object(stored)) => {
-            sent.iter().all(|(key, value)| is_same(key, value, stored.get(key).unwrap_or(&Value::Null)))
-                && stored.iter().all(|(key, value)| sent.contains_key(key) || is_default(name, key, value))
-        }
-        (Value::Array(sent), Value::Array(stored)) => {
-            sent.len() == stored.len()
-                && sent.iter().zip(stored).all(|(sent, stored)| is_same(name, sent, stored))
-        }
-        // The server omits empty values.
-        (_, Value::Null) => sent.is_null() || *sent == json!({}) || *sent == json!([]),
-        _ => sent == stored,
-    }
-}
-
-/// What the server fills in within such lists and maps. One that is missing here only costs time.
-fn is_default(parent: &str, key: &str, value: &Value) -> bool {
-    match (parent, key) {
-        ("volumeClaimTemplates", "apiVersion" | "kind" | "status") | ("fieldRef", "apiVersion") => true,
-        ("metadata", "creationTimestamp") => value.is_null(),
-        ("spec", "volumeMode") => value == "Filesystem",
-        ("ports", "protocol") => value == "TCP",
-        _ => false,
-    }
 }
 
 /// What identifies an object is sent, but has no owner.
@@ -126,6 +95,8 @@ fn prefixes(pointer: &str) -> impl Iterator<Item = &str> {
 
 #[cfg(test)]
 mod tests {
+    use serde_json::json;
+
     use super::*;
 
     fn object(body: Value) -> Object {
@@ -164,27 +135,6 @@ mod tests {
     #[test]
     fn what_was_applied_and_is_there_needs_no_question() {
         assert!(holds(wanted(), applied()));
-    }
-
-    #[test]
-    fn an_entry_that_was_removed_from_a_list_or_map_with_one_owner_is_asked_about() {
-        for (name, now, earlier) in [
-            ("args", json!(["--name=a"]), json!(["--name=a", "--enable-pprof=true"])),
-            ("nodeSelector", json!({ "a": "b" }), json!({ "a": "b", "c": "d" })),
-            ("tolerations", json!([{ "key": "a" }]), json!([{ "key": "a", "effect": "NoSchedule" }])),
-            ("ingress", json!([{ "ports": [] }]), json!([{ "ports": [], "from": [{ "podSelector": {} }] }])),
-            ("podSelector", json!({}), json!({ "matchLabels": { "a": "b" } })),
-            ("from", json!([]), json!([{ "podSelector": {} }])),
-        ] {
-            let holds = |sent: &Value, stored: &Value| {
-                let fields = json!({ "f:spec": { format!("f:{name}"): {} } });
-                let owner = json!({ "manager": field::OURS, "operation": "Apply", "fieldsV1": fields });
-                let live = json!({ "metadata": { "managedFields": [owner] }, "spec": { name: stored } });
-                holds(json!({ "spec": { name: sent } }), live)
-            };
-            assert!(holds(&now, &now) && holds(&earlier, &earlier), "{name}");
-            assert!(!holds(&now, &earlier) && !holds(&earlier, &now), "{name}");
-        }
     }
 
     #[test]

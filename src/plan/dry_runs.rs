@@ -11,10 +11,11 @@ use super::{
     change,
     facts::{replicas, running_version},
     immutable, quantities,
+    same_value::stays,
 };
 use crate::{
     desired::{self, Desired},
-    field::{self, Owned},
+    field::{self, Owned, Owner, Path},
     object::Object,
     observed::{Live, Lookup},
 };
@@ -151,5 +152,10 @@ fn grows(desired: &Desired, set: &Object) -> bool {
 
 fn has_another_template(desired: &Desired, set: &Object) -> bool {
     let template = |object: &Object| object.body["spec"]["template"].clone();
-    change::broken_at(&template(&desired.stateful_set), &template(set)).is_some()
+    let (wanted, within) = (&desired.stateful_set, Path::of(&["spec", "template"]));
+    let owners = field::owners(&set.body);
+    let mut ours = owners.iter().filter(|owner| owner.is_us()).flat_map(Owner::leaves);
+    // Something is added or changed, or something is removed.
+    change::broken_at(&template(wanted), &template(set)).is_some()
+        || ours.any(|path| path.is_within(&within) && !stays(path, wanted, set))
 }

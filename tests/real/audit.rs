@@ -125,5 +125,7 @@ fn a_plan_sends_no_dry_run_until_something_is_removed_from_the_stack_file() {
         place.write(&all.replace(entry, ""));
         let shown = place.tool("plan", &[]).stdout;
         assert!(shown.contains("1 to change"), "{entry}: {shown}");
+        // Admission may refuse a pod for what it lacks.
+        assert_eq!(shown.contains("Pod dry-run ok"), entry != clients, "{entry}: {shown}");
     }
 }
