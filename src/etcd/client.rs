@@ -72,7 +72,7 @@ impl Client {
         Ok(Client { channel, tls: None, login: password.map(Login::new) })
     }
 
-    /// Lets a client with a password log in at these members while its own is a learner.
+    /// Sets the members to log in through if the member that this client talks to is a learner.
     pub fn among(mut self, others: impl IntoIterator<Item = (String, Dial)>) -> Result<Client, Error> {
         if let Some(login) = &mut self.login {
             let channels = others.into_iter().map(|(name, dial)| channel::channel(&name, dial, None));

@@ -60,7 +60,8 @@ impl Login {
         Ok(token)
     }
 
-    /// Most of the others have no pod, so only a refusal is worth reporting.
+    /// `others` covers every possible ordinal, and most have no pod, so the only error worth reporting
+    /// is a refusal.
     async fn at_a_voter(&self) -> Result<Option<Token>, Error> {
         let mut answers: FuturesUnordered<_> =
             self.others.iter().map(|other| self.authenticate(other.clone())).collect();

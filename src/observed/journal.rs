@@ -133,11 +133,11 @@ pub struct Run {
     pub started_at: Timestamp,
     /// When it finished its plan.
     pub finished_at: Option<Timestamp>,
-    /// When the first of the unfinished runs right before it started; `None` if there are none.
+    /// If this run follows a series of unfinished runs, the start time of the first one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub earliest_start: Option<Timestamp>,
     /// The oldest etcd version that a member ran when this run started. If a member was unhealthy
-    /// then, it is taken over from an unfinished run before it.
+    /// then, the value is carried over from the previous run, if that one did not finish.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub from_version: Option<String>,
     /// The one-time operations that it was asked for.

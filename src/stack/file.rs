@@ -98,10 +98,10 @@ pub(super) struct StackSection {
     /// context is accepted.
     #[schemars(length(min = 1))]
     pub context: Option<String>,
-    /// Labels for every object of the stack. Changing them does not restart any
-    /// member.
+    /// Labels for the objects of the stack, except pods, claims, the journal and the
+    /// lock. Changing them does not restart any member.
     pub labels: Option<Texts>,
-    /// Annotations for every object of the stack. Changing them does not restart
+    /// Annotations for the same objects as `labels`. Changing them does not restart
     /// any member.
     pub annotations: Option<Texts>,
 }
@@ -172,7 +172,8 @@ pub(super) struct StorageSection {
     /// StorageClass of the volumes. Defaults to the default class of the
     /// Kubernetes cluster; an empty string means no class.
     pub class: Option<String>,
-    /// Access mode of the volumes. Defaults to `ReadWriteOnce`.
+    /// Access mode of new volumes; existing ones keep theirs. Defaults to
+    /// `ReadWriteOnce`.
     #[schemars(extend("enum" = ["ReadWriteOnce", "ReadWriteOncePod"], "default" = "ReadWriteOnce"))]
     pub access_mode: Option<String>,
     /// What happens to the claims of members that are removed when
@@ -229,7 +230,8 @@ pub(super) struct ServiceSection {
     pub node_port: Option<u16>,
     /// Annotations for this Service only.
     pub annotations: Option<Texts>,
-    /// Class of the load balancer, with type `LoadBalancer`.
+    /// Class of the load balancer, with type `LoadBalancer`. To change it, first
+    /// apply with type `ClusterIP`.
     pub load_balancer_class: Option<String>,
     /// CIDR blocks that the load balancer accepts clients from, with type
     /// `LoadBalancer`. By default, it accepts all.

@@ -15,12 +15,15 @@ pub struct TlsSection {
     pub peer: Option<PeerSection>,
     /// How clients connect.
     pub client: Option<ClientSection>,
-    /// How long certificates are valid, and when they are renewed.
+    /// How long certificates are valid, and when they are renewed. Existing
+    /// certificates keep their expiry dates.
     pub validity: Option<ValiditySection>,
     /// Client certificates to issue, each in its own Secret. `root` is reserved
     /// for the operator, whose certificate is always issued.
     pub users: Option<Vec<UserSection>>,
-    /// The authority for clients and servers. By default, one is generated.
+    /// The authority for clients and servers. By default, one is generated. If you
+    /// remove this table, the authority stays in use until `--rotate-ca client`
+    /// replaces it.
     pub ca: Option<AuthoritySection>,
     /// Certificates that another program issues and renews, such as cert-manager.
     /// They are read, and never written.
@@ -118,7 +121,8 @@ pub struct NamesSection {
     pub extra_ip_addresses: Option<Vec<String>>,
 }
 
-/// How long certificates are valid, and when they are renewed.
+/// How long certificates are valid, and when they are renewed. Existing
+/// certificates keep their expiry dates.
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ValiditySection {
