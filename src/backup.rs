@@ -28,6 +28,7 @@ use crate::{
     rules::restorer::{Progress, progress},
     snapshot::{self, Confirmed, Place, Saved},
     tunnel::{self, Operator},
+    version::Version,
 };
 
 pub use scheduled::Members;
@@ -55,6 +56,11 @@ pub enum Error {
         "the drill cannot start: {0}; run `apply`, or create it yourself if `[tls.existing]` names it. Before an adoption, use `backup --no-drill`"
     )]
     NoSecret(String),
+    /// The image of the stack cannot restore a snapshot.
+    #[error(
+        "etcd {0} has no `etcdutl`, which a drill needs; use `backup --no-drill` until the cluster runs 3.5"
+    )]
+    TooOld(Version),
     /// It took too long.
     #[error("the drill timed out after {} s: {last}; `--step-timeout` allows more time", .time.as_secs())]
     Late {
@@ -157,6 +163,9 @@ impl Source<'_> {
         pod: &Object,
         say: &mut impl FnMut(&str),
     ) -> Result<Copy, Error> {
+        if self.desired.stack.version.is_before_3_5() {
+            return Err(Error::TooOld(self.desired.stack.version));
+        }
         let mut last = format!("creating {}", pod.key.name);
         let mut remember = |text: &str| {
             text.clone_into(&mut last);

@@ -331,14 +331,6 @@ pub fn refused(given: Given<'_>, recreate: bool) -> Vec<Blocked> {
             "restore the snapshot into a stack with volumes".to_owned(),
         )
     });
-    let wanted = desired.stack.version;
-    let other = version_of_the_data(desired, live).filter(|runs| runs.minor != wanted.minor);
-    let version = other.map(|runs| {
-        stop(
-            format!("a restore cannot also change etcd from {runs} to {wanted}"),
-            format!("first set `cluster.version` to \"{runs}\", and change it after the restore"),
-        )
-    });
     let is_gone = live.object(&desired.names.stateful_set()).is_none();
     let pods = live.pods.found().is_some_and(|pods| !pods.is_empty());
     let orphans = (is_gone && pods).then(|| {
@@ -378,7 +370,42 @@ pub fn refused(given: Given<'_>, recreate: bool) -> Vec<Blocked> {
     });
     let cut_off = cut_off.or_else(|| unplaced(given).filter(|_| has_answers));
     let in_pods = in_pods.or_else(|| adopt_cluster::half_adopted(desired, live));
-    [in_pods, version, orphans, asleep, combined, cut_off, pod_refused(given)].into_iter().flatten().collect()
+    [in_pods, wrong_version(given), orphans, asleep, combined, cut_off, pod_refused(given)]
+        .into_iter()
+        .flatten()
+        .collect()
+}
+
+/// Whether a snapshot is restored with etcd 3.5 because the members' own version cannot do that.
+/// Their data is not used again, so this needs none of the steps of an upgrade.
+pub fn moves_on_to_3_5(given: Given<'_>) -> bool {
+    let runs = version_of_the_data(given.desired, &given.observed.live);
+    needs_etcdutl(given) && given.desired.stack.version.minor == 5 && runs.is_some_and(Version::is_before_3_5)
+}
+
+fn needs_etcdutl(given: Given<'_>) -> bool {
+    given.restore.is_some_and(|restored| !matches!(restored.source, Source::Folder(_)))
+}
+
+fn wrong_version(given: Given<'_>) -> Option<Blocked> {
+    let wanted = given.desired.stack.version;
+    let runs = version_of_the_data(given.desired, &given.observed.live).unwrap_or(wanted);
+    let (reason, help) = match () {
+        () if moves_on_to_3_5(given) => return None,
+        () if needs_etcdutl(given) && runs.is_before_3_5() => (
+            format!("etcd {runs} has no `etcdutl`, so the restored cluster has to run 3.5"),
+            format!(
+                "set `cluster.version` to \"{}\", and remove the old image from `[image]`",
+                Version::newest("3.5")?
+            ),
+        ),
+        () if runs.minor != wanted.minor => (
+            format!("a restore cannot also change etcd from {runs} to {wanted}"),
+            format!("first set `cluster.version` to \"{runs}\", and change it after the restore"),
+        ),
+        () => return None,
+    };
+    Some(Blocked::new("plan::cannot_restore", reason, help))
 }
 
 /// Members start in order, so one whose volume no node can reach holds up all after it. Without a

@@ -20,6 +20,7 @@ use super::{
     facts::{data_folder, running_version},
     given::Given,
     procedures::{Moved, State, leaves_no_restarts},
+    restore::moves_on_to_3_5,
 };
 use crate::{
     member::{Role, Status},
@@ -182,9 +183,9 @@ struct Now {
 }
 
 impl Now {
-    /// `None` if nobody answers.
+    /// `None` if nobody answers, or if a restore replaces the data of the old version.
     fn of(given: Given<'_>) -> Option<Now> {
-        let reading = given.roster.reading.filter(|_| given.founded)?;
+        let reading = given.roster.reading.filter(|_| given.founded && !moves_on_to_3_5(given))?;
         let statuses: Vec<&Status> = reading.statuses.values().flatten().collect();
         let versions = reading.versions();
         let oldest = *versions.first()?;

@@ -15,7 +15,7 @@ use crate::{
     worlds::{NOW, World, codes, reasons, titles},
 };
 
-fn snapshot() -> Option<Restore> {
+pub fn snapshot() -> Option<Restore> {
     Some(Restore::Snapshot {
         path: "/backups/monday.db".into(),
         sha256: "5a".repeat(32),

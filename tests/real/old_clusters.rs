@@ -305,6 +305,7 @@ fn a_cluster_on_etcd_3_3_reaches_3_6_in_three_steps() {
     let load = Load::without_tls(&place);
     place.tool("apply", &["--auto-approve", "--adopt", "StatefulSet/etcd"]).expect(0);
     load.finish("from 3.3 to 3.4");
+    says(&place.tool("backup", &[]).expect(1), &["has no `etcdutl`", "the file was kept"]);
     // It joins after the last write, so etcd 3.5 will mark it as removed.
     let replace = ["--auto-approve", "--replace", "etcd-0", "--allow-data-loss", "data-etcd-0"];
     place.tool("apply", &replace).expect(0);

@@ -18,6 +18,7 @@ use crate::{
     plan::{
         facts::{reported_version, version_of_the_data},
         given::Given,
+        restore::moves_on_to_3_5,
     },
     version::Version,
 };
@@ -44,6 +45,9 @@ impl Comparison {
                 &format!("set `cluster.version` to \"{runs}\""),
             ),
             Some(_) => {}
+            None if moves_on_to_3_5(given) => {
+                self.warnings.push(format!("the restored cluster will run etcd {}, not {runs}", desired.stack.version));
+            }
             None if given.founded
                 && observed.members == Members::NotRunning
                 && runs.minor != desired.stack.version.minor =>
@@ -108,7 +112,7 @@ fn kept_upgrade(Given { desired, observed, restore, .. }: Given<'_>) -> Option<S
     (before != kept && is_half_done && restore.is_none() && !desired.stack.version_pinned).then(|| {
         format!(
             "`cluster.version` is not set, so members start with etcd {kept}, as in their current pod \
-             template. To go back to the version from before the unfinished run, set it to \"{before}\""
+             template. To go back to the previous version, set it to \"{before}\""
         )
     })
 }
