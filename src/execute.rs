@@ -228,7 +228,7 @@ impl<W: World> Run<'_, W> {
                 milliseconds: u64::try_from(milliseconds).unwrap_or(0),
             });
         }
-        self.finish(plan.complete).await
+        self.finish(plan.complete, !plan.restarts().is_empty()).await
     }
 
     async fn step(&mut self, step: &Step) -> Result<(), Halt> {

@@ -161,7 +161,6 @@ fn begun() -> journal::Run {
         who: "you".into(),
         tool_version: "1".into(),
         earliest_start: None,
-        from_version: None,
         started_at: Timestamp::constant(1_800_000_000, 0),
         finished_at: None,
         intended: Intended::default(),

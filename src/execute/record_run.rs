@@ -38,7 +38,6 @@ impl<W: World> Run<'_, W> {
             started_at: self.world.now(),
             finished_at: None,
             earliest_start: None,
-            from_version: from_version(&self.journal, plan.etcd.as_ref()),
             intended: plan.intended.clone(),
             summary: crate::report::of_a_run(plan, *steps_before > 0, self.journal.version.as_deref()),
             steps: StepCount { all: steps_before + plan.steps.len(), done: *steps_before },
@@ -47,6 +46,7 @@ impl<W: World> Run<'_, W> {
         };
         take_over(&mut self.journal, run);
         self.journal.inventory = plan.inventory.clone();
+        self.journal.from_version = from_version(&self.journal, plan.etcd.as_ref());
         self.journal.version = Some(plan.version.clone());
         self.write_down().await
     }
@@ -61,10 +61,14 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Records the end of the run, unless it leaves work for the next one, which must
-    /// know what was requested.
-    pub(super) async fn finish(&mut self, complete: bool) -> Result<(), Halt> {
+    /// know what was requested. `has_restarted` says whether it restarted members, and so has seen
+    /// them healthy.
+    pub(super) async fn finish(&mut self, complete: bool, has_restarted: bool) -> Result<(), Halt> {
         if !complete {
             return Ok(());
+        }
+        if has_restarted {
+            self.journal.from_version = None;
         }
         let now = self.world.now();
         if let Some(run) = &mut self.journal.run {
@@ -139,10 +143,10 @@ pub async fn finished<W: World>(world: &W) -> Result<(), Failure> {
 }
 
 /// The version that a run starts from. While a member is unhealthy, the others may be ahead of it,
-/// so what an unfinished run has recorded still counts.
+/// so what an earlier run has recorded still counts.
 fn from_version(journal: &Journal, etcd: Option<&Etcd>) -> Option<String> {
     let is_whole = etcd.is_some_and(|etcd| etcd.healthy.len() == etcd.members.len());
-    let earlier = journal.unfinished().filter(|_| !is_whole).and_then(|run| run.from_version.as_ref());
+    let earlier = journal.from_version.as_ref().filter(|_| !is_whole);
     earlier.or_else(|| etcd?.oldest_version.as_ref()).or(journal.version.as_ref()).cloned()
 }
 
@@ -182,7 +186,6 @@ fn past(run: journal::Run) -> PastRun {
         started_at,
         finished_at,
         earliest_start: _,
-        from_version: _,
         intended: _,
         summary,
         steps,
@@ -216,7 +219,6 @@ mod tests {
             started_at: Timestamp::constant(seconds, 0),
             finished_at: None,
             earliest_start: None,
-            from_version: None,
             intended: Intended::default(),
             summary: "1 to add".to_owned(),
             steps: StepCount { all: 3, done: 1 },
@@ -251,7 +253,7 @@ mod tests {
     }
 
     #[test]
-    fn an_unfinished_run_passes_on_its_version_until_every_member_is_healthy() {
+    fn the_version_before_an_upgrade_is_kept_until_every_member_is_healthy() {
         let member = serde_json::json!({ "id": Id(1), "name": "a", "peer_urls": [], "client_urls": [], "role": Role::Voter });
         let etcd = |healthy: usize| Etcd {
             cluster_id: Id(9),
@@ -265,17 +267,26 @@ mod tests {
             running_quota: None,
             oldest_version: Some("reported".into()),
         };
-        let done = Some(Timestamp::constant(2, 0));
-        for (finished_at, healthy, expected) in [
-            (None, Some(2), "earlier"),
-            (None, None, "earlier"),
-            (None, Some(3), "reported"),
-            (done, Some(2), "reported"),
-            (done, None, "applied"),
+        for (earlier, healthy, expected) in [
+            (Some("earlier"), Some(2), "earlier"),
+            (Some("earlier"), None, "earlier"),
+            (Some("earlier"), Some(3), "reported"),
+            (None, Some(2), "reported"),
+            (None, None, "applied"),
         ] {
-            let last = journal::Run { finished_at, from_version: Some("earlier".into()), ..run("a", 1) };
-            let journal = Journal { run: Some(last), version: Some("applied".into()), ..Journal::default() };
+            let (earlier, version) = (earlier.map(str::to_owned), Some("applied".into()));
+            let journal = Journal { from_version: earlier, version, ..Journal::default() };
             assert_eq!(from_version(&journal, healthy.map(etcd).as_ref()).unwrap(), expected);
+        }
+        // A retry with nothing to do finishes, although the last member is still down.
+        for has_restarted in [false, true] {
+            let fake = Fake::of(3);
+            let finish = async |run: &mut Run<'_, Fake>| {
+                run.journal.from_version = Some("earlier".into());
+                run.finish(true, has_restarted).await
+            };
+            fake.run(finish).unwrap();
+            assert_eq!(fake.state().journal.from_version.is_none(), has_restarted);
         }
     }
 
@@ -307,7 +318,7 @@ mod tests {
         for complete in [true, false] {
             let fake = Fake::of(1);
             fake.state().journal.run = Some(run("a", 1));
-            fake.run(async |run| run.finish(complete).await).unwrap();
+            fake.run(async |run| run.finish(complete, false).await).unwrap();
             assert_eq!(fake.state().journal.unfinished().is_some(), !complete);
         }
     }

@@ -8,8 +8,8 @@
 //! - which claim has a member's data, and so which member has lost it;
 //! - which objects, and which of etcd's users and roles, runs have created, and can
 //!   therefore delete;
-//! - what an unfinished run was asked to do, the etcd version that it began with, and the
-//!   snapshot that it saved.
+//! - which etcd version an unfinished upgrade began with;
+//! - what an unfinished run was asked to do, and the snapshot that it saved.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -44,6 +44,10 @@ pub struct Journal {
     /// StatefulSet is deleted.
     #[serde(default)]
     pub version: Option<String>,
+    /// The oldest etcd version that a member ran before that one was applied. It is kept until a
+    /// run has seen every member healthy.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub from_version: Option<String>,
     /// Where the stack file said that members keep their data.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub place: Option<DataPlace>,
@@ -76,9 +80,9 @@ impl Journal {
         self.run.as_ref().filter(|run| run.finished_at.is_none())
     }
 
-    /// The etcd version that the unfinished run started from.
+    /// The etcd version that an unfinished change of version started from.
     pub fn version_before(&self) -> Option<Version> {
-        self.unfinished()?.from_version.as_deref()?.parse().ok()
+        self.from_version.as_deref()?.parse().ok()
     }
 }
 
@@ -136,10 +140,6 @@ pub struct Run {
     /// If this run follows a series of unfinished runs, the start time of the first one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub earliest_start: Option<Timestamp>,
-    /// The oldest etcd version that a member ran when this run started. If a member was unhealthy
-    /// then, the value is carried over from the previous run, if that one did not finish.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub from_version: Option<String>,
     /// The one-time operations that it was asked for.
     #[serde(default)]
     pub intended: Intended,

@@ -26,6 +26,8 @@ pub struct Past {
     cluster_id: Option<Id>,
     version: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    from_version: Option<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     place: Option<DataPlace>,
     members: BTreeMap<String, RecordedMember>,
     inventory: Inventory,
@@ -62,6 +64,7 @@ impl Past {
             founding,
             cluster_id,
             version,
+            from_version,
             place,
             members,
             inventory,
@@ -91,6 +94,7 @@ impl Past {
             founding,
             cluster_id,
             version,
+            from_version,
             place,
             members,
             inventory,
@@ -111,13 +115,14 @@ impl Past {
     pub fn journal(&self) -> Journal {
         let Past { finished, unfinished, founding, cluster_id, version, members, inventory, auth, .. } =
             self.clone();
-        let Past { place, folder, before, left, set_aside, .. } = self.clone();
+        let Past { from_version, place, folder, before, left, set_aside, .. } = self.clone();
         Journal {
             run: unfinished.or_else(|| finished.map(run)),
             history: Vec::new(),
             founding,
             cluster_id,
             version,
+            from_version,
             place,
             members,
             inventory,
@@ -157,7 +162,6 @@ fn run(Finished { at, end, snapshot }: Finished) -> Run {
         started_at: at,
         finished_at: Some(at),
         earliest_start: None,
-        from_version: None,
         intended: Intended { end, ..Intended::default() },
         summary: String::new(),
         steps: StepCount::default(),

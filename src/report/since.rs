@@ -85,7 +85,6 @@ mod tests {
             who: "ann@laptop".into(),
             tool_version: "1".into(),
             earliest_start: None,
-            from_version: None,
             started_at: Timestamp::UNIX_EPOCH,
             finished_at,
             intended: Intended { end, ..Intended::default() },

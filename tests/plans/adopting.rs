@@ -107,7 +107,6 @@ fn remembered(world: &mut World, plan: &Plan) {
         started_at: NOW,
         finished_at: None,
         earliest_start: None,
-        from_version: None,
         intended: plan.intended.clone(),
         summary: String::new(),
         steps: StepCount::default(),

@@ -45,7 +45,6 @@ pub fn begun(end: Ending, plan: &Plan, snapshot: Option<Snapshot>) -> Run {
         started_at: NOW,
         finished_at: None,
         earliest_start: None,
-        from_version: None,
         intended: Intended { end: Some(end), ..Intended::default() },
         summary: String::new(),
         steps: StepCount { all: 5, done: 2 },

@@ -139,7 +139,6 @@ pub fn run(intended: Intended, snapshot: Option<Snapshot>) -> Run {
         started_at: NOW,
         finished_at: None,
         earliest_start: None,
-        from_version: None,
         intended,
         summary: String::new(),
         steps: StepCount::default(),

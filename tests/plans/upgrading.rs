@@ -1,7 +1,7 @@
 //! Another minor version of etcd: what comes before and after the restarts, and what stops it.
 
 use etcdctl_stack::{
-    observed::{Members, journal::Run},
+    observed::Members,
     plan::{Ending, Guard, settle},
 };
 
@@ -31,10 +31,9 @@ fn want(world: &mut World, version: &str) {
     world.desired = settle(&stack(&format!("[cluster]\nversion = \"{version}\"\n")), &world.live);
 }
 
-/// Records a run that began with this version, saved a snapshot and did not finish.
+/// Records that a change of version began with this one, and has not been finished.
 fn unfinished_from(world: &mut World, version: &str) {
-    let run = crate::leaving::run(Default::default(), crate::ending::saved());
-    world.journal().run = Some(Run { from_version: Some(version.to_owned()), ..run });
+    world.journal().from_version = Some(version.to_owned());
 }
 
 const SAVE: &str = "save a snapshot and verify it";
@@ -286,6 +285,28 @@ fn a_member_without_a_pod_holds_up_an_upgrade_like_one_that_does_not_answer() {
         assert_eq!(reasons(&plan), [], "{runs}");
         assert_eq!(plan.warnings.concat().contains("has never run 3.5"), before == "3.4.35");
         assert!(!titles(&plan).iter().any(|title| title.contains("format")), "{:?}", titles(&plan));
+    }
+}
+
+#[test]
+fn a_restore_takes_a_cluster_from_3_4_to_3_5() {
+    for answers in [true, false] {
+        let plan = |wanted: &str| {
+            let mut world = adopted("3.4.35", wanted);
+            if !answers {
+                world.members = Members::Failed("connection refused".into());
+                world.pods().iter_mut().for_each(|pod| pod.ready = false);
+            }
+            world.intent.restore = crate::restoring::snapshot();
+            world.plan()
+        };
+        for wanted in ["3.4.35", "3.6.16"] {
+            let reason = "etcd 3.4.35 has no `etcdutl`, so the restored cluster has to run 3.5";
+            assert!(reasons(&plan(wanted)).contains(&("plan::cannot_restore", reason)), "{wanted}");
+        }
+        let plan = plan("3.5.35");
+        assert_eq!(reasons(&plan), []);
+        assert!(plan.warnings.concat().contains("the restored cluster will run etcd 3.5.35, not 3.4.35"));
     }
 }
 

@@ -434,6 +434,7 @@ fn journal(desired: &Desired, members: usize) -> Journal {
         claim_uid: claim(desired, ordinal).uid,
     };
     Journal {
+        from_version: None,
         run: None,
         history: Vec::new(),
         founding: Some(Founding {

@@ -297,7 +297,6 @@ fn killed(plan: &Plan, who: &str) -> Live {
         started_at: NOW,
         finished_at: None,
         earliest_start: None,
-        from_version: None,
         intended: Intended {
             replace: BTreeMap::from([("orders-1".into(), replaced)]),
             ..Intended::default()

@@ -26,7 +26,6 @@ pub fn run() -> Run {
         started_at: NOW,
         finished_at: None,
         earliest_start: None,
-        from_version: None,
         intended: Default::default(),
         summary: "0 to create, 1 to change, 2 to delete, 7 steps, voters 5 -> 3".into(),
         steps: StepCount { all: 7, done: 3 },
