@@ -44,8 +44,8 @@ pub struct Journal {
     /// StatefulSet is deleted.
     #[serde(default)]
     pub version: Option<String>,
-    /// The oldest etcd version that a member ran before that one was applied. It is kept until a
-    /// run has seen every member healthy.
+    /// The oldest etcd version that a member ran when the last run began. It is carried over while
+    /// a member is unhealthy, and cleared when a run that restarts members finishes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub from_version: Option<String>,
     /// Where the stack file said that members keep their data.
@@ -80,7 +80,7 @@ impl Journal {
         self.run.as_ref().filter(|run| run.finished_at.is_none())
     }
 
-    /// The etcd version that an unfinished change of version started from.
+    /// [`Journal::from_version`], parsed.
     pub fn version_before(&self) -> Option<Version> {
         self.from_version.as_deref()?.parse().ok()
     }

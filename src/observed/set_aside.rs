@@ -43,13 +43,15 @@ impl Journal {
     pub fn use_folder(&mut self, folder: &str) {
         let Some(next) = self.set_aside.remove(folder) else { return };
         let auth = if next.is_new { with_any_password(self.auth.clone()) } else { next.auth };
+        // Only a restore from such a version changes the version too.
+        let old = self.version_before().filter(|version| version.is_before_3_5());
         let left = SetAside {
             is_new: false,
             founding: mem::replace(&mut self.founding, next.founding),
             cluster_id: mem::replace(&mut self.cluster_id, next.cluster_id),
             members: mem::replace(&mut self.members, next.members),
             left: mem::replace(&mut self.left, next.left),
-            version: self.version.clone(),
+            version: old.map(|version| version.to_string()).or_else(|| self.version.clone()),
             auth: mem::replace(&mut self.auth, auth),
         };
         let Some(before) = self.folder.replace(folder.to_owned()) else { return };
@@ -94,6 +96,21 @@ fn with_any_password(mut auth: Made) -> Made {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn data_that_is_set_aside_keeps_the_version_that_wrote_it() {
+        for (before, expected) in [("3.4.35", "3.4.35"), ("3.5.32", "3.5.35")] {
+            let mut journal = Journal {
+                folder: Some("data".into()),
+                version: Some("3.5.35".into()),
+                from_version: Some(before.into()),
+                set_aside: [("new".to_owned(), SetAside { is_new: true, ..SetAside::default() })].into(),
+                ..Journal::default()
+            };
+            journal.use_folder("new");
+            assert_eq!(journal.set_aside["data"].version.as_deref(), Some(expected));
+        }
+    }
 
     #[test]
     fn the_folder_in_use_decides_which_cluster_is_the_current_one() {

@@ -122,7 +122,7 @@ fn missing(path: &str, owned: &Value, stored: &Value) -> Option<String> {
             let mut pairs = owned.iter().zip(stored).enumerate();
             pairs.find_map(|(index, (owned, stored))| missing(&format!("{path}[{index}]"), owned, stored))
         }
-        // Nothing was sent here, so nothing can be missing.
+        // An empty map or list has no entries that could be missing.
         _ if *owned == json!({}) || *owned == json!([]) => None,
         _ => Some(path.to_owned()),
     }

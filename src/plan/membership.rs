@@ -63,9 +63,7 @@ pub fn membership(
     found.warnings.extend(restore::unmeasured(given));
     found.warnings.extend(unreachable::to_revert(given, &state));
     let saves = state.as_ref().is_ok_and(|state| !state.saved);
-    found
-        .warnings
-        .extend(given.restore.and_then(|restored| restore::to_know(&observed.live, roster, restored, saves)));
+    found.warnings.extend(restore::to_know(given, saves));
     match &state {
         Ok(state) if moves.is_empty() => found.warnings.extend(cluster_health::warnings(given, state)),
         _ => found.warnings.extend(volumes::left_behind(desired, &moves)),

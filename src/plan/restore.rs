@@ -143,7 +143,7 @@ pub fn stays_full(desired: &Desired, roster: &Roster<'_>, intent: &Intent) -> Op
 
 /// Warns of data on the first member's volume that [`no_room`] cannot count.
 pub fn unmeasured(given: Given<'_>) -> Option<String> {
-    given.restore.filter(|restored| !matches!(restored.source, Source::Folder(_)))?;
+    needs_etcdutl(given).then_some(())?;
     let claim = given.roster.at(0)?.claim?;
     let is_on_it = |one: &SetAside| one.members.values().any(|member| member.claim_uid == claim.uid);
     given.observed.live.journal.found()?.set_aside.values().any(is_on_it).then(|| {
@@ -242,7 +242,8 @@ pub fn cannot_return(desired: &Desired, live: &Live, previous: &SetAside) -> Opt
 }
 
 /// What to know before it begins. `saves` says whether the plan saves a snapshot.
-pub fn to_know(live: &Live, roster: &Roster<'_>, restored: &Restored, saves: bool) -> Option<String> {
+pub fn to_know(given: Given<'_>, saves: bool) -> Option<String> {
+    let (live, roster, restored) = (&given.observed.live, given.roster, given.restore?);
     let folder = restored.instead_of.as_ref()?;
     let journal = live.journal.found()?;
     journal.cluster_id?;
@@ -279,6 +280,10 @@ pub fn to_know(live: &Live, roster: &Roster<'_>, restored: &Restored, saves: boo
              stays on the volumes, in the folder `{folder}`"
             )
         }
+        Source::Snapshot { .. } if moves_on_to_3_5(given) => format!(
+            "`--restore previous` cannot undo this restore, because the version changes too. What the members have \
+             now stays on their volumes, in the folder `{folder}`"
+        ),
         Source::Snapshot { .. } => format!(
             "what the members have now stays on their volumes, in the folder `{folder}`: `--restore previous` returns to \
              it. Until a member is replaced, its volume holds both databases"
@@ -377,7 +382,7 @@ pub fn refused(given: Given<'_>, recreate: bool) -> Vec<Blocked> {
 }
 
 /// Whether a snapshot is restored with etcd 3.5 because the members' own version cannot do that.
-/// Their data is not used again, so this needs none of the steps of an upgrade.
+/// The restored cluster does not use their data, so no upgrade steps are needed.
 pub fn moves_on_to_3_5(given: Given<'_>) -> bool {
     let runs = version_of_the_data(given.desired, &given.observed.live);
     needs_etcdutl(given) && given.desired.stack.version.minor == 5 && runs.is_some_and(Version::is_before_3_5)
@@ -395,7 +400,7 @@ fn wrong_version(given: Given<'_>) -> Option<Blocked> {
         () if needs_etcdutl(given) && runs.is_before_3_5() => (
             format!("etcd {runs} has no `etcdutl`, so the restored cluster has to run 3.5"),
             format!(
-                "set `cluster.version` to \"{}\", and remove the old image from `[image]`",
+                "set `cluster.version` to \"{}\", and remove any old `repository`, `tag` or `digest` under `[image]`",
                 Version::newest("3.5")?
             ),
         ),

@@ -46,7 +46,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_entry_more_or_less_is_a_change() {
+    fn adding_or_removing_an_entry_is_a_change() {
         let from = |peer: Value| json!([{ "from": [peer] }]);
         for (name, less, more) in [
             ("args", json!(["--name=a"]), json!(["--name=a", "--enable-pprof=true"])),
@@ -66,7 +66,7 @@ mod tests {
     }
 
     #[test]
-    fn a_default_of_the_server_is_not_a_change() {
+    fn a_server_default_is_not_a_change() {
         let port = |protocol: &str| json!([{ "port": 2379, "protocol": protocol }]);
         assert!(is_same("ports", &json!([{ "port": 2379 }]), &port("TCP")));
         assert!(!is_same("ports", &json!([{ "port": 2379 }]), &port("UDP")));

@@ -307,6 +307,7 @@ fn a_restore_takes_a_cluster_from_3_4_to_3_5() {
         let plan = plan("3.5.35");
         assert_eq!(reasons(&plan), []);
         assert!(plan.warnings.concat().contains("the restored cluster will run etcd 3.5.35, not 3.4.35"));
+        assert!(plan.warnings.concat().contains("`--restore previous` cannot undo this restore"));
     }
 }
 
