@@ -52,6 +52,9 @@ impl Comparison {
             return;
         }
         if before.is_disjoint(&after) {
+            // Older versions cannot serve both on one port.
+            let upgrade =
+                if given.desired.stack.version.is_on_the_way() { "upgrade to etcd 3.5; then " } else { "" };
             return self.blocked.push(Blocked {
                 key: Some("tls.client".into()),
                 ..Blocked::new(
@@ -59,8 +62,10 @@ impl Comparison {
                     "`[tls.client]` would cut off every client: there is no way to connect both before and \
                      after the change"
                         .to_string(),
-                    "first use the mode with TLS together with `accept_plain = true`, and apply that; then \
-                     move the clients; then apply the mode that you want",
+                    format!(
+                        "first {upgrade}use the mode with TLS together with `accept_plain = true`, and apply that; then \
+                         move the clients; then apply the mode that you want"
+                    ),
                 )
             });
         }
