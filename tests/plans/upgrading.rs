@@ -1,7 +1,10 @@
 //! Another minor version of etcd: what comes before and after the restarts, and what stops it.
 
 use etcdctl_stack::{
-    observed::Members,
+    observed::{
+        Intended, Members,
+        journal::{Restored, Source},
+    },
     plan::{Ending, Guard, settle},
 };
 
@@ -309,6 +312,25 @@ fn a_restore_takes_a_cluster_from_3_4_to_3_5() {
         assert!(plan.warnings.concat().contains("the restored cluster will run etcd 3.5.35, not 3.4.35"));
         assert!(plan.warnings.concat().contains("`--restore previous` cannot undo this restore"));
     }
+}
+
+#[test]
+fn a_restore_from_3_4_can_be_abandoned_while_the_data_is_untouched() {
+    let abandoned = |wanted: &str| {
+        let mut world = adopted("3.5.35", wanted);
+        unfinished_from(&mut world, "3.4.35");
+        let source = Source::Snapshot { sha256: "5a".into(), path: "a.db".into() };
+        let restore = Some(Restored { source, instead_of: Some("default.etcd".into()) });
+        world.journal().run = Some(crate::leaving::run(Intended { restore, ..Intended::default() }, None));
+        let set = world.desired.names.stateful_set();
+        world.body(&set)["spec"]["replicas"] = 0.into();
+        world.pods().clear();
+        (world.members, world.intent.abandon) = (Members::NotRunning, true);
+        world.plan()
+    };
+    assert_eq!(reasons(&abandoned("3.4.35")), []);
+    let reason = "etcd cannot change from 3.4.35 to 3.5.35 while no member is running";
+    assert_eq!(reasons(&abandoned("3.5.35")), [("plan::upgrade", reason)]);
 }
 
 #[test]
