@@ -12,7 +12,7 @@ use std::{
 use serde::{Deserialize, Serialize};
 
 use super::journal::{Founding, Journal, Made, RecordedMember};
-use crate::{access::SecretVersion, member::Id};
+use crate::{access::SecretVersion, member::Id, version::Version};
 
 /// A recorded cluster that the members do not use.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -43,8 +43,9 @@ impl Journal {
     pub fn use_folder(&mut self, folder: &str) {
         let Some(next) = self.set_aside.remove(folder) else { return };
         let auth = if next.is_new { with_any_password(self.auth.clone()) } else { next.auth };
-        // Only a restore from such a version changes the version too.
-        let old = self.version_before().filter(|version| version.is_before_3_5());
+        let old = self.version_left_behind();
+        // It says nothing about the data in the new folder.
+        self.from_version = None;
         let left = SetAside {
             is_new: false,
             founding: mem::replace(&mut self.founding, next.founding),
@@ -60,6 +61,11 @@ impl Journal {
             self.before = Some(before.clone());
         }
         self.set_aside.insert(before, left);
+    }
+
+    /// A restore from 3.4 or older also upgrades etcd. During one, this is the version of the old data.
+    pub fn version_left_behind(&self) -> Option<Version> {
+        self.version_before().filter(|version| version.is_before_3_5())
     }
 
     /// How many clusters the members have had, with the current one.
@@ -109,6 +115,7 @@ mod tests {
             };
             journal.use_folder("new");
             assert_eq!(journal.set_aside["data"].version.as_deref(), Some(expected));
+            assert_eq!(journal.from_version, None);
         }
     }
 

@@ -137,19 +137,17 @@ pub fn running_version(desired: &Desired, live: &Live) -> Option<Version> {
 
 /// The version that the data was last used with, even if the tag of the image does not say.
 pub fn version_of_the_data(desired: &Desired, live: &Live) -> Option<Version> {
-    left_by_a_restore(desired, live)
+    version_during_restore(desired, live)
         .or_else(|| running_version(desired, live))
         .or_else(|| recorded_version(live))
 }
 
-/// A restore from before 3.5 changes the template first. Until it has switched the folder, the data
-/// is still that of the old version.
-fn left_by_a_restore(desired: &Desired, live: &Live) -> Option<Version> {
+/// The data's version during a restore from 3.4 or older, which updates the template before it
+/// switches folders.
+fn version_during_restore(desired: &Desired, live: &Live) -> Option<Version> {
     let journal = live.journal.found()?;
     let folder = journal.unfinished()?.intended.restore.as_ref()?.instead_of.as_ref()?;
-    journal
-        .version_before()
-        .filter(|version| version.is_before_3_5() && *folder == data_folder(desired, live))
+    journal.version_left_behind().filter(|_| *folder == data_folder(desired, live))
 }
 
 /// Before a cluster is bootstrapped, nothing runs the version in the journal.
