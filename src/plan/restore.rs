@@ -281,8 +281,8 @@ pub fn to_know(given: Given<'_>, saves: bool) -> Option<String> {
             )
         }
         Source::Snapshot { .. } if moves_on_to_3_5(given) => format!(
-            "`--restore previous` cannot undo this restore, because the version changes too. What the members have \
-             now stays on their volumes, in the folder `{folder}`"
+            "`--restore previous` cannot undo this restore, because it also upgrades etcd to 3.5. The current data \
+             stays on the members' volumes, in the folder `{folder}`"
         ),
         Source::Snapshot { .. } => format!(
             "what the members have now stays on their volumes, in the folder `{folder}`: `--restore previous` returns to \

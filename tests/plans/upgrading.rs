@@ -334,6 +334,15 @@ fn a_restore_from_3_4_can_be_abandoned_while_the_data_is_untouched() {
 }
 
 #[test]
+fn clients_cannot_be_moved_to_tls_before_3_5() {
+    let file = INHERITED.replace("3.5.35", "3.4.35") + "[probes]\nliveness = false\n";
+    let mut world = World::applied(&format!("{file}[tls.client]\naccept_plain = true\n"));
+    world.desired = settle(&stack(&file), &world.live);
+    let help: String = world.plan().blocked.into_iter().filter_map(|stop| stop.help).collect();
+    assert!(help.contains("first upgrade to etcd 3.5"), "{help}");
+}
+
+#[test]
 fn a_revert_that_unsets_the_version_warns_which_version_members_will_run() {
     let mut world = World::applied("[cluster]\nversion = \"3.7.3\"\n");
     world.members = Members::Failed("connection refused".into());

@@ -52,9 +52,9 @@ impl Comparison {
             return;
         }
         if before.is_disjoint(&after) {
-            // Older versions cannot serve both on one port.
+            // etcd 3.4 and older cannot reliably serve TLS and plaintext on one port.
             let upgrade =
-                if given.desired.stack.version.is_on_the_way() { "upgrade to etcd 3.5; then " } else { "" };
+                if given.desired.stack.version.is_on_the_way() { "upgrade to etcd 3.5. Then " } else { "" };
             return self.blocked.push(Blocked {
                 key: Some("tls.client".into()),
                 ..Blocked::new(
@@ -63,8 +63,8 @@ impl Comparison {
                      after the change"
                         .to_string(),
                     format!(
-                        "first {upgrade}use the mode with TLS together with `accept_plain = true`, and apply that; then \
-                         move the clients; then apply the mode that you want"
+                        "first {upgrade}apply a TLS mode with `accept_plain = true`, move the clients, and then apply \
+                         the mode that you want"
                     ),
                 )
             });
