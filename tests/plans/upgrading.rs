@@ -2,7 +2,7 @@
 
 use etcdctl_stack::{
     observed::{
-        Intended, Members,
+        Intended, Members, SetAside,
         journal::{Restored, Source},
     },
     plan::{Ending, Guard, settle},
@@ -331,6 +331,18 @@ fn a_restore_from_3_4_can_be_abandoned_while_the_data_is_untouched() {
     assert_eq!(reasons(&abandoned("3.4.35")), []);
     let reason = "etcd cannot change from 3.4.35 to 3.5.35 while no member is running";
     assert_eq!(reasons(&abandoned("3.5.35")), [("plan::upgrade", reason)]);
+}
+
+#[test]
+fn a_restore_that_has_switched_folders_cannot_go_back_to_3_4() {
+    let mut world = adopted("3.5.35", "3.4.35");
+    let journal = world.journal();
+    journal.folder = Some("default.etcd".into());
+    journal.set_aside.insert("new".into(), SetAside { is_new: true, ..SetAside::default() });
+    journal.use_folder("new");
+    let plan = world.plan();
+    let is_it = |(_, reason): &(&str, &str)| reason.starts_with("it is too late to go back to etcd 3.4.35");
+    assert!(reasons(&plan).iter().any(is_it), "{:?}", reasons(&plan));
 }
 
 #[test]

@@ -48,6 +48,14 @@ impl Comparison {
             None if moves_on_to_3_5(given) => {
                 self.warnings.push(format!("the restored cluster will run etcd {}, not {runs}", desired.stack.version));
             }
+            None if is_newly_restored(given) && runs.supported() && desired.stack.version.is_before_3_5() => self.stop(
+                "plan::upgrade",
+                format!(
+                    "it is too late to go back to etcd {}: the members have already switched to data restored for {runs}",
+                    desired.stack.version
+                ),
+                &format!("set `cluster.version` to \"{runs}\" and apply to finish the restore"),
+            ),
             None if given.founded
                 && observed.members == Members::NotRunning
                 && runs.minor != desired.stack.version.minor =>
@@ -100,6 +108,11 @@ impl Comparison {
             self.warnings.push(format!("etcd will be downgraded from {runs} to {wanted}"));
         }
     }
+}
+
+/// Whether a restore has switched folders, but has not recorded the new cluster yet.
+fn is_newly_restored(given: Given<'_>) -> bool {
+    !given.founded && given.observed.live.journal.found().is_some_and(|journal| journal.previous().is_some())
 }
 
 /// Warns if a reverted stack file leaves an unfinished change of version in place.
