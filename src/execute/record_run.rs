@@ -304,9 +304,13 @@ mod tests {
         let restore = Some(journal::Restored { source: journal::Source::Survivors, instead_of: None });
         let restoring = journal::Run { intended: Intended { restore, ..Intended::default() }, ..run("a", 1) };
         let other = run("b", 1);
-        for (last, next, is_kept) in
-            [(&other, &restoring, false), (&restoring, &restoring, true), (&other, &other, true)]
-        {
+        let restored = journal::Run { finished_at: Some(Timestamp::constant(2, 0)), ..restoring.clone() };
+        for (last, next, is_kept) in [
+            (&other, &restoring, false),
+            (&restored, &restoring, false),
+            (&restoring, &restoring, true),
+            (&other, &other, true),
+        ] {
             let mut journal = Journal {
                 run: Some(last.clone()),
                 from_version: Some("3.4.35".into()),

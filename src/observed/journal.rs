@@ -45,7 +45,8 @@ pub struct Journal {
     #[serde(default)]
     pub version: Option<String>,
     /// The oldest etcd version that a member ran when the last run began. It is carried over while
-    /// a member is unhealthy, and cleared by a restore or when a run that restarts members finishes.
+    /// a member is unhealthy, unless a new restore begins. It is cleared when members switch
+    /// folders, or when a run that restarts members finishes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub from_version: Option<String>,
     /// Where the stack file said that members keep their data.

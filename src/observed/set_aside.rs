@@ -44,7 +44,7 @@ impl Journal {
         let Some(next) = self.set_aside.remove(folder) else { return };
         let auth = if next.is_new { with_any_password(self.auth.clone()) } else { next.auth };
         let old = self.version_left_behind();
-        // It says nothing about the data in the new folder.
+        // `from_version` describes the old folder's data, not the new one's.
         self.from_version = None;
         let left = SetAside {
             is_new: false,

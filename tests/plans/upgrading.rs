@@ -334,15 +334,22 @@ fn a_restore_from_3_4_can_be_abandoned_while_the_data_is_untouched() {
 }
 
 #[test]
-fn a_restore_that_has_switched_folders_cannot_go_back_to_3_4() {
-    let mut world = adopted("3.5.35", "3.4.35");
-    let journal = world.journal();
-    journal.folder = Some("default.etcd".into());
-    journal.set_aside.insert("new".into(), SetAside { is_new: true, ..SetAside::default() });
-    journal.use_folder("new");
-    let plan = world.plan();
-    let is_it = |(_, reason): &(&str, &str)| reason.starts_with("it is too late to go back to etcd 3.4.35");
-    assert!(reasons(&plan).iter().any(is_it), "{:?}", reasons(&plan));
+fn the_version_cannot_change_once_a_restore_has_switched_folders() {
+    for (runs, wanted, is_blocked) in [
+        ("3.5.35", "3.4.35", true),
+        ("3.7.3", "3.6.16", true),
+        ("3.5.35", "3.6.16", true),
+        ("3.6.15", "3.6.16", false),
+    ] {
+        let mut world = adopted(runs, wanted);
+        let journal = world.journal();
+        journal.folder = Some("default.etcd".into());
+        journal.set_aside.insert("new".into(), SetAside { is_new: true, ..SetAside::default() });
+        journal.use_folder("new");
+        let plan = world.plan();
+        let is_it = |(_, reason): &(&str, &str)| reason.ends_with("switched to the restored data");
+        assert_eq!(reasons(&plan).iter().any(is_it), is_blocked, "{runs}: {:?}", reasons(&plan));
+    }
 }
 
 #[test]

@@ -48,13 +48,15 @@ impl Comparison {
             None if moves_on_to_3_5(given) => {
                 self.warnings.push(format!("the restored cluster will run etcd {}, not {runs}", desired.stack.version));
             }
-            None if is_newly_restored(given) && runs.supported() && desired.stack.version.is_before_3_5() => self.stop(
+            None if runs.minor != desired.stack.version.minor && is_newly_restored(given) => self.stop(
                 "plan::upgrade",
                 format!(
-                    "it is too late to go back to etcd {}: the members have already switched to data restored for {runs}",
+                    "etcd cannot change from {runs} to {} now: the members have already switched to the restored data",
                     desired.stack.version
                 ),
-                &format!("set `cluster.version` to \"{runs}\" and apply to finish the restore"),
+                &format!(
+                    "first finish the restore: set `cluster.version` to \"{runs}\", with the same `[image]` as when it began, and apply"
+                ),
             ),
             None if given.founded
                 && observed.members == Members::NotRunning
