@@ -229,7 +229,7 @@ pub fn cannot_return(desired: &Desired, live: &Live, previous: &SetAside) -> Opt
     let version = previous.version.as_deref().and_then(|version| version.parse::<Version>().ok());
     if let Some(version) = version.filter(|version| version.minor != wanted.minor) {
         return Some(format!(
-            "the data from before the last restore was written by etcd {version}, but the cluster now runs {wanted}"
+            "the data from before the last restore was written by etcd {version}, but the stack file asks for {wanted}"
         ));
     }
     let moved = previous.members.iter().find(|(name, member)| {

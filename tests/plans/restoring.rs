@@ -175,7 +175,7 @@ fn data_of_another_version_or_of_other_addresses_is_not_returned_to() {
     let older = refused(&|earlier| earlier.version = Some("3.5.35".into()));
     assert_eq!(
         older,
-        "the data from before the last restore was written by etcd 3.5.35, but the cluster now runs 3.6.16"
+        "the data from before the last restore was written by etcd 3.5.35, but the stack file asks for 3.6.16"
     );
     let plain = refused(&|earlier| {
         let first = earlier.members.get_mut("orders-0").expect("a member");

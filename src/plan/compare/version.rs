@@ -114,7 +114,9 @@ impl Comparison {
 
 /// Whether a restore has switched folders, but has not recorded the new cluster yet.
 fn is_newly_restored(given: Given<'_>) -> bool {
-    !given.founded && given.observed.live.journal.found().is_some_and(|journal| journal.previous().is_some())
+    let journal = given.observed.live.journal.found();
+    !given.founded
+        && journal.is_some_and(|journal| journal.cluster_id.is_none() && journal.previous().is_some())
 }
 
 /// Warns if a reverted stack file leaves an unfinished change of version in place.
