@@ -126,9 +126,20 @@ pub fn upgrade(given: Given<'_>, saved: bool, moves: &[Moved], found: &mut Compa
         first.extend(format_steps(&now, wanted, preparation));
     }
     let is_new = now.minors == BTreeSet::from([wanted.minor]);
+    if is_new && now.downgrade == Some(text(wanted)) && only_a_learner_is_silent(given) {
+        first.push(stay());
+    }
     let is_settled = !wanted.supported() || (is_new && now.downgrade.is_none() && now.has_format_of(wanted));
     let last = (leaves_no_restarts(moves) && !is_settled).then(|| settle(wanted, now.is_up(wanted)));
     Upgrade { first, preparation, second, last }
+}
+
+/// A learner cannot join during a downgrade, and etcd does not end the downgrade without it. That
+/// happens after restoring a snapshot that was saved during one.
+fn only_a_learner_is_silent(given: Given<'_>) -> bool {
+    let silent = given.roster.members().filter(|known| known.answer().is_none());
+    let roles: Vec<Role> = silent.filter_map(|known| Some(known.listed?.role)).collect();
+    roles == [Role::Learner]
 }
 
 /// The steps that give the data a format that the wanted version starts with.

@@ -120,6 +120,12 @@ fn what_is_left_of_a_downgrade_is_finished_or_ended() {
         world.status(member).downgrade = Some("3.6.0".to_owned());
     }
     assert_eq!(titles(&world.plan()).len(), 1);
+    // A learner cannot join until the downgrade ends, and keeps it from ending.
+    world.reading().statuses.insert("orders-2".to_owned(), Err("connection refused".to_owned()));
+    world.pods()[2].ready = false;
+    assert!(!titles(&world.plan()).contains(&"cancel the unfinished downgrade"));
+    world.listed()[2].role = etcdctl_stack::member::Role::Learner;
+    assert_eq!(titles(&world.plan())[0], "cancel the unfinished downgrade");
 }
 
 #[test]
@@ -349,6 +355,10 @@ fn the_version_cannot_change_once_a_restore_has_switched_folders() {
         let plan = world.plan();
         let is_it = |(_, reason): &(&str, &str)| reason.ends_with("switched to the restored data");
         assert_eq!(reasons(&plan).iter().any(is_it), is_blocked, "{runs}: {:?}", reasons(&plan));
+        // That restore has finished, and another one has not begun yet.
+        world.journal().cluster_id = Some(crate::worlds::CLUSTER);
+        world.intent.restore = crate::restoring::snapshot();
+        assert!(!reasons(&world.plan()).iter().any(is_it), "{runs}");
     }
 }
 
