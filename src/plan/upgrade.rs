@@ -134,8 +134,9 @@ pub fn upgrade(given: Given<'_>, saved: bool, moves: &[Moved], found: &mut Compa
     Upgrade { first, preparation, second, last }
 }
 
-/// A learner cannot join during a downgrade, and etcd does not end the downgrade without it. That
-/// happens after restoring a snapshot that was saved during one.
+/// Whether the only member that does not answer is a learner. It cannot join during a downgrade, and
+/// etcd cannot finish the downgrade until it has joined. Restoring a snapshot that was saved during
+/// a downgrade can cause this deadlock.
 fn only_a_learner_is_silent(given: Given<'_>) -> bool {
     let silent = given.roster.members().filter(|known| known.answer().is_none());
     let roles: Vec<Role> = silent.filter_map(|known| Some(known.listed?.role)).collect();
@@ -416,8 +417,8 @@ fn prevented(given: Given<'_>, now: &Now, moves: &[Moved], is_told: bool) -> Opt
     })?
 }
 
-/// The stack file no longer asks for the downgrade that is under way. That only needs a quorum:
-/// the reason may be a member that does not start with the older version.
+/// Cancels a downgrade that is no longer wanted, or that cannot finish. That only needs a quorum:
+/// the cause may be a member that does not start.
 fn stay() -> Step {
     Step::new("cancel the unfinished downgrade", vec![Action::Downgrade { to: None }])
 }

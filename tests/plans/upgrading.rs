@@ -120,12 +120,16 @@ fn what_is_left_of_a_downgrade_is_finished_or_ended() {
         world.status(member).downgrade = Some("3.6.0".to_owned());
     }
     assert_eq!(titles(&world.plan()).len(), 1);
-    // A learner cannot join until the downgrade ends, and keeps it from ending.
+    // A silent voter is no reason to cancel.
     world.reading().statuses.insert("orders-2".to_owned(), Err("connection refused".to_owned()));
     world.pods()[2].ready = false;
     assert!(!titles(&world.plan()).contains(&"cancel the unfinished downgrade"));
+    // A learner cannot join until the downgrade ends, and the downgrade cannot end until it joins.
     world.listed()[2].role = etcdctl_stack::member::Role::Learner;
-    assert_eq!(titles(&world.plan())[0], "cancel the unfinished downgrade");
+    let plan = world.plan();
+    assert_eq!(reasons(&plan), []);
+    assert_eq!(titles(&plan)[0], "cancel the unfinished downgrade");
+    assert!(titles(&plan).iter().any(|title| title.starts_with("promote orders-2")), "{:?}", titles(&plan));
 }
 
 #[test]
@@ -340,7 +344,7 @@ fn a_restore_from_3_4_can_be_abandoned_while_the_data_is_untouched() {
 }
 
 #[test]
-fn the_version_cannot_change_once_a_restore_has_switched_folders() {
+fn the_minor_version_cannot_change_while_a_restore_is_finishing() {
     for (runs, wanted, is_blocked) in [
         ("3.5.35", "3.4.35", true),
         ("3.7.3", "3.6.16", true),
@@ -355,7 +359,7 @@ fn the_version_cannot_change_once_a_restore_has_switched_folders() {
         let plan = world.plan();
         let is_it = |(_, reason): &(&str, &str)| reason.ends_with("switched to the restored data");
         assert_eq!(reasons(&plan).iter().any(is_it), is_blocked, "{runs}: {:?}", reasons(&plan));
-        // That restore has finished, and another one has not begun yet.
+        // That restore has finished. A new one is requested, but has not switched folders yet.
         world.journal().cluster_id = Some(crate::worlds::CLUSTER);
         world.intent.restore = crate::restoring::snapshot();
         assert!(!reasons(&world.plan()).iter().any(is_it), "{runs}");

@@ -55,7 +55,7 @@ impl Comparison {
                     desired.stack.version
                 ),
                 &format!(
-                    "first finish the restore: set `cluster.version` to \"{runs}\", with the same `[image]` as when it began, and apply"
+                    "first finish the restore: set `cluster.version` to \"{runs}\", undo any change to `[image]` since the restore began, and apply"
                 ),
             ),
             None if given.founded
