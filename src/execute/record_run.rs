@@ -44,7 +44,6 @@ impl<W: World> Run<'_, W> {
             snapshot: plan.saved.clone(),
             stack: stack.clone(),
         };
-        forget_version_for_restore(&mut self.journal, &run);
         take_over(&mut self.journal, run);
         self.journal.inventory = plan.inventory.clone();
         self.journal.from_version = from_version(&self.journal, plan.etcd.as_ref());
@@ -141,14 +140,6 @@ pub async fn finished<W: World>(world: &W) -> Result<(), Failure> {
         run.finished_at.get_or_insert(world.now());
     }
     world.write_journal(&journal).await
-}
-
-/// A restore must know the version of the data that it replaces, not that of an earlier upgrade.
-fn forget_version_for_restore(journal: &mut Journal, run: &journal::Run) {
-    let is_restoring = journal.unfinished().is_some_and(|last| last.intended.restore.is_some());
-    if run.intended.restore.is_some() && !is_restoring {
-        journal.from_version = None;
-    }
 }
 
 /// The version that a run starts from. While a member is unhealthy, the others may be ahead of it,
@@ -296,28 +287,6 @@ mod tests {
             };
             fake.run(finish).unwrap();
             assert_eq!(fake.state().journal.from_version.is_none(), has_restarted);
-        }
-    }
-
-    #[test]
-    fn a_restore_only_inherits_a_version_from_an_unfinished_restore() {
-        let restore = Some(journal::Restored { source: journal::Source::Survivors, instead_of: None });
-        let restoring = journal::Run { intended: Intended { restore, ..Intended::default() }, ..run("a", 1) };
-        let other = run("b", 1);
-        let restored = journal::Run { finished_at: Some(Timestamp::constant(2, 0)), ..restoring.clone() };
-        for (last, next, is_kept) in [
-            (&other, &restoring, false),
-            (&restored, &restoring, false),
-            (&restoring, &restoring, true),
-            (&other, &other, true),
-        ] {
-            let mut journal = Journal {
-                run: Some(last.clone()),
-                from_version: Some("3.4.35".into()),
-                ..Journal::default()
-            };
-            forget_version_for_restore(&mut journal, next);
-            assert_eq!(journal.from_version.is_some(), is_kept);
         }
     }
 

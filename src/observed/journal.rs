@@ -45,8 +45,8 @@ pub struct Journal {
     #[serde(default)]
     pub version: Option<String>,
     /// The oldest etcd version that a member ran when the last run began. It is carried over while
-    /// a member is unhealthy, unless a new restore begins. It is cleared when members switch
-    /// folders, or when a run that restarts members finishes.
+    /// a member is unhealthy. It is cleared when members switch folders, or when a run that
+    /// restarts members finishes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub from_version: Option<String>,
     /// Where the stack file said that members keep their data.
@@ -241,6 +241,10 @@ pub struct Restored {
     /// The folder that members used before; `None` if there was no cluster. Once they use
     /// another one, this is done.
     pub instead_of: Option<String>,
+    /// The etcd version of the data in that folder. A restore from 3.4 or older also upgrades etcd,
+    /// so during one, the StatefulSet does not tell.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub old_version: Option<String>,
 }
 
 /// Where data comes from.

@@ -12,7 +12,7 @@ use std::{
 use serde::{Deserialize, Serialize};
 
 use super::journal::{Founding, Journal, Made, RecordedMember};
-use crate::{access::SecretVersion, member::Id, version::Version};
+use crate::{access::SecretVersion, member::Id};
 
 /// A recorded cluster that the members do not use.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -43,7 +43,8 @@ impl Journal {
     pub fn use_folder(&mut self, folder: &str) {
         let Some(next) = self.set_aside.remove(folder) else { return };
         let auth = if next.is_new { with_any_password(self.auth.clone()) } else { next.auth };
-        let old = self.version_left_behind();
+        let old = self.folder.as_deref().and_then(|folder| self.version_being_replaced(folder));
+        let old = old.map(str::to_owned).or_else(|| self.version.clone());
         // `from_version` describes the old folder's data, not the new one's.
         self.from_version = None;
         let left = SetAside {
@@ -52,7 +53,7 @@ impl Journal {
             cluster_id: mem::replace(&mut self.cluster_id, next.cluster_id),
             members: mem::replace(&mut self.members, next.members),
             left: mem::replace(&mut self.left, next.left),
-            version: old.map(|version| version.to_string()).or_else(|| self.version.clone()),
+            version: old,
             auth: mem::replace(&mut self.auth, auth),
         };
         let Some(before) = self.folder.replace(folder.to_owned()) else { return };
@@ -63,9 +64,10 @@ impl Journal {
         self.set_aside.insert(before, left);
     }
 
-    /// A restore from 3.4 or older also upgrades etcd. During one, this is the version of the old data.
-    pub fn version_left_behind(&self) -> Option<Version> {
-        self.version_before().filter(|version| version.is_before_3_5())
+    /// The version of the data in this folder, if an unfinished restore replaces that data.
+    pub fn version_being_replaced(&self, folder: &str) -> Option<&str> {
+        let restored = self.unfinished()?.intended.restore.as_ref()?;
+        restored.old_version.as_deref().filter(|_| restored.instead_of.as_deref() == Some(folder))
     }
 
     /// How many clusters the members have had, with the current one.
@@ -102,22 +104,6 @@ fn with_any_password(mut auth: Made) -> Made {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn data_that_is_set_aside_keeps_the_version_that_wrote_it() {
-        for (before, expected) in [("3.4.35", "3.4.35"), ("3.5.32", "3.5.35")] {
-            let mut journal = Journal {
-                folder: Some("data".into()),
-                version: Some("3.5.35".into()),
-                from_version: Some(before.into()),
-                set_aside: [("new".to_owned(), SetAside { is_new: true, ..SetAside::default() })].into(),
-                ..Journal::default()
-            };
-            journal.use_folder("new");
-            assert_eq!(journal.set_aside["data"].version.as_deref(), Some(expected));
-            assert_eq!(journal.from_version, None);
-        }
-    }
 
     #[test]
     fn the_folder_in_use_decides_which_cluster_is_the_current_one() {

@@ -137,17 +137,12 @@ pub fn running_version(desired: &Desired, live: &Live) -> Option<Version> {
 
 /// The version that the data was last used with, even if the tag of the image does not say.
 pub fn version_of_the_data(desired: &Desired, live: &Live) -> Option<Version> {
-    version_during_restore(desired, live)
+    let replaced =
+        live.journal.found().and_then(|journal| journal.version_being_replaced(&data_folder(desired, live)));
+    replaced
+        .and_then(|version| version.parse().ok())
         .or_else(|| running_version(desired, live))
         .or_else(|| recorded_version(live))
-}
-
-/// The data's version during a restore from 3.4 or older, which updates the template before it
-/// switches folders.
-fn version_during_restore(desired: &Desired, live: &Live) -> Option<Version> {
-    let journal = live.journal.found()?;
-    let folder = journal.unfinished()?.intended.restore.as_ref()?.instead_of.as_ref()?;
-    journal.version_left_behind().filter(|_| *folder == data_folder(desired, live))
 }
 
 /// Before a cluster is bootstrapped, nothing runs the version in the journal.

@@ -61,11 +61,14 @@ pub fn resolve(
     let is_same = |begun: &Restored| intent.restore.as_ref().is_some_and(|asked| asked.is(&begun.source));
     // What members use by now does not begin again with the run that resumes it.
     // Unless that is lost too.
-    let instead_of = match begun.filter(|begun| is_same(begun) && !is_mostly_lost(live, roster)) {
-        Some(begun) => begun.instead_of,
-        None => in_use(desired, live),
-    };
-    (Some(Restored { source, instead_of }), blocked)
+    let (instead_of, old_version) =
+        match begun.filter(|begun| is_same(begun) && !is_mostly_lost(live, roster)) {
+            Some(begun) => (begun.instead_of, begun.old_version),
+            None => {
+                (in_use(desired, live), version_of_the_data(desired, live).map(|version| version.to_string()))
+            }
+        };
+    (Some(Restored { source, instead_of, old_version }), blocked)
 }
 
 /// Why the members, once they are stopped, could not continue with a snapshot.

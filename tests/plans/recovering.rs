@@ -110,7 +110,8 @@ fn a_survivor_that_cannot_check_the_password_is_not_given_up() {
 fn a_second_recovery_does_not_use_the_snapshot_of_an_unfinished_first_one() {
     for abandon in [true, false] {
         let mut world = restored();
-        let first = Restored { source: Source::Survivors, instead_of: Some("data".into()) };
+        let first =
+            Restored { source: Source::Survivors, instead_of: Some("data".into()), old_version: None };
         let saved = Snapshot { path: "/old.db".into(), revision: 1, sha256: "5a".into(), saved_at: NOW };
         world.journal().run =
             Some(run(Intended { restore: Some(first), ..Intended::default() }, Some(saved)));
@@ -126,7 +127,7 @@ fn a_second_recovery_does_not_use_the_snapshot_of_an_unfinished_first_one() {
 #[test]
 fn survivors_are_saved_again_only_if_they_have_newer_data() {
     let mut world = World::founded();
-    let begun = Restored { source: Source::Survivors, instead_of: Some("data".into()) };
+    let begun = Restored { source: Source::Survivors, instead_of: Some("data".into()), old_version: None };
     let saved = Snapshot { path: "/old.db".into(), revision: 1, sha256: "5a".into(), saved_at: NOW };
     world.journal().run = Some(run(Intended { restore: Some(begun), ..Intended::default() }, Some(saved)));
     world.live.has_snapshot = true;

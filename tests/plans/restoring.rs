@@ -188,7 +188,11 @@ fn data_of_another_version_or_of_other_addresses_is_not_returned_to() {
 #[test]
 fn repeating_a_return_does_not_undo_it() {
     let mut world = restored();
-    let returning = Restored { source: Source::Folder("data-1".into()), instead_of: Some("data".into()) };
+    let returning = Restored {
+        source: Source::Folder("data-1".into()),
+        instead_of: Some("data".into()),
+        old_version: None,
+    };
     world.journal().run = Some(run(Intended { restore: Some(returning), ..Intended::default() }, None));
     world.intent.restore = Some(Restore::Previous);
     let plan = world.plan();
@@ -325,7 +329,7 @@ pub fn losing(world: &mut World, ordinals: &[usize]) {
 fn a_restore_that_has_not_taken_effect_is_not_undone() {
     let mut world = restored();
     let source = Source::Snapshot { sha256: "5b".into(), path: "/new.db".into() };
-    let second = Restored { source, instead_of: Some("data-1".into()) };
+    let second = Restored { source, instead_of: Some("data-1".into()), old_version: None };
     world.journal().run = Some(run(Intended { restore: Some(second), ..Intended::default() }, None));
     world.intent.restore = Some(Restore::Previous);
     for abandon in [false, true] {
@@ -392,7 +396,11 @@ fn no_restore_begins_with_a_pod_that_cannot_stop() {
 #[test]
 fn a_resumed_return_is_checked_again() {
     let mut world = restored();
-    let begun = Restored { source: Source::Folder("data".into()), instead_of: Some("data-1".into()) };
+    let begun = Restored {
+        source: Source::Folder("data".into()),
+        instead_of: Some("data-1".into()),
+        old_version: None,
+    };
     world.journal().run = Some(run(Intended { restore: Some(begun), ..Intended::default() }, None));
     world.claims()[0].phase = "Lost".into();
     assert!(codes(&world.plan()).contains(&"plan::nothing_to_restore"));

@@ -325,12 +325,33 @@ fn a_restore_takes_a_cluster_from_3_4_to_3_5() {
 }
 
 #[test]
+fn data_that_a_restore_sets_aside_keeps_the_version_that_wrote_it() {
+    for runs in ["3.4.35", "3.5.35"] {
+        let mut world = adopted(runs, "3.5.35");
+        // An earlier upgrade says nothing about the data.
+        unfinished_from(&mut world, "3.3.27");
+        world.intent.restore = crate::restoring::snapshot();
+        let run = crate::leaving::run(world.plan().intended, None);
+        let journal = world.journal();
+        (journal.run, journal.version) = (Some(run), Some("3.5.35".into()));
+        journal.folder = Some("default.etcd".into());
+        journal.set_aside.insert("new".into(), SetAside { is_new: true, ..SetAside::default() });
+        journal.use_folder("new");
+        assert_eq!(journal.set_aside["default.etcd"].version.as_deref(), Some(runs));
+        assert_eq!(journal.from_version, None);
+    }
+}
+
+#[test]
 fn a_restore_from_3_4_can_be_abandoned_while_the_data_is_untouched() {
     let abandoned = |wanted: &str| {
         let mut world = adopted("3.5.35", wanted);
-        unfinished_from(&mut world, "3.4.35");
         let source = Source::Snapshot { sha256: "5a".into(), path: "a.db".into() };
-        let restore = Some(Restored { source, instead_of: Some("default.etcd".into()) });
+        let restore = Some(Restored {
+            source,
+            instead_of: Some("default.etcd".into()),
+            old_version: Some("3.4.35".into()),
+        });
         world.journal().run = Some(crate::leaving::run(Intended { restore, ..Intended::default() }, None));
         let set = world.desired.names.stateful_set();
         world.body(&set)["spec"]["replicas"] = 0.into();
