@@ -39,7 +39,7 @@ pub fn in_words(action: &Action) -> String {
         Action::CreatePod { pod, .. } => format!("create {}", pod.key),
         Action::StartAgain { name, .. } => format!("restart the pod of {name} if it is in back-off"),
         Action::Downgrade { to: Some(to) } => format!("let the cluster be downgraded to {to}"),
-        Action::Downgrade { to: None } => "end the downgrade".to_owned(),
+        Action::Downgrade { to: None } => "cancel any unfinished downgrade".to_owned(),
         Action::FlushLogs => "flush the members' write-ahead logs".to_owned(),
         Action::SetPeerUrls { name, peer_urls } => {
             format!("set the peer URLs of {name} to {}", peer_urls.join(" and "))

@@ -55,7 +55,7 @@ impl Move for Bootstrap {
             Bootstrap::StartFounder if before.has_data => restore::start_first(inputs),
             Bootstrap::OpenFounding => open(inputs),
             Bootstrap::StartFounder => start(inputs),
-            Bootstrap::RecordCluster => record(inputs),
+            Bootstrap::RecordCluster => record(inputs, before.has_data),
         }
     }
 }
@@ -87,13 +87,18 @@ fn start(inputs: &Inputs<'_>) -> Step {
     }
 }
 
-fn record(inputs: &Inputs<'_>) -> Step {
+fn record(inputs: &Inputs<'_>, is_restored: bool) -> Step {
+    // A snapshot that was saved during a downgrade still has it enabled, so no member could join.
+    let cancel = is_restored.then_some(Action::Downgrade { to: None });
     let one = with_replicas(&with_kept(inputs), 1);
     Step {
         before: vec![Guard::Replicas { one_of: vec![1] }, Guard::SameFoundingClaim],
         ..Step::new(
             "record the cluster ID; from now on it can never be bootstrapped again",
-            vec![Action::RecordCluster, apply(inputs, &one, vec![Fill::ClusterId])],
+            cancel
+                .into_iter()
+                .chain([Action::RecordCluster, apply(inputs, &one, vec![Fill::ClusterId])])
+                .collect(),
         )
     }
 }
