@@ -20,14 +20,12 @@ use super::{
     facts::{data_folder, running_version},
     given::Given,
     procedures::{Moved, State, leaves_no_restarts},
-    restore::moves_on_to_3_5,
 };
 use crate::{
     member::{Role, Status},
     object::{DATA_MOUNT, ObjectKey},
     observed::Journal,
     options::data_path,
-    roster::Known,
     version::{Version, minor_of},
 };
 
@@ -63,8 +61,7 @@ pub fn is_saved_first(given: Given<'_>) -> bool {
 
 /// Whether members have yet to change to the wanted minor version.
 pub fn is_under_way(given: Given<'_>) -> bool {
-    let wanted = BTreeSet::from([given.desired.stack.version.minor]);
-    Now::of(given).is_some_and(|now| now.minors != wanted || now.downgrade.is_some())
+    Now::of(given).is_some_and(|now| !now.is_at(given.desired.stack.version) || now.downgrade.is_some())
 }
 
 /// Whether etcd is being downgraded, or is about to be. A new member refuses to start until that is
@@ -73,7 +70,8 @@ pub fn is_downgrade(given: Given<'_>) -> bool {
     let wanted = given.desired.stack.version;
     Now::of(given).is_some_and(|now| {
         let enables = !now.has_format_of(wanted) || (now.begins(wanted) && !now.is_anybody_silent);
-        now.downgrade == Some(text(wanted)) || (!now.is_up(wanted) && enables)
+        let goes_on = now.downgrade == Some(text(wanted)) && !now.is_deadlocked(wanted);
+        goes_on || (!now.is_up(wanted) && enables)
     })
 }
 
@@ -109,13 +107,7 @@ pub fn upgrade(given: Given<'_>, saved: bool, moves: &[Moved], found: &mut Compa
         found.blocked.push(stop);
         return Upgrade::default();
     }
-    let is_adopted = !given.desired.names.inherited.is_nothing();
-    let preparation = match wanted.minor {
-        _ if !begins || !now.is_up(wanted) => None,
-        6 if is_adopted => Some(Preparation::CheckMarks),
-        7 => Some(Preparation::FlushLogs),
-        _ => None,
-    };
+    let preparation = preparation(given, &now);
     if preparation == Some(Preparation::CheckMarks) {
         found.warnings.push(keys_of_v2(given));
     }
@@ -125,28 +117,28 @@ pub fn upgrade(given: Given<'_>, saved: bool, moves: &[Moved], found: &mut Compa
     if second.is_none() {
         first.extend(format_steps(&now, wanted, preparation));
     }
-    let is_new = now.minors == BTreeSet::from([wanted.minor]);
-    if is_new && now.downgrade == Some(text(wanted)) && only_a_learner_is_silent(given) {
-        first.push(stay());
-    }
-    let is_settled = !wanted.supported() || (is_new && now.downgrade.is_none() && now.has_format_of(wanted));
-    let last = (leaves_no_restarts(moves) && !is_settled).then(|| settle(wanted, now.is_up(wanted)));
+    let last =
+        (leaves_no_restarts(moves) && !now.is_settled(wanted)).then(|| settle(wanted, now.is_up(wanted)));
     Upgrade { first, preparation, second, last }
 }
 
-/// Whether the only member that does not answer is a learner. It cannot join during a downgrade, and
-/// etcd cannot finish the downgrade until it has joined. Restoring a snapshot that was saved during
-/// a downgrade can cause this deadlock.
-fn only_a_learner_is_silent(given: Given<'_>) -> bool {
-    let silent = given.roster.members().filter(|known| known.answer().is_none());
-    let roles: Vec<Role> = silent.filter_map(|known| Some(known.listed?.role)).collect();
-    roles == [Role::Learner]
+/// What the data needs before an upgrade begins.
+fn preparation(given: Given<'_>, now: &Now) -> Option<Preparation> {
+    let wanted = given.desired.stack.version;
+    let is_adopted = !given.desired.names.inherited.is_nothing();
+    match wanted.minor {
+        _ if !now.begins(wanted) || !now.is_up(wanted) => None,
+        6 if is_adopted => Some(Preparation::CheckMarks),
+        7 => Some(Preparation::FlushLogs),
+        _ => None,
+    }
 }
 
 /// The steps that give the data a format that the wanted version starts with.
 fn format_steps(now: &Now, wanted: Version, preparation: Option<Preparation>) -> Vec<Step> {
     let is_other_downgrade = now.downgrade.as_deref().is_some_and(|to| to != text(wanted));
     match now.is_up(wanted) {
+        true if now.is_deadlocked(wanted) => vec![stay()],
         true if is_other_downgrade && preparation != Some(Preparation::FlushLogs) => vec![stay()],
         // etcd 3.5 would accept the request, and no member would start again.
         false if !wanted.supported() => Vec::new(),
@@ -186,6 +178,8 @@ impl Upgrade {
 /// What the members say about their version and the format of their data.
 struct Now {
     is_anybody_silent: bool,
+    /// The roles of the listed members that do not answer.
+    silent: Vec<Role>,
     minors: BTreeSet<u16>,
     oldest: Version,
     /// What members start with.
@@ -195,15 +189,17 @@ struct Now {
 }
 
 impl Now {
-    /// `None` if nobody answers, or if a restore replaces the data of the old version.
+    /// `None` if nobody answers, or if a restore replaces the data.
     fn of(given: Given<'_>) -> Option<Now> {
-        let reading = given.roster.reading.filter(|_| given.founded && !moves_on_to_3_5(given))?;
+        let reading = given.roster.reading.filter(|_| given.founded)?;
         let statuses: Vec<&Status> = reading.statuses.values().flatten().collect();
         let versions = reading.versions();
         let oldest = *versions.first()?;
         let template = running_version(given.desired, &given.observed.live);
+        let silent = given.roster.members().filter(|known| known.answer().is_none());
         Some(Now {
             is_anybody_silent: reading.is_anybody_silent(),
+            silent: silent.filter_map(|known| Some(known.listed?.role)).collect(),
             minors: versions.iter().map(|version| version.minor).collect(),
             oldest,
             template,
@@ -217,6 +213,21 @@ impl Now {
     /// Whether no member runs a newer minor version than the wanted one.
     fn is_up(&self, wanted: Version) -> bool {
         self.minors.iter().all(|minor| *minor <= wanted.minor)
+    }
+
+    /// Whether every member that answers runs the wanted minor version.
+    fn is_at(&self, wanted: Version) -> bool {
+        self.minors == BTreeSet::from([wanted.minor])
+    }
+
+    /// Whether there is no change of format to wait for. Before 3.5, there is no way to ask.
+    fn is_settled(&self, wanted: Version) -> bool {
+        !wanted.supported() || (self.is_at(wanted) && self.downgrade.is_none() && self.has_format_of(wanted))
+    }
+
+    /// Whether a downgrade is only waiting for a learner, which cannot join until it is over.
+    fn is_deadlocked(&self, wanted: Version) -> bool {
+        self.is_at(wanted) && self.downgrade == Some(text(wanted)) && self.silent == [Role::Learner]
     }
 
     /// Whether a new change of version begins.
@@ -283,8 +294,7 @@ fn out_of_reach(given: Given<'_>, now: &Now) -> Option<Blocked> {
     }
     // If an upgrade stopped at its last voter, the data is still that of the older version.
     let before = given.observed.live.journal.found().and_then(Journal::version_before);
-    let votes = |known: &Known<'_>| known.listed.is_some_and(|member| member.role == Role::Voter);
-    let is_stuck = given.roster.members().any(|known| votes(known) && known.answer().is_none())
+    let is_stuck = now.silent.contains(&Role::Voter)
         && (!now.begins(wanted) || before.is_some_and(|before| before.minor <= wanted.minor));
     (wanted.minor < now.oldest.minor && !wanted.supported() && !is_stuck)
         .then(|| no_way_back(now.oldest, wanted))

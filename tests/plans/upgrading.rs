@@ -130,6 +130,10 @@ fn what_is_left_of_a_downgrade_is_finished_or_ended() {
     assert_eq!(reasons(&plan), []);
     assert_eq!(titles(&plan)[0], "cancel the unfinished downgrade");
     assert!(titles(&plan).iter().any(|title| title.starts_with("promote orders-2")), "{:?}", titles(&plan));
+    // Once it is cancelled, other members can join in the same plan.
+    world.desired = settle(&stack("[cluster]\nversion = \"3.6.16\"\nmembers = 5\n"), &world.live);
+    let plan = world.plan();
+    assert_eq!((plan.complete, plan.voters.after), (true, 5), "{:?}", titles(&plan));
 }
 
 #[test]
