@@ -35,11 +35,7 @@ pub async fn read_auth(members: &mut Members, clients: &Clients, stack: &Stack, 
         let status = reading.statuses.get(*name).and_then(|status| status.as_ref().ok());
         status.is_some_and(|status| status.role == Role::Voter)
     };
-    let is_old = has_member_before_3_5(
-        reading,
-        !stack.inherited.is_nothing(),
-        live.pods.found().map_or(&[], Vec::as_slice),
-    );
+    let is_old = has_member_before_3_5(reading, !stack.inherited.is_nothing());
     reading.auth = Lookup::Failed("no voter could be asked".to_owned());
     for client in clients.keys().filter(is_voter).filter_map(|name| clients.get(name)) {
         match if is_old { client.auth_before_3_5().await } else { client.auth().await } {
@@ -53,18 +49,14 @@ pub async fn read_auth(members: &mut Members, clients: &Clients, stack: &Stack, 
 }
 
 /// Whether a member may run etcd 3.4 or older. In an adopted cluster, any member that does not
-/// answer may: even if its pod has a newer image, it can still go back. In any other cluster, the
-/// tag of its image tells.
-fn has_member_before_3_5(reading: &EtcdReading, is_adopted: bool, pods: &[Pod]) -> bool {
+/// answer may: even if its pod has a newer image, it can still go back.
+fn has_member_before_3_5(reading: &EtcdReading, is_adopted: bool) -> bool {
     let reported = reading.versions();
     // They would not work together.
     if reported.iter().any(|version| version.minor > 5) {
         return false;
     }
-    let silent = pods.iter().filter(|pod| reading.statuses.get(&pod.name).is_some_and(Result::is_err));
-    let tags = silent.filter_map(|pod| Version::of_image(pod.image.as_deref()?));
-    (is_adopted && reading.is_anybody_silent())
-        || reported.into_iter().chain(tags).any(Version::is_before_3_5)
+    (is_adopted && reading.is_anybody_silent()) || reported.into_iter().any(Version::is_before_3_5)
 }
 
 /// What members say to one side in TLS handshakes, by name.
@@ -291,7 +283,7 @@ mod tests {
                 due: Default::default(),
                 auth: Lookup::Absent,
             };
-            has_member_before_3_5(&reading, is_adopted, &[])
+            has_member_before_3_5(&reading, is_adopted)
         };
         let [old, middle, new] = ["3.4.35", "3.5.35", "3.6.16"].map(Some);
         assert!(may_be_old([middle, middle, old], false));
