@@ -73,7 +73,7 @@ fn a_running_cluster_is_saved_and_stopped_before_it_gets_a_snapshot() {
     let deletes = |action: &Action| matches!(action, Action::DeleteClaim { .. } | Action::Empty { .. });
     assert!(!plan.steps.iter().flat_map(|step| &step.actions).any(deletes));
     // The snapshot may have been saved during a downgrade, which keeps members from joining.
-    assert_eq!(plan.steps[4].actions[..2], [Action::Downgrade { to: None }, Action::RecordCluster]);
+    assert!(matches!(plan.steps[4].actions[..], [Action::RecordCluster, .., Action::Downgrade { to: None }]));
 }
 
 #[test]

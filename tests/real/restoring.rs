@@ -138,12 +138,24 @@ fn every_version_of_etcd_takes_a_snapshot_and_founds_a_cluster_from_it() {
         let place = Place::new("source", &cluster);
         place.apply(&[]);
         place.etcdctl(&["put", "from", version]).expect(0);
+        // The restored cluster must not inherit this.
+        let is_downgrading = version == "3.7.3";
+        if is_downgrading {
+            place.etcdctl(&["downgrade", "enable", "3.6"]).expect(0);
+        }
         // The first attempt leaves a pod that can never start.
         let copy =
             Place::new("copy", &format!("{cluster}[image]\nrepository = \"localhost/no-such-etcd\"\n"));
         let file = saved(&place);
         let stopped = copy.tool("apply", &["--auto-approve", "--restore", &file, "--step-timeout", "3s"]);
         says(&stopped.expect(5), &["copy-restore to start"]);
+        if is_downgrading {
+            // The second leaves a first member that crashes.
+            copy.write(&format!("{cluster}[etcd.extra_args]\ncipher-suites = \"no-such-suite\"\n"));
+            let stopped =
+                copy.tool("apply", &["--auto-approve", "--restore", &file, "--step-timeout", "20s"]);
+            says(&stopped.expect(5), &["timed out on copy-0"]);
+        }
         copy.write(&cluster);
         copy.apply(&["--restore", &file]);
         assert_eq!(has(&copy, "from"), version);

@@ -89,15 +89,16 @@ fn start(inputs: &Inputs<'_>) -> Step {
 
 fn record(inputs: &Inputs<'_>, is_restored: bool) -> Step {
     // A snapshot that was saved during a downgrade still has it enabled, so no member could join.
+    // The cancel comes last, because recording the cluster waits for the member to start.
     let cancel = is_restored.then_some(Action::Downgrade { to: None });
     let one = with_replicas(&with_kept(inputs), 1);
     Step {
         before: vec![Guard::Replicas { one_of: vec![1] }, Guard::SameFoundingClaim],
         ..Step::new(
             "record the cluster ID; from now on it can never be bootstrapped again",
-            cancel
+            [Action::RecordCluster, apply(inputs, &one, vec![Fill::ClusterId])]
                 .into_iter()
-                .chain([Action::RecordCluster, apply(inputs, &one, vec![Fill::ClusterId])])
+                .chain(cancel)
                 .collect(),
         )
     }
