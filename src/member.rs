@@ -305,6 +305,8 @@ pub fn removal_needs(voters: usize, healthy: usize, target_is_healthy: bool) -> 
 pub struct Contents {
     /// The minor version whose format the data has; etcd 3.5 does not say.
     pub format: Option<u16>,
+    /// The minor version that the cluster was being downgraded to.
+    pub downgrade: Option<u16>,
     /// Whether auth is enabled.
     pub has_auth: bool,
 }

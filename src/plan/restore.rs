@@ -75,6 +75,15 @@ pub fn resolve(
 fn unusable(desired: &Desired, contents: Contents) -> Option<Blocked> {
     let stop = |reason: String, help: String| Blocked::new("plan::cannot_restore", reason, help);
     let runs = desired.stack.version;
+    // Newer versions start anyway, and the restore then cancels the downgrade.
+    if let Some(to) = contents.downgrade.filter(|to| runs.minor == 5 && *to != 5) {
+        return Some(stop(
+            format!(
+                "the snapshot was saved during a downgrade to etcd 3.{to}, so {runs} would refuse to start with it"
+            ),
+            "choose another snapshot, or restore this one into a stack that runs a newer version".to_owned(),
+        ));
+    }
     // etcd 3.5 ignores the format, but its next upgrade would not.
     if let Some(format) = contents.format.filter(|format| *format > runs.minor.max(6)) {
         return Some(stop(

@@ -5,6 +5,8 @@
 
 use std::{fs::File, os::unix::fs::FileExt as _, path::Path};
 
+use serde_json::Value;
+
 use crate::{
     member::{Contents, Id},
     version::Version,
@@ -25,8 +27,13 @@ const LONGEST: u64 = 64;
 pub fn contents(path: &Path) -> Contents {
     let Some(database) = File::open(path).ok().and_then(Database::open) else { return Contents::default() };
     let version = database.get("meta", "storageVersion").and_then(|text| String::from_utf8(text).ok());
+    let downgrade = database.get("cluster", "downgrade").and_then(|json| {
+        Some(serde_json::from_slice::<Value>(&json).ok()?["target-version"].as_str()?.to_owned())
+    });
+    let minor = |version: String| Some(version.parse::<Version>().ok()?.minor);
     Contents {
-        format: version.and_then(|version| version.parse::<Version>().ok()).map(|one| one.minor),
+        format: version.and_then(minor),
+        downgrade: downgrade.and_then(minor),
         has_auth: database.get("auth", "authEnabled").is_some_and(|value| value == [1]),
     }
 }

@@ -47,7 +47,7 @@ async fn a_saved_snapshot_is_what_etcdutl_accepts_and_restores() {
     assert!(if status.version.starts_with("3.5.") { more < 10 } else { more == 0 }, "{told}");
 
     let format = status.storage_version.split('.').nth(1).map(|minor| minor.parse().unwrap());
-    assert_eq!(contents(&saved.path), Contents { format, has_auth: false });
+    assert_eq!(contents(&saved.path), Contents { format, downgrade: None, has_auth: false });
 
     let again = save(&client, Confirmed::ByQuorum, place(&folder), time).await.unwrap_err();
     assert!(matches!(again, Error::Exists(path) if path == saved.path));

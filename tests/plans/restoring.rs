@@ -228,13 +228,21 @@ fn a_snapshot_must_fit_next_to_the_current_data() {
 #[test]
 fn no_member_stops_for_a_snapshot_that_it_could_not_use() {
     let table = [
-        ("", Some(7), false, Some("the data format of etcd 3.7")),
-        ("", Some(6), true, None),
-        ("[tls.client]\nmode = \"server\"\n", None, true, Some("has auth enabled")),
+        ("", Some(7), None, false, Some("the data format of etcd 3.7")),
+        ("", Some(6), Some(5), true, None),
+        ("[cluster]\nversion = \"3.5.35\"\n", None, Some(5), false, None),
+        (
+            "[cluster]\nversion = \"3.5.35\"\n",
+            Some(6),
+            Some(6),
+            false,
+            Some("during a downgrade to etcd 3.6"),
+        ),
+        ("[tls.client]\nmode = \"server\"\n", None, None, true, Some("has auth enabled")),
     ];
-    for (file, format, has_auth, reason) in table {
+    for (file, format, downgrade, has_auth, reason) in table {
         let mut world = World::applied(file);
-        let contents = etcdctl_stack::member::Contents { format, has_auth };
+        let contents = etcdctl_stack::member::Contents { format, downgrade, has_auth };
         world.intent.restore =
             Some(Restore::Snapshot { path: "a.db".into(), sha256: "5a".into(), bytes: 1, contents });
         let plan = world.plan();

@@ -150,7 +150,9 @@ fn every_version_of_etcd_takes_a_snapshot_and_founds_a_cluster_from_it() {
         let stopped = copy.tool("apply", &["--auto-approve", "--restore", &file, "--step-timeout", "3s"]);
         says(&stopped.expect(5), &["copy-restore to start"]);
         if is_downgrading {
-            // The second leaves a first member that crashes.
+            copy.write("[cluster]\nversion = \"3.5.35\"\n");
+            says(&copy.tool("plan", &["--restore", &file]).expect(3), &["during a downgrade to etcd 3.6"]);
+            // The second attempt leaves a first member that crashes.
             copy.write(&format!("{cluster}[etcd.extra_args]\ncipher-suites = \"no-such-suite\"\n"));
             let stopped =
                 copy.tool("apply", &["--auto-approve", "--restore", &file, "--step-timeout", "20s"]);
