@@ -81,7 +81,9 @@ fn unusable(desired: &Desired, contents: Contents) -> Option<Blocked> {
             format!(
                 "the snapshot was saved during a downgrade to etcd 3.{to}, so {runs} would refuse to start with it"
             ),
-            "choose another snapshot, or restore this one into a stack that runs a newer version".to_owned(),
+            format!(
+                "choose another snapshot, or restore this one into a stack that runs etcd 3.{to} or newer"
+            ),
         ));
     }
     // etcd 3.5 ignores the format, but its next upgrade would not.

@@ -70,8 +70,8 @@ pub fn is_downgrade(given: Given<'_>) -> bool {
     let wanted = given.desired.stack.version;
     Now::of(given).is_some_and(|now| {
         let enables = !now.has_format_of(wanted) || (now.begins(wanted) && !now.is_anybody_silent);
-        let goes_on = now.downgrade == Some(text(wanted)) && !now.is_deadlocked(wanted);
-        goes_on || (!now.is_up(wanted) && enables)
+        let continues = now.downgrade == Some(text(wanted)) && !now.is_deadlocked(wanted);
+        continues || (!now.is_up(wanted) && enables)
     })
 }
 
@@ -178,8 +178,8 @@ impl Upgrade {
 /// What the members say about their version and the format of their data.
 struct Now {
     is_anybody_silent: bool,
-    /// The roles of the listed members that do not answer.
-    silent: Vec<Role>,
+    /// The roles of the stack's own members that do not answer; unknown members are not included.
+    silent_roles: Vec<Role>,
     minors: BTreeSet<u16>,
     oldest: Version,
     /// What members start with.
@@ -199,7 +199,7 @@ impl Now {
         let silent = given.roster.members().filter(|known| known.answer().is_none());
         Some(Now {
             is_anybody_silent: reading.is_anybody_silent(),
-            silent: silent.filter_map(|known| Some(known.listed?.role)).collect(),
+            silent_roles: silent.filter_map(|known| Some(known.listed?.role)).collect(),
             minors: versions.iter().map(|version| version.minor).collect(),
             oldest,
             template,
@@ -225,9 +225,9 @@ impl Now {
         !wanted.supported() || (self.is_at(wanted) && self.downgrade.is_none() && self.has_format_of(wanted))
     }
 
-    /// Whether a downgrade is only waiting for a learner, which cannot join until it is over.
+    /// Whether a downgrade is waiting only for a learner, which cannot join until the downgrade ends.
     fn is_deadlocked(&self, wanted: Version) -> bool {
-        self.is_at(wanted) && self.downgrade == Some(text(wanted)) && self.silent == [Role::Learner]
+        self.is_at(wanted) && self.downgrade == Some(text(wanted)) && self.silent_roles == [Role::Learner]
     }
 
     /// Whether a new change of version begins.
@@ -294,7 +294,7 @@ fn out_of_reach(given: Given<'_>, now: &Now) -> Option<Blocked> {
     }
     // If an upgrade stopped at its last voter, the data is still that of the older version.
     let before = given.observed.live.journal.found().and_then(Journal::version_before);
-    let is_stuck = now.silent.contains(&Role::Voter)
+    let is_stuck = now.silent_roles.contains(&Role::Voter)
         && (!now.begins(wanted) || before.is_some_and(|before| before.minor <= wanted.minor));
     (wanted.minor < now.oldest.minor && !wanted.supported() && !is_stuck)
         .then(|| no_way_back(now.oldest, wanted))

@@ -329,9 +329,11 @@ fn a_restore_takes_a_cluster_from_3_4_to_3_5() {
 }
 
 #[test]
-fn data_that_a_restore_sets_aside_keeps_the_version_that_wrote_it() {
-    for runs in ["3.4.35", "3.5.35"] {
-        let mut world = adopted(runs, "3.5.35");
+fn data_that_a_restore_sets_aside_keeps_the_version_of_its_template() {
+    // In the last row, an upgrade stopped after changing the template. 3.5 can start with that data.
+    for (template, runs) in [("3.4.35", "3.4.35"), ("3.5.32", "3.5.32"), ("3.5.32", "3.4.35")] {
+        let mut world = adopted(template, "3.5.35");
+        world.reading().statuses.values_mut().flatten().for_each(|status| status.version = runs.into());
         // An earlier upgrade says nothing about the data.
         unfinished_from(&mut world, "3.3.27");
         world.intent.restore = crate::restoring::snapshot();
@@ -341,7 +343,7 @@ fn data_that_a_restore_sets_aside_keeps_the_version_that_wrote_it() {
         journal.folder = Some("default.etcd".into());
         journal.set_aside.insert("new".into(), SetAside { is_new: true, ..SetAside::default() });
         journal.use_folder("new");
-        assert_eq!(journal.set_aside["default.etcd"].version.as_deref(), Some(runs));
+        assert_eq!(journal.set_aside["default.etcd"].version.as_deref(), Some(template));
         assert_eq!(journal.from_version, None);
     }
 }

@@ -138,9 +138,9 @@ fn every_version_of_etcd_takes_a_snapshot_and_founds_a_cluster_from_it() {
         let place = Place::new("source", &cluster);
         place.apply(&[]);
         place.etcdctl(&["put", "from", version]).expect(0);
-        // The restored cluster must not inherit this.
         let is_downgrading = version == "3.7.3";
         if is_downgrading {
+            // The restored cluster must not inherit the downgrade.
             place.etcdctl(&["downgrade", "enable", "3.6"]).expect(0);
         }
         // The first attempt leaves a pod that can never start.

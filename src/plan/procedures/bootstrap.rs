@@ -88,8 +88,9 @@ fn start(inputs: &Inputs<'_>) -> Step {
 }
 
 fn record(inputs: &Inputs<'_>, is_restored: bool) -> Step {
-    // A snapshot that was saved during a downgrade still has it enabled, so no member could join.
-    // The cancel comes last, because recording the cluster waits for the member to start.
+    // A snapshot saved during a downgrade brings the downgrade with it, which keeps members from
+    // joining. The cancel comes last, because recording the cluster waits for the member to start.
+    // etcd 3.5 does not report a downgrade, so there it is cancelled when the first learner is added.
     let cancel = is_restored.then_some(Action::Downgrade { to: None });
     let one = with_replicas(&with_kept(inputs), 1);
     Step {
