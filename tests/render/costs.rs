@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use etcdctl_stack::{
     observed::{
         Intended, Journal, LeaseHolder, Live, Lookup,
-        journal::{Replaced, Run, StepCount},
+        journal::{Replaced, Restored, Run, Source, StepCount},
     },
     plan::{Cost, Plan, action_hashes},
     render::{self, About, Style, View},
@@ -365,6 +365,11 @@ fn a_plan_for_something_else_resumes_nothing() {
     let world = worlds::replace();
     let live = killed(&world, "ann@laptop/4711");
     assert_eq!(unfinished(&worlds::replace_another(), &live, NOW), None);
+    // The steps that abandon a restore may also be among its own.
+    let mut restoring = live.clone();
+    let Lookup::Found(Journal { run: Some(run), .. }) = &mut restoring.journal else { panic!("no run") };
+    run.intended.restore = Some(Restored { source: Source::Survivors, instead_of: None, old_version: None });
+    assert_eq!(unfinished(&world, &restoring, NOW), None);
     let mut over = live;
     if let Lookup::Found(Journal { run: Some(run), .. }) = &mut over.journal {
         run.finished_at = Some(NOW);
