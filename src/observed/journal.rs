@@ -241,8 +241,8 @@ pub struct Restored {
     /// The folder that members used before; `None` if there was no cluster. Once they use
     /// another one, this is done.
     pub instead_of: Option<String>,
-    /// The etcd version that members were set to run when the restore began. A restore from 3.4 or
-    /// older updates the template first, so the StatefulSet no longer shows it.
+    /// The etcd version of the data in that folder. A restore updates the template first, so the
+    /// StatefulSet may no longer show it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub old_version: Option<String>,
 }

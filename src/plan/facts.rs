@@ -137,12 +137,7 @@ pub fn running_version(desired: &Desired, live: &Live) -> Option<Version> {
 
 /// The version that the data was last used with, even if the tag of the image does not say.
 pub fn version_of_the_data(desired: &Desired, live: &Live) -> Option<Version> {
-    let replaced =
-        live.journal.found().and_then(|journal| journal.version_being_replaced(&data_folder(desired, live)));
-    replaced
-        .and_then(|version| version.parse().ok())
-        .or_else(|| running_version(desired, live))
-        .or_else(|| recorded_version(live))
+    running_version(desired, live).or_else(|| recorded_version(live))
 }
 
 /// Before a cluster is bootstrapped, nothing runs the version in the journal.

@@ -11,7 +11,7 @@
 
 use super::{
     Blocked, Intent, Restore, admission_help, adopt_cluster,
-    facts::{can_log_in, data_folder, recorded_cluster, version_of_the_data},
+    facts::{can_log_in, data_folder, recorded_cluster},
     given::Given,
 };
 use crate::{
@@ -27,9 +27,12 @@ use crate::{
 };
 
 mod recover;
+mod version;
 
 use recover::{is_lost, is_mostly_lost};
 pub use recover::{is_rescued, rescued, survivors, volume_is_gone, way_out};
+pub use version::{moves_on_to_3_5, old_version};
+use version::{needs_etcdutl, starts_with_data, wrong_version};
 
 /// What is to be restored, as it was requested now or by an unfinished run, and why it cannot be.
 pub fn resolve(
@@ -61,14 +64,16 @@ pub fn resolve(
     let is_same = |begun: &Restored| intent.restore.as_ref().is_some_and(|asked| asked.is(&begun.source));
     // What members use by now does not begin again with the run that resumes it.
     // Unless that is lost too.
-    let (instead_of, old_version) =
-        match begun.filter(|begun| is_same(begun) && !is_mostly_lost(live, roster)) {
-            Some(begun) => (begun.instead_of, begun.old_version),
-            None => {
-                (in_use(desired, live), version_of_the_data(desired, live).map(|version| version.to_string()))
-            }
-        };
-    (Some(Restored { source, instead_of, old_version }), blocked)
+    let begun = begun.filter(|begun| is_same(begun) && !is_mostly_lost(live, roster));
+    let folder = in_use(desired, live);
+    let restored = match begun.filter(|begun| begun.instead_of != folder) {
+        Some(begun) => Restored { source, ..begun },
+        None => {
+            let old_version = starts_with_data(desired, live, roster.reading).map(|one| one.to_string());
+            Restored { source, instead_of: folder, old_version }
+        }
+    };
+    (Some(restored), blocked)
 }
 
 /// Why the members, once they are stopped, could not continue with a snapshot.
@@ -393,38 +398,6 @@ pub fn refused(given: Given<'_>, recreate: bool) -> Vec<Blocked> {
         .into_iter()
         .flatten()
         .collect()
-}
-
-/// Whether a snapshot is restored with etcd 3.5 because the members' own version cannot do that.
-/// The restored cluster does not use their data, so no upgrade steps are needed.
-pub fn moves_on_to_3_5(given: Given<'_>) -> bool {
-    let runs = version_of_the_data(given.desired, &given.observed.live);
-    needs_etcdutl(given) && given.desired.stack.version.minor == 5 && runs.is_some_and(Version::is_before_3_5)
-}
-
-fn needs_etcdutl(given: Given<'_>) -> bool {
-    given.restore.is_some_and(|restored| !matches!(restored.source, Source::Folder(_)))
-}
-
-fn wrong_version(given: Given<'_>) -> Option<Blocked> {
-    let wanted = given.desired.stack.version;
-    let runs = version_of_the_data(given.desired, &given.observed.live).unwrap_or(wanted);
-    let (reason, help) = match () {
-        () if moves_on_to_3_5(given) => return None,
-        () if needs_etcdutl(given) && runs.is_before_3_5() => (
-            format!("etcd {runs} has no `etcdutl`, so the restored cluster has to run 3.5"),
-            format!(
-                "set `cluster.version` to \"{}\", and remove any old `repository`, `tag` or `digest` under `[image]`",
-                Version::newest("3.5")?
-            ),
-        ),
-        () if runs.minor != wanted.minor => (
-            format!("a restore cannot also change etcd from {runs} to {wanted}"),
-            format!("first set `cluster.version` to \"{runs}\", and change it after the restore"),
-        ),
-        () => return None,
-    };
-    Some(Blocked::new("plan::cannot_restore", reason, help))
 }
 
 /// Members start in order, so one whose volume no node can reach holds up all after it. Without a

@@ -242,6 +242,10 @@ fn no_member_stops_for_a_snapshot_that_it_could_not_use() {
     ];
     for (file, format, downgrade, has_auth, reason) in table {
         let mut world = World::applied(file);
+        let runs = world.desired.stack.version.to_string();
+        for member in ["orders-0", "orders-1", "orders-2"] {
+            crate::upgrading::run(&mut world, member, &runs);
+        }
         let contents = etcdctl_stack::member::Contents { format, downgrade, has_auth };
         world.intent.restore =
             Some(Restore::Snapshot { path: "a.db".into(), sha256: "5a".into(), bytes: 1, contents });

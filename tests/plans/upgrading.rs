@@ -329,11 +329,9 @@ fn a_restore_takes_a_cluster_from_3_4_to_3_5() {
 }
 
 #[test]
-fn data_that_a_restore_sets_aside_keeps_the_version_of_its_template() {
-    // In the last row, an upgrade stopped after changing the template. 3.5 can start with that data.
-    for (template, runs) in [("3.4.35", "3.4.35"), ("3.5.32", "3.5.32"), ("3.5.32", "3.4.35")] {
-        let mut world = adopted(template, "3.5.35");
-        world.reading().statuses.values_mut().flatten().for_each(|status| status.version = runs.into());
+fn data_that_a_restore_sets_aside_keeps_the_version_that_wrote_it() {
+    for runs in ["3.4.35", "3.5.32"] {
+        let mut world = adopted(runs, "3.5.35");
         // An earlier upgrade says nothing about the data.
         unfinished_from(&mut world, "3.3.27");
         world.intent.restore = crate::restoring::snapshot();
@@ -343,21 +341,57 @@ fn data_that_a_restore_sets_aside_keeps_the_version_of_its_template() {
         journal.folder = Some("default.etcd".into());
         journal.set_aside.insert("new".into(), SetAside { is_new: true, ..SetAside::default() });
         journal.use_folder("new");
-        assert_eq!(journal.set_aside["default.etcd"].version.as_deref(), Some(template));
+        assert_eq!(journal.set_aside["default.etcd"].version.as_deref(), Some(runs));
         assert_eq!(journal.from_version, None);
     }
 }
 
 #[test]
+fn during_a_stalled_change_of_version_a_restore_uses_one_that_the_data_starts_with() {
+    let [old, middle, new] = ["3.4.35", "3.5.35", "3.6.16"];
+    // The versions before, in the template, of members that answer, and wanted; then that of the data.
+    for (before, template, answering, wanted, expected) in [
+        (middle, new, &[middle, middle][..], middle, middle),
+        (middle, new, &[middle, middle], new, middle),
+        (middle, new, &[middle, new], middle, middle),
+        (middle, new, &[middle, new], new, new),
+        (middle, new, &[new, new], middle, new),
+        (middle, new, &[], middle, middle),
+        (middle, new, &[], new, new),
+        (new, middle, &[new, middle], new, new),
+        (old, middle, &[old, old], middle, old),
+    ] {
+        let mut world = adopted(template, wanted);
+        unfinished_from(&mut world, before);
+        for (ordinal, member) in ["orders-0", "orders-1", "orders-2"].into_iter().enumerate() {
+            if let Some(version) = answering.get(ordinal) {
+                run(&mut world, member, version);
+            } else {
+                world.reading().statuses.insert(member.to_owned(), Err("connection refused".to_owned()));
+                world.pods()[ordinal].ready = false;
+            }
+        }
+        if answering.is_empty() {
+            world.members = Members::Failed("connection refused".into());
+        }
+        world.intent.restore = crate::restoring::snapshot();
+        let plan = world.plan();
+        let case = format!("{answering:?} to {wanted}: {:?}", reasons(&plan));
+        let restored = plan.intended.restore.as_ref().expect("it is requested");
+        assert_eq!(restored.old_version.as_deref(), Some(expected), "{case}");
+        assert_eq!(plan.is_applicable(), expected == wanted || expected == old, "{case}");
+        assert!(!plan.is_applicable() || !plan.warnings.concat().contains("graded from"), "{case}");
+    }
+}
+
+#[test]
 fn a_restore_from_3_4_can_be_abandoned_while_the_data_is_untouched() {
-    let abandoned = |wanted: &str| {
+    let abandoned = |old: &str, wanted: &str| {
         let mut world = adopted("3.5.35", wanted);
+        unfinished_from(&mut world, "3.4.35");
         let source = Source::Snapshot { sha256: "5a".into(), path: "a.db".into() };
-        let restore = Some(Restored {
-            source,
-            instead_of: Some("default.etcd".into()),
-            old_version: Some("3.4.35".into()),
-        });
+        let restore =
+            Some(Restored { source, instead_of: Some("default.etcd".into()), old_version: Some(old.into()) });
         world.journal().run = Some(crate::leaving::run(Intended { restore, ..Intended::default() }, None));
         let set = world.desired.names.stateful_set();
         world.body(&set)["spec"]["replicas"] = 0.into();
@@ -365,9 +399,15 @@ fn a_restore_from_3_4_can_be_abandoned_while_the_data_is_untouched() {
         (world.members, world.intent.abandon) = (Members::NotRunning, true);
         world.plan()
     };
-    assert_eq!(reasons(&abandoned("3.4.35")), []);
+    assert_eq!(reasons(&abandoned("3.4.35", "3.4.35")), []);
+    // The restore began during an upgrade, so either version may be the one that starts.
+    assert_eq!(reasons(&abandoned("3.5.35", "3.4.35")), []);
+    assert_eq!(reasons(&abandoned("3.5.35", "3.5.35")), []);
     let reason = "etcd cannot change from 3.4.35 to 3.5.35 while no member is running";
-    assert_eq!(reasons(&abandoned("3.5.35")), [("plan::upgrade", reason)]);
+    let plan = abandoned("3.4.35", "3.5.35");
+    assert_eq!(reasons(&plan), [("plan::upgrade", reason)]);
+    let help = plan.blocked[0].help.as_deref().unwrap_or_default();
+    assert!(help.contains("apply with `--abandon`"), "{help}");
 }
 
 #[test]

@@ -18,7 +18,7 @@ use crate::{
     plan::{
         facts::{reported_version, version_of_the_data},
         given::Given,
-        restore::moves_on_to_3_5,
+        restore::{moves_on_to_3_5, old_version},
     },
     version::Version,
 };
@@ -26,10 +26,8 @@ use crate::{
 impl Comparison {
     pub(super) fn version(&mut self, given: Given<'_>) {
         let Given { desired, observed, .. } = given;
-        let Some(runs) = reported_version(observed).or_else(|| version_of_the_data(desired, &observed.live))
-        else {
-            return;
-        };
+        let runs = reported_version(observed).or_else(|| old_version(given));
+        let Some(runs) = runs.or_else(|| version_of_the_data(desired, &observed.live)) else { return };
         match untold(desired) {
             Some(what) if image_changes(desired, observed) => self.stop(
                 "plan::unknown_version",
@@ -62,13 +60,14 @@ impl Comparison {
                 && observed.members == Members::NotRunning
                 && runs.minor != desired.stack.version.minor =>
             {
+                let flag = if old_version(given).is_some() { " with `--abandon`" } else { "" };
                 self.stop(
                     "plan::upgrade",
                     format!(
                         "etcd cannot change from {runs} to {} while no member is running",
                         desired.stack.version
                     ),
-                    &format!("first set `cluster.version` to \"{runs}\" and apply, so that they start with their data"),
+                    &format!("first set `cluster.version` to \"{runs}\" and apply{flag}, so that they start with their data"),
                 );
             }
             None if runs.minor != desired.stack.version.minor && is_blind(given) => self.stop(
