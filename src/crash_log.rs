@@ -34,6 +34,7 @@ const REMOVED: Option<Loss> = Some(Loss::RemovedFromCluster);
 const NO_DATABASE: &str = "the database is missing from its volume, or older than its write-ahead log";
 const NOT_LISTED: &str = "the bootstrap list does not match the member list";
 const V2_KEYS: &str = "it has data from the old v2 API, which keeps etcd 3.6 from starting: set `cluster.version` back to its 3.5 release, apply, and see \"Before etcd 3.6\" in docs/migrating.md";
+const TOO_NEW: &str = "its data has the format of a newer version of etcd: set `cluster.version` to that one";
 const BAD_FLAGS: &str = "etcd rejected its flags: check `[etcd]`";
 
 const ROWS: &[Row] = &[
@@ -82,11 +83,8 @@ const ROWS: &[Row] = &[
         "its log has entries from etcd 3.5, which 3.7 cannot read: go back to 3.6 first",
         None,
     ),
-    (
-        "lower than determined cluster version",
-        "its data has the format of a newer version of etcd: set `cluster.version` to that one",
-        None,
-    ),
+    ("lower than determined cluster version", TOO_NEW, None),
+    ("discovery failed: version \"", TOO_NEW, None),
     ("found data inconsistency with peers", "its data differs from that of its peers", None),
     ("too many learner member", "its volume still lists promoted members as learners", None),
     (

@@ -104,6 +104,12 @@ fn a_warning_does_not_outweigh_the_line_that_says_why() {
 }
 
 #[test]
+fn data_from_3_7_is_too_new_for_3_6() {
+    let fatal = r#"{"level":"fatal","msg":"discovery failed","error":"version \"3.7.0\" is not supported"}"#;
+    assert_eq!(meaning(fatal), Some(TOO_NEW));
+}
+
+#[test]
 fn a_common_warning_does_not_explain_an_unknown_fatal_error() {
     let warning = r#"{"level":"warn","msg":"rejected connection","error":"does not match any of DNSNames"}"#;
     let fatal = r#"{"level":"fatal","msg":"discovery failed","error":"auth: invalid auth options"}"#;
