@@ -135,8 +135,8 @@ pub fn running_version(desired: &Desired, live: &Live) -> Option<Version> {
     Version::of_image(container.get("image")?.as_str()?)
 }
 
-/// The version that the data was last used with, even if the tag of the image does not say.
-pub fn version_of_the_data(desired: &Desired, live: &Live) -> Option<Version> {
+/// The version that members are set to run, even if the image tag does not say.
+pub fn configured_version(desired: &Desired, live: &Live) -> Option<Version> {
     running_version(desired, live).or_else(|| recorded_version(live))
 }
 

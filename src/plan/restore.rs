@@ -32,7 +32,7 @@ mod version;
 use recover::{is_lost, is_mostly_lost};
 pub use recover::{is_rescued, rescued, survivors, volume_is_gone, way_out};
 pub use version::{moves_on_to_3_5, old_version};
-use version::{needs_etcdutl, starts_with_data, wrong_version};
+use version::{needs_etcdutl, version_for_data, wrong_version};
 
 /// What is to be restored, as it was requested now or by an unfinished run, and why it cannot be.
 pub fn resolve(
@@ -62,14 +62,13 @@ pub fn resolve(
         },
     };
     let is_same = |begun: &Restored| intent.restore.as_ref().is_some_and(|asked| asked.is(&begun.source));
-    // What members use by now does not begin again with the run that resumes it.
-    // Unless that is lost too.
-    let begun = begun.filter(|begun| is_same(begun) && !is_mostly_lost(live, roster));
     let folder = in_use(desired, live);
-    let restored = match begun.filter(|begun| begun.instead_of != folder) {
+    // Once members have switched folders, the restore only starts over if that data is lost too.
+    let continues = |begun: &Restored| begun.instead_of == folder || !is_mostly_lost(live, roster);
+    let restored = match begun.filter(|begun| is_same(begun) && continues(begun)) {
         Some(begun) => Restored { source, ..begun },
         None => {
-            let old_version = starts_with_data(desired, live, roster.reading).map(|one| one.to_string());
+            let old_version = version_for_data(desired, live, roster.reading).map(|one| one.to_string());
             Restored { source, instead_of: folder, old_version }
         }
     };

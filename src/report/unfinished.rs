@@ -33,7 +33,8 @@ pub struct Unfinished {
 /// The run that this plan resumes, if there is one.
 pub fn unfinished(plan: &Plan, live: &Live, now: Timestamp) -> Option<Unfinished> {
     let run = live.journal.found()?.run.as_ref().filter(|run| run.finished_at.is_none())?;
-    // Abandoning a restore starts the members, which is also among its steps.
+    // Abandoning a restore starts the members, as the restore itself would, so the steps alone cannot
+    // tell them apart.
     let abandons = run.intended.restore.is_some() && plan.intended.restore.is_none();
     if abandons || !goes_on(&run.actions, &action_hashes(&plan.steps)) {
         return None;

@@ -347,16 +347,16 @@ fn data_that_a_restore_sets_aside_keeps_the_version_that_wrote_it() {
 }
 
 #[test]
-fn during_a_stalled_change_of_version_a_restore_uses_one_that_the_data_starts_with() {
+fn a_restore_during_a_stalled_upgrade_or_downgrade_uses_a_version_that_can_read_the_data() {
     let [old, middle, new] = ["3.4.35", "3.5.35", "3.6.16"];
-    // The versions before, in the template, of members that answer, and wanted; then that of the data.
+    // Columns: previous version, template, members that answer, stack file, expected `old_version`.
     for (before, template, answering, wanted, expected) in [
         (middle, new, &[middle, middle][..], middle, middle),
         (middle, new, &[middle, middle], new, middle),
         (middle, new, &[middle, new], middle, middle),
         (middle, new, &[middle, new], new, new),
         (middle, new, &[new, new], middle, new),
-        (middle, new, &[], middle, middle),
+        (middle, new, &[], middle, new),
         (middle, new, &[], new, new),
         (new, middle, &[new, middle], new, new),
         (old, middle, &[old, old], middle, old),
@@ -382,6 +382,52 @@ fn during_a_stalled_change_of_version_a_restore_uses_one_that_the_data_starts_wi
         assert_eq!(plan.is_applicable(), expected == wanted || expected == old, "{case}");
         assert!(!plan.is_applicable() || !plan.warnings.concat().contains("graded from"), "{case}");
     }
+}
+
+/// Records that this world's plan has begun.
+fn begin(world: &mut World) -> Intended {
+    let plan = world.plan();
+    assert_eq!(reasons(&plan), []);
+    world.journal().run = Some(crate::leaving::run(plan.intended.clone(), None));
+    world.journal().version = Some(plan.version);
+    plan.intended
+}
+
+#[test]
+fn an_approved_restore_stays_the_same_when_a_member_restarts_with_another_version() {
+    for (runs, later) in [("3.4.35", "3.5.35"), ("3.5.35", "3.5.32")] {
+        let mut world = adopted(runs, "3.5.35");
+        world.intent.restore = crate::restoring::snapshot();
+        let approved = begin(&mut world);
+        run(&mut world, "orders-2", later);
+        assert!(world.plan().intended.is_same(&approved), "{runs}");
+        // Before the run begins, only a different minor version matters.
+        world.journal().run = None;
+        assert_eq!(world.plan().intended.is_same(&approved), runs == "3.5.35");
+    }
+}
+
+/// The upgrade may have got far enough to change the format of the data.
+#[test]
+fn a_restore_does_not_guess_that_stopped_members_can_go_back() {
+    let mut world = world("3.7.3", "3.7.3");
+    unfinished_from(&mut world, "3.6.16");
+    world.intent.restore = crate::restoring::snapshot();
+    begin(&mut world);
+    want(&mut world, "3.6.16");
+    world.pods().clear();
+    world.members = Members::NotRunning;
+    for restore in [crate::restoring::snapshot(), None] {
+        world.intent.restore = restore;
+        let plan = world.plan();
+        assert!(
+            reasons(&plan).iter().any(|(_, reason)| reason.contains("can still read the data")),
+            "{:?}",
+            reasons(&plan)
+        );
+    }
+    world.intent.abandon = true;
+    assert_eq!(reasons(&world.plan()), []);
 }
 
 #[test]

@@ -16,7 +16,7 @@ use crate::{
     object::Object,
     observed::{Members, Observed},
     plan::{
-        facts::{reported_version, version_of_the_data},
+        facts::{configured_version, reported_version},
         given::Given,
         restore::{moves_on_to_3_5, old_version},
     },
@@ -27,7 +27,7 @@ impl Comparison {
     pub(super) fn version(&mut self, given: Given<'_>) {
         let Given { desired, observed, .. } = given;
         let runs = reported_version(observed).or_else(|| old_version(given));
-        let Some(runs) = runs.or_else(|| version_of_the_data(desired, &observed.live)) else { return };
+        let Some(runs) = runs.or_else(|| configured_version(desired, &observed.live)) else { return };
         match untold(desired) {
             Some(what) if image_changes(desired, observed) => self.stop(
                 "plan::unknown_version",
@@ -67,7 +67,7 @@ impl Comparison {
                         "etcd cannot change from {runs} to {} while no member is running",
                         desired.stack.version
                     ),
-                    &format!("first set `cluster.version` to \"{runs}\" and apply{flag}, so that they start with their data"),
+                    &format!("first set `cluster.version` to \"{runs}\" and apply{flag}, so that the members start with their data"),
                 );
             }
             None if runs.minor != desired.stack.version.minor && is_blind(given) => self.stop(

@@ -1,31 +1,44 @@
 //! The etcd version of the data that a restore replaces. The restored cluster keeps that minor
 //! version, so that members can still start with the old data if the restore is abandoned or undone.
+//! The exception is 3.4 and older, which cannot restore a snapshot.
 
 use crate::{
     desired::Desired,
     observed::{EtcdReading, Journal, Live, journal::Source},
     plan::{
         Blocked,
-        facts::{data_folder, version_of_the_data},
+        facts::{configured_version, data_folder},
         given::Given,
     },
     version::Version,
 };
 
-/// A version that can start with the members' data. During an unfinished change of version there
-/// are two, and the stack file chooses: any that a member runs, or either one if no member answers.
-pub(super) fn starts_with_data(
+/// An etcd version that can start on the members' data. During an unfinished upgrade or downgrade,
+/// members may report two. Both can, so the stack file chooses.
+pub(super) fn version_for_data(
     desired: &Desired,
     live: &Live,
     reading: Option<&EtcdReading>,
 ) -> Option<Version> {
     let reported = reading.map(EtcdReading::versions).unwrap_or_default();
-    let likeliest = being_replaced(desired, live)
-        .or_else(|| reported.first().copied())
-        .or_else(|| version_of_the_data(desired, live))?;
-    let before = live.journal.found().and_then(Journal::version_before).filter(|_| reported.is_empty());
-    let mut all = [likeliest].into_iter().chain(reported).chain(before);
-    Some(all.find(|one| one.minor == desired.stack.version.minor).unwrap_or(likeliest))
+    let (replaced, configured) = (being_replaced(desired, live), configured_version(desired, live));
+    let wanted = reported.iter().copied().find(|one| one.minor == desired.stack.version.minor);
+    let chosen = wanted.or(replaced).or(reported.first().copied()).or(configured)?;
+    // The patch version is part of the digest, so it should not depend on which members answer.
+    let mut recorded = [replaced, configured, version_before(live)].into_iter().flatten();
+    Some(recorded.find(|one| one.minor == chosen.minor).unwrap_or(chosen))
+}
+
+fn version_before(live: &Live) -> Option<Version> {
+    live.journal.found().and_then(Journal::version_before)
+}
+
+/// The version from before an unfinished upgrade or downgrade, if the stack file returns to it and
+/// no member answers. Only starting the members shows whether it can still read their data.
+fn untried(given: Given<'_>) -> Option<Version> {
+    let is_unknown = given.roster.members().all(|known| known.answer().is_none());
+    version_before(&given.observed.live)
+        .filter(|one| is_unknown && one.minor == given.desired.stack.version.minor)
 }
 
 /// What an unfinished restore has recorded, until it switches folders.
@@ -37,8 +50,13 @@ fn being_replaced(desired: &Desired, live: &Live) -> Option<Version> {
 /// restore updates the template first, so the StatefulSet may show another one.
 pub fn old_version(given: Given<'_>) -> Option<Version> {
     let (desired, live) = (given.desired, &given.observed.live);
-    let is_restoring = given.restore.is_some() || being_replaced(desired, live).is_some();
-    starts_with_data(desired, live, given.roster.reading).filter(|_| is_restoring)
+    match given.restore {
+        Some(restored) => restored.old_version.as_deref()?.parse().ok(),
+        None => {
+            being_replaced(desired, live)?;
+            untried(given).or_else(|| version_for_data(desired, live, given.roster.reading))
+        }
+    }
 }
 
 /// Whether a snapshot is restored with etcd 3.5 because the members' own version cannot do that.
@@ -56,6 +74,8 @@ pub(super) fn needs_etcdutl(given: Given<'_>) -> bool {
 pub(super) fn wrong_version(given: Given<'_>) -> Option<Blocked> {
     let wanted = given.desired.stack.version;
     let runs = old_version(given).unwrap_or(wanted);
+    // In a recovery, too few members are left to go back.
+    let can_go_back = untried(given).is_some() && given.restore?.source != Source::Survivors;
     let (reason, help) = match () {
         () if moves_on_to_3_5(given) => return None,
         () if needs_etcdutl(given) && runs.is_before_3_5() => (
@@ -63,6 +83,15 @@ pub(super) fn wrong_version(given: Given<'_>) -> Option<Blocked> {
             format!(
                 "set `cluster.version` to \"{}\", and remove any old `repository`, `tag` or `digest` under `[image]`",
                 Version::newest("3.5")?
+            ),
+        ),
+        () if runs.minor != wanted.minor && can_go_back => (
+            format!(
+                "the change to etcd {runs} is unfinished and no member answers, so it is not known whether {wanted} can still read the data"
+            ),
+            format!(
+                "first go back without a restore: apply with `--abandon`. If the members do not start with {wanted}, set \
+                 `cluster.version` to \"{runs}\""
             ),
         ),
         () if runs.minor != wanted.minor => (
