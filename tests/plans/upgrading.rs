@@ -431,6 +431,23 @@ fn a_restore_does_not_guess_that_stopped_members_can_go_back() {
 }
 
 #[test]
+fn a_lost_claim_does_not_hide_the_way_back_from_a_stalled_upgrade() {
+    let mut world = world("3.6.16", "3.5.35");
+    unfinished_from(&mut world, "3.5.35");
+    run(&mut world, "orders-0", "3.5.35");
+    crate::restoring::losing(&mut world, &[1]);
+    world.reading().statuses.insert("orders-2".to_owned(), Err("connection refused".to_owned()));
+    world.pods().iter_mut().for_each(|pod| pod.ready = false);
+    let plan = world.plan();
+    let helps: Vec<&str> = plan.blocked.iter().filter_map(|stop| stop.help.as_deref()).collect();
+    assert!(helps.concat().contains("`--replace orders-1` restarts them"), "{helps:?}");
+    world.intent.replace.insert("orders-1".to_owned());
+    let plan = world.plan();
+    assert_eq!(reasons(&plan), []);
+    assert!(titles(&plan).iter().any(|title| title.starts_with("restart orders-2")), "{:?}", titles(&plan));
+}
+
+#[test]
 fn a_restore_from_3_4_can_be_abandoned_while_the_data_is_untouched() {
     let abandoned = |old: &str, wanted: &str| {
         let mut world = adopted("3.5.35", wanted);

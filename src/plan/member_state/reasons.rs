@@ -195,7 +195,7 @@ pub fn lost_claims(given: Given<'_>, state: &State) -> Vec<Blocked> {
                 Doubt::Another if !state.has_pods => {
                     "if the claim is empty, delete it: the others then start without this member".to_owned()
                 }
-                _ => what_replaces(state, &member),
+                _ => what_replaces(state, ordinal, &member),
             },
         ))
     });
@@ -203,12 +203,17 @@ pub fn lost_claims(given: Given<'_>, state: &State) -> Vec<Blocked> {
 }
 
 /// What helps a member that has lost its data.
-fn what_replaces(state: &State, member: &str) -> String {
+fn what_replaces(state: &State, ordinal: usize, member: &str) -> String {
+    let may_revive = state.silent.intersection(&state.outdated).any(|other| *other != ordinal);
     match state.voters() {
         1 => format!(
             "there is no copy of its data: if it is still running, save its data with {}; otherwise go \
              back to a snapshot with `--restore SNAPSHOT`",
             saves(member)
+        ),
+        _ if !state.quorum && may_revive => format!(
+            "bring the other members back first. If the stack file already has what they need to start, \
+             `--replace {member}` restarts them, and the next `apply` replaces this member"
         ),
         _ if !state.quorum => {
             "bring the other members back first; this member cannot be replaced without a quorum".to_owned()
@@ -259,7 +264,7 @@ pub fn lost_volumes(roster: &Roster<'_>, state: &State) -> Vec<Blocked> {
         // The status of a pod can still show a crash when its member already answers again.
         let known = roster.at(*ordinal).filter(|known| known.answer().is_none())?;
         let why = format!("{} is lost: {}", known.name, loss(known)?);
-        Some(Blocked::new("plan::member_lost", why, what_replaces(state, &known.name)))
+        Some(Blocked::new("plan::member_lost", why, what_replaces(state, known.ordinal, &known.name)))
     });
     lost.collect()
 }
