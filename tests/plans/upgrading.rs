@@ -421,13 +421,17 @@ fn a_restore_does_not_guess_that_stopped_members_can_go_back() {
         world.intent.restore = restore;
         let plan = world.plan();
         assert!(
-            reasons(&plan).iter().any(|(_, reason)| reason.contains("can still read the data")),
+            reasons(&plan).iter().any(|(_, reason)| reason.contains("may no longer be able to read")),
             "{:?}",
             reasons(&plan)
         );
     }
     world.intent.abandon = true;
     assert_eq!(reasons(&world.plan()), []);
+    // If no restore stopped the members, there is nothing to abandon.
+    (world.journal().run, world.intent.restore) = (None, crate::restoring::snapshot());
+    let reason = "a restore cannot also change etcd from 3.7.3 to 3.6.16";
+    assert_eq!(reasons(&world.plan()), [("plan::cannot_restore", reason)]);
 }
 
 #[test]

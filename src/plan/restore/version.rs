@@ -4,7 +4,7 @@
 
 use crate::{
     desired::Desired,
-    observed::{EtcdReading, Journal, Live, journal::Source},
+    observed::{EtcdReading, Journal, Live, Members, journal::Source},
     plan::{
         Blocked,
         facts::{configured_version, data_folder},
@@ -14,7 +14,7 @@ use crate::{
 };
 
 /// An etcd version that can start on the members' data. During an unfinished upgrade or downgrade,
-/// members may report two. Both can, so the stack file chooses.
+/// members may report two versions. Either can read the data, so the stack file decides.
 pub(super) fn version_for_data(
     desired: &Desired,
     live: &Live,
@@ -36,9 +36,9 @@ fn version_before(live: &Live) -> Option<Version> {
 /// The version from before an unfinished upgrade or downgrade, if the stack file returns to it and
 /// no member answers. Only starting the members shows whether it can still read their data.
 fn untried(given: Given<'_>) -> Option<Version> {
-    let is_unknown = given.roster.members().all(|known| known.answer().is_none());
+    let none_answers = given.roster.members().all(|known| known.answer().is_none());
     version_before(&given.observed.live)
-        .filter(|one| is_unknown && one.minor == given.desired.stack.version.minor)
+        .filter(|one| none_answers && one.minor == given.desired.stack.version.minor)
 }
 
 /// What an unfinished restore has recorded, until it switches folders.
@@ -74,8 +74,6 @@ pub(super) fn needs_etcdutl(given: Given<'_>) -> bool {
 pub(super) fn wrong_version(given: Given<'_>) -> Option<Blocked> {
     let wanted = given.desired.stack.version;
     let runs = old_version(given).unwrap_or(wanted);
-    // In a recovery, too few members are left to go back.
-    let can_go_back = untried(given).is_some() && given.restore?.source != Source::Survivors;
     let (reason, help) = match () {
         () if moves_on_to_3_5(given) => return None,
         () if needs_etcdutl(given) && runs.is_before_3_5() => (
@@ -85,13 +83,14 @@ pub(super) fn wrong_version(given: Given<'_>) -> Option<Blocked> {
                 Version::newest("3.5")?
             ),
         ),
-        () if runs.minor != wanted.minor && can_go_back => (
+        () if runs.minor != wanted.minor && can_go_back(given) => (
             format!(
-                "the change to etcd {runs} is unfinished and no member answers, so it is not known whether {wanted} can still read the data"
+                "the upgrade or downgrade to etcd {runs} is unfinished and no member answers, so {wanted} may no \
+                 longer be able to read the data"
             ),
             format!(
-                "first go back without a restore: apply with `--abandon`. If the members do not start with {wanted}, set \
-                 `cluster.version` to \"{runs}\""
+                "to restore now, set `cluster.version` to \"{runs}\". To try {wanted} first, apply with `--abandon` \
+                 and without `--restore`, then restore once the members are running"
             ),
         ),
         () if runs.minor != wanted.minor => (
@@ -101,4 +100,14 @@ pub(super) fn wrong_version(given: Given<'_>) -> Option<Blocked> {
         () => return None,
     };
     Some(Blocked::new("plan::cannot_restore", reason, help))
+}
+
+/// Whether a plan without the restore could start the members on the previous version.
+fn can_go_back(given: Given<'_>) -> bool {
+    // In a recovery, too few members are left.
+    let recovers = given.restore.is_some_and(|restored| restored.source == Source::Survivors);
+    // Stopped members keep their version, unless a restore stopped them.
+    let is_stopped = given.observed.members == Members::NotRunning
+        && being_replaced(given.desired, &given.observed.live).is_none();
+    untried(given).is_some() && !recovers && !is_stopped
 }
