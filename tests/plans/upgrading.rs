@@ -435,7 +435,7 @@ fn a_restore_does_not_guess_that_stopped_members_can_go_back() {
 }
 
 #[test]
-fn a_lost_claim_does_not_hide_the_way_back_from_a_stalled_upgrade() {
+fn replace_is_suggested_when_a_claim_is_lost_during_a_stalled_upgrade() {
     let mut world = world("3.6.16", "3.5.35");
     unfinished_from(&mut world, "3.5.35");
     run(&mut world, "orders-0", "3.5.35");
@@ -444,7 +444,7 @@ fn a_lost_claim_does_not_hide_the_way_back_from_a_stalled_upgrade() {
     world.pods().iter_mut().for_each(|pod| pod.ready = false);
     let plan = world.plan();
     let helps: Vec<&str> = plan.blocked.iter().filter_map(|stop| stop.help.as_deref()).collect();
-    assert!(helps.concat().contains("`--replace orders-1` restarts them"), "{helps:?}");
+    assert!(helps.concat().contains("apply with `--replace orders-1`"), "{helps:?}");
     world.intent.replace.insert("orders-1".to_owned());
     let plan = world.plan();
     assert_eq!(reasons(&plan), []);

@@ -195,7 +195,7 @@ pub fn lost_claims(given: Given<'_>, state: &State) -> Vec<Blocked> {
                 Doubt::Another if !state.has_pods => {
                     "if the claim is empty, delete it: the others then start without this member".to_owned()
                 }
-                _ => what_replaces(state, ordinal, &member),
+                _ => what_replaces(given.roster, state, &member),
             },
         ))
     });
@@ -203,8 +203,9 @@ pub fn lost_claims(given: Given<'_>, state: &State) -> Vec<Blocked> {
 }
 
 /// What helps a member that has lost its data.
-fn what_replaces(state: &State, ordinal: usize, member: &str) -> String {
-    let may_revive = state.silent.intersection(&state.outdated).any(|other| *other != ordinal);
+fn what_replaces(roster: &Roster<'_>, state: &State, member: &str) -> String {
+    let has_data = |ordinal: &usize| !state.in_pods && roster.at(*ordinal).and_then(loss).is_none();
+    let may_revive = state.silent.intersection(&state.outdated).any(has_data);
     match state.voters() {
         1 => format!(
             "there is no copy of its data: if it is still running, save its data with {}; otherwise go \
@@ -212,8 +213,8 @@ fn what_replaces(state: &State, ordinal: usize, member: &str) -> String {
             saves(member)
         ),
         _ if !state.quorum && may_revive => format!(
-            "bring the other members back first. If the stack file already has what they need to start, \
-             `--replace {member}` restarts them, and the next `apply` replaces this member"
+            "this member cannot be replaced without a quorum. If the stack file now fixes the other members that \
+             are down, apply with `--replace {member}`: that restarts them first, and the next `apply` replaces {member}"
         ),
         _ if !state.quorum => {
             "bring the other members back first; this member cannot be replaced without a quorum".to_owned()
@@ -264,7 +265,7 @@ pub fn lost_volumes(roster: &Roster<'_>, state: &State) -> Vec<Blocked> {
         // The status of a pod can still show a crash when its member already answers again.
         let known = roster.at(*ordinal).filter(|known| known.answer().is_none())?;
         let why = format!("{} is lost: {}", known.name, loss(known)?);
-        Some(Blocked::new("plan::member_lost", why, what_replaces(state, known.ordinal, &known.name)))
+        Some(Blocked::new("plan::member_lost", why, what_replaces(roster, state, &known.name)))
     });
     lost.collect()
 }
