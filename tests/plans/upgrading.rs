@@ -435,6 +435,21 @@ fn a_restore_does_not_guess_that_stopped_members_can_go_back() {
 }
 
 #[test]
+fn a_cluster_that_has_lost_its_data_is_restored_with_any_version() {
+    let mut world = world("3.5.35", "3.7.3");
+    crate::restoring::losing(&mut world, &[0, 1, 2]);
+    world.members = Members::Failed("connection refused".into());
+    world.pods().iter_mut().for_each(|pod| pod.ready = false);
+    world.intent.restore = crate::restoring::snapshot();
+    begin(&mut world);
+    want(&mut world, "3.6.16");
+    assert_eq!(reasons(&world.plan()), []);
+    world.intent.restore = None;
+    let reason = "the unfinished restore began with etcd 3.7.3, but the stack file asks for 3.6.16";
+    assert_eq!(reasons(&world.plan()), [("plan::cannot_restore", reason)]);
+}
+
+#[test]
 fn replace_is_suggested_when_a_claim_is_lost_during_a_stalled_upgrade() {
     let mut world = world("3.6.16", "3.5.35");
     unfinished_from(&mut world, "3.5.35");

@@ -1,7 +1,8 @@
 //! The etcd version of the data that a restore replaces. The restored cluster keeps that minor
 //! version, so that members can still start with the old data if the restore is abandoned or undone.
-//! The exception is 3.4 and older, which cannot restore a snapshot.
+//! The exceptions are 3.4 and older, which cannot restore a snapshot, and data that is lost anyway.
 
+use super::recover::is_mostly_lost;
 use crate::{
     desired::Desired,
     observed::{EtcdReading, Journal, Live, Members, journal::Source},
@@ -10,6 +11,7 @@ use crate::{
         facts::{configured_version, data_folder},
         given::Given,
     },
+    roster::Roster,
     version::Version,
 };
 
@@ -29,6 +31,15 @@ pub(super) fn version_for_data(
     Some(recorded.find(|one| one.minor == chosen.minor).unwrap_or(chosen))
 }
 
+/// Whether a snapshot replaces data that members can never go back to.
+pub(super) fn is_any_version_fine(live: &Live, roster: &Roster<'_>, source: &Source) -> bool {
+    matches!(source, Source::Snapshot { .. }) && is_mostly_lost(live, roster) && none_answers(roster)
+}
+
+fn none_answers(roster: &Roster<'_>) -> bool {
+    roster.members().all(|known| known.answer().is_none())
+}
+
 fn version_before(live: &Live) -> Option<Version> {
     live.journal.found().and_then(Journal::version_before)
 }
@@ -36,9 +47,8 @@ fn version_before(live: &Live) -> Option<Version> {
 /// The version from before an unfinished upgrade or downgrade, if the stack file returns to it and
 /// no member answers. Only starting the members shows whether it can still read their data.
 fn untried(given: Given<'_>) -> Option<Version> {
-    let none_answers = given.roster.members().all(|known| known.answer().is_none());
     version_before(&given.observed.live)
-        .filter(|one| none_answers && one.minor == given.desired.stack.version.minor)
+        .filter(|one| none_answers(given.roster) && one.minor == given.desired.stack.version.minor)
 }
 
 /// What an unfinished restore has recorded, until it switches folders.
@@ -74,6 +84,7 @@ pub(super) fn needs_etcdutl(given: Given<'_>) -> bool {
 pub(super) fn wrong_version(given: Given<'_>) -> Option<Blocked> {
     let wanted = given.desired.stack.version;
     let runs = old_version(given).unwrap_or(wanted);
+    let is_free = is_any_version_fine(&given.observed.live, given.roster, &given.restore?.source);
     let (reason, help) = match () {
         () if moves_on_to_3_5(given) => return None,
         () if needs_etcdutl(given) && runs.is_before_3_5() => (
@@ -82,6 +93,11 @@ pub(super) fn wrong_version(given: Given<'_>) -> Option<Blocked> {
                 "set `cluster.version` to \"{}\", and remove any old `repository`, `tag` or `digest` under `[image]`",
                 Version::newest("3.5")?
             ),
+        ),
+        // Without the flag, the snapshot is not checked against the other version.
+        () if runs.minor != wanted.minor && is_free => (
+            format!("the unfinished restore began with etcd {runs}, but the stack file asks for {wanted}"),
+            format!("to restore with {wanted} instead, pass `--restore SNAPSHOT` again"),
         ),
         () if runs.minor != wanted.minor && can_go_back(given) => (
             format!(
