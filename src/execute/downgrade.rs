@@ -38,8 +38,8 @@ impl<W: World> Run<'_, W> {
 
     /// Cancels a downgrade to 3.5 that came with a snapshot, or that was only waiting for a member
     /// that has since been removed. In the second case, etcd would end the downgrade itself a few
-    /// seconds later, but a member added before then cannot start and blocks it again. 3.5 does not
-    /// report whether a downgrade is in progress.
+    /// seconds later, but a member added before then cannot start, which stalls the downgrade again.
+    /// 3.5 does not report whether a downgrade is in progress.
     pub(super) async fn end_downgrade_to_oldest(&mut self, membership: &Membership) -> Result<(), Halt> {
         for ordinal in self.voters(membership) {
             if minor_of(&self.answer(ordinal).await?.version) != "3.5" {

@@ -31,8 +31,8 @@ mod version;
 
 use recover::{is_lost, is_mostly_lost};
 pub use recover::{is_rescued, rescued, survivors, volume_is_gone, way_out};
-use version::{is_any_version_fine, needs_etcdutl, version_for_data, wrong_version};
 pub use version::{moves_on_to_3_5, old_version};
+use version::{needs_etcdutl, wrong_version};
 
 /// What is to be restored, as it was requested now or by an unfinished run, and why it cannot be.
 pub fn resolve(
@@ -66,11 +66,7 @@ pub fn resolve(
     // Once members have switched folders, the restore only starts over if that data is lost too.
     let continues = |begun: &Restored| begun.instead_of == folder || !is_mostly_lost(live, roster);
     let begun = begun.filter(|begun| is_same(begun) && continues(begun));
-    let old_version = match &begun {
-        _ if is_any_version_fine(live, roster, &source) => Some(desired.stack.version.to_string()),
-        Some(begun) => begun.old_version.clone(),
-        None => version_for_data(desired, live, roster.reading).map(|one| one.to_string()),
-    };
+    let old_version = version::to_record(desired, live, roster, &source, begun.as_ref());
     let restored =
         Restored { source, instead_of: begun.map_or(folder, |begun| begun.instead_of), old_version };
     (Some(restored), blocked)

@@ -450,6 +450,20 @@ fn a_cluster_that_has_lost_its_data_is_restored_with_any_version() {
 }
 
 #[test]
+fn a_survivor_decides_the_version_and_its_restore_stays_approved_once_it_has_stopped() {
+    let mut world = world("3.6.15", "3.7.3");
+    crate::restoring::losing(&mut world, &[1, 2]);
+    world.pods().iter_mut().for_each(|pod| pod.ready = false);
+    world.intent.restore = crate::restoring::snapshot();
+    let reason = "a restore cannot also change etcd from 3.6.15 to 3.7.3";
+    assert_eq!(reasons(&world.plan()), [("plan::cannot_restore", reason)]);
+    want(&mut world, "3.6.16");
+    let approved = begin(&mut world);
+    world.members = Members::Failed("connection refused".into());
+    assert!(world.plan().intended.is_same(&approved));
+}
+
+#[test]
 fn replace_is_suggested_when_a_claim_is_lost_during_a_stalled_upgrade() {
     let mut world = world("3.6.16", "3.5.35");
     unfinished_from(&mut world, "3.5.35");

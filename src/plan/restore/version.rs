@@ -5,7 +5,10 @@
 use super::recover::is_mostly_lost;
 use crate::{
     desired::Desired,
-    observed::{EtcdReading, Journal, Live, Members, journal::Source},
+    observed::{
+        EtcdReading, Journal, Live, Members,
+        journal::{Restored, Source},
+    },
     plan::{
         Blocked,
         facts::{configured_version, data_folder},
@@ -15,13 +18,31 @@ use crate::{
     version::Version,
 };
 
-/// An etcd version that can start on the members' data. During an unfinished upgrade or downgrade,
-/// members may report two versions. Either can read the data, so the stack file decides.
-pub(super) fn version_for_data(
+/// What a restore records as its `old_version`. One that has begun keeps it where it can, because
+/// it is part of the approval.
+pub(super) fn to_record(
     desired: &Desired,
     live: &Live,
-    reading: Option<&EtcdReading>,
-) -> Option<Version> {
+    roster: &Roster<'_>,
+    source: &Source,
+    begun: Option<&Restored>,
+) -> Option<String> {
+    let wanted = desired.stack.version;
+    let is_lost = replaces_lost_data(live, roster, source);
+    let fits = |begun: &Restored| {
+        let old = begun.old_version.as_deref().and_then(|old| old.parse::<Version>().ok());
+        old.is_none_or(|old| old.minor == wanted.minor || old.is_before_3_5())
+    };
+    match begun {
+        Some(begun) if !is_lost || fits(begun) => begun.old_version.clone(),
+        _ if is_lost => Some(wanted.to_string()),
+        _ => version_for_data(desired, live, roster.reading).map(|one| one.to_string()),
+    }
+}
+
+/// An etcd version that can start on the members' data. During an unfinished upgrade or downgrade,
+/// members may report two versions. Either can read the data, so the stack file decides.
+fn version_for_data(desired: &Desired, live: &Live, reading: Option<&EtcdReading>) -> Option<Version> {
     let reported = reading.map(EtcdReading::versions).unwrap_or_default();
     let (replaced, configured) = (being_replaced(desired, live), configured_version(desired, live));
     let wanted = reported.iter().copied().find(|one| one.minor == desired.stack.version.minor);
@@ -32,7 +53,7 @@ pub(super) fn version_for_data(
 }
 
 /// Whether a snapshot replaces data that members can never go back to.
-pub(super) fn is_any_version_fine(live: &Live, roster: &Roster<'_>, source: &Source) -> bool {
+fn replaces_lost_data(live: &Live, roster: &Roster<'_>, source: &Source) -> bool {
     matches!(source, Source::Snapshot { .. }) && is_mostly_lost(live, roster) && none_answers(roster)
 }
 
@@ -84,7 +105,7 @@ pub(super) fn needs_etcdutl(given: Given<'_>) -> bool {
 pub(super) fn wrong_version(given: Given<'_>) -> Option<Blocked> {
     let wanted = given.desired.stack.version;
     let runs = old_version(given).unwrap_or(wanted);
-    let is_free = is_any_version_fine(&given.observed.live, given.roster, &given.restore?.source);
+    let is_lost = replaces_lost_data(&given.observed.live, given.roster, &given.restore?.source);
     let (reason, help) = match () {
         () if moves_on_to_3_5(given) => return None,
         () if needs_etcdutl(given) && runs.is_before_3_5() => (
@@ -94,10 +115,13 @@ pub(super) fn wrong_version(given: Given<'_>) -> Option<Blocked> {
                 Version::newest("3.5")?
             ),
         ),
-        // Without the flag, the snapshot is not checked against the other version.
-        () if runs.minor != wanted.minor && is_free => (
+        // The snapshot is only checked against the wanted version if `--restore` is passed again.
+        () if runs.minor != wanted.minor && is_lost => (
             format!("the unfinished restore began with etcd {runs}, but the stack file asks for {wanted}"),
-            format!("to restore with {wanted} instead, pass `--restore SNAPSHOT` again"),
+            format!(
+                "to resume it, set `cluster.version` to \"{runs}\". To restore with {wanted} instead, pass \
+                 `--restore SNAPSHOT` again"
+            ),
         ),
         () if runs.minor != wanted.minor && can_go_back(given) => (
             format!(
