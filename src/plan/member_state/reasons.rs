@@ -213,8 +213,8 @@ fn what_replaces(roster: &Roster<'_>, state: &State, member: &str) -> String {
             saves(member)
         ),
         _ if !state.quorum && may_revive => format!(
-            "this member cannot be replaced without a quorum. If the stack file now fixes the other members that \
-             are down, apply with `--replace {member}`: that restarts them first, and the next `apply` replaces {member}"
+            "this member cannot be replaced without a quorum. If your changes to the stack file will let the other \
+             members start, apply with `--replace {member}` to restart them, then apply again to replace {member}"
         ),
         _ if !state.quorum => {
             "bring the other members back first; this member cannot be replaced without a quorum".to_owned()
