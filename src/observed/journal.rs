@@ -242,8 +242,7 @@ pub struct Restored {
     /// another one, this is done.
     pub instead_of: Option<String>,
     /// The etcd version of the data in that folder. A restore updates the template first, so the
-    /// StatefulSet may no longer show it. If most members have lost that data, this is the version
-    /// that the restore uses instead.
+    /// StatefulSet may no longer show it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub old_version: Option<String>,
 }

@@ -31,8 +31,8 @@ mod version;
 
 use recover::{is_lost, is_mostly_lost};
 pub use recover::{is_rescued, rescued, survivors, volume_is_gone, way_out};
-pub use version::{moves_on_to_3_5, old_version};
-use version::{needs_etcdutl, wrong_version};
+pub use version::{changes_version, old_version};
+use version::{moves_on_to_3_5, needs_etcdutl, unchecked, version_for_data, wrong_version};
 
 /// What is to be restored, as it was requested now or by an unfinished run, and why it cannot be.
 pub fn resolve(
@@ -45,7 +45,11 @@ pub fn resolve(
     let returns = begun.as_ref().is_some_and(|begun| matches!(begun.source, Source::Folder(_)));
     let mut blocked = Vec::new();
     let source = match &intent.restore {
-        None => return (begun, blocked),
+        None => {
+            let pending = begun.as_ref().filter(|begun| begun.instead_of == in_use(desired, live));
+            blocked.extend(pending.and_then(|begun| unchecked(desired, live, roster, &begun.source)));
+            return (begun, blocked);
+        }
         Some(Restore::Snapshot { path, sha256, bytes, contents }) => {
             blocked.extend(unusable(desired, *contents));
             let is_down = !roster.has_quorum() && live.object(&desired.names.stateful_set()).is_some();
@@ -65,10 +69,13 @@ pub fn resolve(
     let folder = in_use(desired, live);
     // Once members have switched folders, the restore only starts over if that data is lost too.
     let continues = |begun: &Restored| begun.instead_of == folder || !is_mostly_lost(live, roster);
-    let begun = begun.filter(|begun| is_same(begun) && continues(begun));
-    let old_version = version::to_record(desired, live, roster, &source, begun.as_ref());
-    let restored =
-        Restored { source, instead_of: begun.map_or(folder, |begun| begun.instead_of), old_version };
+    let restored = match begun.filter(|begun| is_same(begun) && continues(begun)) {
+        Some(begun) => Restored { source, ..begun },
+        None => {
+            let old_version = version_for_data(desired, live, roster.reading).map(|one| one.to_string());
+            Restored { source, instead_of: folder, old_version }
+        }
+    };
     (Some(restored), blocked)
 }
 

@@ -441,7 +441,10 @@ fn a_cluster_that_has_lost_its_data_is_restored_with_any_version() {
     world.members = Members::Failed("connection refused".into());
     world.pods().iter_mut().for_each(|pod| pod.ready = false);
     world.intent.restore = crate::restoring::snapshot();
-    begin(&mut world);
+    assert!(world.plan().warnings.concat().contains("the restored cluster will run etcd 3.7.3, not 3.5.35"));
+    // A member that is down may still have its data.
+    let recorded = begin(&mut world).restore.and_then(|restored| restored.old_version);
+    assert_eq!(recorded.as_deref(), Some("3.5.35"));
     want(&mut world, "3.6.16");
     assert_eq!(reasons(&world.plan()), []);
     world.intent.restore = None;

@@ -18,7 +18,7 @@ use crate::{
     plan::{
         facts::{configured_version, reported_version},
         given::Given,
-        restore::{moves_on_to_3_5, old_version},
+        restore::{changes_version, old_version},
     },
     version::Version,
 };
@@ -43,7 +43,7 @@ impl Comparison {
                 &format!("set `cluster.version` to \"{runs}\""),
             ),
             Some(_) => {}
-            None if moves_on_to_3_5(given) => {
+            None if changes_version(given) => {
                 self.warnings.push(format!("the restored cluster will run etcd {}, not {runs}", desired.stack.version));
             }
             None if runs.minor != desired.stack.version.minor && is_newly_restored(given) => self.stop(

@@ -18,31 +18,13 @@ use crate::{
     version::Version,
 };
 
-/// What a restore records as its `old_version`. One that has begun keeps it where it can, because
-/// it is part of the approval.
-pub(super) fn to_record(
-    desired: &Desired,
-    live: &Live,
-    roster: &Roster<'_>,
-    source: &Source,
-    begun: Option<&Restored>,
-) -> Option<String> {
-    let wanted = desired.stack.version;
-    let is_lost = replaces_lost_data(live, roster, source);
-    let fits = |begun: &Restored| {
-        let old = begun.old_version.as_deref().and_then(|old| old.parse::<Version>().ok());
-        old.is_none_or(|old| old.minor == wanted.minor || old.is_before_3_5())
-    };
-    match begun {
-        Some(begun) if !is_lost || fits(begun) => begun.old_version.clone(),
-        _ if is_lost => Some(wanted.to_string()),
-        _ => version_for_data(desired, live, roster.reading).map(|one| one.to_string()),
-    }
-}
-
 /// An etcd version that can start on the members' data. During an unfinished upgrade or downgrade,
 /// members may report two versions. Either can read the data, so the stack file decides.
-fn version_for_data(desired: &Desired, live: &Live, reading: Option<&EtcdReading>) -> Option<Version> {
+pub(super) fn version_for_data(
+    desired: &Desired,
+    live: &Live,
+    reading: Option<&EtcdReading>,
+) -> Option<Version> {
     let reported = reading.map(EtcdReading::versions).unwrap_or_default();
     let (replaced, configured) = (being_replaced(desired, live), configured_version(desired, live));
     let wanted = reported.iter().copied().find(|one| one.minor == desired.stack.version.minor);
@@ -90,9 +72,49 @@ pub fn old_version(given: Given<'_>) -> Option<Version> {
     }
 }
 
+/// The version that an unfinished restore began with, until it switches folders.
+fn began_with(desired: &Desired, live: &Live) -> Option<Version> {
+    being_replaced(desired, live)?;
+    live.journal.found()?.version.as_deref()?.parse().ok()
+}
+
+/// Why a restore of lost data cannot resume with another minor version, unless it is requested
+/// again. Only then is the snapshot checked against that version.
+pub(super) fn unchecked(
+    desired: &Desired,
+    live: &Live,
+    roster: &Roster<'_>,
+    source: &Source,
+) -> Option<Blocked> {
+    let wanted = desired.stack.version;
+    let began = began_with(desired, live).filter(|began| began.minor != wanted.minor)?;
+    let is_old = being_replaced(desired, live).is_some_and(|old| old.minor == wanted.minor);
+    (wanted.supported() && (is_old || replaces_lost_data(live, roster, source))).then(|| {
+        Blocked::new(
+            "plan::cannot_restore",
+            format!("the unfinished restore began with etcd {began}, but the stack file asks for {wanted}"),
+            format!(
+                "to resume it, set `cluster.version` to \"{began}\". To restore with {wanted} instead, pass \
+                 `--restore SNAPSHOT` again"
+            ),
+        )
+    })
+}
+
+/// Whether the restored cluster runs another minor version than the old data, and is allowed to.
+pub fn changes_version(given: Given<'_>) -> bool {
+    let Some(Restored { source, .. }) = given.restore else { return false };
+    let (desired, live, wanted) = (given.desired, &given.observed.live, given.desired.stack.version);
+    // Once the members are stopped, their logs no longer show that the data is lost.
+    let was_allowed = matches!(source, Source::Snapshot { .. })
+        && began_with(desired, live).is_some_and(|began| began.minor == wanted.minor);
+    let is_allowed = moves_on_to_3_5(given) || was_allowed || replaces_lost_data(live, given.roster, source);
+    is_allowed && wanted.supported() && old_version(given).is_some_and(|old| old.minor != wanted.minor)
+}
+
 /// Whether a snapshot is restored with etcd 3.5 because the members' own version cannot do that.
 /// The restored cluster does not use their data, so no upgrade steps are needed.
-pub fn moves_on_to_3_5(given: Given<'_>) -> bool {
+pub(super) fn moves_on_to_3_5(given: Given<'_>) -> bool {
     let is_old = old_version(given).is_some_and(Version::is_before_3_5);
     needs_etcdutl(given) && given.desired.stack.version.minor == 5 && is_old
 }
@@ -105,22 +127,13 @@ pub(super) fn needs_etcdutl(given: Given<'_>) -> bool {
 pub(super) fn wrong_version(given: Given<'_>) -> Option<Blocked> {
     let wanted = given.desired.stack.version;
     let runs = old_version(given).unwrap_or(wanted);
-    let is_lost = replaces_lost_data(&given.observed.live, given.roster, &given.restore?.source);
     let (reason, help) = match () {
-        () if moves_on_to_3_5(given) => return None,
+        () if changes_version(given) => return None,
         () if needs_etcdutl(given) && runs.is_before_3_5() => (
             format!("etcd {runs} has no `etcdutl`, so the restored cluster has to run 3.5"),
             format!(
                 "set `cluster.version` to \"{}\", and remove any old `repository`, `tag` or `digest` under `[image]`",
                 Version::newest("3.5")?
-            ),
-        ),
-        // The snapshot is only checked against the wanted version if `--restore` is passed again.
-        () if runs.minor != wanted.minor && is_lost => (
-            format!("the unfinished restore began with etcd {runs}, but the stack file asks for {wanted}"),
-            format!(
-                "to resume it, set `cluster.version` to \"{runs}\". To restore with {wanted} instead, pass \
-                 `--restore SNAPSHOT` again"
             ),
         ),
         () if runs.minor != wanted.minor && can_go_back(given) => (
