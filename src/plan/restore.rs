@@ -32,7 +32,7 @@ mod version;
 use recover::{is_lost, is_mostly_lost};
 pub use recover::{is_rescued, rescued, survivors, volume_is_gone, way_out};
 pub use version::{changes_version, old_version};
-use version::{moves_on_to_3_5, needs_etcdutl, unchecked, version_for_data, wrong_version};
+use version::{needs_etcdutl, unchecked_snapshot, version_for_data, wrong_version};
 
 /// What is to be restored, as it was requested now or by an unfinished run, and why it cannot be.
 pub fn resolve(
@@ -46,8 +46,8 @@ pub fn resolve(
     let mut blocked = Vec::new();
     let source = match &intent.restore {
         None => {
-            let pending = begun.as_ref().filter(|begun| begun.instead_of == in_use(desired, live));
-            blocked.extend(pending.and_then(|begun| unchecked(desired, live, roster, &begun.source)));
+            let left = intent.goes_on_with(live).and_then(|run| pending(desired, live, &run.intended));
+            blocked.extend(left.and_then(|begun| unchecked_snapshot(desired, live, roster, &begun.source)));
             return (begun, blocked);
         }
         Some(Restore::Snapshot { path, sha256, bytes, contents }) => {
@@ -302,8 +302,8 @@ pub fn to_know(given: Given<'_>, saves: bool) -> Option<String> {
              stays on the volumes, in the folder `{folder}`"
             )
         }
-        Source::Snapshot { .. } if moves_on_to_3_5(given) => format!(
-            "`--restore previous` cannot undo this restore, because it also upgrades etcd to 3.5. The current data \
+        Source::Snapshot { .. } if changes_version(given) => format!(
+            "`--restore previous` cannot undo this restore, because it also changes the etcd version. The current data \
              stays on the members' volumes, in the folder `{folder}`"
         ),
         Source::Snapshot { .. } => format!(

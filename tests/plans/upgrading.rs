@@ -2,10 +2,10 @@
 
 use etcdctl_stack::{
     observed::{
-        Intended, Members, SetAside,
+        Intended, Members, SetAside, Trouble,
         journal::{Restored, Source},
     },
-    plan::{Ending, Guard, settle},
+    plan::{Ending, Guard, Restore, settle},
 };
 
 use crate::{
@@ -453,17 +453,49 @@ fn a_cluster_that_has_lost_its_data_is_restored_with_any_version() {
 }
 
 #[test]
-fn a_survivor_decides_the_version_and_its_restore_stays_approved_once_it_has_stopped() {
+fn a_restore_cannot_change_the_minor_version_while_a_member_answers() {
     let mut world = world("3.6.15", "3.7.3");
     crate::restoring::losing(&mut world, &[1, 2]);
     world.pods().iter_mut().for_each(|pod| pod.ready = false);
     world.intent.restore = crate::restoring::snapshot();
     let reason = "a restore cannot also change etcd from 3.6.15 to 3.7.3";
     assert_eq!(reasons(&world.plan()), [("plan::cannot_restore", reason)]);
-    want(&mut world, "3.6.16");
+}
+
+#[test]
+fn a_restore_stays_approved_after_the_last_member_stops() {
+    let mut world = world("3.6.15", "3.6.16");
+    crate::restoring::losing(&mut world, &[1, 2]);
+    world.pods().iter_mut().for_each(|pod| pod.ready = false);
+    world.intent.restore = crate::restoring::snapshot();
     let approved = begin(&mut world);
     world.members = Members::Failed("connection refused".into());
     assert!(world.plan().intended.is_same(&approved));
+}
+
+#[test]
+fn a_restore_of_lost_data_resumes_once_the_loss_is_no_longer_visible() {
+    for (old, other) in [("3.6.16", "3.6.16"), ("3.4.35", "3.5.35")] {
+        let mut world = adopted(old, "3.7.3");
+        world.members = Members::Failed("connection refused".into());
+        for pod in world.pods() {
+            let (reason, last_words) = ("CrashLoopBackOff".to_owned(), Some("invalid database".to_owned()));
+            pod.trouble = Some(Trouble { reason, message: String::new(), last_words, exit_code: Some(1) });
+            pod.ready = false;
+        }
+        let (path, sha256, contents) = ("a.db".into(), "5a".into(), Default::default());
+        world.intent.restore = Some(Restore::Snapshot { path, sha256, bytes: 1, contents });
+        begin(&mut world);
+        world.pods().clear();
+        (world.members, world.intent.restore) = (Members::NotRunning, None);
+        let plan = world.plan();
+        assert_eq!(reasons(&plan), [], "{old}");
+        assert!(plan.warnings.concat().contains("`--restore previous` cannot undo this restore"), "{old}");
+        world.desired = adopted(old, other).desired;
+        let reason =
+            format!("the unfinished restore began with etcd 3.7.3, but the stack file asks for {other}");
+        assert_eq!(reasons(&world.plan()), [("plan::cannot_restore", reason.as_str())]);
+    }
 }
 
 #[test]

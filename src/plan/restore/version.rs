@@ -78,9 +78,9 @@ fn began_with(desired: &Desired, live: &Live) -> Option<Version> {
     live.journal.found()?.version.as_deref()?.parse().ok()
 }
 
-/// Why a restore of lost data cannot resume with another minor version, unless it is requested
-/// again. Only then is the snapshot checked against that version.
-pub(super) fn unchecked(
+/// Why an unfinished restore cannot resume with another minor version: the snapshot is only checked
+/// against that version if `--restore` is passed again.
+pub(super) fn unchecked_snapshot(
     desired: &Desired,
     live: &Live,
     roster: &Roster<'_>,
@@ -88,8 +88,9 @@ pub(super) fn unchecked(
 ) -> Option<Blocked> {
     let wanted = desired.stack.version;
     let began = began_with(desired, live).filter(|began| began.minor != wanted.minor)?;
-    let is_old = being_replaced(desired, live).is_some_and(|old| old.minor == wanted.minor);
-    (wanted.supported() && (is_old || replaces_lost_data(live, roster, source))).then(|| {
+    let suits_old_data = being_replaced(desired, live)
+        .is_some_and(|old| old.minor == wanted.minor || (old.is_before_3_5() && wanted.minor == 5));
+    (wanted.supported() && (suits_old_data || replaces_lost_data(live, roster, source))).then(|| {
         Blocked::new(
             "plan::cannot_restore",
             format!("the unfinished restore began with etcd {began}, but the stack file asks for {wanted}"),
@@ -105,7 +106,8 @@ pub(super) fn unchecked(
 pub fn changes_version(given: Given<'_>) -> bool {
     let Some(Restored { source, .. }) = given.restore else { return false };
     let (desired, live, wanted) = (given.desired, &given.observed.live, given.desired.stack.version);
-    // Once the members are stopped, their logs no longer show that the data is lost.
+    // A restore that began with this version was already allowed. That cannot be checked again,
+    // because stopped members have no logs to show that their data is lost.
     let was_allowed = matches!(source, Source::Snapshot { .. })
         && began_with(desired, live).is_some_and(|began| began.minor == wanted.minor);
     let is_allowed = moves_on_to_3_5(given) || was_allowed || replaces_lost_data(live, given.roster, source);
@@ -114,7 +116,7 @@ pub fn changes_version(given: Given<'_>) -> bool {
 
 /// Whether a snapshot is restored with etcd 3.5 because the members' own version cannot do that.
 /// The restored cluster does not use their data, so no upgrade steps are needed.
-pub(super) fn moves_on_to_3_5(given: Given<'_>) -> bool {
+fn moves_on_to_3_5(given: Given<'_>) -> bool {
     let is_old = old_version(given).is_some_and(Version::is_before_3_5);
     needs_etcdutl(given) && given.desired.stack.version.minor == 5 && is_old
 }
