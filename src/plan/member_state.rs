@@ -101,9 +101,7 @@ fn restoring(
         return Err(blocked);
     }
     let data = match &restored.source {
-        Source::Snapshot { .. } => Data::Snapshot,
-        Source::Survivors if restore::is_rescued(given, objects(given).replicas == 0) => Data::Snapshot,
-        Source::Survivors => Data::Survivors(restore::survivors(given).map_err(|stop| vec![stop])?),
+        Source::Snapshot { .. } | Source::Survivors => Data::Snapshot,
         Source::Folder(folder) => {
             let earlier = live.journal.found().and_then(|journal| journal.set_aside.get(folder));
             // An unfinished run may have asked for this long ago.
@@ -118,6 +116,7 @@ fn restoring(
             Data::Earlier(names.filter_map(|name| desired.names.ordinal_named(name)).collect())
         }
     };
+    let to_rescue = restore::to_rescue(given, &restored.source, saved).map_err(|stop| vec![stop])?;
     if roster.serves_unseen() && !saved {
         return Err(vec![Blocked::new(
             "plan::no_snapshot",
@@ -128,9 +127,8 @@ fn restoring(
     let claims = roster.members().filter(|known| known.claim.is_some());
     Ok(State {
         wanted: desired.stack.members.into(),
-        // What is left is always saved. Otherwise, without a quorum, nobody can tell whether a
-        // member has everything.
-        saved: !matches!(data, Data::Survivors(_)) && (saved || !roster.has_quorum()),
+        saved: saved || !roster.has_quorum(),
+        to_rescue,
         has_no_volume: roster.at(0).is_some_and(restore::volume_is_gone),
         restore: Some(data),
         claims: claims.map(unused).collect(),

@@ -62,7 +62,7 @@ pub fn membership(
     found.warnings.extend(lost_in_pods::to_know(given));
     found.warnings.extend(restore::unmeasured(given));
     found.warnings.extend(unreachable::to_revert(given, &state));
-    let saves = state.as_ref().is_ok_and(|state| !state.saved);
+    let saves = state.as_ref().is_ok_and(|state| !state.saved || !state.to_rescue.is_empty());
     found.warnings.extend(restore::to_know(given, saves));
     match &state {
         Ok(state) if moves.is_empty() => found.warnings.extend(cluster_health::warnings(given, state)),

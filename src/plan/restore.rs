@@ -29,8 +29,8 @@ use crate::{
 mod recover;
 mod version;
 
-use recover::{is_lost, is_mostly_lost};
-pub use recover::{is_rescued, rescued, survivors, volume_is_gone, way_out};
+use recover::{is_lost, is_mostly_lost, survivors};
+pub use recover::{rescued, to_rescue, volume_is_gone, way_out};
 pub use version::{changes_version, old_version};
 use version::{needs_etcdutl, unchecked_snapshot, version_for_data, wrong_version};
 
@@ -292,6 +292,11 @@ pub fn to_know(given: Given<'_>, saves: bool) -> Option<String> {
             "any writes that reached only the lost members are gone{}. The cluster gets a new ID, and its revision jumps \
              ahead by at least a billion. What the remaining members have now stays on their \
              volumes, in the folder `{folder}`",
+            roster.members().filter_map(revision).collect::<String>()
+        ),
+        Source::Snapshot { .. } if survivors(given).is_ok() => format!(
+            "not every member has lost its data{}. To continue with that data instead of the snapshot, use `--recover`. \
+             `--restore previous` cannot undo this restore",
             roster.members().filter_map(revision).collect::<String>()
         ),
         Source::Snapshot { .. }

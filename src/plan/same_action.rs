@@ -68,7 +68,8 @@ pub fn not_ours(plan: &Plan) -> BTreeMap<String, String> {
 
 /// Whether a run was to save a snapshot but has not.
 pub fn owes_snapshot(run: &Run) -> bool {
-    run.snapshot.is_none() && run.actions.contains(&action_hash(&Action::Snapshot))
+    let snapshot = action_hash(&Action::Snapshot);
+    run.snapshot.is_none() && run.actions.iter().any(|hash| *hash == snapshot || hash.starts_with(RESCUE))
 }
 
 /// The members that these steps remove.
@@ -81,6 +82,9 @@ pub fn removed(steps: &[Step]) -> impl Iterator<Item = Id> {
 
 /// Marks the hash of a restart.
 const RESTART: &str = "restart:";
+
+/// Marks the hash of saving members that have no quorum.
+const RESCUE: &str = "rescue:";
 
 fn is_restart(hash: &str) -> bool {
     hash.starts_with(RESTART)
@@ -106,10 +110,10 @@ fn action_hash(action: &Action) -> String {
         forget(body, "/data", "data-folder");
     }
     let hash = sha256(&value);
-    if matches!(action, Action::Restart { .. } | Action::Defragment { .. }) {
-        format!("{RESTART}{hash}")
-    } else {
-        hash
+    match action {
+        Action::Restart { .. } | Action::Defragment { .. } => format!("{RESTART}{hash}"),
+        Action::SaveSurvivors { .. } => format!("{RESCUE}{hash}"),
+        _ => hash,
     }
 }
 

@@ -129,8 +129,8 @@ pub enum Action {
     /// Saves a snapshot on the machine that runs the apply, and verifies it. It is taken
     /// from a healthy follower, if there is one.
     Snapshot,
-    /// Saves a snapshot of each of these members, which are the only ones left of a cluster
-    /// without a quorum, and keeps the newest one for the next step.
+    /// Saves a snapshot of each of these members, which are the only ones that answer in a cluster
+    /// without a quorum, and records the newest one in the journal. A recovery restores that one.
     SaveSurvivors {
         /// Ordinals.
         ordinals: Vec<usize>,

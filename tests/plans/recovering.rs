@@ -6,13 +6,13 @@ use etcdctl_stack::{
         Intended, Lookup, Members, Trouble,
         journal::{Restored, Snapshot, Source},
     },
-    plan::Restore,
+    plan::{Restore, action_hashes, owes_snapshot},
     report::of_a_run,
 };
 
 use crate::{
     leaving::run,
-    restoring::{losing, needs, restored},
+    restoring::{losing, needs, restored, snapshot},
     worlds::{NOW, World, codes, titles},
 };
 
@@ -40,6 +40,43 @@ fn a_cluster_that_lost_most_volumes_goes_on_with_what_is_left() {
     assert_eq!(titles(&world.plan()), titles(&plan), "the last member must be saved");
     assert_eq!(titles(&plan)[0], "save a snapshot of orders-2, the only member that is left, and verify it");
     assert_eq!(titles(&plan)[2], "restore the saved snapshot into a new folder on the volume of orders-0");
+}
+
+/// Without a quorum, a member that has been stopped never answers again.
+#[test]
+fn a_restore_without_a_quorum_first_saves_the_members_that_answer() {
+    let saves = "save a snapshot of orders-0, the only member that answers, and verify it";
+    for (lost, can_recover) in [(&[1, 2][..], true), (&[1], false)] {
+        let mut world = World::founded();
+        losing(&mut world, lost);
+        world.reading().statuses.insert("orders-2".into(), Err("connection refused".into()));
+        world.intent.restore = snapshot();
+        let plan = world.plan();
+        assert_eq!(titles(&plan)[0], saves);
+        assert!(titles(&plan)[2].starts_with("restore monday.db "), "{:?}", titles(&plan));
+        assert_eq!(plan.warnings.concat().contains("`--recover`"), can_recover, "{:?}", plan.warnings);
+        world.intent.skip_snapshot = true;
+        assert_eq!(titles(&world.plan()), titles(&plan)[1..]);
+    }
+}
+
+#[test]
+fn an_interrupted_restore_names_the_snapshot_of_the_last_member() {
+    let mut world = World::founded();
+    losing(&mut world, &[1, 2]);
+    world.intent.restore = snapshot();
+    let plan = world.plan();
+    let mut begun = run(plan.intended.clone(), None);
+    begun.actions = action_hashes(&plan.steps);
+    assert!(owes_snapshot(&begun));
+    begun.snapshot =
+        Some(Snapshot { path: "last.db".into(), revision: 1, sha256: "5b".into(), saved_at: NOW });
+    (world.journal().run, world.live.has_snapshot) = (Some(begun), true);
+    assert_eq!(titles(&world.plan()), titles(&plan)[1..]);
+    world.reading().statuses.insert("orders-0".into(), Err("connection refused".into()));
+    (world.intent.restore, world.intent.abandon) = (None, true);
+    let help: String = world.plan().blocked.into_iter().filter_map(|stop| stop.help).collect();
+    assert!(help.contains("`last.db`") && !help.contains("resume"), "{help}");
 }
 
 #[test]

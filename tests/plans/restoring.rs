@@ -455,6 +455,8 @@ fn nobody_is_sent_to_delete_data_that_is_not_saved() {
     losing(&mut world, &[0, 1]);
     world.claims()[2].terminating = true;
     world.intent.restore = snapshot();
+    assert!(world.plan().warnings.concat().contains("Once a snapshot is saved"));
+    world.intent.skip_snapshot = true;
     assert!(world.plan().warnings.concat().contains("saves no snapshot"));
 }
 

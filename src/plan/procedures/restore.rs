@@ -22,16 +22,14 @@ use crate::{
 pub enum Data {
     /// That of a snapshot, which the first member starts with.
     Snapshot,
-    /// That of these members, the only ones that are left.
-    Survivors(BTreeSet<usize>),
     /// What these members had earlier.
     Earlier(BTreeSet<usize>),
 }
 
 #[derive(Debug)]
 enum Restore {
-    /// Save what the last members have.
-    Rescue(BTreeSet<usize>),
+    /// Save what the members that still answer have.
+    Rescue,
     /// Delete the first member's claim, whose volume no pod can use.
     Vacate,
     /// Stop all members.
@@ -43,17 +41,15 @@ enum Restore {
 }
 
 pub fn next(state: &State, data: &Data) -> Box<dyn Move> {
-    if let Data::Survivors(members) = data
-        && !state.saved
-    {
-        return Box::new(Restore::Rescue(members.clone()));
+    if !state.to_rescue.is_empty() {
+        return Box::new(Restore::Rescue);
     }
     if state.replicas > 0 || state.has_pods {
         return saved_before(state, Box::new(Restore::Stop));
     }
     Box::new(match data {
         _ if state.has_no_volume => Restore::Vacate,
-        Data::Snapshot | Data::Survivors(_) => Restore::Bring,
+        Data::Snapshot => Restore::Bring,
         Data::Earlier(members) => Restore::Return(members.clone()),
     })
 }
@@ -68,7 +64,7 @@ pub fn sleep(state: &State) -> Option<Box<dyn Move>> {
 impl Move for Restore {
     fn change(&self, state: &mut State) {
         match self {
-            Restore::Rescue(_) => state.saved = true,
+            Restore::Rescue => state.to_rescue.clear(),
             Restore::Vacate => {
                 state.has_no_volume = false;
                 state.claims.remove(&0);
@@ -90,7 +86,7 @@ impl Move for Restore {
         let replaces = inputs.intended.restore.as_ref().is_some_and(|one| one.instead_of.is_some());
         let costs = if replaces { vec![Cost::Rollback] } else { Vec::new() };
         match self {
-            Restore::Rescue(members) => rescue(inputs, members),
+            Restore::Rescue => rescue(inputs, &before.to_rescue),
             Restore::Vacate => vacate(inputs),
             Restore::Stop => stop(inputs, before),
             Restore::Bring => Step { costs, ..bring(inputs) },
@@ -130,9 +126,12 @@ fn stop(inputs: &Inputs<'_>, before: &State) -> Step {
 fn rescue(inputs: &Inputs<'_>, members: &BTreeSet<usize>) -> Step {
     let ordinals: Vec<usize> = members.iter().copied().collect();
     let names: Vec<String> = ordinals.iter().map(|ordinal| inputs.desired.names.member(*ordinal)).collect();
-    let title = match names.as_slice() {
-        [only] => format!("save a snapshot of {only}, the only member that is left, and verify it"),
-        all => format!("save a snapshot of each remaining member ({}), and use the newest", all.join(", ")),
+    let recovers = inputs.restore.is_some_and(|restored| restored.source == Source::Survivors);
+    let title = match (names.len(), names.join(", "), recovers) {
+        (1, only, true) => format!("save a snapshot of {only}, the only member that is left, and verify it"),
+        (1, only, false) => format!("save a snapshot of {only}, the only member that answers, and verify it"),
+        (_, all, true) => format!("save a snapshot of each remaining member ({all}), and use the newest"),
+        (_, all, false) => format!("save a snapshot of each member that answers ({all}), and verify it"),
     };
     Step::new(title, vec![Action::SaveSurvivors { ordinals }])
 }

@@ -96,6 +96,8 @@ pub struct State {
     pub delete_claims: bool,
     /// Whether a snapshot was saved, or is not wanted.
     pub saved: bool,
+    /// Members to save one by one before a restore stops them, because there is no quorum.
+    pub to_rescue: BTreeSet<usize>,
     /// Other data that the members are to have.
     pub restore: Option<Data>,
     /// Whether no pod can use the first member's volume.

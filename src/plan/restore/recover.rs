@@ -7,19 +7,19 @@ use crate::{
     certificate::Side,
     crash_log,
     desired::Desired,
-    member::quorum,
+    member::{Role, quorum},
     observed::{
         Journal, Live, Observed, Pod,
         journal::{Snapshot, Source},
     },
-    plan::{Blocked, DATA_GONE, NO_QUORUM, blocked::saves, given::Given},
+    plan::{Blocked, DATA_GONE, NO_QUORUM, blocked::saves, facts::replicas, given::Given},
     roster::{Known, Roster},
     rules::claims::{Doubt, doubt},
 };
 
 /// The members that still answer, if the cluster can only continue with what they have; or why it
 /// cannot, or need not.
-pub fn survivors(given: Given<'_>) -> Result<BTreeSet<usize>, Blocked> {
+pub(super) fn survivors(given: Given<'_>) -> Result<BTreeSet<usize>, Blocked> {
     let Given { observed: Observed { live, .. }, roster, .. } = given;
     let stop = |reason: String, help: String| Err(Blocked::new("plan::cannot_recover", reason, help));
     if roster.has_quorum() {
@@ -146,12 +146,26 @@ pub fn rescued<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Snapshot> {
     run.snapshot.as_ref().filter(|_| restored.source == Source::Survivors)
 }
 
-/// Whether that is all there is to save. The run may have stopped the members since, or they may
-/// have had a quorum again for a while.
-pub fn is_rescued(given: Given<'_>, are_stopped: bool) -> bool {
+/// The members to save before a restore stops them. Without a quorum, none can speak for the others,
+/// and none would answer again after a restart. `saved` says whether no other snapshot is needed;
+/// a recovery always needs one.
+pub fn to_rescue(given: Given<'_>, source: &Source, saved: bool) -> Result<BTreeSet<usize>, Blocked> {
+    // A learner refuses to send a snapshot.
+    let can_send = |known: &&Known<'_>| known.answer().is_some_and(|status| status.role == Role::Voter);
+    match source {
+        Source::Survivors if is_rescued(given) => Ok(BTreeSet::new()),
+        Source::Survivors => survivors(given),
+        _ if saved || given.roster.has_quorum() => Ok(BTreeSet::new()),
+        _ => Ok(given.roster.members().filter(can_send).map(|known| known.ordinal).collect()),
+    }
+}
+
+/// Whether an interrupted recovery has saved all there is. It may have stopped the members since, or
+/// they may have had a quorum again for a while.
+fn is_rescued(given: Given<'_>) -> bool {
     let Given { desired, observed, roster, .. } = given;
     let Some(saved) = rescued(desired, &observed.live).filter(|_| !roster.has_quorum()) else { return false };
-    are_stopped
+    observed.live.object(&desired.names.stateful_set()).map_or(0, replicas) == 0
         || match survivors(given) {
             Ok(_) => {
                 roster.members().filter_map(Known::answer).all(|status| status.revision <= saved.revision)
@@ -163,13 +177,16 @@ pub fn is_rescued(given: Given<'_>, are_stopped: bool) -> bool {
 /// Where an interrupted run has saved what the last members had.
 fn begun(desired: &Desired, live: &Live) -> Option<String> {
     let run = live.journal.found()?.unfinished()?;
-    pending(desired, live, &run.intended)?;
-    let saved = run.snapshot.as_ref()?;
+    let restored = pending(desired, live, &run.intended)?;
+    let path = &run.snapshot.as_ref()?.path;
     let who = run.who.split('/').next().unwrap_or_default();
+    let resume = match restored.source {
+        Source::Survivors => "resume the recovery on that machine, or ",
+        Source::Snapshot { .. } | Source::Folder(_) => "",
+    };
     Some(format!(
-        "{who} saved the remaining members' data to `{}`: run this on that machine, or name a copy \
-         of the file with `--restore SNAPSHOT`",
-        saved.path
+        "{who} saved the members' data to `{path}`. To continue with that data, {resume}pass that file \
+         or a copy of it to `--restore`"
     ))
 }
 
