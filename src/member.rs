@@ -301,7 +301,7 @@ pub fn removal_needs(voters: usize, healthy: usize, target_is_healthy: bool) -> 
 }
 
 /// What a snapshot says about its cluster.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Contents {
     /// The minor version whose format the data has; etcd 3.5 does not say.
     pub format: Option<u16>,

@@ -22,7 +22,7 @@ use crate::{
     access::SecretVersion,
     certificate::Side,
     field::Owned,
-    member::{DataPlace, Id},
+    member::{Contents, DataPlace, Id},
     object::ObjectKey,
     version::Version,
 };
@@ -257,6 +257,9 @@ pub enum Source {
         sha256: String,
         /// The file, on the machine of the run.
         path: String,
+        /// What is in it, so that a resumed restore can be checked against a changed stack file.
+        #[serde(default)]
+        contents: Contents,
     },
     /// A folder on the volumes that the members used earlier.
     Folder(String),

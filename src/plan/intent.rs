@@ -146,7 +146,11 @@ mod tests {
 
     #[test]
     fn a_run_resumes_with_the_same_operations_or_with_none() {
-        let source = Source::Snapshot { sha256: "a".to_owned(), path: "/here".to_owned() };
+        let source = Source::Snapshot {
+            sha256: "a".to_owned(),
+            path: "/here".to_owned(),
+            contents: Contents::default(),
+        };
         let restore = Some(Restored { source, instead_of: None, old_version: None });
         let run = Intended { restore, remove: [Id(1)].into(), ..Intended::default() };
         let snapshot = |sha256: &str| {

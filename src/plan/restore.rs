@@ -32,7 +32,7 @@ mod version;
 use recover::{is_lost, is_mostly_lost, survivors};
 pub use recover::{rescued, to_rescue, volume_is_gone, way_out};
 pub use version::{changes_version, old_version};
-use version::{needs_etcdutl, unchecked_snapshot, version_for_data, wrong_version};
+use version::{needs_etcdutl, version_for_data, wrong_version};
 
 /// What is to be restored, as it was requested now or by an unfinished run, and why it cannot be.
 pub fn resolve(
@@ -47,7 +47,9 @@ pub fn resolve(
     let source = match &intent.restore {
         None => {
             let left = intent.goes_on_with(live).and_then(|run| pending(desired, live, &run.intended));
-            blocked.extend(left.and_then(|begun| unchecked_snapshot(desired, live, roster, &begun.source)));
+            if let Some(Restored { source: Source::Snapshot { contents, .. }, .. }) = left {
+                blocked.extend(unusable(desired, *contents));
+            }
             return (begun, blocked);
         }
         Some(Restore::Snapshot { path, sha256, bytes, contents }) => {
@@ -55,7 +57,7 @@ pub fn resolve(
             let is_down = !roster.has_quorum() && live.object(&desired.names.stateful_set()).is_some();
             let is_full = || over_quota(desired, *bytes).filter(|_| !is_down);
             blocked.extend(no_room(roster, *bytes).or_else(is_full));
-            Source::Snapshot { sha256: sha256.clone(), path: path.clone() }
+            Source::Snapshot { sha256: sha256.clone(), path: path.clone(), contents: *contents }
         }
         Some(Restore::Survivors) => Source::Survivors,
         // The run that returns was interrupted. By now, what was before may be the other data.

@@ -342,7 +342,8 @@ pub fn losing(world: &mut World, ordinals: &[usize]) {
 #[test]
 fn a_restore_that_has_not_taken_effect_is_not_undone() {
     let mut world = restored();
-    let source = Source::Snapshot { sha256: "5b".into(), path: "/new.db".into() };
+    let source =
+        Source::Snapshot { sha256: "5b".into(), path: "/new.db".into(), contents: Default::default() };
     let second = Restored { source, instead_of: Some("data-1".into()), old_version: None };
     world.journal().run = Some(run(Intended { restore: Some(second), ..Intended::default() }, None));
     world.intent.restore = Some(Restore::Previous);

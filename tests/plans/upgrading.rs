@@ -1,6 +1,7 @@
 //! Another minor version of etcd: what comes before and after the restarts, and what stops it.
 
 use etcdctl_stack::{
+    member::Contents,
     observed::{
         Intended, Members, SetAside, Trouble,
         journal::{Restored, Source},
@@ -384,6 +385,12 @@ fn a_restore_during_a_stalled_upgrade_or_downgrade_uses_a_version_that_can_read_
     }
 }
 
+/// A snapshot with the data format of this minor version.
+fn snapshot_of(minor: u16) -> Option<Restore> {
+    let contents = Contents { format: Some(minor), ..Contents::default() };
+    Some(Restore::Snapshot { path: "a.db".into(), sha256: format!("5{minor}"), bytes: 1, contents })
+}
+
 /// Records that this world's plan has begun.
 fn begin(world: &mut World) -> Intended {
     let plan = world.plan();
@@ -440,15 +447,17 @@ fn a_cluster_that_has_lost_its_data_is_restored_with_any_version() {
     crate::restoring::losing(&mut world, &[0, 1, 2]);
     world.members = Members::Failed("connection refused".into());
     world.pods().iter_mut().for_each(|pod| pod.ready = false);
-    world.intent.restore = crate::restoring::snapshot();
+    world.intent.restore = snapshot_of(7);
     assert!(world.plan().warnings.concat().contains("the restored cluster will run etcd 3.7.3, not 3.5.35"));
     // A member that is down may still have its data.
     let recorded = begin(&mut world).restore.and_then(|restored| restored.old_version);
     assert_eq!(recorded.as_deref(), Some("3.5.35"));
     want(&mut world, "3.6.16");
+    world.intent.restore = snapshot_of(6);
     assert_eq!(reasons(&world.plan()), []);
+    // Resuming without `--restore` checks the first snapshot again.
     world.intent.restore = None;
-    let reason = "the unfinished restore began with etcd 3.7.3, but the stack file asks for 3.6.16";
+    let reason = "the snapshot has the data format of etcd 3.7, which is too new for 3.6.16";
     assert_eq!(reasons(&world.plan()), [("plan::cannot_restore", reason)]);
 }
 
@@ -483,8 +492,7 @@ fn a_restore_of_lost_data_resumes_once_the_loss_is_no_longer_visible() {
             pod.trouble = Some(Trouble { reason, message: String::new(), last_words, exit_code: Some(1) });
             pod.ready = false;
         }
-        let (path, sha256, contents) = ("a.db".into(), "5a".into(), Default::default());
-        world.intent.restore = Some(Restore::Snapshot { path, sha256, bytes: 1, contents });
+        world.intent.restore = snapshot_of(7);
         begin(&mut world);
         world.pods().clear();
         (world.members, world.intent.restore) = (Members::NotRunning, None);
@@ -492,8 +500,7 @@ fn a_restore_of_lost_data_resumes_once_the_loss_is_no_longer_visible() {
         assert_eq!(reasons(&plan), [], "{old}");
         assert!(plan.warnings.concat().contains("`--restore previous` cannot undo this restore"), "{old}");
         world.desired = adopted(old, other).desired;
-        let reason =
-            format!("the unfinished restore began with etcd 3.7.3, but the stack file asks for {other}");
+        let reason = format!("the snapshot has the data format of etcd 3.7, which is too new for {other}");
         assert_eq!(reasons(&world.plan()), [("plan::cannot_restore", reason.as_str())]);
     }
 }
@@ -520,7 +527,8 @@ fn a_restore_from_3_4_can_be_abandoned_while_the_data_is_untouched() {
     let abandoned = |old: &str, wanted: &str| {
         let mut world = adopted("3.5.35", wanted);
         unfinished_from(&mut world, "3.4.35");
-        let source = Source::Snapshot { sha256: "5a".into(), path: "a.db".into() };
+        let source =
+            Source::Snapshot { sha256: "5a".into(), path: "a.db".into(), contents: Default::default() };
         let restore =
             Some(Restored { source, instead_of: Some("default.etcd".into()), old_version: Some(old.into()) });
         world.journal().run = Some(crate::leaving::run(Intended { restore, ..Intended::default() }, None));

@@ -152,7 +152,7 @@ fn bring(inputs: &Inputs<'_>) -> Step {
     let (desired, names) = (inputs.desired, &inputs.desired.names);
     let source = inputs.intended.restore.as_ref().map(|restored| restored.source.clone());
     let (snapshot, file) = match source {
-        Some(Source::Snapshot { sha256, path }) => {
+        Some(Source::Snapshot { sha256, path, .. }) => {
             let file = path.rsplit('/').next().unwrap_or_default().to_owned();
             (Some(SnapshotFile { sha256, path }), file)
         }

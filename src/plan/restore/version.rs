@@ -78,30 +78,6 @@ fn began_with(desired: &Desired, live: &Live) -> Option<Version> {
     live.journal.found()?.version.as_deref()?.parse().ok()
 }
 
-/// Why an unfinished restore cannot resume with another minor version: the snapshot is only checked
-/// against that version if `--restore` is passed again.
-pub(super) fn unchecked_snapshot(
-    desired: &Desired,
-    live: &Live,
-    roster: &Roster<'_>,
-    source: &Source,
-) -> Option<Blocked> {
-    let wanted = desired.stack.version;
-    let began = began_with(desired, live).filter(|began| began.minor != wanted.minor)?;
-    let suits_old_data = being_replaced(desired, live)
-        .is_some_and(|old| old.minor == wanted.minor || (old.is_before_3_5() && wanted.minor == 5));
-    (wanted.supported() && (suits_old_data || replaces_lost_data(live, roster, source))).then(|| {
-        Blocked::new(
-            "plan::cannot_restore",
-            format!("the unfinished restore began with etcd {began}, but the stack file asks for {wanted}"),
-            format!(
-                "to resume it, set `cluster.version` to \"{began}\". To restore with {wanted} instead, pass \
-                 `--restore SNAPSHOT` again"
-            ),
-        )
-    })
-}
-
 /// Whether the restored cluster runs another minor version than the old data, and is allowed to.
 pub fn changes_version(given: Given<'_>) -> bool {
     let Some(Restored { source, .. }) = given.restore else { return false };
