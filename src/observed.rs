@@ -146,6 +146,11 @@ impl Live {
         self.journal.found().is_some_and(Journal::is_restored)
     }
 
+    /// The etcd version that an unfinished upgrade or downgrade began with: [`Journal::from_version`].
+    pub fn version_before(&self) -> Option<Version> {
+        self.journal.found()?.from_version.as_deref()?.parse().ok()
+    }
+
     /// The live object, if it was found.
     pub fn object(&self, key: &ObjectKey) -> Option<&Object> {
         self.objects.get(key).and_then(Lookup::found)

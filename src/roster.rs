@@ -101,6 +101,11 @@ impl<'a> Roster<'a> {
         self.reading.is_some_and(|reading| reading.linearizable)
     }
 
+    /// Whether at least one member answers, with or without a quorum.
+    pub fn has_answers(&self) -> bool {
+        self.members().any(|known| known.answer().is_some())
+    }
+
     /// Whether a member seems to serve clients, although none can be asked from here.
     pub fn serves_unseen(&self) -> bool {
         let mut pods = self.members().filter_map(|known| known.pod);

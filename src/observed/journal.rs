@@ -24,7 +24,6 @@ use crate::{
     field::Owned,
     member::{Contents, DataPlace, Id},
     object::ObjectKey,
-    version::Version,
 };
 
 /// The journal of one stack.
@@ -79,11 +78,6 @@ impl Journal {
     /// The run that has started but not finished its plan.
     pub fn unfinished(&self) -> Option<&Run> {
         self.run.as_ref().filter(|run| run.finished_at.is_none())
-    }
-
-    /// [`Journal::from_version`], parsed.
-    pub fn version_before(&self) -> Option<Version> {
-        self.from_version.as_deref()?.parse().ok()
     }
 }
 

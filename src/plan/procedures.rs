@@ -49,6 +49,7 @@ mod state;
 #[cfg(test)]
 mod tests;
 
+pub use restart::due_for_restart;
 pub use restore::Data;
 pub use state::{Gone, Listed, Move, Replacing, Space, State, Volume};
 

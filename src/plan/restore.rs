@@ -393,8 +393,7 @@ pub fn refused(given: Given<'_>, recreate: bool) -> Vec<Blocked> {
     // The others would be down while its pod is waited for.
     // A recovery has checks of its own.
     let recovers = given.restore.is_some_and(|restored| restored.source == Source::Survivors);
-    let has_answers =
-        roster.has_quorum() || !recovers && roster.members().any(|known| known.answer().is_some());
+    let has_answers = roster.has_quorum() || !recovers && roster.has_answers();
     let cut_off = roster.members().filter(|_| has_answers).find_map(|known| {
         let node = known.silent_node()?;
         Some(stop(

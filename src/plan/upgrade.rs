@@ -24,7 +24,6 @@ use super::{
 use crate::{
     member::{Role, Status},
     object::{DATA_MOUNT, ObjectKey},
-    observed::Journal,
     options::data_path,
     version::{Version, minor_of},
 };
@@ -220,7 +219,7 @@ impl Now {
         self.minors == BTreeSet::from([wanted.minor])
     }
 
-    /// Whether there is no change of format to wait for. Before 3.5, there is no way to ask.
+    /// Whether the data format is already final. Before 3.5, there is no way to ask.
     fn is_settled(&self, wanted: Version) -> bool {
         !wanted.supported() || (self.is_at(wanted) && self.downgrade.is_none() && self.has_format_of(wanted))
     }
@@ -293,7 +292,7 @@ fn out_of_reach(given: Given<'_>, now: &Now) -> Option<Blocked> {
         return Some(half_done(now, wanted));
     }
     // If an upgrade stopped at its last voter, the data is still that of the older version.
-    let before = given.observed.live.journal.found().and_then(Journal::version_before);
+    let before = given.observed.live.version_before();
     let is_stuck = now.silent_roles.contains(&Role::Voter)
         && (!now.begins(wanted) || before.is_some_and(|before| before.minor <= wanted.minor));
     (wanted.minor < now.oldest.minor && !wanted.supported() && !is_stuck)

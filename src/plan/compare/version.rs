@@ -120,7 +120,7 @@ fn is_newly_restored(given: Given<'_>) -> bool {
 
 /// Warns if a reverted stack file leaves an unfinished change of version in place.
 fn kept_upgrade(Given { desired, observed, restore, .. }: Given<'_>) -> Option<String> {
-    let (before, kept) = (observed.live.journal.found()?.version_before()?, desired.stack.version);
+    let (before, kept) = (observed.live.version_before()?, desired.stack.version);
     let is_half_done = match &observed.members {
         Members::Read(reading) => reading.versions().contains(&before),
         members => matches!(members, Members::Failed(_)),

@@ -12,6 +12,7 @@ use crate::{
         Blocked, NO_QUORUM, adopt_cluster,
         blocked::{NOT_RUNNING, saves},
         given::Given,
+        procedures::due_for_restart,
         restore,
     },
     roster::{Known, Roster},
@@ -204,8 +205,8 @@ pub fn lost_claims(given: Given<'_>, state: &State) -> Vec<Blocked> {
 
 /// What helps a member that has lost its data.
 fn what_replaces(roster: &Roster<'_>, state: &State, member: &str) -> String {
-    let has_data = |ordinal: &usize| !state.in_pods && roster.at(*ordinal).and_then(loss).is_none();
-    let may_revive = state.silent.intersection(&state.outdated).any(has_data);
+    let has_data = |ordinal: &usize| roster.at(*ordinal).and_then(loss).is_none();
+    let may_revive = due_for_restart(state, &state.silent).iter().any(has_data);
     match state.voters() {
         1 => format!(
             "there is no copy of its data: if it is still running, save its data with {}; otherwise go \

@@ -47,22 +47,23 @@ pub fn resizing(state: &State) -> Option<Box<dyn Move>> {
 }
 
 /// Pods that serve nothing and are due for a restart anyway need not wait for healthy
-/// voters. The same goes for pods that have been unreachable since their last change. Members
-/// that are leaving are skipped, and so are pods that hold their data themselves.
+/// voters. The same goes for pods that have been unreachable since their last change.
 pub fn revive(state: &State) -> Option<Box<dyn Move>> {
+    let due = |among| Some(due_for_restart(state, among)).filter(|due| !due.is_empty());
+    let restart = due(&state.silent).map(Restart::Revive);
+    Some(Box::new(restart.or_else(|| due(&state.unreachable).map(Restart::Unreachable))?))
+}
+
+/// Those of these members whose pods are outdated. Members that are leaving are skipped, and so are
+/// pods that hold their data themselves.
+pub fn due_for_restart(state: &State, among: &BTreeSet<usize>) -> BTreeSet<usize> {
     let goes =
         |ordinal: &usize| state.quorum && (*ordinal >= state.wanted || state.replace.contains_key(ordinal));
     let holds_data = |ordinal: &usize| {
         state.in_pods || (state.replace.contains_key(ordinal) && !state.claims.contains_key(ordinal))
     };
-    let due = |among: &BTreeSet<usize>| {
-        let outdated = among.intersection(&state.outdated).copied();
-        let due: BTreeSet<usize> =
-            outdated.filter(|ordinal| !goes(ordinal) && !holds_data(ordinal)).collect();
-        Some(due).filter(|due| !due.is_empty())
-    };
-    let restart = due(&state.silent).map(Restart::Revive);
-    Some(Box::new(restart.or_else(|| due(&state.unreachable).map(Restart::Unreachable))?))
+    let outdated = among.intersection(&state.outdated).copied();
+    outdated.filter(|ordinal| !goes(ordinal) && !holds_data(ordinal)).collect()
 }
 
 /// Members that refuse every new connection.

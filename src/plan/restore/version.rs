@@ -6,7 +6,7 @@ use super::recover::is_mostly_lost;
 use crate::{
     desired::Desired,
     observed::{
-        EtcdReading, Journal, Live, Members,
+        EtcdReading, Live, Members,
         journal::{Restored, Source},
     },
     plan::{
@@ -30,28 +30,23 @@ pub(super) fn version_for_data(
     let wanted = reported.iter().copied().find(|one| one.minor == desired.stack.version.minor);
     let chosen = wanted.or(replaced).or(reported.first().copied()).or(configured)?;
     // The patch version is part of the digest, so it should not depend on which members answer.
-    let mut recorded = [replaced, configured, version_before(live)].into_iter().flatten();
+    let mut recorded = [replaced, configured, live.version_before()].into_iter().flatten();
     Some(recorded.find(|one| one.minor == chosen.minor).unwrap_or(chosen))
 }
 
 /// Whether a snapshot replaces data that members can never go back to.
 fn replaces_lost_data(live: &Live, roster: &Roster<'_>, source: &Source) -> bool {
-    matches!(source, Source::Snapshot { .. }) && is_mostly_lost(live, roster) && none_answers(roster)
-}
-
-fn none_answers(roster: &Roster<'_>) -> bool {
-    roster.members().all(|known| known.answer().is_none())
-}
-
-fn version_before(live: &Live) -> Option<Version> {
-    live.journal.found().and_then(Journal::version_before)
+    matches!(source, Source::Snapshot { .. }) && is_mostly_lost(live, roster) && !roster.has_answers()
 }
 
 /// The version from before an unfinished upgrade or downgrade, if the stack file returns to it and
 /// no member answers. Only starting the members shows whether it can still read their data.
 fn untried(given: Given<'_>) -> Option<Version> {
-    version_before(&given.observed.live)
-        .filter(|one| none_answers(given.roster) && one.minor == given.desired.stack.version.minor)
+    given
+        .observed
+        .live
+        .version_before()
+        .filter(|one| !given.roster.has_answers() && one.minor == given.desired.stack.version.minor)
 }
 
 /// What an unfinished restore has recorded, until it switches folders.
