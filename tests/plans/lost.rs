@@ -8,7 +8,7 @@ use crate::worlds::{NOW, World, codes, reasons, stops, titles};
 const EMPTY: &str = r#"{"level":"fatal","msg":"discovery failed","error":"couldn't find local name \"orders-1\" in the initial cluster configuration"}"#;
 
 /// A member whose process ends with these words.
-fn dies(world: &mut World, ordinal: usize, words: &str) {
+pub fn dies(world: &mut World, ordinal: usize, words: &str) {
     let name = world.desired.names.member(ordinal);
     world.reading().statuses.insert(name, Err("connection refused".into()));
     let pod = &mut world.pods()[ordinal];

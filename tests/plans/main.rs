@@ -39,6 +39,7 @@ mod renamed;
 mod resized;
 mod restarting;
 mod restoring;
+mod restoring_versions;
 mod room;
 mod rotation;
 mod saved;

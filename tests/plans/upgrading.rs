@@ -1,12 +1,8 @@
 //! Another minor version of etcd: what comes before and after the restarts, and what stops it.
 
 use etcdctl_stack::{
-    member::Contents,
-    observed::{
-        Intended, Members, SetAside, Trouble,
-        journal::{Restored, Source},
-    },
-    plan::{Ending, Guard, Restore, settle},
+    observed::Members,
+    plan::{Ending, Guard, settle},
 };
 
 use crate::{
@@ -15,7 +11,7 @@ use crate::{
 };
 
 /// Three members that run this version, and a stack file that wants another one.
-fn world(runs: &str, wanted: &str) -> World {
+pub fn world(runs: &str, wanted: &str) -> World {
     let mut world = World::applied(&format!("[cluster]\nversion = \"{runs}\"\n"));
     for member in ["orders-0", "orders-1", "orders-2"] {
         run(&mut world, member, runs);
@@ -31,12 +27,12 @@ pub fn run(world: &mut World, member: &str, version: &str) {
     status.storage_version = if minor <= "3.5" { String::new() } else { format!("{minor}.0") };
 }
 
-fn want(world: &mut World, version: &str) {
+pub fn want(world: &mut World, version: &str) {
     world.desired = settle(&stack(&format!("[cluster]\nversion = \"{version}\"\n")), &world.live);
 }
 
 /// Records that a change of version began with this one, and has not been finished.
-fn unfinished_from(world: &mut World, version: &str) {
+pub fn unfinished_from(world: &mut World, version: &str) {
     world.journal().from_version = Some(version.to_owned());
 }
 
@@ -222,7 +218,7 @@ fn an_unrelated_run_allows_no_upgrade_without_answers() {
 }
 
 /// The same for a cluster that was adopted, which may run older versions.
-fn adopted(runs: &str, wanted: &str) -> World {
+pub fn adopted(runs: &str, wanted: &str) -> World {
     let file = |version: &str| INHERITED.replace("3.5.35", version) + "[probes]\nliveness = false\n";
     let mut world = World::applied(&file(runs));
     for member in ["orders-0", "orders-1", "orders-2"] {
@@ -307,205 +303,6 @@ fn a_member_without_a_pod_holds_up_an_upgrade_like_one_that_does_not_answer() {
 }
 
 #[test]
-fn a_restore_takes_a_cluster_from_3_4_to_3_5() {
-    for answers in [true, false] {
-        let plan = |wanted: &str| {
-            let mut world = adopted("3.4.35", wanted);
-            if !answers {
-                world.members = Members::Failed("connection refused".into());
-                world.pods().iter_mut().for_each(|pod| pod.ready = false);
-            }
-            world.intent.restore = crate::restoring::snapshot();
-            world.plan()
-        };
-        for wanted in ["3.4.35", "3.6.16"] {
-            let reason = "etcd 3.4.35 has no `etcdutl`, so the restored cluster has to run 3.5";
-            assert!(reasons(&plan(wanted)).contains(&("plan::cannot_restore", reason)), "{wanted}");
-        }
-        let plan = plan("3.5.35");
-        assert_eq!(reasons(&plan), []);
-        assert!(plan.warnings.concat().contains("the restored cluster will run etcd 3.5.35, not 3.4.35"));
-        assert!(plan.warnings.concat().contains("`--restore previous` cannot undo this restore"));
-    }
-}
-
-#[test]
-fn data_that_a_restore_sets_aside_keeps_the_version_that_wrote_it() {
-    for runs in ["3.4.35", "3.5.32"] {
-        let mut world = adopted(runs, "3.5.35");
-        // An earlier upgrade says nothing about the data.
-        unfinished_from(&mut world, "3.3.27");
-        world.intent.restore = crate::restoring::snapshot();
-        let run = crate::leaving::run(world.plan().intended, None);
-        let journal = world.journal();
-        (journal.run, journal.version) = (Some(run), Some("3.5.35".into()));
-        journal.folder = Some("default.etcd".into());
-        journal.set_aside.insert("new".into(), SetAside { is_new: true, ..SetAside::default() });
-        journal.use_folder("new");
-        assert_eq!(journal.set_aside["default.etcd"].version.as_deref(), Some(runs));
-        assert_eq!(journal.from_version, None);
-    }
-}
-
-#[test]
-fn a_restore_during_a_stalled_upgrade_or_downgrade_uses_a_version_that_can_read_the_data() {
-    let [old, middle, new] = ["3.4.35", "3.5.35", "3.6.16"];
-    // Columns: previous version, template, members that answer, stack file, expected `old_version`.
-    for (before, template, answering, wanted, expected) in [
-        (middle, new, &[middle, middle][..], middle, middle),
-        (middle, new, &[middle, middle], new, middle),
-        (middle, new, &[middle, new], middle, middle),
-        (middle, new, &[middle, new], new, new),
-        (middle, new, &[new, new], middle, new),
-        (middle, new, &[], middle, new),
-        (middle, new, &[], new, new),
-        (new, middle, &[new, middle], new, new),
-        (old, middle, &[old, old], middle, old),
-    ] {
-        let mut world = adopted(template, wanted);
-        unfinished_from(&mut world, before);
-        for (ordinal, member) in ["orders-0", "orders-1", "orders-2"].into_iter().enumerate() {
-            if let Some(version) = answering.get(ordinal) {
-                run(&mut world, member, version);
-            } else {
-                world.reading().statuses.insert(member.to_owned(), Err("connection refused".to_owned()));
-                world.pods()[ordinal].ready = false;
-            }
-        }
-        if answering.is_empty() {
-            world.members = Members::Failed("connection refused".into());
-        }
-        world.intent.restore = crate::restoring::snapshot();
-        let plan = world.plan();
-        let case = format!("{answering:?} to {wanted}: {:?}", reasons(&plan));
-        let restored = plan.intended.restore.as_ref().expect("it is requested");
-        assert_eq!(restored.old_version.as_deref(), Some(expected), "{case}");
-        assert_eq!(plan.is_applicable(), expected == wanted || expected == old, "{case}");
-        assert!(!plan.is_applicable() || !plan.warnings.concat().contains("graded from"), "{case}");
-    }
-}
-
-/// A snapshot with the data format of this minor version.
-fn snapshot_of(minor: u16) -> Option<Restore> {
-    let contents = Contents { format: Some(minor), ..Contents::default() };
-    Some(Restore::Snapshot { path: "a.db".into(), sha256: format!("5{minor}"), bytes: 1, contents })
-}
-
-/// Records that this world's plan has begun.
-fn begin(world: &mut World) -> Intended {
-    let plan = world.plan();
-    assert_eq!(reasons(&plan), []);
-    world.journal().run = Some(crate::leaving::run(plan.intended.clone(), None));
-    world.journal().version = Some(plan.version);
-    plan.intended
-}
-
-#[test]
-fn an_approved_restore_stays_the_same_when_a_member_restarts_with_another_version() {
-    for (runs, later) in [("3.4.35", "3.5.35"), ("3.5.35", "3.5.32")] {
-        let mut world = adopted(runs, "3.5.35");
-        world.intent.restore = crate::restoring::snapshot();
-        let approved = begin(&mut world);
-        run(&mut world, "orders-2", later);
-        assert!(world.plan().intended.is_same(&approved), "{runs}");
-        // Before the run begins, only a different minor version matters.
-        world.journal().run = None;
-        assert_eq!(world.plan().intended.is_same(&approved), runs == "3.5.35");
-    }
-}
-
-/// The upgrade may have got far enough to change the format of the data.
-#[test]
-fn a_restore_does_not_guess_that_stopped_members_can_go_back() {
-    let mut world = world("3.7.3", "3.7.3");
-    unfinished_from(&mut world, "3.6.16");
-    world.intent.restore = crate::restoring::snapshot();
-    begin(&mut world);
-    want(&mut world, "3.6.16");
-    world.pods().clear();
-    world.members = Members::NotRunning;
-    for restore in [crate::restoring::snapshot(), None] {
-        world.intent.restore = restore;
-        let plan = world.plan();
-        assert!(
-            reasons(&plan).iter().any(|(_, reason)| reason.contains("may no longer be able to read")),
-            "{:?}",
-            reasons(&plan)
-        );
-    }
-    world.intent.abandon = true;
-    assert_eq!(reasons(&world.plan()), []);
-    // If no restore stopped the members, there is nothing to abandon.
-    (world.journal().run, world.intent.restore) = (None, crate::restoring::snapshot());
-    let reason = "a restore cannot also change etcd from 3.7.3 to 3.6.16";
-    assert_eq!(reasons(&world.plan()), [("plan::cannot_restore", reason)]);
-}
-
-#[test]
-fn a_cluster_that_has_lost_its_data_is_restored_with_any_version() {
-    let mut world = world("3.5.35", "3.7.3");
-    crate::restoring::losing(&mut world, &[0, 1, 2]);
-    world.members = Members::Failed("connection refused".into());
-    world.pods().iter_mut().for_each(|pod| pod.ready = false);
-    world.intent.restore = snapshot_of(7);
-    assert!(world.plan().warnings.concat().contains("the restored cluster will run etcd 3.7.3, not 3.5.35"));
-    // A member that is down may still have its data.
-    let recorded = begin(&mut world).restore.and_then(|restored| restored.old_version);
-    assert_eq!(recorded.as_deref(), Some("3.5.35"));
-    want(&mut world, "3.6.16");
-    world.intent.restore = snapshot_of(6);
-    assert_eq!(reasons(&world.plan()), []);
-    // Resuming without `--restore` checks the first snapshot again.
-    world.intent.restore = None;
-    let reason = "the snapshot has the data format of etcd 3.7, which is too new for 3.6.16";
-    assert_eq!(reasons(&world.plan()), [("plan::cannot_restore", reason)]);
-}
-
-#[test]
-fn a_restore_cannot_change_the_minor_version_while_a_member_answers() {
-    let mut world = world("3.6.15", "3.7.3");
-    crate::restoring::losing(&mut world, &[1, 2]);
-    world.pods().iter_mut().for_each(|pod| pod.ready = false);
-    world.intent.restore = crate::restoring::snapshot();
-    let reason = "a restore cannot also change etcd from 3.6.15 to 3.7.3";
-    assert_eq!(reasons(&world.plan()), [("plan::cannot_restore", reason)]);
-}
-
-#[test]
-fn a_restore_stays_approved_after_the_last_member_stops() {
-    let mut world = world("3.6.15", "3.6.16");
-    crate::restoring::losing(&mut world, &[1, 2]);
-    world.pods().iter_mut().for_each(|pod| pod.ready = false);
-    world.intent.restore = crate::restoring::snapshot();
-    let approved = begin(&mut world);
-    world.members = Members::Failed("connection refused".into());
-    assert!(world.plan().intended.is_same(&approved));
-}
-
-#[test]
-fn a_restore_of_lost_data_resumes_once_the_loss_is_no_longer_visible() {
-    for (old, other) in [("3.6.16", "3.6.16"), ("3.4.35", "3.5.35")] {
-        let mut world = adopted(old, "3.7.3");
-        world.members = Members::Failed("connection refused".into());
-        for pod in world.pods() {
-            let (reason, last_words) = ("CrashLoopBackOff".to_owned(), Some("invalid database".to_owned()));
-            pod.trouble = Some(Trouble { reason, message: String::new(), last_words, exit_code: Some(1) });
-            pod.ready = false;
-        }
-        world.intent.restore = snapshot_of(7);
-        begin(&mut world);
-        world.pods().clear();
-        (world.members, world.intent.restore) = (Members::NotRunning, None);
-        let plan = world.plan();
-        assert_eq!(reasons(&plan), [], "{old}");
-        assert!(plan.warnings.concat().contains("`--restore previous` cannot undo this restore"), "{old}");
-        world.desired = adopted(old, other).desired;
-        let reason = format!("the snapshot has the data format of etcd 3.7, which is too new for {other}");
-        assert_eq!(reasons(&world.plan()), [("plan::cannot_restore", reason.as_str())]);
-    }
-}
-
-#[test]
 fn replace_is_suggested_when_a_claim_is_lost_during_a_stalled_upgrade() {
     let mut world = world("3.6.16", "3.5.35");
     unfinished_from(&mut world, "3.5.35");
@@ -520,56 +317,6 @@ fn replace_is_suggested_when_a_claim_is_lost_during_a_stalled_upgrade() {
     let plan = world.plan();
     assert_eq!(reasons(&plan), []);
     assert!(titles(&plan).iter().any(|title| title.starts_with("restart orders-2")), "{:?}", titles(&plan));
-}
-
-#[test]
-fn a_restore_from_3_4_can_be_abandoned_while_the_data_is_untouched() {
-    let abandoned = |old: &str, wanted: &str| {
-        let mut world = adopted("3.5.35", wanted);
-        unfinished_from(&mut world, "3.4.35");
-        let source =
-            Source::Snapshot { sha256: "5a".into(), path: "a.db".into(), contents: Default::default() };
-        let restore =
-            Some(Restored { source, instead_of: Some("default.etcd".into()), old_version: Some(old.into()) });
-        world.journal().run = Some(crate::leaving::run(Intended { restore, ..Intended::default() }, None));
-        let set = world.desired.names.stateful_set();
-        world.body(&set)["spec"]["replicas"] = 0.into();
-        world.pods().clear();
-        (world.members, world.intent.abandon) = (Members::NotRunning, true);
-        world.plan()
-    };
-    assert_eq!(reasons(&abandoned("3.4.35", "3.4.35")), []);
-    // The restore began during an upgrade, so either version may be the one that starts.
-    assert_eq!(reasons(&abandoned("3.5.35", "3.4.35")), []);
-    assert_eq!(reasons(&abandoned("3.5.35", "3.5.35")), []);
-    let reason = "etcd cannot change from 3.4.35 to 3.5.35 while no member is running";
-    let plan = abandoned("3.4.35", "3.5.35");
-    assert_eq!(reasons(&plan), [("plan::upgrade", reason)]);
-    let help = plan.blocked[0].help.as_deref().unwrap_or_default();
-    assert!(help.contains("apply with `--abandon`"), "{help}");
-}
-
-#[test]
-fn the_minor_version_cannot_change_while_a_restore_is_finishing() {
-    for (runs, wanted, is_blocked) in [
-        ("3.5.35", "3.4.35", true),
-        ("3.7.3", "3.6.16", true),
-        ("3.5.35", "3.6.16", true),
-        ("3.6.15", "3.6.16", false),
-    ] {
-        let mut world = adopted(runs, wanted);
-        let journal = world.journal();
-        journal.folder = Some("default.etcd".into());
-        journal.set_aside.insert("new".into(), SetAside { is_new: true, ..SetAside::default() });
-        journal.use_folder("new");
-        let plan = world.plan();
-        let is_it = |(_, reason): &(&str, &str)| reason.ends_with("switched to the restored data");
-        assert_eq!(reasons(&plan).iter().any(is_it), is_blocked, "{runs}: {:?}", reasons(&plan));
-        // That restore has finished. A new one is requested, but has not switched folders yet.
-        world.journal().cluster_id = Some(crate::worlds::CLUSTER);
-        world.intent.restore = crate::restoring::snapshot();
-        assert!(!reasons(&world.plan()).iter().any(is_it), "{runs}");
-    }
 }
 
 #[test]
