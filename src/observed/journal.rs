@@ -252,6 +252,7 @@ pub enum Source {
         /// The file, on the machine of the run.
         path: String,
         /// What is in it, so that a resumed restore can be checked against a changed stack file.
+        /// Older journals lack it, and must stay readable.
         #[serde(default)]
         contents: Contents,
     },

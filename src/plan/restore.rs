@@ -297,8 +297,8 @@ pub fn to_know(given: Given<'_>, saves: bool) -> Option<String> {
             roster.members().filter_map(revision).collect::<String>()
         ),
         Source::Snapshot { .. } if survivors(given).is_ok() => format!(
-            "not every member has lost its data{}. To continue with that data instead of the snapshot, use `--recover`. \
-             `--restore previous` cannot undo this restore",
+            "most members have lost their data, but not all{}. To keep the remaining data instead of restoring the \
+             snapshot, use `--recover`. `--restore previous` cannot undo this restore",
             roster.members().filter_map(revision).collect::<String>()
         ),
         Source::Snapshot { .. }

@@ -18,7 +18,7 @@ pub fn in_words(action: &Action) -> String {
         Action::AddLearner { name, .. } => format!("add {name} as a learner"),
         Action::Promote { name, .. } => format!("promote {name}"),
         Action::Snapshot => "save a snapshot".to_owned(),
-        Action::SaveSurvivors { .. } => "save a snapshot of each member that is left".to_owned(),
+        Action::SaveSurvivors { .. } => "save a snapshot of each voter that answers".to_owned(),
         Action::RemoveMember { name, .. } => format!("remove {name} from etcd's member list"),
         Action::ForgetMember { name } => format!("remove {name} from the journal"),
         Action::DeleteClaim { claim, .. } => format!("delete claim {claim}"),

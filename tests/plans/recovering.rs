@@ -2,6 +2,7 @@
 
 use etcdctl_stack::{
     certificate::Side,
+    member::Role,
     observed::{
         Intended, Lookup, Members, Trouble,
         journal::{Restored, Snapshot, Source},
@@ -45,7 +46,7 @@ fn a_cluster_that_lost_most_volumes_goes_on_with_what_is_left() {
 /// Without a quorum, a member that has been stopped never answers again.
 #[test]
 fn a_restore_without_a_quorum_first_saves_the_members_that_answer() {
-    let saves = "save a snapshot of orders-0, the only member that answers, and verify it";
+    let saves = "save a snapshot of orders-0, the only voter that answers, and verify it";
     for (lost, can_recover) in [(&[1, 2][..], true), (&[1], false)] {
         let mut world = World::founded();
         losing(&mut world, lost);
@@ -58,6 +59,15 @@ fn a_restore_without_a_quorum_first_saves_the_members_that_answer() {
         world.intent.skip_snapshot = true;
         assert_eq!(titles(&world.plan()), titles(&plan)[1..]);
     }
+}
+
+#[test]
+fn a_learner_is_not_asked_for_a_snapshot() {
+    let mut world = World::founded();
+    (world.reading().linearizable, world.intent.restore) = (false, snapshot());
+    world.status("orders-2").role = Role::Learner;
+    let saves = "save a snapshot of each voter that answers (orders-0, orders-1), and verify each one";
+    assert_eq!(titles(&world.plan())[0], saves);
 }
 
 #[test]

@@ -252,6 +252,9 @@ fn no_member_stops_for_a_snapshot_that_it_could_not_use() {
         let plan = world.plan();
         let found = reason.is_none_or(|reason| reasons(&plan).iter().any(|one| one.1.contains(reason)));
         assert!(found && plan.is_applicable() == reason.is_none(), "{:?}", reasons(&plan));
+        // A restore that resumes without the flag is checked in the same way.
+        (world.journal().run, world.intent.restore) = (Some(run(plan.intended.clone(), None)), None);
+        assert_eq!(reasons(&world.plan()), reasons(&plan));
     }
 }
 

@@ -1,4 +1,4 @@
-//! Which etcd version a restored cluster may run, also in the middle of an upgrade or a downgrade.
+//! Which etcd version a restored cluster may run, including during an upgrade or downgrade.
 
 use etcdctl_stack::{
     member::Contents,

@@ -92,7 +92,7 @@ pub struct Intents {
     /// only the lost members are gone. Refused while the lost members could still come back.
     #[arg(long, conflicts_with_all = ["restore", "skip_snapshot"])]
     pub recover: bool,
-    /// Do not save a snapshot before members or data are deleted
+    /// Do not save a snapshot before a restore, or before members or data are deleted
     #[arg(long)]
     pub skip_snapshot: bool,
     /// Do not resume an unfinished run; drop its one-time operations

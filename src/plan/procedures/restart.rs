@@ -54,7 +54,7 @@ pub fn revive(state: &State) -> Option<Box<dyn Move>> {
     Some(Box::new(restart.or_else(|| due(&state.unreachable).map(Restart::Unreachable))?))
 }
 
-/// Those of these members whose pods are outdated. Members that are leaving are skipped, and so are
+/// The members in `among` whose pods are outdated. Members that are leaving are skipped, and so are
 /// pods that hold their data themselves.
 pub fn due_for_restart(state: &State, among: &BTreeSet<usize>) -> BTreeSet<usize> {
     let goes =

@@ -129,9 +129,9 @@ fn rescue(inputs: &Inputs<'_>, members: &BTreeSet<usize>) -> Step {
     let recovers = inputs.restore.is_some_and(|restored| restored.source == Source::Survivors);
     let title = match (names.len(), names.join(", "), recovers) {
         (1, only, true) => format!("save a snapshot of {only}, the only member that is left, and verify it"),
-        (1, only, false) => format!("save a snapshot of {only}, the only member that answers, and verify it"),
+        (1, only, false) => format!("save a snapshot of {only}, the only voter that answers, and verify it"),
         (_, all, true) => format!("save a snapshot of each remaining member ({all}), and use the newest"),
-        (_, all, false) => format!("save a snapshot of each member that answers ({all}), and verify it"),
+        (_, all, false) => format!("save a snapshot of each voter that answers ({all}), and verify each one"),
     };
     Step::new(title, vec![Action::SaveSurvivors { ordinals }])
 }

@@ -147,8 +147,8 @@ pub fn rescued<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Snapshot> {
 }
 
 /// The members to save before a restore stops them. Without a quorum, none can speak for the others,
-/// and none would answer again after a restart. `saved` says whether no other snapshot is needed;
-/// a recovery always needs one.
+/// and none would answer again after a restart. `saved` is true if a snapshot was already saved or is
+/// skipped; a recovery ignores it.
 pub fn to_rescue(given: Given<'_>, source: &Source, saved: bool) -> Result<BTreeSet<usize>, Blocked> {
     // A learner refuses to send a snapshot.
     let can_send = |known: &&Known<'_>| known.answer().is_some_and(|status| status.role == Role::Voter);
