@@ -241,6 +241,13 @@ pub struct Restored {
     pub old_version: Option<String>,
 }
 
+impl Restored {
+    /// Whether the data is that of the last members, as with `--recover`.
+    pub fn is_recovery(&self) -> bool {
+        self.source == Source::Survivors
+    }
+}
+
 /// Where data comes from.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]

@@ -21,7 +21,7 @@ use crate::{
     desired::Desired,
     observed::{
         Observed, Unread,
-        journal::{Ending, Snapshot, Source},
+        journal::{Ending, Snapshot},
     },
     roster::Roster,
 };
@@ -135,7 +135,7 @@ fn made(desired: &Desired, observed: &Observed, intent: &Intent, now: Timestamp,
     }
     changes_by_moves::tell(desired, live, &steps, &mut changes, &mut unchanged);
     let inventory = inventory::inventory(desired, live);
-    let survivors = restore.as_ref().filter(|restored| restored.source == Source::Survivors);
+    let survivors = restore.as_ref().filter(|restored| restored.is_recovery());
     let plan = Plan {
         saved: survivors.and_then(|_| restore::rescued(desired, live)).cloned(),
         changes,

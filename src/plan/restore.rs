@@ -273,7 +273,7 @@ pub fn to_know(given: Given<'_>, saves: bool) -> Option<String> {
     journal.cluster_id?;
     if let Some(known) = roster.members().find(|known| known.claim.is_some_and(|claim| claim.terminating)) {
         let name = &known.name;
-        let first = match restored.source == Source::Survivors || saves {
+        let first = match restored.is_recovery() || saves {
             true => "Once a snapshot is saved".to_owned(),
             false => {
                 format!("This plan saves no snapshot, so first run {}. Then", super::blocked::saves(name))
@@ -392,16 +392,16 @@ pub fn refused(given: Given<'_>, recreate: bool) -> Vec<Blocked> {
     let combined = combined.map(|(reason, help)| stop(reason.to_owned(), help.to_owned()));
     // The others would be down while its pod is waited for.
     // A recovery has checks of its own.
-    let recovers = given.restore.is_some_and(|restored| restored.source == Source::Survivors);
-    let has_answers = roster.has_quorum() || !recovers && roster.has_answers();
-    let cut_off = roster.members().filter(|_| has_answers).find_map(|known| {
+    let recovers = given.restore.is_some_and(Restored::is_recovery);
+    let checks_nodes = roster.has_quorum() || !recovers && roster.has_answers();
+    let cut_off = roster.members().filter(|_| checks_nodes).find_map(|known| {
         let node = known.silent_node()?;
         Some(stop(
             format!("{} cannot be stopped, because {node} does not answer", known.name),
             format!("bring {node} back, or delete it if it is gone for good"),
         ))
     });
-    let cut_off = cut_off.or_else(|| unplaced(given).filter(|_| has_answers));
+    let cut_off = cut_off.or_else(|| unplaced(given).filter(|_| checks_nodes));
     let in_pods = in_pods.or_else(|| adopt_cluster::half_adopted(desired, live));
     [in_pods, wrong_version(given), orphans, asleep, combined, cut_off, pod_refused(given)]
         .into_iter()

@@ -8,7 +8,10 @@ use super::{
 };
 use crate::{
     desired::{FOLDER, Window, restore_pod, with_replicas},
-    observed::{Journal, journal::Source},
+    observed::{
+        Journal,
+        journal::{Restored, Source},
+    },
     plan::{
         Action, Cost, Expects, Guard, SnapshotFile, Step, Tally, Wait,
         actions::{Inputs, apply, as_it_is, bare_claim, claim_uid, expects, window, with_kept},
@@ -126,7 +129,7 @@ fn stop(inputs: &Inputs<'_>, before: &State) -> Step {
 fn rescue(inputs: &Inputs<'_>, members: &BTreeSet<usize>) -> Step {
     let ordinals: Vec<usize> = members.iter().copied().collect();
     let names: Vec<String> = ordinals.iter().map(|ordinal| inputs.desired.names.member(*ordinal)).collect();
-    let recovers = inputs.restore.is_some_and(|restored| restored.source == Source::Survivors);
+    let recovers = inputs.restore.is_some_and(Restored::is_recovery);
     let title = match (names.len(), names.join(", "), recovers) {
         (1, only, true) => format!("save a snapshot of {only}, the only member that is left, and verify it"),
         (1, only, false) => format!("save a snapshot of {only}, the only voter that answers, and verify it"),

@@ -143,7 +143,7 @@ fn unreachable(left: &[&Known<'_>]) -> Option<String> {
 pub fn rescued<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Snapshot> {
     let run = live.journal.found()?.unfinished().filter(|_| live.has_snapshot)?;
     let restored = pending(desired, live, &run.intended)?;
-    run.snapshot.as_ref().filter(|_| restored.source == Source::Survivors)
+    run.snapshot.as_ref().filter(|_| restored.is_recovery())
 }
 
 /// The members to save before a restore stops them. Without a quorum, none can speak for the others,

@@ -131,7 +131,7 @@ pub(super) fn wrong_version(given: Given<'_>) -> Option<Blocked> {
 /// Whether a plan without the restore could start the members on the previous version.
 fn can_go_back(given: Given<'_>) -> bool {
     // In a recovery, too few members are left.
-    let recovers = given.restore.is_some_and(|restored| restored.source == Source::Survivors);
+    let recovers = given.restore.is_some_and(Restored::is_recovery);
     // Stopped members keep their version, unless a restore stopped them.
     let is_stopped = given.observed.members == Members::NotRunning
         && being_replaced(given.desired, &given.observed.live).is_none();
