@@ -43,6 +43,11 @@ impl Step {
     pub fn snapshot() -> Self {
         Step::new("save a snapshot and verify it", vec![Action::Snapshot])
     }
+
+    /// Whether it saves a snapshot, with or without a quorum.
+    pub fn saves_snapshot(&self) -> bool {
+        self.actions.iter().any(|action| matches!(action, Action::Snapshot | Action::SaveSurvivors { .. }))
+    }
 }
 
 /// What a step costs the users of the cluster.

@@ -10,7 +10,7 @@ use std::{
 use super::{arguments::Folder, backups, bucket, exit::Exit, output::Output, stacks::Loaded};
 use crate::{
     member::Contents,
-    plan::{Action, Plan, Restore, SnapshotFile},
+    plan::{Action, Plan, Restore, SnapshotFile, Step},
     snapshot::{self, Kept},
 };
 
@@ -31,8 +31,7 @@ fn chosen() -> Option<PathBuf> {
 
 /// Adds to a plan where its snapshot will be saved, and whether that folder is kept.
 pub fn announce(plan: &mut Plan, given: Option<&Path>) {
-    let saves = |action: &Action| matches!(action, Action::Snapshot | Action::SaveSurvivors { .. });
-    if !plan.steps.iter().flat_map(|step| &step.actions).any(saves) {
+    if !plan.steps.iter().any(Step::saves_snapshot) {
         return;
     }
     let Some(folder) = folder(given) else { return };

@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use super::escape::{clipped, code, fence, words};
 use crate::{
-    plan::{Action, Blocked, Fact, Plan, Tally},
+    plan::{Blocked, Fact, Plan, Step, Tally},
     render::{plan::THEN, steps::lowest, style::count},
     report::{needed, unread},
 };
@@ -116,7 +116,7 @@ pub fn costs(plan: &Plan, frame: Frame) -> String {
     if needed.rollback {
         items.push("**Clients may see older data**: recent writes may be missing.".to_owned());
     }
-    let saves = plan.steps.iter().position(|step| step.actions.contains(&Action::Snapshot));
+    let saves = plan.steps.iter().position(Step::saves_snapshot);
     if let Some(index) = saves.filter(|_| !needed.data_loss.is_empty()) {
         items.push(format!(
             "A snapshot is saved first (step {}), on the machine that applies the plan.",
