@@ -54,7 +54,9 @@ fn of_any_kind(desired: &Desired, observed: &Observed, intent: &Intent, now: Tim
         return plan;
     }
     let with = |saved: bool| made(desired, observed, intent, now, intent.skip_snapshot || saved);
-    let begun = intent.goes_on_with(&observed.live).filter(|_| observed.live.has_snapshot);
+    let live = &observed.live;
+    let begun =
+        intent.goes_on_with(live).filter(|_| live.has_snapshot && !restore::saves_again(desired, live));
     match begun.and_then(|run| Some((run, run.snapshot.as_ref()?))) {
         // A snapshot is good for the run that saved it and for what is left of that run,
         // as long as this machine has the file.
@@ -135,9 +137,8 @@ fn made(desired: &Desired, observed: &Observed, intent: &Intent, now: Timestamp,
     }
     changes_by_moves::tell(desired, live, &steps, &mut changes, &mut unchanged);
     let inventory = inventory::inventory(desired, live);
-    let survivors = restore.as_ref().filter(|restored| restored.is_recovery());
     let plan = Plan {
-        saved: survivors.and_then(|_| restore::rescued(desired, live)).cloned(),
+        saved: restore::already_saved(given).cloned(),
         changes,
         unchanged,
         foreign,

@@ -27,10 +27,12 @@ use crate::{
 };
 
 mod recover;
+mod saving;
 mod version;
 
 use recover::{is_lost, is_mostly_lost, survivors};
-pub use recover::{rescued, to_rescue, volume_is_gone, way_out};
+pub use recover::{volume_is_gone, way_out};
+pub use saving::{already_saved, saves_again, to_rescue};
 pub use version::{changes_version, old_version};
 use version::{needs_etcdutl, version_for_data, wrong_version};
 

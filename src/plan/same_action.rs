@@ -34,10 +34,12 @@ pub fn goes_on(approved: &[String], left: &[String]) -> bool {
     })
 }
 
-/// Whether a plan is the rest of an approved run: every action was approved, and every
-/// member it removes was shown.
+/// Whether a plan is the rest of an approved run: every action was approved, every member it
+/// removes was shown, and a restore still saves the data that it was approved to save.
 pub fn is_left_of(run: &Run, plan: &Plan) -> bool {
-    goes_on(&run.actions, &action_hashes(&plan.steps))
+    let must_save = plan.intended.restore.is_some() && owes_snapshot(run);
+    (!must_save || plan.steps.iter().any(Step::saves_snapshot))
+        && goes_on(&run.actions, &action_hashes(&plan.steps))
         && removed(&plan.steps).all(|id| run.removed.contains(&id))
 }
 

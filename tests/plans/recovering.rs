@@ -5,9 +5,9 @@ use etcdctl_stack::{
     member::Role,
     observed::{
         Intended, Lookup, Members, Trouble,
-        journal::{Restored, Snapshot, Source},
+        journal::{Restored, Run, Snapshot, Source},
     },
-    plan::{Restore, action_hashes, owes_snapshot},
+    plan::{Plan, Restore, action_hashes, is_left_of},
     report::of_a_run,
 };
 
@@ -70,23 +70,55 @@ fn a_learner_is_not_asked_for_a_snapshot() {
     assert_eq!(titles(&world.plan())[0], saves);
 }
 
-#[test]
-fn an_interrupted_restore_names_the_snapshot_of_the_last_member() {
-    let mut world = World::founded();
-    losing(&mut world, &[1, 2]);
+/// Interrupts a restore once it has saved the current data, and returns its plan.
+fn saved_by_a_restore(world: &mut World) -> Plan {
     world.intent.restore = snapshot();
     let plan = world.plan();
-    let mut begun = run(plan.intended.clone(), None);
-    begun.actions = action_hashes(&plan.steps);
-    assert!(owes_snapshot(&begun));
-    begun.snapshot =
-        Some(Snapshot { path: "last.db".into(), revision: 1, sha256: "5b".into(), saved_at: NOW });
+    let saved = Snapshot { path: "last.db".into(), revision: 1, sha256: "5b".into(), saved_at: NOW };
+    let begun = Run { actions: action_hashes(&plan.steps), ..run(plan.intended.clone(), Some(saved)) };
     (world.journal().run, world.live.has_snapshot) = (Some(begun), true);
-    assert_eq!(titles(&world.plan()), titles(&plan)[1..]);
+    plan
+}
+
+/// Clients may have written since the first snapshot.
+#[test]
+fn a_resumed_restore_saves_again_until_the_members_are_stopped() {
+    for lost in [&[][..], &[1, 2]] {
+        let mut world = World::founded();
+        losing(&mut world, lost);
+        world.reading().linearizable = lost.is_empty();
+        let first = saved_by_a_restore(&mut world);
+        let again = world.plan();
+        assert_eq!((titles(&again), &again.saved), (titles(&first), &None));
+        assert!(is_left_of(world.journal().run.as_ref().expect("it began"), &again));
+        let set = world.desired.names.stateful_set();
+        world.body(&set)["spec"]["replicas"] = 0.into();
+        let stopping = world.plan();
+        assert!(titles(&stopping)[0].starts_with("stop "), "{:?}", titles(&stopping));
+        assert_eq!(stopping.saved.map(|saved| saved.path).as_deref(), Some("last.db"));
+    }
+}
+
+#[test]
+fn an_abandoned_restore_names_the_snapshot_of_the_last_member() {
+    let mut world = World::founded();
+    losing(&mut world, &[1, 2]);
+    saved_by_a_restore(&mut world);
     world.reading().statuses.insert("orders-0".into(), Err("connection refused".into()));
     (world.intent.restore, world.intent.abandon) = (None, true);
     let help: String = world.plan().blocked.into_iter().filter_map(|stop| stop.help).collect();
     assert!(help.contains("`last.db`") && !help.contains("resume"), "{help}");
+}
+
+#[test]
+fn a_restore_needs_another_approval_if_the_approved_snapshot_cannot_be_saved() {
+    let mut world = World::founded();
+    losing(&mut world, &[1, 2]);
+    saved_by_a_restore(&mut world);
+    world.reading().statuses.insert("orders-0".into(), Err("connection refused".into()));
+    let (plan, saved) = (world.plan(), world.journal().run.clone().expect("it began"));
+    assert!(is_left_of(&saved, &plan));
+    assert!(!is_left_of(&Run { snapshot: None, ..saved }, &plan));
 }
 
 #[test]

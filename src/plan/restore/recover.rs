@@ -7,12 +7,9 @@ use crate::{
     certificate::Side,
     crash_log,
     desired::Desired,
-    member::{Role, quorum},
-    observed::{
-        Journal, Live, Observed, Pod,
-        journal::{Snapshot, Source},
-    },
-    plan::{Blocked, DATA_GONE, NO_QUORUM, blocked::saves, facts::replicas, given::Given},
+    member::quorum,
+    observed::{Journal, Live, Observed, Pod, journal::Source},
+    plan::{Blocked, DATA_GONE, NO_QUORUM, blocked::saves, given::Given},
     roster::{Known, Roster},
     rules::claims::{Doubt, doubt},
 };
@@ -137,41 +134,6 @@ fn unreachable(left: &[&Known<'_>]) -> Option<String> {
             claims.join(", ")
         )
     })
-}
-
-/// What an interrupted run saved of the last members, if this machine has it.
-pub fn rescued<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Snapshot> {
-    let run = live.journal.found()?.unfinished().filter(|_| live.has_snapshot)?;
-    let restored = pending(desired, live, &run.intended)?;
-    run.snapshot.as_ref().filter(|_| restored.is_recovery())
-}
-
-/// The members to save before a restore stops them. Without a quorum, none can speak for the others,
-/// and none would answer again after a restart. `saved` is true if a snapshot was already saved or is
-/// skipped; a recovery ignores it.
-pub fn to_rescue(given: Given<'_>, source: &Source, saved: bool) -> Result<BTreeSet<usize>, Blocked> {
-    // A learner refuses to send a snapshot.
-    let can_send = |known: &&Known<'_>| known.answer().is_some_and(|status| status.role == Role::Voter);
-    match source {
-        Source::Survivors if is_rescued(given) => Ok(BTreeSet::new()),
-        Source::Survivors => survivors(given),
-        _ if saved || given.roster.has_quorum() => Ok(BTreeSet::new()),
-        _ => Ok(given.roster.members().filter(can_send).map(|known| known.ordinal).collect()),
-    }
-}
-
-/// Whether an interrupted recovery has saved all there is. It may have stopped the members since, or
-/// they may have had a quorum again for a while.
-fn is_rescued(given: Given<'_>) -> bool {
-    let Given { desired, observed, roster, .. } = given;
-    let Some(saved) = rescued(desired, &observed.live).filter(|_| !roster.has_quorum()) else { return false };
-    observed.live.object(&desired.names.stateful_set()).map_or(0, replicas) == 0
-        || match survivors(given) {
-            Ok(_) => {
-                roster.members().filter_map(Known::answer).all(|status| status.revision <= saved.revision)
-            }
-            Err(stop) => stop.code == DATA_GONE,
-        }
 }
 
 /// Where an interrupted run has saved what the last members had.
