@@ -9,7 +9,7 @@ use crate::{
         Lookup,
         journal::{Run, Source},
     },
-    plan::{Intent, Plan, Restore, is_left_of, not_ours, owes_snapshot},
+    plan::{Intent, Plan, Restore, is_left_of, not_ours},
     plan_file::Made,
     render,
     report::{Approved, Permissions, command, short_name},
@@ -158,9 +158,10 @@ impl Approval<'_> {
             // No operation may be added or given up after the approval.
             let asked =
                 plan.intended.is_same(&run.intended) || (plan.is_empty() && self.repeats(intent, run));
-            // A snapshot that was approved must still be saved.
-            let saves = !self.skips_snapshot() || !owes_snapshot(run);
-            unfinished && asked && saves && run.digest.starts_with(&wanted) && is_left_of(run, plan)
+            unfinished
+                && asked
+                && run.digest.starts_with(&wanted)
+                && is_left_of(run, plan, self.skips_snapshot())
         };
         let Some(run) = run.filter(is_this) else { return Err(self.mismatch(plan, &wanted, output)) };
         let new = not_ours(plan).into_iter().filter(|(hash, _)| !run.not_ours.contains(hash));

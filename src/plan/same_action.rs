@@ -27,7 +27,7 @@ pub fn goes_on(approved: &[String], left: &[String]) -> bool {
     let snapshot = action_hash(&Action::Snapshot);
     let mut ahead = approved.iter().filter(|hash| !is_restart(hash));
     left.iter().all(|hash| match hash {
-        // Another snapshot may be due by now.
+        // Another snapshot may be due by now. Saving without a quorum needs its own approval.
         _ if *hash == snapshot => true,
         _ if is_restart(hash) => approved.contains(hash),
         _ => ahead.any(|approved| approved == hash),
@@ -35,10 +35,11 @@ pub fn goes_on(approved: &[String], left: &[String]) -> bool {
 }
 
 /// Whether a plan is the rest of an approved run: every action was approved, every member it
-/// removes was shown, and a restore still saves the data that it was approved to save.
-pub fn is_left_of(run: &Run, plan: &Plan) -> bool {
-    let must_save = plan.intended.restore.is_some() && owes_snapshot(run);
-    (!must_save || plan.steps.iter().any(Step::saves_snapshot))
+/// removes was shown, and no approved snapshot is dropped, by `--skip-snapshot` or because a
+/// restore has no member left to save.
+pub fn is_left_of(run: &Run, plan: &Plan, skips_snapshot: bool) -> bool {
+    let cannot_save = plan.intended.restore.is_some() && !plan.steps.iter().any(Step::saves_snapshot);
+    !(owes_snapshot(run) && (skips_snapshot || cannot_save))
         && goes_on(&run.actions, &action_hashes(&plan.steps))
         && removed(&plan.steps).all(|id| run.removed.contains(&id))
 }
@@ -69,7 +70,7 @@ pub fn not_ours(plan: &Plan) -> BTreeMap<String, String> {
 }
 
 /// Whether a run was to save a snapshot but has not.
-pub fn owes_snapshot(run: &Run) -> bool {
+fn owes_snapshot(run: &Run) -> bool {
     let snapshot = action_hash(&Action::Snapshot);
     run.snapshot.is_none() && run.actions.iter().any(|hash| *hash == snapshot || hash.starts_with(RESCUE))
 }

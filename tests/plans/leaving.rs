@@ -400,12 +400,12 @@ fn an_approval_holds_for_the_members_that_it_named_and_for_no_other() {
         removed: removed(&plan.steps).collect(),
         ..run(Intended::default(), None)
     };
-    assert!(is_left_of(&approved, &plan));
+    assert!(is_left_of(&approved, &plan, false));
     // Someone has replaced it by hand in the meantime.
     world.listed()[4].id = Id(0xff);
     let again = world.plan();
     assert!(goes_on(&approved.actions, &action_hashes(&again.steps)));
-    assert!(!is_left_of(&approved, &again));
+    assert!(!is_left_of(&approved, &again, false));
 }
 
 #[test]

@@ -90,7 +90,7 @@ fn a_resumed_restore_saves_again_until_the_members_are_stopped() {
         let first = saved_by_a_restore(&mut world);
         let again = world.plan();
         assert_eq!((titles(&again), &again.saved), (titles(&first), &None));
-        assert!(is_left_of(world.journal().run.as_ref().expect("it began"), &again));
+        assert!(is_left_of(world.journal().run.as_ref().expect("it began"), &again, false));
         let set = world.desired.names.stateful_set();
         world.body(&set)["spec"]["replicas"] = 0.into();
         let stopping = world.plan();
@@ -114,11 +114,14 @@ fn an_abandoned_restore_names_the_snapshot_of_the_last_member() {
 fn a_restore_needs_another_approval_if_the_approved_snapshot_cannot_be_saved() {
     let mut world = World::founded();
     losing(&mut world, &[1, 2]);
-    saved_by_a_restore(&mut world);
+    let first = saved_by_a_restore(&mut world);
     world.reading().statuses.insert("orders-0".into(), Err("connection refused".into()));
-    let (plan, saved) = (world.plan(), world.journal().run.clone().expect("it began"));
-    assert!(is_left_of(&saved, &plan));
-    assert!(!is_left_of(&Run { snapshot: None, ..saved }, &plan));
+    let (plan, begun) = (world.plan(), world.journal().run.clone().expect("it began"));
+    // The approval holds if the snapshot was saved, but not if it is still owed.
+    assert!(is_left_of(&begun, &plan, false));
+    let owing = Run { snapshot: None, ..begun };
+    assert!(!is_left_of(&owing, &plan, false));
+    assert!(is_left_of(&owing, &first, false) && !is_left_of(&owing, &first, true));
 }
 
 #[test]
