@@ -12,6 +12,7 @@ use jiff::Timestamp;
 use serde_json::{Value, json};
 
 use crate::{
+    restoring::{losing, snapshot},
     valid,
     worlds::{self, NOW},
 };
@@ -63,6 +64,25 @@ fn each_field_has_its_keys(plan: &Value) {
     }
 }
 
+/// The plan as a comment on a pull request.
+fn comment(plan: Plan) -> String {
+    let made =
+        Made { stack: String::new(), intent: Intent::default(), plan, unfinished: None, last_run: None };
+    let content = Content::Plan(Box::new(made));
+    let saved = Saved { tool_version: "0.1.0".into(), made_at: NOW, file: "orders.toml".into(), content };
+    render::markdown(&[Told { saved: &saved, news: None }], &Links::default(), Limit::GITHUB).text
+}
+
+#[test]
+fn a_comment_mentions_a_snapshot_that_is_saved_without_a_quorum() {
+    let mut world = worlds::World::founded();
+    losing(&mut world, &[1, 2]);
+    world.claims()[1].phase = "Lost".into();
+    world.intent.restore = snapshot();
+    let text = comment(world.plan());
+    assert!(text.contains("A snapshot is saved first (step 1)"), "{text}");
+}
+
 #[test]
 fn a_comment_on_a_new_stack_says_where_data_goes_and_what_the_pods_can_reach() {
     let desired = worlds::stack(
@@ -82,12 +102,7 @@ fn a_comment_on_a_new_stack_says_where_data_goes_and_what_the_pods_can_reach() {
         keep = 1
         "#,
     );
-    let plan = plan::plan(&desired, &worlds::empty(&desired), &Intent::default(), NOW);
-    let made =
-        Made { stack: String::new(), intent: Intent::default(), plan, unfinished: None, last_run: None };
-    let content = Content::Plan(Box::new(made));
-    let saved = Saved { tool_version: "0.1.0".into(), made_at: NOW, file: "orders.toml".into(), content };
-    let text = render::markdown(&[Told { saved: &saved, news: None }], &Links::default(), Limit::GITHUB).text;
+    let text = comment(plan::plan(&desired, &worlds::empty(&desired), &Intent::default(), NOW));
     let (table, folded) = text.split_once("<details>").expect("the changes are folded");
     for part in ["theirs.example", "keeping 1", "0.0.0.0/0"] {
         assert!(table.contains(part), "{part}: {table}");
