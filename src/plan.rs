@@ -233,8 +233,8 @@ pub struct Plan {
     pub version: String,
     /// The requested one-time operations, by identity.
     pub intended: Intended,
-    /// The snapshot from an earlier run that has all the data the members had when they
-    /// stopped.
+    /// The snapshot that an earlier run saved before it stopped the members. This run keeps it in the
+    /// journal.
     #[serde(default)]
     pub saved: Option<Snapshot>,
     /// The stack's objects as the journal will list them.

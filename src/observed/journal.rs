@@ -242,7 +242,7 @@ pub struct Restored {
 }
 
 impl Restored {
-    /// Whether the data is that of the last members, as with `--recover`.
+    /// Whether the data comes from the surviving members (`--recover`).
     pub fn is_recovery(&self) -> bool {
         self.source == Source::Survivors
     }

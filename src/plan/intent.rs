@@ -41,7 +41,7 @@ pub struct Intent {
     pub maintain: bool,
     /// The data to continue with, instead of the cluster's own.
     pub restore: Option<Restore>,
-    /// Whether to save no snapshot before members or data are deleted.
+    /// Whether to save no snapshot before a restore, or before members or data are deleted.
     pub skip_snapshot: bool,
     /// Whether to give up what an unfinished run was asked to do.
     pub abandon: bool,

@@ -299,7 +299,7 @@ pub fn to_know(given: Given<'_>, saves: bool) -> Option<String> {
             roster.members().filter_map(revision).collect::<String>()
         ),
         Source::Snapshot { .. } if survivors(given).is_ok() => format!(
-            "most members have lost their data, but not all{}. To keep the remaining data instead of restoring the \
+            "too few members still have their data to form a quorum{}. To keep that data instead of restoring the \
              snapshot, use `--recover`. `--restore previous` cannot undo this restore",
             roster.members().filter_map(revision).collect::<String>()
         ),

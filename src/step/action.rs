@@ -129,7 +129,7 @@ pub enum Action {
     /// Saves a snapshot on the machine that runs the apply, and verifies it. It is taken
     /// from a healthy follower, if there is one.
     Snapshot,
-    /// Saves a snapshot of each of these members, which are the only ones that answer in a cluster
+    /// Saves a snapshot of each of these members, which are the only voters that answer in a cluster
     /// without a quorum, and records the newest one in the journal. A recovery restores that one.
     SaveSurvivors {
         /// Ordinals.

@@ -32,15 +32,18 @@ pub fn to_rescue(given: Given<'_>, source: &Source, saved: bool) -> Result<BTree
 /// Whether the snapshot of an interrupted restore may be out of date: until the members are stopped,
 /// clients can write. A recovery has its own rule, [`is_rescued`].
 pub fn saves_again(desired: &Desired, live: &Live) -> bool {
-    interrupted(desired, live).is_some_and(|(begun, _)| !begun.is_recovery()) && !are_stopped(desired, live)
+    interrupted(desired, live).is_some_and(|(begun, _)| !begun.is_recovery())
+        && !is_scaled_to_zero(desired, live)
 }
 
-/// The snapshot of an interrupted run that this plan carries on in the journal. A recovery restores it,
-/// so it only takes that of another recovery.
+/// The interrupted run's snapshot, if this plan keeps it in the journal. A recovery restores that
+/// snapshot, so it only accepts one that a recovery saved. A run with the same approval keeps its
+/// snapshot regardless, until it saves another.
 pub fn already_saved(given: Given<'_>) -> Option<&Snapshot> {
     let (desired, live) = (given.desired, &given.observed.live);
     let (begun, saved) = interrupted(desired, live)?;
-    let counts = if given.restore?.is_recovery() { begun.is_recovery() } else { are_stopped(desired, live) };
+    let counts =
+        if given.restore?.is_recovery() { begun.is_recovery() } else { is_scaled_to_zero(desired, live) };
     counts.then_some(saved)
 }
 
@@ -49,7 +52,7 @@ pub fn already_saved(given: Given<'_>) -> Option<&Snapshot> {
 fn is_rescued(given: Given<'_>) -> bool {
     let Given { desired, observed, roster, .. } = given;
     let Some(saved) = already_saved(given).filter(|_| !roster.has_quorum()) else { return false };
-    are_stopped(desired, &observed.live)
+    is_scaled_to_zero(desired, &observed.live)
         || match survivors(given) {
             Ok(_) => {
                 roster.members().filter_map(Known::answer).all(|status| status.revision <= saved.revision)
@@ -64,6 +67,6 @@ fn interrupted<'a>(desired: &Desired, live: &'a Live) -> Option<(&'a Restored, &
     pending(desired, live, &run.intended).zip(run.snapshot.as_ref())
 }
 
-fn are_stopped(desired: &Desired, live: &Live) -> bool {
+fn is_scaled_to_zero(desired: &Desired, live: &Live) -> bool {
     live.object(&desired.names.stateful_set()).map_or(0, replicas) == 0
 }
