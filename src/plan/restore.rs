@@ -263,7 +263,11 @@ pub fn cannot_return(desired: &Desired, live: &Live, previous: &SetAside) -> Opt
         url.is_some_and(|url| url != member.peer_url)
     });
     moved.map(|(name, member)| {
-        format!("before the last restore, {name} had another address: {}", member.peer_url)
+        format!(
+            "before the last restore, {name} had another address: {}. It can only return to that data if the stack \
+             file gives it that address again",
+            member.peer_url
+        )
     })
 }
 
