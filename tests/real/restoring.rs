@@ -6,6 +6,8 @@ use std::{
     process::{Command, Stdio},
 };
 
+use serde_json::Value;
+
 use crate::{
     changing::{founded, members},
     chaos::amid::names_one_of,
@@ -34,11 +36,20 @@ fn has(place: &Place, key: &str) -> String {
     place.etcdctl(&["get", key, "--print-value-only"]).expect(0).stdout.trim().to_owned()
 }
 
-/// Applies with these flags, and then without them until nothing is left. Each run is killed after
-/// one step.
+/// Restores with these flags, and then applies without them until nothing is left. Each run is killed
+/// after one step, except the first, which gets two: until the members are stopped, every run starts
+/// by saving their data again.
 fn killed_on_the_way(place: &Place, flags: &[&str]) {
-    let kills = killed_after_each_step(place, flags, &ALLOWED, 30);
+    assert!(apply_killed(place, When::AfterSteps(2), &[flags, &ALLOWED].concat()));
+    let kills = 1 + killed_after_each_step(place, &[], &ALLOWED, 30);
     println!("{}: killed {kills} times", flags.join(" "));
+}
+
+/// The newest snapshot that `history` lists.
+fn last_saved(place: &Place) -> Value {
+    let history = place.tool("history", &["--json"]).expect(0).json();
+    let mut snapshots = history["runs"].as_array().into_iter().flatten().map(|run| &run["snapshot"]);
+    snapshots.find(|snapshot| !snapshot.is_null()).expect("a run saved a snapshot").clone()
 }
 
 #[test]
@@ -88,8 +99,14 @@ fn a_cluster_goes_back_to_a_snapshot_and_returns() {
     let digest = digest.as_str().expect("a digest");
     let first = [&["--restore", &file, "--expect", digest], &ALLOWED[..]].concat();
     assert!(apply_killed(&place, When::AfterSteps(1), &first));
+    // Clients can still write, unless the kill came so late that the members are already stopping.
+    let late = place.etcdctl(&["put", "late", "write", "-w", "json"]);
+    let is_running = place.get("statefulset", &place.name)["spec"]["replicas"] == 3;
     fs::rename(&file, &aside).expect("the snapshot");
     killed_on_the_way(&place, &["--restore", &aside, "--expect", digest]);
+    if is_running {
+        assert_eq!(last_saved(&place)["revision"], late.expect(0).json()["header"]["revision"]);
+    }
     fs::rename(&aside, &file).expect("the snapshot");
     place.is_settled(3);
     assert_eq!(has(&place, "key"), "old");
@@ -174,7 +191,8 @@ fn the_last_members_bring_the_cluster_back() {
     lose_volumes(&place, &[0, 1, 3]);
     says(&place.tool("plan", &[]).expect(3), &["stack.toml --recover"]);
     says(&place.tool("plan", &["--recover"]), &["the snapshot will be saved to"]);
-    killed_on_the_way(&place, &["--recover"]);
+    let kills = killed_after_each_step(&place, &["--recover"], &ALLOWED, 30);
+    println!("--recover: killed {kills} times");
     place.is_settled(5);
     assert_eq!(has(&place, "key"), "kept");
 }
