@@ -197,6 +197,23 @@ fn the_last_members_bring_the_cluster_back() {
     assert_eq!(has(&place, "key"), "kept");
 }
 
+#[test]
+#[ignore = "needs a real Kubernetes: make test"]
+fn a_restore_without_a_quorum_first_saves_the_last_member() {
+    let place = founded("last", 3);
+    place.etcdctl(&["put", "key", "old"]).expect(0);
+    let file = saved(&place);
+    place.etcdctl(&["put", "key", "new"]).expect(0);
+    lose_volumes(&place, &[1, 2]);
+    // With one member, neither restore has to wait for others to join.
+    place.write(&members(1));
+    let restore = |file: &str| place.apply(&[&["--restore", file], &ALLOWED[..]].concat());
+    says(&restore(&file), &["--recover"]);
+    assert_eq!(has(&place, "key"), "old");
+    restore(last_saved(&place)["path"].as_str().expect("a file"));
+    assert_eq!(has(&place, "key"), "new");
+}
+
 /// Writes a megabyte under each of these keys, as long as etcd takes them.
 fn fill(place: &Place, keys: std::ops::Range<usize>) -> usize {
     let script = "head -c 1000000 /dev/zero | tr '\\0' x | kubectl -n $NAMESPACE exec -i full-0 -c etcd -- etcdctl put big-$KEY";
