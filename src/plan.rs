@@ -233,8 +233,7 @@ pub struct Plan {
     pub version: String,
     /// The requested one-time operations, by identity.
     pub intended: Intended,
-    /// The snapshot that an earlier run saved before it stopped the members. This run keeps it in the
-    /// journal.
+    /// The snapshot from an earlier run that this run keeps in the journal.
     #[serde(default)]
     pub saved: Option<Snapshot>,
     /// The stack's objects as the journal will list them.

@@ -264,8 +264,8 @@ pub fn cannot_return(desired: &Desired, live: &Live, previous: &SetAside) -> Opt
     });
     moved.map(|(name, member)| {
         format!(
-            "before the last restore, {name} had another address: {}. It can only return to that data if the stack \
-             file gives it that address again",
+            "before the last restore, {name} had another address: {}. To return to the earlier data, first \
+             revert the setting that changed the address, such as peer TLS",
             member.peer_url
         )
     })
@@ -303,8 +303,8 @@ pub fn to_know(given: Given<'_>, saves: bool) -> Option<String> {
             roster.members().filter_map(revision).collect::<String>()
         ),
         Source::Snapshot { .. } if survivors(given).is_ok() => format!(
-            "too few members still have their data to form a quorum{}. To keep that data instead of restoring the \
-             snapshot, use `--recover`. `--restore previous` cannot undo this restore",
+            "some members still have their data, but too few to form a quorum{}. To keep that data instead of \
+             restoring the snapshot, use `--recover`. `--restore previous` cannot undo this restore",
             roster.members().filter_map(revision).collect::<String>()
         ),
         Source::Snapshot { .. }

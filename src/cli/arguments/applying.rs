@@ -81,7 +81,7 @@ pub struct How {
     /// How long to wait if another run holds the lock
     #[arg(long, env = "ESTACK_LOCK_TIMEOUT", default_value = "0s", value_name = "TIME", value_parser = time)]
     pub lock_timeout: Duration,
-    /// Where to save the snapshot that is taken before a restore, or before members or data are deleted
+    /// Where to save any snapshot that the plan calls for
     ///
     /// Defaults to ESTACK_SNAPSHOT_DIR, or else to etcdctl-stack/snapshots in XDG_STATE_HOME or
     /// ~/.local/state.
