@@ -27,7 +27,7 @@ pub fn goes_on(approved: &[String], left: &[String]) -> bool {
     let snapshot = action_hash(&Action::Snapshot);
     let mut ahead = approved.iter().filter(|hash| !is_restart(hash));
     left.iter().all(|hash| match hash {
-        // Another snapshot may be due by now. Saving without a quorum must have been approved.
+        // A resumed run may always save another snapshot, as long as the cluster has a quorum.
         _ if *hash == snapshot => true,
         _ if is_restart(hash) => approved.contains(hash),
         _ => ahead.any(|approved| approved == hash),
