@@ -24,7 +24,7 @@ impl Place {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn members_that_a_quota_leaves_no_room_for_are_refused_with_the_numbers() {
     let place = limited("quota", "[cluster]\nmembers = 3\n");
     place.quota("requests.cpu=500m,requests.storage=8Gi,pods=10,limits.memory=20Gi");
@@ -51,7 +51,7 @@ fn members_that_a_quota_leaves_no_room_for_are_refused_with_the_numbers() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn bounds_of_a_limit_range_are_said_with_the_line_that_helps() {
     let place = limited("bounds", "[cluster]\nmembers = 1\n");
     let limits = json!([
@@ -74,7 +74,7 @@ fn bounds_of_a_limit_range_are_said_with_the_line_that_helps() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn the_pods_pass_the_restricted_standard_and_what_breaks_it_is_refused_by_name() {
     let place = limited("restricted", "[cluster]\nmembers = 1\n");
     for mode in ["enforce", "warn", "audit"] {
@@ -133,7 +133,7 @@ pub fn rules(group: &str, resource: &str) -> Value {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn a_dead_webhook_is_named_with_its_configuration_and_asked_once_for_each_object() {
     let place = limited("webhook", "[cluster]\nmembers = 1\n");
     let name = format!("{}.example.test", place.namespace);
@@ -198,7 +198,7 @@ fn writing_policy(place: &Place) -> ClusterWide {
 /// Nobody can be asked about a namespace that does not exist, so its policies
 /// are met only once it is made.
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn what_would_not_be_stored_as_predicted_stops_an_apply_that_has_made_the_namespace() {
     let place = Place::new("predicted", "[cluster]\nmembers = 1\n");
     let probe = format!("{}-probe", place.namespace);
@@ -227,7 +227,7 @@ fn digest(place: &Place, more: &[&str]) -> String {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn what_changes_between_the_plan_and_the_apply_is_not_applied() {
     let place = limited("meanwhile", "[cluster]\nmembers = 1\n");
     place.tool("apply", &["--auto-approve"]).expect(0);

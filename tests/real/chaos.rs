@@ -50,7 +50,7 @@ fn amid_operations(place: &Place, harm: impl Fn() -> String) {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn a_follower_is_deleted_amid_each_operation() {
     let place = Place::new("deleted", &members(3));
     amid_operations(&place, || {
@@ -64,7 +64,7 @@ fn a_follower_is_deleted_amid_each_operation() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn the_leader_is_killed_amid_each_operation() {
     if !may_break("a killed process") {
         return;
@@ -82,7 +82,7 @@ fn the_leader_is_killed_amid_each_operation() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn the_leader_is_deleted_before_each_operation() {
     let place = Place::new("before", &members(3));
     place.apply(&[]);

@@ -67,7 +67,7 @@ fn applied(chart: &str, file: &str) -> Place {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn every_option_of_the_older_charts_runs() {
     label("disk=ssd");
     label("node_type=etcd");

@@ -112,7 +112,7 @@ fn through_passage(place: &Place, bytes: usize) -> (Passage, String) {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn a_server_that_dies_during_a_plan_is_one_error_and_no_plan() {
     let place = Place::new("dying", "[cluster]\nmembers = 1\n");
     place.tool("apply", &["--auto-approve"]).expect(0);
@@ -135,7 +135,7 @@ fn a_server_that_dies_during_a_plan_is_one_error_and_no_plan() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn a_server_that_dies_during_an_apply_stops_it_and_the_next_goes_on() {
     let place = Place::new("dies", "[cluster]\nmembers = 1\n");
     let (passage, path) = through_passage(&place, usize::MAX);

@@ -17,7 +17,7 @@ fn block(page: &'static str, first: &str) -> &'static str {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn the_plan_in_the_docs_is_what_the_tool_prints() {
     const PAGE: &str = include_str!("../../docs/plans.md");
     let place = Place::new("readme", "");
@@ -34,7 +34,7 @@ fn the_plan_in_the_docs_is_what_the_tool_prints() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn the_largest_example_is_taken_by_the_api_server() {
     let place = Place::new("production", "");
     kubectl(&["create", "namespace", &place.namespace]).expect(0);
@@ -55,7 +55,7 @@ fn the_largest_example_is_taken_by_the_api_server() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn a_folder_gives_a_plan_for_each_file_and_a_summary() {
     let place = Place::new("many", "[cluster]\nmembers = 1\n");
     fs::write(place.file.with_file_name("broken.toml"), "[stack]\nname = 7\n").expect("a writable folder");

@@ -70,7 +70,7 @@ fn apply(place: &Place, object: &Value) {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn a_cluster_whose_authorities_have_expired_is_back_after_one_apply() {
     let place = founded("expired", 3);
     let until = |ends: Timestamp| {
@@ -97,7 +97,7 @@ fn a_cluster_whose_authorities_have_expired_is_back_after_one_apply() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn a_lost_certificate_of_the_operator_is_issued_again() {
     let place = founded("operator", 1);
     place.kubectl(&["delete", "secret", "operator-operator"]).expect(0);

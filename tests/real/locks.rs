@@ -18,7 +18,7 @@ fn locked_by(place: &Place, holder: &str, seconds: u32) {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn past_applies_are_told_and_a_stuck_lock_is_freed_by_name_alone() {
     let place = Place::new("locks", "[cluster]\nmembers = 1\n");
     let before = place.tool("history", &[]).expect(0);
@@ -51,7 +51,7 @@ fn past_applies_are_told_and_a_stuck_lock_is_freed_by_name_alone() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn a_run_whose_lock_was_broken_stops() {
     let place =
         Place::new("broken", "[cluster]\nmembers = 1\n[image]\nrepository = \"localhost/no-such-etcd\"\n");

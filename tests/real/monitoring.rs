@@ -39,7 +39,7 @@ fn metrics(text: &str) -> BTreeSet<&str> {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn prometheus_gets_alerts_for_metrics_that_members_have() {
     if std::env::var_os("CLUSTER_NODES").is_none() {
         println!("left out: it would add kinds to a cluster that is not the tests' own");

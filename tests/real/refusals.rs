@@ -11,7 +11,7 @@ use std::{
 use crate::kubernetes::{Place, as_service_account, kubeconfig, kubectl, run, says, signal, wait_until};
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn no_kubeconfig_a_wrong_context_and_a_dead_server_are_told_apart() {
     let place = Place::new("config", "[cluster]\nmembers = 1\n");
     let empty = place.file.with_file_name("home");
@@ -30,7 +30,7 @@ fn no_kubeconfig_a_wrong_context_and_a_dead_server_are_told_apart() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn a_token_that_is_not_accepted_is_one_clear_error() {
     let place = Place::new("token", "[cluster]\nmembers = 1\n");
     let path = kubeconfig(&place, |config| {
@@ -45,7 +45,7 @@ fn a_token_that_is_not_accepted_is_one_clear_error() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn missing_rights_are_all_listed() {
     let place = Place::new("rights", "[cluster]\nmembers = 1\n");
     let path = as_service_account(&place);
@@ -62,7 +62,7 @@ fn missing_rights_are_all_listed() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn a_namespace_that_is_being_deleted_is_waited_for_by_a_person() {
     let place = Place::new("going", "[cluster]\nmembers = 1\n");
     kubectl(&["create", "namespace", &place.namespace]).expect(0);
@@ -86,7 +86,7 @@ fn a_namespace_that_is_being_deleted_is_waited_for_by_a_person() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn a_missing_storage_class_and_a_foreign_object_block_the_plan() {
     let place = Place::new("blocked", "[cluster]\nmembers = 1\n[storage]\nclass = \"no-such-class\"\n");
     kubectl(&["create", "namespace", &place.namespace]).expect(0);
@@ -112,7 +112,7 @@ fn a_missing_storage_class_and_a_foreign_object_block_the_plan() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn an_image_that_cannot_be_pulled_stops_the_apply_with_the_kubelets_words() {
     let rest = "[cluster]\nmembers = 1\n[image]\nrepository = \"localhost/no-such-etcd\"\n";
     let place = Place::new("image", rest);
@@ -129,7 +129,7 @@ fn an_image_that_cannot_be_pulled_stops_the_apply_with_the_kubelets_words() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn a_pod_that_cannot_be_scheduled_stops_the_apply_with_the_schedulers_words() {
     let place = Place::new("full", "[cluster]\nmembers = 5\n");
     let plan = place.tool("plan", &[]).expect(0);
@@ -144,7 +144,7 @@ fn a_pod_that_cannot_be_scheduled_stops_the_apply_with_the_schedulers_words() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn an_interrupt_stops_cleanly_and_the_next_apply_goes_on() {
     let place = Place::new("signal", "[cluster]\nmembers = 1\n");
     let mut child = place.spawn_apply();
@@ -163,7 +163,7 @@ fn an_interrupt_stops_cleanly_and_the_next_apply_goes_on() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn two_interrupts_end_at_once_and_standard_output_may_close_early() {
     let place =
         Place::new("twice", "[cluster]\nmembers = 1\n[image]\nrepository = \"localhost/no-such-etcd\"\n");
@@ -191,7 +191,7 @@ fn two_interrupts_end_at_once_and_standard_output_may_close_early() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn two_applies_at_once_are_not_possible() {
     let place = Place::new("lock", "[cluster]\nmembers = 3\n");
     let mut first = place.spawn_apply();

@@ -43,7 +43,7 @@ fn may(identity: &Identity<'_>, what: &[&str]) -> bool {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn who_only_plans_gets_the_plans_of_an_administrator_and_writes_nothing() {
     let one = "[cluster]\nmembers = 1\n[network]\npolicy = true\n[maintenance]\ndefragment = \"@yearly\"\n";
     let place = Place::new("planned", one);
@@ -192,7 +192,7 @@ fn fresh(place: &Place, kind: &str, like: &str) -> Value {
 
 /// The life of a stack, from its founding to its end.
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn who_applies_has_rights_for_the_whole_life_of_a_stack() {
     let place = Place::new("life", "");
     let deployer = Identity::new(&place, "deployer", &["apply.yaml"]);

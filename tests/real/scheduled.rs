@@ -74,7 +74,7 @@ fn job(place: &Place, name: &str) -> (bool, String) {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn snapshots_are_saved_on_a_schedule_proven_and_restored() {
     if !may_break("scheduled backups") {
         return;

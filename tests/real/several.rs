@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use crate::kubernetes::{Place, run, says};
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn of_a_folder_of_stacks_each_is_applied_that_can_be() {
     let place = Place::new("one", "");
     let folder = place.file.with_file_name("stacks");

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use crate::{kubernetes::Place, valid};
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn a_run_is_told_line_by_line_and_the_plan_after_it_has_nothing_to_do() {
     let place = Place::new("told", "[cluster]\nmembers = 1\n");
     let plan = place.tool("plan", &["--json"]).expect(0).json();

@@ -50,7 +50,7 @@ pub fn is_ready(node: &str) -> bool {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn alone_a_node_is_cut_for_half_a_minute_amid_a_restart_and_a_growth() {
     if !may_break("a node that is cut off") {
         return;
@@ -84,7 +84,7 @@ fn alone_a_node_is_cut_for_half_a_minute_amid_a_restart_and_a_growth() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn alone_a_node_is_cut_for_longer_than_the_eviction() {
     if !may_break("a node that is cut off") {
         return;
@@ -121,7 +121,7 @@ fn other(place: &Place, pod: &str) -> usize {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn alone_the_api_server_starts_again_amid_a_growth_and_a_restart() {
     if !may_break("an API server that starts again") {
         return;

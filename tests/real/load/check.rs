@@ -6,7 +6,7 @@ use super::Load;
 use crate::kubernetes::{Place, may_break, wait_until};
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn the_load_sees_a_lost_key_and_an_old_value_and_nothing_otherwise() {
     let place = Place::new("load", "[cluster]\nmembers = 3\n");
     place.tool("apply", &["--auto-approve"]).expect(0);
@@ -57,7 +57,7 @@ fn sees_an_old_value(place: &Place) {
 /// Two members that lost their volumes found another cluster, as they could if
 /// nothing sealed the list: what was acknowledged is gone, and said to be.
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn the_load_sees_a_cluster_that_was_founded_anew() {
     if !may_break("a wiped volume") {
         return;
