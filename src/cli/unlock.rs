@@ -26,6 +26,8 @@ pub async fn unlock(arguments: &Arguments, global: &Global, output: &Output) -> 
     let loaded = stacks::load(&arguments.file, output)?;
     let cluster = loaded.connect(global).await.map_err(|error| output.cluster_error(&error))?;
     let names = loaded.names();
+    // Fails for a stack of a newer version, before the user is asked anything.
+    cluster.reader().journal(&names).await.map_err(|error| output.cluster_error(&error))?;
     let held = cluster.reader().held(&names).await.map_err(|error| output.cluster_error(&error))?;
     let Some(held) = held else { return Ok(output.answer("Nobody holds the lock.\n")) };
     if held.until <= clock::now() {

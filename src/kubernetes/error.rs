@@ -4,7 +4,10 @@ use serde_json::Value;
 use thiserror::Error;
 
 use super::webhook;
-use crate::observed::Conflict;
+use crate::{
+    object::ObjectKey,
+    observed::{Conflict, journal::FORMAT_VERSION},
+};
 
 /// Why a request failed.
 #[derive(Clone, Debug, Error, PartialEq)]
@@ -86,6 +89,17 @@ pub enum Error {
         /// How long it must go without a renewal.
         seconds: u32,
     },
+    /// A newer version of the tool has written the journal, so this one must leave the stack alone.
+    #[error(
+        "a newer version of etcdctl-stack manages this stack: `{journal}` has format {format}, but this version only \
+         reads formats up to {FORMAT_VERSION}"
+    )]
+    NewerJournal {
+        /// The ConfigMap.
+        journal: ObjectKey,
+        /// Its format version.
+        format: String,
+    },
 }
 
 impl Error {
@@ -149,6 +163,7 @@ impl Error {
                  validatingwebhookconfigurations,mutatingwebhookconfigurations` lists them"
             }
             Error::Forbidden(_) => "ask an administrator for the permission, or use another identity",
+            Error::NewerJournal { .. } => "upgrade etcdctl-stack, then repeat the command",
             Error::NamespaceTerminating(_) => "wait until it is deleted, then plan again",
             Error::Locked { .. } | Error::Unrenewed { .. } => {
                 "wait for that run to finish; if it is no longer running, repeat the command, which takes the lock \

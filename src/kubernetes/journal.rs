@@ -1,5 +1,9 @@
 //! The journal: JSON in a ConfigMap, which is only replaced if it has not changed
 //! since it was read.
+//!
+//! The format version is a key of the ConfigMap, beside the JSON. Releases without a
+//! version refuse a field of the JSON that they do not know, but ignore other keys, so
+//! they can still share a stack with this one.
 
 use http::Method;
 use serde_json::{Value, json};
@@ -9,8 +13,11 @@ use crate::{
     certificate::Credentials,
     desired::{FIELD_MANAGER, MANAGED_BY, Names, STACK_LABEL},
     object::{Kind, ObjectKey},
-    observed::{Journal, Lookup},
+    observed::{Journal, Lookup, journal::FORMAT_VERSION},
 };
+
+/// The formats that this version reads. A journal without a version has the first.
+const KNOWN_FORMATS: [&str; 1] = [FORMAT_VERSION];
 
 /// Which state of the journal was read: its resource version.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -21,13 +28,13 @@ impl Reader {
     ///
     /// # Errors
     ///
-    /// Only if every request would fail.
+    /// [`Error::NewerJournal`], or if every request would fail.
     pub async fn journal(&self, names: &Names) -> Result<Lookup<(Journal, Version)>, Error> {
         Ok(match self.get(&names.journal()).await {
-            Ok(Some(body)) => match parse(&body) {
-                Ok(found) => Lookup::Found(found),
-                Err(reason) => Lookup::Failed(unreadable(names, &reason)),
-            },
+            Ok(Some(body)) => {
+                has_known_format(names, &body)?;
+                parse(&body).map_or_else(|reason| Lookup::Failed(unreadable(names, &reason)), Lookup::Found)
+            }
             Ok(None) => Lookup::Absent,
             Err(error) if error.is_fatal() => return Err(error),
             Err(error) => Lookup::Failed(error.to_string()),
@@ -83,6 +90,16 @@ impl Reader {
 }
 
 impl Writer {
+    /// Fails if a newer version of the tool has written the journal. Any other problem with it is
+    /// left to whoever needs its contents.
+    pub(super) async fn knows_journal_format(&self, names: &Names) -> Result<(), Error> {
+        match self.http.get(&path::object(&names.journal())).await {
+            Ok(answer) => has_known_format(names, &answer.body),
+            Err(error) if error.is_fatal() => Err(error),
+            Err(_) => Ok(()),
+        }
+    }
+
     /// Writes the journal: creates it if `read` is `None`, or else replaces the
     /// version that was read.
     ///
@@ -105,7 +122,7 @@ impl Writer {
                 STACK_LABEL: names.stack,
                 MANAGED_BY: FIELD_MANAGER,
             } },
-            "data": { "journal": text },
+            "data": { "format_version": FORMAT_VERSION, "journal": text },
         });
         let answer = match read {
             None => {
@@ -124,15 +141,23 @@ impl Writer {
     }
 }
 
+fn has_known_format(names: &Names, body: &Value) -> Result<(), Error> {
+    match body.pointer("/data/format_version").and_then(Value::as_str) {
+        Some(format) if !KNOWN_FORMATS.contains(&format) => {
+            Err(Error::NewerJournal { journal: names.journal(), format: format.to_owned() })
+        }
+        _ => Ok(()),
+    }
+}
+
 /// Deleting it helps: the next apply records the members that answer, like those
 /// of any cluster without a journal.
 fn unreadable(names: &Names, reason: &str) -> String {
     let key = names.journal();
     format!(
-        "`{key}` is not a valid journal for this version: {reason}. If a newer version of the tool wrote it, use that \
-         version. If it is damaged and all members are running, delete it with `kubectl -n {} delete configmap {}`: \
-         the next apply records the members again, but the history of past runs is lost, and `--restore previous` \
-         will no longer work",
+        "`{key}` is not a valid journal: {reason}. If it cannot be repaired and all members are running, delete it \
+         with `kubectl -n {} delete configmap {}`: the next apply records the members again, but the history of \
+         past runs is lost, and `--restore previous` will no longer work",
         names.namespace, key.name
     )
 }

@@ -107,7 +107,8 @@ impl Writer {
     ///
     /// [`Error::Locked`] while another run holds it. [`Error::Unrenewed`] if that
     /// run seems to have died: call this repeatedly, and it takes the lock once
-    /// that has not been renewed for its full duration.
+    /// that has not been renewed for its full duration. [`Error::NewerJournal`]
+    /// before anything is written.
     pub async fn lock(
         &self,
         names: &Names,
@@ -145,6 +146,8 @@ impl Writer {
             }
             Err(error) => return Err(error),
         };
+        // After the Lease was read: a run that writes the journal later makes our write stale.
+        self.knows_journal_format(names).await?;
         acquire(&mut body, identity, now, seconds);
         let answer = self.http.send(method, &path, Content::Json(&body)).await?;
         Ok(Lock { key, body: answer.body, seconds })
@@ -182,7 +185,7 @@ impl Writer {
     /// # Errors
     ///
     /// [`Error::Stale`] if it was released or taken by another run in the
-    /// meantime.
+    /// meantime. [`Error::NewerJournal`] before anything is written.
     pub async fn break_lock(
         &self,
         names: &Names,
@@ -199,6 +202,7 @@ impl Writer {
             if !held(&body).is_some_and(|held| held.identity == seen.identity && held.taken == seen.taken) {
                 return Err(Error::Stale(format!("`{key}` was released or taken by another run")));
             }
+            self.knows_journal_format(names).await?;
             acquire(&mut body, identity, now, seconds);
             match self.replace(&key, &body).await {
                 Ok(body) => return Ok(Lock { key, body, seconds }),

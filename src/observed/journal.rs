@@ -26,6 +26,10 @@ use crate::{
     object::ObjectKey,
 };
 
+/// The version of the format, `MAJOR.MINOR`. It rises with every new field, value or meaning: a run
+/// rewrites the whole journal, so a tool must not touch one that it understands only in part.
+pub const FORMAT_VERSION: &str = "1.0";
+
 /// The journal of one stack.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]

@@ -1,6 +1,6 @@
 //! The journal, the lock and the streams to pods.
 
-use std::time::Duration;
+use std::{process::Command, time::Duration};
 
 use etcdctl_stack::{
     kubernetes::Error,
@@ -8,6 +8,7 @@ use etcdctl_stack::{
     observed::{Journal, Lookup},
 };
 use jiff::{SignedDuration, Timestamp};
+use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
 use crate::space::{Space, cluster, eventually, kubectl, refused, says, stale};
@@ -47,6 +48,61 @@ async fn a_journal_is_only_replaced_if_it_has_not_changed_since_it_was_read() {
     space.kubectl(&["create", "configmap", &names.journal().name, "--from-literal=journal=scribble"]);
     let Lookup::Failed(reason) = reader.journal(&names).await.unwrap() else { panic!("no journal") };
     says(&reason, &["orders-journal", "not a valid journal", "delete configmap orders-journal"]);
+}
+
+#[tokio::test]
+#[ignore = "needs a real Kubernetes: make test"]
+async fn no_command_writes_to_a_stack_whose_journal_has_a_newer_format() {
+    let space = Space::new("newer");
+    let (cluster, names) = (cluster().await, space.stack().names);
+    let (reader, writer) = (cluster.reader(), cluster.writer());
+    let set_format = |format: Value| {
+        let patch = json!({ "data": { "format_version": format } }).to_string();
+        space.kubectl(&["patch", "configmap", &names.journal().name, "--type=merge", "-p", &patch]);
+    };
+    writer.write_journal(&names, &Journal::default(), None).await.unwrap();
+    assert_eq!(space.get(&names.journal())["data"]["format_version"], "1.0");
+    set_format(Value::Null);
+    assert!(reader.journal(&names).await.unwrap().found().is_some(), "no version is the first format");
+
+    // The newer tool writes the journal while this one waits for its lock.
+    writer.lock(&names, "newer", NOW, 3600, unknown).await.unwrap();
+    let held = reader.held(&names).await.unwrap().expect("it is held");
+    set_format(json!("1.1"));
+    let everything =
+        || space.kubectl(&["get", "leases,configmaps,secrets,services,statefulsets,pods", "-o", "json"]);
+    eventually("the namespace has its ConfigMap", async || {
+        everything().contains("kube-root-ca").then_some(())
+    })
+    .await;
+    let before = everything();
+    let newer = Error::NewerJournal { journal: names.journal(), format: "1.1".to_owned() };
+    assert_eq!(refused(writer.lock(&names, "me", NOW, 30, |_| true).await), newer);
+    assert_eq!(refused(writer.break_lock(&names, &held, "me", NOW, 30).await), newer);
+
+    let text = format!("[stack]\nname = \"{}\"\nnamespace = \"{}\"\n", names.stack, names.namespace);
+    let file = space.file("stack.toml", &text);
+    let commands: [&[&str]; 8] = [
+        &["apply", "--auto-approve"],
+        &["destroy", "--auto-approve"],
+        &["release", "--auto-approve"],
+        &["unlock", "--force-unlock-of", "newer"],
+        &["backup"],
+        &["record"],
+        &["plan"],
+        &["status"],
+    ];
+    for command in commands {
+        let mut tool = Command::new(env!("CARGO_BIN_EXE_etcdctl-stack"));
+        let folder = file.parent().expect("a folder");
+        let ended =
+            tool.args(command).arg(&file).current_dir(folder).env("XDG_STATE_HOME", folder).output().unwrap();
+        let said = String::from_utf8_lossy(&ended.stderr).split_whitespace().collect::<Vec<_>>().join(" ");
+        assert_eq!(ended.status.code(), Some(1), "{command:?}: {said}");
+        says(&said, &["a newer version of etcdctl-stack", "has format 1.1", "upgrade etcdctl-stack"]);
+        assert!(!said.contains("delete"), "{command:?}: {said}");
+    }
+    assert_eq!(everything(), before);
 }
 
 #[tokio::test]
