@@ -5,6 +5,7 @@
 //!
 //! ```text
 //! cli         arguments, prompts, exit codes              the only one that prints
+//! input       files, pipes, replies -> bytes              each up to its `limit`
 //! stack       text -> Stack                               all mistakes at once
 //! desired     &Stack -> Desired                           objects, certificate requests
 //! kubernetes  &Desired -> live objects, dry-runs          a Reader asks, a Writer writes
@@ -39,6 +40,7 @@ pub mod canonical;
 pub mod certificate;
 pub mod crash_log;
 pub mod field;
+pub mod limit;
 pub mod member;
 pub mod object;
 pub mod options;
@@ -67,6 +69,7 @@ pub mod recording;
 pub mod report;
 
 pub mod etcd;
+pub mod input;
 pub mod kubernetes;
 pub mod pki;
 

@@ -16,11 +16,13 @@ const WORDS: &[&str] = &[
     "crash_log",
     "field",
     "canonical",
+    "limit",
 ];
 
 /// Each module and the modules it may name besides the words; in the order of
 /// the pipeline.
 const MAY_IMPORT: &[(&str, &[&str])] = &[
+    ("input", &[]),
     ("stack", &[]),
     ("desired", &["stack"]),
     ("observed", &[]),
@@ -30,12 +32,12 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
     ("plan", &["roster", "rules", "step", "desired", "observed"]),
     // What `status` tells is decided from the same values as a plan.
     ("report", &["plan", "roster", "rules", "desired", "observed", "stack"]),
-    ("kubernetes", &["observed", "desired", "pki"]),
-    ("etcd", &[]),
+    ("kubernetes", &["observed", "desired", "pki", "input"]),
+    ("etcd", &["input"]),
     ("pki", &[]),
     ("tunnel", &["kubernetes", "desired", "observed", "etcd", "pki"]),
-    ("snapshot", &["etcd"]),
-    ("bucket", &["stack", "snapshot"]),
+    ("snapshot", &["etcd", "input"]),
+    ("bucket", &["stack", "snapshot", "input"]),
     ("image", &["desired"]),
     ("observe", &["stack", "desired", "observed", "plan", "kubernetes", "etcd", "tunnel", "snapshot"]),
     (
@@ -60,7 +62,7 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
     ("recording", &["observed"]),
     ("render", &["plan", "report", "plan_file"]),
     ("comment", &["plan", "report", "plan_file", "render"]),
-    ("forge", &["comment"]),
+    ("forge", &["comment", "input"]),
 ];
 
 /// Modules that may not name all of the words.
@@ -74,9 +76,11 @@ const WORDS_NAMED_BY: &[(&str, &[&str])] = &[
     ("version", &[]),
     ("crash_log", &[]),
     ("canonical", &[]),
+    ("limit", &[]),
+    ("input", &["limit"]),
     ("field", &["object"]),
-    ("stack", &["access", "canonical", "quantity", "version", "field", "object", "options"]),
-    ("etcd", &["access", "certificate", "member", "version"]),
+    ("stack", &["access", "canonical", "quantity", "version", "field", "object", "options", "limit"]),
+    ("etcd", &["access", "certificate", "member", "version", "limit"]),
     ("pki", &["canonical", "certificate"]),
 ];
 
