@@ -6,11 +6,13 @@
 mod backup;
 mod broken;
 mod check;
+mod cron;
 mod draft;
 mod file;
 mod finding;
 mod from_cluster;
 mod from_values;
+mod invisible;
 mod kubernetes;
 mod mask;
 mod places;
@@ -55,7 +57,21 @@ pub struct Checked {
 /// All mistakes are reported at once: a wrong key is left out, and the rest is
 /// checked as if the key were not there.
 pub fn parse_and_check(name: &str, text: &str) -> Result<Checked, Findings> {
+    match walk::too_large(name, text) {
+        Some(finding) => Err(Findings { all: vec![finding] }),
+        None => checked(name, text, Severity::Error),
+    }
+}
+
+/// Reads the stack file in a journal or a saved plan. The release that stored it may have accepted
+/// values that can never work: those are only warnings here.
+pub fn parse_stored(name: &str, text: &str) -> Result<Checked, Findings> {
+    checked(name, text, Severity::Warning)
+}
+
+fn checked(name: &str, text: &str, unworkable: Severity) -> Result<Checked, Findings> {
     let (file, mut finder) = walk::walk(name, text);
+    finder.unworkable = unworkable;
     let stack = check::check(file, &mut finder);
     let (found, places) = finder.finish();
     if found.iter().any(|finding| finding.severity == Severity::Error) {

@@ -43,6 +43,10 @@ impl Version {
     /// The minor versions whose flags are known, oldest first.
     pub const MINORS: [u16; 3] = [5, 6, 7];
 
+    /// The oldest release of those that members can run: the first with `/livez` and `/readyz`,
+    /// which their probes ask.
+    pub const OLDEST: Self = Self::new(3, 5, 11);
+
     /// Older ones, only for clusters of other tools on their way to 3.5: etcd is upgraded by
     /// one minor version at a time.
     pub const ON_THE_WAY: [Self; 2] = [Self::new(3, 3, 27), Self::new(3, 4, 35)];
@@ -73,6 +77,16 @@ impl Version {
     /// Says whether the flags of this version are known.
     pub fn supported(self) -> bool {
         self.major == 3 && Self::MINORS.contains(&self.minor)
+    }
+
+    /// Whether it is a release of 3.5 that is older than [`OLDEST`](Self::OLDEST).
+    pub fn lacks_probes(self) -> bool {
+        self.supported() && self < Self::OLDEST
+    }
+
+    /// The version to put into a stack file for members that run this one.
+    pub fn usable(self) -> Self {
+        Self::newest("3.5").filter(|_| self.lacks_probes()).unwrap_or(self)
     }
 
     /// Whether it is one that a cluster only has on its way to a supported version.

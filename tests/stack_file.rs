@@ -20,6 +20,9 @@ use etcdctl_stack::{
 use miette::{GraphicalReportHandler, GraphicalTheme};
 use serde_json::Value;
 
+#[path = "stack_file/limits.rs"]
+mod limits;
+
 fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
 }

@@ -18,7 +18,7 @@ use crate::{
     plan::{self, Drift, Intent},
     render,
     report::{LastApply, last_apply},
-    stack::parse_and_check,
+    stack::parse_stored,
 };
 
 /// Shows the drift of each stack. With `as_list`, JSON is a list even for a single
@@ -86,7 +86,7 @@ async fn of(file: &Path, global: &Global, output: &Output) -> Result<Found, Valu
 /// The stack as it was applied.
 fn applied(loaded: &Loaded, since: &LastApply) -> Result<Loaded, String> {
     let text = since.stack.clone();
-    match parse_and_check(&loaded.file, &text) {
+    match parse_stored(&loaded.file, &text) {
         Ok(checked) => Ok(Loaded { file: loaded.file.clone(), text, checked }),
         Err(findings) => {
             Err(format!("this version does not accept the stack file of the last apply: {findings}"))

@@ -13,7 +13,7 @@ use crate::{
     plan_file::{Content, Made, Saved},
     render::{self, About, Detail, Hint, View},
     report::Permissions,
-    stack::parse_and_check,
+    stack::parse_stored,
 };
 
 /// Shows a saved plan.
@@ -70,7 +70,7 @@ fn for_programs(saved: &Saved) -> Value {
 fn of_plan(saved: &Saved, made: &Made) -> Value {
     let permissions = Permissions::default();
     let about = About { file: &saved.file, permissions: &permissions, unfinished: made.unfinished.as_ref() };
-    match parse_and_check(&saved.file, &made.stack) {
+    match parse_stored(&saved.file, &made.stack) {
         Ok(checked) => document::json(&made.plan, about, &made.stack, &checked, saved.made_at),
         Err(_) => render::json(&made.plan, about),
     }

@@ -5,6 +5,7 @@ use std::{collections::BTreeSet, ops::Range};
 
 use super::{
     finding::Finder,
+    invisible,
     mask::header,
     places::{Lines, Places, join},
 };
@@ -39,15 +40,37 @@ impl Broken<'_> {
             .collect();
         // Without their header, these keys seem to belong to another table.
         f.misread = unclosed.iter().map(|line| *line..self.next_header(*line)).collect();
+        let broken: BTreeSet<usize> = mistakes.iter().map(|(span, _)| self.lines.line(span.start)).collect();
+        let pasted: BTreeSet<usize> = broken.into_iter().filter(|line| self.pasted(*line, f)).collect();
         for mistake in mistakes {
             let line = self.lines.line(mistake.0.start);
             let follows = duplicate(&mistake)
                 && (unclosed.contains(&line)
                     || !twice.contains(&line) && self.section(line).is_some_and(|at| twice.contains(&at)));
-            if !follows {
+            if !follows && !pasted.contains(&line) {
                 self.one(mistake, line, f);
             }
         }
+    }
+
+    /// Reports what pasting has left in a broken line, and says whether there is any.
+    fn pasted(&self, line: usize, f: &mut Finder) -> bool {
+        // The parser skips a byte order mark at the start of the file.
+        let mark = if line == 0 && self.text.starts_with('\u{feff}') { '\u{feff}'.len_utf8() } else { 0 };
+        let start = self.lines.start(line).unwrap_or_default() + mark;
+        let typed = self.text.get(start..).and_then(|rest| rest.lines().next()).unwrap_or_default();
+        if invisible::is_fence(typed) {
+            f.syntax(start..start + typed.len(), "this line is a Markdown code fence, not TOML")
+                .label("copied along with the file")
+                .help("delete this line");
+            return true;
+        }
+        let Some(odd) = invisible::in_syntax(typed) else { return false };
+        f.syntax(odd.span(start), &format!("this line contains {odd}")).label("here").help(odd.help());
+        if header(typed).is_some() {
+            f.misread.push(line..self.next_header(line));
+        }
+        true
     }
 
     fn one(&self, (span, message): &Mistake, line: usize, f: &mut Finder) {

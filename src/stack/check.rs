@@ -4,6 +4,7 @@
 //! stack even if it found errors: the caller then returns the findings instead.
 //! Rules for several keys only look at valid ones.
 
+mod annotations;
 mod auth;
 mod backup;
 mod basics;
@@ -18,13 +19,14 @@ mod ownership;
 mod placement;
 mod pod;
 mod service;
+mod shapes;
 mod sizes;
 mod tls;
 
 use std::collections::BTreeMap;
 
 use super::{
-    Budget, Monitoring, Probes, Stack, StorageKind,
+    Budget, Monitoring, Probes, Resources, Stack, StorageKind, cron,
     file::{DisruptionSection, MonitoringSection, ProbesSection, StackFile},
     finding::Finder,
     places::join,
@@ -74,7 +76,7 @@ pub(super) fn check(file: StackFile, f: &mut Finder) -> Stack {
     let tls = tls::tls(&stack.name, tls.unwrap_or_default(), f);
     inherited::jobs_without_password(f, &inherited, tls.clients);
     let etcd = etcd::etcd(version, storage.size, !inherited.is_nothing(), etcd.unwrap_or_default(), f);
-    Stack {
+    let stack = Stack {
         resources: sizes::resources(resources.unwrap_or_default(), in_memory, f),
         ports: service::ports(ports.unwrap_or_default(), f),
         service: service::service(service.unwrap_or_default(), f),
@@ -105,6 +107,24 @@ pub(super) fn check(file: StackFile, f: &mut Finder) -> Stack {
         token: cluster.token,
         image,
         storage,
+    };
+    annotations::sizes(f, &stack);
+    shapes::shapes(f, &stack);
+    extended_resources(f, &stack.resources);
+    stack
+}
+
+/// Kubernetes never overcommits huge pages, GPUs and the like.
+fn extended_resources(f: &mut Finder, resources: &Resources) {
+    for (name, request) in &resources.requests {
+        let (key, limit_key) = (join("resources.requests", name), join("resources.limits", name));
+        let is_extended =
+            name.starts_with("hugepages-") || name.contains('/') && !name.contains("kubernetes.io/");
+        if is_extended && resources.limits.get(name) != Some(request) && f.right(&[&key, &limit_key]) {
+            f.unworkable("stack::contradiction", &key, format!("`{key}` needs a limit of the same amount"))
+                .label("Kubernetes does not overcommit this resource")
+                .help(format!("set `{limit_key}` to \"{request}\""));
+        }
     }
 }
 
@@ -134,6 +154,13 @@ fn budget(section: DisruptionSection) -> Budget {
 fn text(f: &mut Finder, key: &str, value: &str, what: &str, rule: impl Fn(&str) -> Result<(), String>) {
     if let Err(reason) = rule(value) {
         f.error("stack::bad_text", key, format!("`{key}` is not {what}")).label(reason);
+    }
+}
+
+/// Reports a schedule that Kubernetes would refuse, or that never runs.
+fn schedule(f: &mut Finder, key: &str, value: &str) {
+    if let Err(reason) = cron::schedule(value) {
+        f.unworkable("stack::bad_text", key, format!("`{key}` is not a valid cron expression")).label(reason);
     }
 }
 

@@ -9,7 +9,11 @@ use serde::{Serialize, Serializer};
 use serde_json::json;
 use thiserror::Error;
 
-use super::{places::Places, source::Source};
+use super::{
+    invisible,
+    places::{Places, Position},
+    source::Source,
+};
 use crate::quantity::count;
 
 /// Whether the file can still be used.
@@ -57,6 +61,16 @@ impl Finding {
         self.help = Some(help.into());
         self
     }
+
+    /// Whether it is shown with the lines that it is about.
+    fn is_quoted(&self) -> bool {
+        self.is_placed() && self.first.iter().chain([&self.span]).all(|span| self.file.can_show(span))
+    }
+
+    /// Whether it is about a place, rather than the size of the whole file.
+    fn is_placed(&self) -> bool {
+        !(self.code == "stack::too_large" && self.key.is_empty())
+    }
 }
 
 impl Diagnostic for Finding {
@@ -72,11 +86,16 @@ impl Diagnostic for Finding {
     }
 
     fn help<'a>(&'a self) -> Option<Box<dyn Display + 'a>> {
-        self.help.as_ref().map(|help| Box::new(help) as _)
+        if self.is_quoted() || !self.is_placed() {
+            return self.help.as_ref().map(|help| Box::new(help) as _);
+        }
+        let Position { line, column, .. } = self.file.position(self.span.start);
+        let help = self.help.as_ref().map(|help| format!("\n{help}")).unwrap_or_default();
+        Some(Box::new(format!("see {}:{line}:{column}: {}{help}", self.file.name, self.label)))
     }
 
     fn source_code(&self) -> Option<&dyn SourceCode> {
-        Some(&*self.file)
+        self.is_quoted().then_some(&*self.file as _)
     }
 
     fn labels(&self) -> Option<Box<dyn Iterator<Item = LabeledSpan> + '_>> {
@@ -141,6 +160,8 @@ pub(super) struct Finder {
     /// Lines that were misread because of another error: their keys are not
     /// reported.
     pub misread: Vec<Range<usize>>,
+    /// How a value that can never work is reported.
+    pub unworkable: Severity,
     found: Vec<Finding>,
     file: Arc<Source>,
 }
@@ -148,13 +169,28 @@ pub(super) struct Finder {
 impl Finder {
     /// Starts with nothing found.
     pub fn new(places: Places, file: Source) -> Self {
-        Self { places, misread: Vec::new(), found: Vec::new(), file: Arc::new(file) }
+        Self {
+            places,
+            misread: Vec::new(),
+            unworkable: Severity::Error,
+            found: Vec::new(),
+            file: Arc::new(file),
+        }
     }
 
     /// Adds an error about the value of a key.
     pub fn error(&mut self, code: &'static str, key: &str, message: impl Into<String>) -> &mut Finding {
         let span = self.places.nearest(key).map_or(0..0, |place| place.value.clone());
         self.add(Severity::Error, code, key, span, message.into())
+    }
+
+    /// Adds an error about a value that can never work, but that earlier releases accepted and may
+    /// have stored. Every new rule uses this: see [`parse_stored`](super::parse_stored).
+    pub fn unworkable(&mut self, code: &'static str, key: &str, message: impl Into<String>) -> &mut Finding {
+        let severity = self.unworkable;
+        let finding = self.error(code, key, message);
+        finding.severity = severity;
+        finding
     }
 
     /// Adds an error about a key itself.
@@ -202,7 +238,9 @@ impl Finder {
 
     /// Returns everything found, in the order of the file. Other mistakes on a
     /// line with a syntax error are left out: the error may have caused them.
-    pub fn finish(self) -> (Vec<Finding>, Places) {
+    pub fn finish(mut self) -> (Vec<Finding>, Places) {
+        self.explain_odd_characters();
+        self.warn_of_blanks();
         let line = |finding: &Finding| self.file.position(finding.span.start).line;
         let broken: BTreeSet<usize> =
             self.found.iter().filter(|finding| finding.key.is_empty()).map(line).collect();
@@ -214,6 +252,38 @@ impl Finder {
         let mut found: Vec<Finding> = self.found.iter().filter(trusted).cloned().collect();
         found.sort_by_key(|finding| (finding.span.start, finding.severity, finding.span.end));
         (found, self.places)
+    }
+
+    /// A key or string that is refused may look right: says which character in it is not.
+    fn explain_odd_characters(&mut self) {
+        let errors =
+            self.found.iter_mut().filter(|one| one.severity == Severity::Error && !one.key.is_empty());
+        for error in errors.filter(|error| error.code != "stack::too_large") {
+            let typed = self.file.text.get(error.span.clone()).filter(|typed| typed.starts_with(['"', '\'']));
+            let Some(odd) = typed.and_then(|typed| invisible::all(typed).next()) else { continue };
+            if !error.label.contains(&odd.to_string()) {
+                error.label(format!("contains {odd}"));
+            }
+            error.help(odd.help());
+        }
+    }
+
+    /// Other strings are passed on with what nobody can see in them. Annotations may be prose.
+    fn warn_of_blanks(&mut self) {
+        let reported: BTreeSet<&str> = self.found.iter().map(|finding| finding.key.as_str()).collect();
+        let places = self.places.keys.iter();
+        let places =
+            places.filter(|(key, _)| !key.contains(".annotations.") && !reported.contains(key.as_str()));
+        let blanks = places.filter_map(|(key, place)| {
+            let typed =
+                self.file.text.get(place.value.clone()).filter(|typed| typed.starts_with(['"', '\'']))?;
+            Some((key.clone(), invisible::all(typed).find(|odd| odd.is_blank())?))
+        });
+        for (key, odd) in blanks.collect::<Vec<_>>() {
+            self.warning("stack::invisible", &key, format!("`{key}` contains {odd}"))
+                .label("it is part of the value")
+                .help(odd.help());
+        }
     }
 }
 

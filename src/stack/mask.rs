@@ -5,7 +5,7 @@
 
 use std::ops::Range;
 
-use super::places::Places;
+use super::{invisible::plain, places::Places};
 
 /// Keys whose values, and everything inside them, are secret.
 const SECRET: [&str; 2] = ["cluster.token", "etcd.extra_env"];
@@ -80,17 +80,18 @@ fn lines_with_secrets(text: &str) -> Vec<Range<usize>> {
 
 /// The name of a table, if the line is its header.
 pub(super) fn header(line: &str) -> Option<String> {
+    let line = plain(line);
     let name = line.trim_start().strip_prefix('[')?.trim_start_matches('[');
     let name = name.split([']', '#']).next().unwrap_or_default();
     is_key(name).then(|| bare(name))
 }
 
 fn is_key(text: &str) -> bool {
-    text.chars().all(|c| c.is_alphanumeric() || "-_.\"' \t".contains(c))
+    plain(text).chars().all(|c| c.is_alphanumeric() || "-_.\"' \t".contains(c))
 }
 
 fn bare(key: &str) -> String {
-    key.chars().filter(|c| !"\"' \t".contains(*c)).collect()
+    plain(key).chars().filter(|c| !"\"' \t".contains(*c)).collect()
 }
 
 /// Where the value of a secret key begins that is inside another value.
@@ -121,6 +122,7 @@ mod tests {
             ),
             ("[ etcd . \"extra_env\" ]\nA = 'b\n", "[ etcd . \"extra_env\" ]\nA = '*\n"),
             ("[etcd]\nextra_env.A = b\nquota = 1 1\n", "[etcd]\nextra_env.A = *\nquota = 1 1\n"),
+            ("\u{200b}[etcd.extra_env]\nA\u{a0}= b\n", "\u{200b}[etcd.extra_env]\nA\u{a0}= *\n"),
             ("x y\nendpoint = \"s://u:p@h\"\n", "x y\nendpoint = \"*********\"\n"),
             ("etcd = { extra_env = { A = b } }\n", "etcd = { extra_env = ***********\n"),
             (

@@ -1,9 +1,14 @@
 //! The text that findings are about. Its lines are looked up once: a file can
 //! have thousands of mistakes, and miette counts from the start for each of them.
 
+use std::ops::Range;
+
 use miette::{MietteError, MietteSpanContents, SourceCode, SourceSpan, SpanContents};
 
 use super::places::{Lines, Position};
+
+/// A longer line would fill the screen, and miette panics beyond 65,535 columns.
+const LONGEST_LINE: usize = 4096;
 
 /// A text, its name and its lines.
 #[derive(Clone, Debug)]
@@ -24,10 +29,18 @@ impl Source {
         self.lines.position(&self.text, byte)
     }
 
-    /// Returns the line that a byte is in.
+    /// Says whether the lines around these bytes are short enough to show.
+    pub fn can_show(&self, span: &Range<usize>) -> bool {
+        let start = |line: usize| self.lines.start(line).unwrap_or(self.text.len());
+        let mut around = self.lines.line(span.start).saturating_sub(1)..=self.lines.line(span.end) + 1;
+        around.all(|line| start(line + 1) - start(line) <= LONGEST_LINE)
+    }
+
+    /// Returns the line that a byte is in, or the start of a very long one.
     pub fn line_of(&self, byte: usize) -> &str {
         let start = self.lines.start(self.lines.line(byte)).unwrap_or_default();
-        self.text.get(start..).and_then(|rest| rest.lines().next()).unwrap_or_default()
+        let end = self.text.floor_char_boundary(start + LONGEST_LINE);
+        self.text.get(start..end).and_then(|rest| rest.lines().next()).unwrap_or_default()
     }
 }
 

@@ -4,6 +4,8 @@
 
 use std::net::IpAddr;
 
+use super::invisible::Odd;
+
 /// A DNS label, RFC 1123: most names of Kubernetes.
 pub(super) fn dns_label(text: &str, longest: usize) -> Result<(), String> {
     within(text, longest)?;
@@ -86,6 +88,17 @@ pub(super) fn image_repository(text: &str) -> Result<(), String> {
     Ok(())
 }
 
+/// A whole image name, with its tag or digest.
+pub(super) fn image(text: &str) -> Result<(), String> {
+    if text.contains("://") {
+        return Err("must not start with a scheme such as `https://`".to_owned());
+    }
+    within(text, 512)?;
+    only(text, "a name such as `registry.example/etcdctl-stack:1`", |c| {
+        c.is_ascii_alphanumeric() || "-_./:@+[]".contains(c)
+    })
+}
+
 /// An image tag.
 pub(super) fn image_tag(text: &str) -> Result<(), String> {
     within(text, 128)?;
@@ -126,26 +139,6 @@ pub(super) fn cidr(text: &str) -> Result<(), String> {
     match bits.parse::<u8>() {
         Ok(bits) if bits <= longest => Ok(()),
         _ => Err(format!("the prefix length must be from 0 to {longest}, not `{bits}`")),
-    }
-}
-
-/// A cron expression as Kubernetes reads it: five fields, or a name such as `@daily`.
-/// <https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/#schedule-syntax>
-pub(super) fn cron(text: &str) -> Result<(), String> {
-    const NAMES: [&str; 7] =
-        ["@yearly", "@annually", "@monthly", "@weekly", "@daily", "@midnight", "@hourly"];
-    if text.starts_with('@') {
-        let is_known = NAMES.contains(&text);
-        return if is_known { Ok(()) } else { Err(format!("choose one of {}", NAMES.join(", "))) };
-    }
-    let fields: Vec<&str> = text.split_whitespace().collect();
-    if fields.len() != 5 {
-        return Err(format!("it needs 5 fields, such as `0 4 * * 0`, not {}", fields.len()));
-    }
-    let is_wrong = |field: &&&str| !field.chars().all(|c| c.is_ascii_alphanumeric() || "*,-/?".contains(c));
-    match fields.iter().find(is_wrong) {
-        Some(field) => Err(format!("`{field}` is not a field of a cron expression")),
-        None => Ok(()),
     }
 }
 
@@ -201,9 +194,10 @@ fn only(text: &str, what: &str, allowed: impl Fn(char) -> bool) -> Result<(), St
 
 /// Names a character that is not allowed.
 pub(super) fn not_allowed(c: char) -> String {
-    match c {
-        ' ' => "spaces are not allowed".to_owned(),
-        c => format!("`{}` is not allowed", c.escape_debug()),
+    match Odd::of((0, c)) {
+        _ if c == ' ' => "spaces are not allowed".to_owned(),
+        Some(odd) => format!("{odd} is not allowed"),
+        None => format!("`{}` is not allowed", c.escape_debug()),
     }
 }
 

@@ -14,16 +14,30 @@ use toml::{
 use super::{
     broken::{Broken, Mistake},
     file::StackFile,
-    finding::Finder,
+    finding::{Finder, Finding},
+    invisible,
     mask::{masked, secret},
     places::{Lines, Place, Places, join},
     schema::{SCHEMA, resolve},
     source::Source,
 };
-use crate::version::Version;
+use crate::{limit, version::Version};
+
+/// Refuses a text that the journal cannot hold, without parsing it.
+pub(super) fn too_large(name: &str, text: &str) -> Option<Finding> {
+    let bytes = Value::from(text).to_string().len() - "\"\"".len();
+    let exceeded = limit::STACK_FILE.admit(bytes as u64).err()?;
+    let mut finder = Finder::new(Places::default(), Source::new(name, String::new(), Lines::of("")));
+    let message = format!("the file takes {bytes} bytes in the journal: {exceeded}");
+    let help = "shorten it; the journal is JSON, in which each quote, backslash and line break takes 2 bytes";
+    Some(finder.error("stack::too_large", "", message).help(help).clone())
+}
 
 /// Reads the valid part of a text.
 pub(super) fn walk(name: &str, text: &str) -> (StackFile, Finder) {
+    // Otherwise the file would be a single line, and its secrets could not be found and hidden.
+    let lone_return = invisible::lone_returns(text).next();
+    let text = &*with_line_feeds(text);
     let (tree, syntax_errors) = DeTable::parse_recoverable(text);
     let mut recorder = Recorder { text, lines: Lines::of(text), keys: BTreeMap::new() };
     recorder.table("", tree.get_ref());
@@ -37,10 +51,23 @@ pub(super) fn walk(name: &str, text: &str) -> (StackFile, Finder) {
         .map(|error| (within(text, error.span().unwrap_or(0..0)), error.message().to_owned()))
         .collect();
     Broken { text, masked: &masked, lines: &lines, places: &places }.report(&mistakes, &mut finder);
+    if let Some(at) = lone_return {
+        finder
+            .syntax(at..at + 1, "a line ends with only a carriage return (CR), which TOML does not allow")
+            .label("the first such line")
+            .help("save the file with LF or CRLF line endings");
+    }
     let mut walk = Walk { text, finder, whole };
     let tree = walk.table("", &SCHEMA, tree.get_ref());
     let file = serde_json::from_value(tree).expect("the walk left out what the schema refuses");
     (file, walk.finder)
+}
+
+/// The text with LF for each CR that stands alone. All places stay the same.
+fn with_line_feeds(text: &str) -> String {
+    let mut mended = text.to_owned();
+    invisible::lone_returns(text).for_each(|at| mended.replace_range(at..=at, "\n"));
+    mended
 }
 
 /// A span with at least one character to point at, if there is one.

@@ -42,9 +42,13 @@ pub(super) fn backup(f: &mut Finder, stack: &str, has_token: bool, section: Back
     for (key, name) in names.into_iter().filter_map(|(key, name)| Some((key, name.as_ref()?))) {
         text(f, key, name, "a valid object name", syntax::dns_subdomain);
     }
+    if let Some(Err(reason)) = image.as_deref().map(syntax::image) {
+        f.unworkable("stack::bad_text", "backup.image", "`backup.image` is not a valid image name")
+            .label(reason);
+    }
     let schedule = schedule.map(|at| {
         let key = "backup.schedule";
-        text(f, key, &at, "a valid cron expression", syntax::cron);
+        super::schedule(f, key, &at);
         let help = "remove it, and run `etcdctl-stack backup FILE` from cron";
         cron_job_name(f, key, stack, "-backup", help);
         if image.is_none() {

@@ -106,6 +106,8 @@ pub(super) fn arguments(f: &mut Finder, version: Version, texts: &Texts) {
                 format!("`{key}` contains a line break or another control character"),
             )
             .label("not allowed in a flag");
+        } else {
+            passable(f, &key, &format!("--{name}={value}"));
         }
     }
     if let Some(gates) = texts.get("feature-gates") {
@@ -115,8 +117,9 @@ pub(super) fn arguments(f: &mut Finder, version: Version, texts: &Texts) {
 
 /// Checks `etcd.extra_env`.
 pub(super) fn variables(f: &mut Finder, version: Version, texts: &Texts, arguments: &Texts) {
-    for name in texts.keys() {
+    for (name, value) in texts {
         let key = join("etcd.extra_env", name);
+        passable(f, &key, &format!("{name}={value}"));
         if let Err(reason) = syntax::variable(name) {
             f.key_error("stack::bad_text", &key, format!("`{name}` is not a valid variable name"))
                 .label(reason);
@@ -142,6 +145,21 @@ pub(super) fn variables(f: &mut Finder, version: Version, texts: &Texts, argumen
         } else {
             known(f, &key, name, &flag, version);
         }
+    }
+}
+
+/// Reports an argument or variable with which Linux would not start a program (`execve(2)`).
+fn passable(f: &mut Finder, key: &str, whole: &str) {
+    const MOST: usize = (128 << 10) - 1;
+    if whole.len() > MOST {
+        let message = format!("`{key}` has {} bytes with its name, but the limit is {MOST}", whole.len());
+        f.unworkable("stack::too_large", key, message)
+            .label("Linux would not start etcd")
+            .help("put it into a ConfigMap or Secret, and mount that with `pod.extra_volumes`");
+    } else if whole.contains('\0') {
+        f.unworkable("stack::bad_text", key, format!("`{key}` contains a NUL character"))
+            .label("Linux would not start etcd")
+            .help("remove it");
     }
 }
 

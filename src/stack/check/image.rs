@@ -51,6 +51,19 @@ fn supported(f: &mut Finder, key: &str, version: Version) -> bool {
             .label("this release of etcdctl-stack does not know its flags")
             .help(format!("supported minor versions: {known}; the default is {}", Version::DEFAULT));
     }
+    if version.lacks_probes() {
+        f.unworkable(
+            "stack::bad_version",
+            key,
+            format!("etcd {version} is too old: members would never become ready"),
+        )
+        .label("it lacks `/livez` and `/readyz`, which the probes need")
+        .help(format!(
+            "use {}, or any release from {} on; it starts with the data of {version}",
+            version.usable(),
+            Version::OLDEST
+        ));
+    }
     is_supported
 }
 

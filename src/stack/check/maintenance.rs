@@ -1,8 +1,8 @@
 //! `[maintenance]`.
 
-use crate::stack::{Maintenance, file::MaintenanceSection, finding::Finder, syntax};
+use crate::stack::{Maintenance, file::MaintenanceSection, finding::Finder};
 
-use super::{cron_job_name, pod::seconds, text};
+use super::{cron_job_name, pod::seconds, schedule};
 
 pub(super) fn maintenance(f: &mut Finder, stack: &str, section: MaintenanceSection) -> Option<Maintenance> {
     let MaintenanceSection { defragment, timeout } = section;
@@ -20,6 +20,6 @@ pub(super) fn maintenance(f: &mut Finder, stack: &str, section: MaintenanceSecti
     let key = "maintenance.defragment";
     let help = "remove it, and defragment with `apply --maintain` or `etcdctl defrag`";
     cron_job_name(f, key, stack, "-defragment", help);
-    text(f, key, &defragment, "a valid cron expression", syntax::cron);
+    schedule(f, key, &defragment);
     Some(Maintenance { defragment, timeout: seconds(f, timeout_key, timeout.as_deref(), 600) })
 }

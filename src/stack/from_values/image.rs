@@ -9,13 +9,13 @@ const FROZEN: [&str; 2] = ["k8s.gcr.io/", "gcr.io/google_containers/"];
 
 /// Sets the image. `from` is what the chart calls its repository and its tag.
 ///
-/// A repository of one's own may only have the tag that the chart used. Otherwise a new cluster
-/// gets the newest patch release.
+/// A repository of one's own may only have the tag that the chart used. Otherwise, or if members
+/// cannot run that one, a new cluster gets the newest patch release.
 pub fn choose(values: &mut Transfer, repository: &str, tag: &str, from: [&str; 2]) {
     let is_frozen = FROZEN.iter().any(|registry| repository.starts_with(registry));
     let is_own = !is_frozen && ![DEFAULT_REPOSITORY, ""].contains(&repository);
     let of_tag = Version::of_tag(tag).filter(|version| version.supported());
-    if let Some(version) = of_tag.filter(|_| is_own) {
+    if let Some(version) = of_tag.filter(|version| is_own && !version.lacks_probes()) {
         values.version = version;
         values.set("image.repository", repository, from[0], "");
         return values.set("image.tag", tag, from[1], "");

@@ -4,6 +4,8 @@
 
 use serde_json::{Map, Value};
 
+use crate::stack::invisible;
+
 /// A tree of values. Each one is taken out when it is used, so that none is lost silently.
 #[derive(Clone, Debug)]
 pub struct Values(Value);
@@ -12,7 +14,13 @@ impl Values {
     /// Reads YAML. An empty file has no values.
     pub fn parse(text: &str) -> Result<Self, String> {
         // A snippet of the file could show a password.
-        match serde_saphyr::from_str::<Value>(text).map_err(|error| error.without_snippet().to_string())? {
+        let tree = serde_saphyr::from_str::<Value>(text).map_err(|error| error.without_snippet().to_string());
+        // To YAML, a no-break space is no indentation, but the start of a key.
+        let is_misread = !tree.as_ref().is_ok_and(|tree| tree.is_object() && !has_odd_key(tree));
+        if let Some(cause) = pasted(text).filter(|_| is_misread) {
+            return Err(cause);
+        }
+        match tree? {
             tree @ Value::Object(_) => Ok(Self(tree)),
             Value::Null => Ok(Self(Map::new().into())),
             Value::Array(_) => Err("it is a list, not a table of values".to_owned()),
@@ -39,6 +47,28 @@ impl Values {
         collect("", &self.0, Some(&others.0), &mut rest);
         rest
     }
+}
+
+fn has_odd_key(value: &Value) -> bool {
+    let is_odd = |name: &str| invisible::all(name).any(invisible::Odd::is_blank);
+    match value {
+        Value::Object(fields) => fields.iter().any(|(name, value)| is_odd(name) || has_odd_key(value)),
+        Value::Array(items) => items.iter().any(has_odd_key),
+        _ => false,
+    }
+}
+
+/// The first thing that pasting has left in a text, with its place.
+fn pasted(text: &str) -> Option<String> {
+    (1..).zip(text.trim_start_matches('\u{feff}').lines()).find_map(|(number, line)| {
+        if invisible::is_fence(line) {
+            return Some(format!("line {number} is a Markdown code fence; delete it"));
+        }
+        // Strings need no quotes here, so what is visible may be meant.
+        let odd = invisible::in_syntax(line).filter(|odd| odd.is_blank())?;
+        let column = line[..odd.at].chars().count() + 1;
+        Some(format!("line {number} contains {odd} in column {column}; {}", odd.help()))
+    })
 }
 
 /// Charts take an empty value for none.

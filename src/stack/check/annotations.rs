@@ -1,0 +1,31 @@
+//! The size of annotations, for each object as it gets them.
+
+use crate::stack::{Stack, finding::Finder, places::join};
+
+use super::Texts;
+
+/// Kubernetes allows 256 KiB for all keys and values of an object. One is kept for the tool's own.
+const MOST: usize = 255 << 10;
+
+pub(super) fn sizes(f: &mut Finder, stack: &Stack) {
+    let none = Texts::new();
+    size(f, "stack.annotations", &stack.annotations, &none);
+    size(f, "pod.annotations", &stack.pod.annotations, &none);
+    if f.right(&["stack.annotations"]) {
+        size(f, "service.annotations", &stack.service.annotations, &stack.annotations);
+    }
+}
+
+/// `of_all` are those that the object has as well, unless it has its own with that name.
+fn size(f: &mut Finder, table: &str, own: &Texts, of_all: &Texts) {
+    let bytes = |(name, value): &(&String, &String)| name.len() + value.len();
+    let shared: usize =
+        of_all.iter().filter(|(name, _)| !own.contains_key(*name)).map(|one| bytes(&one)).sum();
+    let total = shared + own.iter().map(|one| bytes(&one)).sum::<usize>();
+    let Some(largest) = own.iter().max_by_key(bytes).filter(|_| total > MOST) else { return };
+    let with = if shared > 0 { " together with `stack.annotations`" } else { "" };
+    let message = format!("`{table}` has {total} bytes{with}, but the limit is {MOST}");
+    f.unworkable("stack::too_large", &join(table, largest.0), message)
+        .label(format!("the largest, with {} bytes", bytes(&largest)))
+        .help("shorten or remove some: Kubernetes allows 256 KiB for each object, and the tool needs 1 KiB");
+}

@@ -1,0 +1,150 @@
+//! Settings in Kubernetes' own shapes that have the right types, but that the API server or the
+//! kubelet always refuses. A rule applies wherever its key appears.
+
+use std::net::IpAddr;
+
+use serde_json::Value;
+
+use crate::stack::{Stack, finding::Finder, places::join, syntax};
+
+/// Returns the reason why a text is not valid.
+type Rule = fn(&str) -> Result<(), String>;
+
+pub(super) fn shapes(f: &mut Finder, stack: &Stack) {
+    let (placement, network) = (&stack.placement, stack.network.as_ref());
+    let lists = [
+        ("placement.tolerations", Some(&placement.tolerations)),
+        ("placement.topology_spread", Some(&placement.topology_spread)),
+        ("pod.extra_volumes", Some(&stack.pod.extra_volumes)),
+        ("pod.extra_volume_mounts", Some(&stack.pod.extra_volume_mounts)),
+        ("network.allow_clients", network.and_then(|network| network.clients.as_ref())),
+        ("network.allow_metrics", network.and_then(|network| network.metrics.as_ref())),
+    ];
+    for (path, items) in lists {
+        for (index, item) in items.into_iter().flatten().enumerate() {
+            table(f, &format!("{path}[{index}]"), path.rsplit('.').next().unwrap_or(path), item);
+        }
+    }
+    if let Some(affinity) = &placement.affinity {
+        table(f, "placement.affinity", "affinity", affinity);
+    }
+}
+
+/// Checks a table and all that is in it. `name` is its key, or that of the list that it is in.
+fn table(f: &mut Finder, path: &str, name: &str, fields: &Value) {
+    if let Some((key, reason)) = contradiction(name, fields) {
+        refuse(f, &join(path, key), reason);
+    }
+    for (key, value) in fields.as_object().into_iter().flatten() {
+        let inner = join(path, key);
+        match value {
+            Value::String(text) => {
+                let is_label = name == "matchLabels";
+                let checked = if is_label { syntax::label_key(key) } else { Ok(()) };
+                if let Err(reason) = checked.and_then(|()| rule(name, key).map_or(Ok(()), |rule| rule(text)))
+                {
+                    refuse(f, &inner, reason);
+                }
+            }
+            Value::Array(items) => {
+                for (index, item) in items.iter().enumerate() {
+                    table(f, &format!("{inner}[{index}]"), key, item);
+                }
+            }
+            _ => table(f, &inner, key, value),
+        }
+    }
+}
+
+fn refuse(f: &mut Finder, key: &str, reason: String) {
+    // A selector that the tool has added is wrong only if the stack's name is.
+    if f.right(&[key]) && (f.given(key) || !key.contains(".matchLabels.")) {
+        f.unworkable("stack::bad_text", key, format!("Kubernetes does not accept this `{key}`"))
+            .label(reason);
+    }
+}
+
+/// The rule for a key of a table.
+fn rule(table: &str, key: &str) -> Option<Rule> {
+    Some(match (table, key) {
+        ("matchLabels", _) => syntax::label_value,
+        ("volumeAttributes", _) => return None,
+        ("matchExpressions", "key") => syntax::label_key,
+        ("topology_spread", "topologyKey") => |key| require(!key.is_empty(), "must not be empty"),
+        (_, "topologyKey") => syntax::label_key,
+        ("tolerations", "key") => |key| if key.is_empty() { Ok(()) } else { syntax::label_key(key) },
+        ("tolerations", "value") => syntax::label_value,
+        (_, "subPath") => relative,
+        ("items" | "serviceAccountToken", "path") => {
+            |path| require(!path.is_empty(), "must not be empty").and(relative(path))
+        }
+        ("hostPath", "path") => |path| require(!path.is_empty(), "must not be empty").and(stays_inside(path)),
+        ("nfs", "path") => |path| require(path.starts_with('/'), "must start with `/`"),
+        (_, "mountPropagation") => {
+            |mode| require(mode != "Bidirectional", "only for privileged containers, which members are not")
+        }
+        _ => return None,
+    })
+}
+
+/// A key that does not fit the others of its table, and why.
+fn contradiction(table: &str, fields: &Value) -> Option<(&'static str, String)> {
+    let list = |key: &str| fields[key].as_array().map_or(&[][..], Vec::as_slice);
+    match table {
+        "matchExpressions" | "matchFields" => {
+            let (operator, values) = (fields["operator"].as_str()?, list("values"));
+            let is_number = |value: &Value| value.as_str().is_some_and(|text| text.parse::<i64>().is_ok());
+            let needs = match operator {
+                "In" | "NotIn" if values.is_empty() => "needs at least one value",
+                "Exists" | "DoesNotExist" if !values.is_empty() => "takes no values",
+                "Gt" | "Lt" if !matches!(values, [one] if is_number(one)) => "needs exactly one whole number",
+                _ => return None,
+            };
+            Some(("values", format!("the operator `{operator}` {needs}")))
+        }
+        "topology_spread" if fields["whenUnsatisfiable"] == "ScheduleAnyway" => {
+            fields.get("minDomains").map(|_| ("minDomains", "only with `DoNotSchedule`".to_owned()))
+        }
+        "ipBlock" => {
+            let block = fields["cidr"].as_str()?;
+            let mut parts = list("except").iter().filter_map(Value::as_str);
+            let outside = parts.find(|part| is_within(part, block) == Some(false))?;
+            Some(("except", format!("`{outside}` is not a smaller block inside `{block}`")))
+        }
+        _ if fields["nodeSelectorTerms"].as_array().is_some_and(Vec::is_empty) => {
+            Some(("nodeSelectorTerms", "must not be empty".to_owned()))
+        }
+        _ => None,
+    }
+}
+
+/// Whether one CIDR block is a proper part of another; `None` if the outer one is not valid.
+fn is_within(part: &str, block: &str) -> Option<bool> {
+    let read = |text: &str| {
+        syntax::cidr(text).ok()?;
+        let (address, length) = text.split_once('/')?;
+        let (is_v4, bits) = match address.parse().ok()? {
+            IpAddr::V4(address) => (true, u128::from(address.to_bits()) << 96),
+            IpAddr::V6(address) => (false, address.to_bits()),
+        };
+        Some((is_v4, bits, length.parse::<u32>().ok()?))
+    };
+    let (is_v4, bits, length) = read(block)?;
+    Some(
+        read(part).is_some_and(|part| {
+            part.0 == is_v4 && part.2 > length && (part.1 ^ bits).leading_zeros() >= length
+        }),
+    )
+}
+
+fn relative(path: &str) -> Result<(), String> {
+    require(!path.starts_with('/'), "must not start with `/`").and(stays_inside(path))
+}
+
+fn stays_inside(path: &str) -> Result<(), String> {
+    require(path.split('/').all(|part| part != ".."), "must not contain `..`")
+}
+
+fn require(holds: bool, otherwise: &str) -> Result<(), String> {
+    if holds { Ok(()) } else { Err(otherwise.to_owned()) }
+}

@@ -1,0 +1,198 @@
+//! Schedules, read as Kubernetes reads those of a CronJob: with `ParseStandard` of
+//! <https://github.com/robfig/cron>. Other cron parsers differ in details, such as 7 for Sunday.
+//! <https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/#schedule-syntax>
+
+use std::collections::BTreeSet;
+
+const NAMED: [&str; 7] = ["@yearly", "@annually", "@monthly", "@weekly", "@daily", "@midnight", "@hourly"];
+
+/// The most days that each month can have.
+const DAYS: [u64; 12] = [31, 29, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
+
+/// One of the five fields.
+struct Field {
+    what: &'static str,
+    first: u64,
+    last: u64,
+    /// Words for its values, from the first one on.
+    names: &'static [&'static str],
+}
+
+const MINUTE: Field = Field { what: "minute", first: 0, last: 59, names: &[] };
+const HOUR: Field = Field { what: "hour", first: 0, last: 23, names: &[] };
+const DAY: Field = Field { what: "day of the month", first: 1, last: 31, names: &[] };
+const MONTH: Field = Field {
+    what: "month",
+    first: 1,
+    last: 12,
+    names: &["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"],
+};
+const WEEKDAY: Field = Field {
+    what: "day of the week",
+    first: 0,
+    last: 6,
+    names: &["sun", "mon", "tue", "wed", "thu", "fri", "sat"],
+};
+
+/// The values that a field selects.
+#[derive(Default)]
+struct Selected {
+    values: BTreeSet<u64>,
+    /// Whether it has a `*` or `?` that skips nothing.
+    is_any: bool,
+}
+
+/// Returns the reason why Kubernetes would refuse a schedule, or would never start a job for it.
+pub(super) fn schedule(text: &str) -> Result<(), String> {
+    if text.contains("TZ=") {
+        return Err("it cannot have a time zone; write the time in UTC".to_owned());
+    }
+    if let Some(interval) = text.strip_prefix("@every ") {
+        let wrong = || "`@every` needs a duration, such as `12h` or `1h30m`".to_owned();
+        return is_duration(interval).then_some(()).ok_or_else(wrong);
+    }
+    if text.starts_with('@') {
+        let unknown = || format!("choose one of {}, or @every with a duration", NAMED.join(", "));
+        return NAMED.contains(&text).then_some(()).ok_or_else(unknown);
+    }
+    let fields: Vec<&str> = text.split_whitespace().collect();
+    let [minute, hour, day, month, weekday] = fields[..] else {
+        return Err(format!("it needs 5 fields, such as `0 4 * * 0`, not {}", fields.len()));
+    };
+    let (minutes, hours) = (MINUTE.select(minute)?, HOUR.select(hour)?);
+    let (days, months, weekdays) = (DAY.select(day)?, MONTH.select(month)?, WEEKDAY.select(weekday)?);
+    let mut lengths = (1..).zip(DAYS).filter(|(month, _)| months.values.contains(month));
+    let has_day = lengths.any(|(_, length)| days.values.first().is_some_and(|first| *first <= length));
+    let has_weekday = !weekdays.values.is_empty();
+    // If both kinds of day are restricted, either one is enough.
+    let has_date =
+        if days.is_any || weekdays.is_any { has_day && has_weekday } else { has_day || has_weekday };
+    if [minutes, hours, months].iter().any(|field| field.values.is_empty()) {
+        Err("it never runs: a field has nothing but commas".to_owned())
+    } else if !has_date {
+        Err(format!("it never runs: there is no day `{day}` in month `{month}`"))
+    } else {
+        Ok(())
+    }
+}
+
+impl Field {
+    /// Reads a list such as `1,10-20/5,*/15`.
+    fn select(&self, list: &str) -> Result<Selected, String> {
+        let mut selected = Selected::default();
+        for item in list.split(',').filter(|item| !item.is_empty()) {
+            let (range, step) = match item.split_once('/') {
+                Some((range, step)) => (range, Some(self::step(step)?)),
+                None => (item, None),
+            };
+            let (from, to) = range.split_once('-').map_or((range, None), |(from, to)| (from, Some(to)));
+            let is_any = ["*", "?"].contains(&from);
+            let (from, to) = match to {
+                _ if is_any => (self.first, self.last),
+                Some(to) => (self.value(from)?, self.value(to)?),
+                None if step.is_some() => (self.value(from)?, self.last),
+                None => (self.value(from)?, self.value(from)?),
+            };
+            if from > to {
+                return Err(format!("the range `{range}` ends before it begins"));
+            }
+            let step = step.unwrap_or(1);
+            selected.values.extend((from..=to).step_by(step));
+            selected.is_any |= is_any && step == 1;
+        }
+        Ok(selected)
+    }
+
+    fn value(&self, text: &str) -> Result<u64, String> {
+        let Field { what, first, last, names } = self;
+        let named = (*first..).zip(*names).find(|(_, name)| text.eq_ignore_ascii_case(name));
+        let value = named.map(|(value, _)| value).or_else(|| text.parse().ok());
+        value.filter(|value| (first..=last).contains(&value)).ok_or_else(|| {
+            let words = match names {
+                [from, .., to] => format!(" or from {from} to {to}"),
+                _ => String::new(),
+            };
+            format!("the {what} must be from {first} to {last}{words}, not `{text}`")
+        })
+    }
+}
+
+fn step(text: &str) -> Result<usize, String> {
+    let step = text.parse::<i64>().ok().and_then(|step| usize::try_from(step).ok()).filter(|step| *step > 0);
+    step.ok_or_else(|| format!("the step after `/` must be 1 or more, not `{text}`"))
+}
+
+/// Whether Go's `time.ParseDuration` accepts a text. Less than a second counts as one.
+fn is_duration(text: &str) -> bool {
+    const SECONDS: [(&str, f64); 8] = [
+        ("ns", 1e-9),
+        ("us", 1e-6),
+        ("µs", 1e-6),
+        ("μs", 1e-6),
+        ("ms", 1e-3),
+        ("s", 1.0),
+        ("m", 60.0),
+        ("h", 3600.0),
+    ];
+    let text = text.strip_prefix(['+', '-']).unwrap_or(text);
+    let in_number = |c: char| c.is_ascii_digit() || c == '.';
+    let numbers = text.split(|c| !in_number(c)).filter(|number| !number.is_empty());
+    let units = text.split(in_number).filter(|unit| !unit.is_empty());
+    let seconds = numbers.zip(units).map(|(number, unit)| {
+        Some(number.parse::<f64>().ok()? * SECONDS.iter().find(|(name, _)| *name == unit)?.1)
+    });
+    let fits = seconds.sum::<Option<f64>>().is_some_and(|seconds| seconds * 1e9 < i64::MAX as f64);
+    text == "0" || text.starts_with(in_number) && !text.ends_with(in_number) && fits
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn what_kubernetes_runs_is_accepted() {
+        let texts = [
+            "0 4 * * 0",
+            " 0\t4  * * * ",
+            "*/15 0-23/2 ? * MON-fri",
+            "5/10 04 1,15, Jan,jul *",
+            "*/90 +4 * * *",
+            "0 0 29 2 *",
+            "0 0 31 2-3 *",
+            "0 0 30 2 mon",
+            "0 0 30 2 */2",
+            "@midnight",
+            "@every 1h30m",
+            "@every 1.5h",
+        ];
+        assert_eq!(texts.map(schedule), texts.map(|_| Ok(())));
+    }
+
+    #[test]
+    fn what_it_refuses_or_never_runs_gets_a_reason() {
+        let table = [
+            ("99 99 * * *", "the minute must be from 0 to 59, not `99`"),
+            ("0 24 * * *", "the hour must be from 0 to 23, not `24`"),
+            ("0 0 0 * *", "the day of the month must be from 1 to 31, not `0`"),
+            ("0 0 L * *", "the day of the month must be from 1 to 31, not `L`"),
+            ("0 0 1 june *", "the month must be from 1 to 12 or from jan to dec, not `june`"),
+            ("0 0 * * 7", "the day of the week must be from 0 to 6 or from sun to sat, not `7`"),
+            ("0 0 * * fri-sun", "the range `fri-sun` ends before it begins"),
+            ("0 1-2-3 * * *", "the hour must be from 0 to 23, not `2-3`"),
+            ("*/0 * * * *", "the step after `/` must be 1 or more, not `0`"),
+            ("0 0 4 * * *", "it needs 5 fields, such as `0 4 * * 0`, not 6"),
+            ("CRON_TZ=UTC 0 4 * * *", "it cannot have a time zone; write the time in UTC"),
+            ("0 0 30 2 *", "it never runs: there is no day `30` in month `2`"),
+            ("0 0 31 apr,6 ?", "it never runs: there is no day `31` in month `apr,6`"),
+            (", 0 * * *", "it never runs: a field has nothing but commas"),
+        ];
+        for (text, reason) in table {
+            assert_eq!(schedule(text), Err(reason.to_owned()), "{text}");
+        }
+        for text in
+            ["@reboot", "@every", "@every 1d", "@every 90", "@every 1h30", "@every h", "@every 9999999h"]
+        {
+            assert!(schedule(text).is_err(), "{text}");
+        }
+    }
+}

@@ -1,0 +1,109 @@
+//! What web pages, chats and word processors leave in a text: characters that cannot be seen or
+//! that look like others, and code fences. A parser's own message makes no sense to someone who
+//! cannot see them.
+
+use std::{fmt, ops::Range};
+
+/// A character that is not what it seems.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Odd {
+    /// Its first byte in the text.
+    pub at: usize,
+    pub character: char,
+    name: &'static str,
+    /// What it looks like; `None` if it looks like nothing.
+    plain: Option<char>,
+}
+
+impl Odd {
+    /// Recognizes a character at this byte.
+    pub fn of((at, character): (usize, char)) -> Option<Self> {
+        let (name, plain) = match character {
+            '\u{a0}' | '\u{2007}' | '\u{202f}' => ("a no-break space", Some(' ')),
+            '\u{2000}'..='\u{200a}' | '\u{205f}' | '\u{3000}' => ("a typographic space", Some(' ')),
+            '\u{200b}' => ("a zero-width space", None),
+            '\u{200c}' | '\u{200d}' | '\u{2060}' => ("a zero-width character", None),
+            '\u{feff}' => ("a byte order mark", None),
+            '\u{ad}' => ("a soft hyphen", None),
+            '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}' => {
+                ("an invisible text direction mark", None)
+            }
+            '\u{85}' | '\u{2028}' | '\u{2029}' => ("a Unicode line separator", None),
+            '\u{201c}'..='\u{201f}' | '«' | '»' => ("a typographic quote", Some('"')),
+            '\u{2018}'..='\u{201b}' => ("a typographic quote", Some('\'')),
+            '\u{2010}'..='\u{2015}' | '\u{2212}' => ("a typographic dash", Some('-')),
+            '\u{ff01}'..='\u{ff5e}' => {
+                ("a full-width character", char::from_u32(u32::from(character) - 0xfee0))
+            }
+            '\t' | '\n' | '\r' => return None,
+            other if other.is_control() => ("a control character", None),
+            _ => return None,
+        };
+        Some(Odd { at, character, name, plain })
+    }
+
+    /// Its bytes, in a text that has `before` bytes more at its start.
+    pub fn span(self, before: usize) -> Range<usize> {
+        before + self.at..before + self.at + self.character.len_utf8()
+    }
+
+    /// Whether it looks like a space, or like nothing.
+    pub fn is_blank(self) -> bool {
+        matches!(self.plain, None | Some(' '))
+    }
+
+    /// What to do about it.
+    pub fn help(self) -> String {
+        match self.plain {
+            None => "delete it, or type the line again".to_owned(),
+            Some(' ') => "replace it with a plain space, or delete it".to_owned(),
+            Some(plain) => format!("replace it with a plain `{plain}`"),
+        }
+    }
+}
+
+/// `a no-break space (U+00A0)`.
+impl fmt::Display for Odd {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} (U+{:04X})", self.name, u32::from(self.character))
+    }
+}
+
+/// Returns all of them in a text.
+pub(super) fn all(text: &str) -> impl Iterator<Item = Odd> {
+    text.char_indices().filter_map(Odd::of)
+}
+
+/// Returns the first one that breaks a line of TOML or YAML. Comments and strings can have any,
+/// except for control characters and a quote that was meant to end the string.
+pub(super) fn in_syntax(line: &str) -> Option<Odd> {
+    let (mut quote, mut is_escaped, mut closing) = (None, false, None);
+    for (at, character) in line.char_indices() {
+        let odd = Odd::of((at, character));
+        match (quote, character) {
+            (None, '#') => break,
+            (None, '"' | '\'') => (quote, closing) = (Some(character), None),
+            (None, _) if odd.is_some() => return odd,
+            (Some(open), _) if open == character && !is_escaped => (quote, closing) = (None, None),
+            (Some(_), _) => closing = odd.filter(|odd| matches!(odd.plain, Some('"' | '\''))).or(closing),
+            (None, _) => {}
+        }
+        is_escaped = quote == Some('"') && character == '\\' && !is_escaped;
+    }
+    closing.or_else(|| all(line).find(|odd| odd.character.is_ascii_control()))
+}
+
+/// Returns a text as it looks.
+pub(super) fn plain(text: &str) -> String {
+    text.char_indices().filter_map(|one| Odd::of(one).map_or(Some(one.1), |odd| odd.plain)).collect()
+}
+
+/// Whether a line begins or ends a block of code in Markdown.
+pub(super) fn is_fence(line: &str) -> bool {
+    ["```", "~~~"].iter().any(|fence| line.trim_start_matches(['\u{feff}', ' ', '\t']).starts_with(fence))
+}
+
+/// Returns the bytes that are a carriage return without a line feed after it.
+pub(super) fn lone_returns(text: &str) -> impl Iterator<Item = usize> {
+    text.match_indices('\r').map(|(at, _)| at).filter(|at| !text[at + 1..].starts_with('\n'))
+}
