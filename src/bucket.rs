@@ -4,6 +4,7 @@
 //! `AWS_REGION`, `AWS_ENDPOINT_URL`, `AWS_ACCESS_KEY_ID` and the others, or from the machine's own
 //! identity. This is the only user of `object_store`.
 
+mod replies;
 mod snapshots;
 
 use std::{
@@ -23,7 +24,7 @@ use thiserror::Error;
 use tokio::io::AsyncReadExt as _;
 
 use crate::{
-    snapshot,
+    input, limit, snapshot,
     stack::{Address, Backup},
 };
 
@@ -100,14 +101,16 @@ impl Bucket {
         let mut options =
             ClientOptions::new().with_allow_http(true).with_timeout_disabled().with_read_timeout(SILENCE);
         for path in ca.into_iter().filter(|path| path.exists()) {
-            let pem = std::fs::read(path).map_err(|reason| Error::File { path: path.to_owned(), reason })?;
+            let pem = input::file(path, limit::CREDENTIAL)
+                .map_err(|reason| Error::File { path: path.to_owned(), reason })?;
             let authorities =
                 Certificate::from_pem_bundle(&pem).map_err(|error| Error::Settings(told(&error)))?;
             options = authorities.into_iter().fold(options, ClientOptions::with_root_certificate);
         }
         let known = variables.into_iter().filter(|(name, _)| name.starts_with("AWS_"));
         let known = known.filter_map(|(name, value)| Some((name.to_ascii_lowercase().parse().ok()?, value)));
-        let builder = AmazonS3Builder::new().with_client_options(options);
+        let builder =
+            AmazonS3Builder::new().with_client_options(options).with_http_connector(replies::Connector);
         let builder = known.fold(builder, |builder, (key, value)| builder.with_config(key, value));
         let builder = builder.with_bucket_name(&address.bucket).with_retry(retry);
         let store = builder.build().map_err(|error| Error::Settings(told(&error)))?;
@@ -174,7 +177,9 @@ impl Bucket {
         from: &Address,
     ) -> Result<impl Stream<Item = Result<Bytes, Error>> + Unpin, Error> {
         let what = format!("reading {from}");
-        let found = self.store.get(&Key::from(from.path.as_str())).await;
+        let mut options = GetOptions::default();
+        options.extensions.insert(replies::Streamed);
+        let found = self.store.get_opts(&Key::from(from.path.as_str()), options).await;
         let found = found.map_err(|error| refused(what.clone(), &error))?;
         Ok(found.into_stream().map_err(move |error| refused(what.clone(), &error)))
     }
@@ -198,14 +203,14 @@ impl Bucket {
     /// If the server refuses to list them.
     pub async fn list(&self, below: &Address) -> Result<Vec<(Address, u64)>, Error> {
         let prefix = (!below.path.is_empty()).then(|| Key::from(below.path.as_str()));
-        let found: Vec<_> = self
-            .store
-            .list(prefix.as_ref())
-            .try_collect()
-            .await
-            .map_err(|error| refused(format!("listing {below}"), &error))?;
-        let address = |path: &Key| Address { bucket: below.bucket.clone(), path: path.to_string() };
-        Ok(found.iter().map(|one| (address(&one.location), one.size)).collect())
+        let what = || format!("listing {below}");
+        let (mut listing, mut found) = (self.store.list(prefix.as_ref()), Vec::new());
+        while let Some(one) = listing.try_next().await.map_err(|error| refused(what(), &error))? {
+            found.push((Address { bucket: below.bucket.clone(), path: one.location.to_string() }, one.size));
+            let admitted = limit::BUCKET_LIST.admit(found.len() as u64);
+            admitted.map_err(|exceeded| Error::Refused { what: what(), reason: exceeded.to_string() })?;
+        }
+        Ok(found)
     }
 }
 

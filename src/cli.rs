@@ -44,7 +44,7 @@ mod stacks;
 mod status;
 mod unlock;
 
-use crate::desired::SCHEDULED;
+use crate::{desired::SCHEDULED, input, limit};
 use advice::{advise, with_one_dash};
 use arguments::{Arguments, Attached, Command};
 use exit::Exit;
@@ -140,10 +140,27 @@ fn run(arguments: Arguments, output: &Output) -> Result<Exit, Exit> {
 /// The commands that talk to a cluster need a runtime; the others start
 /// without one.
 fn runtime(command: impl Future<Output = Result<Exit, Exit>>, output: &Output) -> Result<Exit, Exit> {
+    screen_files_of_libraries(output)?;
     let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build();
     let runtime = runtime.map_err(|error| output.error(&format!("cannot start: {error}"), None))?;
     let ended = runtime.block_on(command);
     // A credential plugin that hangs must not keep us.
     runtime.shutdown_background();
     ended
+}
+
+/// Libraries read the files that these variables name: without a limit, and more than once.
+fn screen_files_of_libraries(output: &Output) -> Result<(), Exit> {
+    for name in ["SSL_CERT_FILE", "AWS_WEB_IDENTITY_TOKEN_FILE", "AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE"] {
+        let Some(path) = std::env::var_os(name) else { continue };
+        let why = match input::screen(path, limit::CREDENTIAL) {
+            Ok(Some(read)) if !read.is_empty() => "it is a pipe, which can only be read once".to_owned(),
+            Err(error) if error.kind() == io::ErrorKind::FileTooLarge => error.to_string(),
+            _ => continue,
+        };
+        return Err(
+            output.error(&format!("cannot read the file in {name}: {why}"), Some("name a regular file"))
+        );
+    }
+    Ok(())
 }

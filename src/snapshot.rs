@@ -232,7 +232,12 @@ pub fn is_there(path: &Path, sha256: &str) -> bool {
 ///
 /// If it cannot be read, or is not a snapshot as etcd sends it.
 pub fn sha256(path: &Path) -> Result<String, Error> {
-    of_file(File::open(path).map_err(|reason| Error::File { path: path.to_owned(), reason })?, path)
+    let in_file = |reason| Error::File { path: path.to_owned(), reason };
+    // A snapshot has no limit and is read more than once, which rules out devices and pipes.
+    if !path.metadata().map_err(in_file)?.is_file() {
+        return Err(in_file(io::Error::other("it is not a regular file")));
+    }
+    of_file(File::open(path).map_err(in_file)?, path)
 }
 
 fn of_file(mut file: File, path: &Path) -> Result<String, Error> {

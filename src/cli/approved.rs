@@ -9,6 +9,7 @@ use super::{
 };
 use crate::{
     comment::{self, Unapproved},
+    input, limit,
     plan_file::Saved,
 };
 
@@ -49,7 +50,7 @@ fn files(arguments: &Arguments, output: &Output) -> Result<Vec<String>, Exit> {
     let mut files = Vec::new();
     for path in &arguments.files {
         // The stack file may no longer exist at this commit.
-        match std::fs::read_to_string(path).ok().filter(is_plan) {
+        match input::peek(path, limit::SAVED_PLAN).filter(is_plan) {
             Some(_) => {
                 let plans = plan_file::plans(std::slice::from_ref(path), output)?;
                 files.extend(plans.into_iter().map(|plan| plan.file));

@@ -1,6 +1,6 @@
 //! `comment`: saved plans as comments on a pull request.
 
-use std::io::{self, BufRead};
+use std::io;
 
 use jiff::Timestamp;
 
@@ -14,6 +14,7 @@ use super::{
 use crate::{
     comment::{Body, Followed, Marker, Missing, Part, Run, State, body},
     forge::{Error, Forge},
+    input, limit,
     plan_file::Saved,
     render::Limit,
 };
@@ -130,8 +131,8 @@ impl Task<'_> {
             |error: io::Error| self.output.error(&format!("cannot read `{}`: {error}", path.display()), None);
         let file = std::fs::File::open(&path).map_err(failed)?;
         let mut followed = Followed::default();
-        for line in io::BufReader::new(file).split(b'\n') {
-            followed.line(&String::from_utf8_lossy(&line.map_err(failed)?));
+        for line in input::lines(file, limit::EVENTS) {
+            followed.line(&line.map_err(failed)?);
         }
         Ok(followed.end())
     }

@@ -1,10 +1,11 @@
 //! Permission to delete data, and to make the cluster unavailable.
 
-use std::io::{self, BufRead};
+use std::io;
 
 use super::{exit::Exit, output::Output};
 use crate::{
     desired::{Names, ORDINALS},
+    input, limit,
     object::Named,
     observed::journal::Ending,
     plan::{Needs, Plan},
@@ -186,8 +187,13 @@ fn ending(end: Ending, goes: &[String], stack: &str) -> String {
 /// Whether a person at the terminal answers with exactly this.
 pub fn says(question: &str, yes: &str, output: &Output) -> bool {
     output.say(&format!("\n{}", output.progress.wrap("", 0, question)));
-    let mut answer = String::new();
-    io::stdin().lock().read_line(&mut answer).is_ok() && answer.trim() == yes
+    match input::line(io::stdin().lock(), limit::ANSWER) {
+        Ok(answer) => answer.is_some_and(|answer| answer.trim() == yes),
+        Err(error) => {
+            output.error(&format!("cannot read the answer: {error}"), None);
+            false
+        }
+    }
 }
 
 #[cfg(test)]

@@ -10,6 +10,7 @@ use super::{
     clock,
     process::{self, start_time},
 };
+use crate::{input, limit};
 
 /// The identity of this process.
 pub fn of_this_run() -> String {
@@ -68,13 +69,13 @@ fn life_by(identity: &str, start_time: impl Fn(u32) -> Option<String>) -> Option
 }
 
 fn host() -> String {
-    fs::read_to_string("/proc/sys/kernel/hostname").unwrap_or_default().trim().to_owned()
+    input::text("/proc/sys/kernel/hostname", limit::SYSTEM_FILE).unwrap_or_default().trim().to_owned()
 }
 
 /// This boot of this machine, and the namespace in which process ids mean
 /// something.
 fn machine() -> Option<String> {
-    let boot = fs::read_to_string("/proc/sys/kernel/random/boot_id").ok()?;
+    let boot = input::text("/proc/sys/kernel/random/boot_id", limit::SYSTEM_FILE).ok()?;
     let namespace = fs::read_link("/proc/self/ns/pid").ok()?;
     let digits = |text: &str| text.chars().filter(char::is_ascii_alphanumeric).collect::<String>();
     Some(format!("{}-{}", digits(boot.trim()), digits(&namespace.to_string_lossy())))

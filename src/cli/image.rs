@@ -3,7 +3,7 @@
 use std::{env, fs, io::IsTerminal as _, path::Path};
 
 use super::{arguments::Image, exit::Exit, output::Output};
-use crate::{image::archive, render::size};
+use crate::{image::archive, input, limit, render::size};
 
 const RELEASED: &str = "use the Linux binary of a release, or build one: cargo rustc --release --bin etcdctl-stack -- \
                         -C target-feature=+crt-static";
@@ -15,7 +15,7 @@ pub fn image(arguments: &Image, output: &Output) -> Result<Exit, Exit> {
         return Err(output.error("refusing to write an image to the terminal", Some("name a file")));
     }
     // An image has nothing but the program.
-    let loaded = fs::read_to_string("/proc/self/maps").map(|maps| maps.contains(".so"));
+    let loaded = input::text("/proc/self/maps", limit::SYSTEM_FILE).map(|maps| maps.contains(".so"));
     let needs = match loaded {
         Ok(false) => None,
         Ok(true) => Some("this binary is dynamically linked, but the image contains no libraries"),

@@ -14,6 +14,7 @@ use super::{
     stacks,
 };
 use crate::{
+    input, limit,
     object::{Kind, ObjectKey},
     observe,
     stack::{self, CHARTS, Chart, Finding, StackNames, parse_and_check},
@@ -61,8 +62,9 @@ pub fn init(arguments: &Init, output: &Output) -> Result<Exit, Exit> {
 
 /// A stack file with the values of a chart.
 fn with_values(arguments: &Init, from: &str, chart: &Chart, output: &Output) -> Result<String, Exit> {
-    let read = if from == "-" { io::read_to_string(io::stdin()) } else { fs::read_to_string(from) };
-    let yaml = read.map_err(|error| {
+    let read =
+        if from == "-" { input::all(io::stdin(), limit::VALUES) } else { input::file(from, limit::VALUES) };
+    let yaml = read.and_then(input::decode).map_err(|error| {
         let error = match error.kind() {
             io::ErrorKind::NotFound => "it does not exist".to_owned(),
             io::ErrorKind::IsADirectory => "it is a folder".to_owned(),

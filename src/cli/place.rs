@@ -4,7 +4,7 @@
 //! <https://docs.github.com/en/actions/reference/workflows-and-actions/variables>
 //! <https://docs.gitlab.com/ci/variables/predefined_variables/>
 
-use std::fs;
+use std::io::ErrorKind;
 
 use serde_json::Value;
 
@@ -14,7 +14,10 @@ use super::{
     exit::Exit,
     output::Output,
 };
-use crate::forge::{Error, Forge, GitHub, GitLab, Patience, Token};
+use crate::{
+    forge::{Error, Forge, GitHub, GitLab, Patience, Token},
+    input, limit,
+};
 
 /// What a job knows about its pull request.
 #[derive(Debug)]
@@ -50,8 +53,15 @@ pub fn variable(name: &str) -> Option<String> {
 impl Place {
     /// Finds out, or prints what is missing.
     pub fn find(arguments: &Arguments, output: &Output) -> Result<Self, Exit> {
-        let read = |path: &str| fs::read_to_string(path).ok();
-        let event = variable("GITHUB_EVENT_PATH").and_then(|path| read(&path));
+        let event = match variable("GITHUB_EVENT_PATH").map(|path| input::text(path, limit::CI_EVENT)) {
+            Some(Err(error)) if error.kind() == ErrorKind::FileTooLarge => {
+                return Err(
+                    output.error(&format!("cannot read the file in GITHUB_EVENT_PATH: {error}"), None)
+                );
+            }
+            // Flags can stand in for an event that is missing.
+            read => read.and_then(Result::ok),
+        };
         let event = event.and_then(|text| serde_json::from_str(&text).ok()).unwrap_or(Value::Null);
         Place::of(arguments, &variable, &event).map_err(|(what, help)| output.error(&what, Some(&help)))
     }

@@ -13,6 +13,7 @@ use super::{
     stacks::{self, Wanted},
 };
 use crate::{
+    input, limit,
     plan_file::{Made, Saved},
     stack::parse_and_check,
 };
@@ -128,7 +129,7 @@ pub fn stack_or_plan(path: &Path, output: &Output) -> Result<(stacks::Loaded, Op
 
 /// Points out that the stack file has been edited since: the approved version is applied.
 fn edited(loaded: &stacks::Loaded, output: &Output) {
-    let now = fs::read_to_string(&loaded.file).ok();
+    let now = input::peek(&loaded.file, limit::STACK_FILE);
     let means = |text: &str| parse_and_check(&loaded.file, text).ok().map(|checked| checked.stack);
     if now.is_some_and(|now| now != loaded.text && means(&now).as_ref() != Some(&loaded.checked.stack)) {
         output.say(&format!(

@@ -1,9 +1,11 @@
 //! Other processes: whether one runs, signals for it, and what only lives as
 //! long as this one. `rustix` is used here alone.
 
-use std::{fs, fs::File, path::PathBuf};
+use std::{fs::File, path::PathBuf};
 
 use rustix::process::{Pid, Signal, getpgrp, kill_process, test_kill_process};
+
+use crate::{input, limit};
 
 /// The signal of a terminal that closes.
 pub const HANG_UP: u8 = 1;
@@ -31,7 +33,7 @@ pub fn start_time(id: u32) -> Option<String> {
 /// What `/proc/PID/stat` says after the name: the state comes first, which is
 /// field 3 of `proc(5)`.
 fn stat(id: u32) -> Option<Vec<String>> {
-    let stat = fs::read_to_string(format!("/proc/{id}/stat")).ok()?;
+    let stat = input::text(format!("/proc/{id}/stat"), limit::SYSTEM_FILE).ok()?;
     Some(stat.rsplit_once(')')?.1.split_whitespace().map(str::to_owned).collect())
 }
 
@@ -76,7 +78,7 @@ pub fn file_in_memory(text: &str) -> Option<(File, PathBuf)> {
     file.write_all(text.as_bytes()).ok()?;
     let folder = PathBuf::from(format!("/proc/{}/fd", std::process::id()));
     // Of a program that may be run and not read, the files are root's.
-    let is_ours = fs::metadata(&folder).ok()?.uid() == file.metadata().ok()?.uid();
+    let is_ours = std::fs::metadata(&folder).ok()?.uid() == file.metadata().ok()?.uid();
     let path = folder.join(file.as_raw_fd().to_string());
     (is_ours && path.exists()).then_some((file, path))
 }

@@ -1,7 +1,6 @@
 //! Recordings on disk: written by `record` and after an apply, read by `--against`.
 
 use std::{
-    fs,
     io::ErrorKind,
     path::{Path, PathBuf},
 };
@@ -14,7 +13,9 @@ use super::{
     stacks::{self, Loaded},
 };
 use crate::{
+    input,
     kubernetes::Cluster,
+    limit,
     observe::{Planned, look},
     plan::{Against, Intent},
     recording::Recording,
@@ -81,7 +82,7 @@ fn written(recording: &Recording, file: &Path) -> Result<String, (String, String
     let shown = file.display();
     let text = recording.text();
     let kept = |why: &str, help: &str| Err((format!("`{shown}` was not written: {why}"), help.to_owned()));
-    match fs::read_to_string(file) {
+    match input::text(file, limit::RECORDING) {
         Ok(before) if before == text => return Ok(format!("Recorded: {shown} has not changed.")),
         Ok(before) => match Recording::read(&before) {
             Ok(before) if is_of_the_same(&before, recording) => {}
@@ -103,7 +104,7 @@ fn written(recording: &Recording, file: &Path) -> Result<String, (String, String
 }
 
 fn is_of_another(file: &Path, recording: &Recording) -> bool {
-    let before = fs::read_to_string(file).ok().and_then(|text| Recording::read(&text).ok());
+    let before = input::peek(file, limit::RECORDING).and_then(|text| Recording::read(&text).ok());
     before.is_some_and(|before| !is_of_the_same(&before, recording))
 }
 
@@ -127,7 +128,7 @@ pub fn plan(loaded: &Loaded, path: &Path, intent: &Intent, output: &Output) -> R
 fn read(loaded: &Loaded, file: &Path) -> Result<Recording, (String, String)> {
     let shown = file.display();
     let write_it = || format!("create one with `etcdctl-stack record {}`", loaded.file);
-    let text = fs::read_to_string(file).map_err(|error| match error.kind() {
+    let text = input::text(file, limit::RECORDING).map_err(|error| match error.kind() {
         ErrorKind::NotFound => (format!("there is no recording `{shown}`"), write_it()),
         _ => (format!("cannot read `{shown}`: {error}"), write_it()),
     })?;

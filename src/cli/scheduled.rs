@@ -23,7 +23,7 @@ use crate::{
     bucket::Bucket,
     certificate::Credentials,
     desired::{BUCKET_SECRET, SHARED, SNAPSHOT},
-    render,
+    input, limit, render,
     snapshot::{self, Place},
     stack::Address,
 };
@@ -72,7 +72,8 @@ async fn save(of: &OfMembers, output: &Output) -> Result<Exit, Exit> {
 /// Compares the copy with the member, and stores the snapshot.
 async fn store(of: &OfMembers, below: &Address, keep: Option<usize>, output: &Output) -> Result<Exit, Exit> {
     let failed = |what: String| output.error(&what, None);
-    let made = fs::read(file()).and_then(|bytes| Ok(serde_json::from_slice::<Backup>(&bytes)?));
+    let made =
+        input::file(file(), limit::PROOF).and_then(|bytes| Ok(serde_json::from_slice::<Backup>(&bytes)?));
     let made = made.map_err(|error| failed(format!("cannot read what was saved: {error}")))?;
     let credentials = credentials(of, output)?;
     let members = Members { urls: &of.endpoint, credentials: credentials.as_ref() };
@@ -131,7 +132,7 @@ async fn copy(members: &Members<'_>, revision: i64) -> Result<Copy, String> {
 
 fn credentials(of: &OfMembers, output: &Output) -> Result<Option<Credentials>, Exit> {
     let Some(folder) = &of.certificate else { return Ok(None) };
-    let read = |name: &str| fs::read_to_string(folder.join(name));
+    let read = |name: &str| input::text(folder.join(name), limit::CREDENTIAL);
     let all = || -> io::Result<Credentials> {
         let (ca_pem, certificate_pem, key_pem) = (read("ca.crt")?, read("tls.crt")?, read("tls.key")?);
         Ok(Credentials { ca_pem, certificate_pem, key_pem, next: None })

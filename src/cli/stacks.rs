@@ -5,7 +5,6 @@ use std::{
     fs,
     io::{self, ErrorKind},
     path::{Path, PathBuf},
-    string::FromUtf8Error,
 };
 
 use miette::{GraphicalReportHandler, GraphicalTheme, Report};
@@ -15,7 +14,9 @@ use tokio::sync::OnceCell;
 use super::{arguments::Global, clock, exit::Exit, output::Output};
 use crate::{
     desired::Names,
+    input,
     kubernetes::{self, Cluster, Connect},
+    limit,
     observe::{Planned, from_recording, observe},
     observed::Observed,
     plan::{Against, Fact, Intent, Plan, renamed},
@@ -113,11 +114,16 @@ pub enum Wanted {
 /// Reads the text of a file. If it cannot, prints why, and returns that in the
 /// shape of a finding.
 pub fn read(path: &Path, wanted: Wanted, output: &Output) -> Result<String, Value> {
-    let text = fs::read(path).map(String::from_utf8);
-    if let Ok(Ok(text)) = text {
-        return Ok(text);
-    }
-    let (what, help) = unreadable(text, wanted);
+    // `apply` takes a saved plan in the place of a stack file.
+    let limit = |start: &[u8]| {
+        let start = String::from_utf8_lossy(start);
+        let is_plan = wanted == Wanted::Plan || Saved::looks_like_one(start.trim_start_matches('\u{feff}'));
+        if is_plan { limit::SAVED_PLAN } else { limit::STACK_FILE }
+    };
+    let (what, help) = match input::text_by_start(path, limit) {
+        Ok(text) => return Ok(text),
+        Err(error) => unreadable(&error, wanted),
+    };
     let what = format!("cannot read `{}`: {what}", path.display());
     output.error(&what, help);
     Err(unusable(&path.display().to_string(), what, help.unwrap_or_default()))
@@ -137,34 +143,30 @@ fn unusable(file: &str, what: String, help: &str) -> Value {
 }
 
 /// Why a file has no text, and what to do.
-fn unreadable(
-    read: io::Result<Result<String, FromUtf8Error>>,
-    wanted: Wanted,
-) -> (String, Option<&'static str>) {
+fn unreadable(error: &io::Error, wanted: Wanted) -> (String, Option<&'static str>) {
     let help = |stack: &'static str, plan: &'static str| match wanted {
         Wanted::Stack => Some(stack),
         Wanted::Plan => Some(plan),
     };
     let create = "create one with `etcdctl-stack plan FILE --out PLAN`";
-    match read {
-        Ok(Ok(_)) => ("it is empty".to_owned(), None),
-        Ok(Err(error)) => {
-            let good = error.utf8_error().valid_up_to();
-            let line = error.as_bytes()[..good].iter().filter(|byte| **byte == b'\n').count() + 1;
-            let what = format!("byte {good}, on line {line}, is not UTF-8");
-            (what, help("save the stack file as UTF-8 text", create))
+    match error.kind() {
+        ErrorKind::InvalidData => (error.to_string(), help("save the stack file as UTF-8 text", create)),
+        ErrorKind::FileTooLarge => {
+            let shorten =
+                "check that this is the right file; the journal in the cluster cannot hold a longer one";
+            (error.to_string(), help(shorten, "check that this is the right file"))
         }
-        Err(error) if error.kind() == ErrorKind::NotFound => {
+        ErrorKind::NotFound => {
             ("it does not exist".to_owned(), help("create one with `etcdctl-stack init FILE`", create))
         }
-        Err(error) if error.kind() == ErrorKind::IsADirectory => {
+        ErrorKind::IsADirectory => {
             let many = "name one stack file; only `plan`, `apply`, `status` and `check` accept folders";
             (
                 "it is a folder".to_owned(),
                 help(many, "name one saved plan; only `apply` and `comment` accept folders"),
             )
         }
-        Err(error) => (error.to_string(), None),
+        _ => (error.to_string(), None),
     }
 }
 
@@ -270,7 +272,8 @@ impl Loaded {
         let folder = Path::new(&self.file).parent().filter(|folder| *folder != Path::new(""));
         let files = fs::read_dir(folder.unwrap_or(Path::new("."))).into_iter().flatten().flatten();
         let stacks = files.map(|file| file.path()).filter(|path| is_stack_file(path));
-        let checked = stacks.filter_map(|path| parse_and_check("", &fs::read_to_string(path).ok()?).ok());
+        let checked =
+            stacks.filter_map(|path| parse_and_check("", &input::peek(path, limit::STACK_FILE)?).ok());
         let namespace = &self.checked.stack.namespace;
         checked.map(|checked| checked.stack).any(|one| one.name == stack && one.namespace == *namespace)
     }

@@ -17,6 +17,7 @@ use tokio::time::error::Elapsed;
 use tonic::{Code, ConnectError, Status, TimeoutExpired};
 
 use super::channel::{CONNECT_TIMEOUT, DialFailed};
+use crate::limit::{self, Exceeded};
 
 /// Why a member with auth enabled refuses a client that shows neither certificate nor password.
 pub const NO_USER: &str = "user name is empty";
@@ -169,6 +170,10 @@ fn answered(code: Code, message: &str) -> Error {
         Code::Cancelled | Code::DeadlineExceeded | Code::Unavailable | Code::Unknown | Code::Internal => {
             Error::Ambiguous(text.to_owned())
         }
+        // From tonic, which has not read the answer.
+        Code::OutOfRange if text.contains("decoded message length too large") => {
+            Error::Ambiguous(format!("cannot read the answer: {}", Exceeded(limit::ETCD_REPLY)))
+        }
         code => Error::Other { code: code.into(), message: text.to_owned() },
     }
 }
@@ -279,6 +284,25 @@ mod tests {
     use futures::FutureExt;
 
     use super::*;
+
+    /// tonic enforces the limit, so this fails if its default ever differs from our table.
+    #[tokio::test]
+    async fn a_message_beyond_the_limit_is_refused_by_its_announced_length() {
+        use crate::etcd::proto::{StatusRequest, maintenance_client::MaintenanceClient};
+
+        let announcing = async |length: u64| {
+            let head = [&[0][..], &u32::try_from(length).unwrap().to_be_bytes()].concat();
+            let member = tower::service_fn(move |_: http::Request<tonic::body::Body>| {
+                let body = http_body_util::Full::new(bytes::Bytes::from(head.clone()));
+                async move { Ok::<_, std::convert::Infallible>(http::Response::new(body)) }
+            });
+            Error::from(MaintenanceClient::new(member).status(StatusRequest {}).await.unwrap_err())
+                .to_string()
+        };
+        let refusal = "exceeds the limit of 4 MiB for a message from etcd";
+        assert!(announcing(limit::ETCD_REPLY.most + 1).await.ends_with(refusal));
+        assert!(!announcing(limit::ETCD_REPLY.most).await.ends_with(refusal));
+    }
     use crate::{
         certificate::Credentials,
         etcd::{Client, Dial, Stream},

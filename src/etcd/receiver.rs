@@ -26,6 +26,10 @@ use prost::Message as _;
 use tokio::io::{AsyncRead, AsyncReadExt};
 
 use super::{Dial, Error};
+use crate::{
+    input::{self, Cut},
+    limit,
+};
 
 const CLUSTER: &str = "x-etcd-cluster-id";
 /// What etcd says once it has the whole database.
@@ -113,7 +117,10 @@ pub async fn send_snapshot(
     let slowest = HELLO + Duration::from_secs(bytes / SLOWEST);
     let answer = in_time(slowest, ask(dial, request)).await?;
     let status = answer.status();
-    let words = answer.into_body().collect().await.map(|body| body.to_bytes()).unwrap_or_default();
+    let words = match input::body(answer.into_body(), limit::ETCD_REPLY).await {
+        Err(Cut::Exceeded(exceeded)) => exceeded.to_string().into_bytes(),
+        read => read.unwrap_or_default(),
+    };
     let words = String::from_utf8_lossy(&words).trim().to_owned();
     match status == StatusCode::NO_CONTENT || words.contains(KEPT) {
         true => Ok(()),

@@ -21,6 +21,10 @@ use serde::de::DeserializeOwned;
 use serde_json::Value;
 
 use super::Error;
+use crate::{
+    input::{self, Cut},
+    limit,
+};
 
 /// The largest page size, on GitHub and on GitLab.
 /// <https://docs.github.com/en/rest/using-the-rest-api/using-pagination-in-the-rest-api>,
@@ -214,8 +218,12 @@ impl Http {
         }
         let response = request.send().await.map_err(|error| self.failed(&error))?;
         let (status, headers) = (response.status(), response.headers().clone());
-        let text = response.text().await.map_err(|error| self.failed(&error))?;
-        let body = serde_json::from_str::<Value>(&text);
+        let bytes = input::body(reqwest::Body::from(response), limit::FORGE_REPLY).await;
+        let bytes = bytes.map_err(|cut| match cut {
+            Cut::Exceeded(exceeded) => Failure::Final(self.unexpected(&exceeded.to_string())),
+            Cut::Broken(error) => self.failed(&error),
+        })?;
+        let body = serde_json::from_str::<Value>(&String::from_utf8_lossy(&bytes));
         if status.is_success() {
             let body = body.map_err(|error| Failure::Final(self.unexpected(&error.to_string())))?;
             return Ok(Answer { headers, body });
@@ -291,6 +299,7 @@ impl Http {
     ) -> Result<Vec<T>, Error> {
         let mut all = Vec::new();
         for page in 1.. {
+            limit::FORGE_LIST.admit(page).map_err(|exceeded| self.unexpected(&exceeded.to_string()))?;
             let answer = self.get(format!("{url}per_page={PAGE}&page={page}"), purpose).await?;
             all.extend(self.shaped::<Vec<T>>(answer.body)?);
             if is_last(&answer.headers) {

@@ -3,11 +3,14 @@
 //! call through a port-forward, and retries for minutes. Behind a proxy we use
 //! kube's client without the retries.
 
+mod files;
 mod kubeconfig;
 mod proxy;
 
-use std::{path::PathBuf, time::Duration};
+use std::{path::PathBuf, sync::Arc, time::Duration};
 
+use http::{Request, header};
+use http_body_util::Limited;
 use hyper_rustls::{FixedServerNameResolver, HttpsConnector, HttpsConnectorBuilder};
 use hyper_util::{
     client::legacy::{Client as HyperClient, connect::HttpConnector},
@@ -21,9 +24,11 @@ use kube::{
 use tower::{BoxError, ServiceBuilder};
 
 use super::{
-    Error, plugin,
+    Error,
+    plugin::{self, Plugin, Token},
     request::{Heard, Http},
 };
+use crate::limit;
 
 /// How often a connection is probed, and how long the answer can take.
 const KEEP_ALIVE: Duration = Duration::from_secs(5);
@@ -48,13 +53,47 @@ pub async fn connect(options: &Connect) -> Result<(Http, String), Error> {
     config.connect_timeout = Some(Duration::from_secs(10));
     let server = config.cluster_url.to_string();
     let plugin = config.auth_info.exec.as_ref().and_then(|exec| exec.command.clone());
+    let token = log_in(&mut config).await?.map(Arc::new);
     let opened = in_time(PLUGIN_DEADLINE, || clients(config)).await;
     let opened = opened.ok_or_else(|| plugin::silent(plugin.as_deref(), PLUGIN_DEADLINE))?;
     let (client, upgrades) = opened.map_err(|error| match error {
         kube::Error::Auth(error) => plugin::refused(plugin.as_deref(), &error),
         other => Error::Context(format!("context `{context}` cannot be used: {other}")),
     })?;
+    let (client, upgrades) = (wrapped(client, token.clone()), wrapped(upgrades, token));
     Ok((Http { client, upgrades, server, plugin, heard: options.heard }, context))
+}
+
+/// Runs the credential plugin, if there is one. A certificate goes into the configuration.
+async fn log_in(config: &mut Config) -> Result<Option<Token>, Error> {
+    let user = &mut config.auth_info;
+    let Some(plugin) = Plugin::take_from(user) else { return Ok(None) };
+    let issued = tokio::time::timeout(PLUGIN_DEADLINE, plugin.run()).await;
+    let issued = issued.map_err(|_| plugin::silent(Some(plugin.name()), PLUGIN_DEADLINE))??;
+    let Some((certificate, key)) = issued.certificate() else { return Ok(Some(Token::new(plugin, issued))) };
+    user.client_certificate_data = Some(files::base64(certificate.as_bytes()));
+    user.client_key_data = Some(files::base64(key.as_bytes()).into());
+    Ok(None)
+}
+
+/// A client that sends the plugin's token. It also limits the replies that kube reads by itself:
+/// those that refuse an upgrade.
+fn wrapped(client: kube::Client, token: Option<Arc<Token>>) -> kube::Client {
+    let namespace = client.default_namespace().to_owned();
+    let service = tower::service_fn(move |mut request: Request<Body>| {
+        let (client, token) = (client.clone(), token.clone());
+        async move {
+            if let Some(token) = token
+                && let Some(value) = token.header().await?
+            {
+                request.headers_mut().insert(header::AUTHORIZATION, value);
+            }
+            let is_upgrade = request.headers().contains_key(header::UPGRADE);
+            let most = if is_upgrade { limit::KUBERNETES_REPLY.most as usize } else { usize::MAX };
+            Ok::<_, BoxError>(client.send(request).await?.map(|body| Limited::new(body, most)))
+        }
+    });
+    kube::Client::new(service, namespace)
 }
 
 /// The result of a blocking call, or `None` if it takes too long. Its thread is
@@ -71,11 +110,12 @@ async fn in_time<T: Send + 'static>(limit: Duration, call: impl FnOnce() -> T + 
 }
 
 async fn configuration(options: &Connect) -> Result<(Config, String), Error> {
-    let Some(kubeconfig) = kubeconfig::read(options)? else {
+    let Some(mut kubeconfig) = kubeconfig::read(options)? else {
         let config = Config::incluster().map_err(|_| kubeconfig::nothing_found())?;
         return Ok((config, "in-cluster".to_owned()));
     };
     let context = kubeconfig::choose(&kubeconfig, options.context.as_deref())?;
+    files::screen(&mut kubeconfig, &context)?;
     let choice = KubeConfigOptions { context: Some(context.clone()), ..KubeConfigOptions::default() };
     let configured = proxy::configured(&kubeconfig, &context);
     let config = Config::from_custom_kubeconfig(kubeconfig, &choice).await;
@@ -95,7 +135,7 @@ fn clients(mut config: Config) -> Result<(kube::Client, kube::Client), kube::Err
         let client = ClientBuilder::try_from(config)?.build();
         return Ok((client.clone(), client));
     }
-    // Each of these two runs the credential plugin, so both clients share them.
+    // Each of these two runs the command of an `auth-provider`, so both clients share them.
     let (tls, auth) = (config.rustls_client_config()?, config.auth_layer()?);
     let name = config.tls_server_name.clone().map(TryInto::try_into).transpose();
     let name = name.map_err(|error| kube::Error::RustlsTls(RustlsTlsError::InvalidServerName(error)))?;

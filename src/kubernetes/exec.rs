@@ -3,10 +3,9 @@
 use futures::FutureExt;
 use k8s_openapi::api::core::v1::Pod;
 use kube::{Api, api::AttachParams};
-use tokio::io::AsyncReadExt;
 
 use super::{Error, Writer, error::innermost, request::DEADLINE};
-use crate::object::ObjectKey;
+use crate::{input, limit, object::ObjectKey};
 
 impl Writer {
     /// Runs a shell script in a container of a pod.
@@ -24,10 +23,12 @@ impl Writer {
             let started = pods.exec(&pod.name, ["/bin/sh", "-c", script], &how).await;
             let mut process = started.map_err(|error| failed(innermost(&error)))?;
             let status = process.take_status().map(FutureExt::boxed);
-            let mut printed = String::new();
-            if let Some(mut errors) = process.stderr() {
-                drop(errors.read_to_string(&mut printed).await);
-            }
+            let printed = match process.stderr() {
+                Some(errors) => input::output(errors, limit::COMMAND_OUTPUT).await,
+                None => Ok(Vec::new()),
+            };
+            let printed = printed.map_err(|error| failed(format!("cannot read its output: {error}")))?;
+            let printed = String::from_utf8_lossy(&printed);
             let status = match status {
                 Some(status) => status.await,
                 None => None,

@@ -3,12 +3,15 @@
 use std::time::{Duration, Instant};
 
 use http::{HeaderMap, Method, Request, header};
-use http_body_util::BodyExt;
 use jiff::{Timestamp, fmt::rfc2822};
 use kube::client::{AuthError, Body};
 use serde_json::Value;
 
 use super::{Error, content::Content, error, plugin, quoted};
+use crate::{
+    input::{self, Cut},
+    limit,
+};
 
 /// How long an answer can take. The API server itself gives up after a minute.
 pub const DEADLINE: Duration = Duration::from_secs(20);
@@ -59,9 +62,9 @@ impl Http {
                 Ok(answer) => return Ok(answer),
                 Err(failed) => failed,
             };
-            if attempt == ATTEMPTS || !matches!(error, Error::Server(_) | Error::Unreachable { .. }) {
-                return Err(error);
-            }
+            let may_pass =
+                attempt < ATTEMPTS && matches!(error, Error::Server(_) | Error::Unreachable { .. });
+            let Some(retry_after) = retry_after.filter(|_| may_pass) else { return Err(error) };
             tokio::time::sleep(pause(attempt, retry_after)).await;
             attempt += 1;
         }
@@ -82,7 +85,13 @@ impl Http {
             if let (Some(heard), Some(date)) = (self.heard, date(&parts.headers)) {
                 heard(date, asked.elapsed());
             }
-            let bytes = body.collect().await.map_err(|error| self.broken(&error))?.to_bytes();
+            let bytes = input::body(body, limit::KUBERNETES_REPLY).await.map_err(|cut| match cut {
+                Cut::Exceeded(exceeded) => Failed {
+                    error: Error::Server(format!("cannot read its reply for `{path}`: {exceeded}")),
+                    retry_after: None,
+                },
+                Cut::Broken(error) => self.broken(&error).into(),
+            })?;
             let mut body = serde_json::from_slice(&bytes)
                 .unwrap_or_else(|_| Value::String(String::from_utf8_lossy(&bytes).into_owned()));
             let code = parts.status.as_u16();
@@ -94,7 +103,10 @@ impl Http {
             if let Some(words) = error::words(&mut body) {
                 *words = shown(words);
             }
-            Err(Failed { error: error::of_status(code, &body), retry_after: retry_after(&parts.headers) })
+            Err(Failed {
+                error: error::of_status(code, &body),
+                retry_after: Some(retry_after(&parts.headers)),
+            })
         };
         let timeout = Error::Timeout { seconds: DEADLINE.as_secs() };
         tokio::time::timeout(DEADLINE, exchange).await.unwrap_or(Err(timeout.into()))
@@ -105,6 +117,9 @@ impl Http {
     fn broken(&self, error: &(dyn std::error::Error + 'static)) -> Error {
         let mut innermost = error;
         loop {
+            if let Some(error) = innermost.downcast_ref::<Error>() {
+                return error.clone();
+            }
             if let Some(error) = innermost.downcast_ref::<AuthError>() {
                 return plugin::refused(self.plugin.as_deref(), error);
             }
@@ -135,12 +150,13 @@ fn pause(attempt: u32, retry_after: Duration) -> Duration {
 /// A failed exchange, and how long the server wants us to wait.
 struct Failed {
     error: Error,
-    retry_after: Duration,
+    /// `None` if another attempt would end the same way.
+    retry_after: Option<Duration>,
 }
 
 impl From<Error> for Failed {
     fn from(error: Error) -> Self {
-        Failed { error, retry_after: Duration::ZERO }
+        Failed { error, retry_after: Some(Duration::ZERO) }
     }
 }
 

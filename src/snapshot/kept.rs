@@ -13,7 +13,7 @@ use jiff::{Timestamp, civil::DateTime, tz::TimeZone};
 use serde::{Deserialize, Serialize};
 
 use super::{Place, TRAILER};
-use crate::canonical::hex;
+use crate::{canonical::hex, input, limit};
 
 /// A snapshot of a stack.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -121,7 +121,7 @@ pub fn named(namespace: &str, stack: &str, name: &str) -> Option<Kept> {
 
 fn read(place: Place<'_>, path: &Path) -> Option<Kept> {
     let kept = named(place.namespace, place.stack, path.file_name()?.to_str()?)?;
-    let proof = fs::read(proof_of(path)).ok();
+    let proof = input::file(proof_of(path), limit::PROOF).ok();
     let proven_at = proof.and_then(|proof| proven_at(&proof, &tail(path).ok()?));
     Some(Kept { path: path.to_owned(), bytes: fs::metadata(path).ok()?.len(), proven_at, ..kept })
 }

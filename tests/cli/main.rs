@@ -14,6 +14,7 @@ use serde_json::Value;
 
 mod advice;
 mod creating;
+mod limits;
 mod saved;
 #[path = "../schema/valid.rs"]
 mod valid;
@@ -226,8 +227,7 @@ fn many_stacks_run_the_credential_plugin_no_more_often_than_one() {
         .expect("written");
     let output = run(folder.path(), &["plan", "good.toml", "other.toml", "--kubeconfig", "kubeconfig"]);
     assert_eq!(one_line(&err(&output)).matches("cannot reach the API server").count(), 2, "{}", err(&output));
-    // Once for a client certificate, and once for a token.
-    assert_eq!(fs::read_to_string(folder.path().join("runs")).expect("it ran"), "ran\nran\n");
+    assert_eq!(fs::read_to_string(folder.path().join("runs")).expect("it ran"), "ran\n");
 }
 
 #[test]

@@ -217,3 +217,14 @@ fn a_proxy_is_used_where_one_is_set() {
     let outcome = ran(command);
     assert_eq!((outcome.0, server.comments()), (0, 1), "{}", outcome.2);
 }
+
+#[test]
+fn a_list_that_never_ends_is_given_up_on() {
+    let server = Server::start(GitHub::default());
+    for _ in 0..600 {
+        let page = Answer::json(200, json!([])).with("link", "<https://next.invalid>; rel=\"next\"");
+        server.fault(Fault::Instead(ALL, page));
+    }
+    says(&comment(&server, "writer", &[]), &["exceeds the limit of 500 pages"]);
+    assert_eq!(server.count(ALL), 500);
+}

@@ -33,6 +33,7 @@ use crate::{
         signal::Signals,
         stacks,
     },
+    input, limit,
     plan::Plan,
     plan_file::Saved,
     render::padded,
@@ -154,7 +155,7 @@ fn files(named: &[PathBuf], output: &Output) -> Result<Vec<PathBuf>, Exit> {
 }
 
 fn is_saved_plan(file: &Path) -> bool {
-    std::fs::read_to_string(file).is_ok_and(|text| Saved::looks_like_one(&text))
+    input::peek(file, limit::SAVED_PLAN).is_some_and(|text| Saved::looks_like_one(&text))
 }
 
 /// Runs an apply for each, a few at a time. After a signal no new one starts, and

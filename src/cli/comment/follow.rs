@@ -3,7 +3,7 @@
 //! The stream is read to its end whatever happens to the comment: the apply
 //! writes into it, and must not be held up.
 
-use std::io::{self, BufRead};
+use std::io;
 
 use tokio::{
     sync::mpsc::{UnboundedReceiver, unbounded_channel},
@@ -14,6 +14,7 @@ use super::Task;
 use crate::{
     comment::{Followed, State},
     forge::{Error, Forge},
+    input, limit,
 };
 
 /// Follows standard input; returns the page of the comment and the last state.
@@ -24,7 +25,11 @@ pub async fn follow(task: &Task<'_>, forge: &Forge) -> Result<(Option<String>, S
     loop {
         tokio::select! {
             line = lines.recv() => match line {
-                Some(line) => is_new |= followed.line(&line),
+                Some(Ok(line)) => is_new |= followed.line(&line),
+                Some(Err(error)) => {
+                    task.output.error(&format!("cannot read standard input: {error}"), None);
+                    break;
+                }
                 None => break,
             },
             () = sleep_until(next), if is_new => {
@@ -40,13 +45,13 @@ pub async fn follow(task: &Task<'_>, forge: &Forge) -> Result<(Option<String>, S
     task.write(forge, &state).await.map(|page| (page, state))
 }
 
-/// The lines of standard input, read by a separate thread. One that is not
-/// UTF-8 is not an event.
-fn lines() -> UnboundedReceiver<String> {
+/// The lines of standard input, read by a separate thread.
+fn lines() -> UnboundedReceiver<io::Result<String>> {
     let (tell, told) = unbounded_channel();
     std::thread::spawn(move || {
-        for line in io::stdin().lock().split(b'\n').map_while(Result::ok) {
-            if tell.send(String::from_utf8_lossy(&line).into_owned()).is_err() {
+        for line in input::lines(io::stdin(), limit::EVENTS) {
+            let is_last = line.is_err();
+            if tell.send(line).is_err() || is_last {
                 break;
             }
         }

@@ -8,20 +8,30 @@ use std::{ffi::OsStr, io::ErrorKind, path::Path};
 use kube::config::{Context, Kubeconfig, KubeconfigError};
 
 use super::{Connect, Error};
+use crate::{input, limit};
 
 /// The kubeconfig; `None` if there is no file and this is a pod.
 pub fn read(options: &Connect) -> Result<Option<Kubeconfig>, Error> {
     if let Some(path) = &options.kubeconfig {
-        return Kubeconfig::read_from(path).map(Some).map_err(|error| broken(path, &error));
+        return file(path).map(Some).map_err(|error| broken(path, &error));
     }
     if let Some(paths) = std::env::var_os("KUBECONFIG").filter(|value| !value.is_empty()) {
         return merged(&paths).map(Some);
     }
     let home = std::env::home_dir().map(|home| home.join(".kube/config")).filter(|path| path.exists());
     match home {
-        Some(path) => Kubeconfig::read_from(&path).map(Some).map_err(|error| broken(&path, &error)),
+        Some(path) => file(&path).map(Some).map_err(|error| broken(&path, &error)),
         None if std::env::var_os("KUBERNETES_SERVICE_HOST").is_some() => Ok(None),
         None => Err(nothing_found()),
+    }
+}
+
+/// Reads one file, or a pipe.
+fn file(path: &Path) -> Result<Kubeconfig, KubeconfigError> {
+    let unreadable = |error| KubeconfigError::ReadConfig(error, path.to_owned());
+    match input::screen(path, limit::KUBECONFIG).map_err(unreadable)? {
+        Some(bytes) => Kubeconfig::from_yaml(&input::decode(bytes).map_err(unreadable)?),
+        None => Kubeconfig::read_from(path),
     }
 }
 
@@ -39,7 +49,7 @@ pub fn nothing_found() -> Error {
 fn merged(list: &OsStr) -> Result<Kubeconfig, Error> {
     let (mut merged, mut found) = (Kubeconfig::default(), false);
     for path in std::env::split_paths(list).filter(|path| !path.as_os_str().is_empty()) {
-        let next = match Kubeconfig::read_from(&path) {
+        let next = match file(&path) {
             Err(KubeconfigError::ReadConfig(error, _)) if error.kind() == ErrorKind::NotFound => continue,
             read => read.map_err(|error| broken(&path, &error))?,
         };

@@ -1,0 +1,255 @@
+//! Every file and reply is read up to a stated limit, and refused with it.
+
+use std::{
+    fs,
+    io::{Read as _, Write},
+    net::{Shutdown, TcpListener, TcpStream},
+    path::{Path, PathBuf},
+    process::Command,
+};
+
+use etcdctl_stack::limit;
+use serde_json::{Value, json};
+
+use crate::{err, folder, one_line, out};
+
+/// Runs a script in which `tool` is the binary, and returns the exit code and all that it printed.
+/// If a limit is missing, the tool fails instead of using up the machine.
+fn script(folder: &Path, script: &str) -> (Option<i32>, String) {
+    let tool = env!("CARGO_BIN_EXE_etcdctl-stack");
+    let script = format!("ulimit -d 2000000 -t 60; tool() {{ '{tool}' \"$@\"; }}; {script}");
+    let mut bash = Command::new("bash");
+    bash.args(["-c", &script])
+        .current_dir(folder)
+        .env_clear()
+        .env("PATH", "/usr/bin:/bin")
+        .env("HOME", folder);
+    let output = bash.output().expect("bash starts");
+    (output.status.code(), one_line(&(out(&output) + &err(&output))))
+}
+
+#[track_caller]
+fn refused(folder: &Path, command: &str, limit: &str) {
+    let (code, said) = script(folder, command);
+    assert!(
+        code == Some(1) && said.contains(&format!("exceeds the limit of {limit}")),
+        "{command}: {code:?} {said}"
+    );
+}
+
+fn write_kubeconfig(folder: &Path, cluster: &Value, user: &Value) {
+    let kubeconfig = json!({
+        "current-context": "a",
+        "contexts": [{ "name": "a", "context": { "cluster": "a", "user": "a" } }],
+        "clusters": [{ "name": "a", "cluster": cluster }],
+        "users": [{ "name": "a", "user": user }],
+    });
+    fs::write(folder.join("kubeconfig"), kubeconfig.to_string()).expect("written");
+}
+
+/// Starts a server that answers every request with this function, and returns its URL.
+fn server(answer: fn(&mut TcpStream, &str) -> std::io::Result<()>) -> String {
+    let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
+    let url = format!("http://{}", listener.local_addr().expect("an address"));
+    std::thread::spawn(move || {
+        for mut stream in listener.incoming().flatten() {
+            let mut request = [0; 8192];
+            let length = stream.read(&mut request).unwrap_or(0);
+            // The tool hangs up when it has read enough.
+            let _hung_up = answer(&mut stream, &String::from_utf8_lossy(&request[..length]));
+            let _closed = stream.shutdown(Shutdown::Write);
+        }
+    });
+    url
+}
+
+fn endless(stream: &mut TcpStream, _: &str) -> std::io::Result<()> {
+    stream.write_all(b"HTTP/1.1 200 OK\r\nconnection: close\r\n\r\n")?;
+    loop {
+        stream.write_all(&[b' '; 1 << 16])?;
+    }
+}
+
+const SAVED: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/saved/1.0.json");
+
+#[test]
+fn endless_files_and_pipes_are_refused_with_their_limit() {
+    let folder = folder();
+    let comment = format!("tool comment '{SAVED}' --dry-run --on github --repository a/b --number 1");
+    let table = [
+        ("tool check /dev/zero", "992 KiB for a stack file"),
+        ("tool check <(yes)", "992 KiB for a stack file"),
+        ("yes | tool plan /dev/stdin", "992 KiB for a stack file"),
+        ("mkfifo pipe; yes > pipe & tool apply pipe --auto-approve", "992 KiB for a stack file"),
+        ("tool apply <(yes {) --auto-approve", "256 MiB for a saved plan"),
+        ("tool show /dev/zero", "256 MiB for a saved plan"),
+        ("tool plan good.toml --against /dev/zero", "256 MiB for a recording"),
+        ("tool init a.toml --chart bitnami/etcd --from /dev/zero", "16 MiB for the values of a chart"),
+        ("yes | tool init a.toml --chart bitnami/etcd --from -", "16 MiB for the values of a chart"),
+        ("tool plan good.toml --kubeconfig /dev/zero", "64 MiB for a kubeconfig"),
+        ("truncate -s 1G big; KUBECONFIG=big tool plan good.toml", "64 MiB for a kubeconfig"),
+        ("SSL_CERT_FILE=/dev/zero tool plan good.toml", "16 MiB for a certificate"),
+        (&format!("{comment} --events /dev/zero"), "64 MiB for the events of an apply"),
+        (&format!("GITHUB_EVENT_PATH=/dev/zero {comment}"), "64 MiB for the event of a CI job"),
+    ];
+    for (command, limit) in table {
+        refused(folder.path(), command, limit);
+    }
+}
+
+#[test]
+fn a_snapshot_has_no_limit_and_so_must_be_a_file() {
+    let (code, said) = script(folder().path(), "tool plan good.toml --restore /dev/zero");
+    assert!(code == Some(1) && said.contains("it is not a regular file"), "{code:?} {said}");
+}
+
+#[test]
+fn a_pipe_within_its_limit_is_read_like_a_file() {
+    let folder = folder();
+    write_kubeconfig(folder.path(), &json!({ "server": "http://127.0.0.1:1" }), &json!({}));
+    let (_, said) = script(folder.path(), "tool plan <(cat good.toml) --kubeconfig <(cat kubeconfig)");
+    assert!(said.contains("cannot reach the API server at http://127.0.0.1:1"), "{said}");
+}
+
+#[test]
+fn what_a_kubeconfig_names_has_a_limit_too() {
+    let folder = folder();
+    let plugin = |script: &str| {
+        let exec = json!({ "interactiveMode": "Never", "command": "sh", "args": ["-c", script] });
+        (json!(null), json!({ "exec": exec }), "16 MiB for the output of a credential plugin")
+    };
+    let file = "16 MiB for a certificate, key or token file";
+    let table = [
+        (json!("/dev/zero"), json!({}), file),
+        (json!(null), json!({ "tokenFile": "/dev/zero" }), file),
+        (json!(null), json!({ "client-certificate": "/dev/zero", "client-key": "/dev/null" }), file),
+        (json!(null), json!({ "client-certificate": "/dev/null", "client-key": "/dev/zero" }), file),
+        plugin("exec yes"),
+        plugin("exec yes >&2"),
+    ];
+    for (authority, user, limit) in table {
+        let cluster = json!({ "server": "https://127.0.0.1:1", "certificate-authority": authority });
+        write_kubeconfig(folder.path(), &cluster, &user);
+        refused(folder.path(), "tool plan good.toml --kubeconfig kubeconfig", limit);
+    }
+}
+
+#[test]
+fn a_huge_reply_of_kubernetes_is_refused_by_its_announced_length() {
+    let folder = folder();
+    let url = server(|stream, request| match request.contains("Bearer issued") {
+        true => stream.write_all(b"HTTP/1.1 200 OK\r\ncontent-length: 536870913\r\n\r\n"),
+        false => stream.write_all(b"HTTP/1.1 401 Unauthorized\r\ncontent-length: 0\r\n\r\n"),
+    });
+    let exec = json!({ "command": "echo", "args": [r#"{"status":{"token":"issued"}}"#] });
+    write_kubeconfig(folder.path(), &json!({ "server": url }), &json!({ "exec": exec }));
+    refused(
+        folder.path(),
+        "tool history good.toml --kubeconfig kubeconfig",
+        "512 MiB for a reply from Kubernetes",
+    );
+}
+
+#[test]
+fn an_endless_reply_of_a_bucket_or_a_forge_is_refused() {
+    let (folder, url) = (folder(), server(endless));
+    let backups = format!(
+        "printf '[backup]\\nbucket = \"s3://b\"\\nendpoint = \"{url}\"\\n' >> good.toml; \
+         AWS_ACCESS_KEY_ID=a AWS_SECRET_ACCESS_KEY=b tool backups good.toml"
+    );
+    refused(folder.path(), &backups, "16 MiB for a reply from a bucket");
+    let comment = format!(
+        "CI_API_V4_URL={url} GITLAB_TOKEN=t tool comment '{SAVED}' --on gitlab --repository a/b --number 1"
+    );
+    refused(folder.path(), &comment, "128 MiB for a reply from GitHub or GitLab");
+}
+
+#[test]
+fn utf_16_is_named_and_a_byte_order_mark_is_skipped() {
+    let folder = folder();
+    let text = fs::read_to_string(folder.path().join("good.toml")).expect("it is there");
+    for (mark, order) in [("\u{feff}", u16::to_le_bytes as fn(u16) -> [u8; 2]), ("", u16::to_be_bytes)] {
+        let bytes: Vec<u8> = format!("{mark}{text}").encode_utf16().flat_map(order).collect();
+        fs::write(folder.path().join("wide"), bytes).expect("written");
+        for command in ["tool check wide", "tool init a.toml --chart bitnami/etcd --from wide"] {
+            let (_, said) = script(folder.path(), command);
+            assert!(said.contains("`wide`: it is encoded as UTF-16, not UTF-8"), "{said}");
+        }
+    }
+    for (command, file) in [("check", "good.toml"), ("show", SAVED)] {
+        let marked = format!("tool {command} <(printf '\\xef\\xbb\\xbf'; cat '{file}')");
+        let (code, said) = script(folder.path(), &marked);
+        assert_eq!(code, Some(0), "{said}");
+    }
+}
+
+#[test]
+fn what_pasting_leaves_in_the_values_of_a_chart_is_named() {
+    let folder = folder();
+    let table = [
+        ("image:\n\u{a0}\u{a0}tag: 3.5.21\n", "line 2 contains a no-break space (U+00A0) in column 1"),
+        ("replicaCount:\u{a0}5\n", "line 1 contains a no-break space (U+00A0) in column 14"),
+        ("```yaml\nreplicaCount: 5\n```\n", "line 1 is a Markdown code fence"),
+    ];
+    for (values, cause) in table {
+        fs::write(folder.path().join("values.yaml"), values).expect("written");
+        let (code, said) = script(folder.path(), "tool init - --chart bitnami/etcd --from values.yaml");
+        assert!(code == Some(1) && said.contains(cause), "{said}");
+    }
+}
+
+#[test]
+fn the_manual_states_every_limit() {
+    let manual = include_str!("../../docs/commands.md");
+    for limit in limit::ALL {
+        let row = format!("| {} | {limit} |", limit.what);
+        assert!(manual.contains(&row), "docs/commands.md lacks {row}");
+    }
+}
+
+/// Calls that read without a limit.
+const UNLIMITED: [&str; 16] = [
+    "fs::read(",
+    "fs::read)",
+    "read_to_string",
+    "read_to_end",
+    "read_line",
+    "read_until",
+    "BufReader",
+    "stdin().lines",
+    "from_reader",
+    "read_from(",
+    ".output()",
+    "wait_with_output",
+    ".to_bytes()",
+    ".bytes().await",
+    ".text().await",
+    ".json().await",
+];
+
+/// Where they are safe. `input` itself is the place for them.
+const SAFE: [(&str, &str, &str); 4] = [
+    ("src/cli/image.rs", "fs::read)", "the running program"),
+    ("src/cli/apply/several.rs", "BufReader", "the output of this same program, line by line"),
+    ("src/kubernetes/connect/kubeconfig.rs", "read_from(", "after `input::screen`"),
+    ("src/bucket.rs", ".bytes().await", "limited in `bucket::replies`"),
+];
+
+#[test]
+fn only_input_reads_into_memory() {
+    let (mut todo, mut wrong) = (vec![PathBuf::from("src")], Vec::new());
+    while let Some(path) = todo.pop() {
+        let name = path.display().to_string();
+        if path.is_dir() {
+            todo.extend(fs::read_dir(&path).expect("readable").map(|entry| entry.expect("readable").path()));
+        } else if name.ends_with(".rs") && !name.ends_with("tests.rs") && name != "src/input.rs" {
+            let text = fs::read_to_string(&path).expect("readable");
+            let code = text.split("#[cfg(test)]\nmod tests {").next().unwrap_or_default();
+            let code: String = code.split_whitespace().collect();
+            let is_safe = |call: &str| SAFE.iter().any(|safe| (safe.0, safe.1) == (&name, call));
+            let calls = UNLIMITED.iter().filter(|call| code.contains(**call) && !is_safe(call));
+            wrong.extend(calls.map(|call| format!("{name}: `{call}` has no limit; use `input`")));
+        }
+    }
+    assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
+}
