@@ -199,6 +199,17 @@ fn what_pasting_leaves_in_the_values_of_a_chart_is_named() {
 }
 
 #[test]
+fn values_that_cannot_work_are_not_carried_over_from_a_chart() {
+    let folder = folder();
+    let values = "image: { tag: 3.5.9 }\nautoCompactionMode: Revision\nautoCompactionRetention: 1000\n";
+    fs::write(folder.path().join("values.yaml"), values).expect("written");
+    let (code, file) = script(folder.path(), "tool init - --chart bitnami/etcd --from values.yaml");
+    let (kept, left) = file.split_once("Not carried over:").expect("a list");
+    assert!(code == Some(0) && kept.contains("version = \"3.5.35\"") && !kept.contains("1000"), "{file}");
+    assert!(left.contains("autoCompactionMode") && left.contains("autoCompactionRetention"), "{file}");
+}
+
+#[test]
 fn the_manual_states_every_limit() {
     let manual = include_str!("../../docs/commands.md");
     for limit in limit::ALL {

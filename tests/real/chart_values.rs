@@ -25,14 +25,13 @@ kubectl -n "$NAMESPACE" create configmap region > /dev/null
 "#;
 
 /// What these tests have instead of what a file asks for: few processors and nodes, and no registry.
-const HERE: [(&str, &str); 12] = [
+const HERE: [(&str, &str); 11] = [
     ("members = 5", "members = 3"),
     ("cpu = \"2\", memory = \"1Gi\"", "cpu = \"10m\", memory = \"64Mi\""),
     ("pull_policy = \"Always\"", "pull_policy = \"IfNotPresent\""),
     ("registry.example/mirror/etcd", "registry.k8s.io/etcd"),
     ("registry.example/etcd", "registry.k8s.io/etcd"),
-    ("tag = \"v3.5.9\"", "tag = \"v3.5.35\""),
-    ("tag = \"3.5.10-0\"", "tag = \"v3.5.35\""),
+    ("tag = \"3.5.21-0\"", "tag = \"v3.5.35\""),
     ("\nclass = ", "\n# class = "),
     ("\npriority_class = ", "\n# priority_class = "),
     ("ReadWriteOncePod", "ReadWriteOnce"),

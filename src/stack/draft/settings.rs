@@ -13,9 +13,12 @@ pub type Options = BTreeMap<String, (String, String)>;
 
 /// Takes the options that have keys of their own in `[etcd]`.
 pub fn of_etcd(options: &mut Options) -> Vec<Row> {
+    let mode = options.get("auto-compaction-mode").map_or("", |(mode, _)| mode);
+    let (by_revision, is_known) = (mode == "revision", ["", "periodic", "revision"].contains(&mode));
+    // With an unknown mode, the retention could mean either. Both are then listed as left out.
+    options.retain(|name, _| !is_known || name != "auto-compaction-mode");
+    let kept = is_known.then(|| options.remove("auto-compaction-retention")).flatten();
     let mut take = |name: &str| options.remove(name);
-    let mode = take("auto-compaction-mode");
-    let by_revision = mode.is_some_and(|(mode, _)| mode == "revision");
     let mut rows = Vec::new();
     let mut add = |key: &str, given: Option<(String, String)>, written: &dyn Fn(String) -> String| {
         let row =
@@ -24,9 +27,7 @@ pub fn of_etcd(options: &mut Options) -> Vec<Row> {
     };
     let milliseconds = |value: String| quoted(&format!("{value}ms"));
     add("quota", take("quota-backend-bytes"), &bytes);
-    add("auto_compaction", take("auto-compaction-retention"), &|value| {
-        quoted(&retention(value, by_revision))
-    });
+    add("auto_compaction", kept, &|value| quoted(&retention(value, by_revision)));
     add("heartbeat", take("heartbeat-interval"), &milliseconds);
     add("election_timeout", take("election-timeout"), &milliseconds);
     add("max_request", take("max-request-bytes"), &bytes);

@@ -2,7 +2,7 @@
 replicaCount: 5
 clusterDomain: cluster.example
 baseDomain: "*.mesh.example"
-image: { registry: registry.example, repo: mirror, image: etcd, tag: 3.5.10-0, imagePullPolicy: Always }
+image: { registry: registry.example, repo: mirror, image: etcd, tag: 3.5.21-0, imagePullPolicy: Always }
 tls:
   ca: { cert: LS0tCERT, key: LS0tKEY }
   server: { extraIpAddresses: [10.0.0.10], extraDnsNames: [server.mesh.example] }
