@@ -8,7 +8,7 @@
 use crate::{
     certificate::Request,
     object::{Object, ObjectKey},
-    stack::{Budget, ClientTls, OnScaleDown, Spread, Stack, parse_and_check},
+    stack::{Budget, ClientTls, OnScaleDown, Spread, Stack, parse_stored},
 };
 
 mod backup;
@@ -108,7 +108,7 @@ pub struct SecretRequest {
 
 /// Whether the text of a stack file, such as the one that a run applied, enables auth.
 pub fn enables_auth(text: &str) -> bool {
-    parse_and_check("applied", text).is_ok_and(|file| file.stack.auth.is_some_and(|auth| auth.enabled))
+    parse_stored("applied", text).is_ok_and(|file| file.stack.auth.is_some_and(|auth| auth.enabled))
 }
 
 /// Derives every object from a stack.

@@ -406,3 +406,19 @@ fn members_that_are_stopped_keep_their_version_whatever_their_image_is_called() 
     let reason = "etcd cannot change from 3.5.35 to 3.7.3 while no member is running";
     assert!(reasons(&world.plan()).contains(&("plan::upgrade", reason)), "{:?}", reasons(&world.plan()));
 }
+
+#[test]
+fn a_cluster_on_an_early_3_5_is_adopted_and_never_told_to_stay_on_it() {
+    let early = |mut world: World| {
+        ["orders-0", "orders-1", "orders-2"].into_iter().for_each(|member| run(&mut world, member, "3.5.9"));
+        world
+    };
+    assert_eq!(reasons(&early(crate::adopting_clusters::theirs()).plan()), []);
+
+    let mut world = early(adopted("3.5.35", "3.5.35"));
+    world.desired.stack.version = "3.6.16".parse().expect("a version");
+    world.desired.stack.version_pinned = false;
+    world.desired.stack.image.tag = "stable".to_owned();
+    let help: Vec<String> = world.plan().blocked.into_iter().filter_map(|stop| stop.help).collect();
+    assert!(help.contains(&"set `cluster.version` to \"3.5.35\"".to_owned()), "{help:?}");
+}

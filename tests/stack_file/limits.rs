@@ -2,6 +2,7 @@
 
 use etcdctl_stack::{
     limit,
+    recording::Recording,
     stack::{Finding, parse_and_check, parse_stored},
 };
 
@@ -26,7 +27,7 @@ fn found(text: &str) -> Vec<String> {
 #[test]
 fn etcd_3_5_needs_its_probes_however_the_version_is_given() {
     for (table, key) in [("cluster", "version"), ("image", "tag")] {
-        for inherited in ["", "[inherited]\npeer_service = \"orders-headless\"\n"] {
+        for inherited in ["", "[inherited]\nlabels = { app = \"etcd\" }\n"] {
             let file = |version: &str| format!("{START}{inherited}[{table}]\n{key} = \"{version}\"\n");
             let codes = |version| findings(&file(version)).iter().map(|one| one.code).collect::<Vec<_>>();
             assert_eq!([codes("3.5.0"), codes("3.5.10")], [["stack::bad_version"]; 2]);
@@ -42,6 +43,7 @@ fn what_an_earlier_release_has_stored_is_still_read() {
     assert!(parse_and_check("a.toml", &text).is_err());
     let stored = parse_stored("a.toml", &text).expect("it was accepted once");
     assert_eq!((stored.stack.version.to_string().as_str(), stored.warnings.len()), ("3.5.9", 2));
+    assert!(etcdctl_stack::desired::enables_auth(&format!("{text}[auth]\nenabled = true\n")));
     assert!(parse_stored("a.toml", &text.replace("3.5.9", "3.9.0")).is_err());
 }
 
@@ -85,6 +87,23 @@ fn a_file_is_measured_as_the_journal_stores_it() {
         let shown = rendered(&with_comment(comment));
         assert!(shown.contains("bytes in the journal: it exceeds the limit of 992 KiB"), "{shown}");
     }
+}
+
+#[test]
+fn the_longest_file_leaves_room_for_the_rest_of_the_journal() {
+    let recording = Recording::read(include_str!("../../state/quickstart.json")).expect("a recording");
+    let mut journal = recording.observed().live.journal.found().expect("a journal").clone();
+    let run = journal.run.as_mut().expect("a run");
+    run.stack = "x".repeat(limit::STACK_FILE.most as usize);
+    run.actions = vec!["a".repeat(64); 100];
+    let past = serde_json::json!({
+        "digest": run.digest, "who": "w".repeat(100), "tool_version": run.tool_version,
+        "started_at": run.started_at, "finished_at": run.started_at, "summary": "s".repeat(100), "steps": run.steps,
+        "snapshot": { "path": "p".repeat(150), "revision": 1, "sha256": "5".repeat(64), "saved_at": run.started_at },
+    });
+    journal.history = vec![serde_json::from_value(past).expect("a past run"); 30];
+    let bytes = serde_json::to_string(&journal).expect("plain data").len();
+    assert!(bytes < 1 << 20, "a ConfigMap cannot hold {bytes} bytes");
 }
 
 #[test]

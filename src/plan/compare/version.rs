@@ -28,6 +28,7 @@ impl Comparison {
         let Given { desired, observed, .. } = given;
         let runs = reported_version(observed).or_else(|| old_version(given));
         let Some(runs) = runs.or_else(|| configured_version(desired, &observed.live)) else { return };
+        let usable = runs.usable();
         match untold(desired) {
             Some(what) if image_changes(desired, observed) => self.stop(
                 "plan::unknown_version",
@@ -40,7 +41,7 @@ impl Comparison {
             Some(what) if runs.minor != desired.stack.version.minor => self.stop(
                 "plan::unknown_version",
                 format!("the members run etcd {runs}, but {what} names no version and `cluster.version` is not set"),
-                &format!("set `cluster.version` to \"{runs}\""),
+                &format!("set `cluster.version` to \"{usable}\""),
             ),
             Some(_) => {}
             None if changes_version(given) => {
@@ -53,7 +54,7 @@ impl Comparison {
                     desired.stack.version
                 ),
                 &format!(
-                    "first finish the restore: set `cluster.version` to \"{runs}\", undo any change to `[image]` since the restore began, and apply"
+                    "first finish the restore: set `cluster.version` to \"{usable}\", undo any change to `[image]` since the restore began, and apply"
                 ),
             ),
             None if given.founded
@@ -67,13 +68,13 @@ impl Comparison {
                         "etcd cannot change from {runs} to {} while no member is running",
                         desired.stack.version
                     ),
-                    &format!("first set `cluster.version` to \"{runs}\" and apply{flag}, so that the members start with their data"),
+                    &format!("first set `cluster.version` to \"{usable}\" and apply{flag}, so that the members start with their data"),
                 );
             }
             None if runs.minor != desired.stack.version.minor && is_blind(given) => self.stop(
                 "plan::upgrade",
                 format!("etcd cannot change from {runs} to {} while no member answers", desired.stack.version),
-                &format!("first fix what `status` reports; if that takes an apply, keep `cluster.version` at \"{runs}\" for it"),
+                &format!("first fix what `status` reports; if that takes an apply, keep `cluster.version` at \"{usable}\" for it"),
             ),
             None => {
                 self.another_version(runs, desired.stack.version);
@@ -125,7 +126,8 @@ fn kept_upgrade(Given { desired, observed, restore, .. }: Given<'_>) -> Option<S
         Members::Read(reading) => reading.versions().contains(&before),
         members => matches!(members, Members::Failed(_)),
     };
-    (before != kept && is_half_done && restore.is_none() && !desired.stack.version_pinned).then(|| {
+    let can_go_back = before != kept && !before.lacks_probes();
+    (can_go_back && is_half_done && restore.is_none() && !desired.stack.version_pinned).then(|| {
         format!(
             "`cluster.version` is not set, so members start with etcd {kept}, as in their current pod \
              template. To go back to the previous version, set it to \"{before}\""
