@@ -28,6 +28,7 @@ use crate::{
 };
 
 mod body;
+mod earlier;
 mod etcd;
 mod journal;
 
@@ -192,6 +193,7 @@ impl Recording {
         let version = version.ok_or_else(|| not("it has no `format_version`"))?;
         let minor = minor(&version).ok_or_else(|| Unreadable::Newer(version.clone()))?;
         value.as_object_mut().map(|fields| fields.remove("format_version"));
+        earlier::translate(&mut value);
         let found: Recording = serde_json::from_value(value).map_err(|error| match minor > 0 {
             true => Unreadable::Newer(version),
             false => Unreadable::Damaged(error.to_string()),
