@@ -8,6 +8,7 @@
 //! change    what happens to each object
 //! access    what happens to etcd's own users and roles
 //! foreign   fields that others set
+//! stepwise  objects that only change as members come and go
 //! schema    the schema, as `schema --of plan` prints it
 //! ```
 
@@ -18,6 +19,7 @@ mod change;
 mod document;
 mod foreign;
 mod schema;
+mod stepwise;
 
 use document::{Check, Document, Etcd, Members, StackFile, Step, Summary, Target};
 pub use document::{Conflict, Diagnostic, ForeignField, Severity};
@@ -96,6 +98,7 @@ fn summary(plan: &Plan, deleted: &[Deleted]) -> Summary {
     Summary {
         create,
         update: change,
+        stepwise: stepwise::count(plan),
         adopt: plan.with(Verb::Adopt),
         recreate,
         forget: release,

@@ -6,7 +6,7 @@ use serde_json::{Map, Value, json};
 
 use crate::{
     field::{self, takeover::Predecessor},
-    object::{Kind, ObjectKey},
+    object::{Kind, Object, ObjectKey},
     plan::{self, Action, Change, Confidence, FieldChange, Plan, Source, Verb, never_changes},
     render::cost::{Deleted, restarts},
 };
@@ -141,8 +141,23 @@ pub struct From {
 pub fn changes(plan: &Plan, deleted: &[Deleted]) -> Vec<ResourceChange> {
     let changed = plan.changes.iter().map(|one| changed(plan, one));
     let gone = deleted.iter().map(|one| gone(plan, one));
-    let unchanged = plan.unchanged.iter().map(|key| resource(plan, key, nothing(key, NO_OP)));
+    let unchanged = plan.unchanged.iter().map(|key| match super::stepwise::last_sent(plan, key) {
+        Some(object) => by_steps(plan, object),
+        None => resource(plan, key, nothing(key, NO_OP)),
+    });
     changed.chain(gone).chain(unchanged).collect()
+}
+
+/// An object that steps change, although the plan lists it as unchanged: the first release saved
+/// its plans that way.
+fn by_steps(plan: &Plan, object: &Object) -> ResourceChange {
+    let key = &object.key;
+    let diff = Diff { after: shown(key.kind, &object.body), ..nothing(key, actions(Verb::Update)) };
+    ResourceChange {
+        confidence: Confidence::Predicted,
+        notes: vec!["changed step by step, as members come and go".to_owned()],
+        ..resource(plan, key, diff)
+    }
 }
 
 pub(super) const NO_OP: &[&str] = &["no-op"];

@@ -147,6 +147,9 @@ pub struct Summary {
     pub create: usize,
     /// Objects to change in place, including those that are adopted.
     pub update: usize,
+    /// Objects that are as the stack file wants them, except for what steps change as members come
+    /// and go. They count in `update` too.
+    pub stepwise: usize,
     /// Objects to adopt: another tool or user created them.
     pub adopt: usize,
     /// Objects to recreate.
