@@ -26,9 +26,10 @@ use std::{io, sync::Arc};
 use futures::future::BoxFuture;
 use tokio::io::{AsyncRead, AsyncWrite};
 
+pub use crate::certificate::Credentials;
 pub use change::Change;
 pub use channel::CONNECT_TIMEOUT;
-pub use client::Client;
+pub use client::{CHANGE_DEADLINE, Client, READ_DEADLINE, STATUS_DEADLINE};
 pub use error::{Error, NO_USER};
 pub use receiver::send_snapshot;
 pub use snapshot::{SILENCE, Snapshot, TRAILER};

@@ -83,3 +83,7 @@ pub mod cli;
 pub mod comment;
 pub mod forge;
 pub mod render;
+
+mod deprecated;
+#[expect(deprecated, reason = "exported for others")]
+pub use deprecated::{cluster, dial, last_words, saved};

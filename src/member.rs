@@ -204,6 +204,13 @@ fn is_alarm(error: &str) -> bool {
     error.contains("alarm:")
 }
 
+/// A status without its alarms.
+#[deprecated(note = "alarms are the entries of `Status::errors` that contain `alarm:`")]
+pub fn without_alarms(mut status: Status) -> Status {
+    status.errors.retain(|error| !is_alarm(error));
+    status
+}
+
 /// The hash of a member's data up to a revision.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DataHash {

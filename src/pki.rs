@@ -20,8 +20,9 @@ use sha2::{Digest, Sha256};
 use thiserror::Error;
 use time::OffsetDateTime;
 
-use crate::certificate::{BACKDATED, Credentials, Facts, Pair, Request, Usage};
+use crate::certificate::{BACKDATED, Credentials, Facts, Request, Usage};
 
+pub use crate::certificate::Pair;
 pub use facts::{authorities, facts, handshake};
 pub use renew::renew;
 use renew::trusted;
@@ -44,6 +45,10 @@ pub enum Error {
     /// The key cannot be read, or is of a kind that cannot sign here.
     #[error("not a usable private key: {0}; export it as PKCS#8 (`openssl pkcs8 -topk8 -nocrypt -in KEY`)")]
     NotKey(String),
+    /// For servers only. Such a certificate is no longer an error: it has [`Usage::Server`].
+    #[deprecated(note = "never returned: check for `Usage::Server`")]
+    #[error("the certificate is for servers only")]
+    ServesOnly,
     /// For neither servers nor clients.
     #[error("the certificate is not for an authority, a TLS server or a TLS client")]
     NoUsage,

@@ -186,7 +186,7 @@ pub use object_owner::{set_by_others, stays_because};
 pub use offline::{Against, offline};
 pub use predict::predict;
 pub use renamed_stack::renamed;
-pub use same_action::{action_hashes, goes_on, is_left_of, not_ours, removed};
+pub use same_action::{action_hashes, goes_on, is_left_of, not_ours, owes_snapshot, removed};
 pub use source::{FieldChange, Source};
 
 /// What would change, in what order, and why it is blocked.

@@ -49,6 +49,7 @@ mod style;
 mod summary;
 mod text;
 
+pub use crate::report::reasons;
 pub use detail::Detail;
 pub use drift::{drift, drift_json, json_without_drift};
 pub use event::{event, report};

@@ -221,9 +221,10 @@ pub async fn send(receiver: &etcd::Dial, path: &Path, sha256: Option<&str>) -> R
     Ok(etcd::send_snapshot(receiver, tokio::fs::File::from_std(file), bytes).await?)
 }
 
-/// Whether this file exists, is complete, and contains this database.
+/// Whether this file exists, is complete, and contains this database. Journals of the first
+/// release have no hash, so an empty one is unknown, and any database counts.
 pub fn is_there(path: &Path, sha256: &str) -> bool {
-    self::sha256(path).is_ok_and(|found| found == sha256)
+    self::sha256(path).is_ok_and(|found| sha256.is_empty() || found == sha256)
 }
 
 /// The SHA-256 of the database in a file, which is complete and undamaged.

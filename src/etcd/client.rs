@@ -26,16 +26,16 @@ use crate::{
 
 /// For `Status`, which a member answers from memory. If it cannot serve requests
 /// because there is no quorum, it accepts the request but never answers.
-const STATUS_DEADLINE: Duration = Duration::from_secs(5);
+pub const STATUS_DEADLINE: Duration = Duration::from_secs(5);
 
 /// For what needs a quorum and changes nothing: etcd itself gives up after 5 s
 /// and two election timeouts of 1 s (`ReqTimeout` in its
 /// `server/config/config.go`).
-pub(super) const READ_DEADLINE: Duration = Duration::from_secs(7);
+pub const READ_DEADLINE: Duration = Duration::from_secs(7);
 
 /// For changes: longer than etcd's own 7 s, so that its answer arrives and the
 /// outcome is known.
-pub(super) const CHANGE_DEADLINE: Duration = Duration::from_secs(10);
+pub const CHANGE_DEADLINE: Duration = Duration::from_secs(10);
 /// For writing 8 GiB to a slow disk.
 pub const LONG_DEADLINE: Duration = Duration::from_secs(900);
 /// For reading 8 GiB from a slow disk.
@@ -61,6 +61,14 @@ impl Client {
     /// Call this within a tokio runtime, like [`plain`](Client::plain).
     pub fn new(server_name: &str, dial: Dial, credentials: &Credentials) -> Result<Client, Error> {
         let tls = Tls::new(server_name, credentials)?;
+        let channel = channel::channel(server_name, dial, Some(tls.clone()))?;
+        Ok(Client { channel, tls: Some(tls), login: None })
+    }
+
+    /// Creates a client for a member that asks for no client certificate.
+    #[deprecated(note = "use `Client::new`: such a member accepts a client with a certificate too")]
+    pub fn without_certificate(server_name: &str, dial: Dial, ca_pem: &str) -> Result<Client, Error> {
+        let tls = Tls::with(server_name, Some(ca_pem), None)?;
         let channel = channel::channel(server_name, dial, Some(tls.clone()))?;
         Ok(Client { channel, tls: Some(tls), login: None })
     }

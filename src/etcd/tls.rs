@@ -152,7 +152,11 @@ impl Tls {
     }
 
     /// Without authorities, any certificate of the member is accepted.
-    fn with(server_name: &str, ca_pem: Option<&str>, own: Option<CertifiedKey>) -> Result<Tls, Error> {
+    pub(super) fn with(
+        server_name: &str,
+        ca_pem: Option<&str>,
+        own: Option<CertifiedKey>,
+    ) -> Result<Tls, Error> {
         let provider = Arc::new(ring::default_provider());
         let own = own.map(Arc::new);
         let verifier = ca_pem.map(|pem| verifier(pem, &provider)).transpose()?;

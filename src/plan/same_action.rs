@@ -70,7 +70,7 @@ pub fn not_ours(plan: &Plan) -> BTreeMap<String, String> {
 }
 
 /// Whether a run was to save a snapshot but has not.
-fn owes_snapshot(run: &Run) -> bool {
+pub fn owes_snapshot(run: &Run) -> bool {
     let snapshot = action_hash(&Action::Snapshot);
     run.snapshot.is_none() && run.actions.iter().any(|hash| *hash == snapshot || hash.starts_with(RESCUE))
 }
