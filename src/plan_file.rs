@@ -18,6 +18,8 @@ use crate::{
     report::Unfinished,
 };
 
+mod earlier;
+
 /// The version of the format, `MAJOR.MINOR`: a new minor adds keys, which older
 /// tools do not read; a new major is another format.
 pub const FORMAT_VERSION: &str = "1.0";
@@ -126,6 +128,7 @@ impl Saved {
         if sha256(&value) != hash {
             return Err(Unreadable::Damaged("it has changed since it was saved".to_owned()));
         }
+        earlier::translate(&mut value);
         let saved: Saved = serde_json::from_value(value).map_err(|error| match minor > 0 {
             true => Unreadable::Newer(version),
             false => Unreadable::Damaged(error.to_string()),
