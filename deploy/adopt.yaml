@@ -5,8 +5,10 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: { name: etcdctl-stack-adopt, namespace: etcd-orders }
 rules:
-  # Disarms the stop hooks that take members out of the cluster.
+  # Reads the options that etcd runs with, and disarms the stop hooks that take members out of the cluster.
   - { apiGroups: [""], resources: [pods/exec], verbs: [get, create] }
+  # Optional: reads those options if the image has no shell.
+  - { apiGroups: [""], resources: [pods/log], verbs: [get] }
   # Finds the Helm release, so that it can be set aside.
   - { apiGroups: [""], resources: [secrets], verbs: [list] }
   # Finds out what else that release runs.

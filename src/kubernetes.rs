@@ -30,6 +30,7 @@ mod remove;
 mod request;
 mod rights;
 mod secret;
+mod started;
 mod their_cluster;
 mod volumes;
 mod webhook;

@@ -6,12 +6,42 @@
 //! command: sh -ec 'exec etcd --data-dir /var/run/etcd/default.etcd ...'
 //! env:     ETCD_DATA_DIR=/bitnami/etcd/data
 //! ```
+//!
+//! A container need not show all of them. [`Started`] has those that a member really runs with.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
 
-use crate::object::NOT_SHOWN;
+use crate::{
+    object::{NOT_SHOWN, items},
+    version::{Known, Version, flag_known, flag_of_variable},
+};
+
+mod started;
+
+pub use started::{Refusal, Started, Starts, Unseen, unseen};
+
+/// Variables that tune the Go runtime of etcd.
+pub const OF_GO: [&str; 4] = ["GODEBUG", "GOGC", "GOMAXPROCS", "GOMEMLIMIT"];
+
+/// Variables that change what the stop hook of Bitnami's chart does.
+pub const OF_STOP_HOOKS: [&str; 2] = ["ETCD_DISABLE_PRESTOP", "ETCD_DISABLE_STORE_MEMBER_ID"];
+
+/// Options that are read even from a Secret, because no stack file can be right without them: paths,
+/// addresses, sizes and switches.
+pub const NEVER_SECRET: [&str; 10] = [
+    "auto-compaction-mode",
+    "auto-compaction-retention",
+    "cert-file",
+    "client-cert-auth",
+    "data-dir",
+    "listen-client-urls",
+    "listen-peer-urls",
+    "peer-auto-tls",
+    "peer-cert-file",
+    "quota-backend-bytes",
+];
 
 /// Options that limit who may connect, among those with a valid certificate.
 pub const LIMITS_ON_ACCESS: [&str; 5] = [
@@ -67,6 +97,13 @@ pub fn all_options(container: &Value) -> BTreeMap<String, String> {
     all.filter_map(|name| Some((name.clone(), option(container, &name)?))).collect()
 }
 
+/// The folder of the write-ahead log, unless it is where etcd would put it anyway.
+pub fn separate_log(container: &Value) -> Option<String> {
+    let usual = data_path(container).map(|data| format!("{}/member/wal", data.trim_end_matches('/')));
+    option(container, "wal-dir")
+        .filter(|folder| !folder.is_empty() && usual.as_deref() != Some(folder.trim_end_matches('/')))
+}
+
 /// The folder with etcd's data on a volume that the container mounts: `.` for the volume
 /// itself. `None` rather than a guess: a member that looks in the wrong folder finds no data.
 pub fn data_folder(container: &Value, volume: &str) -> Option<String> {
@@ -120,6 +157,41 @@ pub fn variable<'a>(container: &'a Value, name: &str) -> Option<&'a str> {
     all.find(|variable| variable["name"] == name)?["value"].as_str()
 }
 
+/// The option that a variable sets. Kubernetes and start scripts have others that begin with `ETCD_`.
+pub fn option_of_variable(name: &str) -> Option<String> {
+    flag_of_variable(name).filter(|flag| flag_known(Version::DEFAULT, flag) != Known::No)
+}
+
+/// The program that a container runs, and its arguments.
+pub fn command_line(container: &Value) -> impl Iterator<Item = &str> {
+    items(&container["command"]).chain(items(&container["args"])).filter_map(Value::as_str)
+}
+
+/// Whether a container starts etcd, and not a script or whatever its image names.
+pub fn runs_etcd_directly(container: &Value) -> bool {
+    command_line(container).next().is_some_and(|program| program.rsplit('/').next() == Some("etcd"))
+}
+
+/// Whether an entry of a container's `env` is an option, or may be part of one.
+pub fn may_set_an_option(container: &Value, variable: &Value) -> bool {
+    let name = variable["name"].as_str().unwrap_or_default();
+    let values = items(&container["env"]).filter_map(|one| one["value"].as_str());
+    let mut texts = command_line(container).chain(values);
+    option_of_variable(name).is_some() || texts.any(|text| text.contains(&format!("$({name})")))
+}
+
+/// What a container names that may set options, but does not show: `envFrom`, `--config-file`, or
+/// variables from a ConfigMap or a Secret.
+pub fn sources_elsewhere(container: &Value) -> Vec<&str> {
+    let is_elsewhere =
+        |one: &&Value| ["configMapKeyRef", "secretKeyRef"].iter().any(|of| one["valueFrom"][of].is_object());
+    let variables =
+        items(&container["env"]).filter(is_elsewhere).filter(|one| may_set_an_option(container, one));
+    let file = option(container, "config-file").map(|_| "--config-file");
+    let whole = items(&container["envFrom"]).next().map(|_| "envFrom");
+    variables.filter_map(|one| one["name"].as_str()).chain(file).chain(whole).collect()
+}
+
 fn in_capitals(name: &str) -> String {
     format!("ETCD_{}", name.to_uppercase().replace('-', "_"))
 }
@@ -142,9 +214,8 @@ fn in_arguments(container: &Value, name: &str) -> Option<String> {
 
 /// The words of its command line, with a line break wherever a command of a script ends.
 fn words(container: &Value) -> Vec<&str> {
-    let texts = ["command", "args"].into_iter().filter_map(|field| container[field].as_array()).flatten();
     let mut words = Vec::new();
-    for line in texts.filter_map(Value::as_str).flat_map(|text| text.split_inclusive('\n')) {
+    for line in command_line(container).flat_map(|text| text.split_inclusive('\n')) {
         match line.strip_suffix("\\\n") {
             Some(continued) => words.extend(continued.split_whitespace()),
             None => words.extend(line.split_whitespace().chain(line.ends_with('\n').then_some("\n"))),

@@ -69,7 +69,7 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
 const WORDS_NAMED_BY: &[(&str, &[&str])] = &[
     ("access", &[]),
     ("object", &["quantity", "version"]),
-    ("options", &["object"]),
+    ("options", &["object", "version"]),
     ("member", &["quantity", "version"]),
     ("quantity", &[]),
     ("certificate", &[]),

@@ -1,4 +1,5 @@
-//! What another tool still has around a cluster: its Helm release, and budgets.
+//! What another tool still has around a cluster: its Helm release, budgets, and the options
+//! that it gave the members.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,6 +11,7 @@ use crate::{
     desired::Names,
     object::{Kind, Object, ObjectKey, selects},
     observed::{Former, HelmRelease, Lookup},
+    options::Started,
 };
 
 /// The label by which Helm finds its releases.
@@ -26,9 +28,17 @@ const RUNS: [(&str, &str); 4] = [
 impl Reader {
     /// What another tool still has around the cluster of this StatefulSet.
     pub async fn former(&self, names: &Names, stateful_set: &Object) -> Lookup<Former> {
-        let found = tokio::try_join!(self.helm_release(stateful_set), self.budgets(names));
+        let found = tokio::try_join!(
+            self.helm_release(stateful_set),
+            self.budgets(names),
+            self.their_options(stateful_set)
+        );
         match found {
-            Ok((release, budgets)) => Lookup::Found(Former { release, budgets }),
+            Ok((release, budgets, starts)) => {
+                let starts =
+                    starts.into_iter().map(|(pod, start)| (pod, start.map(Started::for_plans))).collect();
+                Lookup::Found(Former { release, budgets, starts })
+            }
             Err(error) => Lookup::Failed(error.to_string()),
         }
     }

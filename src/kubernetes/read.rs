@@ -39,7 +39,12 @@ impl Reader {
             true => [(STACK_LABEL.to_owned(), names.stack.clone())].into(),
             false => names.inherited.labels.clone(),
         };
-        self.list(Kind::Pod, Some((&names.namespace, &labels)), parse::pod).await
+        Ok(match self.list(Kind::Pod, Some((&names.namespace, &labels)), Value::clone).await? {
+            Lookup::Found(all) => {
+                Lookup::Found(join_all(all.into_iter().map(|pod| self.member_pod(names, pod))).await)
+            }
+            other => other.map(|_| Vec::new()),
+        })
     }
 
     /// Reads what a stack consists of: objects, pods, claims, records. `pods`
@@ -217,7 +222,10 @@ impl Reader {
 
     /// Reads the pod of an ordinal.
     pub async fn pod(&self, names: &Names, ordinal: usize) -> Lookup<Pod> {
-        one(self.get(&names.pod(ordinal)).await, |body| parse::pod(&body))
+        match self.get(&names.pod(ordinal)).await {
+            Ok(Some(body)) => Lookup::Found(self.member_pod(names, body).await),
+            other => one(other, |body| parse::pod(&body)),
+        }
     }
 
     /// Reads what holds the data of an ordinal.

@@ -72,7 +72,7 @@ impl Reader {
     }
 
     /// Whether we are allowed what only adopting a cluster needs: to run commands in its pods,
-    /// and to find its Helm release and budgets.
+    /// and to find its Helm release and budgets. Reading logs is optional, so it is not checked.
     ///
     /// # Errors
     ///

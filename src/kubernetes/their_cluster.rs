@@ -6,6 +6,7 @@ use super::{Error, Reader, parse, path, read::items};
 use crate::{
     object::{Kind, Object, ObjectKey},
     observed::{Claim, Lookup, Pod},
+    options::Starts,
 };
 
 /// A StatefulSet, and what belongs to it.
@@ -31,7 +32,7 @@ impl Reader {
         let stateful_set = Object { key: key.clone(), body };
         let (services, pods, claims) = tokio::join!(
             self.everything(Kind::Service, key),
-            self.everything(Kind::Pod, key),
+            self.their_pods(&stateful_set),
             self.everything(Kind::PersistentVolumeClaim, key),
         );
         let service = |body: Value| {
@@ -39,13 +40,27 @@ impl Reader {
             let namespace = key.namespace.clone();
             Object { key: ObjectKey { kind: Kind::Service, namespace, name }, body }
         };
-        let uid = stateful_set.uid().map(str::to_owned);
-        let pods = pods?.iter().map(parse::pod).filter(|pod| pod.owner == uid).collect();
+        let pods = pods?.iter().map(parse::pod).collect();
         let first = stateful_set.claim_template().map(|template| format!("{template}-{}-", key.name));
         let is_of_it = |claim: &Claim| first.as_ref().is_some_and(|first| claim.name.starts_with(first));
         let claims = claims?.iter().map(parse::claim).filter(is_of_it).collect();
         let services = services?.into_iter().map(service).collect();
         Ok(Some(TheirCluster { stateful_set, services, pods, claims }))
+    }
+
+    /// The options that the members of a StatefulSet run with.
+    ///
+    /// # Errors
+    ///
+    /// If its pods cannot be listed.
+    pub async fn their_options(&self, stateful_set: &Object) -> Result<Starts, Error> {
+        Ok(self.starts(&self.their_pods(stateful_set).await?).await)
+    }
+
+    async fn their_pods(&self, stateful_set: &Object) -> Result<Vec<Value>, Error> {
+        let mut pods = self.everything(Kind::Pod, &stateful_set.key).await?;
+        pods.retain(|pod| parse::pod(pod).owner.as_deref() == stateful_set.uid());
+        Ok(pods)
     }
 
     async fn everything(&self, kind: Kind, beside: &ObjectKey) -> Result<Vec<Value>, Error> {

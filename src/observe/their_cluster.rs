@@ -10,6 +10,7 @@ use crate::{
     kubernetes::{Reader, TheirCluster},
     object::{Object, selects},
     observed::Members,
+    options::{Refusal, Starts, unseen},
     stack::{Theirs, from_cluster, parse_and_check, selector},
     version::Version,
 };
@@ -25,6 +26,8 @@ pub async fn stack_file_of(reader: &Reader, found: TheirCluster) -> Result<Strin
     if pod_labels.get(STACK_LABEL).is_some() {
         return Err("this tool created it, so there is a stack file for it already".to_owned());
     }
+    let starts = reader.their_options(&stateful_set).await.map_err(|error| error.to_string())?;
+    let stateful_set = as_started(stateful_set, &starts)?;
     let named = |name: &str| services.iter().find(|service| service.key.name == name);
     let peers = stateful_set.body["spec"]["serviceName"].as_str().and_then(named);
     let selector = selector(&stateful_set, peers);
@@ -61,4 +64,14 @@ pub async fn stack_file_of(reader: &Reader, found: TheirCluster) -> Result<Strin
     } else {
         Err(format!("its members do not say which version they run: {why}"))
     }
+}
+
+/// The StatefulSet with the options that its members run with. If none runs, the file lists what was
+/// not read.
+fn as_started(declared: Object, starts: &Starts) -> Result<Object, String> {
+    let namespace = declared.key.namespace.as_deref().unwrap_or_default();
+    if let Some(Refusal { why, help }) = unseen(namespace, starts).into_iter().next() {
+        return Err(format!("{why}\nhelp: {help}"));
+    }
+    Ok(starts.values().flatten().next().map(|first| first.stateful_set(&declared)).unwrap_or(declared))
 }

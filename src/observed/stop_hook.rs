@@ -39,7 +39,7 @@ impl Needs {
 printf '%s\n' '#!/bin/sh' 'case " $* " in *" member "*) exit 1;; esac' 'exec "$0.real" "$@"' > "$at"
 chmod 755 "$at" && ! etcdctl member list > /dev/null 2>&1"#
             }
-            // The plan does not see variables that come from a ConfigMap.
+            // The plan does not see variables that come from a Secret.
             Needs::MemberId => {
                 r#"on() { case "$1" in [Yy]*|[Tt]*|1) ;; *) false;; esac; }
 if on "$ETCD_DISABLE_STORE_MEMBER_ID" && ! on "$ETCD_DISABLE_PRESTOP"; then

@@ -25,11 +25,12 @@ use crate::{
         Live, Members, Observed,
         journal::{Adopted, Run},
     },
-    options::{LIMITS_ON_ACCESS, data_folder, has_self_signed_peers, option},
+    options::{LIMITS_ON_ACCESS, Refusal, data_folder, has_self_signed_peers, option},
     roster::{Known, Roster},
 };
 
 mod refusals;
+mod running_options;
 
 pub use refusals::refused;
 
@@ -44,7 +45,16 @@ pub fn theirs<'a>(desired: &Desired, live: &'a Live, adopt: &BTreeSet<Adopted>) 
 /// Whether the members of this StatefulSet make their own certificates for each other.
 pub fn is_self_signed(set: &Object, live: &Live) -> bool {
     let mut pods = live.pods.found().into_iter().flatten();
-    set.etcd().is_some_and(has_self_signed_peers) && !pods.any(|pod| pod.plain.contains(&Side::Peer))
+    live.as_started(set).etcd().is_some_and(has_self_signed_peers)
+        && !pods.any(|pod| pod.plain.contains(&Side::Peer))
+}
+
+/// Why members would not find their data, although their adoption has begun: an earlier release may
+/// have begun it without knowing their options.
+pub fn loses_data(live: &Live, set: &Object) -> Option<Blocked> {
+    let Refusal { why, help } =
+        running_options::misplaced_data(live, &live.as_started(set)).into_iter().next()?;
+    Some(Blocked::new("plan::adopt_cluster", format!("`{}` cannot be adopted: {why}", set.key), help))
 }
 
 /// Whether that StatefulSet was deleted during the adoption, before any member used the stack's
@@ -160,7 +170,8 @@ pub fn too_few_replicas(desired: &Desired, replicas: usize) -> Blocked {
 /// Warns of what the pods lose. The plan does not show it, because the StatefulSet is a new one.
 pub fn dropped(given: Given<'_>) -> Option<String> {
     let found = theirs(given.desired, &given.observed.live, &given.intended.adopt)?;
-    let [old, new] = [found, &given.desired.stateful_set].map(|set| &set.body["spec"]["template"]["spec"]);
+    let found = given.observed.live.as_started(found);
+    let [old, new] = [&*found, &given.desired.stateful_set].map(|set| &set.body["spec"]["template"]["spec"]);
     let has = |spec: &Value, name: &str| {
         etcd_container(spec, "/containers").is_some_and(|etcd| option(etcd, name).is_some())
     };
@@ -173,6 +184,7 @@ pub fn dropped(given: Given<'_>) -> Option<String> {
 /// Warns if only the stack file says where the data is.
 pub fn unchecked_folder(given: Given<'_>) -> Option<String> {
     let found = theirs(given.desired, &given.observed.live, &given.intended.adopt)?;
+    let found = &*given.observed.live.as_started(found);
     (found.claim_template().is_some() && folder_of(found).is_none()).then(|| {
         format!(
             "the StatefulSet does not show where its members keep their data. Check that the folder `{}` \

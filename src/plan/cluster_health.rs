@@ -21,7 +21,7 @@ use crate::{
 /// The cluster in a few numbers; `None` while no member can be asked.
 pub fn summary(desired: &Desired, live: &Live, roster: &Roster<'_>) -> Option<Etcd> {
     let reading = roster.reading?;
-    let stateful_set = live.object(&desired.names.stateful_set());
+    let stateful_set = live.object(&desired.names.stateful_set()).map(|set| live.as_started(set));
     let leads = |member: &&Member| Some(member.id) == reading.leader();
     let is_healthy = |one: &&Known<'_>| one.listed.is_some() && roster.complaint(one).is_none();
     let healthy = roster.members().filter(is_healthy);
@@ -38,7 +38,7 @@ pub fn summary(desired: &Desired, live: &Live, roster: &Roster<'_>) -> Option<Et
             .statuses
             .values()
             .flatten()
-            .filter_map(|one| running_quota(one, stateful_set))
+            .filter_map(|one| running_quota(one, stateful_set.as_deref()))
             .min(),
         oldest_version: reading.versions().first().map(Version::to_string),
     })
@@ -175,7 +175,8 @@ fn full_learner(roster: &Roster<'_>, moves: &[Moved]) -> Option<Blocked> {
 
 fn lowers_quota(Given { desired, observed, .. }: Given<'_>) -> bool {
     let set = observed.live.object(&desired.names.stateful_set());
-    set.and_then(live_quota).is_some_and(|has| desired.stack.etcd.quota < has)
+    set.and_then(|set| live_quota(&observed.live.as_started(set)))
+        .is_some_and(|has| desired.stack.etcd.quota < has)
 }
 
 /// Whether the guarded action needs healthy voters: restarting a member that serves

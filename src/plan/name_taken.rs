@@ -25,12 +25,15 @@ pub fn occupied(desired: &Desired, observed: &Observed, intent: &Intent) -> Vec<
     refused.unwrap_or_else(|| other().into_iter().collect())
 }
 
-/// Why an adoption that has begun cannot go on: someone has changed the mode of peer TLS, or the
-/// quorum is gone.
+/// Why an adoption that has begun cannot go on: members would not find their data, someone has
+/// changed the mode of peer TLS, or the quorum is gone.
 fn cannot_resume(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Blocked> {
     let live = &observed.live;
     let found = adopt_cluster::theirs(desired, live, &adopt::requested(desired, live, intent));
     let found = found.filter(|_| intent.end.is_none())?;
+    if let Some(stop) = adopt_cluster::loses_data(live, found) {
+        return Some(stop);
+    }
     if desired.names.peer_tls && adopt_cluster::is_self_signed(found, live) {
         return Some(Blocked::new(
             "plan::adopt_cluster",

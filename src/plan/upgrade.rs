@@ -272,7 +272,7 @@ const WRITE_A_KEY: &str = "if no key has been written since the last member join
 /// What the data of an adopted cluster may have from before 3.5.
 fn keys_of_v2(Given { desired, observed, intended, .. }: Given<'_>) -> String {
     let path = match theirs(desired, &observed.live, &intended.adopt) {
-        Some(set) => set.etcd().and_then(data_path),
+        Some(set) => observed.live.as_started(set).etcd().and_then(data_path),
         None => Some(format!("{DATA_MOUNT}/{}", data_folder(desired, &observed.live))),
     };
     format!(

@@ -15,8 +15,8 @@ mod tls;
 
 use super::draft::{Draft, Options, Row, further, inline, of_etcd, quoted, row};
 use crate::{
-    object::{MANAGED_BY, Object},
-    options::{LIMITS_ON_ACCESS, all_options, data_folder, option, port_of, variable},
+    object::{MANAGED_BY, NOT_SHOWN, Object},
+    options::{LIMITS_ON_ACCESS, OF_GO, all_options, data_folder, option, port_of, variable},
     quantity::Quantity,
     version::Version,
 };
@@ -46,9 +46,6 @@ pub struct Theirs {
 const OF_A_CHART: [&str; 6] =
     ["chart", "heritage", "helm.sh/chart", "app.kubernetes.io/version", MANAGED_BY, "pod-template-hash"];
 
-/// Variables that tune the Go runtime of etcd.
-const OF_GO: [&str; 4] = ["GODEBUG", "GOGC", "GOMAXPROCS", "GOMEMLIMIT"];
-
 /// The stack file that adopts this cluster, or why there is none.
 pub fn from_cluster(theirs: &Theirs) -> Result<String, String> {
     let body = &theirs.stateful_set.body;
@@ -58,9 +55,11 @@ pub fn from_cluster(theirs: &Theirs) -> Result<String, String> {
         .ok_or_else(|| format!("`{}` does not run etcd", theirs.stateful_set.key))?;
     let version = next_version(theirs.version)?;
     let mut draft = draft(theirs, etcd, version);
+    let (secret, options): (Options, Options) =
+        options(etcd).into_iter().partition(|(_, (value, _))| value == NOT_SHOWN);
     // Only a script knows what a variable holds.
     let (unknown, mut options): (Options, Options) =
-        options(etcd).into_iter().partition(|(_, (value, _))| value.contains('$'));
+        options.into_iter().partition(|(_, (value, _))| value.contains('$'));
     let unseen = left_out::unseen(etcd);
     with_defaults(&mut options, |name| unseen.is_empty() && !unknown.contains_key(name));
     // On by default before 3.4.
@@ -75,7 +74,15 @@ pub fn from_cluster(theirs: &Theirs) -> Result<String, String> {
     draft.add("etcd.extra_args", extra.into_iter().map(as_before));
     let of_go = |name: &str| Some(row(name, quoted(variable(etcd, name)?), "as before"));
     draft.add("etcd.extra_env", OF_GO.into_iter().filter_map(of_go));
-    draft.left = [left, unseen, left_out::of_the_pod(&body["spec"]["template"]["spec"])].concat();
+    let secret = secret.into_keys().map(left_out::from_a_secret).collect();
+    draft.left = [
+        left_out::log_folder(etcd),
+        left,
+        secret,
+        unseen,
+        left_out::of_the_pod(&body["spec"]["template"]["spec"]),
+    ]
+    .concat();
     draft.finish(|table, row| match (table, row.key.as_str()) {
         ("etcd.extra_args", flag) => Some(format!("--{flag}")),
         ("placement", "topology_spread") => Some("topologySpreadConstraints".to_owned()),

@@ -13,6 +13,8 @@ use serde_json::{Value, json};
 
 use crate::worlds::{World, codes, reasons, stack, titles, uid};
 
+mod options;
+
 pub const INHERITED: &str = "[cluster]\nversion = \"3.5.35\"\n[inherited]\npeer_service = \"orders\"\n\
                          client_service = \"orders-client\"\nclaim = \"datadir\"\n\
                          data_dir = \"default.etcd\"\nlabels = { app = \"etcd\" }\n";
@@ -81,10 +83,7 @@ pub fn etcd(world: &mut World) -> &mut Value {
 fn helm(others: &[&str]) -> Lookup<Former> {
     let runs = others.iter().map(|one| (*one).to_owned()).collect();
     let [name, namespace] = ["shop", "etcd-orders"].map(str::to_owned);
-    Lookup::Found(Former {
-        release: Some(HelmRelease { name, namespace, runs }),
-        budgets: Default::default(),
-    })
+    Lookup::Found(Former { release: Some(HelmRelease { name, namespace, runs }), ..Former::default() })
 }
 
 fn hook(needs: Option<Needs>) -> StopHook {

@@ -14,6 +14,8 @@ use crate::{
     load::Load,
 };
 
+mod by_hand;
+
 /// A cluster as an older chart makes it, which serves.
 fn made_by(chart: &str, name: &str) -> Place {
     let place = Place::new(name, "");

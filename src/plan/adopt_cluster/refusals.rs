@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use super::{folder_of, is_self_signed, theirs};
+use super::{folder_of, is_self_signed, running_options, theirs};
 use crate::{
     access::Auth,
     certificate::Side,
@@ -10,7 +10,7 @@ use crate::{
     member::Role,
     object::{Object, etcd_container, items},
     observed::{Former, Live, Lookup, Members, Observed},
-    options::{data_folder, data_outside, option, port_of},
+    options::{Refusal, data_folder, data_outside, port_of},
     plan::{Blocked, Intent, adopt, object_owner},
     quantity::count,
     roster::{Known, Roster},
@@ -18,18 +18,26 @@ use crate::{
 };
 
 const AGAIN: &str = "plan again in a moment; if this lasts, repair the cluster with its old tool first";
-const INTO_A_NEW_STACK: &str = "save a snapshot with `backup FILE --no-drill`, and restore it into a new stack with `--restore SNAPSHOT`";
+pub(super) const INTO_A_NEW_STACK: &str = "save a snapshot with `backup FILE --no-drill`, and restore it into a new stack with `--restore SNAPSHOT`";
 
 /// Why a cluster cannot be adopted now; `None` if no one asks for that.
 pub fn refused(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Vec<Blocked>> {
     let adopt = adopt::requested(desired, &observed.live, intent);
     let found = theirs(desired, &observed.live, &adopt)?;
+    let found = &*observed.live.as_started(found);
     let roster = Roster::of(&desired.names, observed);
     let stop = |why: String, help: &str| {
         Blocked::new("plan::adopt_cluster", format!("`{}` cannot be adopted: {why}", found.key), help)
     };
+    let unread = running_options::unread(desired, &observed.live, found);
+    // Any other reason would be a guess.
+    if !unread.is_empty() {
+        return Some(unread.into_iter().map(|Refusal { why, help }| stop(why, &help)).collect());
+    }
+    let folders = running_options::misplaced_data(&observed.live, found).into_iter();
     let names = other_names(desired, found)
         .into_iter()
+        .chain(folders.map(|Refusal { why, help }| ("inherited.data_dir", why, help)))
         .chain(other_port(desired, &observed.live))
         .map(|(key, why, help)| Blocked { key: Some(key.into()), ..stop(why, &help) });
     let others = object_owner::applied_by(found).map(|who| {
@@ -123,15 +131,11 @@ fn other_names(desired: &Desired, found: &Object) -> Vec<(&'static str, String, 
             "set `inherited.data_dir` to that folder, relative to the volume".to_owned(),
         )
     });
-    let wal = etcd.and_then(|etcd| option(etcd, "wal-dir")).map(|folder| {
-        let help = "first use the old tool to move the write-ahead log into the data folder".to_owned();
-        ("inherited.data_dir", format!("its write-ahead log is in a separate folder, `{folder}`"), help)
-    });
     let differs = |(key, what, has, wanted): (&'static str, &str, Option<String>, String)| {
         let has = has.filter(|has| *has != wanted)?;
         Some((key, format!("{what} is `{has}`, not `{wanted}`"), format!("set `{key}` to \"{has}\"")))
     };
-    all.into_iter().filter_map(differs).chain(outside.or(hidden)).chain(wal).collect()
+    all.into_iter().filter_map(differs).chain(outside.or(hidden)).collect()
 }
 
 /// A Service whose clients would be cut off, because the stack gives it etcd's own port.

@@ -26,8 +26,8 @@ use crate::{
 impl Comparison {
     pub(super) fn clients(&mut self, given: Given<'_>) {
         let wanted = &given.desired.stateful_set;
-        let mut before =
-            given.observed.live.object(&wanted.key).and_then(accepted_clients).unwrap_or_default();
+        let running = given.observed.live.object(&wanted.key).map(|set| given.observed.live.as_started(set));
+        let mut before = running.as_deref().and_then(accepted_clients).unwrap_or_default();
         let after = accepted_clients(wanted).unwrap_or_default();
         // Another tool may set options where they cannot be seen, but its members show them.
         let theirs = adopt_cluster::theirs(given.desired, &given.observed.live, &given.intended.adopt);

@@ -2,7 +2,10 @@
 
 use serde_json::Value;
 
-use crate::object::{items, other_containers};
+use crate::{
+    object::{items, other_containers},
+    options::{runs_etcd_directly, separate_log, sources_elsewhere},
+};
 
 /// Fields of a pod that are carried over, or that make no difference to a member. Any other is
 /// listed, so that none is dropped silently.
@@ -37,20 +40,27 @@ pub fn of_the_pod(spec: &Value) -> Vec<String> {
         .collect()
 }
 
-/// Where options may come from that cannot be seen in the StatefulSet.
+/// Where options may come from that were not read, because no member could be asked.
 pub fn unseen(etcd: &Value) -> Vec<String> {
-    let is_elsewhere =
-        |one: &&Value| ["configMapKeyRef", "secretKeyRef"].iter().any(|of| one["valueFrom"][of].is_object());
-    let names = items(&etcd["env"]).filter(is_elsewhere).filter_map(|one| one["name"].as_str());
-    let options = names.filter(|name| name.starts_with("ETCD_") && *name != "ETCD_ROOT_PASSWORD");
-    // Bitnami's image looks for a configuration file there.
+    // The script in Bitnami's image looks for a configuration file there.
     let mounts = items(&etcd["volumeMounts"]).filter(|mount| mount["name"] != "empty-dir");
     let file = mounts
         .filter_map(|mount| mount["mountPath"].as_str())
-        .find(|path| path.starts_with("/opt/bitnami/etcd/conf"));
-    let all = options.chain(file).chain(items(&etcd["envFrom"]).next().map(|_| "envFrom"));
+        .find(|path| path.starts_with("/opt/bitnami/etcd/conf") && !runs_etcd_directly(etcd));
+    let all = sources_elsewhere(etcd).into_iter().chain(file);
     all.map(|name| {
         format!("{name}: not read; if it sets the quota, compaction or other options, copy them here")
     })
     .collect()
+}
+
+/// An option whose value must not get into the file.
+pub fn from_a_secret(name: String) -> String {
+    format!("--{name}: its value comes from a Secret; unless it is secret, copy it here")
+}
+
+/// A write-ahead log that members would not find after a restart.
+pub fn log_folder(etcd: &Value) -> Vec<String> {
+    let why = "--wal-dir: the cluster cannot be adopted while its write-ahead log is in a separate folder";
+    separate_log(etcd).map(|_| why.to_owned()).into_iter().collect()
 }
