@@ -180,7 +180,22 @@ fn client(
 
 #[cfg(test)]
 mod tests {
+    use serde_json::json;
+
     use super::*;
+
+    #[tokio::test]
+    async fn the_certificate_of_a_plugin_is_presented() {
+        let made = rcgen::generate_simple_self_signed(["me".to_owned()]).unwrap();
+        let (certificate, key) = (made.cert.pem(), made.signing_key.serialize_pem());
+        let printed = json!({ "status": { "clientCertificateData": certificate, "clientKeyData": key } });
+        let exec = json!({ "command": "printf", "args": ["%s", printed.to_string()] });
+        let mut config = Config::new("https://here.invalid".parse().unwrap());
+        config.root_cert = Some(vec![made.cert.der().to_vec()]);
+        config.auth_info.exec = Some(serde_json::from_value(exec).unwrap());
+        assert!(log_in(&mut config).await.unwrap().is_none() && config.auth_info.exec.is_none());
+        assert!(config.rustls_client_config().unwrap().client_auth_cert_resolver.has_certs());
+    }
 
     #[tokio::test]
     async fn a_call_that_hangs_is_abandoned() {

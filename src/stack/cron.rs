@@ -67,7 +67,7 @@ pub(super) fn schedule(text: &str) -> Result<(), String> {
     // If both kinds of day are restricted, either one is enough.
     let has_date =
         if days.is_any || weekdays.is_any { has_day && has_weekday } else { has_day || has_weekday };
-    if [minutes, hours, months].iter().any(|field| field.values.is_empty()) {
+    if [minutes, hours, months].iter().any(|field| field.values.is_empty()) || !has_date && !has_weekday {
         Err("it never runs: a field has nothing but commas".to_owned())
     } else if !has_date {
         Err(format!("it never runs: there is no day `{day}` in month `{month}`"))
