@@ -1,6 +1,6 @@
 use serde_json::json;
 
-use super::*;
+use super::{sources::of_file, *};
 
 const BEFORE: &str = "2026-01-01T10:00:00Z";
 const AFTER: &str = "2026-01-01T12:00:00Z";
