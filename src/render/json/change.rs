@@ -142,11 +142,14 @@ pub fn changes(plan: &Plan, deleted: &[Deleted]) -> Vec<ResourceChange> {
     let changed = plan.changes.iter().map(|one| changed(plan, one));
     let gone = deleted.iter().map(|one| gone(plan, one));
     let unchanged = plan.unchanged.iter().map(|key| match super::stepwise::last_sent(plan, key) {
-        Some(object) => by_steps(plan, object),
-        None => resource(plan, key, nothing(key, NO_OP)),
+        Some(object) if plan.basis.semantics <= FIRST_RELEASE => by_steps(plan, object),
+        _ => resource(plan, key, nothing(key, NO_OP)),
     });
     changed.chain(gone).chain(unchanged).collect()
 }
+
+/// The semantics of the first release's plans.
+const FIRST_RELEASE: u32 = 4;
 
 /// An object that steps change, although the plan lists it as unchanged: the first release saved
 /// its plans that way.

@@ -148,7 +148,7 @@ pub struct Summary {
     /// Objects to change in place, including those that are adopted.
     pub update: usize,
     /// Objects that are as the stack file wants them, except for what steps change as members come
-    /// and go. They count in `update` too.
+    /// and go. `update` may count them too.
     pub stepwise: usize,
     /// Objects to adopt: another tool or user created them.
     pub adopt: usize,
