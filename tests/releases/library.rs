@@ -1,0 +1,64 @@
+//! The library's public items: this file compiles only while each release's are all there, with
+//! their types. To move or rename an item, leave a deprecated alias at its old path.
+//!
+//! A line that begins with `// BROKEN` in a release's `library.rs` is a promise that was broken
+//! before this check existed, and that no alias can restore. Never add one.
+
+#![allow(
+    dead_code,
+    deprecated,
+    irrefutable_let_patterns,
+    unused,
+    clippy::all,
+    reason = "generated, and never run"
+)]
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    error::Error,
+    fmt::{Debug, Display},
+    future::Ready,
+    hash::Hash,
+    iter::Empty,
+    path::{Path, PathBuf},
+    str::FromStr,
+    time::Duration,
+};
+
+use etcdctl_stack as lib;
+use jiff::Timestamp;
+use serde::{Serialize, de::DeserializeOwned};
+use serde_json::Value;
+
+/// A value of any type, for code that is only compiled.
+fn any<T>() -> T {
+    unreachable!("the checks are never called")
+}
+
+macro_rules! implements {
+    ($type:ty: $($bound:path),+) => {{
+        fn check<T: $($bound +)+>() {}
+        check::<$type>();
+    }};
+}
+
+mod of_4fbea02 {
+    use super::*;
+    include!("4fbea02/library.rs");
+}
+
+mod of_834a619 {
+    use super::*;
+    include!("834a619/library.rs");
+}
+
+#[test]
+fn every_release_is_checked_and_no_exception_is_added() {
+    for release in crate::releases() {
+        let name = release.file_name().expect("a name").to_string_lossy();
+        assert!(include_str!("library.rs").contains(&format!("include!(\"{name}/library.rs\")")), "{name}");
+        let checks = crate::text(&release.join("library.rs"));
+        let broken = checks.lines().filter(|line| line.starts_with("//")).skip(1).count();
+        assert_eq!(broken, if name == "4fbea02" { 32 } else { 0 }, "{name}");
+    }
+}

@@ -1,0 +1,128 @@
+//! What earlier releases offered and stored keeps working.
+//!
+//! Each folder here has the fixtures of one release, which `capture` made with its binary on a real
+//! cluster. They are never edited or captured again: if a test fails, the change broke a promise.
+
+mod library;
+mod offered;
+mod output;
+mod stored;
+
+use std::{
+    fs,
+    path::{Path, PathBuf},
+    process::{Command, Output, Stdio},
+};
+
+use serde_json::Value;
+
+/// The folder of each release.
+fn releases() -> Vec<PathBuf> {
+    let all = entries(&Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/releases"));
+    let all: Vec<PathBuf> = all.into_iter().filter(|path| path.is_dir()).collect();
+    assert!(all.len() >= 2, "{all:?}");
+    all
+}
+
+/// What is in a folder, which must not be empty.
+fn entries(folder: &Path) -> Vec<PathBuf> {
+    let found = fs::read_dir(folder).unwrap_or_else(|error| panic!("{}: {error}", folder.display()));
+    let mut all: Vec<PathBuf> = found.map(|entry| entry.expect("an entry").path()).collect();
+    assert!(!all.is_empty(), "{} is empty", folder.display());
+    all.sort();
+    all
+}
+
+fn text(file: &Path) -> String {
+    fs::read_to_string(file).unwrap_or_else(|error| panic!("{}: {error}", file.display()))
+}
+
+fn json(file: &Path) -> Value {
+    serde_json::from_str(&text(file)).unwrap_or_else(|error| panic!("{}: {error}", file.display()))
+}
+
+/// Today's binary, without a kubeconfig or a home.
+fn run(folder: &Path, arguments: &[&str]) -> Output {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_etcdctl-stack"));
+    command.args(arguments).current_dir(folder).env_clear().stdin(Stdio::null());
+    command.output().expect("the tool starts")
+}
+
+/// What a command prints as JSON.
+fn answer(folder: &Path, arguments: &[&str]) -> Value {
+    let output = run(folder, arguments);
+    serde_json::from_slice(&output.stdout)
+        .unwrap_or_else(|_| panic!("{arguments:?}: {}", String::from_utf8_lossy(&output.stderr)))
+}
+
+/// The JSON of a command for the stack file and the recording in a folder. The certificates are
+/// made to last, or these tests would fail a year after each release.
+fn offline(state: &Path, command: &str, flags: &[&str]) -> Value {
+    let mut recording = json(&state.join("recording.json"));
+    prolong(&mut recording["secrets"]);
+    offline_with(state, &recording, command, flags)
+}
+
+fn offline_with(state: &Path, recording: &Value, command: &str, flags: &[&str]) -> Value {
+    let folder = tempfile::tempdir().expect("a folder");
+    fs::write(folder.path().join("recording.json"), recording.to_string()).expect("written");
+    fs::copy(state.join("stack.toml"), folder.path().join("stack.toml")).expect("copied");
+    answer(
+        folder.path(),
+        &[&[command, "stack.toml", "--against", "recording.json", "--json"], flags].concat(),
+    )
+}
+
+fn prolong(value: &mut Value) {
+    if let Some(end) = value.get_mut("not_after") {
+        *end = "2999-01-01T00:00:00Z".into();
+    }
+    match value {
+        Value::Object(fields) => fields.values_mut().for_each(prolong),
+        Value::Array(items) => items.iter_mut().for_each(prolong),
+        _ => {}
+    }
+}
+
+fn items(list: &Value) -> impl Iterator<Item = &Value> {
+    list.as_array().unwrap_or_else(|| panic!("not a list: {list}")).iter()
+}
+
+/// The places at which `new` lacks something that `old` has, or has another value.
+fn lost(old: &Value, new: &Value) -> Vec<String> {
+    let below = |key: &str, old: &Value, new: Option<&Value>| match new {
+        Some(new) => lost(old, new).into_iter().map(|place| format!("/{key}{place}")).collect(),
+        None => vec![format!("/{key}")],
+    };
+    match (old, new) {
+        (Value::Object(old), Value::Object(new)) => {
+            old.iter().flat_map(|(key, old)| below(key, old, new.get(key))).collect()
+        }
+        (Value::Array(old), Value::Array(new)) if old.len() == new.len() => {
+            old.iter().enumerate().flat_map(|(at, old)| below(&at.to_string(), old, new.get(at))).collect()
+        }
+        _ if old == new => Vec::new(),
+        _ => vec![String::new()],
+    }
+}
+
+/// Fails with a list of these problems.
+#[track_caller]
+fn none(source: &Path, problems: impl IntoIterator<Item = String>) {
+    let problems: Vec<String> = problems.into_iter().collect();
+    assert!(problems.is_empty(), "{}:\n{}", source.display(), problems.join("\n"));
+}
+
+#[test]
+fn no_fixture_has_a_key_or_names_a_machine() {
+    let mut left = releases();
+    while let Some(path) = left.pop() {
+        if path.is_dir() {
+            left.extend(entries(&path));
+            continue;
+        }
+        let text = text(&path);
+        let words = ["PRIVATE KEY", "\"/root/", "\"/home/", "/tmp/etcdctl", "root@", "-pid4"];
+        none(&path, words.into_iter().filter(|word| text.contains(word)).map(str::to_owned));
+    }
+}

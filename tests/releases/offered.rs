@@ -1,0 +1,46 @@
+//! What scripts and workflows call: commands, flags, variables, and the action.
+
+use std::path::Path;
+
+use serde_json::Value;
+
+use crate::{none, releases, run, text};
+
+/// Whether today's binary knows a line of `commands.txt`: `plan`, `plan --json`,
+/// `plan --out VALUE`, `plan --format=json` or `plan $ESTACK_CONTEXT`. With `--help`, nothing runs.
+fn is_known(line: &str) -> bool {
+    let help = |words: &[&str]| run(Path::new("/"), &[words, &["--help"]].concat());
+    match line.split(' ').collect::<Vec<_>>().as_slice() {
+        [command, flag, "VALUE"] => {
+            String::from_utf8_lossy(&help(&[command, flag]).stderr).contains("a value is required")
+        }
+        [command, variable] if variable.starts_with('$') => {
+            String::from_utf8_lossy(&help(&[command]).stdout).contains(&variable[1..])
+        }
+        words => help(words).status.success(),
+    }
+}
+
+#[test]
+fn every_command_flag_and_variable_is_still_known() {
+    for unknown in ["plot", "plan --jason", "plan --json VALUE", "plan --format=xml", "plan $ESTACK_NONE"] {
+        assert!(!is_known(unknown), "{unknown}");
+    }
+    for file in releases().iter().map(|release| release.join("commands.txt")) {
+        let lines = text(&file);
+        assert!(lines.contains("plan --json\n"), "{file:?}");
+        none(&file, lines.lines().filter(|line| !is_known(line)).map(str::to_owned));
+    }
+}
+
+#[test]
+fn the_action_still_has_every_input_and_output() {
+    let action: Value = serde_saphyr::from_str(include_str!("../../action.yml")).expect("YAML");
+    let is_there =
+        |line: &&str| line.split_once(' ').is_some_and(|(part, name)| action[part][name].is_object());
+    // The first release had no action.
+    for release in releases().iter().filter(|release| !release.ends_with("4fbea02")) {
+        let file = release.join("action.txt");
+        none(&file, text(&file).lines().filter(|line| !is_there(line)).map(str::to_owned));
+    }
+}

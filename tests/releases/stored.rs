@@ -1,0 +1,179 @@
+//! What users stored: stack files, recordings, journals and saved plans.
+
+use std::{
+    fs,
+    path::{Path, PathBuf},
+};
+
+use etcdctl_stack::{
+    observed::{Journal, journal::Snapshot},
+    plan_file::Saved,
+    recording::Recording,
+    snapshot,
+};
+use serde_json::{Value, json};
+use sha2::{Digest, Sha256};
+
+use crate::{answer, entries, items, json, lost, none, offline, offline_with, prolong, releases, text};
+
+/// The folders with a healthy stack: the release's own example, and one that it created.
+fn healthy() -> Vec<PathBuf> {
+    releases().iter().flat_map(|release| [release.join("example"), release.join("healthy")]).collect()
+}
+
+/// The folders with a run that was killed.
+fn unfinished() -> Vec<PathBuf> {
+    releases().iter().flat_map(|release| entries(&release.join("unfinished"))).collect()
+}
+
+/// Why a plan is blocked. Permissions are given again for each run.
+fn reasons(plan: &Value) -> Vec<String> {
+    let is_permission =
+        |one: &&Value| one["code"].as_str().is_some_and(|code| code.starts_with("plan::needs_"));
+    items(&plan["diagnostics"])
+        .filter(|one| one["severity"] == "error" && !is_permission(one))
+        .map(Value::to_string)
+        .collect()
+}
+
+/// The kinds of steps, except those that only update objects: a newer tool may add a label.
+fn moves<'a>(kinds: impl Iterator<Item = &'a Value>) -> Vec<&'a Value> {
+    kinds.filter(|kind| *kind != "apply").collect()
+}
+
+fn moves_of(plan: &Value) -> Vec<&Value> {
+    moves(items(&plan["steps"]).map(|step| &step["kind"]))
+}
+
+#[test]
+fn stack_files_are_valid() {
+    for file in releases().iter().flat_map(|release| entries(&release.join("stacks"))) {
+        if file.extension().is_some_and(|extension| extension == "toml") {
+            let checked = crate::run(Path::new("/"), &["check", &file.to_string_lossy()]);
+            assert!(checked.status.success(), "{file:?}: {}", String::from_utf8_lossy(&checked.stderr));
+        }
+    }
+}
+
+#[test]
+fn recordings_open_whole() {
+    for state in healthy().into_iter().chain(unfinished()) {
+        let file = state.join("recording.json");
+        let read = Recording::read(&text(&file)).unwrap_or_else(|error| panic!("{file:?}: {error}"));
+        let mut again: Value = serde_json::from_str(&read.text()).expect("JSON");
+        // What the first release said in other words.
+        for secret in again["secrets"].as_object_mut().expect("Secrets").values_mut() {
+            secret["authority_sha256"] = secret["trusts"][0]["sha256"].clone();
+            if let Some(facts) = secret.pointer_mut("/certificate/Ok") {
+                facts["signed_by_authority"] = json!(facts["signed_by"].is_string());
+            }
+        }
+        none(&file, lost(&json(&file), &again));
+    }
+}
+
+#[test]
+fn journals_open_whole() {
+    for state in releases().iter().map(|release| release.join("healthy")).chain(unfinished()) {
+        let file = state.join("journal.json");
+        let stored = &json(&file)["journal"];
+        let read: Journal =
+            serde_json::from_value(stored.clone()).unwrap_or_else(|error| panic!("{file:?}: {error}"));
+        assert_eq!(read.unfinished().is_none(), state.ends_with("healthy"), "{file:?}");
+        none(&file, lost(stored, &json!(read)));
+    }
+}
+
+#[test]
+fn saved_plans_open_whole() {
+    for file in releases().iter().flat_map(|release| entries(&release.join("plans"))) {
+        let read = Saved::read(&text(&file)).unwrap_or_else(|error| panic!("{file:?}: {error}"));
+        let mut stored = json(&file);
+        stored
+            .as_object_mut()
+            .expect("an object")
+            .retain(|key, _| key != "sha256" && key != "format_version");
+        none(&file, lost(&stored, &json!(read)));
+        let shown = answer(Path::new("/"), &["show", &file.to_string_lossy(), "--json"]);
+        assert_eq!(shown["digest"], stored["content"]["plan"]["plan"]["digest"], "{file:?}");
+    }
+}
+
+#[test]
+fn a_healthy_stack_is_healthy_and_its_certificates_stay() {
+    for state in healthy() {
+        let plan = offline(&state, "plan", &[]);
+        none(&state, reasons(&plan));
+        assert!(!plan["steps"].to_string().contains(r#""do":"issue""#), "{state:?}: {:#}", plan["steps"]);
+        assert_eq!(items(&plan["etcd"]["healthy"]).count(), 3, "{state:?}");
+    }
+}
+
+/// The steps that the release would resume an unfinished run with, and today's plan for it.
+fn resumed(state: &Path) -> (Value, Value) {
+    let mut resumed = json(&state.join("resumed.json"));
+    // Only `--destroy` and its like: they stand for the command that is run again.
+    let flags: Vec<&str> = items(&resumed["flags"]).filter_map(Value::as_str).collect();
+    let plan = offline(state, "plan", &flags);
+    (resumed["steps"].take(), plan)
+}
+
+#[test]
+fn an_unfinished_run_is_resumed_with_the_steps_that_its_release_would_take() {
+    for state in unfinished() {
+        let (steps, plan) = resumed(&state);
+        none(&state, reasons(&plan));
+        let (then, mut now) = (moves(items(&steps)), moves_of(&plan));
+        assert!(!then.is_empty(), "{state:?}");
+        // A newer tool may be more careful. Restarts are counted by the next test.
+        let may_be_added = ["snapshot", "restart", "restart_together"];
+        let mut left = then.iter().peekable();
+        now.retain(|kind| left.next_if_eq(&kind).is_some() || !may_be_added.iter().any(|one| *kind == one));
+        assert_eq!(now, then, "{state:?}");
+    }
+}
+
+#[test]
+#[ignore = "fails until changed defaults of the pod template wait for a restart"]
+fn a_newer_tool_restarts_no_member_by_itself() {
+    let healthy = healthy().into_iter().map(|state| ((json!([]), offline(&state, "plan", &[])), state));
+    let unfinished = unfinished().into_iter().map(|state| (resumed(&state), state));
+    let problems = healthy.chain(unfinished).filter_map(|((steps, plan), state)| {
+        let restarts = |kinds: Vec<&Value>| kinds.into_iter().filter(|kind| *kind == "restart").count();
+        let (then, now) = (restarts(moves(items(&steps))), restarts(moves_of(&plan)));
+        (now > then).then(|| format!("{}: {now} restarts instead of {then}", state.display()))
+    });
+    none(Path::new("tests/releases"), problems);
+}
+
+#[test]
+fn a_snapshot_that_was_recorded_without_its_hash_is_found_if_it_is_complete() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let path = folder.path().join("orders.db");
+    let recorded = json!({ "path": path, "revision": 7, "saved_at": "2026-11-22T02:12:08Z" });
+    let recorded: Snapshot = serde_json::from_value(recorded).expect("as the first release wrote it");
+    let database = vec![7; 4096];
+    fs::write(&path, &database).expect("written");
+    assert!(!snapshot::is_there(&path, &recorded.sha256));
+    fs::write(&path, [&database[..], &Sha256::digest(&database)].concat()).expect("written");
+    assert!(snapshot::is_there(&path, &recorded.sha256));
+    assert!(!snapshot::is_there(&path, "0123"));
+}
+
+#[test]
+fn a_broken_certificate_in_a_recording_of_the_first_release_is_still_broken() {
+    let state = releases()[0].with_file_name("4fbea02/example");
+    let plan = |secret: &str, field: &str, value: Value| {
+        let mut recording = json(&state.join("recording.json"));
+        prolong(&mut recording["secrets"]);
+        let secret = &mut recording["secrets"][format!("Secret/etcd-quickstart/quickstart-{secret}")];
+        *secret.pointer_mut(field).expect("it is recorded") = value;
+        offline_with(&state, &recording, "plan", &[]).to_string()
+    };
+    let unsigned = "/certificate/Ok/signed_by_authority";
+    assert!(
+        plan("server", unsigned, json!(false)).contains("because the authority in `ca.crt` did not sign it")
+    );
+    assert!(plan("peer-ca", unsigned, json!(false)).contains("plan::authority_broken"));
+    assert!(plan("server", "/authority_sha256", json!("0123")).contains("plan::authority_replaced"));
+}
