@@ -72,7 +72,10 @@ fn file_name(loaded: &Loaded) -> String {
 async fn taken(loaded: &Loaded, cluster: &Cluster) -> Result<Recording, String> {
     let stack = &loaded.checked.stack;
     let found = look(&cluster.reader(), stack).await;
-    let observed = found.map_err(|error| error.to_string())?;
+    let observed = found.map_err(|error| match error.help() {
+        Some(help) => format!("{error}; {help}"),
+        None => error.to_string(),
+    })?;
     Recording::of(&stack.name, &stack.namespace, &observed).map_err(|unread| unread.join("; "))
 }
 
