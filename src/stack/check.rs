@@ -159,9 +159,13 @@ fn text(f: &mut Finder, key: &str, value: &str, what: &str, rule: impl Fn(&str) 
 
 /// Reports a schedule that Kubernetes would refuse, or that never runs.
 fn schedule(f: &mut Finder, key: &str, value: &str) {
-    if let Err(reason) = cron::schedule(value) {
-        f.unworkable("stack::bad_text", key, format!("`{key}` is not a valid cron expression")).label(reason);
+    let Err(reason) = cron::schedule(value) else { return };
+    match reason.starts_with(cron::NEVER_RUNS) {
+        // Some people pause a CronJob that way.
+        true => f.warning("stack::never_runs", key, format!("`{key}` never starts a job")),
+        false => f.unworkable("stack::bad_text", key, format!("`{key}` is not a valid cron expression")),
     }
+    .label(reason);
 }
 
 /// Reports a stack name that is too long for a CronJob, whose name can have 52 characters.

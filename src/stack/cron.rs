@@ -42,6 +42,9 @@ struct Selected {
     is_any: bool,
 }
 
+/// How the reason starts if Kubernetes accepts the schedule.
+pub(super) const NEVER_RUNS: &str = "it never runs";
+
 /// Returns the reason why Kubernetes would refuse a schedule, or would never start a job for it.
 pub(super) fn schedule(text: &str) -> Result<(), String> {
     if text.contains("TZ=") {
@@ -68,9 +71,9 @@ pub(super) fn schedule(text: &str) -> Result<(), String> {
     let has_date =
         if days.is_any || weekdays.is_any { has_day && has_weekday } else { has_day || has_weekday };
     if [minutes, hours, months].iter().any(|field| field.values.is_empty()) || !has_date && !has_weekday {
-        Err("it never runs: a field has nothing but commas".to_owned())
+        Err(format!("{NEVER_RUNS}: a field has nothing but commas"))
     } else if !has_date {
-        Err(format!("it never runs: there is no day `{day}` in month `{month}`"))
+        Err(format!("{NEVER_RUNS}: there is no day `{day}` in month `{month}`"))
     } else {
         Ok(())
     }
