@@ -25,7 +25,10 @@ use crate::{
     object::{Object, ObjectKey},
     observed::{Lookup, Observed},
     roster::{Known, Roster},
-    rules::restorer::{Progress, progress},
+    rules::{
+        memory,
+        restorer::{Progress, progress},
+    },
     snapshot::{self, Confirmed, Place, Saved},
     tunnel::{self, Operator},
     version::Version,
@@ -42,6 +45,9 @@ pub enum Error {
     /// No snapshot was saved.
     #[error("{0}")]
     Snapshot(#[from] snapshot::Error),
+    /// No snapshot was saved, because a member was killed for memory.
+    #[error("the snapshot failed, because {0}")]
+    Killed(String),
     /// The API server refused something.
     #[error("{0}")]
     Cluster(#[from] kubernetes::Error),
@@ -147,9 +153,28 @@ impl Source<'_> {
         let member = tunnel::client(&self.reader, names, known.ordinal, pod, &operator);
         let member = member.map_err(|error| Error::Nobody(error.to_string()))?;
         let place = Place { folder, namespace: &names.namespace, stack: &names.stack };
-        let saved = snapshot::save(&member, Confirmed::ByQuorum, place, now).await?;
+        let saved = match snapshot::save(&member, Confirmed::ByQuorum, place, now).await {
+            Err(error @ snapshot::Error::Member(_)) => {
+                return Err(self.killed(known.ordinal, now).await.map_or(error.into(), Error::Killed));
+            }
+            saved => saved?,
+        };
         let hash = member.hash(saved.revision).await.ok();
         Ok(Backup { saved, member: known.name.clone(), hash })
+    }
+
+    /// Says that a member was killed for memory since this time, once the kubelet reports it.
+    async fn killed(&self, ordinal: usize, since: Timestamp) -> Option<String> {
+        let reported = async {
+            loop {
+                let pod = self.reader.pod(&self.desired.names, ordinal).await;
+                if let Some(killed) = memory::killed_since(pod.found()?, since) {
+                    return Some(killed);
+                }
+                tokio::time::sleep(Duration::from_millis(500)).await;
+            }
+        };
+        tokio::time::timeout(memory::REPORTED_WITHIN, reported).await.ok()?
     }
 
     /// Restores a copy of a snapshot in this pod, and reads all of it. The pod is deleted afterwards.

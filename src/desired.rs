@@ -16,6 +16,7 @@ mod bootstrap;
 mod certificates;
 mod disruption;
 mod drill;
+mod editions;
 mod keys;
 mod labels;
 mod maintenance;
@@ -23,6 +24,7 @@ mod monitoring;
 mod names;
 mod namespace;
 mod network;
+mod protection;
 mod restore;
 mod schedule;
 mod service;
@@ -33,9 +35,13 @@ mod tests;
 
 pub use backup::{BUCKET_SECRET, PROGRAM, SCHEDULED, SHARED, SNAPSHOT};
 pub use bootstrap::{Window, data_folder, token, window};
+pub use disruption::must_stay_up;
 pub use drill::{COPY_PORT, drill_pod};
+pub use editions::{EDITION_ANNOTATION, NewDefault};
+pub(crate) use editions::{with_defaults_of, without_go_memory_limit};
 pub use keys::keys;
 pub use names::{Names, ORDINALS};
+pub use protection::{PROTECTION, is_protection, missing_protection, protected};
 pub use restore::{RECEIVER, SNAPSHOT_LABEL, for_snapshot, restore_pod, restored_folder, restorer};
 pub use stateful_set::{Shows, accepted_clients, is_without_clients, with_replicas, without_clients};
 
@@ -86,6 +92,8 @@ pub struct Desired {
     /// The claim of ordinal 0, for the same reason; `None` if members keep their data in
     /// their pods.
     pub claim: Option<Object>,
+    /// Defaults of this release that are left out, because members would have to restart for them.
+    pub waiting: Vec<NewDefault>,
 }
 
 /// The keys that a certificate takes up in its Secret. The last two are the authority that
@@ -130,6 +138,7 @@ pub fn desired(stack: &Stack) -> Desired {
         stateful_set,
         stack: stack.clone(),
         names,
+        waiting: Vec::new(),
     }
 }
 

@@ -48,6 +48,7 @@ mod leadership;
 mod live;
 mod maintain;
 mod marked_removed;
+mod protect;
 mod record_bootstrap;
 mod record_objects;
 mod record_run;
@@ -186,7 +187,7 @@ pub async fn execute<W: World>(
         over: false,
     };
     let before = options.steps_before;
-    let mut done = 0;
+    let (began, mut done) = (world.now(), 0);
     let ended = run.whole(plan, &mut done).await;
     let left: Vec<String> = plan.steps[done..].iter().map(|step| step.title.clone()).collect();
     let title = left.first().cloned().unwrap_or_default();
@@ -195,7 +196,8 @@ pub async fn execute<W: World>(
         Err(Halt::Interrupted) => Outcome::Interrupted,
         Err(Halt::BrokenOff) => run.broken_off(before + done + 1, plan.steps.get(done)),
         Err(Halt::LockLost(reason)) => Outcome::LockLost(reason),
-        Err(Halt::Stopped { reason, details }) => {
+        Err(Halt::Stopped { reason, mut details }) => {
+            details.extend(run.killed_for_memory(began).await);
             Outcome::Stopped { number: before + done + 1, title, reason, details }
         }
     };

@@ -22,8 +22,8 @@ use crate::{
         journal::{Ending, Run},
     },
     plan::{
-        Against, Intent, Plan, adoptions, as_applied, deletes, offline, peers_are_as_mounted, plan, predict,
-        questions, restoring_pod, settle,
+        Against, Intent, Plan, adoptions, as_applied, deletes, new_defaults, offline, peers_are_as_mounted,
+        plan, predict, questions, restoring_pod, settle,
     },
     snapshot,
     stack::Stack,
@@ -42,6 +42,13 @@ pub struct Planned {
     pub observed: Observed,
 }
 
+impl Planned {
+    /// The desired state with the defaults of this release, if the plan restarts every member.
+    fn renewed(&self, stack: &Stack, intent: &Intent) -> Option<Desired> {
+        new_defaults::renewed(&desired(stack), &self.desired, &self.plan, &self.observed.live, intent)
+    }
+}
+
 /// Reads everything and makes the plan. The clock is read only after the API server has
 /// answered, because a caller may set it from that answer.
 ///
@@ -49,6 +56,27 @@ pub struct Planned {
 ///
 /// Only if the API server cannot be asked at all. Other failures are in the plan.
 pub async fn observe(
+    reader: &Reader,
+    stack: &Stack,
+    intent: &Intent,
+    clock: fn() -> Timestamp,
+) -> Result<Planned, kubernetes::Error> {
+    let mut kept = with_kept_defaults(reader, stack, intent, clock).await?;
+    let Some(desired) = kept.renewed(stack, intent) else { return Ok(kept) };
+    let mut observed = kept.observed.clone();
+    observed.proposals = further(reader, &desired, &mut observed.live, intent).await?;
+    let now = clock();
+    let plan = plan(&desired, &observed, intent, now);
+    let renewed = completed(reader, Planned { plan, desired, observed }, intent, now).await?;
+    Ok(if new_defaults::choose(&mut kept.plan, &renewed.plan) { renewed } else { kept })
+}
+
+/// The same with the defaults that the members have, even if all of them restart.
+///
+/// # Errors
+///
+/// Only if the API server cannot be asked at all. Other failures are in the plan.
+pub async fn with_kept_defaults(
     reader: &Reader,
     stack: &Stack,
     intent: &Intent,
@@ -89,11 +117,25 @@ pub async fn observe(
     note(&mut observed.handshakes, said.into_iter().chain(peers.into_iter().flatten()).collect());
     let mut made = plan(&desired, &observed, intent, now);
     // A plan that changes something needs every answer, because it will be approved.
-    if is_known && !made.is_quiet() {
+    let only_waits = made.is_empty()
+        && made.unread.is_empty()
+        && made.warnings == new_defaults::waiting(&desired).as_slice();
+    if is_known && !only_waits {
         observed.proposals = further(reader, &desired, &mut observed.live, intent).await?;
         ask_peers(reader, &desired, &mut observed).await;
         made = plan(&desired, &observed, intent, now);
     }
+    completed(reader, Planned { plan: made, desired, observed }, intent, now).await
+}
+
+/// Reads what only this plan turns out to depend on, and makes it again.
+async fn completed(
+    reader: &Reader,
+    planned: Planned,
+    intent: &Intent,
+    now: Timestamp,
+) -> Result<Planned, kubernetes::Error> {
+    let Planned { plan: mut made, desired, mut observed } = planned;
     if made.binds_volumes() {
         observed.live.volumes = reader.volumes(&desired).await?;
         made = plan(&desired, &observed, intent, now);
@@ -209,6 +251,12 @@ async fn live(
     if let (Lookup::Found(journal), Some(folder)) = (&mut live.journal, folder) {
         journal.use_folder(&folder);
     }
+    // Only these say which defaults the pods have once their StatefulSet is gone.
+    if live.object(&wanted.names.stateful_set()).is_none()
+        && live.pods.found().is_some_and(|pods| !pods.is_empty())
+    {
+        live.revisions = reader.revisions(wanted).await?;
+    }
     let former = match live.object(&wanted.names.stateful_set()) {
         Some(set) if can_be_adopted(wanted, set) => reader.former(&wanted.names, set).await,
         _ => Lookup::Absent,
@@ -224,15 +272,21 @@ fn can_be_adopted(wanted: &Desired, stateful_set: &Object) -> bool {
 /// Makes the plan from a recording, without a cluster.
 pub fn from_recording(
     stack: &Stack,
-    mut observed: Observed,
+    observed: Observed,
     intent: &Intent,
     now: Timestamp,
     against: Against,
 ) -> Planned {
-    let desired = settle(&desired(stack), &observed.live);
-    observed.proposals = predict(&desired, &observed.live, intent);
-    let plan = offline(&desired, &observed, intent, now, against);
-    Planned { plan, desired, observed }
+    let planned = |desired: Desired| {
+        let observed = Observed { proposals: predict(&desired, &observed.live, intent), ..observed.clone() };
+        let plan = offline(&desired, &observed, intent, now, against.clone());
+        Planned { plan, desired, observed }
+    };
+    let mut kept = planned(settle(&desired(stack), &observed.live));
+    match kept.renewed(stack, intent).map(planned) {
+        Some(renewed) if new_defaults::choose(&mut kept.plan, &renewed.plan) => renewed,
+        _ => kept,
+    }
 }
 
 /// Whether the snapshot that the plan may rely on is on this machine: a CI runner that is

@@ -234,6 +234,10 @@ pub struct Pod {
     pub mounts_no_claim: bool,
     /// How often the etcd container was restarted.
     pub restarts: i32,
+    /// When the etcd container was killed for memory, if that is how it last ended. It may be
+    /// running again.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub killed_for_memory: Option<Timestamp>,
     /// The template that it was created from: its `controller-revision-hash`.
     pub revision: Option<String>,
     /// The UID of the controller that owns it.
@@ -286,6 +290,9 @@ pub struct Claim {
     /// What its expansion is waiting for, as reported by the server: `Resizing`
     /// or `FileSystemResizePending`.
     pub growing: Option<String>,
+    /// Whether it is known to lack the annotations that keep Argo CD from pruning it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub prunable: bool,
 }
 
 impl Claim {
@@ -303,6 +310,7 @@ impl Claim {
             requested: None,
             capacity: None,
             growing: None,
+            prunable: false,
             folder: None,
         }
     }

@@ -14,6 +14,8 @@
 //!   resolve             the same, by the identity of what is there
 //!
 //! Objects
+//!   settle              the desired state, adjusted to what the live cluster keeps
+//!   new_defaults        when a running stack gets the defaults of a newer release
 //!   dry_runs            which dry-runs to ask the API server for
 //!   as_applied          objects that an apply would not change, so the server need not be asked
 //!   same_value          whether a field that we own would keep its value
@@ -28,6 +30,7 @@
 //!   recreate            an object that is recreated, as a change
 //!   template            the pod template as it will be, and who has it already
 //!   certificates        which certificates to issue, and why
+//!   protect             claims and objects of earlier releases that Argo CD could prune
 //!   prune               objects that the stack file no longer names
 //!
 //! Ownership
@@ -48,6 +51,7 @@
 //!   procedures          one membership change at a time, a file per procedure
 //!   volumes             members' volumes compared with the wanted ones
 //!   lost_in_pods        members that lost their data with their pods
+//!   budget              the disruption budget while members join and leave
 //!   upgrade             the steps around another minor version of etcd
 //!   restore             the data that a cluster continues with, also after losing its quorum
 //!   hibernate           what cannot be combined with hibernating
@@ -102,6 +106,7 @@ mod as_applied;
 mod basis;
 mod between_moves;
 mod blocked;
+mod budget;
 mod certificates;
 mod change;
 mod changes_by_moves;
@@ -132,6 +137,7 @@ mod member_state;
 mod membership;
 mod name_taken;
 mod needs;
+pub mod new_defaults;
 mod object_owner;
 mod offline;
 mod order;
@@ -139,6 +145,7 @@ mod peer_urls;
 mod placement;
 mod predict;
 mod procedures;
+mod protect;
 mod prune;
 mod quantities;
 mod quota;
@@ -150,6 +157,7 @@ mod restore;
 mod rotation;
 mod same_action;
 mod same_value;
+mod settle;
 mod source;
 mod template;
 mod unreachable;
@@ -171,7 +179,7 @@ pub use change::{broken_at, differences, keys, stable};
 pub use destroy::takes_claims_along;
 pub use digest::{Digest, Part};
 pub use drift::{Drift, Drifted, SetBy, drift};
-pub use dry_runs::{questions, restoring_pod, settle};
+pub use dry_runs::{questions, restoring_pod};
 pub use end_of_stack::deletes;
 pub(crate) use facts::{recorded_cluster, running_quota};
 pub use field_owner::forces;
@@ -187,6 +195,7 @@ pub use offline::{Against, offline};
 pub use predict::predict;
 pub use renamed_stack::renamed;
 pub use same_action::{action_hashes, goes_on, is_left_of, not_ours, owes_snapshot, removed};
+pub use settle::settle;
 pub use source::{FieldChange, Source};
 
 /// What would change, in what order, and why it is blocked.

@@ -22,7 +22,7 @@ mod earlier;
 
 /// The version of the format, `MAJOR.MINOR`: a new minor adds keys, which older
 /// tools do not read; a new major is another format.
-pub const FORMAT_VERSION: &str = "1.0";
+pub const FORMAT_VERSION: &str = "1.1";
 
 /// The plan for one stack file, or why there is none.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -129,9 +129,11 @@ impl Saved {
             return Err(Unreadable::Damaged("it has changed since it was saved".to_owned()));
         }
         earlier::translate(&mut value);
-        let saved: Saved = serde_json::from_value(value).map_err(|error| match minor > 0 {
-            true => Unreadable::Newer(version),
-            false => Unreadable::Damaged(error.to_string()),
+        let saved: Saved = serde_json::from_value(value).map_err(|error| {
+            match Some(minor) > crate::canonical::minor(FORMAT_VERSION) {
+                true => Unreadable::Newer(version),
+                false => Unreadable::Damaged(error.to_string()),
+            }
         })?;
         match saved.made().is_none_or(|made| made.plan.has_its_digest()) {
             true => Ok(saved),

@@ -37,7 +37,7 @@ use journal::Past;
 
 /// The version of the format, `MAJOR.MINOR`: a new minor adds keys, which older
 /// tools do not read; a new major is another format.
-pub const FORMAT_VERSION: &str = "1.0";
+pub const FORMAT_VERSION: &str = "1.1";
 
 /// The live state of one stack.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -194,9 +194,11 @@ impl Recording {
         let minor = minor(&version).ok_or_else(|| Unreadable::Newer(version.clone()))?;
         value.as_object_mut().map(|fields| fields.remove("format_version"));
         earlier::translate(&mut value);
-        let found: Recording = serde_json::from_value(value).map_err(|error| match minor > 0 {
-            true => Unreadable::Newer(version),
-            false => Unreadable::Damaged(error.to_string()),
+        let found: Recording = serde_json::from_value(value).map_err(|error| {
+            match Some(minor) > crate::canonical::minor(FORMAT_VERSION) {
+                true => Unreadable::Newer(version),
+                false => Unreadable::Damaged(error.to_string()),
+            }
         })?;
         match found.claims.iter().all(|claim| read_claim(claim).is_some()) {
             true => Ok(found),

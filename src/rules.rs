@@ -3,4 +3,5 @@
 
 pub mod claims;
 pub mod health;
+pub mod memory;
 pub mod restorer;

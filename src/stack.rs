@@ -15,6 +15,7 @@ mod from_values;
 mod invisible;
 mod kubernetes;
 mod mask;
+mod memory;
 mod places;
 mod schema;
 mod source;
@@ -304,6 +305,9 @@ pub struct Resources {
     pub requests: BTreeMap<String, Quantity>,
     /// The most that can be used.
     pub limits: BTreeMap<String, Quantity>,
+    /// The memory limit by the default of earlier releases; `None` if the file sets one.
+    #[serde(skip)]
+    pub former_memory_limit: Option<Quantity>,
 }
 
 /// Container ports, all different.
@@ -486,6 +490,9 @@ pub struct Probes {
     pub readiness_threshold: u32,
     /// Failures in a row, one second apart, that are allowed during a start.
     pub startup_threshold: u32,
+    /// Whether the file leaves that number out.
+    #[serde(skip)]
+    pub has_default_startup: bool,
 }
 
 /// When old revisions are compacted.

@@ -94,7 +94,7 @@ fn what_is_no_recording_of_the_stack_is_refused_with_what_to_do() {
         assert!(words.iter().all(|word| text.contains(word)), "{text}");
     }
     let text = fs::read_to_string(folder.path().join("state/quickstart.json")).expect("written");
-    let newer = text.replace("\"format_version\":\"1.0\"", "\"format_version\":\"2.0\"");
+    let newer = text.replace("\"format_version\":\"1.1\"", "\"format_version\":\"2.0\"");
     fs::write(folder.path().join("state/quickstart.json"), newer).expect("written");
     assert!(err(&run(folder.path(), &PLAN)).contains("format 2.0"));
 }

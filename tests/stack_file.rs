@@ -240,16 +240,30 @@ fn checked(more: &str) -> Checked {
 #[test]
 fn defaults_adapt_to_what_was_typed() {
     let amounts = |more: &str| {
-        let Resources { requests, limits } = checked(&format!("[resources]\n{more}")).stack.resources;
+        let Resources { requests, limits, .. } = checked(&format!("[resources]\n{more}")).stack.resources;
         let one =
             |amounts: &BTreeMap<String, Quantity>, name: &str| amounts.get(name).map(Quantity::to_string);
         [one(&requests, "cpu"), one(&requests, "memory"), one(&limits, "cpu"), one(&limits, "memory")]
             .map(Option::unwrap_or_default)
     };
-    assert_eq!(amounts(""), ["250m", "512Mi", "", "2Gi"]);
+    assert_eq!(amounts(""), ["250m", "512Mi", "", "5Gi"]);
     assert_eq!(amounts("limits = { memory = \"256Mi\" }"), ["250m", "256Mi", "", "256Mi"]);
-    assert_eq!(amounts("requests = { memory = \"4Gi\" }"), ["250m", "4Gi", "", "4Gi"]);
-    assert_eq!(amounts("limits = { cpu = \"100m\" }"), ["100m", "512Mi", "100m", "2Gi"]);
+    assert_eq!(amounts("requests = { memory = \"6Gi\" }"), ["250m", "6Gi", "", "6Gi"]);
+    assert_eq!(amounts("limits = { cpu = \"100m\" }"), ["100m", "512Mi", "100m", "5Gi"]);
+}
+
+#[test]
+fn the_advice_on_a_small_memory_limit_works() {
+    let warnings = |limit: &str, more: &str| {
+        checked(&format!("[resources]\nlimits = {{ memory = \"{limit}\" }}\n{more}")).warnings
+    };
+    for limit in ["200Mi", "512Mi", "1Gi", "2Gi", "4Gi"] {
+        let help = warnings(limit, "").remove(0).help.expect("advice");
+        assert!(help.starts_with("raise it to 5Gi"), "{help}");
+        let quota = help.split('"').nth(1).expect("a quota");
+        assert!(warnings(limit, &format!("[etcd]\nquota = \"{quota}\"\n")).is_empty(), "{help}");
+    }
+    assert!(warnings("5Gi", "").is_empty() && warnings("none", "").is_empty());
 }
 
 #[test]

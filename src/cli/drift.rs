@@ -14,7 +14,7 @@ use super::{
 };
 use crate::{
     kubernetes,
-    observe::observe,
+    observe::with_kept_defaults,
     plan::{self, Drift, Intent},
     render,
     report::{LastApply, last_apply},
@@ -78,7 +78,8 @@ async fn of(file: &Path, global: &Global, output: &Output) -> Result<Found, Valu
     })?;
     // The operations of an unfinished run do not matter here.
     let intent = Intent { abandon: true, ..Intent::default() };
-    let planned = observe(&reader, &applied.checked.stack, &intent, clock::now).await.map_err(failed)?;
+    let planned =
+        with_kept_defaults(&reader, &applied.checked.stack, &intent, clock::now).await.map_err(failed)?;
     let drift = plan::drift(&planned.desired, &planned.observed, since.finished_at);
     Ok(Found { stack: loaded.names().stack, since, drift })
 }

@@ -10,8 +10,17 @@ use crate::{member::quorum, object::Object, stack::Stack};
 /// two members, none can be evicted.
 pub fn budget(stack: &Stack, names: &Names) -> Object {
     let spec = json!({
-        "minAvailable": quorum(stack.members.into()),
+        "minAvailable": must_stay_up(names, stack.members.into()),
         "selector": { "matchLabels": names.selector() },
     });
     labels::object(stack, names, names.budget(), json!({ "spec": spec }))
+}
+
+/// How many of this many voters a drain must leave running. A member without a volume loses its
+/// copy of the data when it is evicted, so those go one at a time.
+pub fn must_stay_up(names: &Names, voters: usize) -> usize {
+    match names.data_in_pods {
+        true => quorum(voters).max(voters.saturating_sub(1)),
+        false => quorum(voters),
+    }
 }

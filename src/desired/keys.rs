@@ -29,7 +29,8 @@ const OF_A_KIND: &[Row] = &[
 const OF_ETCD: &[(&str, &[&str])] = &[
     (".image", &["cluster.version", "image.repository", "image.tag", "image.digest"]),
     (".resources.requests", &["resources.requests"]),
-    (".resources.limits", &["resources.limits"]),
+    (".resources.limits", &["resources.limits", "etcd.quota", "storage.size"]),
+    (".env[GOMEMLIMIT]", &["etcd.extra_env", "resources.limits", "etcd.quota", "storage.size"]),
     (".args[--quota-backend-bytes]", &["etcd.quota", "storage.size"]),
     (".args[--auto-compaction-retention]", &["etcd.auto_compaction"]),
     (".args[--auto-compaction-mode]", &["etcd.auto_compaction"]),

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
-use super::{Names, STACK_LABEL};
+use super::{Names, STACK_LABEL, protected};
 use crate::{
     object::{Object, ObjectKey},
     stack::Stack,
@@ -36,9 +36,7 @@ pub fn metadata(stack: &Stack, names: &Names, key: &ObjectKey) -> Value {
         metadata["namespace"] = json!(namespace);
     }
     metadata["labels"] = json!(labels);
-    if !stack.annotations.is_empty() {
-        metadata["annotations"] = json!(stack.annotations);
-    }
+    metadata["annotations"] = json!(protected(stack.annotations.clone()));
     metadata
 }
 

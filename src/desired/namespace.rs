@@ -3,7 +3,7 @@
 
 use serde_json::json;
 
-use super::{FIELD_MANAGER, Names};
+use super::{FIELD_MANAGER, Names, protected};
 use crate::{object::Object, stack::Stack};
 
 /// The namespace to create. An existing one is left alone.
@@ -11,10 +11,11 @@ pub fn namespace(stack: &Stack, names: &Names) -> Object {
     let key = names.namespace_key();
     let mut labels = stack.labels.clone();
     labels.insert(super::MANAGED_BY.to_owned(), FIELD_MANAGER.to_owned());
+    let annotations = protected(stack.annotations.clone());
     let body = json!({
         "apiVersion": "v1",
         "kind": "Namespace",
-        "metadata": { "name": key.name, "labels": labels, "annotations": stack.annotations },
+        "metadata": { "name": key.name, "labels": labels, "annotations": annotations },
     });
     Object { key, body }
 }

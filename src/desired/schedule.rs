@@ -58,11 +58,7 @@ pub fn pod_metadata(stack: &Stack, names: &Names) -> Value {
             !name.ends_with("/inject") || ["false", "disabled"].contains(&value.as_str())
         });
     }
-    let mut metadata = json!({ "labels": labels });
-    if !annotations.is_empty() {
-        metadata["annotations"] = json!(annotations);
-    }
-    metadata
+    json!({ "labels": labels, "annotations": super::protected(annotations) })
 }
 
 /// No Service or StatefulSet selects pods by these.

@@ -7,9 +7,15 @@
 //! which are final, and `podManagementPolicy` and `volumeClaimTemplates`, for
 //! which the StatefulSet is recreated around its pods.
 
+use std::collections::BTreeMap;
+
 use serde_json::{Value, json};
 
-use super::{Names, labels};
+use super::{
+    Names,
+    editions::{EDITION, EDITION_ANNOTATION},
+    labels, protected,
+};
 use crate::{
     certificate::Side,
     object::{Kind, Object, ObjectKey, ZONE},
@@ -21,7 +27,7 @@ mod container;
 mod listening;
 
 pub use arguments::SERVER_TLS;
-pub use container::{image, locked_down};
+pub use container::{GO_MEMORY_LIMIT, image, locked_down};
 pub use listening::{Shows, accepted_clients, is_without_clients, without_clients};
 
 /// The StatefulSet at its desired size.
@@ -93,11 +99,9 @@ fn pod_metadata(stack: &Stack, names: &Names) -> Value {
     let mut all = stack.pod.labels.clone();
     all.extend(labels::ours(names));
     all.extend(names.selector());
-    let mut metadata = json!({ "labels": all });
-    if !stack.pod.annotations.is_empty() {
-        metadata["annotations"] = json!(stack.pod.annotations);
-    }
-    metadata
+    let mut annotations = protected(stack.pod.annotations.clone());
+    annotations.insert(EDITION_ANNOTATION.to_owned(), EDITION.to_string());
+    json!({ "labels": all, "annotations": annotations })
 }
 
 fn pod_spec(stack: &Stack, names: &Names) -> Value {
@@ -261,7 +265,11 @@ fn claim_template(stack: &Stack, names: &Names) -> Value {
     json!({
         "apiVersion": "v1",
         "kind": "PersistentVolumeClaim",
-        "metadata": { "name": names.inherited.claim, "labels": labels::ours(names) },
+        "metadata": {
+            "name": names.inherited.claim,
+            "labels": labels::ours(names),
+            "annotations": protected(BTreeMap::new()),
+        },
         "spec": spec,
     })
 }

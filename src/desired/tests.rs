@@ -136,6 +136,48 @@ fn no_object_contains_a_secret_value() {
 }
 
 #[test]
+fn argo_cd_may_prune_no_object_pod_or_claim() {
+    let stack = stack(
+        "annotations = { \"argocd.argoproj.io/sync-options\" = \"Validate=false\" }\n\
+         [service]\nannotations = { a = \"b\" }\n[network]\npolicy = true\n[monitoring]\nrules = true\n\
+         [maintenance]\ndefragment = \"0 4 * * 0\"\n[[tls.users]]\nname = \"app\"\n",
+    );
+    let desired = desired(&stack);
+    let names = &desired.names;
+    let others = [
+        desired.pod_of(4),
+        desired.claim_of(4).unwrap(),
+        restore_pod(&stack, names, 0),
+        drill_pod(&stack, names, "1"),
+    ];
+    for object in desired.objects().into_iter().chain(&others) {
+        let sync = object.annotation("argocd.argoproj.io/sync-options").unwrap_or_default();
+        assert!(sync.ends_with("Prune=false,Delete=false"), "{}: {sync}", object.key);
+        assert_eq!(object.annotation("argocd.argoproj.io/compare-options"), Some("IgnoreExtraneous"));
+    }
+}
+
+#[test]
+fn the_memory_limit_follows_the_quota_and_go_is_told() {
+    for (rest, limit, go) in [
+        ("", json!("5Gi"), json!("4608MiB")),
+        ("[storage]\nsize = \"1Gi\"\n", json!("2Gi"), json!("1843MiB")),
+        ("[storage]\nsize = \"100Gi\"\n", json!("10Gi"), json!("9216MiB")),
+        ("[storage]\nkind = \"memory\"\n", json!("3Gi"), json!("1843MiB")),
+        ("[resources]\nlimits = { memory = \"1000Mi\" }\n", json!("1000Mi"), json!("900MiB")),
+        ("[resources]\nlimits = { memory = \"none\" }\n", Value::Null, Value::Null),
+        ("[etcd.extra_env]\nGOMEMLIMIT = \"off\"\n", json!("5Gi"), json!("off")),
+    ] {
+        let set = desired(&stack(rest)).stateful_set;
+        let etcd = set.etcd().unwrap();
+        let told = etcd["env"].as_array().unwrap().iter().filter(|one| one["name"] == "GOMEMLIMIT");
+        let told: Vec<&Value> = told.map(|one| &one["value"]).collect();
+        assert_eq!(etcd["resources"]["limits"]["memory"], limit, "{rest}");
+        assert_eq!(told, [&go][..usize::from(!go.is_null())], "{rest}");
+    }
+}
+
+#[test]
 fn the_name_of_the_field_manager_never_changes() {
     assert_eq!([FIELD_MANAGER, OURS], ["etcdctl-stack"; 2]);
 }

@@ -1,8 +1,16 @@
 //! Why a member is missing, for the person on call: one line while waiting, and
 //! everything they would look up next when the wait has failed.
 
+use std::time::Duration;
+
+use jiff::Timestamp;
+
 use super::{Halt, Run, World};
-use crate::observed::{Claim, Event, Lookup, Node, Pod, Trouble};
+use crate::{
+    desired::ORDINALS,
+    observed::{Claim, Event, Lookup, Node, Pod, Trouble},
+    rules::memory,
+};
 
 impl<W: World> Run<'_, W> {
     /// A pod's state, to end a line with.
@@ -70,6 +78,26 @@ impl<W: World> Run<'_, W> {
         details.extend(events.into_iter().take(3).map(|event| format!("event: {event}")));
         details.extend(self.members_in_words().await);
         Halt::Stopped { reason, details }
+    }
+
+    /// The members that were killed for memory since the run began, a line each.
+    pub(super) async fn killed_for_memory(&self, began: Timestamp) -> Vec<String> {
+        let stopped = self.world.now();
+        let mut lines = Vec::new();
+        for ordinal in 0..ORDINALS {
+            while let Lookup::Found(pod) = self.world.pod(ordinal).await {
+                let killed = memory::killed_since(&pod, began);
+                // A pod that is Ready while its member is silent has news that the kubelet has yet to report.
+                let is_final =
+                    killed.is_some() || !pod.ready || self.passed(stopped, memory::REPORTED_WITHIN);
+                if is_final || self.world.status(ordinal).await.is_ok() {
+                    lines.extend(killed);
+                    break;
+                }
+                self.world.sleep(Duration::from_millis(500)).await;
+            }
+        }
+        lines
     }
 
     /// The state of the cluster, in a line.
@@ -167,7 +195,10 @@ fn adds(event: &Event, pod: &Pod) -> bool {
 mod tests {
     use std::collections::BTreeSet;
 
+    use jiff::SignedDuration;
+
     use super::*;
+    use crate::execute::fake::Fake;
 
     fn pod() -> Pod {
         Pod {
@@ -183,6 +214,7 @@ mod tests {
             plain: BTreeSet::new(),
             stop_hook: None,
             mounts_no_claim: false,
+            killed_for_memory: None,
             restarts: 3,
             revision: None,
             owner: None,
@@ -214,6 +246,23 @@ mod tests {
                 "meaning: it needs more memory than `resources.limits` allows",
             ]
         );
+    }
+
+    #[test]
+    fn only_kills_for_memory_during_the_run_are_reported() {
+        let fake = Fake::of(3);
+        let began = fake.now();
+        for (ordinal, seconds) in [(0, -60), (1, 5)] {
+            fake.state().pods.get_mut(&ordinal).unwrap().killed_for_memory =
+                Some(began + SignedDuration::from_secs(seconds));
+        }
+        let told = fake.run(async |run| run.killed_for_memory(began).await);
+        assert_eq!(told, [format!("orders-1 was killed for memory at 08:00:05 UTC: {}", memory::RAISE)]);
+        assert_eq!(fake.now(), began);
+        // The kubelet gets some time to report a member that is silent although its pod is Ready.
+        fake.state().statuses.remove(&2);
+        assert_eq!(fake.run(async |run| run.killed_for_memory(began).await), told);
+        assert_eq!(fake.now(), began + memory::REPORTED_WITHIN);
     }
 
     #[test]
@@ -262,6 +311,7 @@ mod tests {
             requested: None,
             capacity: None,
             growing: None,
+            prunable: false,
             folder: None,
         };
         assert_eq!(claim_in_words(&claim("Bound", false)), None);

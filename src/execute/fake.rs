@@ -185,6 +185,7 @@ fn pod(name: &str, ordinal: usize) -> Pod {
         plain: BTreeSet::new(),
         stop_hook: None,
         mounts_no_claim: false,
+        killed_for_memory: None,
         restarts: 0,
         revision: None,
         owner: None,
@@ -209,6 +210,7 @@ fn claim(name: &str, ordinal: usize) -> Claim {
         requested: None,
         capacity: None,
         growing: None,
+        prunable: false,
         folder: None,
     }
 }

@@ -264,6 +264,15 @@ impl World for LiveWorld {
         self.writer.grow(key, uid, version, size).await.map_err(Failure::from)
     }
 
+    async fn annotate(
+        &self,
+        key: &ObjectKey,
+        uid: &str,
+        annotations: &BTreeMap<String, String>,
+    ) -> Result<(), Failure> {
+        self.writer.annotate(key, uid, annotations).await.map_err(Failure::from)
+    }
+
     async fn issue(
         &self,
         object: &Object,

@@ -110,6 +110,9 @@ impl<W: World> Run<'_, W> {
         self.journal.members.insert(name.to_owned(), recorded);
         self.write_down().await?;
         let Some(mut claim) = claim.cloned() else { return Ok(()) };
+        if found.prunable {
+            self.protect_claim(ordinal).await?;
+        }
         if let Some(folder) = &self.journal.folder {
             claim.body["metadata"]["annotations"][FOLDER] = folder.as_str().into();
         }

@@ -15,6 +15,7 @@ use crate::{
 impl<W: World> Run<'_, W> {
     /// Deletes the StatefulSet with this uid and waits until it is gone.
     pub(super) async fn orphan(&mut self, key: &ObjectKey, uid: &str, replicas: usize) -> Result<(), Halt> {
+        self.protect_pods(replicas).await?;
         self.repeated(SOON, async |run| {
             let Some(live) = run.look(key).await? else { return Ok(Ok(())) };
             let has = live.replicas();

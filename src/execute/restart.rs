@@ -357,6 +357,7 @@ mod tests {
             plain: BTreeSet::new(),
             stop_hook: None,
             mounts_no_claim: false,
+            killed_for_memory: None,
             restarts: 3,
             revision: None,
             owner: None,

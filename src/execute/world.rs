@@ -1,7 +1,7 @@
 //! Everything that a run reads and changes, as one trait: implemented by the live cluster
 //! and by the simulator in the tests.
 
-use std::time::Duration;
+use std::{collections::BTreeMap, time::Duration};
 
 use jiff::Timestamp;
 
@@ -83,6 +83,15 @@ pub trait World {
     async fn orphan(&self, key: &ObjectKey, uid: &str, version: &str) -> Result<(), Failure>;
     /// Requests a larger volume for the claim with this uid and version.
     async fn grow(&self, key: &ObjectKey, uid: &str, version: &str, size: Quantity) -> Result<(), Failure>;
+    /// Sets annotations on the object with this uid, without owning any other field.
+    async fn annotate(
+        &self,
+        key: &ObjectKey,
+        _uid: &str,
+        _annotations: &BTreeMap<String, String>,
+    ) -> Result<(), Failure> {
+        Err(Failure::Refused(format!("`{key}` cannot be annotated")))
+    }
     /// Issues a certificate into a Secret, which must have this uid, or not exist if
     /// there is none. With `take`, a conflict in exactly these fields is forced.
     async fn issue(

@@ -5,13 +5,15 @@
 //! version refuse a field of the JSON that they do not know, but ignore other keys, so
 //! they can still share a stack with this one.
 
+use std::collections::BTreeMap;
+
 use http::Method;
 use serde_json::{Value, json};
 
 use super::{Error, Reader, Writer, content::Content, path, secret};
 use crate::{
     certificate::Credentials,
-    desired::{FIELD_MANAGER, MANAGED_BY, Names, STACK_LABEL},
+    desired::{FIELD_MANAGER, MANAGED_BY, Names, STACK_LABEL, protected},
     object::{Kind, ObjectKey},
     observed::{Journal, Lookup, journal::FORMAT_VERSION},
 };
@@ -121,7 +123,7 @@ impl Writer {
             "metadata": { "name": key.name, "namespace": key.namespace, "labels": {
                 STACK_LABEL: names.stack,
                 MANAGED_BY: FIELD_MANAGER,
-            } },
+            }, "annotations": protected(BTreeMap::new()) },
             "data": { "format_version": FORMAT_VERSION, "journal": text },
         });
         let answer = match read {

@@ -16,6 +16,7 @@
 //! touched.
 
 use std::{
+    collections::BTreeMap,
     sync::{Arc, Mutex, PoisonError},
     time::{Duration, Instant},
 };
@@ -26,7 +27,7 @@ use serde_json::{Value, json};
 
 use super::{Error, Reader, Writer, content::Content, path};
 use crate::{
-    desired::{Names, STACK_LABEL},
+    desired::{Names, STACK_LABEL, protected},
     object::{Kind, ObjectKey},
     observed::{LeaseHolder, Lookup},
 };
@@ -282,7 +283,8 @@ fn fresh(names: &Names) -> Value {
     json!({
         "apiVersion": "coordination.k8s.io/v1",
         "kind": "Lease",
-        "metadata": { "name": key.name, "namespace": key.namespace, "labels": { STACK_LABEL: names.stack } },
+        "metadata": { "name": key.name, "namespace": key.namespace, "labels": { STACK_LABEL: names.stack },
+            "annotations": protected(BTreeMap::new()) },
         "spec": {},
     })
 }

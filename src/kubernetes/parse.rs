@@ -1,10 +1,11 @@
 //! Extracts the few values that matter from an object's JSON.
 
+use jiff::Timestamp;
 use serde_json::{Value, json};
 
 use crate::{
     certificate::Side,
-    desired::{CLUSTER_ID, FOLDER, STACK_LABEL},
+    desired::{CLUSTER_ID, FOLDER, STACK_LABEL, missing_protection},
     object::{ZONE, etcd_container, items},
     observed::{Claim, Needs, Node, Pod, Revision, StopHook, StorageClass, Traits, Trouble, Volume},
     options::{option, port_of},
@@ -53,6 +54,7 @@ pub fn pod(value: &Value) -> Pod {
             .and_then(|state| state["restartCount"].as_i64())
             .and_then(|count| i32::try_from(count).ok())
             .unwrap_or(0),
+        killed_for_memory: killed_for_memory(value),
         revision: text(value, "/metadata/labels/controller-revision-hash"),
         owner: controller(value),
         trouble: trouble(value),
@@ -163,6 +165,17 @@ fn is_plain(value: &Value, side: Side) -> bool {
     urls.is_some_and(|urls| urls.contains("http://") && !urls.contains("https://"))
 }
 
+/// When the etcd container last ended, if it was killed for memory.
+fn killed_for_memory(pod: &Value) -> Option<Timestamp> {
+    let ended = last_end(etcd_container(pod, STATES)?).filter(|ended| ended["reason"] == OUT_OF_MEMORY)?;
+    text(ended, "/finishedAt")?.parse().ok()
+}
+
+/// How a container last ended, whether or not it runs again.
+fn last_end(status: &Value) -> Option<&Value> {
+    status.pointer("/state/terminated").or_else(|| status.pointer("/lastState/terminated"))
+}
+
 /// Why a pod is not running, as reported by the scheduler, the kubelet or the
 /// process itself.
 fn trouble(value: &Value) -> Option<Trouble> {
@@ -179,7 +192,7 @@ fn trouble(value: &Value) -> Option<Trouble> {
     }
     let status = etcd_container(value, STATES)?;
     let now = status.pointer("/state/terminated");
-    let died = now.or_else(|| status.pointer("/lastState/terminated"));
+    let died = last_end(status);
     let last_words = died.and_then(|died| text(died, "/message")).map(|words| words.trim().to_owned());
     let exit_code = died.and_then(|died| died["exitCode"].as_i64());
     if let Some(waiting) = status.pointer("/state/waiting") {
@@ -227,6 +240,7 @@ pub fn claim(value: &Value) -> Claim {
             .into_iter()
             .find(|kind| holds(value, kind))
             .map(str::to_owned),
+        prunable: !missing_protection(value).is_empty(),
     }
 }
 

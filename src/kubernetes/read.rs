@@ -302,7 +302,7 @@ impl Reader {
 
     /// Lists the pod templates that the StatefulSet's controller keeps, if that
     /// is allowed.
-    async fn revisions(&self, desired: &Desired) -> Result<Lookup<Vec<Revision>>, Error> {
+    pub(crate) async fn revisions(&self, desired: &Desired) -> Result<Lookup<Vec<Revision>>, Error> {
         let names = &desired.names;
         let path = format!(
             "/apis/apps/v1/namespaces/{}/controllerrevisions?labelSelector={STACK_LABEL}%3D{}",

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use crate::{
     access::SecretVersion,
     certificate::{Authority, Credentials, Pair, Usage},
-    desired::{CLUSTER_ID, FOLDER, STACK_LABEL},
+    desired::{CLUSTER_ID, FOLDER, PROTECTION, STACK_LABEL},
     field::{self, OURS},
     object::{Kind, NOT_SHOWN, Object, ObjectKey},
     observed::{Password, SecretFacts},
@@ -231,7 +231,7 @@ fn hide_annotations(body: &mut Value, sent: &Value, ours: &BTreeSet<String>, pla
     let all = body.pointer_mut(place).and_then(Value::as_object_mut);
     for (name, value) in all.into_iter().flatten() {
         let pointer = format!("{place}/{}", field::token(name));
-        let is_known = HARMLESS.iter().any(|(harmless, _)| harmless == name)
+        let is_known = HARMLESS.iter().chain(&PROTECTION).any(|(harmless, _)| harmless == name)
             || wanted
                 .and_then(|wanted| wanted.get(name))
                 .is_some_and(|wanted| !must_match || wanted == value)

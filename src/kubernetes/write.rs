@@ -194,6 +194,23 @@ impl Writer {
         grown.map(drop).map_err(Error::or_gone)
     }
 
+    /// Sets annotations on the object with this UID. This is not an apply, because the next apply
+    /// would have to repeat them, and would conflict with a value that others have set.
+    ///
+    /// # Errors
+    ///
+    /// [`Error::Stale`] if it was recreated.
+    pub async fn annotate(
+        &self,
+        key: &ObjectKey,
+        uid: &str,
+        annotations: &BTreeMap<String, String>,
+    ) -> Result<(), Error> {
+        let body = json!({ "metadata": { "uid": uid, "annotations": annotations } });
+        let annotated = self.http.send(Method::PATCH, &path::patch(key), Content::Merge(&body)).await;
+        annotated.map(drop).map_err(Error::or_gone)
+    }
+
     /// Makes sure that a Secret exists: the one with this UID, or a new one
     /// without values if there is no UID.
     ///

@@ -108,6 +108,9 @@ impl<'a> Sent<'a> {
     /// The change, with what the moves add to it.
     fn added_to(self, one: Change, found: &Object, defaults: Defaults) -> Change {
         let Sent { paths, last, body } = self;
+        // The budget is only raised in between, and ends up as the API server was asked.
+        let is_budget = one.key.kind == Kind::PodDisruptionBudget;
+        let confidence = if is_budget && last.is_empty() { one.confidence } else { Confidence::Predicted };
         let mut after = one.after;
         for (pointer, value) in last {
             after.pointer_mut(&pointer).into_iter().for_each(|field| *field = value.clone());
@@ -120,15 +123,16 @@ impl<'a> Sent<'a> {
         fields.extend(moved.map(|field| FieldChange { source: Source::Stack, ..field }));
         fields.sort_by(|a, b| a.path.cmp(&b.path));
         let mut notes = one.notes;
-        notes.extend(fields.is_empty().then(|| in_between(one.key.kind).to_owned()));
-        Change { after, wanted: body.clone(), fields, notes, confidence: Confidence::Predicted, ..one }
+        notes.extend((fields.is_empty() || is_budget).then(|| in_between(one.key.kind).to_owned()));
+        Change { after, wanted: body.clone(), fields, notes, confidence, ..one }
     }
 }
 
-/// What to say about an object that ends up as it was.
+/// What to say about changes that the fields do not show.
 fn in_between(kind: Kind) -> &'static str {
     match kind {
         Kind::ConfigMap => "lets one member join at a time, and is sealed again after each",
+        Kind::PodDisruptionBudget => "allows fewer evictions until members have left",
         _ => "changes during the run, but ends up as it is now",
     }
 }

@@ -17,7 +17,7 @@ use super::{
     inventory::known,
 };
 use crate::{
-    desired::Desired,
+    desired::{Desired, NewDefault, is_protection, missing_protection},
     field::{self, Owner},
     member::{Id, Member},
     object::{Kind, NOT_SHOWN, Object, ObjectKey},
@@ -130,7 +130,8 @@ impl Drift {
             }
         }
         let found = change::differences(&live.body, &wanted);
-        self.fields.extend(found.into_iter().map(|one| drifted(live, one)));
+        let found = found.into_iter().filter(|one| !was_never_applied(applied, observed, one));
+        self.fields.extend(found.map(|one| drifted(live, one)));
     }
 
     /// The plan asks with the live replicas, because they follow etcd.
@@ -186,6 +187,16 @@ impl Drift {
         let gone = journal.members.iter().filter(|(_, one)| listed.iter().all(|member| member.id != one.id));
         self.removed.extend(gone.map(|(name, _)| name.clone()));
     }
+}
+
+/// Whether a field is missing because the last apply was by a release that did not set it.
+fn was_never_applied(applied: &Desired, observed: &Observed, one: &Difference) -> bool {
+    let objects = applied.objects().into_iter().filter(|object| object.key.kind != Kind::Namespace);
+    let is_from_before_protection = objects
+        .filter_map(|object| observed.live.object(&object.key))
+        .all(|live| !missing_protection(&live.body).is_empty());
+    is_from_before_protection && is_protection(&one.path, one.after.as_ref().map(|part| &part.value))
+        || one.path == "data.data-folder" && applied.waiting.contains(&NewDefault::DataFolder)
 }
 
 fn drifted(live: &Object, one: Difference) -> Drifted {

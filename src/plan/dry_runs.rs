@@ -3,81 +3,15 @@
 //! An object is asked about as it would be between membership moves: with the live
 //! replicas, window, token and cluster ID, so that only the stack file's changes differ.
 
-use std::{collections::BTreeSet, ops::Range};
+use std::ops::Range;
 
-use super::{
-    Intent, Restore,
-    between_moves::settled,
-    change,
-    facts::{replicas, running_version},
-    immutable, quantities,
-    same_value::stays,
-};
+use super::{Intent, Restore, between_moves::settled, change, facts::replicas, immutable, same_value::stays};
 use crate::{
     desired::{self, Desired},
-    field::{self, Owned, Owner, Path},
+    field::{self, Owner, Path},
     object::Object,
     observed::{Live, Lookup},
 };
-
-/// The desired state, adjusted to the live cluster. An etcd version that the file does
-/// not name stays what it is, because a changed default must never restart a running
-/// cluster; fields that are left to other managers are not ours to set; quantities are
-/// spelled as on the server; and objects that the server does not know are left out.
-pub fn settle(desired: &Desired, live: &Live) -> Desired {
-    let mut settled = with_running_version(desired, live);
-    settled.monitoring.retain(|object| !live.unknown_kinds.contains(&object.key.kind));
-    for object in settled.objects_mut() {
-        if let Some(found) = live.object(&object.key) {
-            leave(&desired.stack.ownership.tolerate, object, found);
-            quantities::as_live(object, found);
-        }
-    }
-    settled
-}
-
-/// Removes from an object what is left to other managers.
-fn leave(tolerate: &BTreeSet<Owned>, object: &mut Object, live: &Object) {
-    let owners = field::owners(&live.body);
-    for one in tolerate.iter().filter(|one| one.is_of(&object.key)) {
-        let owner = owners.iter().filter(|owner| owner.manager == one.manager && !owner.is_us());
-        let path = owner.flat_map(|owner| &owner.fields).find(|path| path.is_shown_as(&one.field));
-        if let Some(path) = path {
-            path.remove(&mut object.body);
-        }
-    }
-}
-
-/// The fields that are left to other managers but that the stack would otherwise set: a
-/// recreated object would not have them.
-pub fn left(desired: &Desired, live: &Object) -> Vec<Owned> {
-    let whole = desired::desired(&desired.stack);
-    let Some(wanted) = whole.objects().into_iter().find(|object| object.key == live.key) else {
-        return Vec::new();
-    };
-    let owners = field::owners(&live.body);
-    let is_left = |one: &&Owned| {
-        let owner = owners.iter().filter(|owner| owner.manager == one.manager && !owner.is_us());
-        let mut paths = owner.flat_map(|owner| &owner.fields).filter(|path| path.is_shown_as(&one.field));
-        one.is_of(&live.key) && paths.any(|path| path.get(&wanted.body).is_some())
-    };
-    desired.stack.ownership.tolerate.iter().filter(is_left).cloned().collect()
-}
-
-fn with_running_version(desired: &Desired, live: &Live) -> Desired {
-    let stack = &desired.stack;
-    match running_version(desired, live) {
-        Some(version) if !stack.version_pinned && version != stack.version => {
-            let mut stack = stack.clone();
-            if stack.image.tag == format!("v{}", stack.version) {
-                stack.image.tag = format!("v{version}");
-            }
-            stack.version = version;
-            desired::desired(&stack)
-        }
-        _ => desired.clone(),
-    }
-}
 
 /// What to ask about, each as it would be applied: nothing if the namespace does not exist
 /// yet, and no object that could not be read.

@@ -112,6 +112,12 @@ pub fn card(key: &ObjectKey, wanted: Option<&Object>, live: Option<&Object>, con
         None => "put their value into the stack file, take the field back, or leave it to them under \
                  `[[ownership.tolerate]]`"
             .to_owned(),
+        // Replicas follow etcd's member list, whatever `cluster.members` says.
+        Some(why) if key.kind == Kind::StatefulSet && field == REPLICAS => {
+            format!(
+                "take the field back, then change `cluster.members` if you want another size; it cannot be left to them: {why}"
+            )
+        }
         Some(why) => {
             format!(
                 "put their value into the stack file, or take the field back; it cannot be left to them: \

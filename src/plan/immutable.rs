@@ -113,6 +113,9 @@ fn of_a_stateful_set(wanted: &Object, live: &Object, (field, way): (&str, WayOut
     change::differences(&place(before), &place(after))
         .into_iter()
         .filter(|one| one.after.is_some() || !same_claims || one.path.ends_with(CLASS))
+        // Earlier releases set no annotations there. That is no reason to recreate the StatefulSet:
+        // each of its claims is annotated instead.
+        .filter(|one| !same_claims || !one.path.contains("].metadata.annotations"))
         .map(|Difference { path, before, after }| {
             let value = |part: Option<Part>| part.map(|part| part.value);
             Unchangeable { path, before: value(before), after: value(after), way }

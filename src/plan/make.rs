@@ -5,7 +5,7 @@ use jiff::{SignedDuration, Timestamp};
 use super::{
     Foreign, Intent, Plan, access, action_hashes,
     actions::Inputs,
-    adopt, adopt_cluster, changes_by_moves, check,
+    adopt, adopt_cluster, budget, changes_by_moves, check,
     compare::{self, Comparison},
     data_place,
     empty::empty,
@@ -13,9 +13,9 @@ use super::{
     given::Given,
     goes_on, hibernate, inventory, member_state,
     membership::{self, Moves},
-    name_taken,
+    name_taken, new_defaults,
     order::{self, Around},
-    peer_urls, recorded_cluster, resolve, restore, upgrade,
+    peer_urls, protect, recorded_cluster, resolve, restore, upgrade,
 };
 use crate::{
     desired::Desired,
@@ -109,6 +109,7 @@ fn made(desired: &Desired, observed: &Observed, intent: &Intent, now: Timestamp,
     let mut found = compare::compare(given);
     found.warnings.extend(restore::stays_full(desired, &roster, intent).filter(|_| unknown.is_empty()));
     found.blocked.extend(unknown);
+    found.blocked.extend(restore.as_ref().and_then(|_| new_defaults::needed_for_restore(desired)));
     found.unread.extend(Unread::of("the other tool's objects", &live.former));
     found.blocked.extend(access.blocked.iter().cloned());
     found.unread.extend(access.unread.iter().cloned());
@@ -126,7 +127,8 @@ fn made(desired: &Desired, observed: &Observed, intent: &Intent, now: Timestamp,
         None => peer_urls::peer_urls(given, &moves, &mut found),
     };
     let upgrade = upgrade::upgrade(given, saved, &moves, &mut found);
-    let steps = order::steps(&inputs, &access, Around { peer_urls, upgrade }, &moves);
+    let budget = budget::schedule(given, &moves, &mut found);
+    let steps = order::steps(&inputs, &access, Around { peer_urls, upgrade, budget }, &moves);
     let Comparison { mut changes, mut unchanged, mut blocked, unread, mut warnings, .. } = found;
     let is_idle = steps.is_empty() && changes.is_empty() && blocked.is_empty() && unread.is_empty();
     let mut checks = Vec::new();
@@ -135,6 +137,8 @@ fn made(desired: &Desired, observed: &Observed, intent: &Intent, now: Timestamp,
         (checks, failed) = check::checks(given, &moves, &inputs.recreated, &mut warnings);
         blocked.extend(failed);
     }
+    warnings.extend(protect::exposed_pods(&inputs));
+    warnings.extend(new_defaults::waiting(desired));
     changes_by_moves::tell(desired, live, &steps, &mut changes, &mut unchanged);
     let inventory = inventory::inventory(desired, live);
     let plan = Plan {

@@ -2,7 +2,7 @@
 //! about them.
 
 use super::{
-    Action, BeforeAfter, Blocked,
+    Action, BeforeAfter, Blocked, Change,
     actions::Inputs,
     adopt_cluster, cluster_health,
     compare::{self, Comparison},
@@ -10,7 +10,7 @@ use super::{
     given::Given,
     lost_in_pods, member_state,
     procedures::{self, Moved, State},
-    restore, rotation, unreachable, volumes,
+    protect, restore, rotation, unreachable, volumes,
 };
 use crate::{certificate::Side, field::Path, object::Object};
 
@@ -91,7 +91,8 @@ pub fn membership(
     let can_lose = state_now.map_or(0, |state| state.tally().can_lose);
     let mut stops = state.err().unwrap_or_default();
     // Changed objects may be just what the members need.
-    if !found.changes.is_empty() && stops.iter().all(member_state::is_for_want_of_a_quorum) {
+    let may_help = |change: &Change| change.key != desired.names.budget() && !protect::only_protects(change);
+    if found.changes.iter().any(may_help) && stops.iter().all(member_state::is_for_want_of_a_quorum) {
         complete &= stops.is_empty();
         let all = |stop: Blocked| format!("{}; {}", stop.reason, stop.help.unwrap_or_default());
         found.warnings.extend(stops.drain(..).map(all));

@@ -1,26 +1,25 @@
 //! Turns changes and membership moves into steps, in the one order that is safe.
 //!
-//! First the namespace; then the cluster of another tool, if it is adopted; adoptions; removing foreign fields; certificates; peer URLs
+//! First the namespace, and the protection of claims; then the cluster of another tool, if it is adopted; adoptions; removing foreign fields; certificates; peer URLs
 //! that members need while they restart; what members need before they start, and the
 //! template, which takes effect only at a restart; the bootstrap; the client Service once
 //! the cluster is sealed, so that no client writes to a cluster whose founder could still
 //! be replaced by an empty one; then one member after another. Access to etcd is granted
 //! before clients can connect, or else first, and revoked once the members are as wanted,
 //! or before auth is enabled.
-//! The disruption budget is raised before members join and lowered after they have left.
+//! `budget` says when the disruption budget changes.
 //! What the stack file no longer names is deleted last.
 
 use std::collections::BTreeMap;
-
-use serde_json::Value;
 
 use super::{
     Action, Expects, IssueReason, Step,
     access::Changes,
     actions::{Inputs, apply, as_it_is, issue, set_by_these},
+    budget::Schedule,
     peer_urls::PeerUrls,
     procedures::{Moved, State},
-    rotation,
+    protect, rotation,
     upgrade::Upgrade,
 };
 use crate::{
@@ -38,30 +37,33 @@ mod pruning;
 mod recreating;
 mod removing_fields;
 
-/// What etcd must be told before members restart, and after.
+/// What must be done before members change, and after.
 #[derive(Debug)]
 pub struct Around {
     /// About their addresses.
     pub peer_urls: PeerUrls,
     /// About their version.
     pub upgrade: Upgrade,
+    /// About how many of them a drain may evict.
+    pub budget: Schedule,
 }
 
 /// Every step, in order.
 pub fn steps(inputs: &Inputs<'_>, access: &Changes, around: Around, moves: &[Moved]) -> Vec<Step> {
-    let Around { peer_urls, upgrade } = around;
+    let Around { peer_urls, upgrade, budget } = around;
     let mut steps = Vec::new();
     steps.extend(namespace(inputs));
+    steps.extend(protect::claims(inputs));
     steps.extend(adopting_cluster::adopt_cluster(inputs));
     steps.extend(adopting::adoptions(inputs));
     steps.extend(removing_fields::remove_fields(inputs));
     steps.extend(certificates(inputs));
     steps.extend(upgrade.first.iter().cloned());
     steps.extend(peer_urls.first);
-    steps.extend(objects(inputs, moves));
+    steps.extend(objects(inputs, &budget));
     steps.extend(upgrade.second.clone());
     steps.extend(recreating::peer_service(inputs));
-    steps.extend(membership(inputs, &access.gives, moves));
+    steps.extend(membership(inputs, &access.gives, &budget, moves));
     steps.extend(peer_urls.last);
     steps.extend(upgrade.last.clone());
     steps.extend(access.takes.iter().cloned());
@@ -165,56 +167,27 @@ fn title_of_certificates(inputs: &Inputs<'_>) -> String {
 /// Objects that members need before they start, and changes to existing ones. The
 /// StatefulSet, the bootstrap ConfigMap and the client Service are *created* among the
 /// membership moves.
-fn objects(inputs: &Inputs<'_>, moves: &[Moved]) -> Option<Step> {
+fn objects(inputs: &Inputs<'_>, budget: &Schedule) -> Option<Step> {
     let Desired { names, .. } = inputs.desired;
     let by_moves = |key: &ObjectKey| {
         let made_by_moves = [names.stateful_set(), names.bootstrap(), names.client_service()].contains(key);
         adopting::waits(inputs, key)
             || made_by_moves && inputs.live.objects.get(key).is_none_or(Lookup::is_absent)
     };
-    let actions: Vec<Action> = inputs
-        .desired
-        .objects()
-        .into_iter()
-        .filter(|object| object.key != inputs.desired.namespace.key)
-        .filter(|object| {
-            inputs.changed.contains(&object.key)
-                && !inputs.issues.contains_key(&object.key)
-                && !by_moves(&object.key)
-                && inputs.recreated.get(&object.key).is_none_or(|recreated| recreated.in_place)
-                && !is_lowered_later(inputs, moves, &object.key)
-        })
-        .map(|object| apply(inputs, &as_it_is(inputs, object), Vec::new()))
-        .collect();
+    let is_due = |key: &ObjectKey| {
+        *key != inputs.desired.namespace.key
+            && inputs.changed.contains(key)
+            && !inputs.issues.contains_key(key)
+            && !by_moves(key)
+            && inputs.recreated.get(key).is_none_or(|recreated| recreated.in_place)
+    };
+    let action = |object: &Object| match object.key == names.budget() {
+        true => budget.first(inputs),
+        false => is_due(&object.key).then(|| apply(inputs, &as_it_is(inputs, object), Vec::new())),
+    };
+    let actions: Vec<Action> = inputs.desired.objects().into_iter().filter_map(action).collect();
     let keys: Vec<String> = actions.iter().filter_map(applied).map(ToString::to_string).collect();
     (!actions.is_empty()).then(|| Step::new(format!("apply {}", keys.join(", ")), actions))
-}
-
-/// A budget for fewer members would let a drain evict too many of those still there.
-fn is_lowered_later(inputs: &Inputs<'_>, moves: &[Moved], key: &ObjectKey) -> bool {
-    *key == inputs.desired.names.budget() && is_lowered(inputs) && last_to_leave(moves).is_some()
-}
-
-fn is_lowered(inputs: &Inputs<'_>) -> bool {
-    let Some(budget) = &inputs.desired.budget else { return false };
-    let live = inputs.live.object(&budget.key);
-    let least = |object: &Object| object.body.pointer("/spec/minAvailable").and_then(Value::as_u64);
-    live.and_then(least) > least(budget)
-}
-
-/// The last move that removes a member.
-fn last_to_leave(moves: &[Moved]) -> Option<usize> {
-    let leaves = |action: &Action| matches!(action, Action::ForgetMember { .. });
-    moves.iter().rposition(|one| one.step.actions.iter().any(leaves))
-}
-
-fn lower_the_budget(inputs: &Inputs<'_>) -> Option<Step> {
-    let budget = inputs.desired.budget.as_ref().filter(|_| is_lowered(inputs))?;
-    let least = &budget.body["spec"]["minAvailable"];
-    Some(Step::new(
-        format!("apply {}: {least} of {} must stay up", budget.key, inputs.desired.stack.members),
-        vec![apply(inputs, budget, Vec::new())],
-    ))
 }
 
 fn applied(action: &Action) -> Option<&ObjectKey> {
@@ -224,7 +197,7 @@ fn applied(action: &Action) -> Option<&ObjectKey> {
     }
 }
 
-fn membership(inputs: &Inputs<'_>, gives: &[Step], moves: &[Moved]) -> Vec<Step> {
+fn membership(inputs: &Inputs<'_>, gives: &[Step], budget: &Schedule, moves: &[Moved]) -> Vec<Step> {
     let client = inputs.desired.names.client_service();
     let absent = inputs.live.objects.get(&client).is_none_or(Lookup::is_absent);
     let waits = adopting::waits(inputs, &client);
@@ -251,13 +224,9 @@ fn membership(inputs: &Inputs<'_>, gives: &[Step], moves: &[Moved]) -> Vec<Step>
     if let Some(first) = moves.first() {
         serve(&mut steps, &first.before);
     }
-    let last_to_leave = last_to_leave(moves);
     for (index, one) in moves.iter().enumerate() {
-        steps.push(one.step.clone());
+        steps.extend(budget.around(inputs, index, one.step.clone()));
         serve(&mut steps, &one.after);
-        if last_to_leave == Some(index) {
-            steps.extend(lower_the_budget(inputs));
-        }
     }
     // There are no moves, because nothing is left or nothing is known about members.
     if moves.is_empty() && client_missing && sealed(inputs) {

@@ -11,8 +11,8 @@ use super::{
     certificates::{self, Verdict},
     change,
     defaults::Defaults,
-    dry_runs,
     immutable::{self, Unchangeable},
+    settle,
     source::{self, Sides},
 };
 use crate::{
@@ -107,7 +107,7 @@ pub fn refused(
             "move everything that is not part of the certificate into another Secret, then plan again",
         )
     });
-    let left = dry_runs::left(desired, found).into_iter().map(|Owned { field, manager, .. }| {
+    let left = settle::left(desired, found).into_iter().map(|Owned { field, manager, .. }| {
         Blocked::new(
             "plan::tolerated_field",
             format!("`{key}` would be recreated ({what}) without `{field}`, which is left to {manager}"),

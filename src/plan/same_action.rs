@@ -7,7 +7,11 @@ use serde_json::{Value, json};
 
 use super::{Action, FieldChange, Foreign, Plan, Source, Step};
 use crate::{
-    canonical::sha256, certificate::Writes, desired::CLUSTER_ID, member::Id, object::ObjectKey,
+    canonical::sha256,
+    certificate::Writes,
+    desired::CLUSTER_ID,
+    member::Id,
+    object::{Kind, ObjectKey},
     observed::journal::Run,
 };
 
@@ -22,14 +26,14 @@ pub fn action_hashes(steps: &[Step]) -> Vec<String> {
 
 /// Whether these actions are among the approved ones, in the same order: the rest of an
 /// interrupted run, and nothing more. Some in between may already be done. Restarts may
-/// come in any order.
+/// come in any order, and so may the budget, which follows the voters that are left.
 pub fn goes_on(approved: &[String], left: &[String]) -> bool {
     let snapshot = action_hash(&Action::Snapshot);
     let mut ahead = approved.iter().filter(|hash| !is_restart(hash));
     left.iter().all(|hash| match hash {
         // A resumed run may always save another snapshot, as long as the cluster has a quorum.
         _ if *hash == snapshot => true,
-        _ if is_restart(hash) => approved.contains(hash),
+        _ if is_restart(hash) || hash.starts_with(BUDGET) => approved.contains(hash),
         _ => ahead.any(|approved| approved == hash),
     })
 }
@@ -86,6 +90,9 @@ pub fn removed(steps: &[Step]) -> impl Iterator<Item = Id> {
 /// Marks the hash of a restart.
 const RESTART: &str = "restart:";
 
+/// Marks the hash of applying the disruption budget.
+const BUDGET: &str = "budget:";
+
 /// Marks the hash of saving members that have no quorum.
 const RESCUE: &str = "rescue:";
 
@@ -111,11 +118,15 @@ fn action_hash(action: &Action) -> String {
         forget(body, "/metadata/annotations", CLUSTER_ID);
         forget(body, "/data", "initial-cluster-token");
         forget(body, "/data", "data-folder");
+        forget(body, "/spec", "minAvailable");
     }
     let hash = sha256(&value);
     match action {
         Action::Restart { .. } | Action::Defragment { .. } => format!("{RESTART}{hash}"),
         Action::SaveSurvivors { .. } => format!("{RESCUE}{hash}"),
+        Action::Apply { object, .. } if object.key.kind == Kind::PodDisruptionBudget => {
+            format!("{BUDGET}{hash}")
+        }
         _ => hash,
     }
 }
@@ -158,6 +169,7 @@ fn may_differ(action: &Action) -> &'static [&'static str] {
         | Action::Empty { .. }
         | Action::Orphan { .. }
         | Action::Grow { .. }
+        | Action::ProtectClaim { .. }
         | Action::CreatePod { .. }
         | Action::StartAgain { .. }
         | Action::SetPeerUrls { .. }

@@ -36,6 +36,7 @@ pub fn in_words(action: &Action) -> String {
         Action::Restart { name, .. } => format!("restart {name}"),
         Action::Orphan { key, .. } => format!("delete {key}, but keep its pods"),
         Action::Grow { claim, size, .. } => format!("grow claim {claim} to {size}"),
+        Action::ProtectClaim { claim, .. } => format!("protect claim {claim} from Argo CD"),
         Action::CreatePod { pod, .. } => format!("create {}", pod.key),
         Action::StartAgain { name, .. } => format!("restart the pod of {name} if it is in back-off"),
         Action::Downgrade { to: Some(to) } => format!("let the cluster be downgraded to {to}"),

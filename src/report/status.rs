@@ -8,14 +8,17 @@ use serde::Serialize;
 use super::{in_numbers, requested, short_name, unfinished::asked_for, unread::grouped};
 use crate::{
     certificate::{Handshake, Side},
-    desired::Desired,
+    desired::{Desired, desired},
     member::{Alarm, Id, Role, quorum},
     object::{Kind, Named, ObjectKey},
     observed::{
         EtcdReading, Journal, Live, Lookup, Members, Observed, Unread,
         journal::{Ending, Run},
     },
-    plan::{self, Against, DATA_GONE, Drift, MISSING_RIGHTS, NO_QUORUM, Plan, days_left, recorded_cluster},
+    plan::{
+        self, Against, DATA_GONE, Drift, MISSING_RIGHTS, NO_QUORUM, Plan, days_left, new_defaults,
+        recorded_cluster,
+    },
     roster::Roster,
     stack::parse_and_check,
 };
@@ -164,6 +167,8 @@ pub struct MemberStatus {
     pub quota: Option<u64>,
     /// How often its container was restarted.
     pub restarts: Option<i32>,
+    /// When it was killed for memory, if that is how its container last ended.
+    pub killed_for_memory: Option<Timestamp>,
     /// What it says in TLS handshakes with clients and with other members: which
     /// authorities it has loaded.
     pub tls: BTreeMap<Side, Handshake>,
@@ -232,7 +237,11 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
         has_quorum: reading.map(|reading| reading.linearizable),
         members,
         problems,
-        notes: notes(plan, learner, busy).into_iter().chain(restart).collect(),
+        notes: notes(plan, learner, busy)
+            .into_iter()
+            .chain(restart)
+            .chain(new_defaults::waiting(desired))
+            .collect(),
         alarms,
         certificates: certificates(live, now),
         last_backup: live.object(&desired.names.backup()).and_then(schedule::succeeded),
@@ -427,13 +436,14 @@ fn changed_by_others(desired: &Desired, observed: &Observed) -> Option<(Drift, u
     let drift = plan::drift(desired, observed, since);
     // If the file has changed since then, the difference is no drift, but looks like
     // a field that someone removed.
-    let count = if is_applied(desired, run) { drift.count() } else { drift.by_others() };
+    let count = if is_applied(desired, &observed.live, run) { drift.count() } else { drift.by_others() };
     Some((drift, count))
 }
 
 /// Whether a run applied the stack file as it is now.
-fn is_applied(desired: &Desired, run: &Run) -> bool {
-    parse_and_check("applied", &run.stack).is_ok_and(|one| one.stack == desired.stack)
+fn is_applied(wanted: &Desired, live: &Live, run: &Run) -> bool {
+    let applied = parse_and_check("applied", &run.stack);
+    applied.is_ok_and(|one| plan::settle(&desired(&one.stack), live).stack == wanted.stack)
 }
 
 fn pending(plan: &Plan, unread: &[String]) -> Pending {

@@ -64,6 +64,7 @@ mod tests {
             requested: None,
             capacity: None,
             growing: None,
+            prunable: false,
             folder: None,
         };
         let recorded = RecordedMember { peer_url: String::new(), id: Id(1), claim_uid: "its-own".to_owned() };

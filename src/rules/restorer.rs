@@ -32,6 +32,13 @@ pub fn progress(pod: &Object) -> Progress {
     let ended = code.map(|code| if code == 0 { "Succeeded" } else { "Failed" });
     match ended.or(pod.body["status"]["phase"].as_str()) {
         Some("Succeeded") => return Progress::Done,
+        Some("Failed")
+            if last.iter().chain(&first).any(|one| one["state"]["terminated"]["reason"] == "OOMKilled") =>
+        {
+            return Progress::Failed(
+                "its pod was killed for memory: raise `resources.limits.memory`".to_owned(),
+            );
+        }
         Some("Failed") => {
             let ended = last.iter().chain(&first).filter_map(|one| text(one, "/state/terminated/message"));
             let why = ended.into_iter().find(|why| !why.trim().is_empty());
@@ -89,6 +96,10 @@ mod tests {
             (json!({ "phase": "Running", "containerStatuses": [sidecar, done] }), Progress::Done),
             (json!({ "phase": "Pending", "conditions": unscheduled }), waits(" (0/3 nodes)")),
             (json!({ "phase": "Pending" }), waits("")),
+            (
+                json!({ "containerStatuses": [{ "name": "serve", "state": { "terminated": { "exitCode": 137, "reason": "OOMKilled" } } }] }),
+                Progress::Failed("its pod was killed for memory: raise `resources.limits.memory`".to_owned()),
+            ),
             (json!({ "initContainerStatuses": [no_image] }), waits(" (etcd:typo cannot be pulled)")),
             (json!({ "phase": "Pending", "initContainerStatuses": receiver(false) }), Progress::Receives),
             (json!({ "phase": "Running", "initContainerStatuses": receiver(true) }), Progress::Restores),

@@ -26,7 +26,7 @@ mod tls;
 use std::collections::BTreeMap;
 
 use super::{
-    Budget, Monitoring, Probes, Resources, Stack, StorageKind, cron,
+    Budget, Monitoring, Probes, Resources, Stack, cron,
     file::{DisruptionSection, MonitoringSection, ProbesSection, StackFile},
     finding::Finder,
     places::join,
@@ -72,12 +72,11 @@ pub(super) fn check(file: StackFile, f: &mut Finder) -> Stack {
     let storage = sizes::storage(storage.unwrap_or_default(), f);
     sizes::in_pods(f, storage.kind, cluster.members);
     sizes::hibernates(f, storage.kind, cluster.hibernate);
-    let in_memory = if storage.kind == StorageKind::Memory { storage.size } else { Quantity::ZERO };
     let tls = tls::tls(&stack.name, tls.unwrap_or_default(), f);
     inherited::jobs_without_password(f, &inherited, tls.clients);
     let etcd = etcd::etcd(version, storage.size, !inherited.is_nothing(), etcd.unwrap_or_default(), f);
     let stack = Stack {
-        resources: sizes::resources(resources.unwrap_or_default(), in_memory, f),
+        resources: sizes::resources(resources.unwrap_or_default(), storage.in_memory(), etcd.quota, f),
         ports: service::ports(ports.unwrap_or_default(), f),
         service: service::service(service.unwrap_or_default(), f),
         auth: auth.map(|section| auth::auth(section, &tls, &etcd, f)),
@@ -135,6 +134,7 @@ fn probes_of(section: ProbesSection) -> Probes {
         liveness_threshold: liveness_threshold.unwrap_or(8),
         readiness_threshold: readiness_threshold.unwrap_or(3),
         startup_threshold: startup_threshold.unwrap_or(1200),
+        has_default_startup: startup_threshold.is_none(),
     }
 }
 

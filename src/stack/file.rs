@@ -116,7 +116,7 @@ pub(super) struct ClusterSection {
     pub members: Option<u8>,
     /// etcd version, without a leading `v`. It determines the image tag and which
     /// flags are accepted. Defaults to `3.6.16` for a new cluster; a running
-    /// cluster keeps its version. 3.3 and 3.4 are accepted only with `[inherited]`,
+    /// cluster keeps its version. 3.5 must be 3.5.11 or newer. 3.3 and 3.4 are accepted only with `[inherited]`,
     /// on the way to 3.5.
     #[schemars(regex(pattern = r"^3\.[34567]\.[0-9]+$"), extend("examples" = ["3.6.16"]))]
     pub version: Option<String>,
@@ -196,8 +196,9 @@ pub(super) struct ResourcesSection {
     /// Resources reserved for each member. Defaults to 250m `cpu` and 512Mi
     /// `memory`, or to the limit if that is lower.
     pub requests: Option<Texts>,
-    /// The most that each member can use. Defaults to 2Gi `memory`, or to the
-    /// request if that is higher, and to no limit for `cpu`. `none` sets no limit.
+    /// The most that each member can use. By default, `memory` is enough for
+    /// `etcd.quota`, and at least 2Gi and the request: 5Gi with the default quota.
+    /// There is no default limit for `cpu`. `none` sets no limit.
     pub limits: Option<Texts>,
 }
 
@@ -286,7 +287,7 @@ pub(super) struct EtcdSection {
 #[serde(deny_unknown_fields)]
 pub(super) struct DisruptionSection {
     /// `quorum` creates a PodDisruptionBudget that keeps a quorum of members
-    /// running; `off` creates none. Defaults to `quorum`.
+    /// running, or all but one if they have no volumes; `off` creates none. Defaults to `quorum`.
     #[schemars(extend("default" = "quorum"))]
     pub budget: Option<Budget>,
 }

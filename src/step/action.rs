@@ -248,7 +248,8 @@ pub enum Action {
         hand_over: Vec<usize>,
     },
     /// Deletes the StatefulSet with this uid but keeps its pods, provided that it still
-    /// has this many replicas, and waits until it is gone.
+    /// has this many replicas, and waits until it is gone. Pods of an earlier release are first
+    /// protected from Argo CD, if that is permitted.
     Orphan {
         /// The StatefulSet.
         key: ObjectKey,
@@ -268,6 +269,13 @@ pub enum Action {
         /// The new size.
         #[schemars(with = "String")]
         size: Quantity,
+    },
+    /// Adds the annotations that keep Argo CD from pruning a claim, unless it has them.
+    ProtectClaim {
+        /// The member's ordinal.
+        ordinal: usize,
+        /// The claim's name.
+        claim: String,
     },
     /// Creates a pod and its claim, unless they exist. The StatefulSet does not: its
     /// controller stops at the first pod that lacks the claim of its template.
@@ -329,7 +337,7 @@ pub enum Action {
     /// Clears the alarm for a full database, and checks that etcd accepts a write.
     Disarm,
     /// Records the verified member and its claim in the journal, and the cluster ID on
-    /// the claim.
+    /// the claim. A claim from the template of an earlier release is protected from Argo CD.
     RecordMember {
         /// The member's ordinal.
         ordinal: usize,

@@ -19,7 +19,7 @@
 //! itself (`refusals`), of the bootstrap, of a journal that is gone (`forgotten`), of
 //! what is recorded, of every operation with every fault, including recreating objects
 //! (`remade`), of authorities that expire (`trusting`), of etcd's own users and roles
-//! (`access`), of clusters that are adopted, of operations that meet (`combined`), and of random worlds.
+//! (`access`), of stacks from earlier releases, of clusters that are adopted, of operations that meet (`combined`), and of random worlds.
 
 #![expect(clippy::print_stdout, reason = "the number of interleavings is for whoever reads the log")]
 
@@ -29,6 +29,7 @@ mod adopting_clusters;
 mod chance;
 mod combined;
 mod drive;
+mod earlier;
 mod ending;
 mod etcd;
 mod folders;

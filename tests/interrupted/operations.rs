@@ -198,6 +198,19 @@ fn pods_that_somebody_scaled_away_come_back() {
 }
 
 #[test]
+fn a_stack_that_somebody_scaled_down_is_then_resized() {
+    let worlds = worlds();
+    let takes: Owned = "StatefulSet/orders:spec.replicas@kubectl".parse().expect("a field");
+    for (members, to) in [(3, 1), (5, 1), (5, 3)] {
+        let world = wanting(&worlds[members - 1], to, "");
+        world.scale(1);
+        world.let_time_pass(20);
+        let intent = Intent { take: BTreeSet::from([takes.clone()]), ..Intent::default() };
+        Goal { members: to, intent, ..Goal::default() }.reached_from(&world).unwrap();
+    }
+}
+
+#[test]
 fn pods_that_somebody_added_by_scaling_go_again() {
     let worlds = worlds();
     let takes: Owned = "StatefulSet/orders:spec.replicas@kubectl".parse().expect("a field");

@@ -9,6 +9,7 @@ use std::{
 
 use etcdctl_stack::{
     certificate::Side,
+    desired::missing_protection,
     member::{Id, Role},
     object::Object,
     quantity::Quantity,
@@ -46,6 +47,7 @@ impl Claim {
             recorded: None,
             folder: None,
             terminating: false,
+            prunable: false,
             requested,
             capacity,
             grows: now,
@@ -168,7 +170,10 @@ impl State {
         if !self.claims.contains_key(&ordinal) {
             let claim = format!("claim-{}", self.fresh());
             let claim = if self.names.data_in_pods { uid.clone() } else { claim };
-            self.claims.insert(ordinal, Claim::new(claim, self.template_size(), now));
+            let template =
+                self.stateful_set().and_then(|set| set.body.pointer("/spec/volumeClaimTemplates/0"));
+            let prunable = template.is_some_and(|template| !missing_protection(template).is_empty());
+            self.claims.insert(ordinal, Claim { prunable, ..Claim::new(claim, self.template_size(), now) });
         }
         let pod = Pod {
             uid,

@@ -1,6 +1,9 @@
 //! What no run may ever do, checked at each call and after each step in time.
 
-use std::{collections::BTreeSet, mem};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    mem,
+};
 
 use etcdctl_stack::{
     desired::Window,
@@ -30,12 +33,16 @@ pub struct Rules {
     pub begins_anew: bool,
     /// Whether the whole stack is being destroyed or released.
     pub ends: bool,
+    /// The pods of voters that a run has removed: their uids, and until when they count as Ready.
+    removed: BTreeMap<usize, (String, Timestamp)>,
 }
 
 /// The membership before a call.
 pub struct Before {
     voters: BTreeSet<Id>,
     learners: usize,
+    /// Why a drain could have done harm already.
+    drain: Option<String>,
 }
 
 impl Rules {
@@ -49,6 +56,7 @@ impl Rules {
             restores: false,
             begins_anew: false,
             ends: false,
+            removed: BTreeMap::new(),
         }
     }
 }
@@ -83,10 +91,37 @@ impl State {
     pub fn before(&self) -> Before {
         let log = self.furthest().unwrap_or_default();
         let voters: BTreeSet<Id> = log.voters().map(|member| member.id).collect();
-        Before { learners: log.members.len() - voters.len(), voters }
+        Before { learners: log.members.len() - voters.len(), voters, drain: self.harm_of_a_drain() }
     }
 
-    /// Voters change one at a time, there is at most one learner, and no key is lost.
+    /// What a drain that respects the budget could do if every voter were Ready. The pod of a voter
+    /// that was just removed is too, until it is deleted or the kubelet notices.
+    fn harm_of_a_drain(&self) -> Option<String> {
+        let budget = self.objects.get(&self.names.budget())?;
+        let least = usize::try_from(budget.body.pointer("/spec/minAvailable")?.as_u64()?).expect("few");
+        let log = self.furthest()?;
+        let seems_ready = |(ordinal, (uid, until)): &(&usize, &(String, Timestamp))| {
+            let stays = self.pods.get(ordinal).is_some_and(|pod| pod.uid == *uid && pod.leaves.is_none());
+            stays && **ordinal < self.replicas() && self.now < *until
+        };
+        let removed = self.rules.removed.iter().filter(seems_ready).count();
+        let voters = log.voters().count();
+        let evicted = (voters + removed).saturating_sub(least).min(voters);
+        match evicted {
+            _ if self.replicas() == 0 => None,
+            0 => None,
+            _ if voters - evicted < quorum(voters) => {
+                Some(format!("a drain could evict {evicted} of {voters} voters"))
+            }
+            2.. if self.names.data_in_pods => {
+                Some(format!("a drain could delete {evicted} copies of the data"))
+            }
+            _ => None,
+        }
+    }
+
+    /// Voters change one at a time, there is at most one learner, no key is lost, and the budget
+    /// keeps a drain from doing harm.
     pub fn judge_call(&mut self, before: &Before) {
         if self.rules.ends || mem::take(&mut self.rules.begins_anew) {
             return;
@@ -98,6 +133,9 @@ impl State {
         }
         if after.learners > before.learners.max(1) {
             self.against(format!("{} learners after {}", after.learners, self.last_call()));
+        }
+        if let (None, Some(harm)) = (&before.drain, &after.drain) {
+            self.against(format!("{harm} after {}", self.last_call()));
         }
         let lost = self.lost_keys().len();
         if self.leader.is_some() && lost > self.rules.lost_before {
@@ -248,6 +286,11 @@ impl State {
         let Some(member) = log.member(id) else { return };
         if member.role == Role::Voter {
             self.judge_saved(&format!("voter {} was removed", member.urls.join(", ")));
+            let pod =
+                member.ordinal.and_then(|ordinal| Some((ordinal, self.pods.get(&ordinal)?.uid.clone())));
+            let until = self.now + SignedDuration::from_secs(5);
+            let pod = pod.filter(|(ordinal, _)| self.runs(*ordinal));
+            self.rules.removed.extend(pod.map(|(ordinal, uid)| (ordinal, (uid, until))));
         }
         if let Some(ordinal) = member.ordinal {
             self.judge_stop(ordinal);

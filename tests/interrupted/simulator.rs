@@ -98,6 +98,8 @@ pub struct Claim {
     /// The data folder in its annotation.
     pub folder: Option<String>,
     pub terminating: bool,
+    /// Whether it is from the template of an earlier release, and nobody has annotated it.
+    pub prunable: bool,
     /// The requested size, and the size of its volume.
     pub requested: Quantity,
     pub capacity: Quantity,

@@ -279,6 +279,7 @@ impl State {
                 .filter_map(|(side, is_plain)| is_plain.then_some(side))
                 .collect(),
             mounts_no_claim: false,
+            killed_for_memory: None,
             stop_hook: pod.armed.then(|| StopHook {
                 container: "etcd".to_owned(),
                 command: "etcdctl member remove".to_owned(),
@@ -329,6 +330,7 @@ impl State {
             requested: Some(claim.requested),
             capacity: Some(claim.capacity),
             growing: None,
+            prunable: claim.prunable,
         })
     }
 }

@@ -1,10 +1,11 @@
 //! The world as execute sees it, with faults.
 
-use std::time::Duration;
+use std::{collections::BTreeMap, time::Duration};
 
 use etcdctl_stack::{
     access::{self, SecretVersion},
     certificate::{Handshake, Request, Side, Writes},
+    desired::protected,
     etcd::Change,
     execute::{Failure, World},
     member::{Alarm, DataHash, Id, Membership, Status},
@@ -87,7 +88,11 @@ impl World for Simulator {
             _ => state.claims.get(&ordinal).map(|claim| claim.uid.clone()),
         });
         if let Some(uid) = uid {
-            return Lookup::Found(Object { key: key.clone(), body: json!({ "metadata": { "uid": uid } }) });
+            let claim = state.ordinal_of(key).and_then(|ordinal| state.claims.get(&ordinal));
+            let prunable = key.kind != Kind::Pod && claim.is_some_and(|claim| claim.prunable);
+            let annotations = if prunable { BTreeMap::new() } else { protected(BTreeMap::new()) };
+            let body = json!({ "metadata": { "uid": uid, "annotations": annotations } });
+            return Lookup::Found(Object { key: key.clone(), body });
         }
         let restorer = state.restorer_as_read(key);
         restorer
@@ -194,6 +199,20 @@ impl World for Simulator {
 
     async fn grow(&self, key: &ObjectKey, uid: &str, _version: &str, size: Quantity) -> Result<(), Failure> {
         self.call(&format!("grow {key}"), |state| state.grow(key, uid, size)).await
+    }
+
+    async fn annotate(
+        &self,
+        key: &ObjectKey,
+        _uid: &str,
+        _annotations: &BTreeMap<String, String>,
+    ) -> Result<(), Failure> {
+        let protect = |state: &mut State| {
+            let claim = state.ordinal_of(key).and_then(|ordinal| state.claims.get_mut(&ordinal));
+            claim.ok_or(Failure::Stale("no such claim".into()))?.prunable = false;
+            Ok(())
+        };
+        self.call(&format!("annotate {key}"), protect).await
     }
 
     async fn issue(

@@ -188,7 +188,9 @@ fn only_ours_is_left(what: &str, wanted: &Object, before: &Value, after: &Value,
     assert_eq!(after["metadata"]["uid"], before["metadata"]["uid"], "{what}");
     assert_eq!(after["metadata"]["labels"], wanted.body["metadata"]["labels"], "{what}");
     let third = (maker != "before-first-apply").then(|| json!({ "third": "party" }));
-    assert_eq!(after["metadata"].get("annotations"), third.as_ref(), "{what}");
+    let mut annotations = wanted.body["metadata"]["annotations"].clone();
+    third.iter().for_each(|third| annotations["third"] = third["third"].clone());
+    assert_eq!(after["metadata"]["annotations"], annotations, "{what}");
     let managers = after["metadata"]["managedFields"].as_array().expect("managers");
     let of_object = managers.iter().filter(|one| one.get("subresource").is_none());
     let names: Vec<&str> = of_object.map(|one| one["manager"].as_str().expect("a name")).collect();

@@ -148,7 +148,7 @@ async fn quantities_of_another_manager_are_sent_in_its_notation() {
     let desired = space.stack();
     let mut theirs = desired.stateful_set.clone();
     let limit = "/spec/template/spec/containers/0/resources/limits/memory";
-    *theirs.body.pointer_mut(limit).expect("a limit") = json!("2147483648");
+    *theirs.body.pointer_mut(limit).expect("a limit") = json!("5368709120");
     space.kubectl_with(&theirs.body, &["apply", "--server-side", "--field-manager=painter"]);
     let conflicts = async |object: &Object| match ask(object).await {
         Proposal::Conflict { conflicts, .. } => format!("{conflicts:?}"),

@@ -131,6 +131,7 @@ async fn keys_that_are_removed_from_the_stack_file_leave_nothing_behind() {
             spec
         };
         assert_eq!(spec(left).await, spec(new).await, "{}", left.key);
-        assert_eq!(stored(left).await.body["metadata"].get("annotations"), None, "{}", left.key);
+        let annotations = serde_json::json!(etcdctl_stack::desired::protected(Default::default()));
+        assert_eq!(stored(left).await.body["metadata"]["annotations"], annotations, "{}", left.key);
     }
 }

@@ -18,7 +18,7 @@ use crate::space::{ClusterWide, Space, cluster, eventually, live, refused, same,
 async fn founded(space: &Space, wanted: &Desired) -> Object {
     let writer = cluster().await.writer();
     let mut set = with_replicas(&wanted.stateful_set, 0);
-    set.body["metadata"]["annotations"] = json!({ CLUSTER_ID: "c1" });
+    set.body["metadata"]["annotations"][CLUSTER_ID] = json!("c1");
     let made = writer.apply(&set, &Expect::Absent).await.expect("a StatefulSet");
     let journal = Journal { cluster_id: Some(Id(0xc1)), ..Journal::default() };
     writer.write_journal(&wanted.names, &journal, None).await.expect("a journal");

@@ -42,6 +42,19 @@ fn deleted_objects_are_named_and_a_cluster_without_its_service_is_unhealthy() {
 }
 
 #[test]
+fn a_member_that_was_killed_for_memory_needs_attention_once_it_is_back() {
+    let mut world = World::founded();
+    world.pods()[1].killed_for_memory = Some(NOW);
+    let told = status(&world);
+    assert_eq!((told.state, told.members[1].killed_for_memory), (State::Healthy, Some(NOW)));
+    assert_eq!(
+        told.attention,
+        ["orders-1 was killed for memory on 2027-01-15 08:00 UTC, and is running again: raise \
+          `resources.limits.memory`, unless its node was out of memory"]
+    );
+}
+
+#[test]
 fn claims_that_are_being_deleted_need_attention() {
     let mut world = World::founded();
     world.claims().iter_mut().for_each(|claim| claim.terminating = true);

@@ -107,7 +107,7 @@ fn each_thing_that_a_reviewer_sees_changes_the_digest() {
         ("a claim in another's place", &[Objects, Steps], &|world| world.claims()[1].uid = "another".into()),
         ("what others set", &[Objects, Foreign], &|world| {
             let body = world.body(&names.budget());
-            body["metadata"]["annotations"] = json!({ "note": "theirs" });
+            body["metadata"]["annotations"]["note"] = json!("theirs");
             body["metadata"]["managedFields"] = json!([{ "manager": "kubectl-edit", "operation": "Update",
                 "fieldsV1": { "f:metadata": { "f:annotations": { "f:note": {} } } } }]);
         }),

@@ -68,7 +68,8 @@ fn a_field_that_somebody_added_since_is_told_and_an_older_one_is_not() {
     let mut world = World::founded();
     let key = world.desired.names.budget();
     let body = world.body(&key);
-    body["metadata"]["annotations"] = json!({ "new": "a", "old": "b" });
+    body["metadata"]["annotations"]["new"] = json!("a");
+    body["metadata"]["annotations"]["old"] = json!("b");
     let entry = |time: &str, field: &str| {
         let fields = json!({ "f:metadata": { "f:annotations": { field: {} } } });
         json!({ "manager": field, "operation": "Update", "time": time, "fieldsV1": fields })

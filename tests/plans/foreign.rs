@@ -53,8 +53,9 @@ fn what_somebody_added_is_one_field_and_harmless_ones_are_kept() {
     let key = world.desired.names.stateful_set();
     let annotations =
         json!({ "f:annotations": { ".": {}, "f:kubectl.kubernetes.io/restartedAt": {}, "f:note": {} } });
-    world.body(&key)["spec"]["template"]["metadata"]["annotations"] =
-        json!({ "kubectl.kubernetes.io/restartedAt": "now", "note": "x" });
+    world.body(&key)["spec"]["template"]["metadata"]["annotations"]["kubectl.kubernetes.io/restartedAt"] =
+        json!("now");
+    world.body(&key)["spec"]["template"]["metadata"]["annotations"]["note"] = json!("x");
     sets(
         &mut world,
         &key,
@@ -109,7 +110,7 @@ fn what_kubernetes_writes_by_itself_and_what_is_ours_is_no_ones() {
     let mut world = World::founded();
     let key = world.desired.names.client_service();
     world.body(&key)["metadata"]["finalizers"] = json!(["service.kubernetes.io/load-balancer-cleanup"]);
-    world.body(&key)["metadata"]["annotations"] = json!({ "ours": "1" });
+    world.body(&key)["metadata"]["annotations"]["ours"] = json!("1");
     let finalizer = json!({ ".": {}, "v:\"service.kubernetes.io/load-balancer-cleanup\"": {} });
     let before = told(&world.plan());
     sets(
@@ -222,7 +223,7 @@ fn each_dangerous_field_stops_the_plan_until_it_is_left_to_who_set_it() {
         world.desired = stack(WITHOUT);
         world.store(world.desired.stateful_set.clone());
         let key = world.desired.names.stateful_set();
-        world.body(&key)["metadata"]["annotations"] = json!({ CLUSTER_ID: CLUSTER.to_string() });
+        world.body(&key)["metadata"]["annotations"][CLUSTER_ID] = json!(CLUSTER.to_string());
         change(&mut world);
         let plan = world.plan();
         let fields: Vec<&str> = plan.foreign.iter().map(|one| one.field.as_str()).collect();
@@ -308,7 +309,7 @@ fn what_others_set_is_part_of_what_is_approved_and_when_they_did_is_not() {
     let digest = |manager: &str, value: &str, time: &str| {
         let mut world = World::wanting("labels = { team = \"db\" }\n");
         let key = world.desired.names.budget();
-        world.body(&key)["metadata"]["annotations"] = json!({ "note": value });
+        world.body(&key)["metadata"]["annotations"]["note"] = json!(value);
         sets(&mut world, &key, manager, json!({ "f:metadata": { "f:annotations": { "f:note": {} } } }));
         world.body(&key)["metadata"]["managedFields"][0]["time"] = json!(time);
         world.plan().digest.expect("all was read")

@@ -131,9 +131,12 @@ fn a_stranger_is_removed_when_it_is_named() {
     assert_eq!(plan.blocked[0].help.as_deref(), Some("`--remove bad` removes it"));
     world.intent.remove.insert(Id(0xbad));
     let title = "remove member bad at https://10.0.0.9:2380, which does not belong to this stack";
-    assert_eq!(titles(&world.plan()), ["save a snapshot and verify it", title]);
+    // Until then, four voters need three pods.
+    let budget = "apply PodDisruptionBudget/etcd-orders/orders";
+    let lowered = format!("{budget}: 2 of 3 must stay up");
+    assert_eq!(titles(&world.plan()), [budget, "save a snapshot and verify it", title, &lowered]);
     // It votes, but its health is unknown.
-    assert_eq!(world.plan().steps[0].tally, Some(Tally { voters: 4, quorum: 3, can_lose: 0 }));
+    assert_eq!(world.plan().steps[1].tally, Some(Tally { voters: 4, quorum: 3, can_lose: 0 }));
     for name in ["orders-0", "orders-1", "orders-2"] {
         world.status(name).leader = Id(0xbad);
     }

@@ -47,10 +47,11 @@ fn a_member_leaves_the_list_before_its_pod_goes() {
         id: Some(Id(0xa4)),
         hand_over: vec![0, 1, 2, 3],
     };
-    assert_eq!(step.actions[0], removed);
-    assert!(matches!(&step.actions[1], Action::Apply { object, take, .. }
+    assert!(matches!(&step.actions[0], Action::Apply { object, .. } if object.key == names.budget()));
+    assert_eq!(step.actions[1], removed);
+    assert!(matches!(&step.actions[2], Action::Apply { object, take, .. }
         if object.body["spec"]["replicas"] == json!(4) && take.is_empty()));
-    assert_eq!(step.actions[2], Action::ForgetMember { name: "orders-4".into() });
+    assert_eq!(step.actions[3], Action::ForgetMember { name: "orders-4".into() });
     assert_eq!(step.before, [Guard::Removable { peer_url: names.peer_url(4) }]);
     assert_eq!(step.after, [Wait::Gone { ordinal: 4 }]);
 }

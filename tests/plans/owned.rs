@@ -157,12 +157,12 @@ fn a_quantity_in_another_spelling_is_sent_as_it_stands_there() {
     let key = world.desired.names.stateful_set();
     let live = &mut world.body(&key)["spec"];
     let resources = &mut live["template"]["spec"]["containers"][0]["resources"];
-    resources["limits"]["memory"] = json!("2147483648");
+    resources["limits"]["memory"] = json!("5368709120");
     resources["requests"]["cpu"] = json!("300m");
     live["volumeClaimTemplates"][0]["spec"]["resources"]["requests"]["storage"] = json!("8589934592");
     let settled = settle(&stack(""), &world.live).stateful_set.body;
     let resources = &settled["spec"]["template"]["spec"]["containers"][0]["resources"];
-    assert_eq!(resources["limits"]["memory"], "2147483648");
+    assert_eq!(resources["limits"]["memory"], "5368709120");
     // Another amount is what the stack wants.
     assert_eq!(resources["requests"], json!({ "cpu": "250m", "memory": "512Mi" }));
     let claim = &settled["spec"]["volumeClaimTemplates"][0]["spec"];

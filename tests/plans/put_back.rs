@@ -137,7 +137,7 @@ fn what_others_added_goes_without_a_restart_of_those_who_never_had_it() {
     let mut world = World::founded();
     let key = world.desired.names.stateful_set();
     adds_env(&mut world, "GODEBUG", "x");
-    world.body(&key)["spec"]["template"]["metadata"]["annotations"] = json!({ "a.b/note": "x" });
+    world.body(&key)["spec"]["template"]["metadata"]["annotations"]["a.b/note"] = json!("x");
     let note = json!({ "f:metadata": { "f:annotations": { ".": {}, "f:a.b/note": {} } } });
     sets(&mut world, &key, "kubectl-edit", json!({ "f:spec": { "f:template": note } }));
     world.keeps_template(EDITED);
@@ -160,8 +160,8 @@ fn what_stays_of_others_is_part_of_the_template() {
     let key = world.desired.names.stateful_set();
     let restarted = json!({ "f:annotations": { ".": {}, "f:kubectl.kubernetes.io/restartedAt": {} } });
     let restarted = json!({ "f:spec": { "f:template": { "f:metadata": restarted } } });
-    world.body(&key)["spec"]["template"]["metadata"]["annotations"] =
-        json!({ "kubectl.kubernetes.io/restartedAt": "now" });
+    world.body(&key)["spec"]["template"]["metadata"]["annotations"]["kubectl.kubernetes.io/restartedAt"] =
+        json!("now");
     sets(&mut world, &key, "kubectl-rollout", restarted);
     world.keeps_template("orders-6d");
     world.pods()[0].revision = Some("orders-6d".into());

@@ -27,7 +27,7 @@ fn recorded(world: &World) -> Result<Recording, Vec<String>> {
 
 /// Marks all fields of an object as ours if it has no managers, as the API server of
 /// these tests assumes.
-fn owned(body: &mut Value) {
+pub fn owned(body: &mut Value) {
     if body.pointer("/metadata/managedFields").is_none() {
         let set = fields("", body);
         body["metadata"]["managedFields"] =
@@ -181,7 +181,7 @@ fn other_files_damaged_ones_and_later_formats_are_told_apart() {
     };
     let cut = &text[..text.len() / 2];
     let version = |version: &str| {
-        text.replace("\"format_version\": \"1.0\"", &format!("\"format_version\": \"{version}\""))
+        text.replace("\"format_version\": \"1.1\"", &format!("\"format_version\": \"{version}\""))
     };
     let merged = text.replacen("\n  ", "\n<<<<<<< HEAD\n  ", 1);
     let without = text.replace("\"pods\":", "\"pots\":");

@@ -86,8 +86,7 @@ fn what_others_set_is_lost_and_shown() {
     let mut world = expandable(LARGER);
     let key = world.desired.names.stateful_set();
     let body = world.body(&key);
-    body["spec"]["template"]["metadata"]["annotations"] =
-        json!({ "kubectl.kubernetes.io/restartedAt": "now" });
+    body["spec"]["template"]["metadata"]["annotations"]["kubectl.kubernetes.io/restartedAt"] = json!("now");
     let owned = json!({ "f:spec": { "f:template": { "f:metadata": { "f:annotations":
         { ".": {}, "f:kubectl.kubernetes.io/restartedAt": {} } } } } });
     body["metadata"]["managedFields"] =
@@ -116,7 +115,7 @@ fn labelled(rest: &str) -> World {
     let key = world.desired.names.stateful_set();
     let claim = &mut world.body(&key)["spec"]["volumeClaimTemplates"][0];
     claim["metadata"]["labels"]["team"] = json!("storage");
-    claim["metadata"]["annotations"] = json!({ "backup": "daily" });
+    claim["metadata"]["annotations"]["backup"] = json!("daily");
     world.classes()[0].expandable = true;
     world.desired = etcdctl_stack::plan::settle(&crate::worlds::stack(rest), &world.live);
     world

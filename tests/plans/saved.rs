@@ -217,3 +217,16 @@ proptest! {
         prop_assert!(same || Saved::read(&edited).is_err());
     }
 }
+
+/// Format 1.1 added claims that Argo CD could prune, and the action that protects them.
+#[test]
+fn a_plan_and_a_recording_of_format_1_1_open_whole() {
+    let read = |file: &str| {
+        let text = std::fs::read_to_string(format!("{}/tests/{file}", env!("CARGO_MANIFEST_DIR")));
+        text.expect("it is checked in")
+    };
+    let plan = Saved::read(&read("saved/1.1.json")).unwrap();
+    assert!(plan.text().contains("protect_claim"));
+    let recording = etcdctl_stack::recording::Recording::read(&read("recordings/1.1.json")).unwrap();
+    assert!(recording.observed().live.claims.found().unwrap().iter().all(|claim| claim.prunable));
+}

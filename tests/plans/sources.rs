@@ -58,7 +58,7 @@ fn what_the_stack_asks_for_is_told_from_what_others_add() {
         body["spec"]["ports"][0]["nodePort"] = json!(30123);
     });
     let expected = told(&[
-        ("metadata.annotations", Source::Stack),
+        ("metadata.annotations.note", Source::Stack),
         ("metadata.labels.colour", Source::Other),
         ("metadata.labels.team", Source::Admission),
         ("spec.externalTrafficPolicy", Source::Default),
@@ -74,7 +74,7 @@ fn what_the_stack_asks_for_is_told_from_what_others_add() {
 fn a_field_of_ours_that_a_webhook_rewrites_is_its_doing() {
     let mut world = World::wanting("[service]\nannotations = { note = \"ours\" }\n");
     let key = world.desired.names.client_service();
-    world.body(&key)["metadata"]["annotations"] = json!({ "note": "old" });
+    world.body(&key)["metadata"]["annotations"]["note"] = json!("old");
     let owners = json!([ours(json!({ "f:metadata": { "f:annotations": { "f:note": {} } } }))]);
     answers(&mut world, &key, owners.clone(), |_| {});
     assert_eq!(sources(&world), told(&[("metadata.annotations.note", Source::Stack)]));

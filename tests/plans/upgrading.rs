@@ -415,6 +415,11 @@ fn a_cluster_on_an_early_3_5_is_adopted_and_never_told_to_stay_on_it() {
     };
     assert_eq!(reasons(&early(crate::adopting_clusters::theirs()).plan()), []);
 
+    let mut unpinned = World::founded();
+    unpinned.delete(&unpinned.desired.names.stateful_set());
+    unpinned.pods().iter_mut().for_each(|pod| pod.image = Some("etcd:v3.5.9".into()));
+    assert_eq!(settle(&stack(""), &unpinned.live).stack.version.to_string(), "3.5.35");
+
     let mut world = early(adopted("3.5.35", "3.5.35"));
     world.desired.stack.version = "3.6.16".parse().expect("a version");
     world.desired.stack.version_pinned = false;

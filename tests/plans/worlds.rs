@@ -73,8 +73,7 @@ impl World {
             world.store(object.clone());
         }
         world.body(&names.bootstrap())["data"]["initial-cluster-token"] = json!("token");
-        world.body(&names.stateful_set())["metadata"]["annotations"] =
-            json!({ CLUSTER_ID: CLUSTER.to_string() });
+        world.body(&names.stateful_set())["metadata"]["annotations"][CLUSTER_ID] = json!(CLUSTER.to_string());
         let facts = |secret: &SecretRequest| (secret.object.key.clone(), good(secret));
         world.body(&names.stateful_set())["metadata"]["generation"] = json!(1);
         world.live.secrets = desired.secrets.iter().map(facts).collect();
@@ -368,6 +367,7 @@ pub fn pod(desired: &Desired, ordinal: usize) -> Pod {
         plain: Default::default(),
         stop_hook: None,
         mounts_no_claim: false,
+        killed_for_memory: None,
         restarts: 0,
         revision: Some(TEMPLATE.into()),
         owner: None,
@@ -388,6 +388,7 @@ pub fn claim(desired: &Desired, ordinal: usize) -> Claim {
         requested: "8Gi".parse().ok(),
         capacity: "8Gi".parse().ok(),
         growing: None,
+        prunable: false,
         folder: None,
     }
 }
@@ -491,6 +492,7 @@ fn is_move(step: &Step) -> bool {
         | Action::Issue { .. }
         | Action::Adopt { .. }
         | Action::ChangeAuth { .. }
+        | Action::ProtectClaim { .. }
         | Action::Snapshot => false,
         Action::Apply { object, .. } => object.key.kind == Kind::ConfigMap,
         Action::AdoptCluster { .. }

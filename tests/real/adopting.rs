@@ -69,7 +69,8 @@ fn what_other_tools_made_is_adopted_when_it_is_named_and_nothing_is_forced() {
     for (kind, name) in [("service", "adopted"), ("service", "adopted-peer"), ("pdb", "adopted")] {
         let metadata = &place.get(kind, name)["metadata"];
         let left = [&metadata["labels"]["chart"], &metadata["annotations"]];
-        assert_eq!(left, [&Value::Null, &Value::Null], "{kind} {name}");
+        let ours = serde_json::json!(etcdctl_stack::desired::protected(Default::default()));
+        assert_eq!(left, [&Value::Null, &ours], "{kind} {name}");
     }
     put_back(&place);
     nothing_was_forced(&place);

@@ -61,6 +61,7 @@ fn recordings_open_whole() {
         let file = state.join("recording.json");
         let read = Recording::read(&text(&file)).unwrap_or_else(|error| panic!("{file:?}: {error}"));
         let mut again: Value = serde_json::from_str(&read.text()).expect("JSON");
+        again["format_version"] = json(&file)["format_version"].take();
         // What the first release said in other words.
         for secret in again["secrets"].as_object_mut().expect("Secrets").values_mut() {
             secret["authority_sha256"] = secret["trusts"][0]["sha256"].clone();
@@ -134,7 +135,6 @@ fn an_unfinished_run_is_resumed_with_the_steps_that_its_release_would_take() {
 }
 
 #[test]
-#[ignore = "fails until changed defaults of the pod template wait for a restart"]
 fn a_newer_tool_restarts_no_member_by_itself() {
     let healthy = healthy().into_iter().map(|state| ((json!([]), offline(&state, "plan", &[])), state));
     let unfinished = unfinished().into_iter().map(|state| (resumed(&state), state));

@@ -24,6 +24,7 @@ fn member(ordinal: u64) -> MemberStatus {
         db_size: Some(1_288_490_189),
         db_size_in_use: Some(20_480),
         quota: Some(6 << 30),
+        killed_for_memory: None,
         restarts: Some(0),
         tls: Default::default(),
     }

@@ -101,6 +101,7 @@ fn pod(ordinal: usize) -> Pod {
         plain: Default::default(),
         stop_hook: None,
         mounts_no_claim: false,
+        killed_for_memory: None,
         restarts: 0,
         revision: None,
         owner: None,

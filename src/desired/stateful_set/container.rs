@@ -13,6 +13,9 @@ use crate::{
     stack::{ClientTls, Provided, Stack},
 };
 
+/// The variable that makes Go collect garbage sooner as the process nears this size.
+pub const GO_MEMORY_LIMIT: &str = "GOMEMLIMIT";
+
 /// The container.
 pub fn etcd(stack: &Stack, names: &Names) -> Value {
     let ports = stack.ports;
@@ -95,8 +98,10 @@ fn environment(stack: &Stack, names: &Names) -> Value {
     let scheme = if is_plain { "http" } else { "https" };
     let endpoints = (is_plain || names.ports.client != 2379)
         .then(|| value("ETCDCTL_ENDPOINTS", &format!("{scheme}://localhost:{}", names.ports.client)));
+    let heap = stack.heap_limit().filter(|_| !stack.etcd.extra_env.contains_key(GO_MEMORY_LIMIT));
+    let heap = heap.map(|bytes| value(GO_MEMORY_LIMIT, &format!("{}MiB", bytes >> 20)));
     let extra = stack.etcd.extra_env.iter().map(|(name, text)| value(name, text));
-    ours.into_iter().chain(endpoints).chain(extra).collect()
+    ours.into_iter().chain(endpoints).chain(heap).chain(extra).collect()
 }
 
 fn probe(path: &str, period: u32, timeout: u32, failures: u32) -> Value {

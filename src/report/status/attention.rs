@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::{ClusterStatus, MemberStatus};
-use crate::{member::Role, version::Version};
+use crate::{member::Role, rules::memory, version::Version};
 
 /// From this share of the quota on, a database needs room.
 const NEARLY_FULL: i64 = 80;
@@ -17,8 +17,24 @@ const RENEW: &str = "run `apply`, or renew it with the program that issued it";
 
 /// Everything that needs attention, the most urgent first.
 pub fn attention(status: &ClusterStatus) -> Vec<String> {
-    let all = [one_node(status), space(&status.members), certificates(status), version(&status.members)];
+    let all = [
+        killed(&status.members),
+        one_node(status),
+        space(&status.members),
+        certificates(status),
+        version(&status.members),
+    ];
     all.into_iter().flatten().collect()
+}
+
+/// Members that were killed for memory. What killed them once will do so again.
+fn killed(members: &[MemberStatus]) -> Vec<String> {
+    let line = |member: &MemberStatus| {
+        let at = member.killed_for_memory?.strftime("%Y-%m-%d %H:%M UTC");
+        let back = if member.healthy == Some(true) { ", and is running again" } else { "" };
+        Some(format!("{} was killed for memory on {at}{back}: {}", member.name, memory::RAISE))
+    };
+    members.iter().filter_map(line).collect()
 }
 
 /// Voters that share a node, without which there is no quorum.

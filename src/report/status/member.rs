@@ -63,6 +63,7 @@ fn member(
         db_size_in_use: answer.map(|status| status.db_size_in_use),
         quota: answer.and_then(|status| running_quota(status, stateful_set)),
         restarts: known.pod.map(|pod| pod.restarts),
+        killed_for_memory: known.pod.and_then(|pod| pod.killed_for_memory),
         tls: BTreeMap::new(),
     }
 }

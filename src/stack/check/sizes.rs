@@ -7,6 +7,7 @@ use crate::stack::{
     OnScaleDown, Resources, Storage, StorageKind,
     file::{ResourcesSection, StorageSection},
     finding::Finder,
+    memory,
     places::join,
     syntax,
 };
@@ -72,7 +73,12 @@ pub(super) fn in_pods(f: &mut Finder, kind: StorageKind, members: u8) {
 }
 
 /// `in_memory` is how much data counts as memory of the container.
-pub(super) fn resources(section: ResourcesSection, in_memory: Quantity, f: &mut Finder) -> Resources {
+pub(super) fn resources(
+    section: ResourcesSection,
+    in_memory: Quantity,
+    quota: u64,
+    f: &mut Finder,
+) -> Resources {
     let ResourcesSection { requests, limits } = section;
     let mut requests = amounts(f, "resources.requests", requests.unwrap_or_default());
     let mut limits = limits.unwrap_or_default();
@@ -91,35 +97,46 @@ pub(super) fn resources(section: ResourcesSection, in_memory: Quantity, f: &mut 
             .help(format!("lower it to {limit}, or raise `{}`", join("resources.limits", name)));
         }
     }
-    if let Some(limit) = limits.get("memory").filter(|limit| **limit <= in_memory) {
-        let key = "resources.limits.memory";
+    let typed = limits.get("memory").copied();
+    typed.into_iter().for_each(|limit| memory_limit(f, limit, in_memory, quota));
+    // Defaults adapt to what was typed: a default limit is never less than the request, and a
+    // default request never more than the limit.
+    let former =
+        (Quantity::mebi(2048) + in_memory).max(requests.get("memory").copied().unwrap_or(Quantity::ZERO));
+    limits.entry("memory".to_owned()).or_insert(memory::ample(quota, in_memory).max(former));
+    for (name, usual) in [("cpu", Quantity::milli(250)), ("memory", Quantity::mebi(512) + in_memory)] {
+        let most = limits.get(name).copied().unwrap_or(usual);
+        requests.entry(name.to_owned()).or_insert(usual.min(most));
+    }
+    if is_unlimited {
+        limits.remove("memory");
+    }
+    Resources { requests, limits, former_memory_limit: (typed.is_none() && !is_unlimited).then_some(former) }
+}
+
+/// Reports a memory limit that members would exceed before their database is full.
+fn memory_limit(f: &mut Finder, limit: Quantity, in_memory: Quantity, quota: u64) {
+    let (key, ample) = ("resources.limits.memory", memory::ample(quota, in_memory));
+    if limit <= in_memory {
         f.error(
             "stack::contradiction",
             key,
             format!("`{key}` is {limit}, but the data alone can take {in_memory} of memory"),
         )
         .label("must be more than `storage.size`")
-        .help(format!("raise it to {}, or lower `storage.size`", in_memory + Quantity::mebi(2048)));
-    }
-    defaults(&mut requests, &mut limits, in_memory);
-    if is_unlimited {
-        limits.remove("memory");
-    }
-    Resources { requests, limits }
-}
-
-/// Defaults adapt to what was typed: a default request is never more than the
-/// limit, and a default limit never less than the request.
-fn defaults(
-    requests: &mut BTreeMap<String, Quantity>,
-    limits: &mut BTreeMap<String, Quantity>,
-    in_memory: Quantity,
-) {
-    let least_memory = requests.get("memory").copied().unwrap_or(Quantity::ZERO);
-    limits.entry("memory".to_owned()).or_insert((Quantity::mebi(2048) + in_memory).max(least_memory));
-    for (name, usual) in [("cpu", Quantity::milli(250)), ("memory", Quantity::mebi(512) + in_memory)] {
-        let most = limits.get(name).copied().unwrap_or(usual);
-        requests.entry(name.to_owned()).or_insert(usual.min(most));
+        .help(format!("raise it to {ample}, or lower `storage.size`"));
+    } else if limit < memory::needed(quota, in_memory) && f.right(&["etcd.quota", "storage.size"]) {
+        let smaller = memory::largest_quota(limit, in_memory);
+        let or = smaller.map(|quota| {
+            format!(", or set `etcd.quota` to \"{quota}\" if the database is smaller than that")
+        });
+        f.warning(
+            "stack::small_memory",
+            key,
+            format!("`{key}` is {limit}, too little for the quota of {}", Quantity::from_bytes(quota)),
+        )
+        .label("members can be killed for memory before the database is full")
+        .help(format!("raise it to {ample}{}", or.unwrap_or_default()));
     }
 }
 

@@ -1,0 +1,82 @@
+//! Annotations that keep Argo CD from deleting the stack's objects.
+//!
+//! Argo CD 2 counts every object without an owner as part of an application if its label
+//! `app.kubernetes.io/instance` is the application's name, in any namespace. A stack is often
+//! named after the application that it serves, and the label is part of selectors that can never
+//! change. Pods and claims are exposed too, while their StatefulSet is gone.
+//! <https://argo-cd.readthedocs.io/en/stable/user-guide/resource_tracking/>
+
+use std::collections::BTreeMap;
+
+use serde_json::Value;
+
+/// Each annotation, with its options.
+pub const PROTECTION: [(&str, &str); 2] = [
+    // Neither a sync nor the deletion of the application deletes the object.
+    ("argocd.argoproj.io/sync-options", "Prune=false,Delete=false"),
+    // The application is not shown as out of sync because of it.
+    ("argocd.argoproj.io/compare-options", "IgnoreExtraneous"),
+];
+
+/// These annotations, with the protection added. Options that are already set keep their values.
+pub fn protected(mut annotations: BTreeMap<String, String>) -> BTreeMap<String, String> {
+    for (name, ours) in PROTECTION {
+        let options = with_options(annotations.get(name).map(String::as_str), ours);
+        annotations.insert(name.to_owned(), options);
+    }
+    annotations
+}
+
+/// The annotations to set on an object so that it is protected; none if it is.
+pub fn missing_protection(body: &Value) -> BTreeMap<String, String> {
+    let missing = |(name, ours): (&str, &str)| {
+        let present = body["metadata"]["annotations"][name].as_str();
+        let wanted = with_options(present, ours);
+        (present != Some(wanted.as_str())).then(|| (name.to_owned(), wanted))
+    };
+    PROTECTION.into_iter().filter_map(missing).collect()
+}
+
+/// Whether a field with this value, as a plan shows it, holds nothing but these annotations.
+pub fn is_protection(field: &str, value: Option<&Value>) -> bool {
+    let is_ours = |text: &str| PROTECTION.iter().any(|(name, _)| text.contains(name));
+    match (field.strip_prefix("metadata.annotations"), value) {
+        (Some(""), Some(Value::Object(all))) => all.keys().all(|name| is_ours(name)),
+        (Some(name), _) => is_ours(name),
+        (None, _) => false,
+    }
+}
+
+fn with_options(present: Option<&str>, ours: &str) -> String {
+    let present = present.filter(|options| !options.trim().is_empty());
+    let is_set = |option: &&str| {
+        present.is_some_and(|options| options.split(',').any(|one| option_name(one) == option_name(option)))
+    };
+    present.into_iter().chain(ours.split(',').filter(|option| !is_set(option))).collect::<Vec<_>>().join(",")
+}
+
+fn option_name(option: &str) -> &str {
+    option.split_once('=').map_or(option, |(name, _)| name).trim()
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn options_that_are_already_set_are_kept() {
+        let [(sync, _), (compare, ignore)] = PROTECTION;
+        for (present, wanted) in [
+            ("", "Prune=false,Delete=false"),
+            ("ServerSideApply=true", "ServerSideApply=true,Prune=false,Delete=false"),
+            ("Validate=false, Prune=confirm", "Validate=false, Prune=confirm,Delete=false"),
+        ] {
+            let all = protected([(sync.to_owned(), present.to_owned())].into());
+            assert_eq!(json!(all), json!({ compare: ignore, sync: wanted }));
+            assert_eq!(missing_protection(&json!({ "metadata": { "annotations": all } })), [].into());
+        }
+        assert_eq!(missing_protection(&json!({})), protected(BTreeMap::new()));
+    }
+}

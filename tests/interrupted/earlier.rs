@@ -1,0 +1,35 @@
+//! A stack whose claim template is from before claims were protected from Argo CD, with every fault
+//! at every call.
+
+use serde_json::json;
+
+use crate::{
+    drive::{Goal, founded},
+    operations::{all, replacing, wanting},
+    simulator::Simulator,
+};
+
+fn unprotected(members: usize) -> Simulator {
+    let world = wanting(&founded(3), members, "");
+    world.edit(&world.desired.names.stateful_set(), |set| {
+        set["spec"]["volumeClaimTemplates"][0]["metadata"]["annotations"] = json!({});
+    });
+    world.state.borrow_mut().claims.values_mut().for_each(|claim| claim.prunable = true);
+    world
+}
+
+#[test]
+fn existing_and_later_claims_are_protected() {
+    let stays = Goal { members: 3, pods: Some(unprotected(3).pods()), ..Goal::default() };
+    let replaces = Goal { members: 3, intent: replacing(1), data_loss: true, ..Goal::default() };
+    let cases = [stays, Goal { members: 5, ..Goal::default() }, replaces];
+    for goal in &cases {
+        let world = unprotected(goal.members);
+        goal.reached_from(&world).unwrap();
+        assert!(world.read().claims.values().all(|claim| !claim.prunable), "{:?}", world.history());
+    }
+    all(
+        "protecting claims",
+        cases.map(|goal| (format!("{} members", goal.members), unprotected(goal.members), goal)),
+    );
+}
