@@ -37,6 +37,10 @@ pub fn metadata(stack: &Stack, names: &Names, key: &ObjectKey) -> Value {
     }
     metadata["labels"] = json!(labels);
     metadata["annotations"] = json!(protected(stack.annotations.clone()));
+    if !names.inherited.is_nothing() {
+        let (name, keep) = super::KEPT_FROM_HELM;
+        metadata["annotations"][name] = json!(keep);
+    }
     metadata
 }
 

@@ -37,9 +37,10 @@ pub fn missing_protection(body: &Value) -> BTreeMap<String, String> {
     PROTECTION.into_iter().filter_map(missing).collect()
 }
 
-/// Whether a field with this value, as a plan shows it, holds nothing but these annotations.
+/// Whether a field with this value, as a plan shows it, holds nothing but these annotations and Helm's.
 pub fn is_protection(field: &str, value: Option<&Value>) -> bool {
-    let is_ours = |text: &str| PROTECTION.iter().any(|(name, _)| text.contains(name));
+    let is_ours =
+        |text: &str| PROTECTION.iter().chain([&super::KEPT_FROM_HELM]).any(|(name, _)| text.contains(name));
     match (field.strip_prefix("metadata.annotations"), value) {
         (Some(""), Some(Value::Object(all))) => all.keys().all(|name| is_ours(name)),
         (Some(name), _) => is_ours(name),

@@ -44,7 +44,9 @@ pub fn client(stack: &Stack, names: &Names) -> Object {
     if !service.annotations.is_empty() {
         let mut annotations = stack.annotations.clone();
         annotations.extend(service.annotations.clone());
-        object.body["metadata"]["annotations"] = json!(super::protected(annotations));
+        for (name, value) in super::protected(annotations) {
+            object.body["metadata"]["annotations"][name] = json!(value);
+        }
     }
     object
 }

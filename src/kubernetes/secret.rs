@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use crate::{
     access::SecretVersion,
     certificate::{Authority, Credentials, Pair, Usage},
-    desired::{CLUSTER_ID, FOLDER, PROTECTION, STACK_LABEL},
+    desired::{CLUSTER_ID, FOLDER, KEPT_FROM_HELM, PROTECTION, STACK_LABEL},
     field::{self, OURS},
     object::{Kind, NOT_SHOWN, Object, ObjectKey},
     observed::{Password, SecretFacts},
@@ -202,10 +202,11 @@ pub fn without_passwords(command: &str) -> String {
 /// the object, like those of kubectl and kapp, or of a Secret that it uses.
 /// Annotations from the stack file need no entry: the file is meant for a
 /// repository.
-const HARMLESS: [(&str, &str); 6] = [
+const HARMLESS: [(&str, &str); 7] = [
     (CLUSTER_ID, "a number that etcd tells every client"),
     (FOLDER, "a name"),
     ("kubectl.kubernetes.io/restartedAt", "a time"),
+    (KEPT_FROM_HELM.0, "one word"),
     ("meta.helm.sh/release-name", "a name"),
     ("meta.helm.sh/release-namespace", "a name"),
     ("argocd.argoproj.io/tracking-id", "the names of an application and this object"),

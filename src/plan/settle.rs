@@ -49,6 +49,7 @@ fn with_live_fields(mut settled: Desired, live: &Live) -> Desired {
     let tolerate = settled.stack.ownership.tolerate.clone();
     for object in settled.objects_mut() {
         if let Some(found) = live.object(&object.key) {
+            desired::stay_kept_from_helm(object, found);
             leave(&tolerate, object, found);
             leave_protection(object, found);
             quantities::as_live(object, found);

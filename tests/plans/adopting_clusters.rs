@@ -13,6 +13,7 @@ use serde_json::{Value, json};
 
 use crate::worlds::{World, codes, reasons, stack, titles, uid};
 
+mod helm;
 mod options;
 
 pub const INHERITED: &str = "[cluster]\nversion = \"3.5.35\"\n[inherited]\npeer_service = \"orders\"\n\

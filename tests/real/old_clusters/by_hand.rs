@@ -1,8 +1,9 @@
-//! Clusters from manifests whose StatefulSets do not show etcd's options.
+//! A cluster from a manifest whose StatefulSet does not show etcd's options, and which may be part of a
+//! larger Helm release.
 
 use std::{fs, path::PathBuf};
 
-use super::described;
+use super::{described, helm, install};
 use crate::kubernetes::{Ended, Place, kubectl, says, wait_until};
 
 const MANIFEST: &str = include_str!("by-hand.yaml");
@@ -81,4 +82,28 @@ fn a_member_that_cannot_be_asked_is_adopted_once_it_has_a_debug_container() {
     place.tool("apply", &[&ADOPT[..], &["--auto-approve", "--allow-downtime"]].concat()).expect(0);
     says(&place.etcdctl(&["get", "lock"]).expect(0), &["mine"]);
     assert!(place.get("pod", "locks-0").to_string().contains("--max-txn-ops=100"));
+}
+
+/// The release runs another program too, so etcd is taken out of it, and it is not set aside.
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn a_release_that_is_rolled_back_and_upgraded_does_not_delete_an_adopted_cluster() {
+    let place = Place::new("locks", "");
+    kubectl(&["create", "namespace", &place.namespace]).expect(0);
+    let kept = "metadata: { name: locks, annotations: { helm.sh/resource-policy: keep } }";
+    install(&place, &manifest(&place, &[("metadata: { name: locks }", kept)]));
+    wait_until("the member serves", 90, || place.etcdctl(&["put", "lock", "mine"]).code == 0);
+    let chart = place.file.with_file_name("chart");
+    let (settings, _) = MANIFEST.split_once("---\napiVersion: v1\nkind: Service").expect("a Service");
+    fs::write(chart.join("templates/all.yaml"), settings).expect("a writable file");
+    let upgrade = || helm(&place, &["upgrade", "orders", &chart.to_string_lossy()]).expect(0);
+    upgrade();
+    place.kubectl(&["annotate", "statefulset", "locks", "meta.helm.sh/release-name-"]).expect(0);
+    described(&place);
+    place.tool("apply", &[&ADOPT[..], &["--auto-approve", "--allow-downtime"]].concat()).expect(0);
+    // It fails, but leaves a revision that lists etcd.
+    helm(&place, &["rollback", "orders", "1"]);
+    upgrade();
+    place.kubectl(&["get", "statefulset/locks", "service/locks"]).expect(0);
+    says(&place.tool("plan", &[]).expect(0), &["No changes"]);
 }
