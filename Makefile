@@ -16,8 +16,8 @@ help:
 	@echo 'make demo-clean    remove what the demo made'
 	@echo 'make test          the tests that prove what the README promises'
 	@echo 'make test-all      every test: also upgrades, backups, older charts, broken nodes'
-	@echo 'make soak          long tests that kill apply at every step and at random moments'
-	@echo 'make bench         time plan against kubectl diff, and measure the overhead of apply'
+	@echo 'make soak          long tests: kills at every step, a full database, Argo CD, earlier releases'
+	@echo 'make bench         time plan against kubectl diff; measure the overhead of apply, and the memory of etcd'
 	@echo 'make pictures      regenerate docs/pictures; needs Chromium'
 	@echo 'make texts         every text that the tool prints, as one page'
 	@echo 'make lint          formatting, clippy, documentation, licences'
@@ -71,6 +71,7 @@ bench: named release cluster-up
 	tests/cluster/enter tests/bench/plan $(CARGO_TARGET_DIR)/release/etcdctl-stack
 	tests/cluster/enter tests/bench/many $(CARGO_TARGET_DIR)/release/etcdctl-stack
 	tests/cluster/enter tests/bench/waits $(CARGO_TARGET_DIR)/release/etcdctl-stack
+	tests/bench/memory
 
 pictures:
 	tests/pictures/take

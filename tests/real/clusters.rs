@@ -20,6 +20,8 @@ fn comes_up(place: &Place, members: usize, version: &str, client_port: u16) {
         (0..members).map(|i| json!([format!("{}-{i}", place.name), "voter", version])).collect();
     assert_eq!(seen, wanted);
 
+    assert_eq!(place.unprotected("all,secret,configmap,pvc,pdb,lease"), Vec::<String>::new());
+
     let again = place.tool("plan", &["--detailed-exitcode"]).expect(0);
     assert!(again.stdout.contains("No changes"), "{}", again.stdout);
     let before = place.pods();

@@ -19,6 +19,8 @@ pub struct Place {
     pub namespace: String,
     pub name: String,
     pub file: PathBuf,
+    /// The tool.
+    pub program: PathBuf,
     folder: tempfile::TempDir,
 }
 
@@ -69,7 +71,8 @@ impl Place {
         let namespace = format!("test-{name}-{}-{number}", std::process::id());
         let folder = tempfile::tempdir().expect("a temporary folder");
         let file = folder.path().join("stack.toml");
-        let place = Place { namespace, name: name.to_owned(), file, folder };
+        let program = env!("CARGO_BIN_EXE_etcdctl-stack").into();
+        let place = Place { namespace, name: name.to_owned(), file, program, folder };
         place.write(rest);
         place
     }
@@ -82,7 +85,7 @@ impl Place {
 
     /// The tool, on this stack file: `command FILE rest...`.
     pub fn command(&self, command: &str, rest: &[&str]) -> Command {
-        let mut program = Command::new(env!("CARGO_BIN_EXE_etcdctl-stack"));
+        let mut program = Command::new(&self.program);
         program.arg(command).arg(&self.file).args(rest).current_dir(self.folder.path());
         program.stdin(Stdio::null()).env_remove("CI").env("NO_COLOR", "1");
         // Snapshots go with the place.
