@@ -51,10 +51,9 @@ pub fn is_self_signed(set: &Object, live: &Live) -> bool {
 
 /// Why members would not find their data, although their adoption has begun: an earlier release may
 /// have begun it without knowing their options.
-pub fn loses_data(desired: &Desired, live: &Live, set: &Object) -> Option<Blocked> {
-    let misplaced = running_options::misplaced_data(live, &live.as_started(set));
+pub fn loses_data(live: &Live, set: &Object) -> Option<Blocked> {
     let Refusal { why, help } =
-        misplaced.into_iter().chain(running_options::unread(desired, live, set)).next()?;
+        running_options::misplaced_data(live, &live.as_started(set)).into_iter().next()?;
     Some(Blocked::new("plan::adopt_cluster", format!("`{}` cannot be adopted: {why}", set.key), help))
 }
 
