@@ -266,6 +266,8 @@ async fn write(shared: Arc<Shared>, writer: usize) {
             if !shared.goes_on() {
                 break;
             }
+            // A full database refuses at once, for minutes.
+            tokio::time::sleep(PAUSE / 10).await;
         }
         tokio::time::sleep(PAUSE).await;
     }

@@ -110,7 +110,9 @@ fn soak_a_default_stack_survives_its_quota() {
     says(&large, &["NOSPACE"]);
     says(&place.tool("status", &[]), &["NOSPACE"]);
 
-    load.during("backup", || place.without_restarts(|| place.tool("backup", &[]).expect(0)));
+    // On two busy processors, sending the copy to the drill takes more than ten minutes.
+    let backup = || place.tool("backup", &["--step-timeout", "30m"]).expect(0);
+    load.during("backup", || place.without_restarts(backup));
     let larger = "[storage]\nsize = \"10Gi\"\n";
     for (what, members, flags) in
         [("a larger quota", 3, &[][..]), ("--restart", 3, &["--restart"]), ("3 -> 5", 5, &[])]
