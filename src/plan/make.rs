@@ -31,7 +31,7 @@ const SNAPSHOT_HOURS: i64 = 24;
 
 /// Makes the plan that turns what was observed into what is desired.
 ///
-/// `desired` has been through [`settle`](super::settle), and `observed` holds an
+/// `desired` has been through [`settle`](super::settle()), and `observed` holds an
 /// answer for each of [`questions`](super::questions()).
 pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, now: Timestamp) -> Plan {
     let mut plan = of_any_kind(desired, observed, intent, now);

@@ -21,7 +21,7 @@ const WAITS: &str =
     "new defaults (memory, pod annotations) wait until all members restart, as with `apply --restart`";
 
 fn without(object: &mut Value, field: &str) {
-    object.as_object_mut().unwrap().remove(field);
+    object.as_object_mut().expect("an object").remove(field);
 }
 
 /// Three members with the templates from before memory followed the quota.
@@ -32,7 +32,7 @@ fn earlier() -> World {
     without(&mut spec["volumeClaimTemplates"][0]["metadata"], "annotations");
     let etcd = &mut spec["template"]["spec"]["containers"][0];
     etcd["resources"]["limits"]["memory"] = json!("2Gi");
-    etcd["env"].as_array_mut().unwrap().retain(|variable| variable["name"] != "GOMEMLIMIT");
+    etcd["env"].as_array_mut().expect("variables").retain(|variable| variable["name"] != "GOMEMLIMIT");
     world.live.revisions = etcdctl_stack::observed::Lookup::Found(Vec::new());
     world.keeps_template(TEMPLATE);
     world.desired = settle(&stack(""), &world.live);
@@ -43,7 +43,8 @@ fn earlier() -> World {
 fn unprotected() -> World {
     let mut world = earlier();
     for object in stack("").objects() {
-        let annotations = world.body(&object.key)["metadata"]["annotations"].as_object_mut().unwrap();
+        let annotations =
+            world.body(&object.key)["metadata"]["annotations"].as_object_mut().expect("annotations");
         annotations.retain(|name, _| !name.starts_with("argocd.argoproj.io/"));
     }
     world.claims().iter_mut().for_each(|claim| claim.prunable = true);
