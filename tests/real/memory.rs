@@ -38,9 +38,11 @@ impl Place {
     /// Does something, and fails if a member's process has ended meanwhile.
     #[track_caller]
     fn without_restarts<T>(&self, work: impl FnOnce() -> T) -> T {
-        let before = self.pods();
+        // The pod of a drill takes a while to go.
+        let members = || self.pods().into_iter().filter(|pod| !pod.0.contains("-drill-")).collect::<Vec<_>>();
+        let before = members();
         let done = work();
-        assert_eq!(self.pods(), before, "{:#}", self.status());
+        assert_eq!(members(), before, "{:#}", self.status());
         done
     }
 
