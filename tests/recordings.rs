@@ -54,7 +54,7 @@ fn the_example_is_as_it_was_recorded() {
     let expected = include_str!("recordings/unchanged.txt");
     assert_eq!(out(&plan), expected);
     let shown = expected.split("Offline: ").next().expect("a plan").trim_end();
-    assert!(include_str!("../README.md").contains(shown), "not in the README:\n{shown}");
+    assert!(include_str!("../docs/trying.md").contains(shown), "not in the docs:\n{shown}");
     let status = run(folder.path(), &["status", "stacks/quickstart.toml", "--against", "state"]);
     let text = out(&status);
     assert!(text.contains("offline, against state/quickstart.json") && text.contains("quorum 2"), "{text}");

@@ -1,4 +1,4 @@
-# Applies approved plans after a merge. Copy this file from a release to .github/workflows/apply.yaml.
+# Applies approved plans after a merge. Copy this file to .github/workflows/apply.yaml.
 # docs/pull-requests.md explains it.
 #
 # It needs an environment `etcd` that only the branch main can deploy to, with the secret

@@ -1,4 +1,4 @@
-# Fails if someone changed a stack by hand, so that you get notified. Copy this file from a release to
+# Fails if someone changed a stack by hand, so that you get notified. Copy this file to
 # .github/workflows/drift.yaml. docs/pull-requests.md explains it.
 #
 # It needs the secret PLAN_KUBECONFIG: a kubeconfig for the identity in deploy/plan-only.yaml and

@@ -1,4 +1,4 @@
-# Posts the plan of each stack as a comment on the pull request. Copy this file from a release to
+# Posts the plan of each stack as a comment on the pull request. Copy this file to
 # .github/workflows/plan.yaml. docs/pull-requests.md explains it.
 #
 # It needs the secret PLAN_KUBECONFIG: a kubeconfig for the identity in deploy/plan-only.yaml and

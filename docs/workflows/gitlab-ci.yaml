@@ -1,5 +1,5 @@
 # Plans merge requests, applies them after the merge, and checks for drift on a schedule. Copy this
-# file from a release to .gitlab-ci.yml, or include it. docs/pull-requests.md explains it.
+# file to .gitlab-ci.yml, or include it. docs/pull-requests.md explains it.
 #
 # CI/CD variables of the project:
 #   PLAN_KUBECONFIG   type file: a kubeconfig for the identity in deploy/plan-only.yaml and
