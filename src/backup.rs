@@ -3,13 +3,16 @@
 //!
 //! ```text
 //! by hand     cli/backup.rs, then this file, then bucket/snapshots.rs
-//! scheduled   desired/backup.rs makes the CronJob; its pod runs cli/scheduled.rs, then
+//! scheduled   desired/jobs/backup.rs makes the CronJob; its pod runs cli/scheduled.rs, then
 //!             backup/scheduled.rs, then bucket/snapshots.rs
 //! ```
 //!
 //! Nothing here changes the cluster.
 
+pub mod bucket;
+pub mod image;
 mod scheduled;
+pub mod snapshot;
 
 use std::{path::Path, time::Duration};
 
@@ -18,20 +21,26 @@ use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
 use crate::{
-    desired::{COPY_PORT, Desired, RECEIVER},
-    etcd, kubernetes,
-    kubernetes::{Reader, Writer},
-    member::{DataHash, Role},
-    object::{Object, ObjectKey},
-    observed::{Lookup, Observed},
-    roster::{Known, Roster},
-    rules::{
-        memory,
-        restorer::{Progress, progress},
+    backup::snapshot::{Confirmed, Place, Saved},
+    clients::{
+        etcd,
+        kubernetes::{self, Reader, Writer},
+        tunnel::{self, Operator},
     },
-    snapshot::{self, Confirmed, Place, Saved},
-    tunnel::{self, Operator},
-    version::Version,
+    desired::{COPY_PORT, Desired, RECEIVER},
+    value::{
+        member::{DataHash, Role},
+        object::{Object, ObjectKey},
+        version::Version,
+    },
+    world::{
+        observed::{Lookup, Observed},
+        roster::{Known, Roster},
+        rules::{
+            memory,
+            restorer::{Progress, progress},
+        },
+    },
 };
 
 pub use scheduled::Members;

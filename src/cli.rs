@@ -44,7 +44,7 @@ mod stacks;
 mod status;
 mod unlock;
 
-use crate::{desired::SCHEDULED, input, limit};
+use crate::{clients::input, desired::SCHEDULED, value::limit};
 use advice::{advise, with_one_dash};
 use arguments::{Arguments, Attached, Command};
 use exit::Exit;

@@ -6,53 +6,51 @@
 //! file never gives up a field by accident.
 
 use crate::{
-    certificate::Request,
-    object::{Object, ObjectKey},
     stack::{Budget, ClientTls, OnScaleDown, Spread, Stack, parse_stored},
+    value::{
+        certificate::Request,
+        object::{Object, ObjectKey},
+    },
 };
 
-mod backup;
 mod bootstrap;
 mod certificates;
 mod disruption;
-mod drill;
 mod editions;
 mod helm;
+mod jobs;
 mod keys;
 mod labels;
-mod maintenance;
 mod monitoring;
 mod names;
 mod namespace;
 mod network;
 mod protection;
-mod restore;
-mod schedule;
 mod service;
 mod stateful_set;
 
 #[cfg(test)]
 mod tests;
 
-pub use backup::{BUCKET_SECRET, PROGRAM, SCHEDULED, SHARED, SNAPSHOT};
 pub use bootstrap::{Window, data_folder, token, window};
 pub use disruption::must_stay_up;
-pub use drill::{COPY_PORT, drill_pod};
 pub use editions::{EDITION_ANNOTATION, NewDefault};
 pub(crate) use editions::{with_defaults_of, without_go_memory_limit};
 pub use helm::{KEPT_FROM_HELM, stay_kept_from_helm};
+pub use jobs::backup::{BUCKET_SECRET, PROGRAM, SCHEDULED, SHARED, SNAPSHOT};
+pub use jobs::drill::{COPY_PORT, drill_pod};
+pub use jobs::restore::{RECEIVER, SNAPSHOT_LABEL, for_snapshot, restore_pod, restored_folder, restorer};
 pub use keys::keys;
 pub use names::{Names, ORDINALS};
 pub use protection::{PROTECTION, is_protection, missing_protection, protected};
-pub use restore::{RECEIVER, SNAPSHOT_LABEL, for_snapshot, restore_pod, restored_folder, restorer};
 pub use stateful_set::{Shows, accepted_clients, is_without_clients, with_replicas, without_clients};
 
-pub use crate::object::{MANAGED_BY, STACK_LABEL};
+pub use crate::value::object::{MANAGED_BY, STACK_LABEL};
 
 /// The field manager, on every operating system and in every version. It
 /// identifies what we own: a different name would conflict with our own fields.
 /// <https://kubernetes.io/docs/reference/using-api/server-side-apply/#managers>
-pub const FIELD_MANAGER: &str = crate::field::OURS;
+pub const FIELD_MANAGER: &str = crate::value::field::OURS;
 
 /// The annotation with the ID of the etcd cluster that an object's data belongs
 /// to.
@@ -132,7 +130,7 @@ pub fn desired(stack: &Stack) -> Desired {
         client_service: service::client(stack, &names),
         budget: (stack.budget == Budget::Quorum).then(|| disruption::budget(stack, &names)),
         network_policy: stack.network.as_ref().map(|network| network::policy(stack, &names, network)),
-        schedules: schedule::all(stack, &names),
+        schedules: jobs::schedule::all(stack, &names),
         monitoring: monitoring::objects(stack, &names),
         bootstrap: bootstrap::sealed(stack, &names),
         pod: stateful_set::pod(&stateful_set, &names, 0),

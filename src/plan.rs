@@ -3,86 +3,25 @@
 //! [`plan()`] cannot fail. Whatever blocks it is a [`Blocked`] in the result, so that a
 //! user sees the whole plan and all the reasons at once.
 //!
+//! Start reading at `make`. Each part uses only those above it here.
+//!
 //! ```text
-//! Start here
-//!   make                from what was observed to a plan
-//!   given               what a plan is made from
-//!   empty               a plan that does nothing
-//!   blocked             why a plan cannot be applied
-//!   facts               what a single live object or member reveals
-//!   intent              one-time operations, as they were requested
-//!   resolve             the same, by the identity of what is there
-//!
-//! Objects
-//!   settle              the desired state, adjusted to what the live cluster keeps
-//!   new_defaults        when a running stack gets the defaults of a newer release
-//!   dry_runs            which dry-runs to ask the API server for
-//!   as_applied          objects that an apply would not change, so the server need not be asked
-//!   same_value          whether a field that we own would keep its value
-//!   predict             what the API server would store, when it cannot be asked
-//!   offline             a plan without a cluster
-//!   quantities          quantities as the server spells them
-//!   compare             each desired object with what is there
-//!   change              two versions of one object, field by field
-//!   source              who caused a difference
-//!   defaults            what the API server fills in by itself
-//!   immutable           fields that can never change, and the ways out
-//!   recreate            an object that is recreated, as a change
-//!   template            the pod template as it will be, and who has it already
-//!   certificates        which certificates to issue, and why
-//!   protect             claims and objects of earlier releases that Argo CD could prune
-//!   prune               objects that the stack file no longer names
-//!
-//! Ownership
-//!   adopt               objects with our names that others made
-//!   name_taken          a whole cluster with our names that others run
-//!   adopt_cluster       the same, if this stack is to adopt it
-//!   foreign             fields that others set and the stack does not
-//!   field_owner         who else owns a field
-//!   object_owner        who an object belongs to, and why it stays
-//!   inventory           which objects are the stack's, by UID
-//!   renamed_stack       a new stack next to one that no file describes
-//!   drift               what others changed since the last apply
-//!
-//! Members
-//!   member_state        objects, member list, claims and journal brought together
-//!   cluster_health      the cluster as it is, for display
-//!   membership          what happens to the members, and what to know about it
-//!   procedures          one membership change at a time, a file per procedure
-//!   volumes             members' volumes compared with the wanted ones
-//!   lost_in_pods        members that lost their data with their pods
-//!   budget              the disruption budget while members join and leave
-//!   upgrade             the steps around another minor version of etcd
-//!   restore             the data that a cluster continues with, also after losing its quorum
-//!   hibernate           what cannot be combined with hibernating
-//!   access              etcd's users and roles: what to grant first, and what to revoke last
-//!   rotation            replacing a certificate authority
-//!   loaded_authorities  which members must read a renewed authority
-//!   peer_urls           switching TLS between members on or off
-//!
-//! Steps
-//!   actions             what steps are made from, and how one sends an object
-//!   between_moves       an object as it is between two steps
-//!   order               changes and membership as steps
-//!   changes_by_moves    what those steps do to objects, as changes
-//!   known_after_apply   what is known only once the steps have run
-//!
-//! Checks
-//!   check               permissions, StorageClass, pods, claims, nodes
-//!   placement           which nodes could run a member's pod
-//!   quota               what the members need of the namespace's quotas
-//!   admission_help      what helps when admission rejects a pod or claim
-//!
-//! Ending
-//!   end_of_stack        the whole stack is deleted or released
-//!   destroy             what is deleted with it, and in which order
-//!   release             what is released
-//!
-//! Approval
-//!   needs               what must be allowed by name
-//!   basis               what a plan is made of, part by part
-//!   digest              what an approval is bound to
-//!   same_action         how an action is recognized again
+//! model         the parts of a plan, and what it is made from
+//! trust         certificates, their authorities, users and roles
+//! objects       what is sent for an object, and what the API server would make of it
+//! ownership     objects, fields and whole clusters of others
+//! data          where the data is, and which data a cluster continues with
+//! compare       each desired object with what is there
+//! new_defaults  when a running stack gets the defaults of a newer release
+//! actions       what steps are made from, and how one sends an object
+//! approval      what an approval is bound to, and how a run is recognized again
+//! members       joining, leaving, restarting, upgrading, hibernating
+//! check         permissions, StorageClass, pods, claims, nodes, quotas
+//! order         changes and membership as steps
+//! empty         a plan that does nothing
+//! ending        the whole stack is deleted or released
+//! make          from what was observed to a plan
+//! offline       the same without a cluster
 //! ```
 
 use schemars::JsonSchema;
@@ -91,112 +30,64 @@ use serde_json::Value;
 
 use crate::{
     desired::Desired,
-    field::takeover::Predecessor,
-    member::{Alarm, Id, Member},
-    object::ObjectKey,
-    observed::{Intended, Inventory, Observed, Target, Unread, journal::Snapshot},
+    value::{
+        field::takeover::Predecessor,
+        member::{Alarm, Id, Member},
+        object::ObjectKey,
+    },
+    world::observed::{Intended, Inventory, Observed, Target, Unread, journal::Snapshot},
 };
 
-mod access;
 mod actions;
-mod admission_help;
-mod adopt;
-mod adopt_cluster;
-mod as_applied;
-mod basis;
-mod between_moves;
-mod blocked;
-mod budget;
-mod certificates;
-mod change;
-mod changes_by_moves;
+mod approval;
 mod check;
-mod cluster_health;
 mod compare;
-mod data_place;
-mod defaults;
-mod destroy;
-mod digest;
-mod drift;
-mod dry_runs;
+mod data;
 mod empty;
-mod end_of_stack;
-mod facts;
-mod field_owner;
-mod foreign;
-mod given;
-mod hibernate;
-mod immutable;
-mod intent;
-mod inventory;
-mod known_after_apply;
-mod loaded_authorities;
-mod lost_in_pods;
+mod ending;
 mod make;
-mod member_state;
-mod membership;
-mod name_taken;
-mod needs;
+mod members;
+mod model;
 pub mod new_defaults;
-mod object_owner;
+mod objects;
 mod offline;
 mod order;
-mod peer_urls;
-mod placement;
-mod predict;
-mod procedures;
-mod protect;
-mod prune;
-mod quantities;
-mod quota;
-mod recreate;
-mod release;
-mod renamed_stack;
-mod resolve;
-mod restore;
-mod rotation;
-mod same_action;
-mod same_value;
-mod settle;
-mod source;
-mod template;
-mod unreachable;
-mod upgrade;
-mod volumes;
+mod ownership;
+mod trust;
 
-pub use crate::observed::journal::Ending;
-pub use crate::step::{
+pub use crate::world::observed::journal::Ending;
+pub use crate::world::step::{
     Action, Cost, Expects, Fill, Guard, IssueReason, RestartReason, SnapshotFile, Step, Tally, Wait,
 };
-pub(crate) use access::had_auth;
-pub use access::{AccessChange, Subject, gives_root};
-pub use adopt::{adoptions, makers};
-pub use as_applied::{as_applied, peers_are_as_mounted};
-pub use basis::Basis;
-pub use blocked::{Blocked, Check, Contested, DATA_GONE, Fact, MISSING_RIGHTS, NO_QUORUM, Outcome};
-pub use certificates::days_left;
-pub use change::{broken_at, differences, keys, stable};
-pub use destroy::takes_claims_along;
-pub use digest::{Digest, Part};
-pub use drift::{Drift, Drifted, SetBy, drift};
-pub use dry_runs::{questions, restoring_pod};
-pub use end_of_stack::deletes;
-pub(crate) use facts::{recorded_cluster, running_quota};
-pub use field_owner::forces;
-pub use foreign::Foreign;
-pub use immutable::never_changes;
-pub use intent::{Intent, Restore};
-pub use known_after_apply::unknown;
-pub use loaded_authorities::{Outlived, outlived};
+pub use approval::basis::Basis;
+pub use approval::digest::{Digest, Part};
+pub use approval::same_action::{action_hashes, goes_on, is_left_of, not_ours, owes_snapshot, removed};
+pub use compare::predict::predict;
+pub use ending::destroy::takes_claims_along;
+pub use ending::end_of_stack::deletes;
 pub use make::plan;
-pub use needs::{Consent, Counts, Needs, needed};
-pub use object_owner::{set_by_others, stays_because};
+pub use model::blocked::{Blocked, Check, Contested, DATA_GONE, Fact, MISSING_RIGHTS, NO_QUORUM, Outcome};
+pub use model::change::{broken_at, differences, keys, stable};
+pub(crate) use model::facts::{recorded_cluster, running_quota};
+pub use model::intent::{Intent, Restore};
+pub use model::known_after_apply::unknown;
+pub use model::needs::{Consent, Counts, Needs, needed};
+pub use model::object_owner::{set_by_others, stays_because};
+pub use model::source::{FieldChange, Source};
+pub use objects::as_applied::{as_applied, peers_are_as_mounted};
+pub use objects::dry_runs::{questions, restoring_pod};
+pub use objects::immutable::never_changes;
+pub use objects::settle::settle;
 pub use offline::{Against, offline};
-pub use predict::predict;
-pub use renamed_stack::renamed;
-pub use same_action::{action_hashes, goes_on, is_left_of, not_ours, owes_snapshot, removed};
-pub use settle::settle;
-pub use source::{FieldChange, Source};
+pub use ownership::adopt::{adoptions, makers};
+pub use ownership::drift::{Drift, Drifted, SetBy, drift};
+pub use ownership::field_owner::forces;
+pub use ownership::foreign::Foreign;
+pub use ownership::renamed_stack::renamed;
+pub(crate) use trust::access::had_auth;
+pub use trust::access::{AccessChange, Subject, gives_root};
+pub use trust::certificates::days_left;
+pub use trust::loaded_authorities::{Outlived, outlived};
 
 /// What would change, in what order, and why it is blocked.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -376,7 +267,7 @@ impl Plan {
 
     /// Adds the basis and the digest that an approval is bound to.
     fn sealed(mut self, desired: &Desired, observed: &Observed) -> Plan {
-        self.basis = basis::basis(&self, desired, observed);
+        self.basis = approval::basis::basis(&self, desired, observed);
         self.digest = self.unread.is_empty().then(|| Digest::of(&self.basis));
         self
     }

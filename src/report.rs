@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     plan::{Counts, Ending, Plan},
-    quantity::count,
+    value::quantity::count,
 };
 
 mod action;

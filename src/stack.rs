@@ -10,8 +10,7 @@ mod cron;
 mod draft;
 mod file;
 mod finding;
-mod from_cluster;
-mod from_values;
+mod import;
 mod invisible;
 mod kubernetes;
 mod mask;
@@ -19,7 +18,6 @@ mod memory;
 mod places;
 mod schema;
 mod source;
-mod starter;
 mod syntax;
 mod walk;
 
@@ -32,15 +30,15 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::{access::Auth, field::Owned, object::Named, quantity::Quantity, version::Version};
+use crate::value::{access::Auth, field::Owned, object::Named, quantity::Quantity, version::Version};
 
 pub use backup::{Address, Backup, ScheduledBackup};
 pub use finding::{Finding, Findings, Severity};
-pub use from_cluster::{Theirs, from_cluster, selector};
-pub use from_values::{CHARTS, Chart, StackNames, from_values};
+pub use import::from_cluster::{Theirs, from_cluster, selector};
+pub use import::from_values::{CHARTS, Chart, StackNames, from_values};
+pub use import::starter::starter;
 pub use places::{Place, Places, Position};
 pub use schema::schema;
-pub use starter::starter;
 
 /// A stack file without errors.
 #[derive(Clone, Debug)]

@@ -1,26 +1,46 @@
-//! Who may import whom, as a table, and what the pure modules may not name.
+//! Who may import whom, as tables, and what the pure modules may not name.
 //!
-//! Reads the source text. A path counts wherever `crate::` stands in front of
-//! it, in a `use` or in the middle of a line.
+//! Reads the source text. A path counts wherever it begins with `crate::` or `super::`, in a `use`
+//! or in the middle of a line.
 
-use std::{collections::BTreeSet, fs, path::Path};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fs,
+    path::{Path, PathBuf},
+};
 
-const WORDS: &[&str] = &[
+const VALUES: &[&str] = &[
     "access",
-    "object",
-    "options",
-    "member",
-    "quantity",
+    "canonical",
     "certificate",
-    "version",
     "crash_log",
     "field",
-    "canonical",
     "limit",
+    "member",
+    "object",
+    "options",
+    "quantity",
+    "version",
 ];
 
-/// Each module and the modules it may name besides the words; in the order of
-/// the pipeline.
+/// The groups at the top of `src/`, each with those of its modules that have rules of their own. A
+/// group may use those above it.
+const GROUPS: &[(&str, &[&str])] = &[
+    ("value", VALUES),
+    ("stack", &[]),
+    ("desired", &[]),
+    ("world", &["observed", "recording", "roster", "rules", "step"]),
+    ("plan", &[]),
+    ("report", &[]),
+    ("clients", &["etcd", "input", "kubernetes", "pki", "tunnel"]),
+    ("backup", &["bucket", "image", "snapshot"]),
+    ("engine", &["apply", "execute", "observe"]),
+    ("output", &["plan_file", "render"]),
+    ("review", &["comment", "forge"]),
+    ("cli", &[]),
+];
+
+/// Each module and the modules it may name besides the values.
 const MAY_IMPORT: &[(&str, &[&str])] = &[
     ("input", &[]),
     ("stack", &[]),
@@ -65,8 +85,8 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
     ("forge", &["comment", "input"]),
 ];
 
-/// Modules that may not name all of the words.
-const WORDS_NAMED_BY: &[(&str, &[&str])] = &[
+/// Modules that may not name all of the values.
+const VALUES_NAMED_BY: &[(&str, &[&str])] = &[
     ("access", &[]),
     ("object", &["quantity", "version"]),
     ("options", &["object", "version"]),
@@ -84,57 +104,28 @@ const WORDS_NAMED_BY: &[(&str, &[&str])] = &[
     ("pki", &["canonical", "certificate"]),
 ];
 
-/// The files and folders of `plan/`. Each may use those of the rows above its own,
-/// so that a plan is made in one direction.
-const WITHIN_PLAN: &[&[&str]] = &[
-    &[
-        "blocked",
-        "change",
-        "intent",
-        "needs",
-        "admission_help",
-        "renamed_stack",
-        "placement",
-        "quantities",
-        "same_value",
-        "known_after_apply",
-        "object_owner",
-    ],
-    &["rotation", "data_place"],
-    &["access", "certificates", "defaults", "facts", "immutable", "inventory", "offline", "field_owner"],
-    &["prune", "between_moves", "source", "loaded_authorities"],
-    &["adopt", "changes_by_moves", "dry_runs", "settle"],
-    &["recreate", "as_applied", "foreign", "predict"],
-    &["basis", "given"],
-    &["adopt_cluster", "lost_in_pods"],
-    &["restore"],
-    &["name_taken", "new_defaults"],
-    &["drift", "same_action", "resolve", "template"],
-    &["compare"],
-    &["digest", "actions"],
-    &["procedures", "protect"],
-    &["budget", "peer_urls", "unreachable", "upgrade"],
-    &["cluster_health", "hibernate", "order", "quota", "volumes"],
-    &["empty", "check", "member_state", "release"],
-    &["destroy", "membership"],
-    &["end_of_stack"],
-    &["make"],
+/// The groups of `plan/`. Each may use those above it, so that a plan is made in one direction.
+const WITHIN_PLAN: &[&str] = &[
+    "model",
+    "trust",
+    "objects",
+    "ownership",
+    "data",
+    "compare",
+    "new_defaults",
+    "actions",
+    "approval",
+    "members",
+    "check",
+    "order",
+    "empty",
+    "ending",
+    "make",
+    "offline",
 ];
 
-/// All words are pure, and so are these.
-const PURE: &[&str] = &[
-    "stack",
-    "desired",
-    "observed",
-    "step",
-    "rules",
-    "roster",
-    "plan",
-    "report",
-    "plan_file",
-    "recording",
-    "comment",
-];
+/// The groups and modules that only compute.
+const PURE: &[&str] = &["value", "stack", "desired", "world", "plan", "report", "plan_file", "comment"];
 
 /// What a pure module may not name: clients, files, environment, clock, chance.
 const IMPURE: &[&str] = &[
@@ -152,142 +143,197 @@ const IMPURE: &[&str] = &[
     "rand::",
 ];
 
-#[test]
-fn modules_import_only_what_the_table_allows() {
-    let src = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
-    let mut wrong = Vec::new();
-    for module in WORDS.iter().copied().chain(MAY_IMPORT.iter().map(|row| row.0)) {
-        let allowed = allowed(module);
-        let files = sources(&src, module);
-        assert!(!files.is_empty(), "the table names `{module}`, which does not exist");
-        for (file, text) in files {
-            for name in crate_paths(&text) {
-                if name != module && !allowed.contains(name.as_str()) {
-                    wrong.push(format!("{file}: `{module}` must not import `{name}`"));
-                }
-            }
-            if WORDS.contains(&module) || PURE.contains(&module) {
-                wrong.extend(
-                    IMPURE
-                        .iter()
-                        .filter(|word| text.contains(**word))
-                        .map(|word| format!("{file}: `{module}` is pure but names `{word}`")),
-                );
-            }
-        }
-    }
-    assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
-}
-
 /// Who may hold a private key: nothing that makes, keeps or shows a plan.
 const HOLD_KEYS: &[&str] =
     &["certificate", "pki", "etcd", "kubernetes", "tunnel", "execute", "backup", "cli"];
 
 #[test]
+fn groups_use_only_those_above_them() {
+    let row = |group: &str| GROUPS.iter().position(|row| row.0 == group);
+    none(sources().iter().flat_map(|source| {
+        let own = row(&source.module[0]);
+        // The paths of earlier releases have no row: they are for other programs.
+        let wrong =
+            source.uses().into_iter().filter(move |path| row(&path[0]).is_none_or(|used| Some(used) > own));
+        wrong.map(|path| format!("{} must not use `{}`", source.name(), path.join("::")))
+    }));
+}
+
+#[test]
+fn modules_import_only_what_the_table_allows() {
+    none(sources().iter().filter(|source| source.module[0] != "cli").flat_map(|source| {
+        let module = ruled(&source.module);
+        let values = VALUES_NAMED_BY.iter().find(|row| row.0 == module).map_or(VALUES, |row| row.1);
+        let others = MAY_IMPORT.iter().find(|row| row.0 == module).map_or(&[][..], |row| row.1);
+        let is_allowed = move |name: &str| name == module || values.contains(&name) || others.contains(&name);
+        let wrong = source.uses().into_iter().filter(move |path| !is_allowed(ruled(path)));
+        wrong.map(|path| format!("{} must not import `{}`", source.name(), ruled(&path)))
+    }));
+}
+
+#[test]
+fn the_core_is_pure() {
+    let is_pure =
+        |source: &&Source| PURE.contains(&&*source.module[0]) || PURE.contains(&ruled(&source.module));
+    none(sources().iter().filter(is_pure).flat_map(|source| {
+        let named = IMPURE.iter().filter(|word| source.text.contains(**word));
+        named.map(|word| format!("{} is pure but names `{word}`", source.name()))
+    }));
+}
+
+#[test]
 fn private_keys_stay_where_they_are_used() {
-    let src = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
-    let others = WORDS.iter().copied().chain(MAY_IMPORT.iter().map(|row| row.0));
-    for module in others.filter(|module| !HOLD_KEYS.contains(module)) {
-        for (file, text) in sources(&src, module) {
-            assert!(!text.contains("Credentials"), "{file} must not name credentials");
-        }
-    }
+    let holds =
+        |source: &&Source| source.text.contains("Credentials") && !HOLD_KEYS.contains(&ruled(&source.module));
+    none(sources().iter().filter(holds).map(|source| format!("{} must not name credentials", source.name())));
 }
 
 #[test]
 fn a_plan_is_made_in_one_direction() {
-    let plan = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/plan");
-    let rows = || WITHIN_PLAN.iter().enumerate();
-    let all = || rows().flat_map(|(row, names)| names.iter().map(move |name| (row, *name)));
-    let mut wrong = Vec::new();
-    for (row, module) in all() {
-        let files = sources(&plan, module);
-        assert!(!files.is_empty(), "the table names `{module}`, which does not exist");
-        for (file, text) in files {
-            let above = all().filter(|(other, name)| *other >= row && *name != module && uses(&text, name));
-            wrong.extend(above.map(|(_, name)| format!("plan/{file} must not use `{name}`")));
-        }
-    }
-    assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
-    let there = fs::read_dir(plan).expect("readable").map(|entry| entry.expect("readable").path());
-    let there: BTreeSet<String> =
-        there.filter_map(|path| Some(path.file_stem()?.to_str()?.to_owned())).collect();
-    assert_eq!(there, all().map(|(_, name)| name.to_owned()).collect());
+    let row =
+        |path: &[String]| WITHIN_PLAN.iter().position(|group| path.len() > 1 && path[..2] == ["plan", group]);
+    none(sources().iter().filter(|source| row(&source.module).is_some()).flat_map(|source| {
+        let wrong = source.uses().into_iter().filter(|path| row(path) > row(&source.module));
+        wrong.map(|path| format!("{} must not use `{}`", source.name(), path.join("::")))
+    }));
 }
 
-/// Whether code names something of a module of `plan`, and not one of the same name
-/// elsewhere.
-fn uses(text: &str, module: &str) -> bool {
-    let code =
-        text.lines().filter(|line| !line.trim_start().starts_with("//")).collect::<Vec<_>>().join("\n");
-    code.match_indices(&format!("{module}::")).any(|(at, _)| {
-        let before = &code[..at];
-        let ends = |end: &str| before.ends_with(end);
-        ends("super::")
-            || ends("plan::")
-            || !before.ends_with(|c: char| c.is_alphanumeric() || c == '_' || c == ':')
-    })
+#[test]
+fn the_parts_of_a_group_of_plan_form_no_circle() {
+    let part = |path: &[String]| (path.len() > 2 && path[0] == "plan").then(|| path[..3].join("::"));
+    let mut uses: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
+    for source in sources() {
+        let Some(own) = part(&source.module) else { continue };
+        let others = source.uses().into_iter().filter_map(|path| part(&path)).filter(|other| *other != own);
+        uses.entry(own.clone()).or_default().extend(others);
+    }
+    while let Some(last) = uses.keys().find(|one| uses[*one].iter().all(|other| !uses.contains_key(other))) {
+        uses.remove(&last.clone());
+    }
+    none(uses.keys().map(|one| format!("`{one}` is in a circle, or uses one")));
 }
 
 #[test]
 fn every_module_has_a_row() {
-    let src = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
-    let lib = fs::read_to_string(src.join("lib.rs")).unwrap();
-    let declared: BTreeSet<&str> =
-        lib.lines().filter_map(|line| line.strip_prefix("pub mod ")?.strip_suffix(';')).collect();
-    let ruled: BTreeSet<&str> =
-        WORDS.iter().copied().chain(MAY_IMPORT.iter().map(|row| row.0)).chain(["cli"]).collect();
-    assert_eq!(declared, ruled);
+    let named = |names: &[&str]| names.iter().map(|name| (*name).to_owned()).collect::<BTreeSet<_>>();
+    let declared = |file: &str| -> BTreeSet<String> {
+        let text = fs::read_to_string(src().join(file).with_extension("rs")).expect("readable");
+        text.lines()
+            .filter_map(|line| Some(line.strip_prefix("pub mod ")?.strip_suffix(';')?.to_owned()))
+            .collect()
+    };
+    assert_eq!(declared("lib"), GROUPS.iter().map(|row| row.0.to_owned()).collect());
+    let mut all = BTreeSet::new();
+    for (group, modules) in GROUPS.iter().filter(|row| !["value", "cli"].contains(&row.0)) {
+        assert!(modules.is_empty() || declared(group) == named(modules), "the modules of `{group}`");
+        all.extend(named(modules));
+        // A backup is made in the head of its group.
+        all.extend((modules.is_empty() || *group == "backup").then(|| (*group).to_owned()));
+    }
+    assert_eq!(declared("value"), named(VALUES));
+    assert_eq!(all, MAY_IMPORT.iter().map(|row| row.0.to_owned()).collect());
+    let in_plan = sources().into_iter().filter(|source| source.module[0] == "plan");
+    assert_eq!(
+        in_plan.filter_map(|source| source.module.get(1).cloned()).collect::<BTreeSet<_>>(),
+        named(WITHIN_PLAN)
+    );
 }
 
-fn allowed(module: &str) -> BTreeSet<&'static str> {
-    let words = WORDS_NAMED_BY.iter().find(|row| row.0 == module).map_or(WORDS, |row| row.1);
-    let rest = MAY_IMPORT.iter().find(|row| row.0 == module).map_or(&[][..], |row| row.1);
-    words.iter().chain(rest).copied().collect()
+#[test]
+fn paths_are_read_as_the_compiler_does() {
+    let text = "use crate::{\n a::{self, b::C},\n d as e,\n};\nfn f() { super::g::h() }\nmod tests {\n use super::i;\n}";
+    let source = Source { module: vec!["x".to_owned(), "y".to_owned()], text: text.to_owned() };
+    let paths: Vec<String> = source.uses().iter().map(|path| path.join("::")).collect();
+    assert_eq!(paths, ["a", "a::b::C", "d", "x::g::h", "x::y::i"]);
 }
 
-fn sources(src: &Path, module: &str) -> Vec<(String, String)> {
+#[track_caller]
+fn none(wrong: impl Iterator<Item = String>) {
+    let wrong: Vec<String> = wrong.collect();
+    assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
+}
+
+/// The name under which the tables know a path.
+fn ruled(path: &[String]) -> &str {
+    let modules = GROUPS.iter().find(|row| row.0 == path[0]).map_or(&[][..], |row| row.1);
+    path.get(1).filter(|name| modules.contains(&name.as_str())).unwrap_or(&path[0])
+}
+
+/// A file of one of the groups.
+struct Source {
+    module: Vec<String>,
+    text: String,
+}
+
+impl Source {
+    fn name(&self) -> String {
+        format!("src/{}.rs", self.module.join("/"))
+    }
+
+    /// The paths that it names, from the root of the crate.
+    fn uses(&self) -> Vec<Vec<String>> {
+        let tests = self.text.find("mod tests {").unwrap_or(self.text.len());
+        let mut found = Vec::new();
+        for (at, _) in self.text.match_indices("crate::").chain(self.text.match_indices("super::")) {
+            if !self.text[..at].ends_with(|c| is_in_name(c) || c == ':') {
+                let mut here = self.module.clone();
+                here.extend((at > tests).then(|| "tests".to_owned()));
+                read_paths(&self.text[at..], here, &mut found);
+            }
+        }
+        found.retain(|path| !path.is_empty());
+        found
+    }
+}
+
+fn is_in_name(c: char) -> bool {
+    c.is_alphanumeric() || c == '_'
+}
+
+/// Reads `a::b` or `a::{b::c, d}` from the start of the text, and returns what follows.
+fn read_paths<'a>(text: &'a str, mut path: Vec<String>, found: &mut Vec<Vec<String>>) -> &'a str {
+    if let Some(mut rest) = text.strip_prefix('{') {
+        loop {
+            rest = rest.trim_start_matches(|c: char| c.is_whitespace() || c == ',');
+            if let Some(after) = rest.strip_prefix('}') {
+                return after;
+            }
+            rest = read_paths(rest, path.clone(), found);
+            rest = &rest[rest.find([',', '}']).expect("a list ends")..];
+        }
+    }
+    let (name, rest) = text.split_at(text.find(|c| !is_in_name(c)).unwrap_or(text.len()));
+    match name {
+        "crate" => path.clear(),
+        "super" => drop(path.pop()),
+        "self" | "" => {}
+        name => path.push(name.to_owned()),
+    }
+    match rest.strip_prefix("::") {
+        Some(rest) => read_paths(rest, path, found),
+        None => {
+            found.push(path);
+            rest
+        }
+    }
+}
+
+fn src() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("src")
+}
+
+fn sources() -> Vec<Source> {
     let mut found = Vec::new();
-    let mut todo = vec![src.join(format!("{module}.rs")), src.join(module)];
+    let mut todo: Vec<PathBuf> =
+        GROUPS.iter().flat_map(|row| [src().join(row.0), src().join(row.0).with_extension("rs")]).collect();
     while let Some(path) = todo.pop() {
         if path.is_dir() {
             todo.extend(fs::read_dir(&path).expect("readable").map(|entry| entry.expect("readable").path()));
-        } else if let Ok(text) = fs::read_to_string(&path) {
-            found.push((path.strip_prefix(src).expect("below src").display().to_string(), text));
+        } else if path.extension().is_some_and(|extension| extension == "rs") {
+            let module = path.strip_prefix(src()).expect("below src").with_extension("");
+            let module = module.iter().map(|part| part.to_string_lossy().into_owned()).collect();
+            found.push(Source { module, text: fs::read_to_string(&path).expect("readable") });
         }
     }
     found
-}
-
-/// The first segment of every `crate::x` and of `crate::{a::b, c}`.
-fn crate_paths(text: &str) -> BTreeSet<String> {
-    let ident = |s: &str| -> String {
-        s.trim_start().chars().take_while(|c| c.is_alphanumeric() || *c == '_').collect()
-    };
-    let mut names = BTreeSet::new();
-    for rest in text.split("crate::").skip(1) {
-        let Some(group) = rest.strip_prefix('{') else {
-            names.insert(ident(rest));
-            continue;
-        };
-        let (mut depth, mut item) = (0, String::new());
-        for c in group.chars() {
-            match c {
-                '{' => depth += 1,
-                '}' if depth == 0 => break,
-                '}' => depth -= 1,
-                ',' if depth == 0 => {
-                    names.insert(ident(&item));
-                    item.clear();
-                    continue;
-                }
-                _ => {}
-            }
-            item.push(c);
-        }
-        names.insert(ident(&item));
-    }
-    // After the comma that ends a list over several lines.
-    names.remove("");
-    names
 }

@@ -28,7 +28,7 @@ const VOCABULARY: &[(&str, &str)] = &[
 
 /// Files whose comments are printed: as `--help`, or as descriptions in a schema.
 const COMMENTS: &[&str] =
-    &["src/cli/arguments", "src/cli.rs", "src/stack/file.rs", "src/render/json", "src/step"];
+    &["src/cli/arguments", "src/cli.rs", "src/stack/file.rs", "src/output/render/json", "src/world/step"];
 
 /// Each text of a file, in its order.
 fn texts(path: &str, source: &str) -> Vec<String> {

@@ -10,11 +10,13 @@ use tokio::net::TcpStream;
 
 use super::{Backup, Copy, Error};
 use crate::{
-    certificate::Credentials,
+    backup::snapshot::{self, Confirmed, Place},
+    clients::etcd::{self, Client},
     desired::COPY_PORT,
-    etcd::{self, Client},
-    member::{Role, Status},
-    snapshot::{self, Confirmed, Place},
+    value::{
+        certificate::Credentials,
+        member::{Role, Status},
+    },
 };
 
 /// Members of a cluster, by their URLs.

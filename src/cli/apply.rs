@@ -16,14 +16,16 @@ use super::{
     stacks::{self, Loaded},
 };
 use crate::{
-    apply::{Locked, Refused, Runner},
-    execute::{Options, Stop},
-    kubernetes::{self, Cluster},
-    observe::Planned,
-    observed::Journal,
+    clients::kubernetes::{self, Cluster},
+    engine::{
+        apply::{Locked, Refused, Runner},
+        execute::{Options, Stop},
+        observe::Planned,
+    },
+    output::render::{self, About, Detail, View},
     plan::Intent,
-    render::{self, About, Detail, View},
     report::{Outcome, Permissions, Report, reasons, unfinished},
+    world::observed::Journal,
 };
 
 mod several;

@@ -4,15 +4,14 @@ use std::io::{self, IsTerminal};
 
 use super::{arguments::Apply as Arguments, automated, consent, events::Events, exit::Exit, output::Output};
 use crate::{
-    observe::Planned,
-    observed::{
+    engine::observe::Planned,
+    output::{plan_file::Made, render},
+    plan::{Intent, Plan, Restore, is_left_of, not_ours},
+    report::{Approved, Permissions, command, short_name},
+    world::observed::{
         Lookup,
         journal::{Run, Source},
     },
-    plan::{Intent, Plan, Restore, is_left_of, not_ours},
-    plan_file::Made,
-    render,
-    report::{Approved, Permissions, command, short_name},
 };
 
 /// The code for programs when nothing is done.

@@ -8,9 +8,10 @@ use super::{
     plan_file,
 };
 use crate::{
-    comment::{self, Unapproved},
-    input, limit,
-    plan_file::Saved,
+    clients::input,
+    output::plan_file::Saved,
+    review::comment::{self, Unapproved},
+    value::limit,
 };
 
 /// Prints a digest for each file.

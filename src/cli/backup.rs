@@ -19,14 +19,14 @@ use super::{
     stacks::{self, Loaded},
 };
 use crate::{
-    backup::{self, Copy, Source},
+    backup::{self, Copy, Source, snapshot},
+    clients::kubernetes::Cluster,
     desired::{Desired, desired, drill_pod},
-    kubernetes::Cluster,
-    observe::look,
-    observed::{Members, Observed},
+    engine::observe::look,
+    output::render,
     plan::settle,
-    render, snapshot,
     stack::Address,
+    world::observed::{Members, Observed},
 };
 
 /// Saves a snapshot, and proves it.

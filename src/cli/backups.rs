@@ -14,8 +14,8 @@ use super::{
     stacks::{self, Loaded},
 };
 use crate::{
-    render::{Style, count, size, when},
-    snapshot::{self, Kept, Place},
+    backup::snapshot::{self, Kept, Place},
+    output::render::{Style, count, size, when},
     stack::Address,
 };
 

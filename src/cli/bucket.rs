@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use super::{exit::Exit, output::Output};
 use crate::{
-    bucket::{Bucket, Error},
+    backup::bucket::{Bucket, Error},
     stack::{Address, Stack},
 };
 

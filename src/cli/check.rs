@@ -9,7 +9,7 @@ use super::{
     stacks::{self, Wanted},
 };
 use crate::{
-    render,
+    output::render,
     stack::{self, parse_and_check},
 };
 

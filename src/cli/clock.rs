@@ -11,7 +11,7 @@ use std::{
 
 use jiff::{SignedDuration, Timestamp};
 
-use crate::certificate::BACKDATED;
+use crate::value::certificate::BACKDATED;
 
 /// What is added to this machine's clock, in milliseconds.
 static CORRECTION: AtomicI64 = AtomicI64::new(0);

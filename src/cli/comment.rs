@@ -12,11 +12,13 @@ use super::{
     plan_file,
 };
 use crate::{
-    comment::{Body, Followed, Marker, Missing, Part, Run, State, body},
-    forge::{Error, Forge},
-    input, limit,
-    plan_file::Saved,
-    render::Limit,
+    clients::input,
+    output::{plan_file::Saved, render::Limit},
+    review::{
+        comment::{Body, Followed, Marker, Missing, Part, Run, State, body},
+        forge::{Error, Forge},
+    },
+    value::limit,
 };
 
 mod follow;

@@ -26,13 +26,14 @@ use super::{
     stacks,
 };
 use crate::{
-    certificate::Side,
+    clients::{
+        etcd::Dial,
+        kubernetes::Reader,
+        tunnel::{client_port, dial},
+    },
     desired::{Desired, desired, is_without_clients},
-    etcd::Dial,
-    kubernetes::Reader,
-    object::ObjectKey,
-    observed::Lookup,
-    tunnel::{client_port, dial},
+    value::{certificate::Side, object::ObjectKey},
+    world::observed::Lookup,
 };
 
 const DESTROYED: &str = "`destroy` has disconnected all clients";

@@ -4,12 +4,12 @@ use std::io;
 
 use super::{exit::Exit, output::Output};
 use crate::{
+    clients::input,
     desired::{Names, ORDINALS},
-    input, limit,
-    object::Named,
-    observed::journal::Ending,
     plan::{Needs, Plan},
     report::{Permissions, Unfinished, Which, needed},
+    value::{limit, object::Named},
+    world::observed::journal::Ending,
 };
 
 /// Refuses permission to delete something that the plan does not delete: whoever
@@ -205,9 +205,9 @@ mod tests {
     use super::*;
     use crate::{
         desired::desired,
-        observed::{Live, Lookup, Members, Observed, Target, journal::StepCount},
         plan::{Cost, Intent, Step, plan},
         stack::parse_and_check,
+        world::observed::{Live, Lookup, Members, Observed, Target, journal::StepCount},
     };
 
     fn names() -> Names {

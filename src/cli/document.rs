@@ -5,13 +5,14 @@ use jiff::Timestamp;
 use serde_json::{Value, json};
 
 use crate::{
-    canonical::sha256_of_text,
     desired::keys,
-    object::Kind,
+    output::{
+        plan_file::Saved,
+        render::{self, About, Limit, Links, Told},
+    },
     plan::Plan,
-    plan_file::Saved,
-    render::{self, About, Limit, Links, Told},
     stack::{Checked, Places, Position},
+    value::{canonical::sha256_of_text, object::Kind},
 };
 
 /// The JSON of a plan, with the warnings of its file.

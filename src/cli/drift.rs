@@ -13,10 +13,10 @@ use super::{
     stacks::{self, Loaded},
 };
 use crate::{
-    kubernetes,
-    observe::with_kept_defaults,
+    clients::kubernetes,
+    engine::observe::with_kept_defaults,
+    output::render,
     plan::{self, Drift, Intent},
-    render,
     report::{LastApply, last_apply},
     stack::parse_stored,
 };

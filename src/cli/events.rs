@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use super::{arguments::Apply, clock, exit::Exit, output::Output};
-use crate::{kubernetes, render};
+use crate::{clients::kubernetes, output::render};
 
 /// Where the lines go.
 #[derive(Clone, Copy, Debug)]

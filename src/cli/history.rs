@@ -10,9 +10,10 @@ use super::{
     stacks,
 };
 use crate::{
-    kubernetes,
-    observed::{Journal, Lookup},
-    render, report,
+    clients::kubernetes,
+    output::render,
+    report,
+    world::observed::{Journal, Lookup},
 };
 
 /// Shows the runs in the journal of one stack.

@@ -10,7 +10,7 @@ use super::{
     clock,
     process::{self, start_time},
 };
-use crate::{input, limit};
+use crate::{clients::input, value::limit};
 
 /// The identity of this process.
 pub fn of_this_run() -> String {

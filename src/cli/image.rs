@@ -3,7 +3,7 @@
 use std::{env, fs, io::IsTerminal as _, path::Path};
 
 use super::{arguments::Image, exit::Exit, output::Output};
-use crate::{image::archive, input, limit, render::size};
+use crate::{backup::image::archive, clients::input, output::render::size, value::limit};
 
 const RELEASED: &str = "use the Linux binary of a release, or build one: cargo rustc --release --bin etcdctl-stack -- \
                         -C target-feature=+crt-static";

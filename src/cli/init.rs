@@ -14,10 +14,13 @@ use super::{
     stacks,
 };
 use crate::{
-    input, limit,
-    object::{Kind, ObjectKey},
-    observe,
+    clients::input,
+    engine::observe,
     stack::{self, CHARTS, Chart, Finding, StackNames, parse_and_check},
+    value::{
+        limit,
+        object::{Kind, ObjectKey},
+    },
 };
 
 /// The running cluster to describe, if one is named. With a chart, `--from` is a file.

@@ -9,8 +9,8 @@ use super::{
     exit::Exit,
 };
 use crate::{
-    kubernetes,
-    render::{Style, live},
+    clients::kubernetes,
+    output::render::{Style, live},
 };
 
 /// Where text goes, and how it may look there.

@@ -15,8 +15,9 @@ use super::{
     output::Output,
 };
 use crate::{
-    forge::{Error, Forge, GitHub, GitLab, Patience, Token},
-    input, limit,
+    clients::input,
+    review::forge::{Error, Forge, GitHub, GitLab, Patience, Token},
+    value::limit,
 };
 
 /// What a job knows about its pull request.

@@ -18,11 +18,13 @@ use super::{
     stacks::{self, Loaded},
 };
 use crate::{
-    kubernetes,
-    observe::Planned,
+    clients::kubernetes,
+    engine::observe::Planned,
+    output::{
+        plan_file::{Content, Made, Saved},
+        render::{self, About, Detail, Hint, Style, View},
+    },
     plan::{Intent, Plan},
-    plan_file::{Content, Made, Saved},
-    render::{self, About, Detail, Hint, Style, View},
     report::{Permissions, Unfinished, unfinished},
     stack::Stack,
 };

@@ -13,9 +13,10 @@ use super::{
     stacks::{self, Wanted},
 };
 use crate::{
-    input, limit,
-    plan_file::{Made, Saved},
+    clients::input,
+    output::plan_file::{Made, Saved},
     stack::parse_and_check,
+    value::limit,
 };
 
 /// Where the plan of each file goes.
@@ -118,7 +119,7 @@ pub fn stack_or_plan(path: &Path, output: &Output) -> Result<(stacks::Loaded, Op
         return stacks::checked(file, text, output).map(|loaded| (loaded, None)).map_err(|_| Exit::Error);
     }
     let Saved { file, content, .. } = parse(path, &text, output)?;
-    let crate::plan_file::Content::Plan(made) = content else {
+    let crate::output::plan_file::Content::Plan(made) = content else {
         let what = format!("`{}` contains no plan: `{file}` could not be planned", path.display());
         return Err(output.error(&what, Some("`etcdctl-stack show PLAN` says why")));
     };

@@ -5,7 +5,7 @@ use std::{fs::File, path::PathBuf};
 
 use rustix::process::{Pid, Signal, getpgrp, kill_process, test_kill_process};
 
-use crate::{input, limit};
+use crate::{clients::input, value::limit};
 
 /// The signal of a terminal that closes.
 pub const HANG_UP: u8 = 1;

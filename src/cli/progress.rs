@@ -10,11 +10,11 @@ use std::{
 
 use super::{clock::now, output::Output};
 use crate::{
+    clients::kubernetes::Reader,
     desired::Desired,
-    kubernetes::Reader,
-    observe,
+    engine::observe,
+    output::render::{self, live},
     plan::Plan,
-    render::{self, live},
     report::{
         Event, Report,
         status::{self, MemberStatus},

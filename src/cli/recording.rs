@@ -13,12 +13,11 @@ use super::{
     stacks::{self, Loaded},
 };
 use crate::{
-    input,
-    kubernetes::Cluster,
-    limit,
-    observe::{Planned, look},
+    clients::{input, kubernetes::Cluster},
+    engine::observe::{Planned, look},
     plan::{Against, Intent},
-    recording::Recording,
+    value::limit,
+    world::recording::Recording,
 };
 
 /// Records the live state of one stack.

@@ -19,13 +19,16 @@ use super::{
     runtime,
 };
 use crate::{
-    backup::{Backup, Copy, Members},
-    bucket::Bucket,
-    certificate::Credentials,
+    backup::{
+        Backup, Copy, Members,
+        bucket::Bucket,
+        snapshot::{self, Place},
+    },
+    clients::input,
     desired::{BUCKET_SECRET, SHARED, SNAPSHOT},
-    input, limit, render,
-    snapshot::{self, Place},
+    output::render,
     stack::Address,
+    value::{certificate::Credentials, limit},
 };
 
 /// How long the copy can take to start and to be read.

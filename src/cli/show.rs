@@ -10,8 +10,10 @@ use super::{
     plan_file,
 };
 use crate::{
-    plan_file::{Content, Made, Saved},
-    render::{self, About, Detail, Hint, View},
+    output::{
+        plan_file::{Content, Made, Saved},
+        render::{self, About, Detail, Hint, View},
+    },
     report::Permissions,
     stack::parse_stored,
 };

@@ -9,9 +9,9 @@ use std::{
 
 use super::{arguments::Folder, backups, bucket, exit::Exit, output::Output, stacks::Loaded};
 use crate::{
-    member::Contents,
+    backup::snapshot::{self, Kept},
     plan::{Action, Plan, Restore, SnapshotFile, Step},
-    snapshot::{self, Kept},
+    value::member::Contents,
 };
 
 /// The variable that names the folder for a whole pipeline.

@@ -13,16 +13,20 @@ use tokio::sync::OnceCell;
 
 use super::{arguments::Global, clock, exit::Exit, output::Output};
 use crate::{
+    clients::{
+        input,
+        kubernetes::{self, Cluster, Connect},
+    },
     desired::Names,
-    input,
-    kubernetes::{self, Cluster, Connect},
-    limit,
-    observe::{Planned, from_recording, observe},
-    observed::Observed,
+    engine::observe::{Planned, from_recording, observe},
+    output::{
+        plan_file::Saved,
+        render::{self, Style},
+    },
     plan::{Against, Fact, Intent, Plan, renamed},
-    plan_file::Saved,
-    render::{self, Style},
     stack::{Checked, Finding, parse_and_check},
+    value::limit,
+    world::observed::Observed,
 };
 
 /// A stack file that was read and found good.

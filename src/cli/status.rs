@@ -18,10 +18,10 @@ use super::{
     stacks::{self, Loaded},
 };
 use crate::{
-    kubernetes::{self, Cluster},
-    observe::{Planned, for_status},
+    clients::kubernetes::{self, Cluster},
+    engine::observe::{Planned, for_status},
+    output::render,
     plan::Intent,
-    render,
     report::status::{self, ClusterStatus, State},
 };
 

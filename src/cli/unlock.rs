@@ -12,10 +12,10 @@ use super::{
     stacks,
 };
 use crate::{
+    clients::kubernetes::{self, Cluster, Held},
     desired::Names,
-    execute::{LOCK_SECONDS, UNRENEWED_SECONDS},
-    kubernetes::{self, Cluster, Held},
-    render::when,
+    engine::execute::{LOCK_SECONDS, UNRENEWED_SECONDS},
+    output::render::when,
 };
 
 /// Seconds until a run that is still alive notices that its lock was taken.

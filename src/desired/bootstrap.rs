@@ -17,7 +17,7 @@
 use serde_json::json;
 
 use super::{Names, labels};
-use crate::{object::Object, stack::Stack};
+use crate::{stack::Stack, value::object::Object};
 
 /// The list of a sealed cluster.
 const SEALED: &str = "sealed=https://sealed.invalid:2380";

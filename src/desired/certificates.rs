@@ -13,9 +13,11 @@ use serde_json::json;
 
 use super::{Names, SecretRequest, labels, names::ORDINALS};
 use crate::{
-    certificate::{Request, Usage},
-    object::ObjectKey,
     stack::{ExtraNames, Stack},
+    value::{
+        certificate::{Request, Usage},
+        object::ObjectKey,
+    },
 };
 
 /// Every Secret with a certificate that the tool issues, authorities first.

@@ -3,7 +3,10 @@
 use serde_json::json;
 
 use super::{Names, labels};
-use crate::{member::quorum, object::Object, stack::Stack};
+use crate::{
+    stack::Stack,
+    value::{member::quorum, object::Object},
+};
 
 /// A budget that keeps a quorum. It is an integer, never a percentage, and never
 /// `maxUnavailable`, whose base changes while the cluster shrinks. With one or

@@ -11,8 +11,8 @@ use serde_json::{Value, json};
 
 use super::{Desired, desired, stateful_set::GO_MEMORY_LIMIT};
 use crate::{
-    object::{DATA_MOUNT, etcd_container, items},
     stack::Stack,
+    value::object::{DATA_MOUNT, etcd_container, items},
 };
 
 /// The annotation of the pod template that says which defaults it has.

@@ -5,7 +5,7 @@
 //! no longer lists, unless the live object has this annotation.
 //! <https://helm.sh/docs/howto/charts_tips_and_tricks/#tell-helm-not-to-uninstall-a-resource>
 
-use crate::object::Object;
+use crate::value::object::Object;
 
 /// Its name and its value. Every object of a stack with `[inherited]` has it: that needs no record of
 /// what was adopted, so it also holds for an object that is recreated after an interruption.

@@ -1,6 +1,6 @@
 //! Which keys of the stack file determine a field of an object.
 
-use crate::{field::is_in, object::Kind};
+use crate::value::{field::is_in, object::Kind};
 
 /// A field with everything below it, and the keys that can determine it.
 type Row = (Kind, &'static str, &'static [&'static str]);

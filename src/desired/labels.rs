@@ -6,8 +6,8 @@ use serde_json::{Value, json};
 
 use super::{Names, STACK_LABEL, protected};
 use crate::{
-    object::{Object, ObjectKey},
     stack::Stack,
+    value::object::{Object, ObjectKey},
 };
 
 /// The labels that all of the stack's objects and pods have. Services, the budget and the

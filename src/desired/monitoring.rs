@@ -6,9 +6,11 @@ use serde_json::{Value, json};
 
 use super::{Names, labels};
 use crate::{
-    member::quorum,
-    object::{Kind, Object},
     stack::{Monitoring, Stack},
+    value::{
+        member::quorum,
+        object::{Kind, Object},
+    },
 };
 
 /// The objects that the stack file asks for.

@@ -5,10 +5,12 @@ use std::collections::BTreeMap;
 
 use super::labels;
 use crate::{
-    certificate::Side,
-    member::{DataPlace, Member, same_address},
-    object::{Kind, ObjectKey},
     stack::{Existing, Inherited, PeerTls, Ports, Provided, Stack, StorageKind, User},
+    value::{
+        certificate::Side,
+        member::{DataPlace, Member, same_address},
+        object::{Kind, ObjectKey},
+    },
 };
 
 /// Names of objects and members of one stack.

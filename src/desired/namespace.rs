@@ -4,7 +4,7 @@
 use serde_json::json;
 
 use super::{FIELD_MANAGER, Names, protected};
-use crate::{object::Object, stack::Stack};
+use crate::{stack::Stack, value::object::Object};
 
 /// The namespace to create. An existing one is left alone.
 pub fn namespace(stack: &Stack, names: &Names) -> Object {

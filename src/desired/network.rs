@@ -2,10 +2,10 @@
 
 use serde_json::{Value, json};
 
-use super::{Names, labels, schedule};
+use super::{Names, jobs::schedule, labels};
 use crate::{
-    object::Object,
     stack::{Network, Stack},
+    value::object::Object,
 };
 
 /// A policy that lets only members connect to the peer port, and to the other two whom the stack

@@ -6,7 +6,7 @@
 use serde_json::{Value, json};
 
 use super::{Names, labels};
-use crate::{object::Object, stack::Stack};
+use crate::{stack::Stack, value::object::Object};
 
 /// The Service by which members find each other, even before they are Ready:
 /// joining members and learners never are.

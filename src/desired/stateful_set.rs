@@ -17,9 +17,11 @@ use super::{
     labels, protected,
 };
 use crate::{
-    certificate::Side,
-    object::{Kind, Object, ObjectKey, ZONE},
     stack::{Provided, Spread, Stack, StorageKind},
+    value::{
+        certificate::Side,
+        object::{Kind, Object, ObjectKey, ZONE},
+    },
 };
 
 mod arguments;

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use serde_json::{Value, json};
 
 use super::*;
-use crate::{field::OURS, stack::parse_and_check};
+use crate::{stack::parse_and_check, value::field::OURS};
 
 fn stack(rest: &str) -> Stack {
     let text = format!("[stack]\nname = \"orders\"\nnamespace = \"etcd-orders\"\n{rest}");
@@ -130,7 +130,9 @@ fn a_list_that_the_tool_does_not_write_is_not_a_window() {
 #[test]
 fn no_object_contains_a_secret_value() {
     for object in desired(&stack("[[tls.users]]\nname = \"app\"\n")).objects() {
-        assert!(object.body.get("data").is_none() || object.key.kind == crate::object::Kind::ConfigMap);
+        assert!(
+            object.body.get("data").is_none() || object.key.kind == crate::value::object::Kind::ConfigMap
+        );
         assert!(object.body.get("stringData").is_none());
     }
 }

@@ -7,26 +7,30 @@ use serde_json::json;
 
 use super::{
     Action, Change, Expects, Fill, Guard, IssueReason, Verb,
-    between_moves::{in_folder, settled, with_cluster_id, with_token},
     compare::Comparison,
-    facts::data_folder,
-    field_owner,
-    foreign::Removal,
-    given::Given,
-    immutable,
-    recreate::Recreated,
+    model::{facts::data_folder, given::Given, removal::Removal},
+    objects::{
+        between_moves::{in_folder, settled, with_cluster_id, with_token},
+        immutable,
+        recreate::Recreated,
+    },
+    ownership::field_owner,
 };
 use crate::{
-    certificate::Writes,
     desired::{self, Desired, SecretRequest, Window, with_replicas},
-    field::takeover::{self, Predecessor},
-    member::Id,
-    object::{Object, ObjectKey},
-    observed::{
-        Intended, Live,
-        journal::{Restored, Source},
+    value::{
+        certificate::Writes,
+        field::takeover::{self, Predecessor},
+        member::Id,
+        object::{Object, ObjectKey},
     },
-    roster::Roster,
+    world::{
+        observed::{
+            Intended, Live,
+            journal::{Restored, Source},
+        },
+        roster::Roster,
+    },
 };
 
 /// What the steps are made from.

@@ -7,23 +7,25 @@
 use std::collections::BTreeMap;
 
 use super::{
-    Action, Blocked, Check, MISSING_RIGHTS, Outcome, RestartReason, admission_help,
-    dry_runs::{next_claim, next_pod},
-    facts::namespace_goes,
-    given::Given,
-    offline::NOBODY_ASKED,
-    placement,
-    procedures::{Listed, Moved},
-    quota,
-    recreate::Recreated,
+    Action, Blocked, Check, MISSING_RIGHTS, Outcome, RestartReason,
+    members::procedures::{Listed, Moved},
+    model::{admission_help, blocked::NOBODY_ASKED, facts::namespace_goes, given::Given},
+    objects::{
+        dry_runs::{next_claim, next_pod},
+        recreate::Recreated,
+    },
 };
 use crate::{
     desired::ORDINALS,
-    object::ObjectKey,
-    observed::{Lookup, Observed, Proposal, Right},
-    quantity::count,
-    roster::Known,
+    value::{object::ObjectKey, quantity::count},
+    world::{
+        observed::{Lookup, Observed, Proposal, Right},
+        roster::Known,
+    },
 };
+
+pub mod placement;
+pub mod quota;
 
 const SHARE_NODES: &str = "unless nodes are added, `apply` stops at the first member without one. With `nodes = \
                            \"preferred\"` under `[placement]`, members can share a node";
@@ -43,7 +45,7 @@ pub fn checks(
     let replaced: Vec<usize> = moves.iter().filter_map(replaced).collect();
     // A restore stops a cluster that serves, and needs these members to end the outage.
     let first = given.restore.filter(|_| given.roster.has_quorum()).map_or(0..0, |one| match one.source {
-        crate::observed::journal::Source::Folder(_) => 0..given.roster.members().count(),
+        crate::world::observed::journal::Source::Folder(_) => 0..given.roster.members().count(),
         _ => 0..1,
     });
     let restarted: Vec<usize> = moves.iter().filter_map(restarted).chain(first).collect();

@@ -5,33 +5,43 @@ use std::collections::BTreeMap;
 use serde_json::Value;
 
 use super::{
-    Blocked, Change, Confidence, IssueReason, Source, Verb, adopt, adopt_cluster,
-    between_moves::settled,
-    certificates::{self, Judge, Verdict},
-    defaults::Defaults,
-    dry_runs::{next_claim, next_pod},
-    facts::{self, namespace_goes, other_peer_port},
-    field_owner,
-    foreign::Removal,
-    given::Given,
-    immutable::{self, Unchangeable},
-    object_owner::others,
-    prune::{LeftOver, delete, left_over},
-    recreate::{self, Recreated},
-    source::{self, Sides},
-    template::Template,
+    Blocked, Change, Confidence, IssueReason, Source, Verb,
+    compare::template::Template,
+    model::{
+        defaults::Defaults,
+        facts::{self, namespace_goes, other_peer_port},
+        given::Given,
+        object_owner::others,
+        removal::Removal,
+        source::{self, Sides},
+    },
+    objects::{
+        between_moves::settled,
+        dry_runs::{next_claim, next_pod},
+        immutable::{self, Unchangeable},
+        recreate::{self, Recreated},
+    },
+    ownership::{
+        adopt, adopt_cluster, field_owner,
+        prune::{LeftOver, delete, left_over},
+    },
+    trust::certificates::{self, Judge, Verdict},
 };
 use crate::{
-    certificate::Usage,
     desired::{Desired, SecretRequest, data_folder, token},
-    field::Owned,
-    object::{Kind, Object, ObjectKey},
-    observed::{Live, Lookup, Members, Observed, Proposal, Unread},
+    value::{
+        certificate::Usage,
+        field::Owned,
+        object::{Kind, Object, ObjectKey},
+    },
+    world::observed::{Live, Lookup, Members, Observed, Proposal, Unread},
 };
 
 mod answer;
 mod clients;
 mod existing;
+pub mod predict;
+pub mod template;
 mod version;
 
 /// The result of comparing every object.

@@ -1,10 +1,12 @@
 //! A plan that does nothing, as the base for others.
 
-use super::{Basis, BeforeAfter, Plan, cluster_health, recorded_cluster};
+use super::{Basis, BeforeAfter, Plan, members::cluster_health, recorded_cluster};
 use crate::{
     desired::Desired,
-    observed::{Intended, Inventory, Observed},
-    roster::Roster,
+    world::{
+        observed::{Intended, Inventory, Observed},
+        roster::Roster,
+    },
 };
 
 /// A plan that says where the stack is, and nothing else.

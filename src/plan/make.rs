@@ -3,27 +3,37 @@
 use jiff::{SignedDuration, Timestamp};
 
 use super::{
-    Foreign, Intent, Plan, access, action_hashes,
+    Foreign, Intent, Plan, action_hashes,
     actions::Inputs,
-    adopt, adopt_cluster, budget, changes_by_moves, check,
+    approval::resolve,
+    check,
     compare::{self, Comparison},
-    data_place,
+    data::{data_place, restore},
     empty::empty,
-    end_of_stack, foreign,
-    given::Given,
-    goes_on, hibernate, inventory, member_state,
-    membership::{self, Moves},
-    name_taken, new_defaults,
+    ending::end_of_stack,
+    goes_on,
+    members::{
+        budget, hibernate, member_state,
+        membership::{self, Moves},
+        peer_urls, protect, upgrade,
+    },
+    model::given::Given,
+    new_defaults,
+    objects::changes_by_moves,
     order::{self, Around},
-    peer_urls, protect, recorded_cluster, resolve, restore, upgrade,
+    ownership::{adopt, adopt_cluster, foreign, inventory, name_taken},
+    recorded_cluster,
+    trust::access,
 };
 use crate::{
     desired::Desired,
-    observed::{
-        Observed, Unread,
-        journal::{Ending, Snapshot},
+    world::{
+        observed::{
+            Observed, Unread,
+            journal::{Ending, Snapshot},
+        },
+        roster::Roster,
     },
-    roster::Roster,
 };
 
 /// How long a run's snapshot is good for the run that resumes it.
@@ -31,7 +41,7 @@ const SNAPSHOT_HOURS: i64 = 24;
 
 /// Makes the plan that turns what was observed into what is desired.
 ///
-/// `desired` has been through [`settle`](super::settle()), and `observed` holds an
+/// `desired` has been through [`settle`](super::objects::settle()), and `observed` holds an
 /// answer for each of [`questions`](super::questions()).
 pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, now: Timestamp) -> Plan {
     let mut plan = of_any_kind(desired, observed, intent, now);

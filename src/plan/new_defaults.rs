@@ -6,11 +6,12 @@
 use std::collections::BTreeSet;
 
 use super::{
-    Action, Blocked, Cost, Intent, Plan, facts::replicas, restore, settle::settle_with_new_defaults,
+    Action, Blocked, Cost, Intent, Plan, data::restore, model::facts::replicas,
+    objects::settle::settle_with_new_defaults,
 };
 use crate::{
     desired::{Desired, NewDefault},
-    observed::Live,
+    world::observed::Live,
 };
 
 /// The desired state with the new defaults, if `plan` restarts every member without them.

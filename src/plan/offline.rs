@@ -8,8 +8,8 @@ use jiff::Timestamp;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{Check, Confidence, Intent, Outcome, Plan, plan};
-use crate::{desired::Desired, observed::Observed};
+use super::{Check, Confidence, Intent, Outcome, Plan, model::blocked::NOBODY_ASKED, plan};
+use crate::{desired::Desired, world::observed::Observed};
 
 /// What a plan was made from, if no cluster was asked.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -20,9 +20,6 @@ pub struct Against {
     #[schemars(with = "Option<String>")]
     pub applied_at: Option<Timestamp>,
 }
-
-/// Why a check could not be made.
-pub const NOBODY_ASKED: &str = "no API server was contacted";
 
 /// Makes the plan. `observed` is the recording, with predictions in place of answers.
 pub fn offline(

@@ -14,20 +14,24 @@ use std::collections::BTreeMap;
 
 use super::{
     Action, Expects, IssueReason, Step,
-    access::Changes,
     actions::{Inputs, apply, as_it_is, issue, set_by_these},
-    budget::Schedule,
-    peer_urls::PeerUrls,
-    procedures::{Moved, State},
-    protect, rotation,
-    upgrade::Upgrade,
+    members::{
+        budget::Schedule,
+        peer_urls::PeerUrls,
+        procedures::{Moved, State},
+        protect,
+        upgrade::Upgrade,
+    },
+    trust::{access::Changes, rotation},
 };
 use crate::{
-    certificate::{Side, Writes},
     desired::{Desired, SecretRequest, Window},
-    object::{Object, ObjectKey},
-    observed::Lookup,
-    quantity::count,
+    value::{
+        certificate::{Side, Writes},
+        object::{Object, ObjectKey},
+        quantity::count,
+    },
+    world::observed::Lookup,
 };
 
 mod adopting;

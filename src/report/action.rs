@@ -1,6 +1,6 @@
 //! What an action does, in a few words: shorter than the title of its step.
 
-use crate::{plan::Action, quantity::count};
+use crate::{plan::Action, value::quantity::count};
 
 /// What it does, imperative.
 pub fn in_words(action: &Action) -> String {

@@ -6,8 +6,8 @@
 use std::collections::BTreeSet;
 
 use crate::{
-    object::Named,
     plan::{Consent, Plan, needed},
+    value::object::Named,
 };
 
 /// What was permitted.

@@ -3,7 +3,7 @@
 use jiff::Timestamp;
 use serde::Serialize;
 
-use crate::observed::{
+use crate::world::observed::{
     Journal, LeaseHolder,
     journal::{PastRun, Run, Snapshot, StepCount},
 };

@@ -4,9 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::unfinished::asked_for;
 use crate::{
-    member::{Member, Role},
-    object::ObjectKey,
     plan::{Change, Digest, FieldChange, Foreign, Part, Plan, Verb},
+    value::{
+        member::{Member, Role},
+        object::ObjectKey,
+    },
 };
 
 /// One thing that differs.

@@ -3,7 +3,7 @@
 use jiff::Timestamp;
 use serde::Serialize;
 
-use crate::observed::{
+use crate::world::observed::{
     Journal, Lookup,
     journal::{Ending, Run},
 };
@@ -74,7 +74,7 @@ mod tests {
     use std::collections::BTreeSet;
 
     use super::*;
-    use crate::observed::{Intended, journal::StepCount};
+    use crate::world::observed::{Intended, journal::StepCount};
 
     fn journal(end: Option<Ending>, finished_at: Option<Timestamp>) -> Lookup<(Journal, ())> {
         let run = Run {

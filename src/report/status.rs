@@ -7,20 +7,24 @@ use serde::Serialize;
 
 use super::{in_numbers, requested, short_name, unfinished::asked_for, unread::grouped};
 use crate::{
-    certificate::{Handshake, Side},
     desired::{Desired, desired},
-    member::{Alarm, Id, Role, quorum},
-    object::{Kind, Named, ObjectKey},
-    observed::{
-        EtcdReading, Journal, Live, Lookup, Members, Observed, Unread,
-        journal::{Ending, Run},
-    },
     plan::{
         self, Against, DATA_GONE, Drift, MISSING_RIGHTS, NO_QUORUM, Plan, days_left, new_defaults,
         recorded_cluster,
     },
-    roster::Roster,
     stack::parse_and_check,
+    value::{
+        certificate::{Handshake, Side},
+        member::{Alarm, Id, Role, quorum},
+        object::{Kind, Named, ObjectKey},
+    },
+    world::{
+        observed::{
+            EtcdReading, Journal, Live, Lookup, Members, Observed, Unread,
+            journal::{Ending, Run},
+        },
+        roster::Roster,
+    },
 };
 
 mod attention;

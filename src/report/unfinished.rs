@@ -5,11 +5,11 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    observed::{
+    plan::{Plan, action_hashes, goes_on},
+    world::observed::{
         Intended, LeaseHolder, Live,
         journal::{Ending, Source, StepCount},
     },
-    plan::{Plan, action_hashes, goes_on},
 };
 
 /// The run that a plan resumes.

@@ -1,7 +1,7 @@
 //! What could not be read, grouped: a cause is mentioned once, however many
 //! objects it affects.
 
-use crate::observed::{Tried, Unread, without_names};
+use crate::world::observed::{Tried, Unread, without_names};
 
 /// One cause, and what it affects.
 enum Group {

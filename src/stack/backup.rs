@@ -4,7 +4,7 @@ use std::{fmt, str::FromStr};
 
 use serde::{Serialize, Serializer};
 
-use crate::object::ENDPOINT_VARIABLE;
+use crate::value::object::ENDPOINT_VARIABLE;
 
 /// Where the snapshots of a stack are kept.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

@@ -32,7 +32,7 @@ use super::{
     places::join,
     syntax,
 };
-use crate::quantity::Quantity;
+use crate::value::quantity::Quantity;
 
 pub(super) use pod::reserved_folder;
 
@@ -187,7 +187,7 @@ fn labels(f: &mut Finder, table: &str, texts: &Texts, value_rule: impl Fn(&str) 
         if let Err(reason) = syntax::label_key(name) {
             f.key_error("stack::bad_text", &key, format!("`{name}` is not a valid label or annotation key"))
                 .label(reason);
-        } else if ours(name) && (table, name.as_str()) != ("pod.labels", crate::object::MANAGED_BY) {
+        } else if ours(name) && (table, name.as_str()) != ("pod.labels", crate::value::object::MANAGED_BY) {
             f.key_error("stack::reserved", &key, format!("`{name}` is set by the tool itself"))
                 .label("reserved")
                 .help("choose another name");

@@ -14,7 +14,7 @@ use super::{
     places::{Places, Position},
     source::Source,
 };
-use crate::quantity::count;
+use crate::value::quantity::count;
 
 /// Whether the file can still be used.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]

@@ -10,7 +10,7 @@
 //! the quota. `docs/measured.md` has the figures.
 
 use super::{Stack, Storage, StorageKind};
-use crate::quantity::Quantity;
+use crate::value::quantity::Quantity;
 
 /// The heap of a member whose database is full, in percent of the quota.
 const FULL_PERCENT: u64 = 110;

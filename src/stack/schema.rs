@@ -36,7 +36,7 @@ pub fn schema() -> Value {
         .into_generator()
         .into_root_schema_for::<StackFile>()
         .to_value();
-    crate::canonical::head_first(schema)
+    crate::value::canonical::head_first(schema)
 }
 
 fn without_null(schema: &mut Schema) {

@@ -21,7 +21,7 @@ use super::{
     schema::{SCHEMA, resolve},
     source::Source,
 };
-use crate::{limit, version::Version};
+use crate::value::{limit, version::Version};
 
 /// Refuses a text that the journal cannot hold, without parsing it.
 pub(super) fn too_large(name: &str, text: &str) -> Option<Finding> {

@@ -242,8 +242,8 @@ const UNLIMITED: [&str; 16] = [
 const SAFE: [(&str, &str, &str); 4] = [
     ("src/cli/image.rs", "fs::read)", "the running program"),
     ("src/cli/apply/several.rs", "BufReader", "the output of this same program, line by line"),
-    ("src/kubernetes/connect/kubeconfig.rs", "read_from(", "after `input::screen`"),
-    ("src/bucket.rs", ".bytes().await", "limited in `bucket::replies`"),
+    ("src/clients/kubernetes/connect/kubeconfig.rs", "read_from(", "after `input::screen`"),
+    ("src/backup/bucket.rs", ".bytes().await", "limited in `bucket::replies`"),
 ];
 
 #[test]
@@ -253,7 +253,7 @@ fn only_input_reads_into_memory() {
         let name = path.display().to_string();
         if path.is_dir() {
             todo.extend(fs::read_dir(&path).expect("readable").map(|entry| entry.expect("readable").path()));
-        } else if name.ends_with(".rs") && !name.ends_with("tests.rs") && name != "src/input.rs" {
+        } else if name.ends_with(".rs") && !name.ends_with("tests.rs") && name != "src/clients/input.rs" {
             let text = fs::read_to_string(&path).expect("readable");
             let code = text.split("#[cfg(test)]\nmod tests {").next().unwrap_or_default();
             let code: String = code.split_whitespace().collect();

@@ -75,7 +75,7 @@ async fn the_table_of_defaults_is_what_the_server_sets() {
 
 /// Compares with the file, or writes it.
 fn says_the_same(minor: &str, found: &Kinds) {
-    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/plan/defaults.json");
+    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/plan/model/defaults.json");
     let text = fs::read_to_string(&file).expect("the table");
     let mut table: BTreeMap<String, Kinds> = serde_json::from_str(&text).expect("a table");
     if std::env::var("UPDATE").is_ok() {
@@ -92,7 +92,7 @@ fn says_the_same(minor: &str, found: &Kinds) {
 #[test]
 fn volatile_fields_are_in_the_table() {
     let text =
-        fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("src/plan/defaults.rs")).unwrap();
+        fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("src/plan/model/defaults.rs")).unwrap();
     let chosen = VOLATILE.iter().filter(|path| path.starts_with("spec"));
     assert!(chosen.clone().all(|path| text.contains(&format!("\"{path}\""))), "{VOLATILE:?}");
 }

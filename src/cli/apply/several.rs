@@ -33,10 +33,10 @@ use crate::{
         signal::Signals,
         stacks,
     },
-    input, limit,
+    clients::input,
+    output::{plan_file::Saved, render::padded},
     plan::Plan,
-    plan_file::Saved,
-    render::padded,
+    value::limit,
 };
 
 /// One that is to be applied.

@@ -12,7 +12,7 @@ use clap::{
 };
 
 use super::intents::{Allowed, Deletion, Intents};
-use crate::{object::Named, observed::journal::Ending};
+use crate::{value::object::Named, world::observed::journal::Ending};
 
 /// What `apply` takes: one stack, or several.
 #[derive(Debug, Args)]

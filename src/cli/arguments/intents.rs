@@ -8,15 +8,12 @@ use clap::{
 };
 
 use crate::{
-    certificate::Side,
     cli::snapshots,
-    field::Owned,
-    member::Id,
-    object::Named,
-    observed::journal::Ending,
+    output::render,
     plan::{Intent, Restore},
-    render,
     report::{Permissions, Which},
+    value::{certificate::Side, field::Owned, member::Id, object::Named},
+    world::observed::journal::Ending,
 };
 
 /// What cannot be combined with `--destroy`, `--release` or `--drift`.

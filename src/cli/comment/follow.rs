@@ -12,9 +12,12 @@ use tokio::{
 
 use super::Task;
 use crate::{
-    comment::{Followed, State},
-    forge::{Error, Forge},
-    input, limit,
+    clients::input,
+    review::{
+        comment::{Followed, State},
+        forge::{Error, Forge},
+    },
+    value::limit,
 };
 
 /// Follows standard input; returns the page of the comment and the last state.

@@ -13,9 +13,8 @@ use std::{
 
 use crate::{
     cli::{exit::Exit, plan},
+    output::{plan_file::Saved, render::Limit},
     plan::{Counts, Plan},
-    plan_file::Saved,
-    render::Limit,
     report::Permissions,
 };
 

@@ -5,8 +5,10 @@
 
 use crate::{
     cli::output::Output,
-    comment::{Decision, Marker, Missing, Note, What, decide},
-    forge::{Error, Forge},
+    review::{
+        comment::{Decision, Marker, Missing, Note, What, decide},
+        forge::{Error, Forge},
+    },
 };
 
 /// A comment as it should be.

@@ -17,7 +17,7 @@ use std::{
 
 use tempfile::TempDir;
 
-use crate::{certificate::Credentials, cli::process};
+use crate::{cli::process, value::certificate::Credentials};
 
 const PREFIX: &str = "etcdctl-stack-";
 const NAMES: [&str; 3] = [KEY, "client.crt", "ca.crt"];

@@ -8,7 +8,7 @@ use std::{io, net::SocketAddr, sync::Arc};
 
 use tokio::net::{TcpListener, TcpStream};
 
-use crate::etcd::Dial;
+use crate::clients::etcd::Dial;
 
 /// Reports a connection that could not be made.
 pub type Complain = Arc<dyn Fn(&io::Error) + Send + Sync>;
@@ -47,7 +47,7 @@ mod tests {
     use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
     use super::*;
-    use crate::etcd::Stream;
+    use crate::clients::etcd::Stream;
 
     /// Every second call fails; the others answer with the number of the call.
     fn dial() -> Dial {

@@ -4,9 +4,11 @@ use std::collections::BTreeSet;
 
 use crate::{
     desired::Names,
-    object::DATA_MOUNT,
     stack::{ClientTls, Compaction, PeerTls, Stack},
-    version::{self, Feature, Version},
+    value::{
+        object::DATA_MOUNT,
+        version::{self, Feature, Version},
+    },
 };
 
 /// Where the server certificate is mounted. This is a whole directory without

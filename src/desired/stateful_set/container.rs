@@ -7,10 +7,12 @@ use super::{
     volume_name,
 };
 use crate::{
-    certificate::Side,
     desired::Names,
-    object::{CONTAINER, DATA_MOUNT},
     stack::{ClientTls, Provided, Stack},
+    value::{
+        certificate::Side,
+        object::{CONTAINER, DATA_MOUNT},
+    },
 };
 
 /// The variable that makes Go collect garbage sooner as the process nears this size.

@@ -9,7 +9,7 @@ use std::{collections::BTreeSet, fmt};
 
 use serde_json::{Value, json};
 
-use crate::{
+use crate::value::{
     object::{CONTAINER, Object, etcd_container},
     options::option,
 };

@@ -4,9 +4,9 @@ use serde_json::Value;
 
 use super::Comparison;
 use crate::{
-    object::Object,
-    observed::{Conflict, Proposal, Unread},
-    plan::{Confidence, field_owner, given::Given},
+    plan::{Confidence, model::given::Given, ownership::field_owner},
+    value::object::Object,
+    world::observed::{Conflict, Proposal, Unread},
 };
 
 impl Comparison {

@@ -12,15 +12,17 @@ use std::collections::BTreeSet;
 
 use super::Comparison;
 use crate::{
-    certificate::Side,
     desired::{Shows, accepted_clients},
-    object::Object,
-    observed::Observed,
     plan::{
-        Blocked, adopt_cluster,
-        facts::{can_log_in, live_port},
-        given::Given,
+        Blocked,
+        model::{
+            facts::{can_log_in, live_port},
+            given::Given,
+        },
+        ownership::adopt_cluster,
     },
+    value::{certificate::Side, object::Object},
+    world::observed::Observed,
 };
 
 impl Comparison {

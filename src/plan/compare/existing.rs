@@ -3,14 +3,16 @@
 
 use super::Comparison;
 use crate::{
-    access::ROOT,
-    certificate::{Facts, Side, Usage},
     desired::ORDINALS,
-    object::ObjectKey,
     plan::{
         Blocked,
-        certificates::{days_left, days_until, end},
-        given::Given,
+        model::given::Given,
+        trust::certificates::{days_left, days_until, end},
+    },
+    value::{
+        access::ROOT,
+        certificate::{Facts, Side, Usage},
+        object::ObjectKey,
     },
 };
 

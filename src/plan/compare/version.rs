@@ -13,14 +13,15 @@
 use super::Comparison;
 use crate::{
     desired::Desired,
-    object::Object,
-    observed::{Members, Observed},
     plan::{
-        facts::{configured_version, reported_version},
-        given::Given,
-        restore::{changes_version, old_version},
+        data::restore::{changes_version, old_version},
+        model::{
+            facts::{configured_version, reported_version},
+            given::Given,
+        },
     },
-    version::Version,
+    value::{object::Object, version::Version},
+    world::observed::{Members, Observed},
 };
 
 impl Comparison {

@@ -2,8 +2,8 @@
 
 use super::{Inputs, as_it_is, sealed};
 use crate::{
-    object::{Object, ObjectKey},
-    plan::{Action, Step, adopt},
+    plan::{Action, Step, ownership::adopt},
+    value::object::{Object, ObjectKey},
 };
 
 pub fn adoptions(inputs: &Inputs<'_>) -> Vec<Step> {

@@ -1,7 +1,7 @@
 //! Adopts a cluster that another tool runs, before anything about it changes.
 
 use super::Inputs;
-use crate::plan::{Action, Guard, Step, adopt_cluster};
+use crate::plan::{Action, Guard, Step, ownership::adopt_cluster};
 
 pub fn adopt_cluster(inputs: &Inputs<'_>) -> Vec<Step> {
     let Inputs { desired, live, intended, cluster_id, .. } = inputs;

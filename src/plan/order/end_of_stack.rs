@@ -7,8 +7,8 @@
 use super::pruning::for_good;
 use crate::{
     desired::Desired,
-    object::{Kind, Object, ObjectKey},
     plan::{Action, Cost, Expects, Guard, Step, Wait},
+    value::object::{Kind, Object, ObjectKey},
 };
 
 /// An object to delete or release: the one that exists now.

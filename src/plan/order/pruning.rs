@@ -3,8 +3,8 @@
 
 use super::Inputs;
 use crate::{
-    object::{Kind, Named, ObjectKey},
     plan::{Action, Cost, Guard, Step},
+    value::object::{Kind, Named, ObjectKey},
 };
 
 pub fn prune(inputs: &Inputs<'_>) -> Vec<Step> {

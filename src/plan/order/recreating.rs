@@ -3,11 +3,11 @@
 
 use super::Inputs;
 use crate::{
-    object::{Object, ObjectKey},
     plan::{
         Action, Step,
         actions::{apply, set_by_these, uid},
     },
+    value::object::{Object, ObjectKey},
 };
 
 /// The headless Service; the one for clients is created where it always is.

@@ -1,7 +1,7 @@
 //! Removes foreign fields, as steps.
 
 use super::Inputs;
-use crate::plan::{Action, Step, foreign::Removal};
+use crate::plan::{Action, Step, model::removal::Removal};
 
 /// One step per field, so that it is known which ones were removed.
 pub fn remove_fields(inputs: &Inputs<'_>) -> impl Iterator<Item = Step> {

@@ -3,7 +3,10 @@
 use std::collections::BTreeMap;
 
 use super::{ClusterStatus, MemberStatus};
-use crate::{member::Role, rules::memory, version::Version};
+use crate::{
+    value::{member::Role, version::Version},
+    world::rules::memory,
+};
 
 /// From this share of the quota on, a database needs room.
 const NEARLY_FULL: i64 = 80;

@@ -7,12 +7,13 @@ use jiff::Timestamp;
 use super::MemberStatus;
 use crate::{
     desired::Desired,
-    member::Member,
-    object::Object,
-    observed::{EtcdReading, Node, Observed, Pod},
     plan::{Outlived, outlived, running_quota},
-    roster::{Known, Roster},
-    rules::health::complaint,
+    value::{member::Member, object::Object},
+    world::{
+        observed::{EtcdReading, Node, Observed, Pod},
+        roster::{Known, Roster},
+        rules::health::complaint,
+    },
 };
 
 /// Listed members and pods, by name.

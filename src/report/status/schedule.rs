@@ -3,7 +3,7 @@
 
 use jiff::{SignedDuration, Timestamp};
 
-use crate::object::Object;
+use crate::value::object::Object;
 
 /// How long a job may run before somebody should look.
 const LONG: SignedDuration = SignedDuration::from_hours(1);

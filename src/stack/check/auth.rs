@@ -2,17 +2,16 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::text;
 use crate::{
-    access::{Access, Auth, Keys, ROOT, User},
     stack::{
         self, ClientTls, Etcd, Tls,
         file::{AuthSection, AuthUserSection, PermissionSection, RoleSection},
         finding::Finder,
         syntax,
     },
+    value::access::{Access, Auth, Keys, ROOT, User},
 };
-
-use super::text;
 
 pub(super) fn auth(section: AuthSection, tls: &Tls, etcd: &Etcd, f: &mut Finder) -> Auth {
     let AuthSection { enabled, roles, users } = section;

@@ -2,16 +2,15 @@
 
 use std::collections::BTreeMap;
 
+use super::{annotations, labels, text};
 use crate::{
-    quantity::count,
     stack::{
         file::{ClusterSection, StackSection},
         finding::Finder,
         syntax,
     },
+    value::quantity::count,
 };
-
-use super::{annotations, labels, text};
 
 type Texts = BTreeMap<String, String>;
 

@@ -1,10 +1,10 @@
 //! `[etcd]`: etcd's own options, in its own units.
 
-use crate::quantity::Quantity;
-use crate::stack::{Compaction, Etcd, file::EtcdSection, finding::Finder};
-use crate::version::Version;
-
 use super::{bytes, duration, flags};
+use crate::{
+    stack::{Compaction, Etcd, file::EtcdSection, finding::Finder},
+    value::{quantity::Quantity, version::Version},
+};
 
 /// How much of its volume the database can fill, in percent: defragmentation
 /// writes a second copy, and the log needs the rest.

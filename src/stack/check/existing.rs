@@ -2,13 +2,13 @@
 
 use super::tls::our_secrets;
 use crate::{
-    object::{Kind, Named},
     stack::{
         Existing, Provided,
         file::{AuthoritySection, ExistingSection, KeysSection},
         finding::Finder,
         syntax,
     },
+    value::object::{Kind, Named},
 };
 
 pub(super) fn authority(f: &mut Finder, stack: &str, section: AuthoritySection) -> Option<String> {

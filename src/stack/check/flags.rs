@@ -6,10 +6,11 @@
 
 use std::collections::BTreeMap;
 
-use crate::stack::{finding::Finder, places::join, syntax, walk::nearest};
-use crate::version::{Feature, Known, Version, flag_known, flag_of_variable, flags, gate_of_flag, gates};
-
 use super::Texts;
+use crate::{
+    stack::{finding::Finder, places::join, syntax, walk::nearest},
+    value::version::{Feature, Known, Version, flag_known, flag_of_variable, flags, gate_of_flag, gates},
+};
 
 const FIXED: &str = "remove it; the tool sets it, and no other value would work";
 const NAMES: &str = "remove it; members find each other by names that the tool sets";

@@ -1,10 +1,11 @@
 //! `[image]` and `cluster.version`: which image the members run, and which etcd
 //! version it contains.
 
-use crate::stack::{DEFAULT_REPOSITORY, Image, file::ImageSection, finding::Finder, syntax};
-use crate::version::Version;
-
 use super::text;
+use crate::{
+    stack::{DEFAULT_REPOSITORY, Image, file::ImageSection, finding::Finder, syntax},
+    value::version::Version,
+};
 
 /// Returns the version, whether the file pins it, and the image.
 ///

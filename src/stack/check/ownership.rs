@@ -3,12 +3,12 @@
 use std::collections::BTreeSet;
 
 use crate::{
-    field::Owned,
     stack::{
         Ownership,
         file::{FieldSection, OwnershipSection},
         finding::Finder,
     },
+    value::field::Owned,
 };
 
 pub(super) fn ownership(section: OwnershipSection, f: &mut Finder) -> Ownership {

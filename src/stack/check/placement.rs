@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use super::{Texts, text};
 use crate::{
-    object::{STACK_LABEL, ZONE},
     stack::{
         Placement, Spread,
         file::PlacementSection,
@@ -12,9 +12,8 @@ use crate::{
         places::join,
         syntax,
     },
+    value::object::{STACK_LABEL, ZONE},
 };
-
-use super::{Texts, text};
 
 pub(super) fn placement(stack: &str, section: PlacementSection, f: &mut Finder) -> Placement {
     let PlacementSection {

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use super::{annotations, bytes, duration, labels, text};
 use crate::{
-    object::DATA_MOUNT,
     stack::{
         Pod,
         file::PodSection,
@@ -11,9 +11,8 @@ use crate::{
         kubernetes::{Volume, VolumeMount, canonical},
         syntax,
     },
+    value::object::DATA_MOUNT,
 };
-
-use super::{annotations, bytes, duration, labels, text};
 
 /// Names of the volumes that every member has, besides the one with its data.
 const OUR_VOLUMES: [&str; 4] = ["tls-server", "tls-peer", "existing-server", "existing-peer"];

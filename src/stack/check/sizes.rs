@@ -2,17 +2,18 @@
 
 use std::collections::BTreeMap;
 
-use crate::quantity::Quantity;
-use crate::stack::{
-    OnScaleDown, Resources, Storage, StorageKind,
-    file::{ResourcesSection, StorageSection},
-    finding::Finder,
-    memory,
-    places::join,
-    syntax,
-};
-
 use super::{Texts, bytes, quantity, text};
+use crate::{
+    stack::{
+        OnScaleDown, Resources, Storage, StorageKind,
+        file::{ResourcesSection, StorageSection},
+        finding::Finder,
+        memory,
+        places::join,
+        syntax,
+    },
+    value::quantity::Quantity,
+};
 
 pub(super) fn storage(section: StorageSection, f: &mut Finder) -> Storage {
     let StorageSection { kind, size, class, access_mode, on_scale_down, on_destroy } = section;

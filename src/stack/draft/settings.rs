@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::{Row, quoted};
-use crate::{
+use crate::value::{
     quantity::Quantity,
     version::{Known, Version, flag_known},
 };

@@ -3,7 +3,7 @@
 use schemars::JsonSchema;
 use serde::Deserialize;
 
-use crate::access::Access;
+use crate::value::access::Access;
 
 /// etcd's own users and roles: which client can read and write which keys.
 /// Without this section, every client with a certificate can do everything.

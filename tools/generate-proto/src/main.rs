@@ -1,4 +1,4 @@
-//! Turns `src/etcd/etcd.proto` into `src/etcd/proto.rs`.
+//! Turns `src/clients/etcd/etcd.proto` into `src/clients/etcd/proto.rs`.
 //!
 //! Needs no `protoc`: the compiler is a library. The result is checked in, so
 //! that building the tool needs neither. Run it after a change of the `.proto`:
@@ -10,7 +10,7 @@
 use std::{error::Error, fs, path::Path};
 
 fn main() -> Result<(), Box<dyn Error>> {
-    let etcd = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../src/etcd");
+    let etcd = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../src/clients/etcd");
     let scratch = std::env::temp_dir().join(format!("generate-proto-{}", std::process::id()));
     fs::create_dir_all(&scratch)?;
     tonic_prost_build::configure()

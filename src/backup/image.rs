@@ -1,0 +1,94 @@
+//! A container image with this program: a docker archive of one layer, the same bytes for the
+//! same program. `tar` and `rustls_native_certs` are used only here.
+
+use std::{env::consts::ARCH, io};
+
+use pem::Pem;
+use serde_json::{Value, json};
+use sha2::{Digest as _, Sha256};
+use tar::{Builder, Header};
+
+use crate::{desired::PROGRAM, value::canonical::hex};
+
+/// Where programs look for certificate authorities.
+const AUTHORITIES: &str = "etc/ssl/certs/ca-certificates.crt";
+
+/// As members run by default.
+const USER: &str = "65532:65532";
+
+/// The archive.
+///
+/// # Errors
+///
+/// Only if the program is too large for one.
+pub fn archive(program: &[u8], name: &str) -> io::Result<Vec<u8>> {
+    let authorities = authorities();
+    let layer = packed(&[
+        (AUTHORITIES, authorities.as_bytes(), 0o644),
+        (PROGRAM.trim_start_matches('/'), program, 0o755),
+    ])?;
+    let hash = hex(&Sha256::digest(&layer));
+    let config = json!({
+        "architecture": if ARCH == "aarch64" { "arm64" } else { "amd64" },
+        "os": "linux",
+        "created": "1970-01-01T00:00:00Z",
+        "config": { "User": USER, "Entrypoint": [PROGRAM], "WorkingDir": "/" },
+        "rootfs": { "type": "layers", "diff_ids": [format!("sha256:{hash}")] },
+        "history": [{ "created": "1970-01-01T00:00:00Z" }],
+    });
+    let manifest = json!([{ "Config": "config.json", "RepoTags": [name], "Layers": ["layer.tar"] }]);
+    let text = |value: &Value| value.to_string().into_bytes();
+    packed(&[
+        ("config.json", &text(&config), 0o644),
+        ("layer.tar", &layer, 0o644),
+        ("manifest.json", &text(&manifest), 0o644),
+    ])
+}
+
+fn packed(files: &[(&str, &[u8], u32)]) -> io::Result<Vec<u8>> {
+    let mut archive = Builder::new(Vec::new());
+    for (path, content, mode) in files {
+        let mut header = Header::new_ustar();
+        header.set_size(content.len() as u64);
+        header.set_mode(*mode);
+        archive.append_data(&mut header, path, *content)?;
+    }
+    archive.into_inner()
+}
+
+/// Those that this machine trusts, as PEM: a server with a bucket may have a certificate of one.
+fn authorities() -> String {
+    let found = rustls_native_certs::load_native_certs().certs;
+    let mut all: Vec<String> =
+        found.iter().map(|one| pem::encode(&Pem::new("CERTIFICATE", one.as_ref()))).collect();
+    all.sort_unstable();
+    all.concat()
+}
+
+#[cfg(test)]
+mod tests {
+    use std::io::Read as _;
+
+    use tar::Archive;
+
+    use super::*;
+
+    #[test]
+    fn an_image_has_the_program_and_is_the_same_each_time() {
+        let image = archive(b"a program", "etcdctl-stack:1").unwrap();
+        assert!(image == archive(b"a program", "etcdctl-stack:1").unwrap());
+        let mut names = Vec::new();
+        for file in Archive::new(&*image).entries().unwrap() {
+            let mut file = file.unwrap();
+            names.push(file.path().unwrap().display().to_string());
+            if names.last().unwrap() == "layer.tar" {
+                let mut layer = Vec::new();
+                file.read_to_end(&mut layer).unwrap();
+                let mut layer = Archive::new(&*layer);
+                let program = layer.entries().unwrap().last().unwrap().unwrap();
+                assert_eq!((program.size(), program.header().mode().unwrap()), (9, 0o755));
+            }
+        }
+        assert_eq!(names, ["config.json", "layer.tar", "manifest.json"]);
+    }
+}

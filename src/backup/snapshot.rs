@@ -1,0 +1,506 @@
+//! A snapshot of one member, verified and saved to a file.
+//!
+//! The file gets its name only once it is complete, matches what the member sent, and
+//! is on disk. Until then it has a hidden name and is removed whatever happens. Nothing
+//! here chooses the member or the folder. `tempfile` is used here and in `cli`.
+
+use std::{
+    fs::{self, DirBuilder, File},
+    io::{self, Read as _, Seek as _},
+    os::unix::fs::{DirBuilderExt as _, OpenOptionsExt as _},
+    path::{self, Path, PathBuf},
+};
+
+use bytes::Bytes;
+use futures::{Stream, TryStreamExt as _};
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+use sha2::{Digest as _, Sha256};
+use tempfile::NamedTempFile;
+use thiserror::Error;
+use tokio::{
+    io::{AsyncWriteExt as _, BufWriter},
+    task,
+};
+
+use crate::{
+    clients::etcd::{self, Client},
+    value::{
+        canonical::hex,
+        member::{Id, Status},
+    },
+};
+
+/// How much is written at a time. etcd sends pieces of 32 KiB, and every write is
+/// passed to another thread.
+const BUFFER: usize = 1 << 20;
+
+mod contents;
+mod kept;
+
+pub use contents::contents;
+pub use kept::{Kept, kept, named, outdated, proof_of, proven_at, record_proof, tail};
+
+/// How many bytes at the end of a snapshot are the SHA-256 of the rest.
+pub const TRAILER: usize = etcd::TRAILER as usize;
+
+/// Where to save a snapshot, and of which stack.
+#[derive(Clone, Copy, Debug)]
+pub struct Place<'a> {
+    /// The folder, created with its parents if it does not exist.
+    pub folder: &'a Path,
+    /// The namespace of the stack.
+    pub namespace: &'a str,
+    /// The name of the stack.
+    pub stack: &'a str,
+}
+
+/// Whether a snapshot must have everything that the cluster has.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Confirmed {
+    /// Yes: a quorum confirms it.
+    ByQuorum,
+    /// There is no quorum, and this member may be all that is left.
+    No,
+}
+
+/// A snapshot that was verified and is on the disk.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Saved {
+    /// The file, as an absolute path.
+    pub path: PathBuf,
+    /// Its size: the database and the 32 bytes of its SHA-256.
+    pub bytes: u64,
+    /// The SHA-256 of the database alone, in hexadecimal: the last 32 bytes of
+    /// the file.
+    pub sha256: String,
+    /// The member's revision just before: the snapshot contains this one and perhaps
+    /// later ones. etcd does not say which the last one is.
+    pub revision: i64,
+}
+
+/// Why there is no snapshot. Nothing is left behind.
+#[derive(Debug, Error)]
+pub enum Error {
+    /// It did not answer, or the stream ended early.
+    #[error("the member did not send a snapshot: {0}")]
+    Member(#[from] etcd::Error),
+    /// The same for a server with a bucket.
+    #[error("the snapshot cannot be copied: {0}")]
+    NotSent(String),
+    /// Too short, or not as long as a database and a hash.
+    #[error("the snapshot of {bytes} bytes does not end with a SHA-256, so it cannot be verified")]
+    NoTrailer {
+        /// All that came.
+        bytes: u64,
+    },
+    /// The bytes do not match the hash that the member sent.
+    #[error("the snapshot is damaged: its SHA-256 is {got}, but it ends with {wanted}")]
+    Damaged {
+        /// Of what came.
+        got: String,
+        /// The member's own.
+        wanted: String,
+    },
+    /// It arrived whole, but is not in a format that this tool can read.
+    #[error("a member's database cannot be read")]
+    Unreadable,
+    /// Another snapshot of the same second.
+    #[error("the snapshot `{}` already exists", .0.display())]
+    Exists(PathBuf),
+    /// No permission, a full disk, or a file with the name of the folder.
+    #[error("cannot save a snapshot in the folder `{}`: {reason}", .folder.display())]
+    Folder {
+        /// Where.
+        folder: PathBuf,
+        /// The system's words.
+        reason: io::Error,
+    },
+    /// It does not exist, or cannot be read.
+    #[error("the snapshot `{}` cannot be read: {reason}", .path.display())]
+    File {
+        /// Where.
+        path: PathBuf,
+        /// The system's words.
+        reason: io::Error,
+    },
+    /// It is another one by now.
+    #[error("`{}` is not the snapshot that the plan was made for", .0.display())]
+    Another(PathBuf),
+}
+
+impl Error {
+    /// What a person can do about it.
+    pub fn help(&self) -> &'static str {
+        match self {
+            Error::NotSent(_) => "nothing was saved; try again",
+            Error::Member(_) => "nothing was saved; try again once the member answers",
+            Error::Unreadable => "please report this, with the version of etcd",
+            Error::NoTrailer { .. } => "nothing was saved; try again, and check the member's log",
+            Error::Damaged { .. } => {
+                "nothing was saved; try again, and check the network between here and the member"
+            }
+            Error::Exists(_) => "try again in a second, or choose another folder with --snapshot-dir",
+            Error::Folder { .. } => "choose another folder with --snapshot-dir",
+            Error::File { .. } => "run this where the file is",
+            Error::Another(_) => "name a copy of it with `--restore SNAPSHOT`",
+        }
+    }
+}
+
+/// Saves a snapshot of this member, named
+/// `<namespace>_<stack>-<cluster id>-<revision>-<time>.db`. If a quorum confirms it, it has
+/// every write that was acknowledged before this was called.
+pub async fn save(
+    member: &Client,
+    confirmed: Confirmed,
+    place: Place<'_>,
+    now: Timestamp,
+) -> Result<Saved, Error> {
+    // A member answers this only once it has caught up with the quorum. One that lags
+    // behind would otherwise send an old snapshot.
+    if confirmed == Confirmed::ByQuorum {
+        member.members(true).await?;
+    }
+    let Status { cluster_id, revision, .. } = member.status().await?;
+    let Place { folder, namespace, stack } = place;
+    let prefix = kept::prefix(namespace, stack);
+    let name = format!("{prefix}{cluster_id}-{revision}-{}.db", now.strftime(kept::TIME));
+    let in_folder = |reason| Error::Folder { folder: folder.to_owned(), reason };
+    let path = path::absolute(folder).map_err(in_folder)?.join(name);
+    let file = open(&path).map_err(in_folder)?;
+    let Verified { bytes, sha256 } = fill(file, member.snapshot(), &path).await?;
+    Ok(Saved { path, bytes, sha256, revision })
+}
+
+/// Which of these members this member's database marks as removed. The download uses space in the
+/// folder, but the file is unlinked, so nothing is left behind.
+///
+/// # Errors
+///
+/// If it does not arrive whole, cannot be read, or there is no room for it.
+pub async fn marked_removed(member: &Client, folder: &Path, among: &[Id]) -> Result<Vec<Id>, Error> {
+    let in_folder = |reason| Error::Folder { folder: folder.to_owned(), reason };
+    let path = path::absolute(folder).map_err(in_folder)?.join("check");
+    let file = open(&path).map_err(in_folder)?.into_file();
+    write(&file, member.snapshot(), &path).await?;
+    contents::marked_removed(file, among).ok_or(Error::Unreadable)
+}
+
+/// Saves a snapshot that comes from elsewhere, if it is complete and undamaged. Another file with
+/// that name stays as it is.
+///
+/// # Errors
+///
+/// If it is damaged, or there is no room for it. Then nothing is left behind.
+pub async fn receive<E: ToString>(
+    path: &Path,
+    pieces: impl Stream<Item = Result<Bytes, E>> + Unpin,
+) -> Result<(), Error> {
+    let file = open(path).map_err(|reason| Error::Folder { folder: folder(path).to_owned(), reason })?;
+    fill(file, pieces.map_err(|error| Error::NotSent(error.to_string())), path).await.map(drop)
+}
+
+/// Sends the snapshot in a file to a scratch etcd, which keeps it as a file. With a SHA-256, only
+/// if that is still the file's.
+///
+/// # Errors
+///
+/// If the file cannot be read, or if the connection ends before all of it has arrived: then
+/// nothing is left there.
+pub async fn send(receiver: &etcd::Dial, path: &Path, sha256: Option<&str>) -> Result<(), Error> {
+    let in_file = |reason| Error::File { path: path.to_owned(), reason };
+    let mut file = File::open(path).map_err(in_file)?;
+    if let Some(sha256) = sha256 {
+        let (read, whole) = (file.try_clone().map_err(in_file)?, path.to_owned());
+        let found = task::spawn_blocking(move || of_file(read, &whole)).await;
+        if !found.is_ok_and(|found| found.is_ok_and(|found| found == sha256)) {
+            return Err(Error::Another(path.to_owned()));
+        }
+        file.rewind().map_err(in_file)?;
+    }
+    let bytes = file.metadata().map_err(in_file)?.len();
+    Ok(etcd::send_snapshot(receiver, tokio::fs::File::from_std(file), bytes).await?)
+}
+
+/// Whether this file exists, is complete, and contains this database. Journals of the first
+/// release have no hash, so an empty one is unknown, and any database counts.
+pub fn is_there(path: &Path, sha256: &str) -> bool {
+    self::sha256(path).is_ok_and(|found| sha256.is_empty() || found == sha256)
+}
+
+/// The SHA-256 of the database in a file, which is complete and undamaged.
+///
+/// # Errors
+///
+/// If it cannot be read, or is not a snapshot as etcd sends it.
+pub fn sha256(path: &Path) -> Result<String, Error> {
+    let in_file = |reason| Error::File { path: path.to_owned(), reason };
+    // A snapshot has no limit and is read more than once, which rules out devices and pipes.
+    if !path.metadata().map_err(in_file)?.is_file() {
+        return Err(in_file(io::Error::other("it is not a regular file")));
+    }
+    of_file(File::open(path).map_err(in_file)?, path)
+}
+
+fn of_file(mut file: File, path: &Path) -> Result<String, Error> {
+    let (mut hash, mut piece) = (Hash::default(), vec![0; BUFFER]);
+    loop {
+        match file.read(&mut piece) {
+            Ok(0) => return hash.verified().map(|verified| verified.sha256),
+            Ok(length) => hash.take(&piece[..length]),
+            Err(reason) => return Err(Error::File { path: path.to_owned(), reason }),
+        }
+    }
+}
+
+/// Creates the folder, and in it the file under its hidden name, which only its owner
+/// can read.
+fn open(path: &Path) -> io::Result<NamedTempFile> {
+    let folder = folder(path);
+    let missing: Vec<&Path> = folder.ancestors().take_while(|folder| !folder.exists()).collect();
+    DirBuilder::new().recursive(true).mode(0o700).create(folder)?;
+    for made in missing {
+        sync_folder(self::folder(made))?;
+    }
+    let name = path.file_name().unwrap_or_default().to_string_lossy();
+    let mut private = File::options();
+    private.read(true).write(true).create_new(true).mode(0o600);
+    let (prefix, suffix) = (format!(".{name}."), ".partial");
+    tempfile::Builder::new().prefix(&prefix).suffix(suffix).make_in(folder, |path| private.open(path))
+}
+
+/// Writes, verifies, and names the file. Any error removes the file, and so does
+/// dropping the future.
+async fn fill<P: AsRef<[u8]>, E: Into<Error>>(
+    partial: NamedTempFile,
+    snapshot: impl Stream<Item = Result<P, E>> + Unpin,
+    path: &Path,
+) -> Result<Verified, Error> {
+    let verified = write(partial.as_file(), snapshot, path).await?;
+    keep(partial, path)?;
+    Ok(verified)
+}
+
+async fn write<P: AsRef<[u8]>, E: Into<Error>>(
+    file: &File,
+    mut snapshot: impl Stream<Item = Result<P, E>> + Unpin,
+    path: &Path,
+) -> Result<Verified, Error> {
+    let in_folder = |reason| Error::Folder { folder: folder(path).to_owned(), reason };
+    let file = file.try_clone().map_err(in_folder)?;
+    let mut writer = BufWriter::with_capacity(BUFFER, tokio::fs::File::from_std(file));
+    let mut hash = Hash::default();
+    while let Some(piece) = snapshot.try_next().await.map_err(Into::into)? {
+        hash.take(piece.as_ref());
+        writer.write_all(piece.as_ref()).await.map_err(in_folder)?;
+    }
+    let verified = hash.verified()?;
+    writer.flush().await.map_err(in_folder)?;
+    writer.get_ref().sync_all().await.map_err(in_folder)?;
+    Ok(verified)
+}
+
+/// Gives the file its name, without ever overwriting another one, and makes sure that
+/// the name is on disk.
+fn keep(partial: NamedTempFile, path: &Path) -> Result<(), Error> {
+    let in_folder = |reason| Error::Folder { folder: folder(path).to_owned(), reason };
+    partial.persist_noclobber(path).map_err(|failed| match failed.error {
+        error if error.kind() == io::ErrorKind::AlreadyExists => Error::Exists(path.to_owned()),
+        error => in_folder(error),
+    })?;
+    sync_folder(folder(path)).map_err(|error| {
+        drop(fs::remove_file(path));
+        in_folder(error)
+    })
+}
+
+/// The folder of an absolute path; the root's is the root.
+fn folder(path: &Path) -> &Path {
+    path.parent().unwrap_or(path)
+}
+
+fn sync_folder(folder: &Path) -> io::Result<()> {
+    File::open(folder)?.sync_all()
+}
+
+struct Verified {
+    bytes: u64,
+    sha256: String,
+}
+
+/// The hash of a stream except for its last 32 bytes.
+#[derive(Default)]
+struct Hash {
+    sha256: Sha256,
+    /// The newest bytes: the trailer, if no more come.
+    tail: Vec<u8>,
+    bytes: u64,
+}
+
+impl Hash {
+    fn take(&mut self, piece: &[u8]) {
+        self.bytes += piece.len() as u64;
+        self.tail.extend_from_slice(piece);
+        let known = self.tail.len().saturating_sub(TRAILER);
+        self.sha256.update(&self.tail[..known]);
+        self.tail.drain(..known);
+    }
+
+    /// A database consists of whole pages, so the length shows whether there is a
+    /// trailer; `etcdutl` checks it the same way (`etcdutl/snapshot/v3_snapshot.go`).
+    fn verified(self) -> Result<Verified, Error> {
+        let Hash { sha256, tail, bytes } = self;
+        if bytes <= etcd::TRAILER || bytes % 512 != etcd::TRAILER {
+            return Err(Error::NoTrailer { bytes });
+        }
+        let (got, wanted) = (hex(&sha256.finalize()), hex(&tail));
+        match got == wanted {
+            true => Ok(Verified { bytes, sha256: got }),
+            false => Err(Error::Damaged { got, wanted }),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::os::unix::fs::{PermissionsExt as _, symlink};
+
+    use futures::{StreamExt as _, stream};
+
+    use super::*;
+
+    /// Pages of a database, in pieces of another size, and what must follow.
+    fn pieces() -> Vec<Vec<u8>> {
+        let database: Vec<u8> = (0..40_960_u32).map(|at| (at % 251) as u8).collect();
+        let trailer = Sha256::digest(&database).to_vec();
+        database.chunks(7_000).map(<[u8]>::to_vec).chain([trailer]).collect()
+    }
+
+    fn stream(pieces: Vec<Vec<u8>>) -> etcd::Snapshot {
+        stream::iter(pieces.into_iter().map(Ok)).boxed()
+    }
+
+    async fn save_as(path: &Path, snapshot: etcd::Snapshot) -> Result<Verified, String> {
+        let file = open(path).map_err(|error| error.to_string())?;
+        fill(file, snapshot, path).await.map_err(|error| error.to_string())
+    }
+
+    fn left(folder: &Path) -> Vec<String> {
+        let names = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().file_name());
+        names.map(|name| name.into_string().unwrap()).collect()
+    }
+
+    fn mode(path: &Path) -> u32 {
+        fs::metadata(path).unwrap().permissions().mode() & 0o777
+    }
+
+    #[tokio::test]
+    async fn a_complete_snapshot_gets_its_name_and_only_its_owner_can_read_it() {
+        let home = tempfile::tempdir().unwrap();
+        let path = home.path().join("state/snapshots/orders.db");
+        let Verified { bytes, sha256 } = save_as(&path, stream(pieces())).await.unwrap();
+        let whole = pieces().concat();
+        assert_eq!(fs::read(&path).unwrap(), whole);
+        assert_eq!((bytes, sha256), (40_992, hex(&whole[40_960..])));
+        assert_eq!(mode(&path), 0o600);
+        assert_eq!(["state", "state/snapshots"].map(|made| mode(&home.path().join(made))), [0o700; 2]);
+        assert_eq!(left(folder(&path)), ["orders.db"]);
+    }
+
+    #[tokio::test]
+    async fn what_cannot_be_verified_leaves_nothing_behind() {
+        let home = tempfile::tempdir().unwrap();
+        let path = home.path().join("orders.db");
+        let no_trailer = || pieces()[..pieces().len() - 1].to_vec();
+        let mut flipped = pieces();
+        flipped[3][0] ^= 1;
+        let short = [&pieces()[..2], &pieces()[5..]].concat();
+        let whole_pages_missing = vec![pieces().concat()[4_096..].to_vec()];
+        for (pieces, wanted) in [
+            (vec![], "the snapshot of 0 bytes does not end with a SHA-256"),
+            (vec![vec![1; 32]], "the snapshot of 32 bytes does not end with a SHA-256"),
+            (no_trailer(), "the snapshot of 40960 bytes does not end with a SHA-256"),
+            (short, "the snapshot of 19992 bytes does not end with a SHA-256"),
+            (flipped, "the snapshot is damaged: its SHA-256 is "),
+            (whole_pages_missing, "the snapshot is damaged: its SHA-256 is "),
+        ] {
+            let error = save_as(&path, stream(pieces)).await.err().unwrap();
+            assert!(error.starts_with(wanted), "{error}");
+            assert_eq!(left(home.path()), [""; 0]);
+        }
+    }
+
+    #[tokio::test]
+    async fn a_broken_stream_and_a_dropped_future_leave_nothing_behind() {
+        let home = tempfile::tempdir().unwrap();
+        let path = home.path().join("orders.db");
+        let broken = etcd::Error::BrokenOff { received: 7_000, reason: "broken pipe".to_owned() };
+        let first = || stream(pieces()[..1].to_vec());
+        let error = save_as(&path, first().chain(stream::iter([Err(broken)])).boxed()).await.err().unwrap();
+        assert_eq!(error, "the member did not send a snapshot: interrupted after 7000 bytes: broken pipe");
+        assert_eq!(left(home.path()), [""; 0]);
+
+        let mut hanging = Box::pin(save_as(&path, first().chain(stream::pending()).boxed()));
+        assert!(futures::poll!(&mut hanging).is_pending());
+        assert_eq!(left(home.path()).len(), 1);
+        drop(hanging);
+        assert_eq!(left(home.path()), [""; 0]);
+    }
+
+    #[tokio::test]
+    async fn an_existing_file_is_never_overwritten_and_a_link_never_followed() {
+        let home = tempfile::tempdir().unwrap();
+        let path = home.path().join("orders.db");
+        fs::write(&path, "older").unwrap();
+        let wanted = format!("the snapshot `{}` already exists", path.display());
+        assert_eq!(save_as(&path, stream(pieces())).await.err(), Some(wanted.clone()));
+        assert_eq!((fs::read_to_string(&path).unwrap(), left(home.path()).len()), ("older".to_owned(), 1));
+
+        fs::remove_file(&path).unwrap();
+        symlink("elsewhere", &path).unwrap();
+        assert_eq!(save_as(&path, stream(pieces())).await.err(), Some(wanted));
+        assert_eq!(left(home.path()), ["orders.db"]);
+    }
+
+    #[tokio::test]
+    async fn a_full_disk_leaves_nothing_behind() {
+        let home = tempfile::tempdir().unwrap();
+        let path = home.path().join("orders.db");
+        // What is written goes to a disk that is always full, under a name in the folder.
+        let on_full = |name: &Path| {
+            File::create_new(name)?;
+            File::options().write(true).open("/dev/full")
+        };
+        let partial = tempfile::Builder::new().make_in(home.path(), on_full).unwrap();
+        let error = fill(partial, stream(pieces()), &path).await.err().unwrap();
+        let wanted = "No space left on device (os error 28)";
+        let folder = home.path().display();
+        assert_eq!(error.to_string(), format!("cannot save a snapshot in the folder `{folder}`: {wanted}"));
+        assert_eq!(error.help(), "choose another folder with --snapshot-dir");
+        assert_eq!(left(home.path()), [""; 0]);
+    }
+
+    /// That it compiles is the test: saving may continue on another thread.
+    #[tokio::test]
+    async fn it_can_be_saved_on_another_thread() {
+        fn sendable<T: Send>(_: T) {}
+        let dial: etcd::Dial = std::sync::Arc::new(|| Box::pin(std::future::pending()));
+        let client = Client::plain("orders-0", dial, None).unwrap();
+        let place = Place { folder: Path::new("/nowhere"), namespace: "shop", stack: "orders" };
+        sendable(save(&client, Confirmed::No, place, Timestamp::UNIX_EPOCH));
+    }
+
+    #[tokio::test]
+    async fn a_folder_that_cannot_be_written_is_reported_before_the_member_is_asked() {
+        let home = tempfile::tempdir().unwrap();
+        let file = home.path().join("a-file");
+        fs::write(&file, "").unwrap();
+        let never_asked = || stream::poll_fn(|_| panic!("the member was asked")).boxed();
+        let error = save_as(&file.join("orders.db"), never_asked()).await.err();
+        assert_eq!(error.unwrap(), "File exists (os error 17)");
+        // Root may write everywhere but here.
+        let error = save_as(Path::new("/proc/snapshots/orders.db"), never_asked()).await.err();
+        assert_eq!(error.unwrap(), "No such file or directory (os error 2)");
+    }
+}

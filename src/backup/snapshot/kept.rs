@@ -1,0 +1,229 @@
+//! The snapshots in a folder, and whether each was restored for a test.
+//!
+//! A snapshot tells by its name what it is of. That it was restored and read is in a small file
+//! beside it, with the hash of what was read: another file with the same name has no proof.
+
+use std::{
+    fs::{self, File},
+    io::{self, Read as _, Seek as _, SeekFrom},
+    path::{Path, PathBuf},
+};
+
+use jiff::{Timestamp, civil::DateTime, tz::TimeZone};
+use serde::{Deserialize, Serialize};
+
+use super::{Place, TRAILER};
+use crate::{
+    clients::input,
+    value::{canonical::hex, limit},
+};
+
+/// A snapshot of a stack.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Kept {
+    /// The file.
+    pub path: PathBuf,
+    /// When it was saved.
+    pub saved_at: Timestamp,
+    /// The revision that it includes at least.
+    pub revision: i64,
+    /// The ID of the cluster that it is of.
+    pub cluster_id: String,
+    /// Its size.
+    pub bytes: u64,
+    /// When a copy was restored and read; `None` if that was never done.
+    pub proven_at: Option<Timestamp>,
+    /// Why it or its proof cannot be read now.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub unreadable: Option<String>,
+}
+
+/// That a copy was restored and read.
+#[derive(Debug, Serialize, Deserialize)]
+struct Proof {
+    sha256: String,
+    proven_at: Timestamp,
+}
+
+pub(super) const TIME: &str = "%Y%m%dT%H%M%SZ";
+
+/// The snapshots of a stack in its folder, the newest first.
+///
+/// # Errors
+///
+/// If the folder exists and cannot be read.
+pub fn kept(place: Place<'_>) -> io::Result<Vec<Kept>> {
+    let files = match fs::read_dir(place.folder) {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Vec::new()),
+        files => files?,
+    };
+    let mut all: Vec<Kept> = files.flatten().filter_map(|file| read(place, &file.path())).collect();
+    all.sort_by_key(|one| std::cmp::Reverse(one.saved_at));
+    Ok(all)
+}
+
+/// The snapshots that can be deleted once this many newer ones are proven. Those of a former
+/// cluster with the same name are kept: nobody can save them again.
+pub fn outdated<'a>(all: &'a [Kept], cluster_id: &str, keep: usize) -> Vec<&'a Kept> {
+    let mut ours: Vec<&Kept> = all.iter().filter(|one| one.cluster_id == cluster_id).collect();
+    ours.sort_by_key(|one| std::cmp::Reverse(one.saved_at));
+    // A chart gives a new cluster the ID of the old one, but its revisions start again. The
+    // first snapshot after that stays too, because only it shows this.
+    if let Some(first) = ours.windows(2).position(|pair| pair[0].revision < pair[1].revision) {
+        ours.truncate(first);
+    }
+    let mut proven = ours.iter().filter(|one| one.proven_at.is_some());
+    let Some(oldest) = keep.checked_sub(1).and_then(|last| proven.nth(last)) else { return Vec::new() };
+    ours.iter().copied().filter(|one| one.saved_at < oldest.saved_at).collect()
+}
+
+/// Records that this snapshot was restored and read.
+///
+/// # Errors
+///
+/// If there is no room, or no permission.
+pub fn record_proof(path: &Path, sha256: &str, now: Timestamp) -> io::Result<()> {
+    let proof = Proof { sha256: sha256.to_owned(), proven_at: now };
+    fs::write(proof_of(path), serde_json::to_string(&proof)?)
+}
+
+/// Where the proof of a snapshot is.
+pub fn proof_of(path: &Path) -> PathBuf {
+    path.with_extension("proof.json")
+}
+
+/// When a snapshot was proven, by its proof and the SHA-256 that it ends with; `None` if the proof
+/// is of another one.
+pub fn proven_at(proof: &[u8], tail: &[u8]) -> Option<Timestamp> {
+    let proof: Proof = serde_json::from_slice(proof).ok()?;
+    (hex(tail) == proof.sha256).then_some(proof.proven_at)
+}
+
+/// What the names of a stack's snapshots start with. Both of its parts can have hyphens, but no
+/// underscores.
+pub(super) fn prefix(namespace: &str, stack: &str) -> String {
+    format!("{namespace}_{stack}-")
+}
+
+/// What a file of this stack is, by its name:
+/// `<namespace>_<stack>-<cluster id>-<revision>-<time>.db`.
+pub fn named(namespace: &str, stack: &str, name: &str) -> Option<Kept> {
+    let rest = name.strip_suffix(".db")?.strip_prefix(&prefix(namespace, stack))?;
+    let [cluster_id, revision, time] = rest.split('-').collect::<Vec<_>>().try_into().ok()?;
+    let time = DateTime::strptime(TIME, time).ok()?;
+    Some(Kept {
+        path: PathBuf::from(name),
+        saved_at: time.to_zoned(TimeZone::UTC).ok()?.timestamp(),
+        revision: revision.parse().ok()?,
+        cluster_id: cluster_id.to_owned(),
+        bytes: 0,
+        proven_at: None,
+        unreadable: None,
+    })
+}
+
+fn read(place: Place<'_>, path: &Path) -> Option<Kept> {
+    let kept = named(place.namespace, place.stack, path.file_name()?.to_str()?)?;
+    let proof = input::file(proof_of(path), limit::PROOF).ok();
+    let proven_at = proof.and_then(|proof| proven_at(&proof, &tail(path).ok()?));
+    Some(Kept { path: path.to_owned(), bytes: fs::metadata(path).ok()?.len(), proven_at, ..kept })
+}
+
+/// The SHA-256 that a snapshot ends with.
+///
+/// # Errors
+///
+/// If the file is missing or too short.
+pub fn tail(path: &Path) -> io::Result<[u8; TRAILER]> {
+    let mut file = File::open(path)?;
+    let mut tail = [0; TRAILER];
+    file.seek(SeekFrom::End(-i64::try_from(TRAILER).unwrap_or_default()))?;
+    file.read_exact(&mut tail)?;
+    Ok(tail)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn saved(cluster_id: &str, day: i64, is_proven: bool) -> Kept {
+        Kept {
+            unreadable: None,
+            path: PathBuf::from(format!("{cluster_id}-{day}")),
+            saved_at: Timestamp::from_second(day * 86_400).unwrap(),
+            revision: day,
+            cluster_id: cluster_id.to_owned(),
+            bytes: 1,
+            proven_at: is_proven.then_some(Timestamp::UNIX_EPOCH),
+        }
+    }
+
+    #[test]
+    fn old_snapshots_go_once_enough_newer_ones_are_proven() {
+        let all = [
+            ("a", 5, true),
+            ("a", 4, false),
+            ("a", 3, true),
+            ("a", 2, false),
+            ("a", 1, true),
+            ("b", 1, true),
+        ];
+        let all = all.map(|(cluster_id, day, is_proven)| saved(cluster_id, day, is_proven));
+        let gone = |cluster_id: &str, keep: usize| {
+            outdated(&all, cluster_id, keep).into_iter().map(|one| one.revision).collect::<Vec<_>>()
+        };
+        assert_eq!(
+            [gone("a", 1), gone("a", 2), gone("a", 3), gone("a", 4)],
+            [vec![4, 3, 2, 1], vec![2, 1], vec![], vec![]]
+        );
+        assert!([gone("b", 1), gone("c", 1), gone("a", 0)].concat().is_empty());
+    }
+
+    #[test]
+    fn snapshots_of_an_earlier_cluster_with_the_same_id_stay() {
+        let gone = |revisions: &[(i64, i64)]| {
+            let all: Vec<Kept> = revisions
+                .iter()
+                .map(|(day, revision)| Kept { revision: *revision, ..saved("a", *day, true) })
+                .collect();
+            outdated(&all, "a", 1).into_iter().map(|one| one.revision).collect::<Vec<_>>()
+        };
+        assert!(gone(&[(3, 1), (2, 50), (1, 40)]).is_empty());
+        // Also once the new cluster has overtaken it.
+        assert_eq!(gone(&[(5, 90), (4, 70), (3, 1), (2, 50), (1, 40)]), [70]);
+    }
+
+    #[test]
+    fn a_hyphen_in_a_name_does_not_mix_up_two_stacks() {
+        let name = format!("{}9f1e-812-20261220T030000Z.db", prefix("shop", "eu-orders"));
+        assert!(named("shop", "eu-orders", &name).is_some() && named("shop-eu", "orders", &name).is_none());
+    }
+
+    #[test]
+    fn snapshots_are_known_by_their_names_and_proven_by_their_hashes() {
+        let home = tempfile::tempdir().unwrap();
+        let file = |name: &str| {
+            let path = home.path().join(name);
+            fs::write(&path, [7; 64]).unwrap();
+            path
+        };
+        let old = file("shop_orders-9f1e-812-20261220T030000Z.db");
+        let new = file("shop_orders-9f1e-2528-20261221T030000Z.db");
+        for other in
+            ["shop_orders-2-9f1e-1-20261222T030000Z.db", "shop_users-9f1e-1-20261222T030000Z.db", "a.db"]
+        {
+            file(other);
+        }
+        let place = Place { folder: home.path(), namespace: "shop", stack: "orders" };
+        let told = || {
+            let all = kept(place).unwrap();
+            all.into_iter().map(|one| (one.path, one.revision, one.proven_at.is_some())).collect::<Vec<_>>()
+        };
+        record_proof(&old, &"07".repeat(32), Timestamp::UNIX_EPOCH).unwrap();
+        assert_eq!(told(), [(new.clone(), 2528, false), (old.clone(), 812, true)]);
+        fs::write(&old, [8; 64]).unwrap();
+        assert_eq!(told(), [(new, 2528, false), (old, 812, false)]);
+        let none = Place { folder: Path::new("/nowhere"), ..place };
+        assert_eq!(kept(none).unwrap(), []);
+    }
+}

@@ -1,0 +1,8 @@
+//! Everything that talks to the outside: Kubernetes, etcd members, files and pipes.
+//! Private keys are made and read here.
+
+pub mod etcd;
+pub mod input;
+pub mod kubernetes;
+pub mod pki;
+pub mod tunnel;

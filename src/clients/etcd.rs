@@ -1,0 +1,54 @@
+//! etcd members, each over a connection of its own.
+//!
+//! A [`Client`] talks to exactly one member, over any byte stream that a [`Dial`]
+//! opens: a port-forward, a pipe, a socket. It does not retry or balance, since
+//! most requests are about one member, and returns the types of `member`. Nothing
+//! here knows about Kubernetes or makes decisions. This is the only user of
+//! `tonic` and `prost`.
+
+mod answer;
+mod auth;
+mod change;
+mod channel;
+mod client;
+mod error;
+mod login;
+mod receiver;
+mod snapshot;
+mod tls;
+
+// Generated from etcd.proto by tools/generate-proto.
+#[rustfmt::skip]
+mod proto;
+
+use std::{io, sync::Arc};
+
+use futures::future::BoxFuture;
+use tokio::io::{AsyncRead, AsyncWrite};
+
+pub use crate::value::certificate::Credentials;
+pub use change::Change;
+pub use channel::CONNECT_TIMEOUT;
+pub use client::{CHANGE_DEADLINE, Client, READ_DEADLINE, STATUS_DEADLINE};
+pub use error::{Error, NO_USER};
+pub use receiver::send_snapshot;
+pub use snapshot::{SILENCE, Snapshot, TRAILER};
+pub use tls::{Hello, hello};
+
+/// A connection in both directions.
+pub trait Stream: AsyncRead + AsyncWrite + Unpin + Send {}
+
+impl<T: AsyncRead + AsyncWrite + Unpin + Send> Stream for T {}
+
+/// Opens a connection to the client port of one member. It is called for the
+/// first request, and again whenever the connection is lost.
+pub type Dial = Arc<dyn Fn() -> BoxFuture<'static, io::Result<Box<dyn Stream>>> + Send + Sync>;
+
+/// A value in the key space.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Entry {
+    /// The bytes stored under the key.
+    pub value: Vec<u8>,
+    /// The revision of the cluster at which they were written.
+    pub mod_revision: i64,
+}

@@ -1,0 +1,196 @@
+//! Reads and changes etcd's own users and roles. All of it needs a quorum, and once auth
+//! is enabled, a certificate for the user `root`.
+
+use std::collections::BTreeMap;
+
+use futures::future::try_join_all;
+
+use super::{
+    Client, Error,
+    client::{CHANGE_DEADLINE, READ_DEADLINE},
+    proto::{self, auth_client::AuthClient, permission::Type},
+};
+use crate::value::access::{Access, Auth, Change, Keys, ROOT, User};
+
+impl Client {
+    /// Returns the users and roles, and whether auth is enabled. No member may be older than 3.5: the
+    /// request goes through the log, and they would crash on it, again at every start.
+    pub async fn auth(&self) -> Result<Auth, Error> {
+        let call = async |channel, request| AuthClient::new(channel).auth_status(request).await;
+        self.users_and_roles(self.ask(READ_DEADLINE, proto::AuthStatusRequest {}, call).await?.enabled).await
+    }
+
+    /// The same for a cluster with older members. They only look at a login if auth is enabled.
+    pub async fn auth_before_3_5(&self) -> Result<Auth, Error> {
+        self.users_and_roles(self.checks_logins().await?).await
+    }
+
+    /// Tries to log in as nobody, because a client with a certificate has no password to try.
+    async fn checks_logins(&self) -> Result<bool, Error> {
+        let call = async |channel, request| AuthClient::new(channel).authenticate(request).await;
+        match self.ask(READ_DEADLINE, proto::AuthenticateRequest::default(), call).await {
+            Err(error) if error.to_string().contains("authentication is not enabled") => Ok(false),
+            Ok(_) | Err(Error::Refused(_)) => Ok(true),
+            Err(error) => Err(error),
+        }
+    }
+
+    async fn users_and_roles(&self, enabled: bool) -> Result<Auth, Error> {
+        let call = async |channel, request| AuthClient::new(channel).role_list(request).await;
+        let roles = self.ask(READ_DEADLINE, proto::AuthRoleListRequest {}, call).await?.roles;
+        let call = async |channel, request| AuthClient::new(channel).user_list(request).await;
+        let users = self.ask(READ_DEADLINE, proto::AuthUserListRequest {}, call).await?.users;
+        let roles = try_join_all(roles.into_iter().map(|role| self.role(role))).await?;
+        let users = try_join_all(users.into_iter().map(|user| self.user(user))).await?;
+        Ok(Auth { enabled, roles: roles.into_iter().collect(), users: users.into_iter().collect() })
+    }
+
+    /// A role, with all that it may do with each range of keys: etcd can have several
+    /// entries for the same range.
+    async fn role(&self, role: String) -> Result<(String, BTreeMap<Keys, Access>), Error> {
+        let mut allows = BTreeMap::new();
+        if role == ROOT {
+            return Ok((role, allows));
+        }
+        for permission in self.permissions(&role).await? {
+            let access = access(&permission);
+            let keys = Keys { start: permission.key, end: permission.range_end };
+            allows.entry(keys).and_modify(|has: &mut Access| *has = has.with(access)).or_insert(access);
+        }
+        Ok((role, allows))
+    }
+
+    async fn permissions(&self, role: &str) -> Result<Vec<proto::Permission>, Error> {
+        let call = async |channel, request| AuthClient::new(channel).role_get(request).await;
+        let message = proto::AuthRoleGetRequest { role: role.to_owned() };
+        Ok(self.ask(READ_DEADLINE, message, call).await?.perm)
+    }
+
+    async fn user(&self, user: String) -> Result<(String, User), Error> {
+        let call = async |channel, request| AuthClient::new(channel).user_get(request).await;
+        let message = proto::AuthUserGetRequest { name: user.clone() };
+        let roles = self.ask(READ_DEADLINE, message, call).await?.roles.into_iter().collect();
+        Ok((user, User { roles, password_secret: None }))
+    }
+
+    /// Makes one change. `password` is the content of the Secret that the change names.
+    pub async fn change_auth(&self, change: &Change, password: Option<&str>) -> Result<(), Error> {
+        match self.auth_changed(change, password.unwrap_or_default()).await {
+            Err(error) if is_done(change, &error) => Ok(()),
+            answer => answer,
+        }
+    }
+
+    async fn auth_changed(&self, change: &Change, password: &str) -> Result<(), Error> {
+        let (name, password) = (String::clone, password.to_owned());
+        match change {
+            Change::AddRole { role } => {
+                let call = async |channel, request| AuthClient::new(channel).role_add(request).await;
+                let message = proto::AuthRoleAddRequest { name: name(role) };
+                self.ask(CHANGE_DEADLINE, message, call).await.map(drop)
+            }
+            Change::Grant { role, keys, access } => self.grant(role, keys, *access).await,
+            Change::Revoke { role, keys } => self.revoke(role, keys).await,
+            Change::DeleteRole { role } => {
+                let call = async |channel, request| AuthClient::new(channel).role_delete(request).await;
+                let message = proto::AuthRoleDeleteRequest { role: name(role) };
+                self.ask(CHANGE_DEADLINE, message, call).await.map(drop)
+            }
+            Change::AddUser { user, password_secret } => {
+                let call = async |channel, request| AuthClient::new(channel).user_add(request).await;
+                let options = Some(proto::UserAddOptions { no_password: password_secret.is_none() });
+                let message = proto::AuthUserAddRequest { name: name(user), password, options };
+                self.ask(CHANGE_DEADLINE, message, call).await.map(drop)
+            }
+            Change::GiveRole { user, role } => {
+                let call = async |channel, request| AuthClient::new(channel).user_grant_role(request).await;
+                let message = proto::AuthUserGrantRoleRequest { user: name(user), role: name(role) };
+                self.ask(CHANGE_DEADLINE, message, call).await.map(drop)
+            }
+            Change::TakeRole { user, role } => {
+                let call = async |channel, request| AuthClient::new(channel).user_revoke_role(request).await;
+                let message = proto::AuthUserRevokeRoleRequest { name: name(user), role: name(role) };
+                self.ask(CHANGE_DEADLINE, message, call).await.map(drop)
+            }
+            Change::ChangePassword { user, .. } => {
+                let call =
+                    async |channel, request| AuthClient::new(channel).user_change_password(request).await;
+                let message = proto::AuthUserChangePasswordRequest { name: name(user), password };
+                self.ask(CHANGE_DEADLINE, message, call).await.map(drop)
+            }
+            Change::DeleteUser { user } => {
+                let call = async |channel, request| AuthClient::new(channel).user_delete(request).await;
+                let message = proto::AuthUserDeleteRequest { name: name(user) };
+                self.ask(CHANGE_DEADLINE, message, call).await.map(drop)
+            }
+            Change::Enable => {
+                let call = async |channel, request| AuthClient::new(channel).auth_enable(request).await;
+                self.ask(CHANGE_DEADLINE, proto::AuthEnableRequest {}, call).await.map(drop)
+            }
+            Change::Disable => {
+                let call = async |channel, request| AuthClient::new(channel).auth_disable(request).await;
+                self.ask(CHANGE_DEADLINE, proto::AuthDisableRequest {}, call).await.map(drop)
+            }
+        }
+    }
+}
+
+impl Client {
+    /// Gives a role exactly this access. etcd replaces the first entry that starts at the same
+    /// key if it is for the same range, and otherwise adds one, which takes nothing away.
+    async fn grant(&self, role: &str, keys: &Keys, wanted: Access) -> Result<(), Error> {
+        let all = self.permissions(role).await?;
+        let is_same = |one: &&proto::Permission| one.key == keys.start && one.range_end == keys.end;
+        let first = all.iter().find(|one| one.key == keys.start);
+        let replaced = usize::from(first.as_ref().is_some_and(is_same));
+        let kept = || all.iter().filter(is_same).skip(replaced).map(access);
+        if kept().any(|kept| kept.with(wanted) != wanted) {
+            self.revoke(role, keys).await?;
+        }
+        let perm_type = match wanted {
+            Access::Read => Type::Read,
+            Access::Write => Type::Write,
+            Access::Readwrite => Type::Readwrite,
+        };
+        let (key, range_end) = (keys.start.clone(), keys.end.clone());
+        let perm = Some(proto::Permission { perm_type: perm_type.into(), key, range_end });
+        let message = proto::AuthRoleGrantPermissionRequest { name: role.to_owned(), perm };
+        let call = async |channel, request| AuthClient::new(channel).role_grant_permission(request).await;
+        self.ask(CHANGE_DEADLINE, message, call).await.map(drop)
+    }
+
+    async fn revoke(&self, role: &str, keys: &Keys) -> Result<(), Error> {
+        let Keys { start: key, end: range_end } = keys.clone();
+        let message = proto::AuthRoleRevokePermissionRequest { role: role.to_owned(), key, range_end };
+        let call = async |channel, request| AuthClient::new(channel).role_revoke_permission(request).await;
+        self.ask(CHANGE_DEADLINE, message, call).await.map(drop)
+    }
+}
+
+fn access(permission: &proto::Permission) -> Access {
+    match permission.perm_type() {
+        Type::Read => Access::Read,
+        Type::Write => Access::Write,
+        Type::Readwrite => Access::Readwrite,
+    }
+}
+
+/// Whether etcd refuses a change because it is already made. The same words can mean that
+/// something else is missing: a role that does not exist cannot be given to a user.
+fn is_done(change: &Change, error: &Error) -> bool {
+    let Error::Other { message, .. } = error else { return false };
+    let done: &[&str] = match change {
+        Change::AddRole { .. } => &["role name already exists"],
+        Change::Revoke { .. } => &["permission is not granted to the role", "role name not found"],
+        Change::DeleteRole { .. } => &["role name not found"],
+        Change::AddUser { .. } => &["user name already exists"],
+        Change::TakeRole { .. } => &["role is not granted to the user", "user name not found"],
+        Change::DeleteUser { .. } => &["user name not found"],
+        Change::Grant { .. }
+        | Change::GiveRole { .. }
+        | Change::ChangePassword { .. }
+        | Change::Enable
+        | Change::Disable => &[],
+    };
+    done.contains(&message.as_str())
+}

@@ -1,0 +1,348 @@
+//! The client of one member, with a method for each read and each change.
+
+use std::time::Duration;
+
+use tonic::{
+    Request, Response,
+    metadata::{Ascii, MetadataValue},
+    transport::Channel,
+};
+
+use super::{
+    Dial, Entry, Error, Hello, Snapshot, answer, channel,
+    login::Login,
+    proto::{
+        self, cluster_client::ClusterClient, downgrade_request::DowngradeAction, kv_client::KvClient,
+        lease_client::LeaseClient, maintenance_client::MaintenanceClient,
+    },
+    snapshot,
+    tls::Tls,
+};
+use crate::value::{
+    certificate::Credentials,
+    member::{Alarm, DataHash, Id, Membership, Status},
+    version::Version,
+};
+
+/// For `Status`, which a member answers from memory. If it cannot serve requests
+/// because there is no quorum, it accepts the request but never answers.
+pub const STATUS_DEADLINE: Duration = Duration::from_secs(5);
+
+/// For what needs a quorum and changes nothing: etcd itself gives up after 5 s
+/// and two election timeouts of 1 s (`ReqTimeout` in its
+/// `server/config/config.go`).
+pub const READ_DEADLINE: Duration = Duration::from_secs(7);
+
+/// For changes: longer than etcd's own 7 s, so that its answer arrives and the
+/// outcome is known.
+pub const CHANGE_DEADLINE: Duration = Duration::from_secs(10);
+/// For writing 8 GiB to a slow disk.
+pub const LONG_DEADLINE: Duration = Duration::from_secs(900);
+/// For reading 8 GiB from a slow disk.
+pub const HASH_DEADLINE: Duration = Duration::from_secs(300);
+
+/// Talks to one member. It connects for the first request, and again if the
+/// connection is lost, but never retries. Clones share the connection.
+///
+/// Deadlines start once the connection is established; see
+/// [`CONNECT_TIMEOUT`](super::CONNECT_TIMEOUT).
+#[derive(Clone, Debug)]
+pub struct Client {
+    channel: Channel,
+    tls: Option<Tls>,
+    login: Option<Login>,
+}
+
+impl Client {
+    /// Creates a client with a certificate, which is presented if the member asks for it.
+    /// The member's own must be valid for `server_name`, the DNS name of its pod, whatever
+    /// `dial` connects to.
+    ///
+    /// Call this within a tokio runtime, like [`plain`](Client::plain).
+    pub fn new(server_name: &str, dial: Dial, credentials: &Credentials) -> Result<Client, Error> {
+        let tls = Tls::new(server_name, credentials)?;
+        let channel = channel::channel(server_name, dial, Some(tls.clone()))?;
+        Ok(Client { channel, tls: Some(tls), login: None })
+    }
+
+    /// Creates a client for a member that asks for no client certificate.
+    #[deprecated(note = "use `Client::new`: such a member accepts a client with a certificate too")]
+    pub fn without_certificate(server_name: &str, dial: Dial, ca_pem: &str) -> Result<Client, Error> {
+        let tls = Tls::with(server_name, Some(ca_pem), None)?;
+        let channel = channel::channel(server_name, dial, Some(tls.clone()))?;
+        Ok(Client { channel, tls: Some(tls), login: None })
+    }
+
+    /// Creates a client for a member without TLS. With auth enabled, it needs the password of
+    /// `root`.
+    pub fn plain(server_name: &str, dial: Dial, password: Option<String>) -> Result<Client, Error> {
+        let channel = channel::channel(server_name, dial, None)?;
+        Ok(Client { channel, tls: None, login: password.map(Login::new) })
+    }
+
+    /// Sets the members to log in through if the member that this client talks to is a learner.
+    pub fn among(mut self, others: impl IntoIterator<Item = (String, Dial)>) -> Result<Client, Error> {
+        if let Some(login) = &mut self.login {
+            let channels = others.into_iter().map(|(name, dial)| channel::channel(&name, dial, None));
+            login.others = channels.collect::<Result<_, _>>()?;
+        }
+        Ok(self)
+    }
+
+    /// What the member said in the last TLS handshake.
+    pub fn hello(&self) -> Hello {
+        self.tls.as_ref().map(Tls::heard).unwrap_or_default()
+    }
+
+    /// Returns the member's own status. Learners answer too.
+    pub async fn status(&self) -> Result<Status, Error> {
+        let call = async |channel, request| MaintenanceClient::new(channel).status(request).await;
+        answer::status(self.ask(STATUS_DEADLINE, proto::StatusRequest {}, call).await?)
+    }
+
+    /// Lists the members. A linearizable list proves that there is a quorum;
+    /// otherwise it is what this member has applied, and may be outdated.
+    pub async fn members(&self, linearizable: bool) -> Result<Membership, Error> {
+        if linearizable { self.status_and_members().await.1 } else { self.list(false).await }
+    }
+
+    /// The status and a linearizable list, which needs it: an old member's list proves nothing
+    /// without a leader, so that is [`Error::NoLeader`].
+    pub async fn status_and_members(&self) -> (Result<Status, Error>, Result<Membership, Error>) {
+        match tokio::join!(self.status(), self.list(true)) {
+            (Ok(status), Ok(_)) if lists_without_a_quorum(&status) => (Ok(status), Err(Error::NoLeader)),
+            both => both,
+        }
+    }
+
+    async fn list(&self, linearizable: bool) -> Result<Membership, Error> {
+        let message = proto::MemberListRequest { linearizable };
+        let call = async |channel, request| ClusterClient::new(channel).member_list(request).await;
+        answer::membership(self.ask(READ_DEADLINE, message, call).await?)
+    }
+
+    /// Lists the active alarms of all members. Needs a quorum, because etcd sends
+    /// even this request through its log.
+    pub async fn alarms(&self) -> Result<Vec<Alarm>, Error> {
+        let message = proto::AlarmRequest {
+            action: proto::alarm_request::AlarmAction::Get.into(),
+            member_id: 0,
+            alarm: proto::AlarmType::None.into(),
+        };
+        let call = async |channel, request| MaintenanceClient::new(channel).alarm(request).await;
+        Ok(answer::alarms(self.ask(READ_DEADLINE, message, call).await?))
+    }
+
+    /// The hash of this member's data up to a revision. The member reads all of
+    /// it.
+    pub async fn hash(&self, revision: i64) -> Result<DataHash, Error> {
+        let message = proto::HashKvRequest { revision };
+        let call = async |channel, request| MaintenanceClient::new(channel).hash_kv(request).await;
+        let proto::HashKvResponse { hash, compact_revision, .. } =
+            self.ask(HASH_DEADLINE, message, call).await?;
+        Ok(DataHash { hash, compacted: compact_revision })
+    }
+
+    /// Disarms an alarm of a member; does nothing if it is not active.
+    pub async fn disarm(&self, alarm: &Alarm) -> Result<(), Error> {
+        let message = proto::AlarmRequest {
+            action: proto::alarm_request::AlarmAction::Deactivate.into(),
+            member_id: alarm.member_id.0,
+            alarm: answer::alarm_number(&alarm.name)?,
+        };
+        let call = async |channel, request| MaintenanceClient::new(channel).alarm(request).await;
+        self.ask(CHANGE_DEADLINE, message, call).await.map(drop)
+    }
+
+    /// Adds a learner that will start at this peer URL; returns its ID.
+    pub async fn add_learner(&self, peer_url: &str) -> Result<Id, Error> {
+        let message = proto::MemberAddRequest { peer_urls: vec![peer_url.to_owned()], is_learner: true };
+        let call = async |channel, request| ClusterClient::new(channel).member_add(request).await;
+        answer::added(self.ask(CHANGE_DEADLINE, message, call).await?)
+    }
+
+    /// Promotes a learner to a voter. etcd forwards this to the leader.
+    pub async fn promote(&self, id: Id) -> Result<(), Error> {
+        let message = proto::MemberPromoteRequest { id: id.0 };
+        let call = async |channel, request| ClusterClient::new(channel).member_promote(request).await;
+        self.ask(CHANGE_DEADLINE, message, call).await.map(drop)
+    }
+
+    /// Removes a member. Its ID is never accepted again, and its data directory
+    /// can no longer be used.
+    pub async fn remove(&self, id: Id) -> Result<(), Error> {
+        let message = proto::MemberRemoveRequest { id: id.0 };
+        let call = async |channel, request| ClusterClient::new(channel).member_remove(request).await;
+        self.ask(CHANGE_DEADLINE, message, call).await.map(drop)
+    }
+
+    /// Sets the URLs at which other members reach this one. They try the next one if the
+    /// first fails.
+    pub async fn set_peer_urls(&self, id: Id, peer_urls: &[String]) -> Result<(), Error> {
+        let message = proto::MemberUpdateRequest { id: id.0, peer_urls: peer_urls.to_vec() };
+        let call = async |channel, request| ClusterClient::new(channel).member_update(request).await;
+        self.ask(CHANGE_DEADLINE, message, call).await.map(drop)
+    }
+
+    /// Reads the current database of this member. The request is sent when the
+    /// first chunk is read. Needs no quorum, so it may be behind the other
+    /// members.
+    pub fn snapshot(&self) -> Snapshot {
+        snapshot::snapshot(self.clone())
+    }
+
+    /// Transfers leadership to a voter. Only the leader can do this. If the voter
+    /// is dead, it waits until the deadline, and pending proposals are dropped.
+    pub async fn move_leader(&self, to: Id) -> Result<(), Error> {
+        let message = proto::MoveLeaderRequest { target_id: to.0 };
+        let call = async |channel, request| MaintenanceClient::new(channel).move_leader(request).await;
+        self.ask(CHANGE_DEADLINE, message, call).await.map(drop)
+    }
+
+    /// Forgets the history of all keys up to now, and returns once it is deleted. Does nothing if
+    /// that is done already.
+    pub async fn compact(&self) -> Result<(), Error> {
+        let revision = self.status().await?.revision;
+        let message = proto::CompactionRequest { revision, physical: true };
+        let call = async |channel, request| KvClient::new(channel).compact(request).await;
+        match self.ask(LONG_DEADLINE, message, call).await {
+            Err(Error::Other { message, .. }) if message.contains("has been compacted") => Ok(()),
+            done => done.map(drop),
+        }
+    }
+
+    /// Writes this member's database again, without the free space in it. That takes as long as
+    /// there is data, and the member answers nobody meanwhile.
+    pub async fn defragment(&self) -> Result<(), Error> {
+        let call = async |channel, request| MaintenanceClient::new(channel).defragment(request).await;
+        self.ask(LONG_DEADLINE, proto::DefragmentRequest {}, call).await.map(drop)
+    }
+
+    /// Lets the cluster be downgraded to this version, or ends that.
+    pub async fn downgrade(&self, to: Option<&str>) -> Result<(), Error> {
+        let action = if to.is_some() { DowngradeAction::Enable } else { DowngradeAction::Cancel };
+        let version = to.unwrap_or_default().to_owned();
+        let message = proto::DowngradeRequest { action: action.into(), version };
+        let call = async |channel, request| MaintenanceClient::new(channel).downgrade(request).await;
+        self.ask(CHANGE_DEADLINE, message, call).await.map(drop)
+    }
+
+    /// Grants a lease that expires after this many seconds; returns its ID.
+    ///
+    /// It is the smallest log entry that changes no key. The answer does not say
+    /// where in the log it is: read the same member's [`status`] next, whose
+    /// `raft_index` is at or past it.
+    ///
+    /// [`status`]: Client::status
+    pub async fn grant_lease(&self, ttl_seconds: i64) -> Result<i64, Error> {
+        // With ID 0, etcd chooses one.
+        let message = proto::LeaseGrantRequest { ttl: ttl_seconds, id: 0 };
+        let call = async |channel, request| LeaseClient::new(channel).lease_grant(request).await;
+        Ok(self.ask(CHANGE_DEADLINE, message, call).await?.id)
+    }
+
+    /// Stores a value; returns the revision at which it was written. Only tests write keys.
+    pub async fn put(&self, key: impl Into<Vec<u8>>, value: impl Into<Vec<u8>>) -> Result<i64, Error> {
+        let message = proto::PutRequest { key: key.into(), value: value.into(), lease: 0 };
+        let call = async |channel, request| KvClient::new(channel).put(request).await;
+        let answer = self.ask(CHANGE_DEADLINE, message, call).await?;
+        Ok(answer::header(answer.header)?.revision)
+    }
+
+    /// Reads one key. A linearizable read needs a quorum; otherwise it is what
+    /// this member has applied, which is the only kind of read that a learner
+    /// answers.
+    pub async fn get(&self, key: impl Into<Vec<u8>>, linearizable: bool) -> Result<Option<Entry>, Error> {
+        let message = proto::RangeRequest { key: key.into(), serializable: !linearizable };
+        let call = async |channel, request| KvClient::new(channel).range(request).await;
+        Ok(answer::entry(self.ask(READ_DEADLINE, message, call).await?))
+    }
+
+    /// Sends one message with its deadline, which is also sent to etcd.
+    ///
+    /// The deadline in the request covers the wait for the first bytes of an
+    /// answer; the outer one covers everything.
+    pub(super) async fn ask<M, A>(
+        &self,
+        deadline: Duration,
+        message: M,
+        call: impl AsyncFnOnce(Channel, Request<M>) -> Result<Response<A>, tonic::Status>,
+    ) -> Result<A, Error> {
+        let mut request = self.request(message).await?;
+        request.set_timeout(deadline);
+        let whole = channel::CONNECT_TIMEOUT + deadline;
+        match tokio::time::timeout(whole, call(self.channel.clone(), request)).await {
+            Ok(Ok(answer)) => Ok(answer.into_inner()),
+            Ok(Err(status)) => Err(Error::from(status).within(deadline)),
+            Err(_) => Err(Error::Ambiguous(format!("no answer within {} s", whole.as_secs()))),
+        }
+    }
+
+    /// A request, and who sends it.
+    pub(super) async fn request<M>(&self, message: M) -> Result<Request<M>, Error> {
+        let mut request = Request::new(message);
+        if let Some(token) = self.token().await? {
+            request.metadata_mut().insert("token", token);
+        }
+        Ok(request)
+    }
+
+    /// What a password was exchanged for, if there is one and auth is enabled.
+    async fn token(&self) -> Result<Option<MetadataValue<Ascii>>, Error> {
+        match &self.login {
+            Some(login) => login.token(self.channel.clone()).await,
+            None => Ok(None),
+        }
+    }
+
+    pub(super) fn channel(&self) -> Channel {
+        self.channel.clone()
+    }
+}
+
+/// Before 3.5, etcd answers with its own list even if it is asked for one that a quorum confirms.
+fn lists_without_a_quorum(status: &Status) -> bool {
+    status.leader.0 == 0 && status.version.parse().is_ok_and(Version::is_before_3_5)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use super::*;
+
+    #[test]
+    fn the_list_of_an_old_member_without_a_leader_proves_no_quorum() {
+        for (version, leader, expected) in [("3.4.23", 0, true), ("3.4.23", 1, false), ("3.5.0", 0, false)] {
+            let header = Some(proto::ResponseHeader::default());
+            let said =
+                proto::StatusResponse { header, version: version.into(), leader, ..Default::default() };
+            assert_eq!(
+                lists_without_a_quorum(&answer::status(said).unwrap()),
+                expected,
+                "{version} {leader}"
+            );
+        }
+    }
+
+    /// Compiling is the test: every future can move to another thread.
+    #[tokio::test]
+    async fn each_request_can_be_sent_from_another_thread() {
+        fn sendable<T: Send>(_: T) {}
+        let dial: Dial = Arc::new(|| Box::pin(std::future::pending()));
+        let client = Client::plain("orders-0", dial, None).unwrap();
+        sendable(client.clone());
+        sendable(client.status());
+        sendable(client.members(true));
+        sendable(client.alarms());
+        sendable(client.disarm(&Alarm { member_id: Id(1), name: "NOSPACE".to_owned() }));
+        sendable(client.add_learner("http://a:2380"));
+        sendable(client.promote(Id(1)));
+        sendable(client.remove(Id(1)));
+        sendable(client.snapshot());
+        sendable(client.move_leader(Id(1)));
+        sendable(client.grant_lease(5));
+        sendable(client.put("key", "value"));
+        sendable(client.get("key", true));
+    }
+}

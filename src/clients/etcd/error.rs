@@ -1,0 +1,424 @@
+//! What a failed request means.
+//!
+//! etcd uses the same gRPC code for different errors: `Unavailable` can be a
+//! member that is down, a cluster without a leader or a change with an unknown
+//! outcome. Codes also changed between versions, while texts did not. So an
+//! answer is recognized by its text (`api/v3rpc/rpctypes/error.go`), and a
+//! failure without an answer by how far the connection got.
+
+use std::{
+    error::{self, Error as _},
+    io,
+    time::Duration,
+};
+
+use thiserror::Error;
+use tokio::time::error::Elapsed;
+use tonic::{Code, ConnectError, Status, TimeoutExpired};
+
+use super::channel::{CONNECT_TIMEOUT, DialFailed};
+use crate::value::limit::{self, Exceeded};
+
+/// Why a member with auth enabled refuses a client that shows neither certificate nor password.
+pub const NO_USER: &str = "user name is empty";
+/// The error for a missed deadline where its length is not known.
+const NO_ANSWER: &str = "no answer within the deadline";
+/// Restarted without a quorum, a member accepts TCP and never answers TLS.
+const AS_MUTE: &str = "; a member does not accept connections while it waits for a quorum";
+
+/// Why a request to a member failed. The caller adds which member and which
+/// request.
+#[derive(Clone, Debug, PartialEq, Eq, Error)]
+pub enum Error {
+    /// Some voters have not been connected for 5 s, or the change would leave too
+    /// few healthy ones. Normal for 5 s after each start and change.
+    #[error("all voters must be connected for 5 s first")]
+    UnhealthyCluster,
+    /// A voter in the list never started, or too few voters would remain.
+    #[error(
+        "too few members have started for this change; start or remove the member that has never \
+             started (`etcdctl member list` shows it without a name)"
+    )]
+    NotEnoughStarted,
+    /// Another member has this peer URL, perhaps because we have already added
+    /// it.
+    #[error("a member with this peer URL already exists")]
+    PeerUrlExists,
+    /// The same URL was added within the same second.
+    #[error("a member with the same ID already exists")]
+    MemberExists,
+    /// There is already a learner; etcd allows one at a time.
+    #[error("another learner exists; promote or remove it first")]
+    TooManyLearners,
+    /// It is already a voter.
+    #[error("the member is not a learner")]
+    NotLearner,
+    /// The learner has less than 90% of the leader's log, or never started.
+    #[error("the learner has not caught up with the leader")]
+    NotInSync,
+    /// No member has this ID, or it was removed earlier.
+    #[error("no such member")]
+    MemberNotFound,
+    /// Only the leader can transfer leadership.
+    #[error("the member is not the leader")]
+    NotLeader,
+    /// Only voters can lead.
+    #[error("leadership can only be transferred to a voter that has started")]
+    BadTransferee,
+    /// A learner only answers status and local reads.
+    #[error("the member is a learner, which does not support this request")]
+    RpcNotSupportedForLearner,
+    /// An election is in progress, or the quorum is lost.
+    #[error("the cluster has no leader")]
+    NoLeader,
+    /// The member has too many entries to apply; nothing was proposed.
+    #[error("too many requests")]
+    TooManyRequests,
+    /// The `NOSPACE` alarm is active: no writes until it is disarmed.
+    #[error("the database is full (alarm NOSPACE)")]
+    NoSpace,
+    /// The `CORRUPT` alarm is active.
+    #[error("the database is corrupt (alarm CORRUPT)")]
+    Corrupt,
+    /// The request was meant for another cluster.
+    #[error("the member belongs to another cluster")]
+    ClusterIdMismatch,
+    /// The change may or may not have happened: there was a timeout, or the
+    /// leader or the connection was lost. Read the state again to find out.
+    #[error("the outcome is unknown: {0}")]
+    Ambiguous(String),
+    /// A snapshot is incomplete: the member or the connection was lost.
+    #[error("interrupted after {received} bytes: {reason}")]
+    BrokenOff {
+        /// How many bytes were received.
+        received: u64,
+        /// What interrupted it.
+        reason: String,
+    },
+    /// There was no connection, so nothing was sent.
+    #[error("cannot be reached: {0}")]
+    Unreachable(String),
+    /// TLS or authentication failed on either side, so nothing was done.
+    #[error("refused: {0}")]
+    Refused(String),
+    /// The server name or the credentials cannot be used.
+    #[error("cannot use these credentials: {0}")]
+    Unusable(String),
+    /// Any other answer, with its gRPC code.
+    #[error("{message} (gRPC code {code})")]
+    Other {
+        /// A number of <https://grpc.io/docs/guides/status-codes/>.
+        code: i32,
+        /// etcd's words.
+        message: String,
+    },
+}
+
+impl Error {
+    /// The same error, with the length of the deadline.
+    pub(super) fn within(self, deadline: Duration) -> Error {
+        match self {
+            Error::Ambiguous(text) if text == NO_ANSWER => {
+                Error::Ambiguous(format!("no answer within {} s", deadline.as_secs()))
+            }
+            other => other,
+        }
+    }
+
+    /// Whether the change may or may not have happened.
+    pub fn is_ambiguous(&self) -> bool {
+        matches!(self, Error::Ambiguous(_))
+    }
+
+    /// Whether nothing happened, and the same request may succeed later without
+    /// any intervention.
+    pub fn is_transient(&self) -> bool {
+        matches!(
+            self,
+            Error::UnhealthyCluster
+                | Error::MemberExists
+                | Error::NotInSync
+                | Error::NoLeader
+                | Error::TooManyRequests
+                | Error::BrokenOff { .. }
+                | Error::Unreachable(_)
+        )
+    }
+}
+
+impl From<Status> for Error {
+    fn from(status: Status) -> Error {
+        match status.source() {
+            Some(cause) => without_answer(cause),
+            None => answered(status.code(), status.message()),
+        }
+    }
+}
+
+/// An error from etcd itself, or from a proxy in between.
+fn answered(code: Code, message: &str) -> Error {
+    let text = message.strip_prefix("etcdserver: ").unwrap_or(message);
+    if let Some(known) = known(text) {
+        return known;
+    }
+    let text = match text {
+        "context deadline exceeded" | "request timed out" => "the member did not reach a quorum in time",
+        _ => text,
+    };
+    match code {
+        Code::Unauthenticated | Code::PermissionDenied => Error::Refused(text.to_owned()),
+        Code::Cancelled | Code::DeadlineExceeded | Code::Unavailable | Code::Unknown | Code::Internal => {
+            Error::Ambiguous(text.to_owned())
+        }
+        // From tonic, which has not read the answer.
+        Code::OutOfRange if text.contains("decoded message length too large") => {
+            Error::Ambiguous(format!("cannot read the answer: {}", Exceeded(limit::ETCD_REPLY)))
+        }
+        code => Error::Other { code: code.into(), message: text.to_owned() },
+    }
+}
+
+fn known(text: &str) -> Option<Error> {
+    Some(match text {
+        "unhealthy cluster" => Error::UnhealthyCluster,
+        "re-configuration failed due to not enough started members" => Error::NotEnoughStarted,
+        "Peer URLs already exists" => Error::PeerUrlExists,
+        "member ID already exist" => Error::MemberExists,
+        "too many learner members in cluster" => Error::TooManyLearners,
+        "can only promote a learner member" => Error::NotLearner,
+        "can only promote a learner member which is in sync with leader" => Error::NotInSync,
+        "member not found" => Error::MemberNotFound,
+        "not leader" => Error::NotLeader,
+        "bad leader transferee" => Error::BadTransferee,
+        "rpc not supported for learner" => Error::RpcNotSupportedForLearner,
+        "no leader" => Error::NoLeader,
+        "too many requests" => Error::TooManyRequests,
+        "mvcc: database space exceeded" => Error::NoSpace,
+        "corrupt cluster" => Error::Corrupt,
+        "cluster ID mismatch" => Error::ClusterIdMismatch,
+        "authentication failed, invalid user ID or password" | NO_USER | "revision of auth store is old" => {
+            Error::Refused(text.to_owned())
+        }
+        // In 3.5, some errors come directly from the auth store, and their code
+        // means nothing.
+        _ if let Some(reason) = text.strip_prefix("auth: ") => Error::Refused(reason.to_owned()),
+        _ if text.starts_with("Service was not ready") => Error::Unreachable(text.to_owned()),
+        _ => return None,
+    })
+}
+
+/// There was no answer. Without a connection, nothing was sent. A TLS alert may
+/// arrive later, but the member has not read anything then either.
+fn without_answer(cause: &(dyn error::Error + 'static)) -> Error {
+    let mut chain = vec![cause];
+    let mut next = cause.source();
+    while let Some(cause) = next {
+        chain.push(cause);
+        next = cause.source();
+    }
+    let text = chain.last().map(ToString::to_string).unwrap_or_default();
+    if chain.iter().any(|cause| cause.is::<DialFailed>()) {
+        return Error::Unreachable(text);
+    }
+    if chain.iter().any(|cause| is_connect_timeout(*cause)) {
+        return Error::Unreachable(format!("no connection within {} s{AS_MUTE}", CONNECT_TIMEOUT.as_secs()));
+    }
+    if text.contains("received fatal alert") {
+        return Error::Refused(in_words(&text));
+    }
+    if chain.iter().any(|cause| cause.is::<TimeoutExpired>()) {
+        return Error::Ambiguous(NO_ANSWER.to_owned());
+    }
+    match chain.iter().any(|cause| cause.is::<ConnectError>()) {
+        true if chain.iter().any(|cause| is_broken(*cause)) => Error::Unreachable(broken(&text)),
+        true => Error::Refused(in_words(&text)),
+        false => Error::Ambiguous(broken(&text)),
+    }
+}
+
+fn is_connect_timeout(cause: &(dyn error::Error + 'static)) -> bool {
+    let inner = cause.downcast_ref::<io::Error>().and_then(io::Error::get_ref);
+    inner.is_some_and(|inner| inner.is::<Elapsed>())
+}
+
+/// Whether the stream itself failed, rather than TLS.
+fn is_broken(cause: &(dyn error::Error + 'static)) -> bool {
+    cause.downcast_ref::<io::Error>().is_some_and(|error| error.kind() != io::ErrorKind::InvalidData)
+}
+
+/// Why a connection ended, without the libraries' own wording.
+fn broken(text: &str) -> String {
+    let meaning = [
+        // The TLS library adds a link to its manual.
+        ("close_notify", "the connection was closed"),
+        ("tls handshake eof", "the connection was closed during the TLS handshake"),
+        // HTTP/2 probes were not answered.
+        ("operation timed out", "the connection stopped responding"),
+    ];
+    let found = meaning.iter().find(|(token, _)| text.contains(token));
+    found.map_or(text, |(_, meaning)| meaning).to_owned()
+}
+
+/// What a TLS error means, followed by the library's own wording.
+fn in_words(text: &str) -> String {
+    let meaning = [
+        ("UnknownIssuer", "the member's certificate was signed by another authority"),
+        // Another authority with the same name.
+        ("BadSignature", "the member's certificate was signed by another authority"),
+        ("not valid for name", "the member's certificate is for different names"),
+        ("invalid peer certificate", "the member's certificate is not valid"),
+        ("InvalidContentType", "the member does not use TLS on this port"),
+        ("HTTP/2 was not negotiated", "the member does not use gRPC on this port"),
+        ("received fatal alert", "the member rejected the client certificate"),
+    ];
+    match meaning.iter().find(|(token, _)| text.contains(token)) {
+        Some((_, meaning)) => format!("{meaning} ({text})"),
+        None => text.to_owned(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use futures::FutureExt;
+
+    use super::*;
+
+    /// tonic enforces the limit, so this fails if its default ever differs from our table.
+    #[tokio::test]
+    async fn a_message_beyond_the_limit_is_refused_by_its_announced_length() {
+        use crate::clients::etcd::proto::{StatusRequest, maintenance_client::MaintenanceClient};
+
+        let announcing = async |length: u64| {
+            let head = [&[0][..], &u32::try_from(length).unwrap().to_be_bytes()].concat();
+            let member = tower::service_fn(move |_: http::Request<tonic::body::Body>| {
+                let body = http_body_util::Full::new(bytes::Bytes::from(head.clone()));
+                async move { Ok::<_, std::convert::Infallible>(http::Response::new(body)) }
+            });
+            Error::from(MaintenanceClient::new(member).status(StatusRequest {}).await.unwrap_err())
+                .to_string()
+        };
+        let refusal = "exceeds the limit of 4 MiB for a message from etcd";
+        assert!(announcing(limit::ETCD_REPLY.most + 1).await.ends_with(refusal));
+        assert!(!announcing(limit::ETCD_REPLY.most).await.ends_with(refusal));
+    }
+    use crate::{
+        clients::etcd::{Client, Dial, Stream},
+        value::certificate::Credentials,
+    };
+
+    fn answer(code: Code, message: &str) -> Error {
+        Error::from(Status::new(code, message))
+    }
+
+    #[test]
+    fn the_same_code_means_different_things_depending_on_its_text() {
+        let unavailable = |text: &str| answer(Code::Unavailable, &format!("etcdserver: {text}"));
+        assert_eq!(unavailable("unhealthy cluster"), Error::UnhealthyCluster);
+        assert_eq!(unavailable("no leader"), Error::NoLeader);
+        assert_eq!(unavailable("rpc not supported for learner"), Error::RpcNotSupportedForLearner);
+        assert_eq!(unavailable("leader changed"), Error::Ambiguous("leader changed".to_owned()));
+        assert_eq!(unavailable("server stopped"), Error::Ambiguous("server stopped".to_owned()));
+    }
+
+    #[test]
+    fn the_same_text_means_the_same_with_any_code() {
+        for code in [Code::Unavailable, Code::FailedPrecondition] {
+            let got = answer(code, "etcdserver: rpc not supported for learner");
+            assert_eq!(got, Error::RpcNotSupportedForLearner);
+        }
+    }
+
+    #[test]
+    fn every_way_to_run_out_of_time_is_ambiguous() {
+        for (code, text) in [
+            (Code::Unavailable, "etcdserver: request timed out"),
+            (Code::Unavailable, "etcdserver: request timed out, possibly due to previous leader failure"),
+            (Code::DeadlineExceeded, "context deadline exceeded"),
+            (Code::Cancelled, "etcdserver: request canceled"),
+            (Code::Unknown, "raft: stopped"),
+        ] {
+            let error = answer(code, text);
+            assert!(error.is_ambiguous() && !error.is_transient(), "{error:?}");
+        }
+    }
+
+    #[test]
+    fn a_permanent_error_keeps_its_text_and_code() {
+        let error = answer(Code::InvalidArgument, "etcdserver: given member URLs are invalid");
+        assert_eq!(error.to_string(), "given member URLs are invalid (gRPC code 3)");
+        assert!(!error.is_ambiguous() && !error.is_transient());
+    }
+
+    #[test]
+    fn authentication_is_a_refusal() {
+        let denied = answer(Code::PermissionDenied, "etcdserver: permission denied");
+        assert_eq!(denied, Error::Refused("permission denied".to_owned()));
+        let login = "authentication failed, invalid user ID or password";
+        let failed = answer(Code::InvalidArgument, &format!("etcdserver: {login}"));
+        assert_eq!(failed, Error::Refused(login.to_owned()));
+        // How 3.5 refuses a snapshot.
+        for reason in ["permission denied", "user not found"] {
+            let refused = answer(Code::Unknown, &format!("auth: {reason}"));
+            assert_eq!(refused, Error::Refused(reason.to_owned()));
+        }
+    }
+
+    #[tokio::test]
+    async fn a_dial_that_fails_means_that_nothing_was_sent() {
+        let dial: Dial = Arc::new(|| async { Err(io::Error::other("pod `orders-0` is gone")) }.boxed());
+        let error = Client::plain("orders-0", dial, None)
+            .unwrap()
+            .promote(crate::value::member::Id(1))
+            .await
+            .unwrap_err();
+        assert_eq!(error, Error::Unreachable("pod `orders-0` is gone".to_owned()));
+    }
+
+    #[tokio::test]
+    async fn a_stream_that_ends_during_the_handshake_means_that_nothing_was_sent() {
+        let dial: Dial = Arc::new(|| {
+            async { Ok(Box::new(tokio::io::join(tokio::io::empty(), tokio::io::sink())) as Box<dyn Stream>) }
+                .boxed()
+        });
+        let authority = include_str!("../pki/fixtures/p256.crt").to_owned();
+        let key_pem = include_str!("../pki/fixtures/p256-sec1.key").to_owned();
+        let credentials =
+            Credentials { ca_pem: authority.clone(), certificate_pem: authority, key_pem, next: None };
+        let client = Client::new("orders-0", dial, &credentials).unwrap();
+        assert_eq!(
+            client.status().await,
+            Err(Error::Unreachable("the connection was closed during the TLS handshake".to_owned()))
+        );
+    }
+
+    #[tokio::test]
+    async fn a_dial_that_hangs_is_abandoned_after_the_connect_timeout() {
+        let dial: Dial = Arc::new(|| std::future::pending().boxed());
+        let error = Client::plain("orders-0", dial, None).unwrap().status().await.unwrap_err();
+        assert_eq!(error.to_string(), format!("cannot be reached: no connection within 5 s{AS_MUTE}"));
+    }
+
+    #[test]
+    fn the_errors_of_libraries_become_one_sentence() {
+        let manual = "peer closed connection without sending TLS close_notify: https://docs.rs/rustls";
+        assert_eq!(broken(manual), "the connection was closed");
+        assert_eq!(broken("operation timed out"), "the connection stopped responding");
+        assert_eq!(broken("nothing is listening on port 2379"), "nothing is listening on port 2379");
+        let late = Error::Ambiguous(NO_ANSWER.to_owned()).within(Duration::from_secs(7));
+        assert_eq!(late.to_string(), "the outcome is unknown: no answer within 7 s");
+    }
+
+    #[test]
+    fn a_member_without_a_quorum_is_reported_as_one() {
+        let texts = [
+            (Code::DeadlineExceeded, "context deadline exceeded"),
+            (Code::Unavailable, "etcdserver: request timed out"),
+        ];
+        for (code, text) in texts {
+            let told = answer(code, text).to_string();
+            assert_eq!(told, "the outcome is unknown: the member did not reach a quorum in time");
+        }
+    }
+}

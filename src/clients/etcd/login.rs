@@ -1,0 +1,89 @@
+//! Logs in as `root` with a password, at a member without TLS. Members with TLS know this tool by
+//! its certificate.
+
+use std::{
+    fmt,
+    sync::Arc,
+    time::{Duration, Instant},
+};
+
+use futures::{StreamExt, stream::FuturesUnordered};
+use tokio::sync::Mutex;
+use tonic::{
+    Request,
+    metadata::{Ascii, MetadataValue},
+    transport::Channel,
+};
+
+use super::{
+    Error,
+    proto::{AuthenticateRequest, auth_client::AuthClient},
+};
+use crate::value::access::ROOT;
+
+/// By default, etcd forgets a token after 5 minutes.
+const KEPT: Duration = Duration::from_secs(60);
+
+type Token = MetadataValue<Ascii>;
+
+/// A password, and the token that it was exchanged for.
+#[derive(Clone)]
+pub(super) struct Login {
+    password: String,
+    /// The other members. A learner accepts a token, but only a voter can issue one.
+    pub others: Vec<Channel>,
+    token: Arc<Mutex<Option<(Token, Instant)>>>,
+}
+
+impl fmt::Debug for Login {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("Login")
+    }
+}
+
+impl Login {
+    pub fn new(password: String) -> Login {
+        Login { password, others: Vec::new(), token: Arc::default() }
+    }
+
+    /// The token for a request; `None` if auth is disabled.
+    pub async fn token(&self, channel: Channel) -> Result<Option<Token>, Error> {
+        let mut known = self.token.lock().await;
+        if let Some((token, _)) = known.as_ref().filter(|(_, since)| since.elapsed() < KEPT) {
+            return Ok(Some(token.clone()));
+        }
+        let token = match self.authenticate(channel).await {
+            Err(Error::RpcNotSupportedForLearner) => self.at_a_voter().await?,
+            answer => answer?,
+        };
+        *known = token.clone().map(|token| (token, Instant::now()));
+        Ok(token)
+    }
+
+    /// `others` covers every possible ordinal, and most have no pod, so the only error worth reporting
+    /// is a refusal.
+    async fn at_a_voter(&self) -> Result<Option<Token>, Error> {
+        let mut answers: FuturesUnordered<_> =
+            self.others.iter().map(|other| self.authenticate(other.clone())).collect();
+        while let Some(answer) = answers.next().await {
+            if matches!(answer, Ok(_) | Err(Error::Refused(_))) {
+                return answer;
+            }
+        }
+        Err(Error::Unreachable("it is a learner, and no voter answers to check the password".to_owned()))
+    }
+
+    async fn authenticate(&self, channel: Channel) -> Result<Option<Token>, Error> {
+        let message = AuthenticateRequest { name: ROOT.to_owned(), password: self.password.clone() };
+        let mut request = Request::new(message);
+        request.set_timeout(super::client::READ_DEADLINE);
+        let answer = match AuthClient::new(channel).authenticate(request).await {
+            Ok(answer) => answer.into_inner(),
+            Err(status) if status.message().ends_with("authentication is not enabled") => return Ok(None),
+            Err(status) => return Err(status.into()),
+        };
+        let token = Token::try_from(answer.token)
+            .map_err(|_| Error::Unusable("the token is not ASCII text".to_owned()))?;
+        Ok(Some(token))
+    }
+}

@@ -1,0 +1,308 @@
+//! TLS with one port of a member, and what the member says about itself meanwhile.
+//!
+//! etcd reads its certificate at every handshake, but its authorities only when it starts.
+//! So no Secret tells which ones a running member has loaded. The member itself does: it
+//! names them when it asks for a client certificate, before it has seen one.
+
+use std::{
+    fmt, io,
+    sync::{Arc, Mutex, PoisonError},
+    time::Duration,
+};
+
+use rustls::{
+    AlertDescription, ClientConfig, DigitallySignedStruct, RootCertStore, SignatureAlgorithm,
+    SignatureScheme,
+    client::{
+        ResolvesClientCert, WebPkiServerVerifier,
+        danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier},
+    },
+    crypto::{CryptoProvider, ring},
+    sign::{CertifiedKey, Signer, SigningKey},
+};
+use rustls_pki_types::{CertificateDer, PrivateKeyDer, ServerName, UnixTime, pem::PemObject};
+use tokio::io::AsyncReadExt;
+use tokio_rustls::{TlsConnector, client::TlsStream};
+
+use super::{Dial, Error, Stream, channel::CONNECT_TIMEOUT};
+use crate::value::certificate::{Credentials, Refused};
+
+/// How long a member may take to refuse a certificate. One that accepts it may wait for a
+/// request instead of answering.
+const PATIENCE: Duration = Duration::from_secs(2);
+
+/// The server name of a handshake in which nothing else is said. It appears in the log of a
+/// member, which reports a rejected connection.
+const CHECK: &str = "check-by-etcdctl-stack.invalid";
+
+/// What a port of a member says in a TLS handshake. All of it is public.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Hello {
+    /// The certificate that it presents, DER; `None` if it does not use TLS.
+    pub presents: Option<Vec<u8>>,
+    /// The names of the authorities that it has loaded, DER, one for each certificate;
+    /// `None` if it does not ask for a client certificate.
+    pub accepts: Option<Vec<Vec<u8>>>,
+    /// Why it refused the certificate that was presented to it, if it did.
+    pub refused: Option<Refused>,
+}
+
+/// Asks a member what it thinks of this certificate, if there is one. Any certificate of
+/// the member is accepted, because nothing is said to it but hello.
+///
+/// # Errors
+///
+/// [`Error::Unreachable`] if the port cannot be reached, [`Error::Unusable`] if the
+/// credentials cannot be used.
+pub async fn hello(dial: &Dial, credentials: Option<&Credentials>) -> Result<Hello, Error> {
+    let Some(own) = credentials.map(certified).transpose()? else { return handshake(dial, None).await };
+    match handshake(dial, Some(CertifiedKey::new(own.cert.clone(), Arc::new(Unsigned)))).await? {
+        // Releases that were built with an old Go say this about a bad signature, too.
+        Hello { refused: Some(Refused::Other), .. } => handshake(dial, Some(own)).await,
+        heard => Ok(heard),
+    }
+}
+
+async fn handshake(dial: &Dial, own: Option<CertifiedKey>) -> Result<Hello, Error> {
+    let presents = own.is_some();
+    let tls = Tls::with(CHECK, None, own)?;
+    let stream = dial().await.map_err(|error| Error::Unreachable(error.to_string()))?;
+    // A refusal comes after the handshake, in place of the first answer.
+    let answer = match tokio::time::timeout(CONNECT_TIMEOUT, tls.connect(stream)).await {
+        Ok(Ok(mut stream)) => tokio::time::timeout(PATIENCE, stream.read(&mut [0])).await,
+        failed => failed.map(|failed| failed.map(|_| 0)),
+    };
+    let heard = tls.heard();
+    match answer {
+        Err(_) if heard.presents.is_none() => {
+            Err(Error::Unreachable("no answer to a TLS handshake".to_owned()))
+        }
+        Ok(Err(error)) if heard.presents.is_none() && in_tls(&error).is_none() => {
+            Err(Error::Unreachable(error.to_string()))
+        }
+        Ok(Err(error)) if presents => Ok(Hello { refused: refusal(&error), ..heard }),
+        Ok(_) | Err(_) => Ok(heard),
+    }
+}
+
+/// Stands in for a private key. A member checks the certificate before the signature, so it
+/// objects to the signature only if the certificate is good. After a handshake that succeeds, a
+/// peer would look up every name in the certificate: hundreds of DNS queries for each plan.
+#[derive(Debug)]
+struct Unsigned;
+
+impl SigningKey for Unsigned {
+    fn choose_scheme(&self, _: &[SignatureScheme]) -> Option<Box<dyn Signer>> {
+        Some(Box::new(Unsigned))
+    }
+
+    fn algorithm(&self) -> SignatureAlgorithm {
+        SignatureAlgorithm::ECDSA
+    }
+}
+
+impl Signer for Unsigned {
+    fn sign(&self, _: &[u8]) -> Result<Vec<u8>, rustls::Error> {
+        Ok(vec![0])
+    }
+
+    fn scheme(&self) -> SignatureScheme {
+        SignatureScheme::ECDSA_NISTP256_SHA256
+    }
+}
+
+/// The error, if it is one of TLS and not of the connection.
+fn in_tls(error: &io::Error) -> Option<&rustls::Error> {
+    error.get_ref()?.downcast_ref()
+}
+
+/// Why the certificate was refused. Any other end of a handshake is about the signature, or about
+/// an address that is not in the certificate.
+fn refusal(error: &io::Error) -> Option<Refused> {
+    match in_tls(error)? {
+        rustls::Error::AlertReceived(alert) => match alert {
+            AlertDescription::UnknownCA => Some(Refused::Authority),
+            AlertDescription::CertificateExpired => Some(Refused::Expired),
+            AlertDescription::BadCertificate | AlertDescription::CertificateUnknown => Some(Refused::Other),
+            _ => None,
+        },
+        _ => None,
+    }
+}
+
+/// Connects to one port of a member. Clones hear the same.
+#[derive(Clone)]
+pub(super) struct Tls {
+    connector: TlsConnector,
+    name: ServerName<'static>,
+    ear: Arc<Ear>,
+}
+
+impl fmt::Debug for Tls {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Tls").field("name", &self.name).finish_non_exhaustive()
+    }
+}
+
+impl Tls {
+    /// The member must present a certificate for `server_name` by one of the authorities in the
+    /// credentials.
+    pub fn new(server_name: &str, credentials: &Credentials) -> Result<Tls, Error> {
+        Tls::with(server_name, Some(&credentials.ca_pem), Some(certified(credentials)?))
+    }
+
+    /// Without authorities, any certificate of the member is accepted.
+    pub(super) fn with(
+        server_name: &str,
+        ca_pem: Option<&str>,
+        own: Option<CertifiedKey>,
+    ) -> Result<Tls, Error> {
+        let provider = Arc::new(ring::default_provider());
+        let own = own.map(Arc::new);
+        let verifier = ca_pem.map(|pem| verifier(pem, &provider)).transpose()?;
+        let ear = Arc::new(Ear { own, verifier, provider: provider.clone(), heard: Mutex::default() });
+        let mut config = ClientConfig::builder_with_provider(provider)
+            .with_safe_default_protocol_versions()
+            .map_err(unusable)?
+            .dangerous()
+            .with_custom_certificate_verifier(ear.clone())
+            .with_client_cert_resolver(ear.clone());
+        config.alpn_protocols = vec![b"h2".to_vec()];
+        let name = ServerName::try_from(server_name.to_owned()).map_err(unusable)?;
+        Ok(Tls { connector: TlsConnector::from(Arc::new(config)), name, ear })
+    }
+
+    /// Makes the handshake.
+    pub async fn connect(&self, stream: Box<dyn Stream>) -> io::Result<TlsStream<Box<dyn Stream>>> {
+        self.ear.hears(|hello| *hello = Hello::default());
+        self.connector.connect(self.name.clone(), stream).await
+    }
+
+    /// What the member said in the last handshake.
+    pub fn heard(&self) -> Hello {
+        self.ear.heard.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+}
+
+fn certified(credentials: &Credentials) -> Result<CertifiedKey, Error> {
+    let chain = certificates("client", &credentials.certificate_pem)?;
+    let key = PrivateKeyDer::from_pem_slice(credentials.key_pem.as_bytes())
+        .map_err(|error| Error::Unusable(format!("private key: {error}")))?;
+    CertifiedKey::from_der(chain, key, &ring::default_provider()).map_err(unusable)
+}
+
+fn verifier(ca_pem: &str, provider: &Arc<CryptoProvider>) -> Result<Arc<WebPkiServerVerifier>, Error> {
+    let mut roots = RootCertStore::empty();
+    for certificate in certificates("authority", ca_pem)? {
+        roots.add(certificate).map_err(unusable)?;
+    }
+    WebPkiServerVerifier::builder_with_provider(Arc::new(roots), provider.clone()).build().map_err(unusable)
+}
+
+fn certificates(whose: &str, pem: &str) -> Result<Vec<CertificateDer<'static>>, Error> {
+    let all: Vec<_> = CertificateDer::pem_slice_iter(pem.as_bytes()).filter_map(Result::ok).collect();
+    match all.is_empty() {
+        true => Err(Error::Unusable(format!("no `CERTIFICATE` block in the PEM text of the {whose}"))),
+        false => Ok(all),
+    }
+}
+
+fn unusable(error: impl fmt::Display) -> Error {
+    Error::Unusable(error.to_string())
+}
+
+/// Listens to a handshake.
+#[derive(Debug)]
+struct Ear {
+    own: Option<Arc<CertifiedKey>>,
+    verifier: Option<Arc<WebPkiServerVerifier>>,
+    provider: Arc<CryptoProvider>,
+    heard: Mutex<Hello>,
+}
+
+impl Ear {
+    fn hears(&self, what: impl FnOnce(&mut Hello)) {
+        what(&mut self.heard.lock().unwrap_or_else(PoisonError::into_inner));
+    }
+}
+
+impl ResolvesClientCert for Ear {
+    fn resolve(&self, authorities: &[&[u8]], _: &[SignatureScheme]) -> Option<Arc<CertifiedKey>> {
+        self.hears(|hello| hello.accepts = Some(authorities.iter().map(|name| name.to_vec()).collect()));
+        self.own.clone()
+    }
+
+    fn has_certs(&self) -> bool {
+        true
+    }
+}
+
+impl ServerCertVerifier for Ear {
+    fn verify_server_cert(
+        &self,
+        certificate: &CertificateDer<'_>,
+        intermediates: &[CertificateDer<'_>],
+        name: &ServerName<'_>,
+        ocsp: &[u8],
+        now: UnixTime,
+    ) -> Result<ServerCertVerified, rustls::Error> {
+        self.hears(|hello| hello.presents = Some(certificate.to_vec()));
+        match &self.verifier {
+            Some(verifier) => verifier.verify_server_cert(certificate, intermediates, name, ocsp, now),
+            None => Ok(ServerCertVerified::assertion()),
+        }
+    }
+
+    fn verify_tls12_signature(
+        &self,
+        message: &[u8],
+        certificate: &CertificateDer<'_>,
+        signed: &DigitallySignedStruct,
+    ) -> Result<HandshakeSignatureValid, rustls::Error> {
+        let algorithms = &self.provider.signature_verification_algorithms;
+        rustls::crypto::verify_tls12_signature(message, certificate, signed, algorithms)
+    }
+
+    fn verify_tls13_signature(
+        &self,
+        message: &[u8],
+        certificate: &CertificateDer<'_>,
+        signed: &DigitallySignedStruct,
+    ) -> Result<HandshakeSignatureValid, rustls::Error> {
+        let algorithms = &self.provider.signature_verification_algorithms;
+        rustls::crypto::verify_tls13_signature(message, certificate, signed, algorithms)
+    }
+
+    fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
+        self.provider.signature_verification_algorithms.supported_schemes()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn invalid_credentials_are_reported_before_dialling() {
+        let authority = include_str!("../pki/fixtures/p256.crt").to_owned();
+        let key = include_str!("../pki/fixtures/p256-sec1.key").to_owned();
+        let good =
+            Credentials { ca_pem: authority.clone(), certificate_pem: authority, key_pem: key, next: None };
+        let attempt = |credentials: &Credentials| {
+            let tls = Tls::new("orders-0", credentials);
+            tls.map(drop).map_err(|error| error.to_string())
+        };
+        assert_eq!(attempt(&good), Ok(()));
+        let text = "hello".to_owned();
+        let other_key = include_str!("../pki/fixtures/rsa-pkcs1.key").to_owned();
+        for (credentials, wanted) in [
+            (Credentials { ca_pem: text.clone(), ..good.clone() }, "PEM text of the authority"),
+            (Credentials { certificate_pem: text.clone(), ..good.clone() }, "PEM text of the client"),
+            (Credentials { key_pem: text, ..good.clone() }, "private key"),
+            (Credentials { key_pem: other_key, ..good.clone() }, "KeyMismatch"),
+        ] {
+            let error = attempt(&credentials).unwrap_err();
+            assert!(error.contains(wanted), "{error}");
+        }
+    }
+}

@@ -1,0 +1,208 @@
+//! Reads files, pipes and replies into memory, each up to its [`Limit`].
+//!
+//! No other module does that: `tests/cli/limits.rs` checks it. Too much input is an error, never
+//! cut off silently. As an [`io::Error`], it has the kind `FileTooLarge`.
+
+use std::{
+    fs::{self, File},
+    io::{self, BufRead, BufReader, Read},
+    path::Path,
+    pin::pin,
+};
+
+use bytes::Bytes;
+use http_body_util::BodyExt as _;
+use hyper::body::Body;
+use tokio::io::{AsyncRead, AsyncReadExt as _};
+
+use crate::value::limit::{Exceeded, Limit};
+
+/// Reads a file, a pipe or a device.
+///
+/// # Errors
+///
+/// If it cannot be read, or is too large.
+pub fn file(path: impl AsRef<Path>, limit: Limit) -> io::Result<Vec<u8>> {
+    all(File::open(path)?, limit)
+}
+
+/// The same as text.
+///
+/// # Errors
+///
+/// Also if it is not UTF-8.
+pub fn text(path: impl AsRef<Path>, limit: Limit) -> io::Result<String> {
+    decode(file(path, limit)?)
+}
+
+/// The same for a file whose first bytes show which limit applies.
+///
+/// # Errors
+///
+/// As for [`text`].
+pub fn text_by_start(path: &Path, limit: impl FnOnce(&[u8]) -> Limit) -> io::Result<String> {
+    let mut file = BufReader::new(File::open(path)?);
+    let limit = limit(file.fill_buf()?);
+    decode(all(file, limit)?)
+}
+
+/// Looks into a file that may be something else than the caller hopes for. A pipe is left alone:
+/// opening it could wait forever, and reading it would take its text from the real reader.
+pub fn peek(path: impl AsRef<Path>, limit: Limit) -> Option<String> {
+    path.as_ref().is_file().then(|| text(path, limit).ok())?
+}
+
+/// Checks a file that a library will read without a limit. A pipe or a device has no size, so it
+/// is read here, and the result has to be used instead. A missing file is left to the library.
+///
+/// # Errors
+///
+/// If it is too large.
+pub fn screen(path: impl AsRef<Path>, limit: Limit) -> io::Result<Option<Vec<u8>>> {
+    match fs::metadata(&path) {
+        Ok(found) if found.is_file() => Ok(limit.admit(found.len()).map(|()| None)?),
+        Ok(found) if !found.is_dir() => file(path, limit).map(Some),
+        _ => Ok(None),
+    }
+}
+
+/// Reads to the end.
+///
+/// # Errors
+///
+/// If reading fails, or there is too much.
+pub fn all(from: impl Read, limit: Limit) -> io::Result<Vec<u8>> {
+    let mut bytes = Vec::new();
+    from.take(limit.most + 1).read_to_end(&mut bytes)?;
+    limit.admit(bytes.len() as u64)?;
+    Ok(bytes)
+}
+
+/// The same for the output of a process.
+///
+/// # Errors
+///
+/// If reading fails, or there is too much.
+pub async fn output(from: impl AsyncRead + Unpin, limit: Limit) -> io::Result<Vec<u8>> {
+    let mut bytes = Vec::new();
+    from.take(limit.most + 1).read_to_end(&mut bytes).await?;
+    limit.admit(bytes.len() as u64)?;
+    Ok(bytes)
+}
+
+/// Reads one line, without its `\n`; `None` at the end.
+///
+/// # Errors
+///
+/// If reading fails, or the line is too long.
+pub fn line(from: impl BufRead, limit: Limit) -> io::Result<Option<String>> {
+    next_line(&mut from.take(limit.most + 1), limit)
+}
+
+/// Reads lines as they arrive. The limit is for all of them together. Stop at the first error.
+pub fn lines(from: impl Read, limit: Limit) -> impl Iterator<Item = io::Result<String>> {
+    let mut from = BufReader::new(from).take(limit.most + 1);
+    std::iter::from_fn(move || next_line(&mut from, limit).transpose())
+}
+
+fn next_line(from: &mut io::Take<impl BufRead>, limit: Limit) -> io::Result<Option<String>> {
+    let mut line = Vec::new();
+    from.read_until(b'\n', &mut line)?;
+    if from.limit() == 0 {
+        return Err(Exceeded(limit).into());
+    }
+    Ok((!line.is_empty()).then(|| String::from_utf8_lossy(line.strip_suffix(b"\n").unwrap_or(&line)).into()))
+}
+
+/// Why the body of a reply was not read to its end.
+#[derive(Debug, PartialEq, Eq)]
+pub enum Cut<E> {
+    /// It is too large.
+    Exceeded(Exceeded),
+    /// The connection failed.
+    Broken(E),
+}
+
+/// Reads the body of an HTTP reply. One that announces too many bytes is refused at once.
+///
+/// # Errors
+///
+/// If the connection fails, or there is too much.
+pub async fn body<B: Body<Data = Bytes>>(body: B, limit: Limit) -> Result<Vec<u8>, Cut<B::Error>> {
+    limit.admit(body.size_hint().lower()).map_err(Cut::Exceeded)?;
+    let (mut body, mut bytes) = (pin!(body), Vec::new());
+    while let Some(frame) = body.frame().await {
+        let Ok(piece) = frame.map_err(Cut::Broken)?.into_data() else { continue };
+        limit.admit((bytes.len() + piece.len()) as u64).map_err(Cut::Exceeded)?;
+        bytes.extend_from_slice(&piece);
+    }
+    Ok(bytes)
+}
+
+/// Returns bytes as text. A byte order mark is dropped in front of JSON, whose parser would refuse
+/// it; those of TOML and YAML skip it.
+///
+/// # Errors
+///
+/// With the kind `InvalidData`, if they are not UTF-8.
+pub fn decode(bytes: Vec<u8>) -> io::Result<String> {
+    let invalid = |why: String| io::Error::new(io::ErrorKind::InvalidData, why);
+    let has_mark = matches!(bytes[..], [0xFF, 0xFE, ..] | [0xFE, 0xFF, ..]);
+    let has_wide_ascii = matches!(bytes[..], [a, 0, b, 0, ..] | [0, a, 0, b, ..] if a != 0 && b != 0);
+    if has_mark || has_wide_ascii {
+        return Err(invalid("it is encoded as UTF-16, not UTF-8".to_owned()));
+    }
+    let text = String::from_utf8(bytes).map_err(|error| {
+        let good = error.utf8_error().valid_up_to();
+        let line = error.as_bytes()[..good].iter().filter(|byte| **byte == b'\n').count() + 1;
+        invalid(format!("byte {good}, on line {line}, is not UTF-8"))
+    })?;
+    Ok(match text.strip_prefix('\u{feff}') {
+        Some(json) if json.starts_with('{') => json.to_owned(),
+        _ => text,
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use std::convert::Infallible;
+
+    use futures::stream;
+    use http_body_util::{Full, StreamBody};
+    use hyper::body::Frame;
+
+    use super::*;
+
+    const FOUR: Limit = Limit { what: "a test", most: 4, unit: None };
+    const TOO_MUCH: &str = "it exceeds the limit of 4 bytes for a test";
+
+    #[tokio::test]
+    async fn the_limit_itself_is_accepted_and_endless_input_is_not() {
+        assert_eq!(all(&b"abcd"[..], FOUR).unwrap(), b"abcd");
+        assert_eq!(all(io::repeat(0), FOUR).unwrap_err().to_string(), TOO_MUCH);
+        assert_eq!(output(&b"abcd"[..], FOUR).await.unwrap(), b"abcd");
+        assert_eq!(output(tokio::io::repeat(0), FOUR).await.unwrap_err().to_string(), TOO_MUCH);
+        assert_eq!(body(Full::from("abcd"), FOUR).await.unwrap(), b"abcd");
+        let endless = stream::repeat_with(|| Ok::<_, Infallible>(Frame::data(Bytes::from("a"))));
+        assert_eq!(body(StreamBody::new(endless), FOUR).await, Err(Cut::Exceeded(Exceeded(FOUR))));
+    }
+
+    #[test]
+    fn lines_share_one_limit() {
+        let read = |text: &str| lines(text.as_bytes(), FOUR).collect::<io::Result<Vec<_>>>();
+        assert_eq!(read("a\n\nb").unwrap(), ["a", "", "b"]);
+        assert_eq!(read("a\nb\nc").unwrap_err().to_string(), TOO_MUCH);
+    }
+
+    #[test]
+    fn only_what_has_no_size_is_read_for_a_library() {
+        let file = tempfile::NamedTempFile::new().unwrap();
+        fs::write(&file, "abcd").unwrap();
+        assert_eq!(screen(&file, FOUR).unwrap(), None);
+        assert_eq!(screen("/dev/null", FOUR).unwrap(), Some(Vec::new()));
+        fs::write(&file, "abcde").unwrap();
+        for path in [file.path(), Path::new("/dev/zero")] {
+            assert_eq!(screen(path, FOUR).unwrap_err().to_string(), TOO_MUCH);
+        }
+    }
+}

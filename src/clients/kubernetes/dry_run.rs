@@ -1,0 +1,91 @@
+//! Dry-runs: what the API server would store. They write nothing.
+//! <https://kubernetes.io/docs/reference/using-api/api-concepts/#dry-run>
+
+use std::collections::BTreeMap;
+
+use futures::future::join_all;
+use http::Method;
+use serde_json::{Value, json};
+
+use super::{Error, Reader, content::Content, path, request::Answer, secret};
+use crate::{
+    value::object::{Kind, Object, ObjectKey},
+    world::observed::Proposal,
+};
+
+impl Reader {
+    /// Asks all questions in parallel.
+    pub async fn ask(&self, questions: &[Object]) -> BTreeMap<ObjectKey, Proposal> {
+        let answers = questions.iter().map(async |object| (object.key.clone(), self.ask_one(object).await));
+        let mut answers = join_all(answers).await.into_iter().collect();
+        self.name_webhooks(&mut answers).await;
+        answers
+    }
+
+    async fn ask_one(&self, object: &Object) -> Proposal {
+        let key = &object.key;
+        let answer = match key.kind {
+            // These are created by controllers, and never applied.
+            Kind::Pod | Kind::PersistentVolumeClaim => {
+                let path = format!("{}?dryRun=All", path::collection(key.kind, key.namespace.as_deref()));
+                self.http.ask(Method::POST, &path, Content::Json(&object.body)).await
+            }
+            _ => match self.ask_apply(object, "").await {
+                Err(Error::Conflict(conflicts)) => {
+                    let forced = proposal(object, self.ask_apply(object, "&force=true").await);
+                    return Proposal::Conflict { conflicts, forced: Box::new(forced) };
+                }
+                answer => answer,
+            },
+        };
+        proposal(object, answer)
+    }
+
+    /// Asks again if a Secret was written between the read and the question: its
+    /// values are sent as they were read.
+    async fn ask_apply(&self, object: &Object, force: &str) -> Result<Answer, Error> {
+        let path = format!("{}{force}", path::dry_run(&object.key));
+        let mut attempt = 0;
+        loop {
+            let body = self.with_values(object).await?;
+            match self.http.ask(Method::PATCH, &path, Content::Apply(&body)).await {
+                Err(error) if error.is_stale() && attempt < 5 => attempt += 1,
+                answer => return answer,
+            }
+        }
+    }
+
+    /// The apply of a Secret with its live values at this version, or with
+    /// placeholders if it does not exist.
+    async fn with_values(&self, object: &Object) -> Result<Value, Error> {
+        let mut body = object.body.clone();
+        if object.key.kind == Kind::Secret {
+            match self.get(&object.key).await? {
+                Some(live) => return Ok(secret::apply_body(object, &live)),
+                None => body["data"] = json!({ "tls.crt": "", "tls.key": "", "ca.crt": "" }),
+            }
+        }
+        Ok(body)
+    }
+}
+
+/// What an answer means for the object that the stack wants.
+pub(super) fn proposal(wanted: &Object, answer: Result<Answer, Error>) -> Proposal {
+    match answer {
+        Ok(Answer { body, warnings, code: _ }) => {
+            Proposal::Accepted { object: secret::object(&wanted.key, body, &wanted.body), warnings }
+        }
+        Err(error) => refused(error),
+    }
+}
+
+pub(super) fn refused(error: Error) -> Proposal {
+    let text = error.to_string();
+    match error {
+        Error::Invalid { message, fields } => Proposal::Rejected { message, fields },
+        Error::NamespaceTerminating(_) => Proposal::Rejected { message: text, fields: Vec::new() },
+        Error::NotFound(message) if message.starts_with("namespaces \"") => Proposal::NamespaceMissing,
+        Error::AlreadyExists(_) => Proposal::Exists,
+        _ => Proposal::Failed(text),
+    }
+}

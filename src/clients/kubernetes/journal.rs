@@ -1,0 +1,177 @@
+//! The journal: JSON in a ConfigMap, which is only replaced if it has not changed
+//! since it was read.
+//!
+//! The format version is a key of the ConfigMap, beside the JSON. Releases without a
+//! version refuse a field of the JSON that they do not know, but ignore other keys, so
+//! they can still share a stack with this one.
+
+use std::collections::BTreeMap;
+
+use http::Method;
+use serde_json::{Value, json};
+
+use super::{Error, Reader, Writer, content::Content, path, secret};
+use crate::{
+    desired::{FIELD_MANAGER, MANAGED_BY, Names, STACK_LABEL, protected},
+    value::{
+        certificate::Credentials,
+        object::{Kind, ObjectKey},
+    },
+    world::observed::{Journal, Lookup, journal::FORMAT_VERSION},
+};
+
+/// The formats that this version reads. A journal without a version has the first.
+const KNOWN_FORMATS: [&str; 1] = [FORMAT_VERSION];
+
+/// Which state of the journal was read: its resource version.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Version(String);
+
+impl Reader {
+    /// Reads the journal.
+    ///
+    /// # Errors
+    ///
+    /// [`Error::NewerJournal`], or if every request would fail.
+    pub async fn journal(&self, names: &Names) -> Result<Lookup<(Journal, Version)>, Error> {
+        Ok(match self.get(&names.journal()).await {
+            Ok(Some(body)) => {
+                has_known_format(names, &body)?;
+                parse(&body).map_or_else(|reason| Lookup::Failed(unreadable(names, &reason)), Lookup::Found)
+            }
+            Ok(None) => Lookup::Absent,
+            Err(error) if error.is_fatal() => return Err(error),
+            Err(error) => Lookup::Failed(error.to_string()),
+        })
+    }
+
+    /// Reads the operator's credentials.
+    pub async fn credentials(&self, names: &Names) -> Lookup<Credentials> {
+        self.credentials_in(names, &names.operator_secret()).await
+    }
+
+    /// Reads the password of `root`, if the stack file says where it is.
+    ///
+    /// # Errors
+    ///
+    /// If it is not there.
+    pub async fn root_password(&self, names: &Names) -> Result<Option<String>, String> {
+        let Some((secret, key)) = names.root_password() else { return Ok(None) };
+        let body = self.get(&secret).await.map_err(|error| error.to_string())?;
+        let mut values = secret::values(&body.ok_or_else(|| format!("`{secret}` does not exist"))?);
+        let password = values.remove(key).and_then(|value| String::from_utf8(value).ok());
+        password.map(Some).ok_or_else(|| format!("`{secret}` has no password under the key `{key}`"))
+    }
+
+    /// Reads the credentials in a Secret.
+    pub async fn credentials_in(&self, names: &Names, key: &ObjectKey) -> Lookup<Credentials> {
+        match self.certificate(names, key).await {
+            Ok(Some(body)) => match secret::credentials(&body) {
+                Some(found) => Lookup::Found(found),
+                None => Lookup::Failed(format!(
+                    "`{key}` does not hold authorities, a certificate and its private key"
+                )),
+            },
+            Ok(None) => Lookup::Absent,
+            Err(error) => Lookup::Failed(error.to_string()),
+        }
+    }
+
+    /// Reads the Secret of a certificate. One of another program looks like ours.
+    pub(super) async fn certificate(&self, names: &Names, key: &ObjectKey) -> Result<Option<Value>, Error> {
+        let body = self.get(key).await?;
+        let (Some(theirs), Some(provided)) = (&body, names.provided().get(key).copied()) else {
+            return Ok(body);
+        };
+        let trust = match &provided.trust {
+            Some(trust) => self.get(&ObjectKey::new(trust.kind, &names.namespace, &trust.name)).await?,
+            None => None,
+        };
+        // Without the object, there are no authorities.
+        let trust = trust.or_else(|| provided.trust.as_ref().map(|_| Value::Null));
+        Ok(Some(secret::as_ours(theirs, &provided.keys, trust.as_ref())))
+    }
+}
+
+impl Writer {
+    /// Fails if a newer version of the tool has written the journal. Any other problem with it is
+    /// left to whoever needs its contents.
+    pub(super) async fn knows_journal_format(&self, names: &Names) -> Result<(), Error> {
+        match self.http.get(&path::object(&names.journal())).await {
+            Ok(answer) => has_known_format(names, &answer.body),
+            Err(error) if error.is_fatal() => Err(error),
+            Err(_) => Ok(()),
+        }
+    }
+
+    /// Writes the journal: creates it if `read` is `None`, or else replaces the
+    /// version that was read.
+    ///
+    /// # Errors
+    ///
+    /// [`Error::Stale`] or [`Error::AlreadyExists`] if another run has written
+    /// it, or if it was deleted.
+    pub async fn write_journal(
+        &self,
+        names: &Names,
+        journal: &Journal,
+        read: Option<&Version>,
+    ) -> Result<Version, Error> {
+        let key = names.journal();
+        let text = serde_json::to_string(journal).map_err(|error| Error::Server(error.to_string()))?;
+        let mut body = json!({
+            "apiVersion": "v1",
+            "kind": "ConfigMap",
+            "metadata": { "name": key.name, "namespace": key.namespace, "labels": {
+                STACK_LABEL: names.stack,
+                MANAGED_BY: FIELD_MANAGER,
+            }, "annotations": protected(BTreeMap::new()) },
+            "data": { "format_version": FORMAT_VERSION, "journal": text },
+        });
+        let answer = match read {
+            None => {
+                let path = path::collection(Kind::ConfigMap, key.namespace.as_deref());
+                self.http.send(Method::POST, &path, Content::Json(&body)).await?
+            }
+            Some(Version(version)) => {
+                body["metadata"]["resourceVersion"] = json!(version);
+                self.http
+                    .send(Method::PUT, &path::object(&key), Content::Json(&body))
+                    .await
+                    .map_err(Error::or_gone)?
+            }
+        };
+        Ok(version(&answer.body))
+    }
+}
+
+fn has_known_format(names: &Names, body: &Value) -> Result<(), Error> {
+    match body.pointer("/data/format_version").and_then(Value::as_str) {
+        Some(format) if !KNOWN_FORMATS.contains(&format) => {
+            Err(Error::NewerJournal { journal: names.journal(), format: format.to_owned() })
+        }
+        _ => Ok(()),
+    }
+}
+
+/// Deleting it helps: the next apply records the members that answer, like those
+/// of any cluster without a journal.
+fn unreadable(names: &Names, reason: &str) -> String {
+    let key = names.journal();
+    format!(
+        "`{key}` is not a valid journal: {reason}. If it cannot be repaired and all members are running, delete it \
+         with `kubectl -n {} delete configmap {}`: the next apply records the members again, but the history of \
+         past runs is lost, and `--restore previous` will no longer work",
+        names.namespace, key.name
+    )
+}
+
+fn version(body: &Value) -> Version {
+    Version(body["metadata"]["resourceVersion"].as_str().unwrap_or_default().to_owned())
+}
+
+fn parse(body: &Value) -> Result<(Journal, Version), String> {
+    let text = body.pointer("/data/journal").and_then(Value::as_str).ok_or("it has no key `journal`")?;
+    let journal = serde_json::from_str(text).map_err(|error| error.to_string())?;
+    Ok((journal, version(body)))
+}

@@ -1,0 +1,425 @@
+//! The lock: a Lease that its holder renews, and that any other run can take once
+//! it has expired. <https://kubernetes.io/docs/concepts/architecture/leases/>
+//!
+//! The times in it come from the holder's clock, which may be wrong by years, and
+//! so may ours. We therefore take a lock only if its holder is known to be dead,
+//! or if we have watched it for its full duration without seeing a renewal. The
+//! clocks only determine what we say in the meantime.
+//!
+//! ```text
+//! renewed 10 s ago                    another run holds the lock
+//! renewed an hour ago, or in 2036     watch it for 30 s
+//! ```
+//!
+//! A Lease of this name without the stack's label belongs to another program,
+//! such as the leader election of an application of the same name, and is never
+//! touched.
+
+use std::{
+    collections::BTreeMap,
+    sync::{Arc, Mutex, PoisonError},
+    time::{Duration, Instant},
+};
+
+use http::Method;
+use jiff::{SignedDuration, Timestamp};
+use serde_json::{Value, json};
+
+use super::{Error, Reader, Writer, content::Content, path};
+use crate::{
+    desired::{Names, STACK_LABEL, protected},
+    value::object::{Kind, ObjectKey},
+    world::observed::{LeaseHolder, Lookup},
+};
+
+/// A lock that is held.
+#[derive(Clone, Debug)]
+pub struct Lock {
+    key: ObjectKey,
+    body: Value,
+    seconds: u32,
+}
+
+/// Who holds the lock, as it is shown before it is broken.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Held {
+    /// The run that holds it.
+    pub identity: String,
+    /// Since when.
+    pub since: Option<Timestamp>,
+    /// When it expires unless renewed.
+    pub until: Timestamp,
+    /// Which Lease it was, and when it was taken, as recorded there. This shows
+    /// later whether another run has taken it.
+    taken: [Value; 2],
+}
+
+/// What a writer has seen of a lock that another run holds.
+#[derive(Clone, Default)]
+pub struct Watch(Arc<Mutex<Option<Seen>>>);
+
+struct Seen {
+    version: Value,
+    since: Instant,
+    /// Whether an earlier version was seen: the holder is alive.
+    renewed: bool,
+}
+
+impl Watch {
+    /// How long this version has been there, and whether there was an earlier
+    /// one.
+    fn look(&self, version: &Value) -> (Duration, bool) {
+        let mut seen = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let is_new = seen.as_ref().is_none_or(|seen| seen.version != *version);
+        if is_new {
+            *seen = Some(Seen { version: version.clone(), since: Instant::now(), renewed: seen.is_some() });
+        }
+        seen.as_ref().map(|seen| (seen.since.elapsed(), seen.renewed)).unwrap_or_default()
+    }
+}
+
+impl Reader {
+    /// Who holds the lock and since when; `None` if nobody does.
+    ///
+    /// # Errors
+    ///
+    /// [`Error::AlreadyExists`] if the Lease does not belong to this stack.
+    pub async fn held(&self, names: &Names) -> Result<Option<Held>, Error> {
+        let Some(body) = self.get(&names.lease()).await? else { return Ok(None) };
+        is_ours(names, &body)?;
+        Ok(held(&body))
+    }
+
+    /// Who holds the lock, according to the Lease.
+    pub async fn lease(&self, names: &Names) -> Lookup<LeaseHolder> {
+        match self.get(&names.lease()).await {
+            Ok(Some(body)) => holder(&body).map_or(Lookup::Absent, Lookup::Found),
+            Ok(None) => Lookup::Absent,
+            Err(error) => Lookup::Failed(error.to_string()),
+        }
+    }
+}
+
+impl Writer {
+    /// Takes the lock for this many seconds. `is_dead` says whether a holder is
+    /// known to be no longer running, so that its lock need not expire first.
+    ///
+    /// # Errors
+    ///
+    /// [`Error::Locked`] while another run holds it. [`Error::Unrenewed`] if that
+    /// run seems to have died: call this repeatedly, and it takes the lock once
+    /// that has not been renewed for its full duration. [`Error::NewerJournal`]
+    /// before anything is written.
+    pub async fn lock(
+        &self,
+        names: &Names,
+        identity: &str,
+        now: Timestamp,
+        seconds: u32,
+        is_dead: impl Fn(&str) -> bool,
+    ) -> Result<Lock, Error> {
+        match self.take(names, identity, now, seconds, &is_dead).await {
+            // Another run was faster: the second attempt says which.
+            Err(error) if error.is_stale() => self.take(names, identity, now, seconds, &is_dead).await,
+            taken => taken,
+        }
+    }
+
+    async fn take(
+        &self,
+        names: &Names,
+        identity: &str,
+        now: Timestamp,
+        seconds: u32,
+        is_dead: &impl Fn(&str) -> bool,
+    ) -> Result<Lock, Error> {
+        let key = names.lease();
+        let (method, path, mut body) = match self.http.get(&path::object(&key)).await {
+            Ok(answer) => {
+                is_ours(names, &answer.body)?;
+                if let Some(held) = holder(&answer.body).filter(|held| !is_dead(&held.identity)) {
+                    self.is_given_up(&answer.body, held, now, seconds)?;
+                }
+                (Method::PUT, path::object(&key), answer.body)
+            }
+            Err(Error::NotFound(_)) => {
+                (Method::POST, path::collection(Kind::Lease, key.namespace.as_deref()), fresh(names))
+            }
+            Err(error) => return Err(error),
+        };
+        // After the Lease was read: a run that writes the journal later makes our write stale.
+        self.knows_journal_format(names).await?;
+        acquire(&mut body, identity, now, seconds);
+        let answer = self.http.send(method, &path, Content::Json(&body)).await?;
+        Ok(Lock { key, body: answer.body, seconds })
+    }
+
+    /// Whether a lock has not been renewed for its full duration.
+    fn is_given_up(
+        &self,
+        body: &Value,
+        held: LeaseHolder,
+        now: Timestamp,
+        seconds: u32,
+    ) -> Result<(), Error> {
+        let LeaseHolder { identity: holder, until } = held;
+        let (quiet, renewed) = self.watch.look(&body["metadata"]["resourceVersion"]);
+        let promised = body["spec"]["leaseDurationSeconds"].as_u64().unwrap_or_default();
+        let seconds = u32::try_from(promised).unwrap_or_default().max(seconds);
+        let length = Duration::from_secs(u64::from(seconds));
+        let Some(left) = length.checked_sub(quiet).filter(|left| !left.is_zero()) else { return Ok(()) };
+        // Two clocks rarely agree to the second.
+        let latest = now.saturating_add(2 * length).unwrap_or(Timestamp::MAX);
+        match (now < until && until <= latest, renewed) {
+            (true, _) => Err(Error::Locked { holder, until }),
+            (false, true) => {
+                Err(Error::Locked { holder, until: now.saturating_add(left).unwrap_or(Timestamp::MAX) })
+            }
+            (false, false) => Err(Error::Unrenewed { holder, seconds }),
+        }
+    }
+
+    /// Takes the lock from the run that was seen to hold it, for this many
+    /// seconds. If that run is still alive, it notices at its next renewal and
+    /// stops; until then, no other run can take the lock.
+    ///
+    /// # Errors
+    ///
+    /// [`Error::Stale`] if it was released or taken by another run in the
+    /// meantime. [`Error::NewerJournal`] before anything is written.
+    pub async fn break_lock(
+        &self,
+        names: &Names,
+        seen: &Held,
+        identity: &str,
+        now: Timestamp,
+        seconds: u32,
+    ) -> Result<Lock, Error> {
+        let key = names.lease();
+        let mut attempt = 0;
+        loop {
+            let mut body = self.http.get(&path::object(&key)).await.map_err(Error::or_gone)?.body;
+            is_ours(names, &body)?;
+            if !held(&body).is_some_and(|held| held.identity == seen.identity && held.taken == seen.taken) {
+                return Err(Error::Stale(format!("`{key}` was released or taken by another run")));
+            }
+            self.knows_journal_format(names).await?;
+            acquire(&mut body, identity, now, seconds);
+            match self.replace(&key, &body).await {
+                Ok(body) => return Ok(Lock { key, body, seconds }),
+                // Its holder renewed it between the read and the write.
+                Err(error) if error.is_stale() && attempt < 5 => attempt += 1,
+                Err(error) => return Err(error),
+            }
+        }
+    }
+
+    /// Renews the lock for its full duration.
+    ///
+    /// # Errors
+    ///
+    /// [`Error::Stale`] if another run has taken it.
+    pub async fn renew(&self, lock: &mut Lock, now: Timestamp) -> Result<(), Error> {
+        let mut body = lock.body.clone();
+        hold(&mut body, now, lock.seconds);
+        lock.body = match self.replace(&lock.key, &body).await {
+            // The response to the last renewal may have been lost: the Lease then
+            // says that we hold it.
+            Err(error) if error.is_stale() => self.still_ours(lock, now, error).await?,
+            renewed => renewed?,
+        };
+        Ok(())
+    }
+
+    async fn still_ours(&self, lock: &Lock, now: Timestamp, error: Error) -> Result<Value, Error> {
+        let mut body = self.http.get(&path::object(&lock.key)).await.map_err(Error::or_gone)?.body;
+        let same = |field: &str| body.pointer(field) == lock.body.pointer(field);
+        if !["/metadata/uid", "/spec/holderIdentity", "/spec/acquireTime"].into_iter().all(same) {
+            return Err(error);
+        }
+        hold(&mut body, now, lock.seconds);
+        self.replace(&lock.key, &body).await
+    }
+
+    /// Releases the lock.
+    ///
+    /// # Errors
+    ///
+    /// As [`Writer::renew`]; the lock then expires.
+    pub async fn unlock(&self, lock: Lock) -> Result<(), Error> {
+        let mut body = lock.body;
+        if let Some(spec) = body["spec"].as_object_mut() {
+            spec.remove("holderIdentity");
+        }
+        self.replace(&lock.key, &body).await?;
+        Ok(())
+    }
+
+    async fn replace(&self, key: &ObjectKey, body: &Value) -> Result<Value, Error> {
+        let answer = self.http.send(Method::PUT, &path::object(key), Content::Json(body)).await;
+        Ok(answer.map_err(Error::or_gone)?.body)
+    }
+}
+
+/// A Lease without the stack's label is never touched.
+fn is_ours(names: &Names, body: &Value) -> Result<(), Error> {
+    if body.pointer(&format!("/metadata/labels/{}", label())) == Some(&json!(names.stack)) {
+        return Ok(());
+    }
+    Err(Error::AlreadyExists(format!(
+        "`{}` exists but is not the lock of this stack: its label `{STACK_LABEL}` is missing or different. \
+         Delete it if nothing uses it, or choose another stack name",
+        names.lease()
+    )))
+}
+
+/// The label's name in a JSON pointer.
+fn label() -> String {
+    STACK_LABEL.replace('/', "~1")
+}
+
+fn fresh(names: &Names) -> Value {
+    let key = names.lease();
+    json!({
+        "apiVersion": "coordination.k8s.io/v1",
+        "kind": "Lease",
+        "metadata": { "name": key.name, "namespace": key.namespace, "labels": { STACK_LABEL: names.stack },
+            "annotations": protected(BTreeMap::new()) },
+        "spec": {},
+    })
+}
+
+fn acquire(body: &mut Value, identity: &str, now: Timestamp, seconds: u32) {
+    body["spec"]["holderIdentity"] = json!(identity);
+    body["spec"]["acquireTime"] = json!(micro(now));
+    hold(body, now, seconds);
+}
+
+fn hold(body: &mut Value, now: Timestamp, seconds: u32) {
+    body["spec"]["renewTime"] = json!(micro(now));
+    body["spec"]["leaseDurationSeconds"] = json!(seconds);
+}
+
+/// A `MicroTime`: always six digits.
+fn micro(time: Timestamp) -> String {
+    format!("{time:.6}")
+}
+
+/// Who holds it. client-go releases a lease by setting an empty name.
+fn holder(body: &Value) -> Option<LeaseHolder> {
+    let spec = body.get("spec")?;
+    let identity = spec.get("holderIdentity")?.as_str().filter(|identity| !identity.is_empty())?;
+    let renewed: Timestamp = spec.get("renewTime")?.as_str()?.parse().ok()?;
+    let seconds = spec.get("leaseDurationSeconds")?.as_i64()?;
+    let until = renewed.checked_add(SignedDuration::from_secs(seconds)).ok()?;
+    Some(LeaseHolder { identity: identity.to_owned(), until })
+}
+
+fn held(body: &Value) -> Option<Held> {
+    let LeaseHolder { identity, until } = holder(body)?;
+    let since = body.pointer("/spec/acquireTime").and_then(Value::as_str).and_then(|time| time.parse().ok());
+    let taken = ["/metadata/uid", "/spec/acquireTime"];
+    let taken = taken.map(|field| body.pointer(field).cloned().unwrap_or_default());
+    Some(Held { identity, since, until, taken })
+}
+
+#[cfg(test)]
+mod tests {
+    use std::convert::Infallible;
+
+    use http::{Request, Response};
+    use http_body_util::{BodyExt, Full};
+    use kube::client::Body;
+
+    use super::*;
+    use crate::clients::kubernetes::request::Http;
+
+    const NOW: Timestamp = Timestamp::constant(1_800_000_000, 0);
+
+    /// A Lease that can only be replaced once per version.
+    #[derive(Clone, Default)]
+    struct Store(Arc<Mutex<Option<Value>>>);
+
+    impl Store {
+        fn answer(&self, method: &Method, sent: &Value) -> (u16, Value) {
+            let mut stored = self.0.lock().unwrap();
+            let version = stored.as_ref().map(|lease| lease["metadata"]["resourceVersion"].clone());
+            match (method, &version) {
+                (&Method::GET, Some(_)) => return (200, stored.clone().unwrap()),
+                (&Method::GET, None) => return (404, json!({ "message": "not found" })),
+                (&Method::PUT, Some(version)) if *version != sent["metadata"]["resourceVersion"] => {
+                    return (409, json!({ "message": "the object has been modified" }));
+                }
+                _ => {}
+            }
+            let next =
+                version.and_then(|version| version.as_str()?.parse::<u32>().ok()).unwrap_or_default() + 1;
+            let mut lease = sent.clone();
+            lease["metadata"]["resourceVersion"] = json!(next.to_string());
+            *stored = Some(lease.clone());
+            (201, lease)
+        }
+
+        fn writer(&self) -> Writer {
+            let store = self.clone();
+            let service = tower::service_fn(move |request: Request<Body>| {
+                let store = store.clone();
+                async move {
+                    let (parts, body) = request.into_parts();
+                    let sent = body.collect().await.unwrap().to_bytes();
+                    let (code, body) =
+                        store.answer(&parts.method, &serde_json::from_slice(&sent).unwrap_or_default());
+                    let response = Response::builder().status(code).body(Full::from(body.to_string()));
+                    Ok::<_, Infallible>(response.unwrap())
+                }
+            });
+            let client = kube::Client::new(service, "default");
+            let server = "https://in-process.invalid/".to_owned();
+            Writer {
+                http: Http { upgrades: client.clone(), client, server, plugin: None, heard: None },
+                watch: Watch::default(),
+            }
+        }
+    }
+
+    fn hours(count: i64) -> Timestamp {
+        NOW + SignedDuration::from_hours(count)
+    }
+
+    async fn lock(writer: &Writer, who: &str, now: Timestamp) -> Result<Lock, Error> {
+        writer.lock(&Names::of_a_test(), who, now, 1, |_| false).await
+    }
+
+    #[tokio::test]
+    async fn the_lock_of_a_dead_run_expires_once_no_renewal_was_seen_whatever_its_clock_said() {
+        for clock in [hours(-1), hours(24 * 365 * 9)] {
+            let store = Store::default();
+            lock(&store.writer(), "dead", clock).await.unwrap();
+            let mine = store.writer();
+            let seems_dead = Error::Unrenewed { holder: "dead".to_owned(), seconds: 1 };
+            assert_eq!(lock(&mine, "me", NOW).await.unwrap_err(), seems_dead);
+            while let Err(error) = lock(&mine, "me", NOW).await {
+                assert_eq!(error, seems_dead);
+                tokio::time::sleep(Duration::from_millis(20)).await;
+            }
+            // Another run that watched just as long but was slower does not get
+            // it.
+            assert!(matches!(lock(&store.writer(), "late", NOW).await, Err(Error::Locked { .. })));
+        }
+    }
+
+    #[tokio::test]
+    async fn a_lock_that_is_renewed_never_expires_whatever_the_clocks_say() {
+        for clock in [hours(-1), hours(24 * 365 * 9)] {
+            let store = Store::default();
+            let (theirs, mine) = (store.writer(), store.writer());
+            let mut held = lock(&theirs, "alive", clock).await.unwrap();
+            assert!(matches!(lock(&mine, "me", NOW).await, Err(Error::Unrenewed { .. })));
+            for seconds in 1..8 {
+                theirs.renew(&mut held, clock + SignedDuration::from_secs(seconds)).await.unwrap();
+                let refused = lock(&mine, "me", NOW).await.unwrap_err();
+                assert!(matches!(&refused, Error::Locked { holder, .. } if holder == "alive"), "{refused}");
+            }
+        }
+    }
+}

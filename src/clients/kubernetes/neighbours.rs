@@ -1,0 +1,258 @@
+//! What else is in a stack's namespace: objects of every kind that the server
+//! has, by name only.
+
+use std::collections::BTreeSet;
+
+use futures::future::join_all;
+use http::Method;
+use serde_json::Value;
+
+use super::{Error, Reader, content::Content};
+use crate::{
+    desired::{Names, STACK_LABEL},
+    value::object::ObjectKey,
+    world::observed::Neighbours,
+};
+
+/// Kinds that controllers derive from a stack's objects, with the stack's labels.
+/// On any other kind, the labels may have been copied, so only the name counts.
+const DERIVED: [&str; 4] = ["Endpoints", "Pod", "ControllerRevision.apps", "EndpointSlice.discovery.k8s.io"];
+
+/// A kind of object that a namespace can contain.
+struct Resource {
+    kind: String,
+    /// Its name and group, whichever the version.
+    name: String,
+    path: String,
+}
+
+/// Kinds and names of the stack's own objects, without derived ones.
+struct Ours<'a> {
+    stack: &'a str,
+    objects: BTreeSet<(String, &'a str)>,
+}
+
+impl Reader {
+    /// Everything in the namespace except these objects, the stack's records and
+    /// what is derived from them. Kinds that cannot be listed are named.
+    ///
+    /// # Errors
+    ///
+    /// If the server's kinds cannot be listed.
+    pub async fn neighbours(&self, names: &Names, ours: &[ObjectKey]) -> Result<Neighbours, Error> {
+        let records = [names.journal(), names.lease()];
+        let ours = Ours::of(names, ours.iter().chain(&records));
+        let (resources, mut unread) = self.resources(&names.namespace).await?;
+        let lists = join_all(resources.iter().map(async |resource| {
+            (resource, self.http.ask(Method::GET, &resource.path, Content::Metadata).await)
+        }));
+        let mut all = Vec::new();
+        for (resource, answer) in lists.await {
+            let items = match answer {
+                Ok(answer) => answer.body["items"].as_array().cloned().unwrap_or_default(),
+                Err(Error::NotFound(_)) => Vec::new(),
+                Err(error) if error.is_fatal() => return Err(error),
+                Err(_) => {
+                    unread.insert(resource.kind.clone());
+                    continue;
+                }
+            };
+            all.extend(items.into_iter().map(|item| (resource.kind.as_str(), item)));
+        }
+        let mut neighbours = neighbours_among(&all, &ours);
+        // Endpoints have the name of their Service.
+        let services = neighbours.objects.get("Service").cloned().unwrap_or_default();
+        if let Some(endpoints) = neighbours.objects.get_mut("Endpoints") {
+            endpoints.retain(|name| !services.contains(name));
+        }
+        neighbours.objects.retain(|_, names| !names.is_empty());
+        neighbours.unread = unread;
+        Ok(neighbours)
+    }
+
+    /// The kinds that a namespace can contain, each once, and the groups whose
+    /// kinds cannot be listed.
+    async fn resources(&self, namespace: &str) -> Result<(Vec<Resource>, BTreeSet<String>), Error> {
+        let groups = self.http.get("/apis").await?.body;
+        let groups = groups["groups"].as_array().cloned().unwrap_or_default();
+        let versions = groups.iter().flat_map(versions);
+        let roots: Vec<String> = ["/api/v1".to_owned()]
+            .into_iter()
+            .chain(versions.map(|version| format!("/apis/{version}")))
+            .collect();
+        let lists = join_all(roots.iter().map(async |root| (root, self.http.get(root).await))).await;
+        let (mut resources, mut unread) = (Vec::new(), BTreeSet::new());
+        let mut seen = BTreeSet::new();
+        for (root, list) in lists {
+            match list {
+                // Every version of a kind lists the same objects.
+                Ok(list) => {
+                    let listed = listed(root, &list.body, namespace);
+                    resources.extend(listed.into_iter().filter(|one| seen.insert(one.name.clone())));
+                }
+                // Its last kind was deleted a moment ago.
+                Err(Error::NotFound(_)) => {}
+                Err(error) if error.is_fatal() => return Err(error),
+                Err(_) => drop(unread.insert(root.clone())),
+            }
+        }
+        Ok((resources, unread))
+    }
+}
+
+/// The versions of a group, the preferred one first. A kind may exist in only one
+/// of them.
+fn versions(group: &Value) -> Vec<&str> {
+    let preferred = group["preferredVersion"]["groupVersion"].as_str();
+    let all = group["versions"].as_array().map_or(&[][..], Vec::as_slice);
+    let others = all.iter().filter_map(|version| version["groupVersion"].as_str());
+    preferred.into_iter().chain(others.filter(|version| Some(*version) != preferred)).collect()
+}
+
+/// The kinds of one group that can be listed in a namespace.
+fn listed(root: &str, list: &Value, namespace: &str) -> Vec<Resource> {
+    // These are not stored objects.
+    const FLEETING: [&str; 2] = ["/apis/metrics.k8s.io", "/apis/events.k8s.io"];
+    if FLEETING.iter().any(|fleeting| root.starts_with(fleeting)) {
+        return Vec::new();
+    }
+    let group = root.strip_prefix("/apis/").and_then(|rest| rest.split('/').next());
+    let all = list["resources"].as_array().map_or(&[][..], Vec::as_slice);
+    let lists = |one: &&Value| {
+        let verbs = one["verbs"].as_array().map_or(&[][..], Vec::as_slice);
+        one["namespaced"] == true && verbs.iter().any(|verb| verb == "list") && one["kind"] != "Event"
+    };
+    let resource = |one: &Value| {
+        let (kind, name) = (one["kind"].as_str()?, one["name"].as_str()?);
+        let grouped = |one: &str| group.map_or_else(|| one.to_owned(), |group| format!("{one}.{group}"));
+        let path = format!("{root}/namespaces/{namespace}/{name}");
+        Some(Resource { kind: grouped(kind), name: grouped(name), path })
+    };
+    all.iter().filter(lists).filter_map(resource).collect()
+}
+
+fn text<'a>(item: &'a Value, field: &str) -> &'a str {
+    item["metadata"][field].as_str().unwrap_or_default()
+}
+
+impl<'a> Ours<'a> {
+    fn of(names: &'a Names, objects: impl Iterator<Item = &'a ObjectKey>) -> Self {
+        let named = |key: &'a ObjectKey| match key.kind.group_version() {
+            ("", _) => (key.kind.to_string(), key.name.as_str()),
+            (group, _) => (format!("{}.{group}", key.kind), key.name.as_str()),
+        };
+        Ours { stack: &names.stack, objects: objects.map(named).collect() }
+    }
+
+    fn has(&self, kind: &str, item: &Value) -> bool {
+        let labelled = item["metadata"]["labels"][STACK_LABEL] == *self.stack;
+        (labelled && DERIVED.contains(&kind)) || self.objects.contains(&(kind.to_owned(), text(item, "name")))
+    }
+}
+
+/// The objects in the namespace that do not belong to the stack.
+fn neighbours_among(all: &[(&str, Value)], ours: &Ours<'_>) -> Neighbours {
+    let mut neighbours = Neighbours::default();
+    let here: BTreeSet<&str> = all.iter().map(|(_, item)| text(item, "uid")).collect();
+    let of_stack = all.iter().filter(|(kind, item)| ours.has(kind, item));
+    let of_stack: BTreeSet<&str> = of_stack.map(|(_, item)| text(item, "uid")).collect();
+    for (kind, item) in all.iter().filter(|(kind, item)| is_of_others(kind, item, ours, &here)) {
+        let name = text(item, "name").to_owned();
+        if owners(item).iter().any(|owner| owner["uid"].as_str().is_some_and(|uid| of_stack.contains(uid))) {
+            neighbours.owned.insert(format!("{kind}/{name}"));
+        }
+        neighbours.objects.entry((*kind).to_owned()).or_default().insert(name);
+    }
+    neighbours
+}
+
+fn owners(item: &Value) -> &[Value] {
+    item["metadata"]["ownerReferences"].as_array().map_or(&[], Vec::as_slice)
+}
+
+/// An object that a controller derived from one that is `here` is left out,
+/// because its owner is listed. If the owner is outside the namespace, the
+/// derived object is all that can be seen of it.
+fn is_of_others(kind: &str, item: &Value, ours: &Ours<'_>, here: &BTreeSet<&str>) -> bool {
+    // Kubernetes creates these in every namespace, and recreates them.
+    let everywhere = [("ConfigMap", "kube-root-ca.crt"), ("ServiceAccount", "default")];
+    let is_here = |owner: &Value| owner["uid"].as_str().is_some_and(|uid| here.contains(uid));
+    let derived = owners(item).iter().any(|owner| owner["controller"] == true && is_here(owner));
+    !(ours.has(kind, item) || everywhere.contains(&(kind, text(item, "name"))) || derived)
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn a_copied_label_does_not_make_an_object_part_of_the_stack() {
+        let names = Names::of_a_test();
+        let mine = [names.server_secret(), names.stateful_set(), names.claim(0), names.journal()];
+        let ours = Ours::of(&names, mine.iter());
+        let others = |kind: &str, name: &str| {
+            let metadata = json!({ "name": name, "labels": { STACK_LABEL: "orders" } });
+            is_of_others(kind, &json!({ "metadata": metadata }), &ours, &BTreeSet::new())
+        };
+        let theirs = [
+            ("Secret", "orders-server-copy"),
+            ("PersistentVolumeClaim", "data-orders-0-old"),
+            ("ConfigMap", "orders-server"),
+            ("StatefulSet.example.com", "orders"),
+        ];
+        assert!(theirs.iter().all(|(kind, name)| others(kind, name)));
+        let stacks = [
+            ("Secret", "orders-server"),
+            ("StatefulSet.apps", "orders"),
+            ("PersistentVolumeClaim", "data-orders-0"),
+            ("ConfigMap", "orders-journal"),
+            ("Pod", "orders-0"),
+            ("EndpointSlice.discovery.k8s.io", "orders-x7k2p"),
+            ("ConfigMap", "kube-root-ca.crt"),
+        ];
+        assert!(!stacks.iter().any(|(kind, name)| others(kind, name)));
+    }
+
+    #[test]
+    fn a_derived_object_is_left_out_unless_its_owner_is_elsewhere() {
+        let names = Names::of_a_test();
+        let mine = [names.stateful_set()];
+        let item = |kind, name: &str, owner: Option<(&str, bool)>| {
+            let owners: Vec<Value> = owner
+                .iter()
+                .map(|(owner, controls)| json!({ "uid": format!("uid-{owner}"), "controller": controls }))
+                .collect();
+            let metadata = json!({ "name": name, "uid": format!("uid-{name}"), "ownerReferences": owners });
+            (kind, json!({ "metadata": metadata }))
+        };
+        let all = [
+            item("StatefulSet.apps", "orders", None),
+            item("Deployment.apps", "web", None),
+            item("ReplicaSet.apps", "web-1", Some(("web", true))),
+            item("Pod", "web-1-a", Some(("web-1", true))),
+            // Made by an operator whose objects are not in a namespace.
+            item("Pod", "postgres-0", Some(("elsewhere", true))),
+            item("PersistentVolumeClaim", "backups", Some(("orders", false))),
+        ];
+        let found = neighbours_among(&all, &Ours::of(&names, mine.iter()));
+        let told: Vec<String> = found
+            .objects
+            .iter()
+            .flat_map(|(kind, names)| names.iter().map(move |name| format!("{kind}/{name}")))
+            .collect();
+        assert_eq!(told, ["Deployment.apps/web", "PersistentVolumeClaim/backups", "Pod/postgres-0"]);
+        assert_eq!(found.owned, ["PersistentVolumeClaim/backups".to_owned()].into());
+    }
+
+    #[test]
+    fn every_version_of_a_group_is_listed_starting_with_the_preferred_one() {
+        let version = |version: &str| json!({ "groupVersion": version });
+        let group = json!({
+            "preferredVersion": version("a/v1"),
+            "versions": [version("a/v2alpha1"), version("a/v1")],
+        });
+        assert_eq!(versions(&group), ["a/v1", "a/v2alpha1"]);
+    }
+}

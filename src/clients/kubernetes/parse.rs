@@ -1,0 +1,391 @@
+//! Extracts the few values that matter from an object's JSON.
+
+use jiff::Timestamp;
+use serde_json::{Value, json};
+
+use crate::{
+    desired::{CLUSTER_ID, FOLDER, STACK_LABEL, missing_protection},
+    value::{
+        certificate::Side,
+        object::{ZONE, etcd_container, items},
+        options::{option, port_of},
+        quantity::Quantity,
+    },
+    world::observed::{Claim, Needs, Node, Pod, Revision, StopHook, StorageClass, Traits, Trouble, Volume},
+};
+
+/// The reason for a process that exceeded its memory limit.
+const OUT_OF_MEMORY: &str = "OOMKilled";
+
+fn text(value: &Value, pointer: &str) -> Option<String> {
+    value.pointer(pointer)?.as_str().map(str::to_owned)
+}
+
+fn name(value: &Value) -> String {
+    text(value, "/metadata/name").unwrap_or_default()
+}
+
+fn uid(value: &Value) -> String {
+    text(value, "/metadata/uid").unwrap_or_default()
+}
+
+fn condition<'a>(value: &'a Value, kind: &str) -> Option<&'a Value> {
+    value.pointer("/status/conditions")?.as_array()?.iter().find(|condition| condition["type"] == kind)
+}
+
+fn holds(value: &Value, kind: &str) -> bool {
+    condition(value, kind).is_some_and(|condition| condition["status"] == "True")
+}
+
+/// A pod of a member.
+pub fn pod(value: &Value) -> Pod {
+    Pod {
+        name: name(value),
+        uid: uid(value),
+        created: text(value, "/metadata/creationTimestamp").and_then(|time| time.parse().ok()),
+        node: text(value, "/spec/nodeName"),
+        phase: text(value, "/status/phase").unwrap_or_default(),
+        ready: holds(value, "Ready"),
+        terminating: value.pointer("/metadata/deletionTimestamp").is_some(),
+        image: etcd_container(value, CONTAINERS).and_then(|container| text(container, "/image")),
+        client_port: port(value, "client").or_else(|| listening_port(value, "listen-client-urls")),
+        plain: Side::BOTH.into_iter().filter(|side| is_plain(value, *side)).collect(),
+        stop_hook: stop_hook(value),
+        mounts_no_claim: !mounts_its_claim(value),
+        restarts: etcd_container(value, STATES)
+            .and_then(|state| state["restartCount"].as_i64())
+            .and_then(|count| i32::try_from(count).ok())
+            .unwrap_or(0),
+        killed_for_memory: killed_for_memory(value),
+        revision: text(value, "/metadata/labels/controller-revision-hash"),
+        owner: controller(value),
+        trouble: trouble(value),
+    }
+}
+
+/// Whether a pod has a claim that is named after it.
+fn mounts_its_claim(pod: &Value) -> bool {
+    let volumes = items(&pod["spec"]["volumes"]);
+    let mut claims = volumes.filter_map(|volume| volume["persistentVolumeClaim"]["claimName"].as_str());
+    claims.any(|claim| claim.ends_with(&format!("-{}", name(pod))))
+}
+
+/// A pod template that the StatefulSet's controller keeps, stored as a strategic
+/// merge patch.
+pub fn revision(value: &Value) -> Option<Revision> {
+    let mut template = value.pointer("/data/spec/template")?.clone();
+    template.as_object_mut()?.remove("$patch");
+    let number = value["revision"].as_i64()?;
+    Some(Revision { name: name(value), number, owner: controller(value), template })
+}
+
+/// The owners of an object, with which it is deleted.
+fn owners(value: &Value) -> &[Value] {
+    value.pointer("/metadata/ownerReferences").and_then(Value::as_array).map_or(&[], Vec::as_slice)
+}
+
+fn in_words(owner: &Value) -> String {
+    let part = |field: &str| text(owner, field).unwrap_or_default();
+    format!("{}/{}", part("/kind"), part("/name"))
+}
+
+/// The owner that creates and deletes it.
+fn controller(value: &Value) -> Option<String> {
+    text(owners(value).iter().find(|owner| owner["controller"] == true)?, "/uid")
+}
+
+const CONTAINERS: &str = "/spec/containers";
+
+/// Where a pod reports the state of its containers.
+const STATES: &str = "/status/containerStatuses";
+
+/// A port of the etcd container by its name.
+fn port(value: &Value, name: &str) -> Option<u16> {
+    let ports = etcd_container(value, CONTAINERS)?.get("ports")?.as_array()?;
+    let port = ports.iter().find(|port| port["name"] == name)?;
+    u16::try_from(port["containerPort"].as_u64()?).ok()
+}
+
+/// The `preStop` hook of a pod that another tool made, unless it only waits.
+fn stop_hook(value: &Value) -> Option<StopHook> {
+    let labels = value.pointer("/metadata/labels")?;
+    let etcd = etcd_container(value, CONTAINERS).filter(|_| labels.get(STACK_LABEL).is_none())?;
+    let hook = etcd.pointer("/lifecycle/preStop").filter(|hook| hook.get("sleep").is_none())?;
+    let words = hook.pointer("/exec/command").and_then(Value::as_array);
+    let words: Vec<&str> = words.into_iter().flatten().filter_map(Value::as_str).collect();
+    let command = if words.is_empty() { hook.to_string() } else { words.join(" ") };
+    let waits = |word: &str| {
+        let plain = word.trim_start_matches("/bin/");
+        ["sh", "bash", "-c", "-ec", "exec", "sleep"].contains(&plain) || plain.parse::<f64>().is_ok()
+    };
+    if command.split_whitespace().all(waits) {
+        return None;
+    }
+    let has = |word: &str| command.contains(word);
+    let is_on = |name: &str| {
+        option(etcd, name).is_some_and(|value| ["yes", "true", "1"].contains(&value.to_lowercase().as_str()))
+    };
+    let needs = match can_write_programs(value, etcd) {
+        // Also in a script of its own, which cannot be seen here.
+        true if has("etcdctl") || has("etcd-prestop") => Some(Needs::Etcdctl),
+        // Bitnami's hook then asks the cluster for the ID.
+        _ if is_on("disable-store-member-id") && !is_on("disable-prestop") => None,
+        _ if has("ETCD_DATA_DIR/member_id") || has("/scripts/etcd/prestop") => Some(Needs::MemberId),
+        _ => None,
+    };
+    let command = super::secret::without_passwords(&command);
+    let container = etcd["name"].as_str().unwrap_or_default().to_owned();
+    Some(StopHook { container, command, needs })
+}
+
+/// Whether a process in the container can replace a program: it is root, and the root folder
+/// can be written. What the container does not say, the pod does.
+fn can_write_programs(pod: &Value, container: &Value) -> bool {
+    let says = |field: &str| {
+        let of = |context: &Value| context.get(field).cloned();
+        let of_pod = || pod.pointer("/spec/securityContext").and_then(of);
+        container.get("securityContext").and_then(of).or_else(of_pod).unwrap_or_default()
+    };
+    says("runAsUser").as_i64().unwrap_or(0) == 0
+        && says("runAsNonRoot") != true
+        && says("readOnlyRootFilesystem") != true
+}
+
+/// The port in the first URL of an option.
+fn listening_port(value: &Value, name: &str) -> Option<u16> {
+    port_of(&option(etcd_container(value, CONTAINERS)?, name)?)
+}
+
+/// Whether etcd was started without TLS on this side. With both on the client port, TLS
+/// works.
+fn is_plain(value: &Value, side: Side) -> bool {
+    let name = match side {
+        Side::Client => "listen-client-urls",
+        Side::Peer => "listen-peer-urls",
+    };
+    let urls = etcd_container(value, CONTAINERS).and_then(|etcd| option(etcd, name));
+    urls.is_some_and(|urls| urls.contains("http://") && !urls.contains("https://"))
+}
+
+/// When the etcd container last ended, if it was killed for memory.
+fn killed_for_memory(pod: &Value) -> Option<Timestamp> {
+    let ended = last_end(etcd_container(pod, STATES)?).filter(|ended| ended["reason"] == OUT_OF_MEMORY)?;
+    text(ended, "/finishedAt")?.parse().ok()
+}
+
+/// How a container last ended, whether or not it runs again.
+fn last_end(status: &Value) -> Option<&Value> {
+    status.pointer("/state/terminated").or_else(|| status.pointer("/lastState/terminated"))
+}
+
+/// Why a pod is not running, as reported by the scheduler, the kubelet or the
+/// process itself.
+fn trouble(value: &Value) -> Option<Trouble> {
+    if let Some(scheduled) =
+        condition(value, "PodScheduled").filter(|condition| condition["status"] == "False")
+    {
+        return Some(without_process(scheduled));
+    }
+    // The kubelet or the control plane stopped the whole pod: `Evicted`.
+    if value.pointer("/status/phase").is_some_and(|phase| phase == "Failed")
+        && let Some(status) = value.get("status").filter(|status| status["reason"].is_string())
+    {
+        return Some(without_process(status));
+    }
+    let status = etcd_container(value, STATES)?;
+    let now = status.pointer("/state/terminated");
+    let died = last_end(status);
+    let last_words = died.and_then(|died| text(died, "/message")).map(|words| words.trim().to_owned());
+    let exit_code = died.and_then(|died| died["exitCode"].as_i64());
+    if let Some(waiting) = status.pointer("/state/waiting") {
+        let reason = text(waiting, "/reason").unwrap_or_default();
+        // The first moments of every pod.
+        if reason == "ContainerCreating" || reason == "PodInitializing" {
+            return None;
+        }
+        let of_memory = died.is_some_and(|died| died["reason"] == OUT_OF_MEMORY);
+        let reason = if of_memory { OUT_OF_MEMORY.to_owned() } else { reason };
+        let message = text(waiting, "/message").unwrap_or_default();
+        return Some(Trouble { reason, message, last_words, exit_code });
+    }
+    let ended = now?;
+    let message = format!("exit code {}", ended["exitCode"]);
+    Some(Trouble { reason: text(ended, "/reason").unwrap_or_default(), message, last_words, exit_code })
+}
+
+/// The `reason` and `message`, if no process was started.
+fn without_process(value: &Value) -> Trouble {
+    Trouble {
+        reason: text(value, "/reason").unwrap_or_default(),
+        message: text(value, "/message").unwrap_or_default(),
+        last_words: None,
+        exit_code: None,
+    }
+}
+
+/// A claim of a member.
+pub fn claim(value: &Value) -> Claim {
+    let annotation = |name: &str| value["metadata"]["annotations"][name].as_str();
+    Claim {
+        name: name(value),
+        uid: uid(value),
+        version: text(value, "/metadata/resourceVersion").unwrap_or_default(),
+        phase: text(value, "/status/phase").unwrap_or_default(),
+        cluster_id: annotation(CLUSTER_ID).and_then(|id| id.parse().ok()),
+        folder: annotation(FOLDER).map(str::to_owned),
+        terminating: value.pointer("/metadata/deletionTimestamp").is_some(),
+        owners: owners(value).iter().map(in_words).collect(),
+        class: text(value, "/spec/storageClassName"),
+        requested: amount(value, "/spec/resources/requests/storage"),
+        capacity: amount(value, "/status/capacity/storage"),
+        growing: ["Resizing", "FileSystemResizePending"]
+            .into_iter()
+            .find(|kind| holds(value, kind))
+            .map(str::to_owned),
+        prunable: !missing_protection(value).is_empty(),
+    }
+}
+
+fn amount(value: &Value, pointer: &str) -> Option<Quantity> {
+    text(value, pointer)?.parse().ok()
+}
+
+/// A StorageClass.
+pub fn storage_class(value: &Value) -> StorageClass {
+    let annotations = value.pointer("/metadata/annotations");
+    let default = annotations.and_then(|all| all.get("storageclass.kubernetes.io/is-default-class"));
+    StorageClass {
+        name: name(value),
+        is_default: default.is_some_and(|value| value == "true"),
+        expandable: value["allowVolumeExpansion"] == true,
+        binding_mode: text(value, "/volumeBindingMode").unwrap_or_else(|| "Immediate".to_owned()),
+    }
+}
+
+/// A node.
+pub fn node(value: &Value) -> Node {
+    let labels = value.pointer("/metadata/labels");
+    let taints = value.pointer("/spec/taints").and_then(Value::as_array);
+    let mut taints = taints.cloned().unwrap_or_default();
+    // A cordoned node. The taint of this name follows shortly.
+    if value.pointer("/spec/unschedulable") == Some(&Value::Bool(true)) {
+        taints.push(json!({ "key": "node.kubernetes.io/unschedulable", "effect": "NoSchedule" }));
+    }
+    let named = labels.and_then(Value::as_object).into_iter().flatten();
+    Node {
+        name: name(value),
+        zone: labels.and_then(|labels| labels.get(ZONE)?.as_str()).map(str::to_owned),
+        ready: holds(value, "Ready"),
+        schedulable: taints.iter().all(|taint| taint["effect"] == "PreferNoSchedule"),
+        traits: Some(Traits {
+            labels: named
+                .filter_map(|(key, value)| Some((key.clone(), value.as_str()?.to_owned())))
+                .collect(),
+            taints,
+        }),
+    }
+}
+
+/// A volume that can be bound to a claim.
+pub fn volume(value: &Value) -> Volume {
+    let claim = value.pointer("/spec/claimRef");
+    let modes = value.pointer("/spec/accessModes").and_then(Value::as_array);
+    Volume {
+        name: name(value),
+        claim: claim
+            .and_then(|claim| Some(format!("{}/{}", text(claim, "/namespace")?, text(claim, "/name")?))),
+        free: value.pointer("/status/phase") == Some(&json!("Available")) && claim.is_none(),
+        on_demand: false,
+        emptied: value.pointer("/spec/persistentVolumeReclaimPolicy") == Some(&json!("Delete")),
+        capacity: amount(value, "/spec/capacity/storage"),
+        access_modes: modes.into_iter().flatten().filter_map(Value::as_str).map(str::to_owned).collect(),
+        mode: text(value, "/spec/volumeMode").unwrap_or_else(|| "Filesystem".to_owned()),
+        nodes: value.pointer("/spec/nodeAffinity/required").cloned().unwrap_or_default(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn trouble_of(state: Value, last: Value) -> Option<Trouble> {
+        let status = json!({ "name": "etcd", "state": state, "lastState": last, "restartCount": 3 });
+        pod(&json!({ "status": { "phase": "Running", "containerStatuses": [status] } })).trouble
+    }
+
+    fn trouble(reason: &str, message: &str, last_words: Option<&str>, exit_code: Option<i64>) -> Trouble {
+        let (reason, message) = (reason.to_owned(), message.to_owned());
+        Trouble { reason, message, last_words: last_words.map(str::to_owned), exit_code }
+    }
+
+    #[test]
+    fn between_two_starts_a_pod_still_says_how_its_process_ended() {
+        let waits = json!({ "waiting": { "reason": "CrashLoopBackOff", "message": "back-off 10s" } });
+        let died = json!({ "terminated": { "reason": "Error", "exitCode": 2, "message": "bad flag\n" } });
+        let crashing = trouble("CrashLoopBackOff", "back-off 10s", Some("bad flag"), Some(2));
+        assert_eq!(trouble_of(waits.clone(), died.clone()), Some(crashing));
+        let dead = trouble("Error", "exit code 2", Some("bad flag"), Some(2));
+        assert_eq!(trouble_of(died.clone(), json!({})), Some(dead));
+        assert_eq!(trouble_of(json!({ "running": {} }), died), None);
+        let of_memory = json!({ "terminated": { "reason": "OOMKilled", "exitCode": 137 } });
+        let killed = trouble("OOMKilled", "back-off 10s", None, Some(137));
+        assert_eq!(trouble_of(waits, of_memory), Some(killed));
+    }
+
+    #[test]
+    fn a_hook_that_asks_the_cluster_for_its_id_cannot_be_disarmed() {
+        let needs = |names: &[&str]| {
+            let env: Vec<Value> = names.iter().map(|name| json!({ "name": name, "value": "yes" })).collect();
+            let hook = json!({ "exec": { "command": ["/opt/bitnami/scripts/etcd/prestop.sh"] } });
+            let etcd = json!({ "name": "etcd", "env": env, "lifecycle": { "preStop": hook } });
+            let body = json!({ "metadata": { "labels": {} }, "spec": { "containers": [etcd] } });
+            pod(&body).stop_hook.unwrap().needs
+        };
+        assert_eq!(needs(&[]), Some(Needs::MemberId));
+        assert_eq!(needs(&["ETCD_DISABLE_STORE_MEMBER_ID"]), None);
+        assert_eq!(needs(&["ETCD_DISABLE_STORE_MEMBER_ID", "ETCD_DISABLE_PRESTOP"]), Some(Needs::MemberId));
+    }
+
+    #[test]
+    fn a_container_listed_before_etcd_is_not_mistaken_for_it() {
+        let ports = |number: u16| json!([{ "name": "client", "containerPort": number }]);
+        let found = pod(&json!({
+            "spec": { "containers": [{ "name": "proxy", "ports": ports(1) }, { "name": "etcd", "ports": ports(2) }] },
+            "status": { "containerStatuses": [
+                { "name": "proxy", "restartCount": 7, "state": { "waiting": { "reason": "ErrImagePull" } } },
+                { "name": "etcd", "restartCount": 1, "state": { "running": {} } },
+            ] },
+        }));
+        assert_eq!((found.client_port, found.restarts, found.trouble), (Some(2), 1, None));
+    }
+
+    #[test]
+    fn a_kept_template_is_read_in_the_form_that_the_stateful_set_has() {
+        let owner = json!({ "controller": true, "uid": "set" });
+        let found = revision(&json!({
+            "metadata": { "name": "orders-6c", "ownerReferences": [owner] },
+            "data": { "spec": { "template": { "$patch": "replace", "spec": { "hostNetwork": true } } } },
+            "revision": 4,
+        }));
+        let template = json!({ "spec": { "hostNetwork": true } });
+        let kept =
+            Revision { name: "orders-6c".to_owned(), number: 4, owner: Some("set".to_owned()), template };
+        assert_eq!(found, Some(kept));
+        assert_eq!(revision(&json!({ "data": { "more": 1 }, "revision": 4 })), None);
+    }
+
+    #[test]
+    fn a_claim_names_its_owners() {
+        let owner = json!({ "apiVersion": "apps/v1", "kind": "StatefulSet", "name": "orders", "uid": "u" });
+        let owned = claim(&json!({ "metadata": { "ownerReferences": [owner] } }));
+        assert_eq!(owned.owners, ["StatefulSet/orders"]);
+        assert_eq!(claim(&json!({ "metadata": {} })).owners, Vec::<String>::new());
+    }
+
+    #[test]
+    fn an_evicted_pod_says_why() {
+        let status = json!({ "phase": "Failed", "reason": "Evicted", "message": "low on memory" });
+        let found = pod(&json!({ "status": status })).trouble;
+        assert_eq!(found, Some(trouble("Evicted", "low on memory", None, None)));
+    }
+}

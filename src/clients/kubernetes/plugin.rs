@@ -1,0 +1,220 @@
+//! Runs a kubeconfig's credential plugin. kube can do that too, but reads its output without a
+//! limit.
+//!
+//! Its output and its environment may contain a token, so only its standard error
+//! is shown.
+//! <https://kubernetes.io/docs/reference/access-authn-authz/authentication/#client-go-credential-plugins>
+
+use std::{io, process::Stdio, time::Duration};
+
+use http::HeaderValue;
+use jiff::Timestamp;
+use kube::{
+    client::AuthError,
+    config::{AuthInfo, ExecConfig, ExecInteractiveMode},
+};
+use serde::Deserialize;
+use serde_json::json;
+use tokio::{io::AsyncRead, process::Command, sync::Mutex};
+
+use super::Error;
+use crate::{clients::input, value::limit};
+
+/// A token is renewed this long before it expires.
+const MARGIN: Duration = Duration::from_secs(60);
+
+/// The credential plugin of a kubeconfig's user.
+pub struct Plugin(ExecConfig);
+
+/// What a plugin prints.
+#[derive(Deserialize)]
+struct ExecCredential {
+    status: Option<Issued>,
+}
+
+/// The credentials in it.
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Issued {
+    token: Option<String>,
+    expiration_timestamp: Option<Timestamp>,
+    client_certificate_data: Option<String>,
+    client_key_data: Option<String>,
+}
+
+impl Issued {
+    /// The client certificate and its key, in PEM.
+    pub fn certificate(&self) -> Option<(&str, &str)> {
+        self.client_certificate_data.as_deref().zip(self.client_key_data.as_deref())
+    }
+}
+
+impl Plugin {
+    /// Takes the plugin out of a user, so that kube does not run it. Other credentials come first.
+    pub fn take_from(user: &mut AuthInfo) -> Option<Self> {
+        let has_password = user.username.is_some() && user.password.is_some();
+        let has_token = user.token.is_some() || user.token_file.is_some() || user.auth_provider.is_some();
+        user.exec.take().filter(|_| !has_password && !has_token).map(Plugin)
+    }
+
+    /// Runs it. Dropping the future kills it.
+    pub async fn run(&self) -> Result<Issued, Error> {
+        let not_run = |error: io::Error| self.failed(&format!("cannot be run: {error}"));
+        let mut child = self.command().spawn().map_err(not_run)?;
+        drop(child.stdin.take());
+        let (printed, said) = tokio::try_join!(read(child.stdout.take()), read(child.stderr.take()))
+            .map_err(|error| self.failed(&format!("printed something that cannot be read: {error}")))?;
+        let status = child.wait().await.map_err(not_run)?;
+        if !status.success() {
+            let said = String::from_utf8_lossy(&said);
+            let said = if said.trim().is_empty() { "it printed no error" } else { said.trim() };
+            return Err(self.failed(&format!("failed with {status}: {said}")));
+        }
+        // kubectl accepts YAML too. The parser's error would quote the output.
+        let printed: ExecCredential = serde_saphyr::from_slice(&printed)
+            .map_err(|_| self.failed("did not print a valid ExecCredential"))?;
+        printed.status.ok_or_else(|| self.failed("returned no credentials"))
+    }
+
+    fn command(&self) -> Command {
+        let Plugin(exec) = self;
+        let is_interactive = exec.interactive_mode != Some(ExecInteractiveMode::Never);
+        let mut spec = json!({ "interactive": is_interactive });
+        if exec.provide_cluster_info {
+            spec["cluster"] = json!(exec.cluster);
+        }
+        let info = json!({ "kind": "ExecCredential", "apiVersion": exec.api_version, "spec": spec });
+        let variables = exec.env.iter().flatten().filter_map(|one| one.get("name").zip(one.get("value")));
+        let terminal = || if is_interactive { Stdio::inherit() } else { Stdio::piped() };
+        let mut command = Command::new(self.name());
+        command.args(exec.args.iter().flatten()).envs(variables);
+        command.env("KUBERNETES_EXEC_INFO", info.to_string());
+        for name in exec.drop_env.iter().flatten() {
+            command.env_remove(name);
+        }
+        command.stdin(terminal()).stderr(terminal()).stdout(Stdio::piped()).kill_on_drop(true);
+        command
+    }
+
+    /// Its command.
+    pub fn name(&self) -> &str {
+        self.0.command.as_deref().unwrap_or_default()
+    }
+
+    fn failed(&self, how: &str) -> Error {
+        Error::Plugin(format!("{} {how}", named(Some(self.name()))))
+    }
+}
+
+async fn read(pipe: Option<impl AsyncRead + Unpin>) -> io::Result<Vec<u8>> {
+    match pipe {
+        Some(pipe) => input::output(pipe, limit::PLUGIN_OUTPUT).await,
+        None => Ok(Vec::new()),
+    }
+}
+
+/// The token of a plugin, which is run again when that is about to expire.
+pub struct Token {
+    plugin: Plugin,
+    issued: Mutex<Issued>,
+}
+
+impl Token {
+    /// Starts with what the plugin has issued.
+    pub fn new(plugin: Plugin, issued: Issued) -> Self {
+        Token { plugin, issued: Mutex::new(issued) }
+    }
+
+    /// The value for `Authorization`; `None` if the plugin issues no token.
+    pub async fn header(&self) -> Result<Option<HeaderValue>, Error> {
+        let mut issued = self.issued.lock().await;
+        #[expect(clippy::disallowed_methods, reason = "the plugin set the expiry by this machine's clock")]
+        let soon = Timestamp::now() + MARGIN;
+        if issued.expiration_timestamp.is_some_and(|end| end <= soon) {
+            *issued = self.plugin.run().await?;
+        }
+        let Some(token) = &issued.token else { return Ok(None) };
+        let mut value = HeaderValue::try_from(format!("Bearer {token}"))
+            .map_err(|_| self.plugin.failed("printed a token that cannot be sent in a header"))?;
+        value.set_sensitive(true);
+        Ok(Some(value))
+    }
+}
+
+/// The error of credentials that kube obtains itself: a token file, or an `auth-provider`.
+pub fn refused(plugin: Option<&str>, error: &AuthError) -> Error {
+    let name = named(plugin);
+    Error::Plugin(match error {
+        AuthError::AuthExecRun { cmd: _, out } => {
+            format!("{name} failed with {}: {}", out.status, String::from_utf8_lossy(&out.stderr).trim())
+        }
+        // These errors quote the output.
+        AuthError::MalformedTokenExpirationDate(_) | AuthError::ParseTokenKey(_) => {
+            format!("{name} printed credentials that cannot be read")
+        }
+        other => format!("{name} returned no credentials: {other}"),
+    })
+}
+
+/// The error of a plugin that hangs.
+pub fn silent(plugin: Option<&str>, waited: Duration) -> Error {
+    Error::Plugin(format!("{} returned no credentials within {} s", named(plugin), waited.as_secs()))
+}
+
+fn named(plugin: Option<&str>) -> String {
+    plugin.map_or_else(|| "the kubeconfig".to_owned(), |name| format!("the credential plugin `{name}`"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn script(script: &str) -> Plugin {
+        let exec = json!({
+            "apiVersion": "client.authentication.k8s.io/v1", "interactiveMode": "Never",
+            "command": "sh", "args": ["-c", script], "env": [{ "name": "WHO", "value": "me" }],
+        });
+        Plugin(serde_json::from_value(exec).unwrap())
+    }
+
+    #[tokio::test]
+    async fn a_token_is_renewed_only_when_it_expires() {
+        let plugin = || {
+            script(
+                r#"echo "$KUBERNETES_EXEC_INFO" | grep -q '"interactive":false' && echo "status: {token: $WHO}""#,
+            )
+        };
+        for (expiry, expected) in
+            [("2001-01-01T00:00:00Z", "Bearer me"), ("2999-01-01T00:00:00Z", "Bearer old")]
+        {
+            let issued = serde_json::from_value(json!({ "token": "old", "expirationTimestamp": expiry }));
+            assert_eq!(Token::new(plugin(), issued.unwrap()).header().await.unwrap().unwrap(), expected);
+        }
+    }
+
+    #[tokio::test]
+    async fn a_failure_is_named_without_the_output() {
+        let table = [
+            ("echo TOPSECRET; echo log in >&2; exit 7", "failed with exit status: 7: log in"),
+            ("echo 'status: {expirationTimestamp: TOPSECRET}'", "did not print a valid ExecCredential"),
+            ("echo '{}'", "returned no credentials"),
+        ];
+        for (text, how) in table {
+            let expected = Error::Plugin(format!("the credential plugin `sh` {how}"));
+            assert_eq!(script(text).run().await.err(), Some(expected));
+        }
+    }
+
+    #[test]
+    fn the_output_of_a_plugin_is_not_quoted() {
+        let token: Result<String, _> = serde_json::from_str("{\"TOPSECRET\": 1}");
+        let date: Result<jiff::Timestamp, _> = "TOPSECRET".parse();
+        let errors = [
+            AuthError::ParseTokenKey(token.unwrap_err()),
+            AuthError::MalformedTokenExpirationDate(date.unwrap_err()),
+        ];
+        let expected =
+            Error::Plugin("the credential plugin `login` printed credentials that cannot be read".to_owned());
+        assert_eq!(errors.map(|error| refused(Some("login"), &error)), [expected.clone(), expected]);
+    }
+}

@@ -1,0 +1,169 @@
+//! The API server's messages about an object, without the values that they quote.
+//!
+//! Validation, policies and webhooks quote what they object to, and some of them
+//! the whole object, including values that other tools set.
+//!
+//! ```text
+//! spec: Invalid value: core.PodSpec{Env:[]core.EnvVar{Value:"hunter2"}}: field is immutable
+//! spec: Invalid value: core.PodSpec{(not shown)}: field is immutable
+//! ```
+
+use std::{borrow::Cow, collections::BTreeSet};
+
+use serde_json::Value;
+
+use super::{content::Content, secret};
+use crate::value::object::NOT_SHOWN;
+
+/// This many bytes of a secret in a row are not a coincidence. A quotation can
+/// begin and end anywhere, and Go writes a line break as two characters.
+const RECOGNISED: usize = 12;
+
+/// Shorter values are words that can be in any message.
+const SHORTEST: usize = 4;
+
+/// The server's message without objects, and without the values of a Secret that
+/// was sent.
+pub fn without_values(text: &str, sent: &Content<'_>) -> String {
+    without_secrets(&without_objects(text), &secrets(sent))
+}
+
+/// Leaves out what is between braces, if it contains a string. If the closing
+/// brace is cut off, everything up to the end is left out.
+fn without_objects(text: &str) -> String {
+    let mut shown = String::new();
+    let mut rest = text;
+    while let Some(start) = rest.find('{') {
+        let (before, quoted) = rest.split_at(start);
+        let end = end_of_object(quoted);
+        let inner = &quoted[1..end.map_or(quoted.len(), |end| end - 1)];
+        shown.push_str(before);
+        shown.push('{');
+        shown.push_str(if inner.contains('"') { NOT_SHOWN } else { inner });
+        shown.push_str(if end.is_some() { "}" } else { "" });
+        rest = &quoted[end.unwrap_or(quoted.len())..];
+    }
+    shown.push_str(rest);
+    shown
+}
+
+/// Where the brace that a text begins with is closed. Braces in quotation marks
+/// do not count.
+fn end_of_object(text: &str) -> Option<usize> {
+    let (mut depth, mut in_text, mut escaped) = (0, false, false);
+    for (at, char) in text.char_indices() {
+        match char {
+            _ if escaped => escaped = false,
+            '\\' => escaped = true,
+            '"' => in_text = !in_text,
+            '{' if !in_text => depth += 1,
+            '}' if !in_text => depth -= 1,
+            _ => {}
+        }
+        if depth == 0 {
+            return Some(at + 1);
+        }
+    }
+    None
+}
+
+/// The values of a Secret in a request, both encoded and decoded.
+fn secrets(sent: &Content<'_>) -> Vec<Vec<u8>> {
+    let body = match sent {
+        Content::Json(body) | Content::Apply(body) | Content::Merge(body) => Cow::Borrowed(*body),
+        Content::JsonPatch(patch) => Cow::Owned(patched(patch)),
+        Content::None | Content::Metadata => return Vec::new(),
+    };
+    if body["kind"] != "Secret" {
+        return Vec::new();
+    }
+    let encoded = body["data"].as_object().into_iter().flatten().filter_map(|(_, value)| value.as_str());
+    encoded.map(|text| text.as_bytes().to_vec()).chain(secret::values(&body).into_values()).collect()
+}
+
+/// The fields that a patch sets.
+fn patched(patch: &Value) -> Value {
+    let put = patch.as_array().into_iter().flatten();
+    put.filter_map(|one| Some((one["path"].as_str()?.strip_prefix('/')?.to_owned(), one["value"].clone())))
+        .collect::<serde_json::Map<String, Value>>()
+        .into()
+}
+
+fn without_secrets(text: &str, secrets: &[Vec<u8>]) -> String {
+    let length = |secret: &Vec<u8>| secret.len().min(RECOGNISED);
+    let known = secrets.iter().filter(|secret| secret.len() >= SHORTEST);
+    let parts: BTreeSet<&[u8]> = known.flat_map(|secret| secret.windows(length(secret))).collect();
+    let mut hidden = vec![false; text.len()];
+    for length in SHORTEST..=RECOGNISED {
+        for (at, part) in text.as_bytes().windows(length).enumerate() {
+            if parts.contains(part) {
+                hidden[at..at + length].fill(true);
+            }
+        }
+    }
+    let mut shown = String::new();
+    let mut was_hidden = false;
+    for (at, char) in text.char_indices() {
+        match hidden[at] {
+            true if was_hidden => {}
+            true => shown.push_str(NOT_SHOWN),
+            false => shown.push(char),
+        }
+        was_hidden = hidden[at];
+    }
+    shown
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    fn said(text: &str) -> String {
+        without_values(text, &Content::None)
+    }
+
+    #[test]
+    fn a_quoted_object_is_left_out_and_the_words_around_it_are_kept() {
+        let table = [
+            (
+                r#"spec: Invalid value: core.PodSpec{Env:[]core.EnvVar{core.EnvVar{Value:"}\"{"}}}: no"#,
+                "spec: Invalid value: core.PodSpec{(not shown)}: no",
+            ),
+            (
+                r#"denied: {"data":{"tls.key":"LS0t"}} and {"a":"b"}."#,
+                "denied: {(not shown)} and {(not shown)}.",
+            ),
+            (r#"cut off: {"data":{"tls.key":"LS0t"#, "cut off: {(not shown)"),
+            (
+                "expected map[string]interface{}, `^[a-z]{1,63}$`",
+                "expected map[string]interface{}, `^[a-z]{1,63}$`",
+            ),
+            ("}, \"späte\" Worte", "}, \"späte\" Worte"),
+        ];
+        for (text, expected) in table {
+            assert_eq!(said(text), expected);
+        }
+    }
+
+    #[test]
+    fn a_value_of_a_secret_that_was_sent_is_left_out_however_it_is_quoted() {
+        let data = json!({ "tls.key": "bGluZSBvbmUgb2YgaXQKbGluZSB0d28gb2YgaXQK", "password": "aHVudGVyMg==", "a": "YQ==" });
+        let secret = json!({ "kind": "Secret", "data": data });
+        let patch = json!([
+            { "op": "add", "path": "/kind", "value": "Secret" },
+            { "op": "add", "path": "/data", "value": data },
+            { "op": "remove", "path": "/stringData" },
+        ]);
+        let text = r#"orders: "line one of it\nline two of it\n", b25lIG9mIGl0CmxpbmUg, hunter2 — a"#;
+        let expected = r#"orders: "(not shown)\n(not shown)\n", b25lIG9mIGl0CmxpbmUg, (not shown) — a"#;
+        for sent in [Content::Apply(&secret), Content::JsonPatch(&patch)] {
+            assert_eq!(without_values(text, &sent), expected);
+        }
+        let quoted = "data: bmUgb2YgaXQKbGluZS: no";
+        assert_eq!(without_values(quoted, &Content::Json(&secret)), "data: (not shown): no");
+        let map = json!({ "kind": "ConfigMap", "data": { "state": "existing" } });
+        assert_eq!(without_values("existing", &Content::Apply(&map)), "existing");
+    }
+}

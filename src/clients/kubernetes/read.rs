@@ -1,0 +1,400 @@
+//! Reads everything in parallel: one round trip for the stack, and one for its
+//! surroundings.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use futures::future::join_all;
+use serde_json::Value;
+
+use super::{Error, Reader, content::Content, parse, path, quoted, request::Answer, rights, secret};
+use crate::{
+    desired::{Desired, Names, STACK_LABEL},
+    value::{
+        access::Auth,
+        object::{Kind, Object, ObjectKey},
+    },
+    world::observed::{
+        Claim, Event, Journal, Live, Lookup, Neighbours, Node, Password, Pod, Revision, Right, SecretFacts,
+        Target,
+    },
+};
+
+impl Reader {
+    /// Which cluster this is.
+    ///
+    /// # Errors
+    ///
+    /// As [`Reader::live`].
+    pub async fn target(&self) -> Result<Target, Error> {
+        let found = self.get(&ObjectKey::cluster_wide(Kind::Namespace, "kube-system")).await;
+        let uid = |body: Value| body["metadata"]["uid"].as_str().unwrap_or_default().to_owned();
+        Ok(Target { context: self.context.clone(), cluster_uid: lookup(found, uid)? })
+    }
+
+    /// The pods of a stack, by their labels, sorted by name.
+    ///
+    /// # Errors
+    ///
+    /// As [`Reader::live`].
+    pub async fn pods(&self, names: &Names) -> Result<Lookup<Vec<Pod>>, Error> {
+        let labels = match names.inherited.labels.is_empty() {
+            true => [(STACK_LABEL.to_owned(), names.stack.clone())].into(),
+            false => names.inherited.labels.clone(),
+        };
+        Ok(match self.list(Kind::Pod, Some((&names.namespace, &labels)), Value::clone).await? {
+            Lookup::Found(all) => {
+                Lookup::Found(join_all(all.into_iter().map(|pod| self.member_pod(names, pod))).await)
+            }
+            other => other.map(|_| Vec::new()),
+        })
+    }
+
+    /// Reads what a stack consists of: objects, pods, claims, records. `pods`
+    /// comes from [`Reader::pods`], because asking the members needs it as well.
+    ///
+    /// If one object cannot be read, it is a [`Lookup::Failed`].
+    ///
+    /// # Errors
+    ///
+    /// Only if every request would fail: the server is unreachable, or rejects
+    /// the credentials.
+    pub async fn live(
+        &self,
+        desired: &Desired,
+        target: Target,
+        pods: impl Future<Output = Result<Lookup<Vec<Pod>>, Error>>,
+    ) -> Result<Live, Error> {
+        let names = &desired.names;
+        let keys: Vec<ObjectKey> = desired.objects().into_iter().map(|object| object.key.clone()).collect();
+        let objects = self.all(keys.clone());
+        let (objects, pods, claims, journal, lease) =
+            tokio::join!(objects, pods, self.claims(names), self.journal(names), self.lease(names));
+        let journal = journal?.map(|(journal, _)| journal);
+        let left = self.all(left_over(names, &journal, &keys)).await;
+        let objects: Vec<_> = objects.into_iter().chain(left).collect();
+        let provided: Vec<ObjectKey> = names.provided().into_keys().chain(names.imported()).collect();
+        let provided =
+            join_all(provided.iter().map(async |key| (key.clone(), self.provided(names, key).await)));
+        let provided = provided.await.into_iter().filter_map(|(key, facts)| Some((key, facts?)));
+        let secrets = objects.iter().filter_map(|(key, found)| facts(key, found)).chain(provided).collect();
+        let wanted = desired.objects();
+        let sent = |key: &ObjectKey| wanted.iter().find(|one| one.key == *key).map(|one| &one.body);
+        let objects = objects.into_iter().map(|(key, found)| {
+            let object = |body| secret::object(&key, body, sent(&key).unwrap_or(&Value::Null));
+            let found = lookup(found, object)?;
+            Ok((key, found))
+        });
+        let objects = objects.collect::<Result<BTreeMap<_, _>, Error>>()?;
+        let (claims, stacks) = claims?;
+        let pods = pods?;
+        let in_pods = |pods: Vec<Pod>| pods.iter().map(Claim::of_pod).collect();
+        Ok(Live {
+            target,
+            kubernetes: None,
+            objects,
+            secrets,
+            passwords: BTreeMap::new(),
+            claims: if names.data_in_pods { pods.clone().map(in_pods) } else { claims },
+            pods,
+            revisions: not_read(),
+            storage_classes: not_read(),
+            nodes: not_read(),
+            volumes: not_read(),
+            quotas: not_read(),
+            rights: Vec::new(),
+            journal,
+            lease,
+            has_snapshot: false,
+            former: Lookup::Absent,
+            unknown_kinds: Default::default(),
+            neighbours: Neighbours { stacks, ..Neighbours::default() },
+        })
+    }
+
+    /// What the Secret of another program contains; `None` if it does not exist.
+    async fn provided(&self, names: &Names, key: &ObjectKey) -> Option<SecretFacts> {
+        match self.certificate(names, key).await {
+            Ok(body) => Some(secret::facts(&body?)),
+            Err(error) => {
+                let certificate = Some(Err(format!("it cannot be read: {error}")));
+                Some(SecretFacts { certificate, ..SecretFacts::default() })
+            }
+        }
+    }
+
+    /// Those of the stack's kinds that this Kubernetes does not know.
+    ///
+    /// # Errors
+    ///
+    /// As [`Reader::live`].
+    pub async fn unknown_kinds(&self, desired: &Desired) -> Result<BTreeSet<Kind>, Error> {
+        let kinds: BTreeSet<Kind> = desired.monitoring.iter().map(|object| object.key.kind).collect();
+        let Some(first) = kinds.first() else { return Ok(kinds) };
+        let known = match self.http.get(&path::group(*first)).await {
+            Ok(answer) => answer.body["resources"].as_array().cloned().unwrap_or_default(),
+            Err(Error::NotFound(_)) => Vec::new(),
+            Err(error) if error.is_fatal() => return Err(error),
+            // Then reading the objects says what is wrong.
+            Err(_) => return Ok(BTreeSet::new()),
+        };
+        let is_known = |kind: &Kind| known.iter().any(|one| one["name"] == kind.plural());
+        Ok(kinds.into_iter().filter(|kind| !is_known(kind)).collect())
+    }
+
+    /// Reads the Secrets with passwords of etcd's users, without the passwords.
+    ///
+    /// # Errors
+    ///
+    /// As [`Reader::live`].
+    pub async fn passwords(
+        &self,
+        namespace: &str,
+        auth: &Auth,
+    ) -> Result<BTreeMap<String, Lookup<Password>>, Error> {
+        let names: BTreeSet<&String> =
+            auth.users.values().filter_map(|user| user.password_secret.as_ref()).collect();
+        let keys = names.into_iter().map(|name| ObjectKey::new(Kind::Secret, namespace, name));
+        let found = self.all(keys.collect()).await.into_iter();
+        found.map(|(key, found)| Ok((key.name, lookup(found, |body| secret::password(&body).0)?))).collect()
+    }
+
+    /// Reads one of them, with its password.
+    pub async fn password(&self, key: &ObjectKey) -> Lookup<(Password, Option<String>)> {
+        one(self.get(key).await, |body| secret::password(&body))
+    }
+
+    /// Reads what a change of the stack depends on: permissions, classes, nodes,
+    /// quotas, earlier templates. A plan without changes does not need it.
+    ///
+    /// # Errors
+    ///
+    /// As [`Reader::live`].
+    pub async fn surroundings(&self, desired: &Desired, live: &mut Live) -> Result<(), Error> {
+        let (revisions, storage_classes, nodes, quotas, kubernetes, rights) = tokio::join!(
+            self.revisions(desired),
+            self.list(Kind::StorageClass, None, parse::storage_class),
+            self.nodes(),
+            self.quotas(&desired.names.namespace),
+            self.minor_version(),
+            rights::rights(&self.http, desired),
+        );
+        let namespace = live.objects.get(&desired.namespace.key);
+        let namespace_exists = namespace.is_some_and(|found| found.found().is_some());
+        // Permission to create a namespace is only needed if it does not exist.
+        let is_needed =
+            |right: &Right| !(namespace_exists && right.verb == "create" && right.resource == "namespaces");
+        live.rights = rights?.into_iter().filter(is_needed).collect();
+        live.kubernetes = kubernetes;
+        live.revisions = revisions?;
+        live.storage_classes = storage_classes?;
+        live.nodes = nodes?;
+        live.quotas = quotas?;
+        Ok(())
+    }
+
+    /// The nodes of the cluster.
+    ///
+    /// # Errors
+    ///
+    /// As [`Reader::live`].
+    pub async fn nodes(&self) -> Result<Lookup<Vec<Node>>, Error> {
+        self.list(Kind::Node, None, parse::node).await
+    }
+
+    /// Every user can read it, and little depends on it.
+    async fn minor_version(&self) -> Option<String> {
+        let version = self.http.get("/version").await.ok()?.body;
+        let number = |field: &str| version[field].as_str().map(|text| text.trim_end_matches('+').to_owned());
+        Some(format!("{}.{}", number("major")?, number("minor")?))
+    }
+
+    /// Reads objects in parallel.
+    async fn all(&self, keys: Vec<ObjectKey>) -> Vec<(ObjectKey, Result<Option<Value>, Error>)> {
+        join_all(keys.into_iter().map(|key| async {
+            let found = self.get(&key).await;
+            (key, found)
+        }))
+        .await
+    }
+
+    /// Reads one object, without Secret values.
+    pub async fn object(&self, key: &ObjectKey) -> Lookup<Object> {
+        one(self.get(key).await, |body| secret::object(key, body, &Value::Null))
+    }
+
+    /// Reads the pod of an ordinal.
+    pub async fn pod(&self, names: &Names, ordinal: usize) -> Lookup<Pod> {
+        match self.get(&names.pod(ordinal)).await {
+            Ok(Some(body)) => Lookup::Found(self.member_pod(names, body).await),
+            other => one(other, |body| parse::pod(&body)),
+        }
+    }
+
+    /// Reads what holds the data of an ordinal.
+    pub async fn claim(&self, names: &Names, ordinal: usize) -> Lookup<Claim> {
+        if names.data_in_pods {
+            return self.pod(names, ordinal).await.map(|pod| Claim::of_pod(&pod));
+        }
+        one(self.get(&names.claim(ordinal)).await, |body| parse::claim(&body))
+    }
+
+    /// Reads a node, as a list of one: that needs no additional permission.
+    pub async fn node(&self, name: &str) -> Lookup<Node> {
+        let path = format!("{}?fieldSelector=metadata.name%3D{name}", path::collection(Kind::Node, None));
+        match self.http.get(&path).await {
+            Ok(answer) => match answer.body.pointer("/items/0") {
+                Some(body) => Lookup::Found(parse::node(body)),
+                None => Lookup::Absent,
+            },
+            Err(error) => Lookup::Failed(error.to_string()),
+        }
+    }
+
+    /// The latest problems of an object since it was created, newest first and
+    /// without duplicates.
+    pub async fn events(&self, key: &ObjectKey, uid: &str) -> Vec<Event> {
+        let namespace = key.namespace.as_deref().unwrap_or_default();
+        let path = format!("/api/v1/namespaces/{namespace}/events?fieldSelector=involvedObject.uid%3D{uid}");
+        let Ok(answer) = self.http.get(&path).await else { return Vec::new() };
+        let mut events = answer.body["items"].as_array().cloned().unwrap_or_default();
+        events.retain(tells_trouble);
+        // The list is sorted by name, which only says when an event first
+        // happened.
+        events.sort_by(|one, other| last_seen(other).cmp(last_seen(one)));
+        let event = |event: &Value| {
+            let message = quoted::without_values(event["message"].as_str()?, &Content::None);
+            Some(Event { claim: None, reason: event["reason"].as_str()?.to_owned(), message })
+        };
+        let mut told: Vec<Event> = Vec::new();
+        for event in events.iter().filter_map(event) {
+            if !told.contains(&event) {
+                told.push(event);
+            }
+        }
+        told.truncate(3);
+        told
+    }
+
+    /// The body of an object; `None` if the server says that it does not exist.
+    pub(super) async fn get(&self, key: &ObjectKey) -> Result<Option<Value>, Error> {
+        match self.http.get(&path::object(key)).await {
+            Ok(answer) => Ok(Some(answer.body)),
+            Err(Error::NotFound(_)) => Ok(None),
+            Err(error) => Err(error),
+        }
+    }
+
+    /// Lists a kind: in a namespace by labels, or in the whole cluster.
+    async fn list<T>(
+        &self,
+        kind: Kind,
+        of: Option<(&str, &BTreeMap<String, String>)>,
+        parse: fn(&Value) -> T,
+    ) -> Result<Lookup<Vec<T>>, Error> {
+        let selector = of.map(|(_, labels)| {
+            let labels: Vec<String> =
+                labels.iter().map(|(name, value)| format!("{name}%3D{value}")).collect();
+            format!("?labelSelector={}", labels.join("%2C"))
+        });
+        let collection = path::collection(kind, of.map(|(namespace, _)| namespace));
+        let path = format!("{collection}{}", selector.unwrap_or_default());
+        let list = items(self.http.get(&path).await)?;
+        Ok(list.map(|all| all.iter().map(parse).collect()))
+    }
+
+    /// Lists the pod templates that the StatefulSet's controller keeps, if that
+    /// is allowed.
+    pub(crate) async fn revisions(&self, desired: &Desired) -> Result<Lookup<Vec<Revision>>, Error> {
+        let names = &desired.names;
+        let path = format!(
+            "/apis/apps/v1/namespaces/{}/controllerrevisions?labelSelector={STACK_LABEL}%3D{}",
+            names.namespace, names.stack
+        );
+        let revision = |mut item: Value| {
+            secret::hide(&mut item["data"], &desired.stateful_set.body);
+            parse::revision(&item)
+        };
+        let list = items(self.http.get(&path).await)?;
+        Ok(list.map(|all| all.into_iter().filter_map(revision).collect()))
+    }
+
+    /// Claims by name, not by label: a claim that another tool left under such a
+    /// name would be mounted as well.
+    async fn claims(&self, names: &Names) -> Result<(Lookup<Vec<Claim>>, BTreeMap<String, usize>), Error> {
+        let path = path::collection(Kind::PersistentVolumeClaim, Some(&names.namespace));
+        let wanted: Vec<String> =
+            (0..crate::desired::ORDINALS).map(|ordinal| names.claim(ordinal).name).collect();
+        let list = items(self.http.get(&path).await)?;
+        let stacks = list.found().map(|all| other_stacks(names, all)).unwrap_or_default();
+        let is_wanted = |claim: &Claim| wanted.contains(&claim.name);
+        Ok((list.map(|all| all.iter().map(parse::claim).filter(is_wanted).collect()), stacks))
+    }
+}
+
+/// The number of claims with data of each other stack.
+fn other_stacks(names: &Names, claims: &[Value]) -> BTreeMap<String, usize> {
+    let mut stacks = BTreeMap::new();
+    for claim in claims.iter().filter(|claim| parse::claim(claim).cluster_id.is_some()) {
+        let stack = claim["metadata"]["labels"][STACK_LABEL].as_str();
+        if let Some(stack) = stack.filter(|stack| *stack != names.stack) {
+            *stacks.entry(stack.to_owned()).or_default() += 1;
+        }
+    }
+    stacks
+}
+
+/// Objects that earlier runs applied and that have not been read yet. The stack
+/// cannot own an object that no run can create, even if it is recorded.
+fn left_over(names: &Names, journal: &Lookup<Journal>, asked: &[ObjectKey]) -> Vec<ObjectKey> {
+    let known = journal.found().into_iter().flat_map(|journal| journal.inventory.keys());
+    known.filter(|key| names.may_make(key) && !asked.contains(key)).cloned().collect()
+}
+
+/// The items of a list; an error only if every request would fail.
+pub(super) fn items(answer: Result<Answer, Error>) -> Result<Lookup<Vec<Value>>, Error> {
+    lookup(answer.map(|answer| Some(answer.body)), |mut body| {
+        body.get_mut("items").and_then(Value::as_array_mut).map(std::mem::take).unwrap_or_default()
+    })
+}
+
+/// What was found; an error only if every request would fail.
+fn lookup<T>(
+    found: Result<Option<Value>, Error>,
+    parse: impl FnOnce(Value) -> T,
+) -> Result<Lookup<T>, Error> {
+    match found {
+        Err(error) if error.is_fatal() => Err(error),
+        found => Ok(one(found, parse)),
+    }
+}
+
+fn facts(key: &ObjectKey, found: &Result<Option<Value>, Error>) -> Option<(ObjectKey, SecretFacts)> {
+    let body = found.as_ref().ok()?.as_ref().filter(|_| key.kind == Kind::Secret)?;
+    Some((key.clone(), secret::facts(body)))
+}
+
+/// Warnings, and why a claim has no volume, which Kubernetes reports as normal.
+fn tells_trouble(event: &Value) -> bool {
+    event["type"] == "Warning"
+        || event["reason"] == "FailedBinding"
+        || event["reason"] == "ExternalProvisioning"
+}
+
+/// When an event was last seen: RFC 3339 in UTC, which sorts as text.
+fn last_seen(event: &Value) -> &str {
+    let times = ["/series/lastObservedTime", "/lastTimestamp", "/eventTime", "/metadata/creationTimestamp"];
+    times.iter().find_map(|pointer| event.pointer(pointer)?.as_str()).unwrap_or_default()
+}
+
+/// For what is only read if a plan depends on it: there may be thousands.
+fn not_read<T>() -> Lookup<T> {
+    Lookup::Failed("they were not read".to_owned())
+}
+
+fn one<T>(found: Result<Option<Value>, Error>, parse: impl FnOnce(Value) -> T) -> Lookup<T> {
+    match found {
+        Ok(Some(body)) => Lookup::Found(parse(body)),
+        Ok(None) => Lookup::Absent,
+        Err(error) => Lookup::Failed(error.to_string()),
+    }
+}

@@ -1,0 +1,57 @@
+//! Releases an object: the tool no longer manages it, and every value is kept.
+//!
+//! An empty apply would remove the fields that no other manager has set. So we
+//! write the list of managers itself, without our entries, at the version that
+//! was read. The server ignores an empty list; a list with one empty entry clears
+//! it.
+//! <https://kubernetes.io/docs/reference/using-api/server-side-apply/#clearing-managedfields>
+
+use http::Method;
+use serde_json::{Value, json};
+
+use super::{Error, Writer, content::Content, path};
+use crate::{
+    desired::{FIELD_MANAGER, MANAGED_BY, STACK_LABEL},
+    value::object::{Kind, Object},
+};
+
+impl Writer {
+    /// Stops managing the object.
+    ///
+    /// # Errors
+    ///
+    /// [`Error::Stale`] if it was recreated or modified since it was read.
+    pub async fn release(&self, object: &Object) -> Result<(), Error> {
+        let Some(patch) = patch(object) else { return Ok(()) };
+        let path = format!("{}?fieldManager={FIELD_MANAGER}", path::object(&object.key));
+        self.http.send(Method::PATCH, &path, Content::Merge(&patch)).await.map_err(Error::or_gone)?;
+        Ok(())
+    }
+}
+
+/// The patch; `None` if the tool does not manage the object.
+fn patch(object: &Object) -> Option<Value> {
+    let entries = object.body.pointer("/metadata/managedFields").and_then(Value::as_array);
+    let entries: Vec<&Value> = entries.into_iter().flatten().collect();
+    let is_ours = |entry: &&&Value| entry["manager"] == FIELD_MANAGER;
+    let others: Vec<&Value> = entries.iter().filter(|entry| !is_ours(entry)).copied().collect();
+    // A claim has its labels from the StatefulSet's template.
+    let labels = [STACK_LABEL, MANAGED_BY].into_iter();
+    let labels = labels
+        .filter(|label| object.key.kind != Kind::PersistentVolumeClaim && object.label(label).is_some());
+    let labels: serde_json::Map<String, Value> =
+        labels.map(|label| (label.to_owned(), Value::Null)).collect();
+    if labels.is_empty() && others.len() == entries.len() {
+        return None;
+    }
+    let managed = if others.is_empty() { json!([{}]) } else { json!(others) };
+    let mut metadata = json!({
+        "uid": object.uid(),
+        "resourceVersion": object.resource_version(),
+        "managedFields": managed,
+    });
+    if !labels.is_empty() {
+        metadata["labels"] = Value::Object(labels);
+    }
+    Some(json!({ "metadata": metadata }))
+}

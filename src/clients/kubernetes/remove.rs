@@ -1,0 +1,43 @@
+//! Removes one field from an object, whoever set it, with a JSON Patch that only
+//! applies to the version that was read.
+//! <https://www.rfc-editor.org/rfc/rfc6902>
+
+use http::Method;
+use serde_json::json;
+
+use super::{Error, Writer, content::Content, path};
+use crate::value::object::ObjectKey;
+
+impl Writer {
+    /// Removes the field at this JSON pointer from the object with this UID and
+    /// version.
+    ///
+    /// # Errors
+    ///
+    /// [`Error::Stale`] if the object was recreated or modified, and those of
+    /// every request.
+    pub async fn remove_at(
+        &self,
+        key: &ObjectKey,
+        uid: &str,
+        version: &str,
+        pointer: &str,
+    ) -> Result<(), Error> {
+        let patch = json!([
+            { "op": "test", "path": "/metadata/uid", "value": uid },
+            { "op": "test", "path": "/metadata/resourceVersion", "value": version },
+            { "op": "remove", "path": pointer },
+        ]);
+        match self.http.send(Method::PATCH, &path::patch(key), Content::JsonPatch(&patch)).await {
+            Ok(_) => Ok(()),
+            // A failed test has the same error as any other mistake.
+            Err(error @ Error::Invalid { .. }) => {
+                let live = self.http.get(&path::object(key)).await.map_err(Error::or_gone)?.body;
+                let metadata = &live["metadata"];
+                let same = metadata["uid"] == uid && metadata["resourceVersion"] == version;
+                Err(if same { error } else { Error::Stale(format!("`{key}` was modified")) })
+            }
+            Err(error) => Err(error.or_gone()),
+        }
+    }
+}

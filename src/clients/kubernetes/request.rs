@@ -1,0 +1,297 @@
+//! One request and its answer, as JSON.
+
+use std::time::{Duration, Instant};
+
+use http::{HeaderMap, Method, Request, header};
+use jiff::{Timestamp, fmt::rfc2822};
+use kube::client::{AuthError, Body};
+use serde_json::Value;
+
+use super::{Error, content::Content, error, plugin, quoted};
+use crate::{
+    clients::input::{self, Cut},
+    value::limit,
+};
+
+/// How long an answer can take. The API server itself gives up after a minute.
+pub const DEADLINE: Duration = Duration::from_secs(20);
+/// How often a read is attempted if the connection fails or the server is busy.
+const ATTEMPTS: u32 = 3;
+/// The longest `Retry-After` that is respected.
+const LONGEST_WAIT: Duration = Duration::from_secs(5);
+
+/// Sends requests to one API server.
+#[derive(Clone)]
+pub struct Http {
+    pub(super) client: kube::Client,
+    /// For requests that upgrade their connection.
+    pub(super) upgrades: kube::Client,
+    pub(super) server: String,
+    /// The command of the kubeconfig's credential plugin.
+    pub(super) plugin: Option<String>,
+    /// Called with the server's time.
+    pub(super) heard: Option<Heard>,
+}
+
+/// Called with the date of each answer, and the time since the request.
+pub type Heard = fn(Timestamp, Duration);
+
+/// A successful answer.
+#[derive(Debug)]
+pub struct Answer {
+    /// 200, or 201 if an object was created.
+    pub code: u16,
+    /// The texts of `Warning` headers.
+    pub warnings: Vec<String>,
+    /// The object.
+    pub body: Value,
+}
+
+impl Http {
+    /// Reads.
+    pub async fn get(&self, path: &str) -> Result<Answer, Error> {
+        self.ask(Method::GET, path, Content::None).await
+    }
+
+    /// Sends a request that changes nothing. It is repeated if the server is busy
+    /// or the connection fails.
+    pub async fn ask(&self, method: Method, path: &str, content: Content<'_>) -> Result<Answer, Error> {
+        let mut attempt = 1;
+        loop {
+            let Failed { error, retry_after } = match self.exchange(&method, path, &content).await {
+                Ok(answer) => return Ok(answer),
+                Err(failed) => failed,
+            };
+            let may_pass =
+                attempt < ATTEMPTS && matches!(error, Error::Server(_) | Error::Unreachable { .. });
+            let Some(retry_after) = retry_after.filter(|_| may_pass) else { return Err(error) };
+            tokio::time::sleep(pause(attempt, retry_after)).await;
+            attempt += 1;
+        }
+    }
+
+    /// Sends one request, once.
+    pub async fn send(&self, method: Method, path: &str, content: Content<'_>) -> Result<Answer, Error> {
+        self.exchange(&method, path, &content).await.map_err(|failed| failed.error)
+    }
+
+    async fn exchange(&self, method: &Method, path: &str, content: &Content<'_>) -> Result<Answer, Failed> {
+        let request = request(method, path, content)
+            .map_err(|error| Failed::from(Error::Server(format!("no such URL: {error}"))))?;
+        let exchange = async {
+            let asked = Instant::now();
+            let response = self.client.send(request).await.map_err(|error| self.broken(&error))?;
+            let (parts, body) = response.into_parts();
+            if let (Some(heard), Some(date)) = (self.heard, date(&parts.headers)) {
+                heard(date, asked.elapsed());
+            }
+            let bytes = input::body(body, limit::KUBERNETES_REPLY).await.map_err(|cut| match cut {
+                Cut::Exceeded(exceeded) => Failed {
+                    error: Error::Server(format!("cannot read its reply for `{path}`: {exceeded}")),
+                    retry_after: None,
+                },
+                Cut::Broken(error) => self.broken(&error).into(),
+            })?;
+            let mut body = serde_json::from_slice(&bytes)
+                .unwrap_or_else(|_| Value::String(String::from_utf8_lossy(&bytes).into_owned()));
+            let code = parts.status.as_u16();
+            let shown = |text: &String| quoted::without_values(text, content);
+            if parts.status.is_success() {
+                let warnings = warnings(&parts.headers).iter().map(shown).collect();
+                return Ok(Answer { code, warnings, body });
+            }
+            if let Some(words) = error::words(&mut body) {
+                *words = shown(words);
+            }
+            Err(Failed {
+                error: error::of_status(code, &body),
+                retry_after: Some(retry_after(&parts.headers)),
+            })
+        };
+        let timeout = Error::Timeout { seconds: DEADLINE.as_secs() };
+        tokio::time::timeout(DEADLINE, exchange).await.unwrap_or(Err(timeout.into()))
+    }
+
+    /// Why there was no answer: the innermost reason, because the outer ones only
+    /// say that something failed.
+    fn broken(&self, error: &(dyn std::error::Error + 'static)) -> Error {
+        let mut innermost = error;
+        loop {
+            if let Some(error) = innermost.downcast_ref::<Error>() {
+                return error.clone();
+            }
+            if let Some(error) = innermost.downcast_ref::<AuthError>() {
+                return plugin::refused(self.plugin.as_deref(), error);
+            }
+            let Some(source) = innermost.source() else { break };
+            innermost = source;
+        }
+        Error::Unreachable {
+            server: self.server.trim_end_matches('/').to_owned(),
+            reason: broken(innermost.to_string()),
+        }
+    }
+}
+
+/// If a connection ends, the TLS library adds a link to its manual.
+fn broken(reason: String) -> String {
+    match reason.contains("close_notify") {
+        true => "the connection was closed".to_owned(),
+        false => reason,
+    }
+}
+
+/// How long to wait after an attempt: what the server asks for, within limits.
+fn pause(attempt: u32, retry_after: Duration) -> Duration {
+    let own = Duration::from_millis(100) * 3u32.pow(attempt);
+    own.max(retry_after.min(LONGEST_WAIT))
+}
+
+/// A failed exchange, and how long the server wants us to wait.
+struct Failed {
+    error: Error,
+    /// `None` if another attempt would end the same way.
+    retry_after: Option<Duration>,
+}
+
+impl From<Error> for Failed {
+    fn from(error: Error) -> Self {
+        Failed { error, retry_after: Some(Duration::ZERO) }
+    }
+}
+
+fn request(method: &Method, path: &str, content: &Content<'_>) -> Result<Request<Body>, http::Error> {
+    let accept = match content {
+        Content::Metadata => "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1",
+        _ => "application/json",
+    };
+    let builder = Request::builder()
+        .method(method.clone())
+        .uri(path)
+        .header(header::USER_AGENT, concat!("etcdctl-stack/", env!("CARGO_PKG_VERSION")))
+        .header(header::ACCEPT, accept);
+    match content {
+        Content::None | Content::Metadata => builder.body(Body::empty()),
+        Content::Json(value) => builder
+            .header(header::CONTENT_TYPE, "application/json")
+            .body(Body::from(value.to_string().into_bytes())),
+        Content::JsonPatch(value) => builder
+            .header(header::CONTENT_TYPE, "application/json-patch+json")
+            .body(Body::from(value.to_string().into_bytes())),
+        Content::Merge(value) => builder
+            .header(header::CONTENT_TYPE, "application/merge-patch+json")
+            .body(Body::from(value.to_string().into_bytes())),
+        Content::Apply(value) => builder
+            .header(header::CONTENT_TYPE, "application/apply-patch+yaml")
+            .body(Body::from(value.to_string().into_bytes())),
+    }
+}
+
+/// The warnings of admission and validation.
+fn warnings(headers: &HeaderMap) -> Vec<String> {
+    let values = headers.get_all(header::WARNING).iter();
+    values.filter_map(|value| warning(std::str::from_utf8(value.as_bytes()).ok()?)).collect()
+}
+
+/// The text of `299 - "text"`.
+fn warning(header: &str) -> Option<String> {
+    let text = header.split_once('"')?.1;
+    Some(text.strip_suffix('"').unwrap_or(text).replace("\\\"", "\"").replace("\\\\", "\\"))
+}
+
+/// When the server began to answer, in whole seconds.
+fn date(headers: &HeaderMap) -> Option<Timestamp> {
+    let text = headers.get(header::DATE)?.to_str().ok()?;
+    Some(rfc2822::parse(text).ok()?.timestamp())
+}
+
+/// In seconds: the API server writes no dates there.
+fn retry_after(headers: &HeaderMap) -> Duration {
+    let seconds = headers.get(header::RETRY_AFTER).and_then(|value| value.to_str().ok()?.parse().ok());
+    Duration::from_secs(seconds.unwrap_or(0))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::{
+        convert::Infallible,
+        sync::{
+            Arc,
+            atomic::{AtomicUsize, Ordering},
+        },
+        time::Instant,
+    };
+
+    use http::Response;
+    use http_body_util::Full;
+
+    use super::*;
+
+    /// A server that returns these answers one after another, and the number of
+    /// requests that it got.
+    fn server(answers: Vec<Response<&'static str>>) -> (Http, Arc<AtomicUsize>) {
+        let asked = Arc::new(AtomicUsize::new(0));
+        let (count, answers) = (asked.clone(), Arc::new(answers));
+        let service = tower::service_fn(move |_: Request<Body>| {
+            let next = &answers[count.fetch_add(1, Ordering::Relaxed)];
+            let mut response = Response::new(Full::from(*next.body()));
+            (*response.status_mut(), *response.headers_mut()) = (next.status(), next.headers().clone());
+            async move { Ok::<_, Infallible>(response) }
+        });
+        let client = kube::Client::new(service, "default");
+        (
+            Http {
+                upgrades: client.clone(),
+                client,
+                server: "https://in-process.invalid/".to_owned(),
+                plugin: None,
+                heard: None,
+            },
+            asked,
+        )
+    }
+
+    fn answer(code: u16, body: &'static str) -> Response<&'static str> {
+        Response::builder().status(code).body(body).unwrap()
+    }
+
+    fn busy(seconds: &str) -> Response<&'static str> {
+        let builder = Response::builder().status(429).header(header::RETRY_AFTER, seconds);
+        builder.body("Too many requests").unwrap()
+    }
+
+    #[test]
+    fn a_busy_server_is_given_the_time_that_it_asks_for_within_limits() {
+        let waits = [(1, 0), (2, 0), (1, 2), (2, 3600)]
+            .map(|(attempt, asked)| pause(attempt, Duration::from_secs(asked)).as_millis());
+        assert_eq!(waits, [300, 900, 2000, 5000]);
+    }
+
+    #[tokio::test]
+    async fn a_read_is_repeated_and_a_write_is_sent_once() {
+        let (http, asked) = server(vec![busy("1"), answer(200, "{}")]);
+        let start = Instant::now();
+        assert_eq!(http.get("/api").await.unwrap().code, 200);
+        assert!(start.elapsed() >= Duration::from_secs(1));
+        assert_eq!(asked.load(Ordering::Relaxed), 2);
+
+        let (http, asked) = server(vec![answer(503, "starting"); 3]);
+        assert_eq!(http.get("/api").await.unwrap_err(), Error::Server("503: starting".to_owned()));
+        assert_eq!(asked.load(Ordering::Relaxed), 3);
+
+        let (http, asked) = server(vec![busy("1")]);
+        let error = http.send(Method::PUT, "/api", Content::None).await.unwrap_err();
+        assert_eq!(error, Error::Server("429: Too many requests".to_owned()));
+        assert_eq!(asked.load(Ordering::Relaxed), 1);
+    }
+
+    #[tokio::test]
+    async fn warnings_come_without_their_quotation_marks() {
+        let response = Response::builder()
+            .header(header::WARNING, r#"299 - "spec.x: \"a\" is old""#)
+            .header(header::WARNING, "299 - \"zweite, späte Warnung\"");
+        let (http, _) = server(vec![response.body("{}").unwrap()]);
+        let warnings = http.get("/api").await.unwrap().warnings;
+        assert_eq!(warnings, ["spec.x: \"a\" is old", "zweite, späte Warnung"]);
+    }
+}

@@ -1,0 +1,128 @@
+//! The permissions that a plan and its apply need, checked all at once.
+
+use std::collections::BTreeSet;
+
+use futures::future::join_all;
+use http::Method;
+use serde_json::json;
+
+use super::{Error, Reader, content::Content, request::Http};
+use crate::{
+    desired::{Desired, Names},
+    value::object::Kind,
+    world::observed::Right,
+};
+
+/// A permission, without the answer.
+fn right(verb: &str, group: &str, resource: &str, namespace: Option<&str>) -> Right {
+    Right {
+        verb: verb.to_owned(),
+        group: group.to_owned(),
+        resource: resource.to_owned(),
+        namespace: namespace.map(str::to_owned),
+        allowed: false,
+    }
+}
+
+/// Every permission, without the answer.
+fn needed(desired: &Desired) -> Vec<Right> {
+    let namespace = Some(desired.names.namespace.as_str());
+    let mut all = Vec::new();
+    let mut need = |kind: Kind, verbs: &[&str], namespace: Option<&str>| {
+        let (group, _) = kind.group_version();
+        all.extend(verbs.iter().map(|verb| right(verb, group, kind.plural(), namespace)));
+    };
+    for kind in [Kind::Secret, Kind::ConfigMap, Kind::Service, Kind::StatefulSet] {
+        need(kind, &["get", "create", "patch"], namespace);
+    }
+    need(Kind::ConfigMap, &["update"], namespace);
+    if desired.budget.is_some() {
+        need(Kind::PodDisruptionBudget, &["get", "create", "patch"], namespace);
+    }
+    if desired.network_policy.is_some() {
+        need(Kind::NetworkPolicy, &["get", "create", "patch"], namespace);
+    }
+    for object in desired.schedules.iter().chain(&desired.monitoring) {
+        need(object.key.kind, &["get", "create", "patch"], namespace);
+    }
+    need(Kind::PersistentVolumeClaim, &["get", "list", "create", "patch", "delete"], namespace);
+    need(Kind::Pod, &["get", "list", "create", "delete"], namespace);
+    need(Kind::Lease, &["get", "create", "update"], namespace);
+    need(Kind::Namespace, &["get"], None);
+    if desired.stack.create_namespace {
+        need(Kind::Namespace, &["create"], None);
+    }
+    all.extend(["get", "create"].map(|verb| right(verb, "", "pods/portforward", namespace)));
+    all
+}
+
+impl Reader {
+    /// Whether we are allowed to delete objects of these kinds in a stack's
+    /// namespace, and the namespace itself.
+    ///
+    /// # Errors
+    ///
+    /// Only if every request would fail.
+    pub async fn rights_to_delete(&self, names: &Names, kinds: &BTreeSet<Kind>) -> Result<Vec<Right>, Error> {
+        let delete = |kind: &Kind| {
+            let namespace = kind.namespaced().then_some(names.namespace.as_str());
+            right("delete", kind.group_version().0, kind.plural(), namespace)
+        };
+        join_all(kinds.iter().map(|kind| ask(&self.http, delete(kind)))).await.into_iter().collect()
+    }
+
+    /// Whether we are allowed what only adopting a cluster needs: to run commands in its pods,
+    /// and to find its Helm release and budgets. Reading logs is optional, so it is not checked.
+    ///
+    /// # Errors
+    ///
+    /// Only if every request would fail.
+    pub async fn rights_to_adopt(&self, names: &Names) -> Result<Vec<Right>, Error> {
+        let needed = [
+            ("create", "", "pods/exec"),
+            ("list", "", "secrets"),
+            ("list", "apps", "deployments"),
+            ("list", "apps", "statefulsets"),
+            ("list", "apps", "daemonsets"),
+            ("list", "batch", "cronjobs"),
+            ("list", "policy", "poddisruptionbudgets"),
+        ]
+        .map(|(verb, group, resource)| right(verb, group, resource, Some(&names.namespace)));
+        join_all(needed.map(|right| ask(&self.http, right))).await.into_iter().collect()
+    }
+}
+
+/// Checks every permission in parallel. A user who can do everything in the
+/// namespace is not checked for each resource in it: for an administrator, that
+/// is five requests instead of thirty.
+pub async fn rights(http: &Http, desired: &Desired) -> Result<Vec<Right>, Error> {
+    let everything = right("*", "*", "*", Some(&desired.names.namespace));
+    let everything = ask(http, everything).await?.allowed;
+    let answers = needed(desired).into_iter().map(async |right| {
+        // `*` does not include subresources.
+        let covered = everything && right.namespace.is_some() && !right.resource.contains('/');
+        if covered { Ok(Right { allowed: true, ..right }) } else { ask(http, right).await }
+    });
+    join_all(answers).await.into_iter().collect()
+}
+
+/// `*` as a verb, a group or a resource means all of them.
+/// <https://kubernetes.io/docs/reference/kubernetes-api/authorization-resources/subject-access-review-v1/>
+/// <https://kubernetes.io/docs/reference/access-authn-authz/authorization/#checking-api-access>
+async fn ask(http: &Http, right: Right) -> Result<Right, Error> {
+    let (resource, subresource) = right.resource.split_once('/').unwrap_or((&right.resource, ""));
+    let review = json!({
+        "apiVersion": "authorization.k8s.io/v1",
+        "kind": "SelfSubjectAccessReview",
+        "spec": { "resourceAttributes": {
+            "verb": right.verb,
+            "group": right.group,
+            "resource": resource,
+            "subresource": subresource,
+            "namespace": right.namespace,
+        } },
+    });
+    let path = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews";
+    let answer = http.ask(Method::POST, path, Content::Json(&review)).await?;
+    Ok(Right { allowed: answer.body["status"]["allowed"] == true, ..right })
+}

@@ -1,0 +1,389 @@
+//! Keeps secret values in this module: callers only get facts about them.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use k8s_openapi::ByteString;
+use serde_json::{Value, json};
+
+use crate::{
+    clients::pki,
+    desired::{CLUSTER_ID, FOLDER, KEPT_FROM_HELM, PROTECTION, STACK_LABEL},
+    value::{
+        access::SecretVersion,
+        certificate::{Authority, Credentials, Pair, Usage},
+        field::{self, OURS},
+        object::{Kind, NOT_SHOWN, Object, ObjectKey},
+        options,
+    },
+    world::observed::{Password, SecretFacts},
+};
+
+/// The values of a Secret's `data`, decoded.
+pub fn values(body: &Value) -> BTreeMap<String, Vec<u8>> {
+    let data = body.get("data").cloned().unwrap_or_default();
+    let decoded: BTreeMap<String, ByteString> = serde_json::from_value(data).unwrap_or_default();
+    decoded.into_iter().map(|(key, value)| (key, value.0)).collect()
+}
+
+/// Values, encoded as in `data`.
+pub fn encoded(values: BTreeMap<String, Vec<u8>>) -> Value {
+    json!(values.into_iter().map(|(key, value)| (key, ByteString(value))).collect::<BTreeMap<_, _>>())
+}
+
+/// A Secret of another program as one of ours: under the same keys, with the authorities
+/// from the object that has them.
+pub fn as_ours(body: &Value, [ca, certificate, key]: &[String; 3], trust: Option<&Value>) -> Value {
+    let mut of_theirs = values(body);
+    let authorities = match trust {
+        None => of_theirs.remove(ca),
+        // The values of a ConfigMap are plain text.
+        Some(trust) if trust["kind"] == "ConfigMap" => {
+            trust["data"]["ca.crt"].as_str().map(|text| text.as_bytes().to_vec())
+        }
+        Some(trust) => values(trust).remove("ca.crt"),
+    };
+    let [certificate, key] = [certificate, key].map(|name| of_theirs.remove(name));
+    let all = [("ca.crt", authorities), ("tls.crt", certificate), ("tls.key", key)];
+    let all = all.into_iter().filter_map(|(name, value)| Some((name.to_owned(), value?)));
+    json!({ "data": encoded(all.collect()) })
+}
+
+/// The facts about a Secret.
+pub fn facts(body: &Value) -> SecretFacts {
+    let values = values(body);
+    let authority = values.get("ca.crt").map(Vec::as_slice);
+    let trusts = authority.map(pki::authorities).unwrap_or_default();
+    let key = values.get("tls.key").map(Vec::as_slice);
+    let certificate = values
+        .get("tls.crt")
+        .map(|certificate| pki::facts(certificate, key, authority).map_err(|error| error.to_string()));
+    SecretFacts {
+        keys: values.keys().cloned().collect(),
+        // One that is imported need not name itself.
+        trusts: match &certificate {
+            Some(Ok(facts)) if facts.usage == Usage::Authority => itself(&values, trusts),
+            _ => trusts,
+        },
+        certificate,
+        next: next(&values),
+    }
+}
+
+/// What an authority trusts, itself first.
+fn itself(values: &BTreeMap<String, Vec<u8>>, trusts: Vec<Authority>) -> Vec<Authority> {
+    let own = values.get("tls.crt").and_then(|pem| pki::authorities(pem).into_iter().next());
+    let others = trusts.into_iter().filter(|one| own.as_ref() != Some(one)).collect::<Vec<_>>();
+    own.into_iter().chain(others).collect()
+}
+
+/// The authority that is about to replace the one in a Secret, if it can sign.
+fn next(values: &BTreeMap<String, Vec<u8>>) -> Option<Authority> {
+    let [certificate, key] = ["next.crt", "next.key"].map(|key| values.get(key).map(Vec::as_slice));
+    let facts = pki::facts(certificate?, key, None).ok()?;
+    pki::authorities(certificate?).into_iter().next().filter(|_| facts.key_matches)
+}
+
+/// The credentials in an operator's or user's Secret.
+pub fn credentials(body: &Value) -> Option<Credentials> {
+    let mut values = values(body);
+    let mut text = |key: &str| String::from_utf8(values.remove(key)?).ok();
+    Some(Credentials {
+        ca_pem: text("ca.crt")?,
+        certificate_pem: text("tls.crt")?,
+        key_pem: text("tls.key")?,
+        next: None,
+    })
+}
+
+/// The certificate and key in an authority's Secret. Some have no `ca.crt`.
+pub fn authority(body: &Value) -> Option<Credentials> {
+    let mut values = values(body);
+    let mut text = |key: &str| String::from_utf8(values.remove(key)?).ok();
+    let ca_pem = text("ca.crt").unwrap_or_default();
+    let next = text("next.crt").zip(text("next.key"));
+    let next = next.map(|(certificate_pem, key_pem)| Pair { certificate_pem, key_pem });
+    Some(Credentials { ca_pem, certificate_pem: text("tls.crt")?, key_pem: text("tls.key")?, next })
+}
+
+/// The password of one of etcd's users, and the facts about its Secret.
+pub fn password(body: &Value) -> (Password, Option<String>) {
+    let metadata = |field: &str| body["metadata"][field].as_str().unwrap_or_default().to_owned();
+    let password = values(body).remove("password").and_then(|password| String::from_utf8(password).ok());
+    let password = password.filter(|password| !password.is_empty());
+    let secret = SecretVersion { uid: metadata("uid"), version: metadata("resourceVersion") };
+    let is_too_long = password.as_ref().is_some_and(|password| password.len() > Password::LONGEST);
+    (Password { secret, is_set: password.is_some(), is_too_long }, password)
+}
+
+/// The body of an apply that only succeeds at this version of the live object. A
+/// Secret keeps its values: server-side apply deletes what its manager leaves out.
+pub fn apply_body(wanted: &Object, live: &Value) -> Value {
+    let mut body = wanted.body.clone();
+    if wanted.key.kind == Kind::Secret
+        && let Some(data) = live.get("data")
+    {
+        body["data"] = data.clone();
+    }
+    for field in ["uid", "resourceVersion"] {
+        body["metadata"][field] = live["metadata"][field].clone();
+    }
+    body
+}
+
+/// An object that is safe to show: without the values of a Secret, and without
+/// those of annotations and environment variables that are not known to be
+/// harmless. `sent` is the object that the stack wants, if any.
+pub fn object(key: &ObjectKey, mut body: Value, sent: &Value) -> Object {
+    strip(&mut body);
+    hide(&mut body, sent);
+    Object { key: key.clone(), body }
+}
+
+/// Removes the values of annotations and environment variables that the stack did
+/// not set, from an object and its job and pod templates, or from a pod.
+///
+/// Annotations in claim templates are kept: they can never change, so an apply
+/// has to send them back exactly, and no tool stores copies there.
+pub fn hide(body: &mut Value, sent: &Value) {
+    let ours = ours(body);
+    for part in ["", "/spec/template", "/spec/jobTemplate", "/spec/jobTemplate/spec/template"] {
+        hide_annotations(body, sent, &ours, &format!("{part}/metadata/annotations"));
+        for list in ["containers", "initContainers"] {
+            hide_variables(body, sent, &ours, &format!("{part}/spec/{list}"));
+            body.pointer_mut(&format!("{part}/spec/{list}")).into_iter().for_each(hide_passwords);
+        }
+    }
+}
+
+/// Hides passwords in every command line below a value: of containers, probes and hooks.
+fn hide_passwords(value: &mut Value) {
+    match value {
+        Value::Array(words) if !words.is_empty() && words.iter().all(Value::is_string) => {
+            let mut before = String::new();
+            for value in words {
+                let word = value.as_str().unwrap_or_default().to_owned();
+                *value =
+                    if is_login(&before, &word) { NOT_SHOWN.into() } else { without_passwords(&word).into() };
+                before = word;
+            }
+        }
+        Value::Array(all) => all.iter_mut().for_each(hide_passwords),
+        Value::Object(all) => {
+            let headers = all.get_mut("httpHeaders").and_then(Value::as_array_mut);
+            headers.into_iter().flatten().for_each(|header| header["value"] = NOT_SHOWN.into());
+            all.values_mut().for_each(hide_passwords);
+        }
+        _ => {}
+    }
+}
+
+/// Whether a flag or a variable gives a login with this value. Shells have a `-u` too.
+fn is_login(name: &str, value: &str) -> bool {
+    let name = name.trim_matches(['"', '\'']);
+    ["--user", "--password", "ETCDCTL_USER", "ETCDCTL_PASSWORD"].contains(&name)
+        || name == "-u" && value.contains(':')
+}
+
+/// A command line, with what follows `--user` and `--password` hidden.
+pub fn without_passwords(command: &str) -> String {
+    let (mut shown, mut before) = (String::new(), "");
+    for piece in command.split_inclusive(char::is_whitespace) {
+        let word = piece.trim_end();
+        if word.is_empty() || word == "\\" {
+            shown.push_str(piece);
+            continue;
+        }
+        let is_secret =
+            is_login(before, word) || word.split_once('=').is_some_and(|(name, value)| is_login(name, value));
+        shown.extend([if is_secret { NOT_SHOWN } else { word }, &piece[word.len()..]]);
+        before = word;
+    }
+    shown
+}
+
+/// Annotations that are never secret, and why. Any other may contain a copy of
+/// the object, like those of kubectl and kapp, or of a Secret that it uses.
+/// Annotations from the stack file need no entry: the file is meant for a
+/// repository.
+const HARMLESS: [(&str, &str); 7] = [
+    (CLUSTER_ID, "a number that etcd tells every client"),
+    (FOLDER, "a name"),
+    ("kubectl.kubernetes.io/restartedAt", "a time"),
+    (KEPT_FROM_HELM.0, "one word"),
+    ("meta.helm.sh/release-name", "a name"),
+    ("meta.helm.sh/release-namespace", "a name"),
+    ("argocd.argoproj.io/tracking-id", "the names of an application and this object"),
+];
+
+/// The fields that earlier applies of the stack have set. After an adoption we
+/// own everything that was in the object, until an apply adds the label and
+/// removes the rest. A backup restores the label too, so it proves nothing about
+/// a Secret.
+fn ours(body: &Value) -> BTreeSet<String> {
+    let is_labelled = body["kind"] != "Secret"
+        && body.pointer("/metadata/labels").is_some_and(|labels| labels[STACK_LABEL].is_string());
+    let owners = field::owners(body);
+    let ours = owners.iter().filter(|owner| is_labelled && owner.manager == OURS);
+    ours.flat_map(field::Owner::leaves).filter_map(|path| path.pointer(body)).collect()
+}
+
+fn hide_annotations(body: &mut Value, sent: &Value, ours: &BTreeSet<String>, place: &str) {
+    let wanted = sent.pointer(place);
+    // Otherwise a pull request could reveal a copy of the object, just by naming its annotation.
+    let has_secrets = ["Secret", "StatefulSet", "CronJob"].iter().any(|kind| body["kind"] == *kind);
+    let must_match = has_secrets && place == "/metadata/annotations";
+    let all = body.pointer_mut(place).and_then(Value::as_object_mut);
+    for (name, value) in all.into_iter().flatten() {
+        let pointer = format!("{place}/{}", field::token(name));
+        let is_known = HARMLESS.iter().chain(&PROTECTION).any(|(harmless, _)| harmless == name)
+            || wanted
+                .and_then(|wanted| wanted.get(name))
+                .is_some_and(|wanted| !must_match || wanted == value)
+            || ours.contains(&pointer);
+        if !is_known {
+            *value = json!(NOT_SHOWN);
+        }
+    }
+}
+
+fn hide_variables(body: &mut Value, sent: &Value, ours: &BTreeSet<String>, list: &str) {
+    let sent = items(sent.pointer(list));
+    let containers = body.pointer_mut(list).and_then(Value::as_array_mut);
+    for (number, container) in containers.into_iter().flatten().enumerate() {
+        let wanted = sent.iter().find(|one| one["name"] == container["name"]);
+        let wanted = items(wanted.and_then(|one| one.get("env")));
+        let harmless = options::read_by_plans(container);
+        let variables = container.get_mut("env").and_then(Value::as_array_mut);
+        for (index, variable) in variables.into_iter().flatten().enumerate() {
+            let is_ours =
+                ours.contains(&format!("{list}/{number}/env/{index}/value")) || wanted.contains(variable);
+            let is_harmless = variable["name"].as_str().is_some_and(|name| harmless.contains(name));
+            if let Some(text) = variable.get_mut("value").filter(|_| !is_ours && !is_harmless) {
+                *text = json!(NOT_SHOWN);
+            }
+        }
+    }
+}
+
+fn items(list: Option<&Value>) -> &[Value] {
+    list.and_then(Value::as_array).map_or(&[], Vec::as_slice)
+}
+
+/// Removes the values of a Secret, and the copy of the object that
+/// `kubectl apply` keeps to know what it set: no user added that field.
+fn strip(body: &mut Value) -> Option<Value> {
+    if let Some(annotations) = body.pointer_mut("/metadata/annotations").and_then(Value::as_object_mut) {
+        annotations.remove("kubectl.kubernetes.io/last-applied-configuration");
+        if annotations.is_empty()
+            && let Some(metadata) = body.get_mut("metadata").and_then(Value::as_object_mut)
+        {
+            metadata.remove("annotations");
+        }
+    }
+    if body["kind"] != "Secret" {
+        return None;
+    }
+    let fields = body.as_object_mut()?;
+    fields.remove("stringData");
+    fields.remove("data")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn what_others_put_into_a_cron_job_is_hidden() {
+        let metadata = json!({ "annotations": { "copy": "hunter2" } });
+        let containers =
+            json!([{ "name": "store", "env": [{ "name": "AWS_SECRET_ACCESS_KEY", "value": "hunter2" }] }]);
+        let pod = json!({ "metadata": metadata, "spec": { "initContainers": containers, "containers": containers } });
+        let live =
+            json!({ "spec": { "jobTemplate": { "metadata": metadata, "spec": { "template": pod } } } });
+        let seen = object(&ObjectKey::new(Kind::CronJob, "ns", "orders-backup"), live, &Value::Null).body;
+        assert!(!seen.to_string().contains("hunter2"), "{seen:#}");
+    }
+
+    #[test]
+    fn a_plan_sees_the_options_that_an_adoption_depends_on() {
+        let seen = |name: &str| {
+            let env = json!([{ "name": name, "value": "/theirs" }]);
+            let containers = json!([{ "name": "etcd", "args": ["--data-dir=$(BASE)/data"], "env": env }]);
+            let live = json!({ "spec": { "template": { "spec": { "containers": containers } } } });
+            let seen = object(&ObjectKey::new(Kind::StatefulSet, "ns", "orders"), live, &Value::Null);
+            seen.body.to_string().contains("theirs")
+        };
+        assert!(["ETCD_DATA_DIR", "ETCD_LISTEN_CLIENT_URLS", "BASE"].into_iter().all(seen));
+        assert!(!seen("ETCD_ROOT_PASSWORD"));
+    }
+
+    #[test]
+    fn passwords_on_command_lines_are_hidden() {
+        let pod = |login: &str, flag: &str| {
+            json!({ "spec": { "containers": [{
+                "command": ["sh", "-u", "-c", format!("etcdctl {flag}\netcdctl -u  {login} get a")],
+                "livenessProbe": { "exec": { "command": ["etcdctl", "--user", login, "endpoint"] } },
+            }] } })
+        };
+        let mut seen = pod("root:hunter2", "--password=hunter2");
+        hide(&mut seen, &Value::Null);
+        assert_eq!(seen, pod(NOT_SHOWN, NOT_SHOWN));
+        let mut others = json!([
+            ["ETCDCTL_USER=root:hunter2 etcdctl '--user=root:hunter2'", "--password", "a hunter2"],
+            { "httpHeaders": [{ "name": "Authorization", "value": "hunter2" }] },
+        ]);
+        hide_passwords(&mut others);
+        assert!(!others.to_string().contains("hunter2"), "{others}");
+    }
+
+    #[test]
+    fn foreign_variables_keep_their_names_and_lose_their_values() {
+        let key = ObjectKey::new(Kind::StatefulSet, "ns", "orders");
+        let template =
+            |containers: Value| json!({ "spec": { "template": { "spec": { "containers": containers } } } });
+        let variables = json!([
+            { "name": "SENT", "value": "a" },
+            { "name": "OURS_BEFORE", "value": "b" },
+            { "name": "TOKEN", "value": "hunter2" },
+            { "name": "NODE", "valueFrom": { "fieldRef": { "fieldPath": "spec.nodeName" } } },
+        ]);
+        let theirs = json!([{ "name": "PASSWORD", "value": "hunter2" }]);
+        let mut live = template(json!([
+            { "name": "proxy", "env": theirs },
+            { "name": "etcd", "env": variables },
+        ]));
+        let ours = json!({ "f:spec": { "f:template": { "f:spec": { "f:containers": { "k:{\"name\":\"etcd\"}": {
+            "f:env": { "k:{\"name\":\"OURS_BEFORE\"}": { ".": {}, "f:name": {}, "f:value": {} } }
+        } } } } } });
+        live["metadata"]["managedFields"] =
+            json!([{ "manager": OURS, "operation": "Apply", "fieldsV1": ours }]);
+        live["metadata"]["labels"] = json!({ STACK_LABEL: "orders" });
+        let sent = template(
+            json!([{ "name": "etcd", "env": [{ "name": "SENT", "value": "a" }, { "name": "TOKEN", "value": "x" }] }]),
+        );
+        let seen = object(&key, live.clone(), &sent).body;
+        assert!(!seen.to_string().contains("hunter2"), "{seen:#}");
+        let value =
+            |index: usize| seen.pointer(&format!("/spec/template/spec/containers/1/env/{index}/value"));
+        assert_eq!(
+            [value(0), value(1), value(2), value(3)],
+            [Some(&json!("a")), Some(&json!("b")), Some(&json!(NOT_SHOWN)), None]
+        );
+        // Without knowing what is wanted, only the stack's own values are shown.
+        let seen = object(&key, live.clone(), &Value::Null).body.to_string();
+        assert!(!seen.contains("hunter2") && seen.contains("\"b\""), "{seen}");
+        // Without the label, it is adopted but not applied yet: all values are
+        // foreign.
+        live["metadata"]["labels"] = Value::Null;
+        let seen = object(&key, live, &Value::Null).body.to_string();
+        assert!(!seen.contains("\"b\""), "{seen}");
+    }
+
+    #[test]
+    fn naming_an_annotation_does_not_show_what_others_put_there() {
+        let with =
+            |value: &str| json!({ "kind": "Secret", "metadata": { "annotations": { "copy": value } } });
+        let seen = object(&ObjectKey::new(Kind::Secret, "ns", "ca"), with("hunter2"), &with("x")).body;
+        assert!(!seen.to_string().contains("hunter2"), "{seen}");
+    }
+}

@@ -1,0 +1,45 @@
+//! etcd's configuration file, as the flags that mean the same.
+//! <https://etcd.io/docs/v3.6/op-guide/configuration/#configuration-file>
+
+use std::collections::BTreeMap;
+
+use serde_json::Value;
+
+use crate::value::object::words;
+
+/// The options that a file sets; `None` if it is not YAML. The parser's reason would quote the file.
+pub fn options(text: &str) -> Option<BTreeMap<String, String>> {
+    let file: Value = serde_saphyr::from_str(text).ok()?;
+    let mut options = BTreeMap::new();
+    for (key, value) in file.as_object().into_iter().flatten() {
+        match (key.strip_suffix("-transport-security"), value.as_object()) {
+            (Some(side), Some(table)) => {
+                options.extend(table.iter().map(|(key, value)| (of_tls(side, key), as_flag(key, value))));
+            }
+            _ => drop(options.insert(key.clone(), as_flag(key, value))),
+        }
+    }
+    options.retain(|_, value| !value.is_empty());
+    Some(options)
+}
+
+/// The flag for a key of `client-transport-security` or `peer-transport-security`.
+fn of_tls(side: &str, key: &str) -> String {
+    match side {
+        _ if key.starts_with("allowed-") => format!("{side}-cert-{key}"),
+        "client" => key.to_owned(),
+        _ => format!("{side}-{key}"),
+    }
+}
+
+fn as_flag(key: &str, value: &Value) -> String {
+    let is_in_milliseconds = ["heartbeat-interval", "election-timeout"].contains(&key);
+    let is_duration = ["-interval", "-timeout", "-time", "-duration"].iter().any(|end| key.ends_with(end));
+    match value {
+        Value::Null => String::new(),
+        Value::Array(all) => all.iter().map(words).collect::<Vec<_>>().join(","),
+        // A flag needs the unit.
+        Value::Number(number) if is_duration && !is_in_milliseconds => format!("{number}ns"),
+        other => words(other),
+    }
+}

@@ -1,0 +1,96 @@
+//! The arguments and variables of a running etcd, and the options that they set.
+
+use std::collections::BTreeMap;
+
+use serde_json::Value;
+
+use crate::value::{object::items, options::option_of_variable};
+
+/// Prints the folder, the arguments and the variables of each process that may be etcd, each after
+/// a [`SEPARATOR`]. With `own`, it leaves out other containers, which a pod can let it see. It
+/// changes nothing, and needs no program but `cat`.
+pub const SCRIPT: &str = r#"for process in /proc/[0-9]*; do
+  { read -r name < "$process/comm"; } 2> /dev/null || continue
+  case $name in etcd | etcd[-_.]*) ;; *) continue ;; esac
+  [ "$1" != own ] || [ "$process/root" -ef / ] || continue
+  printf '\n-- etcdctl-stack --\n%s' "$process"
+  for file in cmdline environ; do
+    printf '\n-- etcdctl-stack --\n'
+    cat "$process/$file" || exit
+  done
+done"#;
+
+const SEPARATOR: &str = "\n-- etcdctl-stack --\n";
+
+/// What etcd was started with. It has no `Debug`, because it may hold passwords.
+#[derive(Default)]
+pub struct Process {
+    /// Its arguments, without the name of the program.
+    pub arguments: Vec<String>,
+    pub variables: BTreeMap<String, String>,
+}
+
+impl Process {
+    /// The process that [`SCRIPT`] found, and its folder in `/proc`.
+    pub fn printed(text: &str) -> Result<(Process, String), String> {
+        let parts: Vec<&str> = text.split(SEPARATOR).skip(1).collect();
+        // A script has its own name as a process, but its first argument is its shell.
+        let is_etcd = |[_, arguments, _]: &&[&str; 3]| {
+            let program = arguments.split('\0').next().and_then(|path| path.rsplit('/').next());
+            program.is_some_and(|name| name.starts_with("etcd"))
+        };
+        let found: Vec<&[&str; 3]> = parts.as_chunks().0.iter().filter(is_etcd).collect();
+        let [[folder, arguments, variables]] = found.as_slice() else {
+            return Err(format!("a shell in its pod sees {} processes of etcd", found.len()));
+        };
+        let arguments = arguments.split_terminator('\0').skip(1).map(str::to_owned).collect();
+        let variables = variables.split('\0').filter_map(|one| one.split_once('='));
+        let variables = variables.map(|(name, value)| (name.to_owned(), value.to_owned())).collect();
+        Ok((Process { arguments, variables }, (*folder).to_owned()))
+    }
+
+    /// The last start in a log. etcd logs the variables that it uses, or the file, and then its arguments.
+    /// <https://github.com/etcd-io/etcd/blob/release-3.5/server/etcdmain/etcd.go>
+    pub fn logged(log: &str) -> Option<Process> {
+        let (mut variables, mut last) = (BTreeMap::new(), None);
+        for line in log.lines().filter_map(|line| serde_json::from_str::<Value>(line).ok()) {
+            let text = |field: &str| line[field].as_str().unwrap_or_default().to_owned();
+            match text("msg").as_str() {
+                "recognized and used environment variable" => {
+                    variables.insert(text("variable-name"), text("variable-value"));
+                }
+                message if message.starts_with("loaded server configuration") => {
+                    variables.insert("ETCD_CONFIG_FILE".to_owned(), text("path"));
+                }
+                "Running: " => {
+                    let arguments = items(&line["args"]).skip(1).filter_map(Value::as_str).map(str::to_owned);
+                    last = Some(Process {
+                        arguments: arguments.collect(),
+                        variables: std::mem::take(&mut variables),
+                    });
+                }
+                _ => {}
+            }
+        }
+        last
+    }
+
+    /// The options that are set. Arguments come before variables, and the last one counts.
+    pub fn options(&self) -> BTreeMap<String, String> {
+        let variables = self.variables.iter();
+        let mut options: BTreeMap<String, String> =
+            variables.filter_map(|(name, value)| Some((option_of_variable(name)?, value.clone()))).collect();
+        let mut arguments = self.arguments.iter().peekable();
+        while let Some(argument) = arguments.next() {
+            // Go takes one dash or two. etcd has no arguments but flags, so any other word is a value.
+            let flag = argument.trim_start_matches('-');
+            let is_value = |next: &&String| !next.starts_with('-') || next.parse::<i64>().is_ok();
+            let (name, value) = flag
+                .split_once('=')
+                .unwrap_or_else(|| (flag, arguments.next_if(is_value).map_or("true", String::as_str)));
+            options.insert(name.to_owned(), value.to_owned());
+        }
+        options.retain(|name, value| !name.is_empty() && !value.is_empty());
+        options
+    }
+}

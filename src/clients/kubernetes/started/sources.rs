@@ -1,0 +1,232 @@
+//! The ConfigMaps and Secrets that a container gets variables and files from.
+//!
+//! They show what the container would start with today. That is what it did start with only if they
+//! have not been written since, which their `managedFields` tell for each key. Removing a key leaves
+//! no trace there, so `envFrom` is only certain with an object that is `immutable`.
+//! <https://kubernetes.io/docs/tasks/inject-data-application/define-interdependent-environment-variables/>
+
+use std::collections::BTreeMap;
+
+use serde_json::Value;
+
+use super::{Member, Process};
+use crate::{
+    clients::kubernetes::secret,
+    value::{
+        object::{Kind, ObjectKey, items},
+        options::{OF_GO, OF_STOP_HOOKS, Unseen, command_line, may_set_an_option, runs_etcd_directly},
+    },
+};
+
+/// Objects that a member's pod names: each with its body, `None` if it does not exist, or the reason
+/// why it cannot be read.
+pub struct Sources<'a> {
+    pub member: &'a Member<'a>,
+    pub objects: BTreeMap<ObjectKey, Result<Option<Value>, String>>,
+}
+
+/// A variable that a pod sets.
+struct Variable {
+    /// `None` if only the kubelet knows it, or if its source is gone.
+    value: Option<String>,
+    is_secret: bool,
+}
+
+/// The objects that a member's variables come from.
+pub fn of_variables<'a>(member: &'a Member<'_>) -> impl Iterator<Item = ObjectKey> + 'a {
+    let whole = items(&member.etcd["envFrom"]).filter_map(|one| of_all_keys(member, one));
+    whole.chain(items(&member.etcd["env"]).filter_map(|one| Some(of_one_key(member, one)?.0)))
+}
+
+/// The object that an entry of `envFrom` names.
+fn of_all_keys(member: &Member<'_>, entry: &Value) -> Option<ObjectKey> {
+    named(member, &entry["configMapRef"], &entry["secretRef"]).map(|(object, _)| object)
+}
+
+/// The object that an entry of `env` names, and the key in it.
+fn of_one_key<'a>(member: &Member<'_>, entry: &'a Value) -> Option<(ObjectKey, &'a str)> {
+    let from = &entry["valueFrom"];
+    let (object, reference) = named(member, &from["configMapKeyRef"], &from["secretKeyRef"])?;
+    Some((object, reference["key"].as_str()?))
+}
+
+/// The objects and keys that may hold a file; several if its volume is projected.
+pub fn of_file(member: &Member<'_>, path: &str) -> Vec<(ObjectKey, String)> {
+    let below = |mount: &Value| {
+        let rest = path.strip_prefix(mount["mountPath"].as_str()?.trim_end_matches('/'))?;
+        (rest.is_empty() || rest.starts_with('/')).then_some(rest)
+    };
+    let mounts = items(&member.etcd["volumeMounts"]).filter_map(|mount| Some((mount, below(mount)?)));
+    let Some((mount, rest)) = mounts.min_by_key(|(_, rest)| rest.len()) else { return Vec::new() };
+    let file = format!("{}{rest}", mount["subPath"].as_str().unwrap_or_default());
+    let file = file.trim_matches('/');
+    let volumes = items(&member.pod["spec"]["volumes"]).filter(|volume| volume["name"] == mount["name"]);
+    let sources = volumes.flat_map(|volume| items(&volume["projected"]["sources"]).chain([volume]));
+    let place = |source: &Value| {
+        let (object, reference) = named(member, &source["configMap"], &source["secret"])?;
+        let key = match reference["items"].as_array() {
+            Some(listed) => listed.iter().find(|one| one["path"] == file)?["key"].as_str()?,
+            None => file,
+        };
+        Some((object, key.to_owned()))
+    };
+    sources.filter_map(place).collect()
+}
+
+/// The object that one of two references names, and that reference.
+fn named<'a>(
+    member: &Member<'_>,
+    config_map: &'a Value,
+    secret: &'a Value,
+) -> Option<(ObjectKey, &'a Value)> {
+    [(Kind::ConfigMap, config_map), (Kind::Secret, secret)].into_iter().find_map(|(kind, reference)| {
+        let name = reference["name"].as_str().or(reference["secretName"].as_str())?;
+        Some((ObjectKey::new(kind, member.key.namespace.as_deref()?, name), reference))
+    })
+}
+
+impl Sources<'_> {
+    /// The process as the pod describes it, or what may have set other options.
+    pub fn process(&self) -> Result<Process, String> {
+        let Member { etcd, .. } = self.member;
+        if !runs_etcd_directly(etcd) {
+            return Err("a start script".to_owned());
+        }
+        let whole = items(&etcd["envFrom"]).filter_map(|one| of_all_keys(self.member, one));
+        let mut whole = whole.filter(|object| !self.is_frozen(object));
+        let single = items(&etcd["env"]).filter(|one| may_set_an_option(etcd, one));
+        let mut single = single.filter_map(|one| of_one_key(self.member, one));
+        let changed =
+            || single.find(|(object, key)| !self.is_unchanged(object, key)).map(|(object, _)| object);
+        if let Some(object) = whole.next().or_else(changed) {
+            return Err(format!("`{}`", short(&object)));
+        }
+        let variables = self.variables();
+        let arguments = command_line(etcd).skip(1).map(|word| expanded(word, &variables)).collect();
+        let variables = variables.into_iter().filter_map(|(name, one)| Some((name, one.value?)));
+        Ok(Process { arguments, variables: variables.collect() })
+    }
+
+    /// The values that Secrets give its variables, today and when it started. Otherwise a Secret that
+    /// may have set any variable, and why it cannot be read.
+    pub fn secrets(&self, process: &Process) -> Result<Vec<String>, (String, String)> {
+        let whole = items(&self.member.etcd["envFrom"]).filter_map(|one| of_all_keys(self.member, one));
+        for object in whole.filter(|object| object.kind == Kind::Secret) {
+            if let Some(Err(reason)) = self.objects.get(&object) {
+                return Err((
+                    format!("`{}`", short(&object)),
+                    format!("that Secret cannot be read ({reason})"),
+                ));
+            }
+        }
+        let secret = self.variables().into_iter().filter(|(_, one)| one.is_secret);
+        Ok(secret
+            .flat_map(|(name, one)| [one.value, process.variables.get(&name).cloned()])
+            .flatten()
+            .collect())
+    }
+
+    /// The variables that matter besides etcd's own, if the pod sets them and not the image.
+    pub fn other_variables(&self, process: &Process) -> BTreeMap<String, String> {
+        let matters = |name: &str| OF_GO.contains(&name) || OF_STOP_HOOKS.contains(&name);
+        let all = self.variables().into_iter().filter(|(name, one)| matters(name) && !one.is_secret);
+        let value = |name: &String, one: Variable| {
+            one.value.map(|today| process.variables.get(name).cloned().unwrap_or(today))
+        };
+        all.filter_map(|(name, one)| Some((name.clone(), value(&name, one)?))).collect()
+    }
+
+    /// The text of the file in one of these places; `None` if it is in none that can be read.
+    pub fn file(&self, places: &[(ObjectKey, String)]) -> Result<Option<String>, Unseen> {
+        let found =
+            places.iter().rev().find_map(|(object, key)| Some((object, key, self.data(object).remove(key)?)));
+        match found {
+            Some((object, key, _)) if !self.is_unchanged(object, key) => {
+                Err(Unseen::Changed { object: short(object) })
+            }
+            found => Ok(found.map(|(.., text)| text)),
+        }
+    }
+
+    /// The variables as the kubelet would set them today: `env` comes after `envFrom`, and the last
+    /// one counts.
+    fn variables(&self) -> BTreeMap<String, Variable> {
+        let Member { etcd, pod, .. } = self.member;
+        let mut all = BTreeMap::new();
+        for entry in items(&etcd["envFrom"]) {
+            let Some(object) = of_all_keys(self.member, entry) else { continue };
+            let (prefix, is_secret) =
+                (entry["prefix"].as_str().unwrap_or_default(), object.kind == Kind::Secret);
+            let variable =
+                |(key, value)| (format!("{prefix}{key}"), Variable { value: Some(value), is_secret });
+            all.extend(self.data(&object).into_iter().map(variable));
+        }
+        for entry in items(&etcd["env"]) {
+            let from = of_one_key(self.member, entry);
+            let value = match (&from, entry["valueFrom"]["fieldRef"]["fieldPath"].as_str()) {
+                (Some((object, key)), _) => self.data(object).remove(*key),
+                (None, Some(field)) => {
+                    let pointer = format!("/{}", field.replace('.', "/"));
+                    pod.pointer(&pointer).and_then(Value::as_str).map(str::to_owned)
+                }
+                (None, None) => entry["value"].as_str().map(|value| expanded(value, &all)),
+            };
+            let is_secret = from.is_some_and(|(object, _)| object.kind == Kind::Secret);
+            all.insert(entry["name"].as_str().unwrap_or_default().to_owned(), Variable { value, is_secret });
+        }
+        all
+    }
+
+    fn body(&self, object: &ObjectKey) -> Option<&Value> {
+        self.objects.get(object)?.as_ref().ok()?.as_ref()
+    }
+
+    fn data(&self, object: &ObjectKey) -> BTreeMap<String, String> {
+        let Some(body) = self.body(object) else { return BTreeMap::new() };
+        let text = |(key, bytes): (String, Vec<u8>)| (key, String::from_utf8_lossy(&bytes).into_owned());
+        match object.kind {
+            Kind::Secret => secret::values(body).into_iter().map(text).collect(),
+            _ => serde_json::from_value(body["data"].clone()).unwrap_or_default(),
+        }
+    }
+
+    /// Whether a key certainly has the value that it had when the container started.
+    fn is_unchanged(&self, object: &ObjectKey, key: &str) -> bool {
+        let key = format!("f:{key}");
+        self.is_older(object, |fields| {
+            ["f:data", "f:stringData"].iter().any(|data| fields[data][&key].is_object())
+        })
+    }
+
+    /// Whether an object certainly has the keys and values that it had when the container started.
+    fn is_frozen(&self, object: &ObjectKey) -> bool {
+        self.body(object).is_some_and(|body| body["immutable"] == true)
+            && self.is_older(object, |fields| fields["f:immutable"].is_object())
+    }
+
+    /// Whether a field is set, and all who set it last wrote before the container started.
+    fn is_older(&self, object: &ObjectKey, has_field: impl Fn(&Value) -> bool) -> bool {
+        let managers =
+            self.body(object).into_iter().flat_map(|body| items(&body["metadata"]["managedFields"]));
+        let times: Vec<_> =
+            managers.filter(|one| has_field(&one["fieldsV1"])).map(|one| one["time"].as_str()).collect();
+        !times.is_empty() && times.iter().all(|time| time.is_some_and(|time| time <= self.member.since))
+    }
+}
+
+fn short(object: &ObjectKey) -> String {
+    format!("{}/{}", object.kind, object.name)
+}
+
+/// A text with `$(NAME)` filled in as the kubelet does it: `$$` is one `$`, and an unknown name stays.
+fn expanded(text: &str, variables: &BTreeMap<String, Variable>) -> String {
+    let (mut done, mut rest) = (String::new(), text);
+    while let Some((before, after)) = rest.split_once('$') {
+        let reference = after.strip_prefix('(').and_then(|inside| inside.split_once(')'));
+        let known = reference.and_then(|(name, next)| Some((variables.get(name)?.value.as_deref()?, next)));
+        let (value, next) = known.unwrap_or(("$", after.strip_prefix('$').unwrap_or(after)));
+        done.extend([before, value]);
+        rest = next;
+    }
+    done + rest
+}

@@ -1,0 +1,75 @@
+//! What a cluster of another tool consists of: read once, to write its stack file.
+
+use serde_json::Value;
+
+use super::{Error, Reader, parse, path, read::items};
+use crate::{
+    value::{
+        object::{Kind, Object, ObjectKey},
+        options::Starts,
+    },
+    world::observed::{Claim, Lookup, Pod},
+};
+
+/// A StatefulSet, and what belongs to it.
+pub struct TheirCluster {
+    /// The StatefulSet.
+    pub stateful_set: Object,
+    /// The Services of its namespace.
+    pub services: Vec<Object>,
+    /// Its pods.
+    pub pods: Vec<Pod>,
+    /// The claims of its pods.
+    pub claims: Vec<Claim>,
+}
+
+impl Reader {
+    /// Reads it; `None` if there is no such StatefulSet.
+    ///
+    /// # Errors
+    ///
+    /// If anything about it cannot be read.
+    pub async fn their_cluster(&self, key: &ObjectKey) -> Result<Option<TheirCluster>, Error> {
+        let Some(body) = self.get(key).await? else { return Ok(None) };
+        let stateful_set = Object { key: key.clone(), body };
+        let (services, pods, claims) = tokio::join!(
+            self.everything(Kind::Service, key),
+            self.their_pods(&stateful_set),
+            self.everything(Kind::PersistentVolumeClaim, key),
+        );
+        let service = |body: Value| {
+            let name = body["metadata"]["name"].as_str().unwrap_or_default().to_owned();
+            let namespace = key.namespace.clone();
+            Object { key: ObjectKey { kind: Kind::Service, namespace, name }, body }
+        };
+        let pods = pods?.iter().map(parse::pod).collect();
+        let first = stateful_set.claim_template().map(|template| format!("{template}-{}-", key.name));
+        let is_of_it = |claim: &Claim| first.as_ref().is_some_and(|first| claim.name.starts_with(first));
+        let claims = claims?.iter().map(parse::claim).filter(is_of_it).collect();
+        let services = services?.into_iter().map(service).collect();
+        Ok(Some(TheirCluster { stateful_set, services, pods, claims }))
+    }
+
+    /// The options that the members of a StatefulSet run with.
+    ///
+    /// # Errors
+    ///
+    /// If its pods cannot be listed.
+    pub async fn their_options(&self, stateful_set: &Object) -> Result<Starts, Error> {
+        Ok(self.starts(&self.their_pods(stateful_set).await?).await)
+    }
+
+    async fn their_pods(&self, stateful_set: &Object) -> Result<Vec<Value>, Error> {
+        let mut pods = self.everything(Kind::Pod, &stateful_set.key).await?;
+        pods.retain(|pod| parse::pod(pod).owner.as_deref() == stateful_set.uid());
+        Ok(pods)
+    }
+
+    async fn everything(&self, kind: Kind, beside: &ObjectKey) -> Result<Vec<Value>, Error> {
+        match items(self.http.get(&path::collection(kind, beside.namespace.as_deref())).await)? {
+            Lookup::Found(all) => Ok(all),
+            Lookup::Absent => Ok(Vec::new()),
+            Lookup::Failed(reason) => Err(Error::Server(reason)),
+        }
+    }
+}

@@ -1,0 +1,227 @@
+//! What a certificate contains, and who signed it.
+
+use std::{collections::BTreeSet, net::IpAddr};
+
+use jiff::Timestamp;
+use rustls_pki_types::{
+    CertificateDer,
+    pem::{self, PemObject},
+};
+use sha2::{Digest, Sha256};
+use x509_parser::{
+    certificate::X509Certificate,
+    extensions::{ExtendedKeyUsage, GeneralName},
+    prelude::FromDer,
+    time::ASN1Time,
+    x509::X509Name,
+};
+
+use super::{Error, Facts, Usage, key};
+use crate::value::{
+    canonical::hex,
+    certificate::{Authority, Handshake, Refused},
+};
+
+/// Returns the facts of the first certificate in a PEM text.
+///
+/// Without a key, `key_matches` is false. The authority can be a bundle, as while
+/// an authority is being renewed: it is enough if one of them signed the
+/// certificate. Without an authority, the certificate must be a self-signed
+/// authority.
+pub fn facts(
+    certificate_pem: &[u8],
+    key_pem: Option<&[u8]>,
+    authority_pem: Option<&[u8]>,
+) -> Result<Facts, Error> {
+    let chain: Vec<_> = CertificateDer::pem_slice_iter(certificate_pem).filter_map(Result::ok).collect();
+    of(&first_certificate(certificate_pem)?, chain.get(1..).unwrap_or_default(), key_pem, authority_pem)
+}
+
+/// `chain` has the certificates that follow it, which may lead to the authority.
+fn of(
+    der: &CertificateDer<'_>,
+    chain: &[CertificateDer<'_>],
+    key_pem: Option<&[u8]>,
+    authority_pem: Option<&[u8]>,
+) -> Result<Facts, Error> {
+    let certificate = parse(der)?;
+    let key_matches = match key_pem {
+        Some(pem) => key::belongs(&key::read(pem, &certificate)?, &certificate),
+        None => false,
+    };
+    let (dns_names, ip_addresses) = names(&certificate)?;
+    Ok(Facts {
+        subject: common_name(certificate.subject()),
+        issuer: common_name(certificate.issuer()),
+        usage: usage(&certificate)?,
+        dns_names,
+        ip_addresses,
+        not_before: timestamp(certificate.validity().not_before)?,
+        not_after: timestamp(certificate.validity().not_after)?,
+        sha256: sha256(der),
+        key_sha256: sha256(certificate.public_key().raw),
+        key_matches,
+        signed_by: signed(&certificate, chain, authority_pem)?,
+    })
+}
+
+/// Each certificate in a bundle of authorities, up to the first that cannot be read.
+pub fn authorities(bundle_pem: &[u8]) -> Vec<Authority> {
+    let blocks = CertificateDer::pem_slice_iter(bundle_pem);
+    blocks.map_while(|der| authority(&der.ok()?).ok()).collect()
+}
+
+fn authority(der: &CertificateDer<'_>) -> Result<Authority, Error> {
+    let certificate = parse(der)?;
+    Ok(Authority {
+        name: full_name(certificate.subject()),
+        sha256: sha256(der),
+        key_sha256: sha256(certificate.public_key().raw),
+        not_before: timestamp(certificate.validity().not_before)?,
+        not_after: timestamp(certificate.validity().not_after)?,
+    })
+}
+
+/// What a member said in a handshake, with names that people can read.
+pub fn handshake(
+    presents: Option<&[u8]>,
+    accepts: Option<&[Vec<u8>]>,
+    refused: Option<Refused>,
+) -> Handshake {
+    let read = |name: &Vec<u8>| match X509Name::from_der(name) {
+        Ok((_, name)) => full_name(&name),
+        Err(_) => "an unreadable name".to_owned(),
+    };
+    let issuer = |der: &[u8]| match X509Certificate::from_der(der) {
+        Ok((_, certificate)) => full_name(certificate.issuer()),
+        Err(_) => "an unreadable name".to_owned(),
+    };
+    Handshake {
+        issuer: presents.map(issuer),
+        accepts: accepts.map(|all| all.iter().map(read).collect()),
+        refused,
+    }
+}
+
+fn sha256(bytes: &[u8]) -> String {
+    hex(&Sha256::digest(bytes))
+}
+
+/// The first `CERTIFICATE` block; other blocks before it are skipped.
+pub(super) fn first_certificate(pem: &[u8]) -> Result<CertificateDer<'static>, Error> {
+    CertificateDer::from_pem_slice(pem).map_err(no_certificate)
+}
+
+pub(super) fn parse<'a>(der: &'a CertificateDer<'_>) -> Result<X509Certificate<'a>, Error> {
+    X509Certificate::from_der(der).map(|(_, certificate)| certificate).map_err(not_certificate)
+}
+
+pub(super) fn timestamp(time: ASN1Time) -> Result<Timestamp, Error> {
+    Timestamp::from_second(time.timestamp()).map_err(not_certificate)
+}
+
+fn common_name(name: &X509Name<'_>) -> String {
+    name.iter_common_name().next().and_then(|name| name.as_str().ok()).unwrap_or_default().to_owned()
+}
+
+/// The common name alone if there is nothing else, as in the authorities made here.
+fn full_name(name: &X509Name<'_>) -> String {
+    let all = name.to_string();
+    match name.iter_attributes().count() {
+        1 => all.strip_prefix("CN=").unwrap_or(&all).to_owned(),
+        _ => all,
+    }
+}
+
+/// Names of other kinds (e-mail, URI) mean nothing to etcd and are left out.
+fn names(certificate: &X509Certificate<'_>) -> Result<(BTreeSet<String>, BTreeSet<IpAddr>), Error> {
+    let (mut dns, mut addresses) = (BTreeSet::new(), BTreeSet::new());
+    let Some(extension) = certificate.subject_alternative_name().map_err(not_certificate)? else {
+        return Ok((dns, addresses));
+    };
+    for name in &extension.value.general_names {
+        match name {
+            GeneralName::DNSName(name) => {
+                dns.insert((*name).to_owned());
+            }
+            GeneralName::IPAddress(bytes) => {
+                addresses.insert(address(bytes)?);
+            }
+            _ => {}
+        }
+    }
+    Ok((dns, addresses))
+}
+
+fn address(bytes: &[u8]) -> Result<IpAddr, Error> {
+    let wrong = || Error::NotCertificate(format!("it contains an address of {} bytes", bytes.len()));
+    match bytes.len() {
+        4 => <[u8; 4]>::try_from(bytes).map(IpAddr::from).map_err(|_| wrong()),
+        16 => <[u8; 16]>::try_from(bytes).map(IpAddr::from).map_err(|_| wrong()),
+        _ => Err(wrong()),
+    }
+}
+
+/// No extended key usage at all means any (RFC 5280, 4.2.1.12).
+fn usage(certificate: &X509Certificate<'_>) -> Result<Usage, Error> {
+    if certificate.is_ca() {
+        return Ok(Usage::Authority);
+    }
+    let Some(extension) = certificate.extended_key_usage().map_err(not_certificate)? else {
+        return Ok(Usage::ServerAndClient);
+    };
+    let ExtendedKeyUsage { any, server_auth, client_auth, .. } = extension.value;
+    match (*any || *server_auth, *any || *client_auth) {
+        (true, true) => Ok(Usage::ServerAndClient),
+        (false, true) => Ok(Usage::Client),
+        (true, false) => Ok(Usage::Server),
+        (false, false) => Err(Error::NoUsage),
+    }
+}
+
+/// The key of the authority that signed a certificate, or the last one of its chain.
+fn signed(
+    certificate: &X509Certificate<'_>,
+    chain: &[CertificateDer<'_>],
+    authority_pem: Option<&[u8]>,
+) -> Result<Option<String>, Error> {
+    let Some(pem) = authority_pem else {
+        return Ok(signed_by(certificate, certificate));
+    };
+    let bundle: Vec<CertificateDer<'_>> =
+        CertificateDer::pem_slice_iter(pem).collect::<Result<_, _>>().map_err(no_certificate)?;
+    if bundle.is_empty() {
+        return Err(Error::NoCertificate);
+    }
+    for der in &bundle {
+        if let Some(key) = signed_by(certificate, &parse(der)?) {
+            return Ok(Some(key));
+        }
+    }
+    // An intermediate authority.
+    for (index, der) in chain.iter().enumerate() {
+        let above = parse(der)?;
+        if signed_by(certificate, &above).is_some() {
+            return signed(&above, &chain[index + 1..], authority_pem);
+        }
+    }
+    Ok(None)
+}
+
+fn signed_by(certificate: &X509Certificate<'_>, authority: &X509Certificate<'_>) -> Option<String> {
+    let signed = authority.is_ca()
+        && certificate.issuer() == authority.subject()
+        && certificate.verify_signature(Some(authority.public_key())).is_ok();
+    signed.then(|| sha256(authority.public_key().raw))
+}
+
+fn no_certificate(error: pem::Error) -> Error {
+    match error {
+        pem::Error::NoItemsFound => Error::NoCertificate,
+        other => not_certificate(other),
+    }
+}
+
+pub(super) fn not_certificate(error: impl std::fmt::Display) -> Error {
+    Error::NotCertificate(error.to_string())
+}

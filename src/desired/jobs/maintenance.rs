@@ -1,0 +1,58 @@
+//! Defragments the members on a schedule, with nothing but etcd's own image.
+//!
+//! A pod runs its init containers one after the other, and ends when one fails. So each member
+//! is defragmented only if all of them are healthy just before, and the next one waits.
+//! <https://etcd.io/docs/v3.6/op-guide/maintenance/#defragmentation>
+
+use serde_json::{Value, json};
+
+use super::schedule::{self, CLIENT_TLS, endpoints};
+use crate::{
+    desired::{Names, stateful_set},
+    stack::{ClientTls, Maintenance, Stack},
+    value::object::Object,
+};
+
+/// The CronJob that does it.
+pub fn defragment(stack: &Stack, names: &Names, maintenance: &Maintenance) -> Object {
+    let all = endpoints(stack, names);
+    let mut containers: Vec<Value> = all
+        .iter()
+        .enumerate()
+        .rev()
+        .flat_map(|(ordinal, url)| {
+            let timeout = format!("--command-timeout={}s", maintenance.timeout);
+            [
+                etcdctl(stack, &format!("check-{ordinal}"), &["endpoint", "health"], &all.join(",")),
+                etcdctl(stack, &format!("defragment-{ordinal}"), &["defrag", &timeout], url),
+            ]
+        })
+        .collect();
+    let last = containers.pop();
+    let pod = json!({
+        "initContainers": containers,
+        "containers": [last],
+        "volumes": [schedule::operator(stack, names)],
+    });
+    schedule::cron_job(stack, names, names.defragment(), &maintenance.defragment, pod)
+}
+
+fn etcdctl(stack: &Stack, name: &str, command: &[&str], endpoints: &str) -> Value {
+    let mut arguments: Vec<String> = command.iter().map(|part| (*part).to_owned()).collect();
+    arguments.push(format!("--endpoints={endpoints}"));
+    if stack.tls.clients != ClientTls::Off {
+        let files = [("cacert", "ca.crt"), ("cert", "tls.crt"), ("key", "tls.key")];
+        arguments.extend(files.map(|(flag, file)| format!("--{flag}={CLIENT_TLS}/{file}")));
+    }
+    json!({
+        "name": name,
+        "image": stateful_set::image(stack),
+        "imagePullPolicy": stack.image.pull_policy,
+        "command": ["/usr/local/bin/etcdctl"],
+        "args": arguments,
+        "resources": { "requests": { "cpu": "10m", "memory": "32Mi" }, "limits": { "memory": "128Mi" } },
+        "securityContext": stateful_set::locked_down(),
+        "terminationMessagePolicy": "FallbackToLogsOnError",
+        "volumeMounts": [schedule::operator_mount(stack)],
+    })
+}

@@ -1,0 +1,93 @@
+//! What is done to a stack on a schedule: its CronJobs, and what their pods have in common.
+
+use std::collections::BTreeMap;
+
+use serde_json::{Value, json};
+
+use super::{backup, maintenance};
+use crate::{
+    desired::{Names, labels, stateful_set},
+    stack::{ClientTls, Stack},
+    value::object::{Object, ObjectKey},
+};
+
+/// Where the operator's certificate is mounted.
+pub const CLIENT_TLS: &str = "/etc/etcd/tls/client";
+
+/// Every CronJob of a stack.
+pub fn all(stack: &Stack, names: &Names) -> Vec<Object> {
+    let defragment = stack.maintenance.as_ref().map(|it| maintenance::defragment(stack, names, it));
+    let backup = stack.backup.as_ref().and_then(|it| backup::save(stack, names, it));
+    defragment.into_iter().chain(backup).collect()
+}
+
+/// A CronJob that runs this pod, one at a time. A job that failed is not tried again, unless the
+/// caller says so: the next one comes by itself.
+pub fn cron_job(stack: &Stack, names: &Names, key: ObjectKey, at: &str, mut pod: Value) -> Object {
+    stateful_set::run_as_members_do(&mut pod, stack);
+    if let Some(nodes) = stack.placement.affinity.as_ref().and_then(|all| all.get("nodeAffinity")) {
+        pod["affinity"] = json!({ "nodeAffinity": nodes });
+    }
+    pod["restartPolicy"] = json!("Never");
+    pod["automountServiceAccountToken"] = json!(false);
+    pod["enableServiceLinks"] = json!(false);
+    pod["securityContext"] = stateful_set::security(stack);
+    let spec = json!({
+        "schedule": at,
+        "timeZone": "Etc/UTC",
+        "concurrencyPolicy": "Forbid",
+        "suspend": stack.hibernate,
+        "jobTemplate": { "spec": {
+            "backoffLimit": 0,
+            // One that hangs, or whose pod no node takes, would keep the next from starting.
+            "activeDeadlineSeconds": 4 * 3600,
+            "template": { "metadata": pod_metadata(stack, names), "spec": pod },
+        } },
+    });
+    labels::object(stack, names, key, json!({ "spec": spec }))
+}
+
+/// As for members, because policies may require these or a service mesh may go by them. But these
+/// pods have no metrics and other containers, and a sidecar would keep them from ending.
+pub fn pod_metadata(stack: &Stack, names: &Names) -> Value {
+    let (mut labels, mut annotations) = (stack.pod.labels.clone(), stack.pod.annotations.clone());
+    labels.retain(|name, _| !names.inherited.labels.contains_key(name));
+    labels.extend(pod_labels(names));
+    annotations.retain(|name, _| !name.starts_with("prometheus.io/") && !name.starts_with("container."));
+    for all in [&mut labels, &mut annotations] {
+        all.retain(|name, value| {
+            !name.ends_with("/inject") || ["false", "disabled"].contains(&value.as_str())
+        });
+    }
+    json!({ "labels": labels, "annotations": crate::desired::protected(annotations) })
+}
+
+/// No Service or StatefulSet selects pods by these.
+pub fn pod_labels(names: &Names) -> BTreeMap<String, String> {
+    [("app.kubernetes.io/name", "etcdctl"), ("app.kubernetes.io/instance", &names.stack)]
+        .map(|(key, value)| (key.to_owned(), value.to_owned()))
+        .into()
+}
+
+/// The URL of every member.
+pub fn endpoints(stack: &Stack, names: &Names) -> Vec<String> {
+    let scheme = if stack.tls.clients == ClientTls::Off { "http" } else { "https" };
+    let url = |ordinal: usize| format!("{scheme}://{}:{}", names.host(ordinal), names.ports.client);
+    (0..usize::from(stack.members)).map(url).collect()
+}
+
+/// The volume with the operator's certificate.
+pub fn operator(stack: &Stack, names: &Names) -> Value {
+    let provided = stack.tls.existing.operator.as_ref();
+    stateful_set::certificate(volume(stack), &names.operator_secret().name, provided)
+}
+
+/// As for members, each type of volume has a name of its own.
+fn volume(stack: &Stack) -> &'static str {
+    if stack.tls.existing.operator.is_some() { "existing-operator" } else { "operator" }
+}
+
+/// Where a container finds it.
+pub fn operator_mount(stack: &Stack) -> Value {
+    json!({ "name": volume(stack), "mountPath": CLIENT_TLS, "readOnly": true })
+}

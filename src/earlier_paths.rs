@@ -1,0 +1,49 @@
+//! Names that earlier releases had, so that programs written against them still compile.
+//!
+//! Nothing in this crate uses them. An old name inside a module that still exists has to be
+//! declared there. `tests/releases/` checks every one.
+
+use crate::plan::Ending;
+#[doc(hidden)]
+pub use crate::{
+    backup::{bucket, image, snapshot},
+    clients::{etcd, input, kubernetes, pki, tunnel},
+    engine::{apply, execute, observe},
+    output::{plan_file, render},
+    review::{comment, forge},
+    value::{
+        access, canonical, certificate, crash_log, field, limit, member, object, options, quantity, version,
+    },
+    world::{observed, recording, roster, rules, step},
+};
+
+/// The old name of [`kubernetes`](crate::clients::kubernetes).
+#[deprecated(note = "use `kubernetes`")]
+pub mod cluster {
+    pub use crate::{clients::kubernetes::*, value::certificate::Credentials};
+}
+
+/// The old name of [`tunnel`](crate::clients::tunnel).
+#[deprecated(note = "use `tunnel`")]
+pub mod dial {
+    pub use crate::clients::tunnel::*;
+}
+
+/// The old name of [`crash_log`](crate::value::crash_log).
+#[deprecated(note = "use `crash_log`")]
+pub mod last_words {
+    pub use crate::value::crash_log::*;
+}
+
+/// The old name of [`plan_file`](crate::output::plan_file).
+#[deprecated(note = "use `plan_file`")]
+pub mod saved {
+    pub use crate::output::plan_file::*;
+}
+
+impl Ending {
+    /// The old name of [`Ending::Release`].
+    #[deprecated(note = "use `Ending::Release`")]
+    #[expect(non_upper_case_globals, reason = "it was a variant")]
+    pub const Forget: Ending = Ending::Release;
+}

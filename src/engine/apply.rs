@@ -1,0 +1,257 @@
+//! From an approved plan to its report: create the namespace, take the lock, plan
+//! again, compare, carry out, and check that nothing is left.
+//!
+//! ```text
+//! Runner::begin     the namespace, which the lock lives in; then the lock
+//! Locked::run       plan again: still the approved plan? carry it out, check
+//! Locked::unlock
+//! ```
+//!
+//! It does not print, prompt or handle signals: its caller does.
+
+use std::{path::PathBuf, time::Duration};
+
+use jiff::Timestamp;
+
+use crate::{
+    clients::kubernetes::{self, Cluster},
+    engine::{
+        execute::{LiveWorld, Options, Stop, execute, finished},
+        observe::Planned,
+    },
+    plan::{Action, Intent, Plan},
+    report::{Event, Outcome, Permissions, Report, reasons},
+};
+
+mod compare;
+
+/// How long a plan may still have steps after the last one was done.
+const TAKES_EFFECT: Duration = Duration::from_secs(5);
+/// How long it may be blocked or incomplete. Well below the time for which the lock is held.
+const PASSES: Duration = Duration::from_secs(12);
+
+/// One run of an approved plan.
+pub struct Runner<'a, P> {
+    /// The cluster.
+    pub cluster: &'a Cluster,
+    /// Makes the plan again.
+    pub plan: P,
+    /// The one-time operations that were requested.
+    pub intent: Intent,
+    /// The permissions that the user gave.
+    pub permissions: &'a Permissions,
+    /// Who runs this, and how long a step may take.
+    pub options: Options,
+    /// How long to wait for another run.
+    pub lock_timeout: Duration,
+    /// Where snapshots are saved.
+    pub snapshots: Option<PathBuf>,
+    /// Tells the time.
+    pub clock: fn() -> Timestamp,
+    /// Whether the run that holds the lock is known to be over.
+    pub is_dead: fn(&str) -> bool,
+}
+
+/// A run that holds the lock.
+pub struct Locked<'a, P> {
+    runner: Runner<'a, P>,
+    world: LiveWorld,
+}
+
+/// Why none of the steps was carried out.
+pub enum Refused {
+    /// The API server failed, or could not be reached.
+    Cluster(kubernetes::Error),
+    /// The plan is blocked now.
+    Blocked(Box<Planned>),
+    /// The plan has changed since it was approved.
+    Changed,
+    /// The API server would not store an object as predicted: which, and where.
+    Prediction(String),
+    /// The plan needs a permission that was not given.
+    NotAllowed(Box<Planned>),
+}
+
+impl<'a, P> Runner<'a, P>
+where
+    P: AsyncFn(&Intent) -> Result<Planned, kubernetes::Error>,
+{
+    /// Creates the namespace, if that is the first step, and takes the lock.
+    /// Waits for another run as long as the user said, and always long enough to
+    /// see that it has died.
+    pub async fn begin(
+        mut self,
+        approved: &Planned,
+        mut waits_for: impl FnMut(&kubernetes::Error),
+    ) -> Result<Locked<'a, P>, kubernetes::Error> {
+        self.options.steps_before = usize::from(self.make_namespace(&approved.plan).await?);
+        let began = (self.clock)();
+        // It remembers how long the lock has not been renewed.
+        let writer = self.cluster.writer();
+        let mut said = false;
+        loop {
+            let world = LiveWorld::locked(
+                self.cluster.reader(),
+                writer.clone(),
+                approved.desired.names.clone(),
+                &self.options.who,
+                self.clock,
+                self.is_dead,
+                self.snapshots.clone(),
+            );
+            let error = match world.await {
+                Ok(world) => return Ok(Locked { runner: self, world }),
+                Err(error) => error,
+            };
+            let waited = Duration::try_from((self.clock)().duration_since(began)).unwrap_or_default();
+            let waits = match error {
+                kubernetes::Error::Locked { .. } => waited < self.lock_timeout,
+                kubernetes::Error::Unrenewed { .. } => true,
+                _ => false,
+            };
+            if !waits {
+                return Err(error);
+            }
+            if !said {
+                waits_for(&error);
+            }
+            said = true;
+            tokio::time::sleep(Duration::from_secs(1)).await;
+        }
+    }
+
+    /// Creates the namespace, and returns true, if that is the plan's first step.
+    async fn make_namespace(&self, plan: &Plan) -> Result<bool, kubernetes::Error> {
+        let first = plan.steps.first().and_then(|step| step.actions.first());
+        let Some(Action::CreateNamespace { object }) = first else { return Ok(false) };
+        match self.cluster.writer().create(object).await {
+            Ok(_) | Err(kubernetes::Error::AlreadyExists(_)) => Ok(true),
+            Err(error) => Err(error),
+        }
+    }
+}
+
+impl<P> Locked<'_, P>
+where
+    P: AsyncFn(&Intent) -> Result<Planned, kubernetes::Error>,
+{
+    /// How many steps were done before the lock was taken.
+    pub fn steps_before(&self) -> usize {
+        self.runner.options.steps_before
+    }
+
+    /// Carries the plan out, if it is still the approved one.
+    pub async fn run(
+        &self,
+        approved: &Planned,
+        stop: &Stop,
+        events: &mut dyn FnMut(Event),
+    ) -> Result<Report, Refused> {
+        let planned = self.still_approved(approved).await?;
+        for (index, step) in approved.plan.steps.iter().take(self.steps_before()).enumerate() {
+            events(Event::StepComplete { number: index + 1, title: step.title.clone(), milliseconds: 0 });
+        }
+        let (plan, names) = (&planned.plan, &planned.desired.names);
+        let mut report = execute(plan, names, &self.world, &self.runner.options, stop, events).await;
+        if report.outcome == Outcome::Completed {
+            self.check_again(plan, &mut report).await;
+        }
+        Ok(report)
+    }
+
+    /// Releases the lock.
+    pub async fn unlock(self) {
+        self.world.unlock().await;
+    }
+
+    /// Plans again while holding the lock. The run only continues if the remaining steps
+    /// are the same.
+    async fn still_approved(&self, approved: &Planned) -> Result<Planned, Refused> {
+        let mut attempt = 0;
+        let planned = loop {
+            let planned = (self.runner.plan)(&self.runner.intent).await.map_err(Refused::Cluster)?;
+            // A new namespace has no service account for a moment, and pods
+            // are refused without one.
+            let unborn =
+                |reason: &str| reason.contains("serviceaccount") || reason.contains("service account");
+            let waits = planned.plan.blocked.iter().any(|blocked| unborn(&blocked.reason));
+            if !waits || attempt == 20 {
+                break planned;
+            }
+            attempt += 1;
+            tokio::time::sleep(Duration::from_millis(250)).await;
+        };
+        if !planned.plan.is_applicable() {
+            return Err(Refused::Blocked(Box::new(planned)));
+        }
+        let now = (self.runner.clock)();
+        if !compare::is_same(approved, &planned, self.steps_before())
+            && !compare::is_less(approved, &planned, now)
+        {
+            return Err(Refused::Changed);
+        }
+        if let Some(differs) = compare::broken_prediction(approved, &planned) {
+            return Err(Refused::Prediction(differs));
+        }
+        match self.runner.permissions.missing(&planned.plan).is_empty() {
+            true => Ok(planned),
+            false => Err(Refused::NotAllowed(Box::new(planned))),
+        }
+    }
+
+    /// Checks that nothing is left to do, except what the plan said another plan
+    /// would follow up on.
+    async fn check_again(&self, plan: &Plan, report: &mut Report) {
+        match self.left().await {
+            Ok(left) if left.is_empty() && left.unread.is_empty() => {}
+            Ok(next) if !plan.complete && next.is_applicable() => {
+                report.left = next.steps.into_iter().map(|step| step.title).collect();
+                return;
+            }
+            Ok(left) => {
+                let help = left.blocked.iter().filter_map(|blocked| blocked.help.clone()).collect();
+                return report.outcome = not_done(report.done + 1, told(&left), help);
+            }
+            Err(reason) => return report.outcome = not_done(report.done + 1, reason, Vec::new()),
+        }
+        if !plan.complete
+            && let Err(failure) = finished(&self.world).await
+        {
+            report.outcome = not_done(report.done + 1, failure.to_string(), Vec::new());
+        }
+    }
+
+    /// The plan for what is left, after the changes have had time to take effect.
+    /// One-time operations are done, so they are not requested again.
+    async fn left(&self) -> Result<Plan, String> {
+        let intent = Intent { end: self.runner.intent.end, ..Intent::default() };
+        let began = tokio::time::Instant::now();
+        loop {
+            let planned = (self.runner.plan)(&intent).await;
+            let plan = planned.map(|planned| planned.plan).map_err(|error| error.to_string());
+            let patience = match &plan {
+                Ok(plan) if plan.is_empty() && plan.unread.is_empty() => Duration::ZERO,
+                Ok(plan) if plan.is_applicable() => TAKES_EFFECT,
+                _ => PASSES,
+            };
+            if began.elapsed() >= patience {
+                return plan;
+            }
+            tokio::time::sleep(Duration::from_millis(500)).await;
+        }
+    }
+}
+
+fn not_done(number: usize, reason: String, details: Vec<String>) -> Outcome {
+    let title = "check that nothing is left to do".to_owned();
+    Outcome::Stopped { number, title, reason, details }
+}
+
+/// What is in a plan that should be empty.
+fn told(plan: &Plan) -> String {
+    let (finds, left) = match plan.is_applicable() {
+        true => ("still has steps", plan.steps.iter().map(|step| step.title.clone()).collect()),
+        false => ("is blocked", reasons(plan)),
+    };
+    format!("all steps are done, but the next plan {finds}: {}", left.join("; "))
+}

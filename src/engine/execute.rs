@@ -1,0 +1,291 @@
+//! Carries out a plan: guard, act, wait, record.
+//!
+//! [`execute`] decides nothing. It takes a plan's steps in order; for each, it checks the
+//! guards, does the actions, and waits for what must hold after. Every action can be
+//! repeated: if an answer was lost, the live state is read again and decides. So a run
+//! may end anywhere, and the next plan resumes from what it finds.
+//!
+//! ```text
+//! guard, health      what must hold before a step
+//! act                each action; most have a file of their own
+//! wait, awaited      what must hold after it; `diagnose` says why it does not
+//! record_*           the journal
+//! world, live, fake  what a run can read and write: the trait, the cluster, and one for tests
+//! ```
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::atomic::{AtomicU8, Ordering},
+    time::Duration,
+};
+
+use crate::{
+    desired::Names,
+    plan::{Guard, Plan, Step},
+    report::{Event, Outcome, Report, in_words},
+    world::observed::Journal,
+};
+
+mod act;
+mod add_member;
+mod adopt;
+mod adopt_cluster;
+mod ask_members;
+mod authorities;
+mod awaited;
+mod change_auth;
+mod delete_data;
+mod delete_object;
+mod diagnose;
+mod downgrade;
+mod end_of_stack;
+mod failure;
+#[cfg(test)]
+mod fake;
+mod guard;
+mod health;
+mod leadership;
+mod live;
+mod maintain;
+mod marked_removed;
+mod protect;
+mod record_bootstrap;
+mod record_objects;
+mod record_run;
+mod recreate;
+mod remove_field;
+mod remove_member;
+mod replicas;
+mod restart;
+mod restore;
+mod same_data;
+mod save_snapshot;
+mod set_peer_urls;
+mod wait;
+mod world;
+
+pub use failure::Failure;
+pub use live::{LOCK_SECONDS, LiveWorld, UNRENEWED_SECONDS};
+pub use record_run::finished;
+pub use world::World;
+
+/// Who runs this and by what approval, and how long a step may take.
+#[derive(Clone, Debug)]
+pub struct Options {
+    /// The digest of the plan that was approved.
+    pub approved: String,
+    /// How many of its steps were done before planning again: the namespace is created
+    /// before the lock that lives in it.
+    pub steps_before: usize,
+    /// User, host and process.
+    pub who: String,
+    /// The tool's version.
+    pub tool_version: String,
+    /// The text of the stack file.
+    pub stack: String,
+    /// How long one wait may take.
+    pub step_timeout: Duration,
+}
+
+/// A request to stop, set by a signal.
+#[derive(Debug, Default)]
+pub struct Stop(AtomicU8);
+
+impl Stop {
+    /// Asks to stop: after the current step the first time, immediately the second time.
+    /// Returns how often it was called.
+    pub fn ask(&self) -> u8 {
+        self.0.fetch_add(1, Ordering::SeqCst) + 1
+    }
+
+    fn after_the_step(&self) -> bool {
+        self.0.load(Ordering::SeqCst) > 0
+    }
+
+    fn at_once(&self) -> bool {
+        self.0.load(Ordering::SeqCst) > 1
+    }
+}
+
+/// Why a run ends before its last step.
+#[derive(Debug)]
+enum Halt {
+    Interrupted,
+    /// In the middle of a step.
+    BrokenOff,
+    LockLost(String),
+    Stopped {
+        reason: String,
+        details: Vec<String>,
+    },
+}
+
+impl Halt {
+    fn because(reason: impl Into<String>) -> Self {
+        Halt::Stopped { reason: reason.into(), details: Vec::new() }
+    }
+}
+
+impl From<Failure> for Halt {
+    fn from(failure: Failure) -> Self {
+        match failure {
+            Failure::LockLost(reason) => Halt::LockLost(reason),
+            other => Halt::because(other.to_string()),
+        }
+    }
+}
+
+/// One run: the world, and what the run records.
+struct Run<'a, W> {
+    world: &'a W,
+    names: &'a Names,
+    options: &'a Options,
+    stop: &'a Stop,
+    events: &'a mut dyn FnMut(Event),
+    journal: Journal,
+    number: usize,
+    /// What had to hold when the step began.
+    guards: Vec<Guard>,
+    /// How many actions of the step are done.
+    acted: usize,
+    /// What the step waits for, as last reported.
+    said: String,
+    /// The voter that last returned the member list.
+    answered: Option<usize>,
+    /// Pods that needed no restart, by uid.
+    left_alone: BTreeSet<String>,
+    /// The pods that replaced those of the plan, in this run: the uid in the plan, and the
+    /// new one.
+    replaced: BTreeMap<String, String>,
+    /// Whether the journal and the lock are gone, so nothing is written any more.
+    over: bool,
+}
+
+/// Carries out a plan.
+pub async fn execute<W: World>(
+    plan: &Plan,
+    names: &Names,
+    world: &W,
+    options: &Options,
+    stop: &Stop,
+    events: &mut dyn FnMut(Event),
+) -> Report {
+    let mut run = Run {
+        world,
+        names,
+        options,
+        stop,
+        events,
+        journal: Journal::default(),
+        number: 0,
+        guards: Vec::new(),
+        acted: 0,
+        said: String::new(),
+        answered: None,
+        left_alone: BTreeSet::new(),
+        replaced: BTreeMap::new(),
+        over: false,
+    };
+    let before = options.steps_before;
+    let (began, mut done) = (world.now(), 0);
+    let ended = run.whole(plan, &mut done).await;
+    let left: Vec<String> = plan.steps[done..].iter().map(|step| step.title.clone()).collect();
+    let title = left.first().cloned().unwrap_or_default();
+    let outcome = match ended {
+        Ok(()) => Outcome::Completed,
+        Err(Halt::Interrupted) => Outcome::Interrupted,
+        Err(Halt::BrokenOff) => run.broken_off(before + done + 1, plan.steps.get(done)),
+        Err(Halt::LockLost(reason)) => Outcome::LockLost(reason),
+        Err(Halt::Stopped { reason, mut details }) => {
+            details.extend(run.killed_for_memory(began).await);
+            Outcome::Stopped { number: before + done + 1, title, reason, details }
+        }
+    };
+    Report { outcome, done: before + done, left }
+}
+
+impl<W: World> Run<'_, W> {
+    async fn whole(&mut self, plan: &Plan, done: &mut usize) -> Result<(), Halt> {
+        self.begin(plan).await?;
+        for (index, step) in plan.steps.iter().enumerate() {
+            if self.stop.after_the_step() {
+                return Err(Halt::Interrupted);
+            }
+            let began = self.world.now();
+            self.number = self.options.steps_before + index + 1;
+            self.guards.clone_from(&step.before);
+            self.acted = 0;
+            self.said.clear();
+            (self.events)(Event::StepStart {
+                number: self.number,
+                of: self.options.steps_before + plan.steps.len(),
+                title: step.title.clone(),
+            });
+            self.step(step).await?;
+            *done = index + 1;
+            let milliseconds = self.world.now().duration_since(began).as_millis();
+            (self.events)(Event::StepComplete {
+                number: self.number,
+                title: step.title.clone(),
+                milliseconds: u64::try_from(milliseconds).unwrap_or(0),
+            });
+        }
+        self.finish(plan.complete, !plan.restarts().is_empty()).await
+    }
+
+    async fn step(&mut self, step: &Step) -> Result<(), Halt> {
+        for guard in &step.before {
+            self.guard(guard).await?;
+        }
+        for action in &step.actions {
+            self.goes_on()?;
+            self.world.hold_lock().await?;
+            self.announce(action).await?;
+            self.act(action).await?;
+            self.acted += 1;
+        }
+        self.write_what_was_made(step).await?;
+        for wait in &step.after {
+            self.wait(wait).await?;
+        }
+        self.step_done().await
+    }
+
+    /// Reports what the step waits for, once.
+    fn say(&mut self, text: String) {
+        if text != self.said {
+            self.said.clone_from(&text);
+            (self.events)(Event::StepProgress { number: self.number, waiting_for: text });
+        }
+    }
+
+    /// Sleeps between two checks. Ends the run if it was asked to stop immediately.
+    async fn pause(&mut self, time: Duration) -> Result<(), Halt> {
+        self.goes_on()?;
+        self.hold().await?;
+        self.world.sleep(time).await;
+        self.goes_on()
+    }
+
+    /// Holds the lock, if it still exists.
+    async fn hold(&self) -> Result<(), Halt> {
+        if self.over { Ok(()) } else { Ok(self.world.hold_lock().await?) }
+    }
+
+    fn goes_on(&self) -> Result<(), Halt> {
+        if self.stop.at_once() { Err(Halt::BrokenOff) } else { Ok(()) }
+    }
+
+    /// What was done of the step that was interrupted, and what was not.
+    fn broken_off(&self, number: usize, step: Option<&Step>) -> Outcome {
+        let words: Vec<String> = step.into_iter().flat_map(|step| &step.actions).map(in_words).collect();
+        let (acted, not_acted) = words.split_at(self.acted.min(words.len()));
+        Outcome::BrokenOff {
+            number,
+            title: step.map(|step| step.title.clone()).unwrap_or_default(),
+            acted: acted.to_vec(),
+            not_acted: not_acted.to_vec(),
+            waiting_for: Some(self.said.clone()).filter(|said| !said.is_empty()),
+        }
+    }
+}

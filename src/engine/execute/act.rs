@@ -1,0 +1,257 @@
+//! Does one action of a step.
+
+use std::time::Duration;
+
+use serde_json::{Value, json};
+
+use super::{Failure, Halt, Run, World};
+use crate::{
+    desired::{CLUSTER_ID, STACK_LABEL},
+    plan::{Action, Expects, Fill},
+    value::{
+        certificate::{Request, Writes},
+        object::{Kind, Object, ObjectKey},
+    },
+    world::observed::{Claim, Conflict, Lookup, Pod},
+};
+
+/// How often a write is retried after the object has changed.
+const ATTEMPTS: u32 = 8;
+/// How long to wait before a retry.
+pub(super) const SOON: Duration = Duration::from_millis(300);
+/// How long the API server may be unavailable during a run.
+const PATIENCE: Duration = Duration::from_secs(20);
+
+impl<W: World> Run<'_, W> {
+    /// Does one action. Doing it twice has the same effect as doing it once.
+    pub(super) async fn act(&mut self, action: &Action) -> Result<(), Halt> {
+        match action {
+            Action::CreateNamespace { object } => self.create_namespace(object).await,
+            Action::Issue { object, request, authority, writes, reason: _, expects, take } => {
+                self.issue(object, request, authority.as_ref(), expects, *writes, take).await
+            }
+            Action::Apply { object, expects, fill, take } => self.apply(object, expects, fill, take).await,
+            Action::Adopt { object, uid, from } => self.adopt(object, uid, from).await,
+            Action::RemoveField { key, uid, field, managers } => {
+                self.remove_field(key, uid, field, managers).await
+            }
+            Action::AdoptCluster { cluster_id } => self.adopt_cluster(*cluster_id).await,
+            Action::SetAside { namespace, release } => {
+                self.world.hold_lock().await?;
+                Ok(self.world.set_aside(namespace, release).await?)
+            }
+            Action::DisarmStopHook { ordinal, name: _ } => self.disarm_stop_hook(*ordinal).await,
+            Action::BeginFounding => self.begin_founding().await,
+            Action::RecordCluster => self.record_cluster().await,
+            Action::AddLearner { ordinal: _, name, peer_url } => self.add_learner(name, peer_url).await,
+            Action::Promote { ordinal, name, peer_url } => self.promote(*ordinal, name, peer_url).await,
+            Action::RecordMember { ordinal, name, peer_url, claim } => {
+                self.record_member(*ordinal, name, peer_url, claim.as_ref()).await
+            }
+            Action::Snapshot => self.snapshot().await,
+            Action::SaveSurvivors { ordinals } => self.save_survivors(ordinals).await,
+            Action::RemoveMember { name, peer_url, id, hand_over } => {
+                self.remove_member(name, peer_url, *id, hand_over).await
+            }
+            Action::ForgetMember { name } => self.forget_member(name).await,
+            Action::DeleteClaim { ordinal, claim: _, uid } => self.delete_claim(*ordinal, uid).await,
+            Action::Delete { key, uid } | Action::DeleteNamespace { key, uid } => {
+                self.take_away(key, uid).await
+            }
+            Action::StopMembers { object, expects, take } => self.stop_members(object, expects, take).await,
+            Action::Restore { snapshot, claim, pod } => self.restore(snapshot.as_ref(), claim, pod).await,
+            Action::EndPods { ordinals } => self.end_pods(ordinals).await,
+            Action::RestartTogether { ordinals } => self.restart_together(ordinals).await,
+            Action::Release { key, uid } => self.release(key, uid).await,
+            Action::DeleteRecords => self.delete_records().await,
+            Action::Empty { ordinal, name: _, claim_uid } => self.empty(*ordinal, claim_uid).await,
+            Action::Restart { ordinal, name, pod_uid, why, hand_over } => {
+                self.restart(*ordinal, name, pod_uid, *why, hand_over).await
+            }
+            Action::Orphan { key, uid, replicas } => self.orphan(key, uid, *replicas).await,
+            Action::Grow { ordinal, claim: _, uid, size } => self.grow(*ordinal, uid, *size).await,
+            Action::ProtectClaim { ordinal, claim: _ } => self.protect_claim(*ordinal).await,
+            Action::Downgrade { to } => self.downgrade(to.as_deref()).await,
+            Action::FlushLogs => self.flush_logs().await,
+            Action::SetPeerUrls { name, peer_urls } => self.set_peer_urls(name, peer_urls).await,
+            Action::ChangeAuth { change, password } => self.change_auth(change, password.as_ref()).await,
+            Action::Compact => self.compact().await,
+            Action::Defragment { ordinal, name, hand_over } => {
+                self.defragment(*ordinal, name, hand_over).await
+            }
+            Action::Disarm => self.disarm().await,
+            Action::CreatePod { ordinal, claim, pod } => self.create_pod(*ordinal, claim, pod).await,
+            Action::StartAgain { ordinal, name, peer_url } => {
+                self.start_again(*ordinal, name, peer_url).await
+            }
+        }
+    }
+
+    async fn create_namespace(&mut self, object: &Object) -> Result<(), Halt> {
+        match self.world.object(&object.key).await {
+            Lookup::Found(_) => Ok(()),
+            Lookup::Absent | Lookup::Failed(_) => Ok(self.world.create(object).await?),
+        }
+    }
+
+    /// The live object that an action may change; `None` if it is to be created.
+    pub(super) async fn expected(
+        &mut self,
+        object: &Object,
+        expects: &Expects,
+    ) -> Result<Option<Object>, Halt> {
+        let key = &object.key;
+        let live = match self.look(key).await? {
+            Some(live) => live,
+            None if *expects == Expects::Absent => return Ok(None),
+            None => return Err(Halt::because(format!("`{key}` is gone"))),
+        };
+        let stack = object.label(STACK_LABEL);
+        match expects {
+            Expects::Uid(uid) if live.uid() != Some(uid) => {
+                Err(Halt::because(format!("`{key}` was recreated after the plan was made")))
+            }
+            // If it exists with the stack's label, it was created by a call of this run
+            // whose answer was lost, or by an earlier step.
+            Expects::Absent | Expects::MadeBefore if live.label(STACK_LABEL) != stack => {
+                Err(Halt::because(format!("`{key}` exists and does not belong to this stack")))
+            }
+            _ => Ok(Some(live)),
+        }
+    }
+
+    /// The live object.
+    pub(super) async fn look(&mut self, key: &ObjectKey) -> Result<Option<Object>, Halt> {
+        self.patiently(&format!("`{key}`"), async |world| world.object(key).await).await
+    }
+
+    /// What holds a member's data.
+    pub(super) async fn claim(&mut self, ordinal: usize) -> Result<Option<Claim>, Halt> {
+        let key = self.names.claim(ordinal);
+        self.patiently(&format!("`{key}`"), async |world| world.claim(ordinal).await).await
+    }
+
+    /// A member's live pod.
+    pub(super) async fn pod(&mut self, ordinal: usize) -> Result<Option<Pod>, Halt> {
+        let name = self.names.member(ordinal);
+        self.patiently(&format!("pod `{name}`"), async |world| world.pod(ordinal).await).await
+    }
+
+    /// Retries while the API server does not answer.
+    pub(super) async fn patiently<T>(
+        &mut self,
+        what: &str,
+        ask: impl AsyncFn(&W) -> Lookup<T>,
+    ) -> Result<Option<T>, Halt> {
+        let began = self.world.now();
+        loop {
+            match ask(self.world).await {
+                Lookup::Found(live) => return Ok(Some(live)),
+                Lookup::Absent => return Ok(None),
+                Lookup::Failed(reason) if self.passed(began, PATIENCE) => {
+                    return Err(Halt::because(format!("{what} cannot be read: {reason}")));
+                }
+                Lookup::Failed(reason) => self.say(format!("the API server to answer: {reason}")),
+            }
+            self.pause(Duration::from_secs(1)).await?;
+        }
+    }
+
+    /// Repeats a call until its outcome is known, reading the live state each time.
+    pub(super) async fn repeated<T>(
+        &mut self,
+        pause: Duration,
+        call: impl AsyncFn(&mut Self) -> Result<Result<T, Failure>, Halt>,
+    ) -> Result<T, Halt> {
+        let mut attempt = 0;
+        loop {
+            match call(self).await? {
+                Err(Failure::Stale(_) | Failure::Unknown(_) | Failure::NotNow(_)) if attempt < ATTEMPTS => {
+                    attempt += 1
+                }
+                known => return known.map_err(Halt::from),
+            }
+            self.pause(pause).await?;
+        }
+    }
+
+    pub(super) async fn apply(
+        &mut self,
+        object: &Object,
+        expects: &Expects,
+        fill: &[Fill],
+        take: &[Conflict],
+    ) -> Result<(), Halt> {
+        self.repeated(SOON, async |run| {
+            let live = run.expected(object, expects).await?;
+            let body = run.filled(object, fill, live.as_ref())?;
+            run.replicas_may_change(&body, live.as_ref()).await?;
+            let uid = live.as_ref().and_then(Object::uid);
+            let version = live.as_ref().filter(|_| exact(object.key.kind)).and_then(Object::resource_version);
+            run.world.hold_lock().await?;
+            Ok(run.world.apply(&body, uid, version, take).await)
+        })
+        .await?;
+        if object.key == self.names.bootstrap() { self.follow_folder().await } else { Ok(()) }
+    }
+
+    /// Issues a certificate, and repeats that until the outcome is known.
+    async fn issue(
+        &mut self,
+        object: &Object,
+        request: &Request,
+        authority: Option<&ObjectKey>,
+        expects: &Expects,
+        writes: Writes,
+        take: &[Conflict],
+    ) -> Result<(), Halt> {
+        self.repeated(SOON, async |run| {
+            let live = run.expected(object, expects).await?;
+            let uid = live.as_ref().and_then(Object::uid);
+            run.world.hold_lock().await?;
+            Ok(run.world.issue(object, request, authority, uid, writes, take).await)
+        })
+        .await
+    }
+
+    /// The body with its holes filled in.
+    fn filled(&self, object: &Object, fill: &[Fill], live: Option<&Object>) -> Result<Object, Halt> {
+        let mut body = object.clone();
+        let token =
+            live.and_then(|live| live.body.pointer("/data/initial-cluster-token")).and_then(Value::as_str);
+        for hole in fill {
+            match (hole, token) {
+                (Fill::NewToken | Fill::LiveToken, Some(token)) => {
+                    body.body["data"]["initial-cluster-token"] = json!(token)
+                }
+                (Fill::NewToken, None) => {
+                    body.body["data"]["initial-cluster-token"] = json!(self.world.token())
+                }
+                (Fill::LiveToken, None) => {
+                    return Err(Halt::because(format!("`{}` has no cluster token", object.key)));
+                }
+                (Fill::DataFolder, _) => {
+                    let folder =
+                        self.folder(live).ok_or_else(|| Halt::because("no snapshot was restored"))?;
+                    body.body["data"]["data-folder"] = json!(folder);
+                }
+                (Fill::ClusterId, _) => {
+                    let id =
+                        self.journal.cluster_id.ok_or_else(|| Halt::because("no cluster is recorded"))?;
+                    let metadata = &mut body.body["metadata"];
+                    if !metadata["annotations"].is_object() {
+                        metadata["annotations"] = json!({});
+                    }
+                    metadata["annotations"][CLUSTER_ID] = json!(id.to_string());
+                }
+            }
+        }
+        Ok(body)
+    }
+}
+
+/// Kinds that must not have changed between the read and the write: an outdated run must
+/// not reopen a bootstrap window, or reset replicas that were raised.
+fn exact(kind: Kind) -> bool {
+    matches!(kind, Kind::ConfigMap | Kind::StatefulSet)
+}

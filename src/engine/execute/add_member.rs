@@ -1,0 +1,200 @@
+//! Adds a learner, and promotes it to a voter.
+
+use std::time::Duration;
+
+use super::{Failure, Halt, Run, World, wait::SECOND};
+use crate::{
+    clients::etcd::Change,
+    value::member::{Id, KEEPS_UP, Member, Membership, Role, Status},
+};
+
+/// A learner that applies nothing for this long is stuck.
+const STALL: Duration = Duration::from_secs(5 * 60);
+/// How many entries a learner may lag when it is tested: the leader keeps writing
+/// meanwhile.
+const LAG: u64 = 100;
+
+impl<W: World> Run<'_, W> {
+    /// Adds a learner, unless it is already listed.
+    pub(super) async fn add_learner(&mut self, name: &str, peer_url: &str) -> Result<(), Halt> {
+        let (began, mut refusals) = (self.world.now(), 0);
+        loop {
+            let membership = self.list().await?;
+            if membership.at(peer_url).is_some() {
+                return Ok(());
+            }
+            self.end_downgrade_to_oldest(&membership).await?;
+            let via = self.via().await?;
+            self.world.hold_lock().await?;
+            match self.world.change(via, &Change::AddLearner(peer_url.to_owned())).await {
+                Ok(()) => {}
+                // The next read of the member list decides.
+                Err(Failure::Unknown(reason) | Failure::NotNow(reason)) => {
+                    self.say(format!("etcd to add {name}: {reason}"));
+                    if self.passed(began, self.patience()) {
+                        return Err(Halt::because(format!("etcd could not add {name}: {reason}")));
+                    }
+                    refusals += 1;
+                    self.ask_another(&membership, None, refusals);
+                    self.pause(SECOND).await?;
+                }
+                Err(failure) => return Err(failure.into()),
+            }
+        }
+    }
+
+    /// Promotes a learner once it has shown that it is connected: etcd itself would
+    /// promote one that caught up and then died.
+    pub(super) async fn promote(&mut self, ordinal: usize, name: &str, peer_url: &str) -> Result<(), Halt> {
+        let began = self.world.now();
+        loop {
+            let membership = self.list().await?;
+            let Some(member) = membership.at(peer_url) else {
+                return Err(Halt::because(format!("etcd no longer lists {name}")));
+            };
+            if member.role == Role::Voter {
+                return Ok(());
+            }
+            self.caught_up(ordinal, name, &membership).await?;
+            match self.show_connected(ordinal, member).await? {
+                Some(reason) => self.say(format!("{name} to connect: {reason}")),
+                None => match self.promote_now(member.id, &membership).await? {
+                    Some(reason) => self.say(format!("etcd to promote {name}: {reason}")),
+                    None => continue,
+                },
+            }
+            if self.is_over(began) {
+                return Err(self
+                    .gave_up(ordinal, format!("could not confirm that {name} is connected and has caught up"))
+                    .await);
+            }
+            self.pause(SECOND).await?;
+        }
+    }
+
+    /// Requests the promotion. Returns the reason if etcd refuses it for now.
+    ///
+    /// It goes to the leader: a follower would pass it on without the name in our certificate, so
+    /// with auth it would be refused. <https://github.com/etcd-io/etcd/issues/20757>
+    async fn promote_now(&mut self, id: Id, membership: &Membership) -> Result<Option<String>, Halt> {
+        let voter = self.via().await?;
+        let status = self.answer(voter).await?;
+        let via = self.leader(membership, &status)?;
+        self.world.hold_lock().await?;
+        match self.world.change(via, &Change::Promote(id)).await {
+            Ok(()) => Ok(None),
+            Err(Failure::Unknown(reason) | Failure::NotNow(reason)) => Ok(Some(reason)),
+            Err(failure) => Err(failure.into()),
+        }
+    }
+
+    /// Waits until the learner has applied what the leader has.
+    async fn caught_up(&mut self, ordinal: usize, name: &str, membership: &Membership) -> Result<(), Halt> {
+        let (mut best, mut grew) = (0, self.world.now());
+        loop {
+            let learner = self.answer(ordinal).await?;
+            let leader = self.answer(self.leader(membership, &learner)?).await?;
+            if learner.raft_applied_index >= leader.raft_index.saturating_sub(LAG) {
+                return Ok(());
+            }
+            if learner.raft_applied_index > best {
+                (best, grew) = (learner.raft_applied_index, self.world.now());
+            } else if self.passed(grew, STALL) {
+                let reason = format!(
+                    "{name} has made no progress for {} s: entry {best} of {}",
+                    STALL.as_secs(),
+                    leader.raft_index
+                );
+                return Err(self.gave_up(ordinal, reason).await);
+            }
+            self.say(format!(
+                "{name} to catch up: entry {} of {}",
+                learner.raft_applied_index, leader.raft_index
+            ));
+            self.pause(SECOND).await?;
+        }
+    }
+
+    /// The leader that a member follows, or else the voter that answered last.
+    fn leader(&self, membership: &Membership, of: &Status) -> Result<usize, Halt> {
+        let leader = membership.members.iter().find(|member| member.id == of.leader);
+        let found = leader.and_then(|member| self.names.ordinal(member));
+        found.or(self.answered).ok_or_else(|| Halt::because("etcd lists no voters that belong to this stack"))
+    }
+
+    /// Writes one entry and checks that the learner applies it, because its own status
+    /// does not prove a connection. Returns the reason if it does not.
+    async fn show_connected(&mut self, ordinal: usize, member: &Member) -> Result<Option<String>, Halt> {
+        let via = self.via().await?;
+        self.world.hold_lock().await?;
+        match self.world.change(via, &Change::WriteEntry).await {
+            Ok(()) => {}
+            Err(Failure::Unknown(reason) | Failure::NotNow(reason)) => return Ok(Some(reason)),
+            Err(failure) => return Err(failure.into()),
+        }
+        let index = match self.world.status(via).await {
+            Ok(status) => status.raft_index,
+            Err(failure) => return Ok(Some(failure.to_string())),
+        };
+        Ok(match self.applying(ordinal, index).await {
+            Ok(status) if status.member_id != member.id => {
+                Some(format!("it reports a different member ID: {}", status.member_id))
+            }
+            Ok(status) if status.raft_applied_index >= index => None,
+            Ok(_) => Some(format!("entry {index} did not reach it within {} s", KEEPS_UP.as_secs())),
+            Err(failure) => Some(failure.to_string()),
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::engine::execute::fake::{Fake, id};
+
+    /// Three members, the last of which is still a learner.
+    fn joining() -> Fake {
+        let fake = Fake::of(3);
+        fake.state().membership.as_mut().unwrap().members[2].role = Role::Learner;
+        fake.state().statuses.get_mut(&2).unwrap().role = Role::Learner;
+        fake
+    }
+
+    fn promote(fake: &Fake) -> Result<(), Halt> {
+        let (name, url) = (fake.names.member(2), fake.names.peer_url(2));
+        fake.run(async |run| run.promote(2, &name, &url).await)
+    }
+
+    #[test]
+    fn a_voter_that_keeps_refusing_a_new_member_is_not_the_only_one_asked() {
+        let fake = Fake::of(3);
+        fake.state().refusing.extend([0, 1]);
+        let url = fake.names.peer_url(3);
+        fake.run(async |run| run.add_learner("orders-3", &url).await).unwrap();
+        assert_eq!(fake.state().log, [format!("add {url}")]);
+    }
+
+    #[test]
+    fn a_learner_that_applies_what_is_written_is_promoted() {
+        let fake = joining();
+        assert!(promote(&fake).is_ok());
+        assert_eq!(fake.state().log, [format!("promote {}", id(2))]);
+    }
+
+    #[test]
+    fn the_leader_is_asked_for_the_promotion() {
+        let fake = joining();
+        fake.state().statuses.values_mut().for_each(|status| status.leader = id(1));
+        fake.state().refusing.insert(0);
+        assert!(promote(&fake).is_ok());
+    }
+
+    #[test]
+    fn a_learner_that_caught_up_and_was_cut_off_since_is_not_promoted() {
+        let fake = joining();
+        fake.state().apart.insert(2);
+        let Err(Halt::Stopped { reason, .. }) = promote(&fake) else { panic!("it was promoted") };
+        assert_eq!(reason, "could not confirm that orders-2 is connected and has caught up");
+        assert!(fake.state().log.is_empty());
+    }
+}

@@ -1,0 +1,68 @@
+//! Adopts a cluster that another tool runs.
+
+use serde_json::json;
+
+use super::{Halt, Run, World};
+use crate::{
+    value::{member::Id, object::Object},
+    world::observed::Pod,
+};
+
+impl<W: World> Run<'_, W> {
+    /// Records the cluster, from which on it is this stack's.
+    pub(super) async fn adopt_cluster(&mut self, cluster_id: Id) -> Result<(), Halt> {
+        let serves = self.list().await?.cluster_id;
+        let recorded = self.journal.cluster_id.unwrap_or(cluster_id);
+        if serves != cluster_id || recorded != cluster_id {
+            return Err(Halt::because(format!(
+                "the members belong to cluster {serves}, but the plan was made for cluster {cluster_id}"
+            )));
+        }
+        self.journal.cluster_id = Some(cluster_id);
+        self.write_down().await
+    }
+
+    /// Makes the stop hook of this pod fail, if it has one, so that its member stays in the
+    /// cluster. A container that has restarted since has its files back.
+    pub(super) async fn disarm_stop_hook(&mut self, ordinal: usize) -> Result<(), Halt> {
+        let is_running = |pod: &Pod| !pod.terminating && pod.phase == "Running" && pod.trouble.is_none();
+        let Some(pod) = self.pod(ordinal).await?.filter(is_running) else { return Ok(()) };
+        let Some(hook) = pod.stop_hook else { return Ok(()) };
+        let Some(needs) = hook.needs else {
+            return Err(Halt::because(format!(
+                "`{}` runs `{}` before it stops, which may take its member out of the cluster",
+                pod.name, hook.command
+            )));
+        };
+        self.world.hold_lock().await?;
+        Ok(self.world.run_in(ordinal, &hook.container, needs.taken_away()).await?)
+    }
+
+    /// Creates a pod that the StatefulSet's controller does not create.
+    pub(super) async fn create_pod(
+        &mut self,
+        ordinal: usize,
+        claim: &Object,
+        pod: &Object,
+    ) -> Result<(), Halt> {
+        if self.claim(ordinal).await?.is_none() {
+            self.world.create(claim).await?;
+        }
+        if let Some(found) = self.pod(ordinal).await? {
+            if !found.terminating {
+                return Ok(());
+            }
+            self.gone(&pod.key, &found.uid).await?;
+        }
+        // Otherwise it would count as one from an older template.
+        let mut pod = pod.clone();
+        if let Some(revision) = self.settled_template().await?.revision {
+            pod.body["metadata"]["labels"]["controller-revision-hash"] = json!(revision);
+        }
+        match self.world.create(&pod).await {
+            // The controller may have been faster after all.
+            Err(failure) if self.pod(ordinal).await?.is_none() => Err(failure.into()),
+            _ => Ok(()),
+        }
+    }
+}

@@ -1,0 +1,377 @@
+//! What is still missing for each kind of wait.
+
+use super::{Failure, Halt, Run, World};
+use crate::{
+    clients::etcd::NO_USER,
+    plan::Wait,
+    value::member::{Member, Membership, Role, Status, complaint},
+    world::observed::Pod,
+};
+
+/// What is missing, and for which member; `None` when the wait is over.
+pub(super) type Missing = Option<(usize, String)>;
+
+impl<W: World> Run<'_, W> {
+    /// What is still missing before a wait is over.
+    pub(super) async fn lacks(&mut self, wait: &Wait) -> Result<Missing, Halt> {
+        let (ordinal, missing) = match wait {
+            Wait::Founded { ordinal } => (*ordinal, self.not_founded(*ordinal).await?),
+            Wait::Joined { ordinal, peer_url } => (*ordinal, self.not_joined(*ordinal, peer_url).await?),
+            Wait::Voting { ordinal, peer_url } => (*ordinal, self.not_voting(*ordinal, peer_url).await?),
+            Wait::Gone { ordinal } => (*ordinal, self.pod(*ordinal).await?.map(|pod| leaving(&pod))),
+            Wait::ClaimGone { ordinal, uid } => (*ordinal, self.claim_stays(*ordinal, uid).await?),
+            Wait::Emptied { ordinal, claim_uid } => (*ordinal, self.not_emptied(*ordinal, claim_uid).await?),
+            Wait::Restarted { ordinal, peer_url, pod_uid } => {
+                (*ordinal, self.not_restarted(*ordinal, peer_url, pod_uid).await?)
+            }
+            Wait::Back { ordinals } => return self.not_back(ordinals).await,
+            Wait::Adopted { replicas } => return self.not_adopted(*replicas).await,
+            Wait::Presents { side, authority } => return self.not_presented(*side, authority).await,
+            Wait::DataOf { minor, settled } => return self.data_not_of(minor, *settled).await,
+            Wait::Grown { ordinal, size } => (*ordinal, self.not_grown(*ordinal, *size).await?),
+        };
+        Ok(missing.map(|missing| (ordinal, missing)))
+    }
+
+    /// Clients can only connect once the pod is Ready.
+    async fn not_founded(&mut self, ordinal: usize) -> Result<Option<String>, Halt> {
+        let name = self.names.member(ordinal);
+        let mut status = match self.world.status(ordinal).await {
+            Ok(status) => status,
+            Err(Failure::Refused(reason)) if reason.contains(NO_USER) => {
+                return self.locked_out(ordinal).await;
+            }
+            Err(_) => return Ok(Some(format!("{name} to answer"))),
+        };
+        // A snapshot includes the alarms of its cluster, and etcd never clears one. That of a
+        // full database is cleared when the cluster is recorded.
+        status.forget_alarms_of_space();
+        if status.repeats_alarms() {
+            return Err(Halt::because(format!(
+                "the data of {name} came with an alarm ({}): if you trust that data, run `etcdctl-stack connect \
+                 FILE --member {name} -- etcdctl alarm disarm` and apply again",
+                status.errors.join(", ").trim_end()
+            )));
+        }
+        if status.leader != status.member_id || status.leader.0 == 0 || !status.errors.is_empty() {
+            return Ok(Some(format!("{name} to become the leader")));
+        }
+        self.not_ready(ordinal).await
+    }
+
+    /// The first member has data with auth enabled, but does not ask who this tool is. A newer
+    /// template may correct that.
+    async fn locked_out(&mut self, ordinal: usize) -> Result<Option<String>, Halt> {
+        let name = self.names.member(ordinal);
+        match self.pod(ordinal).await?.filter(|pod| !pod.terminating) {
+            Some(pod) if self.is_current_or_delete(ordinal, &pod).await? => Err(Halt::because(format!(
+                "the data of {name} came with auth enabled, so members must check certificates: under \
+                 `[tls.client]`, set `mode = \"mutual\"`, and apply again"
+            ))),
+            _ => Ok(Some(format!("{name} to start from the new template"))),
+        }
+    }
+
+    async fn not_ready(&mut self, ordinal: usize) -> Result<Option<String>, Halt> {
+        let is_ready = self.pod(ordinal).await?.is_some_and(|pod| pod.ready && !pod.terminating);
+        Ok((!is_ready).then(|| format!("{} to be Ready", self.names.member(ordinal))))
+    }
+
+    async fn not_joined(&mut self, ordinal: usize, peer_url: &str) -> Result<Option<String>, Halt> {
+        Ok(match self.started(ordinal, peer_url).await? {
+            Err(missing) => Some(missing),
+            Ok(member) if member.name.is_empty() => {
+                Some(format!("{} to publish its name", self.names.member(ordinal)))
+            }
+            Ok(_) => None,
+        })
+    }
+
+    async fn not_voting(&mut self, ordinal: usize, peer_url: &str) -> Result<Option<String>, Halt> {
+        let name = self.names.member(ordinal);
+        Ok(match self.started(ordinal, peer_url).await? {
+            Err(missing) => Some(missing),
+            Ok(member) if member.role != Role::Voter => Some(format!("{name} to become a voter")),
+            Ok(_) => self.not_ready(ordinal).await?,
+        })
+    }
+
+    /// The list entry of a member that answers, or what is missing.
+    async fn started(&mut self, ordinal: usize, peer_url: &str) -> Result<Result<Member, String>, Halt> {
+        let name = self.names.member(ordinal);
+        let Ok(status) = self.world.status(ordinal).await else {
+            return Ok(Err(format!("{name} to answer")));
+        };
+        match self.journal.cluster_id.filter(|id| *id != status.cluster_id) {
+            Some(id) => {
+                Err(Halt::because(format!("{name} belongs to cluster {}, not to {id}", status.cluster_id)))
+            }
+            None => match self.list().await?.at(peer_url) {
+                Some(member) => Ok(Ok(member.clone())),
+                None => Err(Halt::because(format!("etcd no longer lists {name}"))),
+            },
+        }
+    }
+
+    async fn claim_stays(&mut self, ordinal: usize, uid: &str) -> Result<Option<String>, Halt> {
+        let claim = self.claim(ordinal).await?.filter(|claim| claim.uid == uid);
+        Ok(claim.map(|_| format!("{} to be deleted", self.names.holder(ordinal))))
+    }
+
+    async fn not_emptied(&mut self, ordinal: usize, claim_uid: &str) -> Result<Option<String>, Halt> {
+        let holder = self.names.holder(ordinal);
+        Ok(match self.claim(ordinal).await? {
+            Some(claim) if claim.uid != claim_uid && !claim.terminating => None,
+            Some(_) => match self.pod(ordinal).await? {
+                Some(pod) if pod.terminating => Some(leaving(&pod)),
+                _ => Some(format!("{holder} to be deleted")),
+            },
+            None => Some(format!("{holder} to be recreated")),
+        })
+    }
+
+    /// First the pod, then the member in it.
+    async fn not_restarted(
+        &mut self,
+        ordinal: usize,
+        peer_url: &str,
+        pod_uid: &str,
+    ) -> Result<Option<String>, Halt> {
+        let name = self.names.member(ordinal);
+        let old = self.replaced.get(pod_uid).map_or(pod_uid, String::as_str).to_owned();
+        let template = self.template().await?;
+        if !template.settled {
+            return Ok(Some(self.controller_to_see()));
+        }
+        let template = template.revision;
+        let pod = match self.pod(ordinal).await? {
+            None => return Ok(Some(format!("{name} to be recreated"))),
+            Some(pod) if self.left_alone.contains(&pod.uid) => pod,
+            Some(pod) if pod.uid == old || pod.terminating => return Ok(Some(leaving(&pod))),
+            Some(pod) => pod,
+        };
+        if template.is_some() && pod.revision.is_some() && pod.revision != template {
+            return Ok(Some(format!("{name} to start from the new template")));
+        }
+        if self.world.status(ordinal).await.is_err() {
+            return Ok(Some(format!("{name} to answer")));
+        }
+        let membership = match self.try_list(None).await? {
+            Ok(membership) => membership,
+            Err(reason) => return Ok(Some(format!("a voter to answer: {reason}"))),
+        };
+        let lacks = self.not_level(ordinal, peer_url, &membership).await?;
+        let lacks = lacks.or_else(|| (!pod.ready).then(|| format!("{name} to be Ready")));
+        if lacks.is_none() {
+            self.replaced.insert(pod_uid.to_owned(), pod.uid);
+        }
+        Ok(lacks)
+    }
+
+    /// What a restarted member still lacks. If its ID is not the listed one,
+    /// its data has changed.
+    async fn not_level(
+        &mut self,
+        ordinal: usize,
+        peer_url: &str,
+        membership: &Membership,
+    ) -> Result<Option<String>, Halt> {
+        let name = self.names.member(ordinal);
+        let Some(member) = membership.at(peer_url) else {
+            return Err(Halt::because(format!("etcd no longer lists {name}")));
+        };
+        let Some(Ok(other)) = self.ask_again().await else {
+            return Ok(Some("a voter to answer".to_owned()));
+        };
+        let Ok(status) = self.applying(ordinal, other.raft_index).await else {
+            return Ok(Some(format!("{name} to answer")));
+        };
+        if status.member_id != member.id {
+            return Err(Halt::because(format!(
+                "{name} came back as member {}, but etcd lists {}: its data is not the same as before",
+                status.member_id, member.id
+            )));
+        }
+        let (has, all) = (status.raft_applied_index, other.raft_index);
+        if membership.lags(&status, all) {
+            return Ok(Some(format!("{name} to catch up: entry {has} of {all}")));
+        }
+        let complaint = complaint(&status, membership, member.id, other.leader, all);
+        Ok(complaint.map(|complaint| format!("{name} to be healthy: it {complaint}")))
+    }
+
+    /// The status of the voter that returned the list.
+    async fn ask_again(&mut self) -> Option<Result<Status, Failure>> {
+        Some(self.world.status(self.answered?).await)
+    }
+
+    /// The first voter that is not back, or does not follow the same leader as the
+    /// others. Checks all members while the list cannot be read.
+    async fn not_back(&mut self, ordinals: &[usize]) -> Result<Missing, Halt> {
+        let listed = self.try_list(None).await?.ok().map(|membership| self.voters(&membership));
+        let mut leader = None;
+        // A learner is never Ready, and an unlisted member does not serve.
+        for ordinal in ordinals.iter().filter(|one| listed.as_ref().is_none_or(|list| list.contains(one))) {
+            let name = self.names.member(*ordinal);
+            let missing = |what: &str| Ok(Some((*ordinal, format!("{name} {what}"))));
+            let Ok(status) = self.world.status(*ordinal).await else { return missing("to answer") };
+            if status.leader.0 == 0 || status.leader != *leader.get_or_insert(status.leader) {
+                return missing("to agree on a leader");
+            }
+            if !self.pod(*ordinal).await?.is_some_and(|pod| pod.ready) {
+                return missing("to be Ready");
+            }
+        }
+        Ok(None)
+    }
+}
+
+/// A pod that must stop, and on which node, because that node's kubelet must confirm it.
+pub(super) fn leaving(pod: &Pod) -> String {
+    match &pod.node {
+        Some(node) if pod.terminating => format!("{} to stop on {node}", pod.name),
+        _ => format!("{} to be gone", pod.name),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+    use crate::{
+        engine::execute::fake::{Fake, State},
+        value::member::{Id, Role},
+    };
+
+    /// A claim in use is only marked for deletion, and a pod exists until
+    /// its kubelet says so.
+    #[test]
+    fn what_is_deleted_is_waited_for_by_its_identity() {
+        let fake = Fake::of(3);
+        let lacks = |wait: &Wait| fake.run(async |run| run.lacks(wait).await).unwrap().is_some();
+        let peer_url = fake.names.peer_url(1);
+        let [gone, claim, emptied, restarted] = [
+            Wait::Gone { ordinal: 1 },
+            Wait::ClaimGone { ordinal: 1, uid: "claim-1".into() },
+            Wait::Emptied { ordinal: 1, claim_uid: "claim-1".into() },
+            Wait::Restarted { ordinal: 1, peer_url, pod_uid: "pod-1".into() },
+        ];
+        assert!([&gone, &claim, &emptied, &restarted].into_iter().all(lacks));
+        fake.state().claims.get_mut(&1).unwrap().terminating = true;
+        fake.state().pods.get_mut(&1).unwrap().terminating = true;
+        assert!([&gone, &claim, &emptied, &restarted].into_iter().all(lacks));
+        for (uid, terminating) in [("new", true), ("new", false)] {
+            let mut state = fake.state();
+            let has = state.claims.get_mut(&1).unwrap();
+            (has.uid, has.terminating) = (uid.into(), terminating);
+            let pod = state.pods.get_mut(&1).unwrap();
+            (pod.uid, pod.terminating) = (uid.into(), terminating);
+            drop(state);
+            assert_eq!([lacks(&gone), lacks(&claim)], [true, false]);
+            assert_eq!([lacks(&emptied), lacks(&restarted)], [terminating; 2]);
+        }
+        fake.state().pods.remove(&1);
+        fake.state().claims.remove(&1);
+        assert_eq!([&gone, &claim, &emptied, &restarted].map(lacks), [false, false, true, true]);
+    }
+
+    #[test]
+    fn the_first_member_is_waited_for_until_clients_can_connect() {
+        let fake = Fake::of(1);
+        let lacks = || fake.run(async |run| run.lacks(&Wait::Founded { ordinal: 0 }).await).unwrap();
+        assert_eq!(lacks(), None);
+        fake.state().pods.get_mut(&0).unwrap().ready = false;
+        assert_eq!(lacks(), Some((0, "orders-0 to be Ready".to_owned())));
+    }
+
+    #[test]
+    fn an_alarm_that_came_with_a_snapshot_is_not_waited_out() {
+        let fake = Fake::of(1);
+        fake.raise(2, "CORRUPT");
+        let ended = fake.run(async |run| run.lacks(&Wait::Founded { ordinal: 0 }).await);
+        assert!(format!("{ended:?}").contains("alarm disarm"), "{ended:?}");
+    }
+
+    #[test]
+    fn the_alarm_of_a_full_database_is_left_behind_by_a_restore() {
+        let fake = Fake::of(1);
+        fake.raise(2, "NOSPACE");
+        fake.run(async |run| run.record_cluster().await).unwrap();
+        assert_eq!(fake.state().alarms, []);
+    }
+
+    #[test]
+    fn auth_that_came_with_a_snapshot_is_named_and_a_newer_template_is_tried() {
+        let fake = Fake::of(1);
+        fake.state().wants_a_user = true;
+        let lacks = || fake.run(async |run| run.lacks(&Wait::Founded { ordinal: 0 }).await);
+        let status = json!({ "observedGeneration": 2, "updateRevision": "new" });
+        fake.state().set = json!({ "metadata": { "generation": 2 }, "status": status });
+        fake.state().pods.get_mut(&0).unwrap().revision = Some("new".into());
+        assert!(format!("{:?}", lacks()).contains("came with auth enabled"));
+        fake.state().pods.get_mut(&0).unwrap().revision = Some("old".into());
+        assert!(lacks().is_ok());
+        assert_eq!(fake.state().log, ["delete orders-0"]);
+    }
+
+    type Change = dyn Fn(&mut State);
+
+    /// A Ready pod alone is not enough, nor is one from the old template.
+    #[test]
+    fn a_member_is_back_when_it_is_new_healthy_level_and_ready() {
+        let lacks = |change: &Change| {
+            let fake = Fake::of(3);
+            let status = json!({ "observedGeneration": 2, "updateRevision": "new" });
+            fake.state().set = json!({ "metadata": { "generation": 2 }, "status": status });
+            let pod =
+                Pod { uid: "new".into(), revision: Some("new".into()), ..fake.state().pods[&1].clone() };
+            fake.state().pods.insert(1, pod);
+            change(&mut fake.state());
+            let peer_url = fake.names.peer_url(1);
+            let wait = Wait::Restarted { ordinal: 1, peer_url, pod_uid: "pod-1".into() };
+            fake.run(async |run| run.lacks(&wait).await).unwrap().map(|(_, missing)| missing)
+        };
+        assert_eq!(lacks(&|_| {}), None);
+        let table: [(&Change, &str); 5] = [
+            (&|state| state.set["metadata"]["generation"] = json!(3), "the controller to observe"),
+            (&|state| state.pods.get_mut(&1).unwrap().revision = None, ""),
+            (&|state| state.pods.get_mut(&1).unwrap().revision = Some("old".into()), "the new template"),
+            (&|state| state.statuses.get_mut(&1).unwrap().leader = Id(0), "to be healthy"),
+            (&|state| state.pods.get_mut(&1).unwrap().ready = false, "to be Ready"),
+        ];
+        for (change, missing) in table {
+            let found = lacks(change).unwrap_or_default();
+            assert!(found.contains(missing) && found.is_empty() == missing.is_empty(), "{missing}: {found}");
+        }
+        let behind = lacks(&|state| {
+            state.statuses.values_mut().for_each(|status| status.raft_index = 1000);
+            state.statuses.get_mut(&1).unwrap().raft_applied_index = 1;
+        });
+        assert_eq!(behind.as_deref(), Some("orders-1 to catch up: entry 1 of 1000"));
+    }
+
+    #[test]
+    fn a_learner_and_one_that_is_not_listed_are_not_waited_for() {
+        let fake = Fake::of(4);
+        {
+            let mut state = fake.state();
+            let members = &mut state.membership.as_mut().unwrap().members;
+            members.truncate(3);
+            members[2].role = Role::Learner;
+            for ordinal in [2, 3] {
+                state.pods.get_mut(&ordinal).unwrap().ready = false;
+            }
+        }
+        let lacks = |ordinals: &[usize]| {
+            let wait = Wait::Back { ordinals: ordinals.to_vec() };
+            fake.run(async |run| run.lacks(&wait).await).unwrap()
+        };
+        assert_eq!(lacks(&[0, 1, 2, 3]), None);
+        fake.state().pods.get_mut(&1).unwrap().ready = false;
+        assert_eq!(lacks(&[0, 1, 2]), Some((1, "orders-1 to be Ready".to_owned())));
+        fake.state().membership = None;
+        fake.state().pods.get_mut(&1).unwrap().ready = true;
+        assert_eq!(lacks(&[0, 1, 2]), Some((2, "orders-2 to be Ready".to_owned())));
+    }
+}

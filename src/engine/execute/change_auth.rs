@@ -1,0 +1,54 @@
+//! Changes etcd's own users and roles, and records which of them runs have created.
+
+use super::{Halt, Run, World, wait::SECOND};
+use crate::{
+    value::access::{Change, SecretVersion},
+    world::observed::journal::Made,
+};
+
+impl<W: World> Run<'_, W> {
+    /// Makes one change, and repeats it until the outcome is known. What is created is
+    /// recorded before, so that a later run can always delete it.
+    pub(super) async fn change_auth(
+        &mut self,
+        change: &Change,
+        password: Option<&SecretVersion>,
+    ) -> Result<(), Halt> {
+        let creates = matches!(change, Change::AddRole { .. } | Change::AddUser { .. } | Change::Enable);
+        if creates {
+            self.record_access(change, password).await?;
+        }
+        self.repeated(SECOND, async |run| {
+            let via = run.via().await?;
+            run.world.hold_lock().await?;
+            Ok(run.world.change_auth(via, change, password).await)
+        })
+        .await?;
+        if !creates {
+            self.record_access(change, password).await?;
+        }
+        Ok(())
+    }
+
+    async fn record_access(&mut self, change: &Change, password: Option<&SecretVersion>) -> Result<(), Halt> {
+        let before = self.journal.auth.clone();
+        let Made { enabled, roles, users, had_password } = &mut self.journal.auth;
+        match change {
+            Change::AddRole { role } => drop(roles.insert(role.clone())),
+            Change::DeleteRole { role } => drop(roles.remove(role)),
+            Change::AddUser { user, .. } | Change::ChangePassword { user, .. } => {
+                users.insert(user.clone(), password.cloned());
+            }
+            Change::DeleteUser { user } => {
+                had_password.extend(users.remove(user).flatten().map(|_| user.clone()))
+            }
+            Change::Enable => *enabled = true,
+            Change::Disable => *enabled = false,
+            Change::Grant { .. }
+            | Change::Revoke { .. }
+            | Change::GiveRole { .. }
+            | Change::TakeRole { .. } => {}
+        }
+        if self.journal.auth == before { Ok(()) } else { self.write_down().await }
+    }
+}

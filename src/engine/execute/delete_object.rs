@@ -1,0 +1,72 @@
+//! Deletes objects: they are read just before, deleted exactly as read, and waited for.
+
+use super::{Halt, Run, World, wait::SECOND};
+use crate::{
+    plan::{set_by_others, stays_because, takes_claims_along},
+    value::object::{Kind, Object, ObjectKey},
+};
+
+impl<W: World> Run<'_, W> {
+    /// Deletes the object with this uid, if it still belongs to this stack, and returns
+    /// once it is gone. An object that was recreated since is kept.
+    pub(super) async fn take_away(&mut self, key: &ObjectKey, uid: &str) -> Result<(), Halt> {
+        self.repeated(SECOND, async |run| {
+            let Some(found) = run.still_there(key, uid).await? else { return Ok(Ok(())) };
+            if let Some(why) = stays_because(&found, &run.names.stack) {
+                return Err(Halt::because(format!("`{key}` cannot be deleted, because {why}")));
+            }
+            if key.kind == Kind::StatefulSet && takes_claims_along(&found) {
+                return Err(Halt::because(format!(
+                    "deleting `{key}` would now delete its claims and their \
+                                                  data"
+                )));
+            }
+            run.hold().await?;
+            Ok(run.world.delete_as_read(&found).await)
+        })
+        .await?;
+        // The lock is in the namespace: held until now, so that no other run takes it, and
+        // deleted with it.
+        self.over |= key.kind == Kind::Namespace;
+        self.gone(key, uid).await?;
+        self.journal.inventory.forget(key);
+        Ok(())
+    }
+
+    /// Waits until a deleted object is gone, which finalizers can delay.
+    pub(super) async fn gone(&mut self, key: &ObjectKey, uid: &str) -> Result<(), Halt> {
+        let began = self.world.now();
+        while let Some(found) = self.still_there(key, uid).await? {
+            let held = finalizers(&found);
+            self.say(format!("`{key}` to be deleted{held}"));
+            if self.is_over(began) {
+                let seconds = self.options.step_timeout.as_secs();
+                return Err(Halt::because(format!("waited {seconds} s for `{key}` to be deleted{held}")));
+            }
+            self.pause(SECOND).await?;
+        }
+        Ok(())
+    }
+
+    pub(super) async fn still_there(&mut self, key: &ObjectKey, uid: &str) -> Result<Option<Object>, Halt> {
+        Ok(self.look(key).await?.filter(|found| found.uid() == Some(uid)))
+    }
+
+    /// Fails if another manager has set a field, because someone may rely on the object.
+    pub(super) async fn set_by_nobody_else(&mut self, key: &ObjectKey) -> Result<(), Halt> {
+        let others = self.look(key).await?.map(|found| set_by_others(&found)).unwrap_or_default();
+        match others.as_slice() {
+            [] => Ok(()),
+            others => Err(Halt::because(format!(
+                "`{key}` cannot be deleted, because {} set fields in it",
+                others.join(", ")
+            ))),
+        }
+    }
+}
+
+fn finalizers(found: &Object) -> String {
+    let all = found.body.pointer("/metadata/finalizers").and_then(|all| all.as_array());
+    let all: Vec<&str> = all.into_iter().flatten().filter_map(|one| one.as_str()).collect();
+    if all.is_empty() { String::new() } else { format!("; remaining finalizers: {}", all.join(", ")) }
+}

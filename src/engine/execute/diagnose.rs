@@ -1,0 +1,329 @@
+//! Why a member is missing, for the person on call: one line while waiting, and
+//! everything they would look up next when the wait has failed.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+
+use super::{Halt, Run, World};
+use crate::{
+    desired::ORDINALS,
+    world::{
+        observed::{Claim, Event, Lookup, Node, Pod, Trouble},
+        rules::memory,
+    },
+};
+
+impl<W: World> Run<'_, W> {
+    /// A pod's state, to end a line with.
+    pub(super) async fn pod_in_words(&mut self, ordinal: usize) -> String {
+        format!(" ({})", self.pod_in_short(ordinal).await)
+    }
+
+    async fn pod_in_short(&self, ordinal: usize) -> String {
+        let pod = match self.world.pod(ordinal).await {
+            Lookup::Found(pod) => pod,
+            Lookup::Absent => {
+                let mut events = self.world.events(ordinal).await.into_iter();
+                let why = events.find(|event| event.reason.starts_with("FailedCreate"));
+                return why.map_or("no pod yet".to_owned(), |why| format!("no pod yet: {why}"));
+            }
+            Lookup::Failed(reason) => return format!("the pod cannot be read: {reason}"),
+        };
+        if let Some(lost) = self.lost_node(&pod).await {
+            return lost;
+        }
+        match &pod.trouble {
+            Some(trouble) if is_unbound(trouble) => {
+                let mut events = self.world.events(ordinal).await.into_iter();
+                let of_claim = events.find(|event| event.claim.is_some());
+                of_claim.map_or_else(|| trouble.in_words(), |event| event.to_string())
+            }
+            Some(trouble) => trouble.in_words(),
+            None if pod.phase == "Pending" => {
+                let events = self.world.events(ordinal).await;
+                let why = events.into_iter().find(|event| adds(event, &pod));
+                why.map_or(pod.phase, |why| format!("Pending: {why}"))
+            }
+            None => state(&pod),
+        }
+    }
+
+    /// Says that a pod's node is not Ready, if that is the case.
+    async fn lost_node(&self, pod: &Pod) -> Option<String> {
+        let name = pod.node.as_deref().filter(|_| pod.terminating || !pod.ready)?;
+        self.world.node(name).await.found().and_then(|node| lost(pod, node))
+    }
+
+    /// Ends a wait with everything that the person on call would look up next.
+    pub(super) async fn gave_up(&mut self, ordinal: usize, reason: String) -> Halt {
+        let name = self.names.member(ordinal);
+        let mut events = self.world.events(ordinal).await;
+        let mut details = Vec::new();
+        match self.world.pod(ordinal).await {
+            Lookup::Found(pod) => {
+                details.extend(described(&pod));
+                details.extend(self.lost_node(&pod).await.map(|lost| format!("pod {name} is {lost}")));
+                if pod.trouble.is_none()
+                    && let Err(failure) = self.world.status(ordinal).await
+                {
+                    details.push(format!("etcd on {name}: {failure}"));
+                }
+                events.retain(|event| adds(event, &pod));
+            }
+            Lookup::Absent => details.push(format!("pod {name} does not exist")),
+            Lookup::Failed(reason) => details.push(format!("pod {name} cannot be read: {reason}")),
+        }
+        if let Lookup::Found(claim) = self.world.claim(ordinal).await {
+            details.extend(claim_in_words(&claim));
+        }
+        details.extend(events.into_iter().take(3).map(|event| format!("event: {event}")));
+        details.extend(self.members_in_words().await);
+        Halt::Stopped { reason, details }
+    }
+
+    /// The members that were killed for memory since the run began, a line each.
+    pub(super) async fn killed_for_memory(&self, began: Timestamp) -> Vec<String> {
+        let stopped = self.world.now();
+        let mut lines = Vec::new();
+        for ordinal in 0..ORDINALS {
+            while let Lookup::Found(pod) = self.world.pod(ordinal).await {
+                let killed = memory::killed_since(&pod, began);
+                // A pod that is Ready while its member is silent has news that the kubelet has yet to report.
+                let is_final =
+                    killed.is_some() || !pod.ready || self.passed(stopped, memory::REPORTED_WITHIN);
+                if is_final || self.world.status(ordinal).await.is_ok() {
+                    lines.extend(killed);
+                    break;
+                }
+                self.world.sleep(Duration::from_millis(500)).await;
+            }
+        }
+        lines
+    }
+
+    /// The state of the cluster, in a line.
+    async fn members_in_words(&mut self) -> Option<String> {
+        let mut membership = None;
+        for ordinal in 0..self.journal.members.len().max(1) {
+            if membership.is_none() {
+                membership = self.world.members(ordinal).await.ok();
+            }
+        }
+        let voters = self.voters(&membership?);
+        let mut up = 0;
+        for ordinal in &voters {
+            up += usize::from(self.world.status(*ordinal).await.is_ok());
+        }
+        let quorum = crate::value::member::quorum(voters.len());
+        let how = match up {
+            up if up < quorum => "unavailable",
+            up if up == quorum => "available, but cannot lose another voter",
+            _ => "serving",
+        };
+        Some(format!("cluster: {up} of {} voters up, quorum {quorum}: {how}", voters.len()))
+    }
+}
+
+/// Says that a node is not Ready, and what that means for its pod.
+fn lost(pod: &Pod, node: &Node) -> Option<String> {
+    let end = if pod.terminating { ": the pod will be deleted once the node is back or removed" } else { "" };
+    (!node.ready).then(|| format!("on {}, which is not Ready{end}", node.name))
+}
+
+/// The state of a pod that has no known trouble.
+fn state(pod: &Pod) -> String {
+    let state = if pod.terminating { "Terminating" } else { &pod.phase };
+    match pod.restarts {
+        0 => state.to_owned(),
+        count => format!("{state}, {}", times(count)),
+    }
+}
+
+fn times(restarts: i32) -> String {
+    match restarts {
+        1 => "restarted once".to_owned(),
+        count => format!("restarted {count} times"),
+    }
+}
+
+/// A pod in one line, then its process's last words and their meaning in one line each.
+fn described(pod: &Pod) -> Vec<String> {
+    let node = pod.node.as_ref().map(|node| format!(" on {node}")).unwrap_or_default();
+    let subject = format!("pod {}{node}", pod.name);
+    let Some(trouble) = &pod.trouble else {
+        let ready = if pod.ready { "Ready" } else { "not Ready" };
+        return vec![format!("{subject}: {}, {ready}", state(pod))];
+    };
+    let mut lines = Vec::new();
+    lines.push(match trouble.exit_code {
+        Some(code) => format!("{subject}: {}, exit code {code}, {}", trouble.reason, times(pod.restarts)),
+        None => format!("{subject}: {}: {}", trouble.reason, trouble.essence()),
+    });
+    lines.extend(trouble.said().map(|said| format!("last log message: {said}")));
+    lines.extend(trouble.meaning().map(|meaning| format!("meaning: {meaning}")));
+    lines
+}
+
+/// What is wrong with a claim. A pending one has events that say so.
+fn claim_in_words(claim: &Claim) -> Option<String> {
+    if claim.terminating {
+        return Some(format!("claim {} is being deleted", claim.name));
+    }
+    (claim.phase == "Lost").then(|| format!("claim {} is Lost: its volume is gone", claim.name))
+}
+
+fn is_unbound(trouble: &Trouble) -> bool {
+    trouble.reason == "Unschedulable" && trouble.message.contains("unbound")
+}
+
+/// Whether an event says more than the pod's own state.
+fn adds(event: &Event, pod: &Pod) -> bool {
+    let is = |reason: &str| event.claim.is_none() && event.reason == reason;
+    // The pod's own condition says so while it holds.
+    if is("FailedScheduling") {
+        return false;
+    }
+    let Some(trouble) = &pod.trouble else { return true };
+    if trouble.is_of_image() && is("Failed")
+        || trouble.exit_code.is_some() && (is("BackOff") || is("Unhealthy"))
+    {
+        return false;
+    }
+    !event.message.ends_with(&trouble.message)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use jiff::SignedDuration;
+
+    use super::*;
+    use crate::engine::execute::fake::Fake;
+
+    fn pod() -> Pod {
+        Pod {
+            name: "orders-0".to_owned(),
+            uid: "1".to_owned(),
+            created: None,
+            node: Some("node-1".to_owned()),
+            phase: "Running".to_owned(),
+            ready: false,
+            terminating: false,
+            image: None,
+            client_port: None,
+            plain: BTreeSet::new(),
+            stop_hook: None,
+            mounts_no_claim: false,
+            killed_for_memory: None,
+            restarts: 3,
+            revision: None,
+            owner: None,
+            trouble: None,
+        }
+    }
+
+    fn died(reason: &str, exit_code: Option<i64>, last_words: Option<&str>) -> Pod {
+        let (reason, message) = (reason.to_owned(), "back-off 40s restarting failed container".to_owned());
+        let last_words = last_words.map(str::to_owned);
+        Pod { trouble: Some(Trouble { reason, message, last_words, exit_code }), ..pod() }
+    }
+
+    #[test]
+    fn a_process_that_died_is_told_by_its_code_its_words_and_their_meaning() {
+        let words = "invalid value \"many\" for flag -max-txn-ops: parse error\nUsage:\n\n  etcd [flags]";
+        assert_eq!(
+            described(&died("CrashLoopBackOff", Some(2), Some(words))),
+            [
+                "pod orders-0 on node-1: CrashLoopBackOff, exit code 2, restarted 3 times",
+                "last log message: invalid value \"many\" for flag -max-txn-ops: parse error",
+                "meaning: etcd rejected its flags: check `[etcd]`",
+            ]
+        );
+        assert_eq!(
+            described(&died("OOMKilled", Some(137), None)),
+            [
+                "pod orders-0 on node-1: OOMKilled, exit code 137, restarted 3 times",
+                "meaning: it needs more memory than `resources.limits` allows",
+            ]
+        );
+    }
+
+    #[test]
+    fn only_kills_for_memory_during_the_run_are_reported() {
+        let fake = Fake::of(3);
+        let began = fake.now();
+        for (ordinal, seconds) in [(0, -60), (1, 5)] {
+            fake.state().pods.get_mut(&ordinal).unwrap().killed_for_memory =
+                Some(began + SignedDuration::from_secs(seconds));
+        }
+        let told = fake.run(async |run| run.killed_for_memory(began).await);
+        assert_eq!(told, [format!("orders-1 was killed for memory at 08:00:05 UTC: {}", memory::RAISE)]);
+        assert_eq!(fake.now(), began);
+        // The kubelet gets some time to report a member that is silent although its pod is Ready.
+        fake.state().statuses.remove(&2);
+        assert_eq!(fake.run(async |run| run.killed_for_memory(began).await), told);
+        assert_eq!(fake.now(), began + memory::REPORTED_WITHIN);
+    }
+
+    #[test]
+    fn a_pod_without_trouble_is_described_too() {
+        assert_eq!(described(&pod()), ["pod orders-0 on node-1: Running, restarted 3 times, not Ready"]);
+        let going = Pod { terminating: true, restarts: 0, ..pod() };
+        assert_eq!(state(&going), "Terminating");
+    }
+
+    #[test]
+    fn a_pod_on_a_node_that_is_not_ready_says_when_it_goes() {
+        let node = |ready| Node { name: "node-2".to_owned(), ready, schedulable: ready, ..Node::default() };
+        let going = Pod { terminating: true, ..pod() };
+        let end = "on node-2, which is not Ready: the pod will be deleted once the node is back or removed";
+        assert_eq!(lost(&going, &node(false)).as_deref(), Some(end));
+        assert_eq!(lost(&pod(), &node(false)).as_deref(), Some("on node-2, which is not Ready"));
+        assert_eq!(lost(&going, &node(true)), None);
+    }
+
+    #[test]
+    fn an_event_that_repeats_the_pods_state_is_left_out() {
+        let crashed = died("CrashLoopBackOff", Some(2), None);
+        for (reason, message, pod, wanted) in [
+            ("BackOff", "Back-off restarting failed container etcd", &crashed, false),
+            ("Unhealthy", "Startup probe failed: connection refused", &crashed, false),
+            ("FailedScheduling", "0/3 nodes are available", &crashed, false),
+            ("FailedMount", "secret \"orders-server\" not found", &crashed, true),
+            ("Unhealthy", "Liveness probe failed: timeout", &pod(), true),
+        ] {
+            let event = Event { claim: None, reason: reason.to_owned(), message: message.to_owned() };
+            assert_eq!(adds(&event, pod), wanted, "{event}");
+        }
+    }
+
+    #[test]
+    fn a_claim_is_told_of_when_its_volume_is_gone_or_it_goes_itself() {
+        let claim = |phase: &str, terminating| Claim {
+            name: "data-orders-0".to_owned(),
+            uid: "1".to_owned(),
+            version: "1".into(),
+            phase: phase.to_owned(),
+            cluster_id: None,
+            terminating,
+            owners: Vec::new(),
+            class: None,
+            requested: None,
+            capacity: None,
+            growing: None,
+            prunable: false,
+            folder: None,
+        };
+        assert_eq!(claim_in_words(&claim("Bound", false)), None);
+        assert_eq!(
+            claim_in_words(&claim("Lost", false)).as_deref(),
+            Some("claim data-orders-0 is Lost: its volume is gone")
+        );
+        assert_eq!(
+            claim_in_words(&claim("Bound", true)).as_deref(),
+            Some("claim data-orders-0 is being deleted")
+        );
+    }
+}

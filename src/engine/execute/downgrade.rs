@@ -1,0 +1,104 @@
+//! Changes the version whose format the data has: members do so by themselves once etcd lets
+//! the cluster be downgraded, or no longer does.
+
+use super::{Failure, Halt, Run, World, awaited::Missing, wait::SECOND};
+use crate::{
+    clients::etcd::Change,
+    desired::ORDINALS,
+    plan::Wait,
+    value::{
+        member::{Membership, Status},
+        version::minor_of,
+    },
+};
+
+impl<W: World> Run<'_, W> {
+    /// Enables a downgrade or ends it, unless that is already done.
+    pub(super) async fn downgrade(&mut self, to: Option<&str>) -> Result<(), Halt> {
+        self.repeated(SECOND, async |run| {
+            let via = run.via_newer().await?;
+            let status = match run.world.status(via).await {
+                Ok(status) => status,
+                Err(failure) => return Ok(Err(failure)),
+            };
+            let now = status.downgrade.as_deref().map(minor_of);
+            if now == to {
+                return Ok(Ok(()));
+            }
+            // One that is under way must end before another can begin.
+            let next = if now.is_some() { None } else { to.map(str::to_owned) };
+            let is_last = next.as_deref() == to;
+            run.world.hold_lock().await?;
+            let changed = run.world.change(via, &Change::Downgrade(next)).await;
+            Ok(changed.and_then(|()| {
+                let more = || Failure::NotNow("the earlier downgrade to end".to_owned());
+                if is_last { Ok(()) } else { Err(more()) }
+            }))
+        })
+        .await
+    }
+
+    /// Cancels a downgrade to 3.5 that came with a snapshot, or that was only waiting for a member
+    /// that has since been removed. In the second case, etcd would end the downgrade itself a few
+    /// seconds later, but a member added before then cannot start, which stalls the downgrade again.
+    /// 3.5 does not report whether a downgrade is in progress.
+    pub(super) async fn end_downgrade_to_oldest(&mut self, membership: &Membership) -> Result<(), Halt> {
+        for ordinal in self.voters(membership) {
+            if minor_of(&self.answer(ordinal).await?.version) != "3.5" {
+                return Ok(());
+            }
+        }
+        self.repeated(SECOND, async |run| {
+            let via = run.via().await?;
+            run.world.hold_lock().await?;
+            let is_none = |failure: &Failure| failure.to_string().contains("no inflight downgrade");
+            let cancelled = run.world.change(via, &Change::Downgrade(None)).await;
+            Ok(cancelled.or_else(|failure| if is_none(&failure) { Ok(()) } else { Err(failure) }))
+        })
+        .await
+    }
+
+    /// A member that says whether a downgrade is enabled, if there is one: etcd 3.5 does not.
+    async fn via_newer(&mut self) -> Result<usize, Halt> {
+        let via = self.via().await?;
+        for ordinal in [via].into_iter().chain(0..ORDINALS) {
+            if self.world.status(ordinal).await.is_ok_and(|status| !status.storage_version.is_empty()) {
+                return Ok(ordinal);
+            }
+        }
+        Ok(via)
+    }
+
+    /// Members save a snapshot of their logs whenever the format of the data gets older.
+    /// (`server/etcdserver/server.go`, `ForceSnapshot`)
+    pub(super) async fn flush_logs(&mut self) -> Result<(), Halt> {
+        for (to, minor) in [(Some("3.5"), "3.5"), (None, "3.6")] {
+            self.downgrade(to).await?;
+            self.wait(&Wait::DataOf { minor: minor.to_owned(), settled: to.is_none() }).await?;
+        }
+        Ok(())
+    }
+
+    /// The first member whose data has another format.
+    pub(super) async fn data_not_of(&mut self, minor: &str, settled: bool) -> Result<Missing, Halt> {
+        for member in self.list().await?.members {
+            let Some(ordinal) = self.names.ordinal(&member) else { continue };
+            let name = self.names.member(ordinal);
+            let Ok(status) = self.world.status(ordinal).await else {
+                return Ok(Some((ordinal, format!("{name} to answer"))));
+            };
+            if minor_of(format_of(&status)) != minor {
+                return Ok(Some((ordinal, format!("{name} to change the format of its data to {minor}"))));
+            }
+            if settled && status.downgrade.is_some() {
+                return Ok(Some((ordinal, "etcd to finish the downgrade".to_owned())));
+            }
+        }
+        Ok(None)
+    }
+}
+
+/// etcd 3.5 does not say, and has only its own.
+fn format_of(status: &Status) -> &str {
+    if status.storage_version.is_empty() { &status.version } else { &status.storage_version }
+}

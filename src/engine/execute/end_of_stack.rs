@@ -1,0 +1,62 @@
+//! Ends a stack: deletes its last pods and its journal, releases what is kept.
+
+use super::{Halt, Run, World, wait::SECOND};
+use crate::{desired::STACK_LABEL, value::object::ObjectKey};
+
+impl<W: World> Run<'_, W> {
+    /// Deletes pods that were left behind when their StatefulSet was deleted.
+    pub(super) async fn end_pods(&mut self, ordinals: &[usize]) -> Result<(), Halt> {
+        if self.look(&self.names.stateful_set()).await?.is_some() {
+            return Err(Halt::because(format!("`{}` exists again", self.names.stateful_set())));
+        }
+        for ordinal in ordinals {
+            if let Some(pod) = self.pod(*ordinal).await?.filter(|pod| !pod.terminating) {
+                self.delete(&self.names.pod(*ordinal), &pod.uid).await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Releases an object. If it was recreated since, it is left alone.
+    pub(super) async fn release(&mut self, key: &ObjectKey, uid: &str) -> Result<(), Halt> {
+        self.repeated(SECOND, async |run| {
+            let Some(found) = run.still_there(key, uid).await? else { return Ok(Ok(())) };
+            run.hold().await?;
+            Ok(run.world.release(&found).await)
+        })
+        .await?;
+        self.journal.inventory.forget(key);
+        Ok(())
+    }
+
+    /// Deletes the journal and the lock, so there is no lock to release afterwards.
+    pub(super) async fn delete_records(&mut self) -> Result<(), Halt> {
+        self.hold().await?;
+        self.over = true;
+        for key in [self.names.journal(), self.names.lease()] {
+            self.repeated(SECOND, async |run| {
+                let found = run.look(&key).await?;
+                match found.filter(|found| found.label(STACK_LABEL) == Some(&run.names.stack)) {
+                    Some(found) => Ok(run.world.delete_as_read(&found).await),
+                    None => Ok(Ok(())),
+                }
+            })
+            .await?;
+        }
+        Ok(())
+    }
+
+    /// Fails if the namespace contains anything else, even if it came after the plan.
+    pub(super) async fn nothing_of_others(&mut self) -> Result<(), Halt> {
+        let key = self.names.namespace_key();
+        let what = format!("the contents of `{key}`");
+        let found = self.patiently(&what, async |world| world.neighbours().await).await?.unwrap_or_default();
+        let unread = found
+            .unread_in_words()
+            .map(|kinds| format!("it is unclear what else is in it: {kinds} cannot be listed"));
+        match found.in_words().map(|others| format!("it holds {others}")).or(unread) {
+            None => Ok(()),
+            Some(why) => Err(Halt::because(format!("`{key}` cannot be deleted, because {why}"))),
+        }
+    }
+}

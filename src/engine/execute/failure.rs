@@ -1,0 +1,69 @@
+//! Why a call failed, by what to do about it. Each client's errors are mapped to these.
+
+use thiserror::Error;
+
+use crate::{
+    backup::snapshot,
+    clients::{etcd, kubernetes},
+};
+
+/// Why a call failed, by what to do about it.
+#[derive(Clone, Debug, Error, PartialEq, Eq)]
+pub enum Failure {
+    /// Nothing was done, and a retry would not help.
+    #[error("{0}")]
+    Refused(String),
+    /// Nothing was done, and waiting may help: `unhealthy cluster`, a learner
+    /// that lags, a pod that does not answer yet.
+    #[error("{0}")]
+    NotNow(String),
+    /// It is unknown whether it was done: read the live state, then decide.
+    #[error("{0}")]
+    Unknown(String),
+    /// The object was recreated or changed since it was read.
+    #[error("{0}")]
+    Stale(String),
+    /// Another run holds the lock: nothing more may be written.
+    #[error("{0}")]
+    LockLost(String),
+}
+
+impl From<kubernetes::Error> for Failure {
+    fn from(error: kubernetes::Error) -> Self {
+        let text = error.to_string();
+        match error {
+            error if error.is_stale() => Failure::Stale(text),
+            error if error.is_ambiguous() => Failure::Unknown(text),
+            _ => Failure::Refused(text),
+        }
+    }
+}
+
+impl From<etcd::Error> for Failure {
+    fn from(error: etcd::Error) -> Self {
+        let text = error.to_string();
+        match error {
+            error if error.is_transient() => Failure::NotNow(text),
+            error if error.is_ambiguous() => Failure::Unknown(text),
+            _ => Failure::Refused(text),
+        }
+    }
+}
+
+/// A broken stream may be complete on a retry, but a folder stays unusable.
+impl From<snapshot::Error> for Failure {
+    fn from(error: snapshot::Error) -> Self {
+        let text = format!("{error}; {}", error.help());
+        match error {
+            snapshot::Error::Member(_)
+            | snapshot::Error::NotSent(_)
+            | snapshot::Error::Damaged { .. }
+            | snapshot::Error::NoTrailer { .. }
+            | snapshot::Error::Exists(_) => Failure::NotNow(text),
+            snapshot::Error::Folder { .. }
+            | snapshot::Error::File { .. }
+            | snapshot::Error::Another(_)
+            | snapshot::Error::Unreadable => Failure::Refused(text),
+        }
+    }
+}

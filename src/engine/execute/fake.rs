@@ -1,0 +1,480 @@
+//! A small world for the tests of this module: it returns what a test has set, and
+//! refuses whatever these tests do not need.
+
+use std::{
+    cell::{RefCell, RefMut},
+    collections::{BTreeMap, BTreeSet},
+    time::Duration,
+};
+
+use futures::FutureExt;
+use jiff::{SignedDuration, Timestamp};
+use serde_json::Value;
+
+use super::{Failure, Options, Run, Stop, World};
+use crate::{
+    backup::snapshot::Confirmed,
+    clients::etcd::Change,
+    desired::Names,
+    plan::SnapshotFile,
+    value::{
+        access::{self, SecretVersion},
+        certificate::{Handshake, Request, Side, Writes},
+        member::{Alarm, DataHash, Id, Member, Membership, Role, Status},
+        object::{Kind, Object, ObjectKey},
+        quantity::Quantity,
+    },
+    world::observed::{
+        self, Claim, Conflict, Intended, Journal, Lookup, Neighbours, Node, Pod,
+        journal::{self, RecordedMember, Snapshot, StepCount},
+    },
+};
+
+/// The cluster that every fake has.
+pub const CLUSTER: Id = Id(0xc);
+
+#[derive(Default)]
+pub struct State {
+    pub now: Timestamp,
+    pub pods: BTreeMap<usize, Pod>,
+    pub claims: BTreeMap<usize, Claim>,
+    pub nodes: BTreeMap<String, Node>,
+    pub statuses: BTreeMap<usize, Status>,
+    /// The member list; `None` without a quorum.
+    pub membership: Option<Membership>,
+    pub alarms: Vec<Alarm>,
+    /// The data hashes of members whose data differs from the rest.
+    pub hashes: BTreeMap<usize, DataHash>,
+    /// The IDs that a member's database marks as removed.
+    pub marks: BTreeMap<usize, Vec<Id>>,
+    /// Members that answer this tool but are cut off from the others.
+    pub apart: BTreeSet<usize>,
+    /// Whether auth is enabled, and members do not know who asks.
+    pub wants_a_user: bool,
+    /// Members that refuse to change the member list.
+    pub refusing: BTreeSet<usize>,
+    /// How many entries a lagging member applies in a tenth of a second.
+    pub pace: BTreeMap<usize, u64>,
+    pub journal: Journal,
+    /// What members say in TLS handshakes.
+    pub handshakes: BTreeMap<(usize, Side), Handshake>,
+    /// The parts of the StatefulSet that a test needs.
+    pub set: Value,
+    /// What was changed, in order.
+    pub log: Vec<String>,
+}
+
+pub struct Fake {
+    pub names: Names,
+    state: RefCell<State>,
+}
+
+impl Fake {
+    /// A healthy cluster, recorded in the journal, with one member on each node; 0 leads.
+    pub fn of(members: usize) -> Self {
+        let names = Names::of_a_test();
+        let mut state = State { now: Timestamp::constant(1_800_000_000, 0), ..State::default() };
+        state.journal.cluster_id = Some(CLUSTER);
+        state.journal.run = Some(begun());
+        let mut list = Vec::new();
+        for ordinal in 0..members {
+            let (name, peer_url) = (names.member(ordinal), names.peer_url(ordinal));
+            state.pods.insert(ordinal, pod(&name, ordinal));
+            state.nodes.insert(format!("node-{ordinal}"), node(ordinal));
+            state.claims.insert(ordinal, claim(&names.claim(ordinal).name, ordinal));
+            state.statuses.insert(ordinal, status(ordinal));
+            let claim_uid = format!("claim-{ordinal}");
+            let recorded = RecordedMember { peer_url: peer_url.clone(), id: id(ordinal), claim_uid };
+            state.journal.members.insert(name.clone(), recorded);
+            list.push(Member {
+                id: id(ordinal),
+                name,
+                peer_urls: vec![peer_url],
+                client_urls: Vec::new(),
+                role: Role::Voter,
+            });
+        }
+        state.membership = Some(Membership { cluster_id: CLUSTER, members: list });
+        Fake { names, state: RefCell::new(state) }
+    }
+
+    pub fn state(&self) -> RefMut<'_, State> {
+        self.state.borrow_mut()
+    }
+
+    /// Runs some work against this world, with its journal.
+    pub fn run<T>(&self, work: impl AsyncFnOnce(&mut Run<'_, Fake>) -> T) -> T {
+        let options = Options {
+            approved: "a".into(),
+            steps_before: 0,
+            who: "you".into(),
+            tool_version: "1".into(),
+            stack: String::new(),
+            step_timeout: Duration::from_secs(120),
+        };
+        let (stop, mut quiet) = (Stop::default(), |_| {});
+        let journal = self.state().journal.clone();
+        let mut run = Run {
+            world: self,
+            names: &self.names,
+            options: &options,
+            stop: &stop,
+            events: &mut quiet,
+            journal,
+            number: 1,
+            guards: Vec::new(),
+            acted: 0,
+            said: String::new(),
+            answered: None,
+            left_alone: BTreeSet::new(),
+            replaced: BTreeMap::new(),
+            over: false,
+        };
+        work(&mut run).now_or_never().expect("nothing here waits")
+    }
+
+    /// Raises an alarm on one member, which the status of every member repeats.
+    pub fn raise(&self, ordinal: usize, name: &str) {
+        let mut state = self.state();
+        state.alarms = vec![Alarm { member_id: id(ordinal), name: name.to_owned() }];
+        // etcd prints the id in decimal there.
+        let echo = format!("memberID:{} alarm:{name} ", id(ordinal).0);
+        state.statuses.values_mut().for_each(|status| status.errors = vec![echo.clone()]);
+    }
+
+    fn serves(&self, via: usize) -> Result<RefMut<'_, State>, Failure> {
+        let state = self.state();
+        let serves = state.membership.is_some() && state.statuses.contains_key(&via);
+        if serves { Ok(state) } else { Err(Failure::NotNow("no leader".into())) }
+    }
+}
+
+/// The id of a member.
+pub fn id(ordinal: usize) -> Id {
+    Id(0xa0 + ordinal as u64)
+}
+
+fn begun() -> journal::Run {
+    journal::Run {
+        digest: "a".into(),
+        actions: Vec::new(),
+        removed: Default::default(),
+        not_ours: Default::default(),
+        who: "you".into(),
+        tool_version: "1".into(),
+        earliest_start: None,
+        started_at: Timestamp::constant(1_800_000_000, 0),
+        finished_at: None,
+        intended: Intended::default(),
+        summary: String::new(),
+        steps: StepCount::default(),
+        snapshot: None,
+        stack: String::new(),
+    }
+}
+
+fn pod(name: &str, ordinal: usize) -> Pod {
+    Pod {
+        name: name.to_owned(),
+        uid: format!("pod-{ordinal}"),
+        created: None,
+        node: Some(format!("node-{ordinal}")),
+        phase: "Running".into(),
+        ready: true,
+        terminating: false,
+        image: None,
+        client_port: Some(2379),
+        plain: BTreeSet::new(),
+        stop_hook: None,
+        mounts_no_claim: false,
+        killed_for_memory: None,
+        restarts: 0,
+        revision: None,
+        owner: None,
+        trouble: None,
+    }
+}
+
+fn node(ordinal: usize) -> Node {
+    Node { name: format!("node-{ordinal}"), ready: true, schedulable: true, ..Node::default() }
+}
+
+fn claim(name: &str, ordinal: usize) -> Claim {
+    Claim {
+        name: name.to_owned(),
+        uid: format!("claim-{ordinal}"),
+        version: "1".into(),
+        phase: "Bound".into(),
+        cluster_id: Some(CLUSTER),
+        terminating: false,
+        owners: Vec::new(),
+        class: Some("local".into()),
+        requested: None,
+        capacity: None,
+        growing: None,
+        prunable: false,
+        folder: None,
+    }
+}
+
+fn status(ordinal: usize) -> Status {
+    Status {
+        cluster_id: CLUSTER,
+        member_id: id(ordinal),
+        leader: id(0),
+        role: Role::Voter,
+        version: "3.6.16".into(),
+        storage_version: String::new(),
+        downgrade: None,
+        db_size: 0,
+        db_size_in_use: 0,
+        db_size_quota: 0,
+        raft_index: 7,
+        raft_applied_index: 7,
+        raft_term: 2,
+        revision: 1,
+        errors: Vec::new(),
+    }
+}
+
+fn found<T: Clone>(value: Option<&T>) -> Lookup<T> {
+    value.cloned().map_or(Lookup::Absent, Lookup::Found)
+}
+
+fn refused<T>() -> Result<T, Failure> {
+    Err(Failure::Refused("no test needs this".into()))
+}
+
+impl World for Fake {
+    fn now(&self) -> Timestamp {
+        self.state().now
+    }
+
+    async fn sleep(&self, time: Duration) {
+        let now = self.now() + SignedDuration::try_from(time).expect("short");
+        let State { now: clock, statuses, pace, .. } = &mut *self.state();
+        *clock = now;
+        let tenths = u64::try_from(time.as_millis() / 100).expect("short");
+        for (ordinal, entries) in pace {
+            let Some(status) = statuses.get_mut(ordinal) else { continue };
+            let applied = status.raft_applied_index + *entries * tenths;
+            status.raft_applied_index = applied.min(status.raft_index);
+        }
+    }
+
+    fn token(&self) -> String {
+        "token".into()
+    }
+
+    async fn object(&self, key: &ObjectKey) -> Lookup<Object> {
+        let body = self.state().set.clone();
+        let set = (key.kind == Kind::StatefulSet).then(|| Object { key: key.clone(), body });
+        found(set.as_ref())
+    }
+
+    async fn pod(&self, ordinal: usize) -> Lookup<Pod> {
+        found(self.state().pods.get(&ordinal))
+    }
+
+    async fn claim(&self, ordinal: usize) -> Lookup<Claim> {
+        found(self.state().claims.get(&ordinal))
+    }
+
+    async fn node(&self, name: &str) -> Lookup<Node> {
+        found(self.state().nodes.get(name))
+    }
+
+    async fn events(&self, _ordinal: usize) -> Vec<observed::Event> {
+        Vec::new()
+    }
+
+    async fn create(&self, _object: &Object) -> Result<(), Failure> {
+        refused()
+    }
+
+    async fn apply(
+        &self,
+        _object: &Object,
+        _uid: Option<&str>,
+        _version: Option<&str>,
+        _take: &[Conflict],
+    ) -> Result<(), Failure> {
+        refused()
+    }
+
+    async fn adopt(&self, _: &Object, _: &str, _: Option<&str>) -> Result<(), Failure> {
+        refused()
+    }
+
+    async fn remove_at(
+        &self,
+        _key: &ObjectKey,
+        _uid: &str,
+        _version: &str,
+        _pointer: &str,
+    ) -> Result<(), Failure> {
+        refused()
+    }
+
+    async fn delete(&self, key: &ObjectKey, _uid: &str) -> Result<(), Failure> {
+        let mut state = self.state();
+        state.log.push(format!("delete {}", key.name));
+        if let Some(ordinal) = self.names.ordinal_named(&key.name) {
+            state.pods.remove(&ordinal);
+            state.statuses.remove(&ordinal);
+        }
+        Ok(())
+    }
+
+    async fn set_aside(&self, _namespace: &str, release: &str) -> Result<(), Failure> {
+        self.state().log.push(format!("set {release} aside"));
+        Ok(())
+    }
+
+    async fn run_in(&self, ordinal: usize, _container: &str, _script: &str) -> Result<(), Failure> {
+        self.state().log.push(format!("run a script in orders-{ordinal}"));
+        Ok(())
+    }
+
+    async fn delete_as_read(&self, _object: &Object) -> Result<(), Failure> {
+        refused()
+    }
+
+    async fn release(&self, _object: &Object) -> Result<(), Failure> {
+        refused()
+    }
+
+    async fn neighbours(&self) -> Lookup<Neighbours> {
+        Lookup::Found(Neighbours::default())
+    }
+
+    async fn orphan(&self, key: &ObjectKey, _uid: &str, _version: &str) -> Result<(), Failure> {
+        self.state().log.push(format!("orphan {}", key.name));
+        Ok(())
+    }
+
+    async fn grow(&self, key: &ObjectKey, _uid: &str, _version: &str, size: Quantity) -> Result<(), Failure> {
+        self.state().log.push(format!("grow {} to {size}", key.name));
+        Ok(())
+    }
+
+    async fn issue(
+        &self,
+        _object: &Object,
+        _request: &Request,
+        _authority: Option<&ObjectKey>,
+        _uid: Option<&str>,
+        _writes: Writes,
+        _take: &[Conflict],
+    ) -> Result<(), Failure> {
+        refused()
+    }
+
+    async fn handshake(&self, ordinal: usize, side: Side) -> Option<Handshake> {
+        self.state().handshakes.get(&(ordinal, side)).cloned()
+    }
+
+    async fn status(&self, ordinal: usize) -> Result<Status, Failure> {
+        if self.state().wants_a_user {
+            return Err(crate::clients::etcd::Error::Refused(crate::clients::etcd::NO_USER.to_owned()).into());
+        }
+        let status = self.state().statuses.get(&ordinal).cloned();
+        status.ok_or_else(|| Failure::NotNow("connection refused".into()))
+    }
+
+    async fn members(&self, via: usize) -> Result<Membership, Failure> {
+        Ok(self.serves(via)?.membership.clone().expect("it serves"))
+    }
+
+    async fn alarms(&self, via: usize) -> Result<Vec<Alarm>, Failure> {
+        Ok(self.serves(via)?.alarms.clone())
+    }
+
+    async fn hash(&self, via: usize, _revision: i64) -> Result<DataHash, Failure> {
+        Ok(self.serves(via)?.hashes.get(&via).copied().unwrap_or_default())
+    }
+
+    async fn change(&self, via: usize, change: &Change) -> Result<(), Failure> {
+        let State { log, alarms, membership, statuses, apart, refusing, .. } = &mut *self.serves(via)?;
+        let members = &mut membership.as_mut().expect("it serves").members;
+        match change {
+            Change::AddLearner(_) | Change::Promote(_) | Change::Remove(_) if refusing.contains(&via) => {
+                return Err(Failure::NotNow("not through this member".into()));
+            }
+            Change::Disarm(alarm) => {
+                log.push(format!("disarm {} of {}", alarm.name, alarm.member_id));
+                alarms.retain(|raised| raised != alarm);
+            }
+            Change::Remove(id) => {
+                log.push(format!("remove {id}"));
+                members.retain(|member| member.id != *id);
+            }
+            Change::Promote(id) => {
+                log.push(format!("promote {id}"));
+                let promoted = members.iter_mut().filter(|member| member.id == *id);
+                promoted.for_each(|member| member.role = Role::Voter);
+            }
+            Change::WriteEntry => {
+                for (_, status) in statuses.iter_mut().filter(|(ordinal, _)| !apart.contains(ordinal)) {
+                    status.raft_index += 1;
+                    status.raft_applied_index += 1;
+                }
+            }
+            Change::AddLearner(url) => {
+                log.push(format!("add {url}"));
+                let (name, peer_urls, client_urls) = (String::new(), vec![url.clone()], Vec::new());
+                members.push(Member {
+                    id: id(members.len()),
+                    name,
+                    peer_urls,
+                    client_urls,
+                    role: Role::Learner,
+                });
+            }
+            Change::SetPeerUrls(..)
+            | Change::MoveLeader(_)
+            | Change::Compact
+            | Change::Defragment
+            | Change::Downgrade(_) => return refused(),
+        }
+        Ok(())
+    }
+
+    async fn change_auth(
+        &self,
+        via: usize,
+        change: &access::Change,
+        _: Option<&SecretVersion>,
+    ) -> Result<(), Failure> {
+        self.serves(via)?.log.push(change.to_string());
+        Ok(())
+    }
+
+    async fn snapshot(&self, via: usize, _: Confirmed) -> Result<Snapshot, Failure> {
+        let mut state = self.state();
+        state.log.push(format!("snapshot of {}", self.names.member(via)));
+        Ok(Snapshot { path: format!("{via}.db"), revision: 7, sha256: "5a".into(), saved_at: state.now })
+    }
+
+    async fn marked_removed(&self, via: usize, among: &[Id]) -> Result<Vec<Id>, Failure> {
+        let marks = self.state().marks.get(&via).cloned().unwrap_or_default();
+        Ok(marks.into_iter().filter(|id| among.contains(id)).collect())
+    }
+
+    async fn send_snapshot(&self, _pod: &ObjectKey, _file: &SnapshotFile) -> Result<(), Failure> {
+        refused()
+    }
+
+    async fn journal(&self) -> Result<Journal, Failure> {
+        Ok(self.state().journal.clone())
+    }
+
+    async fn write_journal(&self, journal: &Journal) -> Result<(), Failure> {
+        self.state().journal = journal.clone();
+        Ok(())
+    }
+
+    async fn hold_lock(&self) -> Result<(), Failure> {
+        Ok(())
+    }
+}

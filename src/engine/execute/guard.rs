@@ -1,0 +1,179 @@
+//! Checks in the live cluster what must hold when a step begins.
+
+use super::{Halt, Run, World};
+use crate::{
+    desired::CLUSTER_ID,
+    plan::Guard,
+    value::{member::Role, object::Object, quantity::count},
+    world::{
+        observed::Claim,
+        rules::claims::{Doubt, doubt},
+    },
+};
+
+impl<W: World> Run<'_, W> {
+    /// Returns once the guard holds.
+    pub(super) async fn guard(&mut self, guard: &Guard) -> Result<(), Halt> {
+        match guard {
+            Guard::NeverFounded => self.never_founded().await,
+            Guard::Replicas { one_of } => self.replicas(one_of).await,
+            Guard::Listed { peer_url } => match self.list().await?.at(peer_url) {
+                Some(_) => Ok(()),
+                None => Err(Halt::because(format!("etcd no longer lists {peer_url}"))),
+            },
+            Guard::ClaimAbsent { ordinal } => self.claim_absent(*ordinal).await,
+            Guard::SameFoundingClaim => self.see_founding_claim().await,
+            Guard::VotersHealthy
+            | Guard::Removable { .. }
+            | Guard::MayPause { .. }
+            | Guard::MayRestart { .. } => self.healthy_enough(guard).await,
+            Guard::PeersSpeak { tls } => self.peers_speak(*tls).await,
+            Guard::Accepts { side, authority } => self.accepts(*side, authority).await,
+            Guard::NotListed { peer_url } => match self.list().await?.at(peer_url) {
+                None => Ok(()),
+                Some(member) => {
+                    Err(Halt::because(format!("etcd lists member {} at {peer_url} again", member.id)))
+                }
+            },
+            Guard::ClaimIsNot { ordinal, uid } => self.claim_is_not(*ordinal, uid).await,
+            Guard::ClaimsStay { ordinals } => self.claims_stay(ordinals).await,
+            Guard::SameData => self.same_data().await,
+            Guard::NobodyMarkedRemoved => self.nobody_marked_removed().await,
+            Guard::NothingOfOthers => self.nothing_of_others().await,
+            Guard::SetByNobodyElse { key } => self.set_by_nobody_else(key).await,
+            Guard::SetByThese { key, these } => self.set_by_these(key, these).await,
+            Guard::RecordedClaims { ordinals } => self.recorded_claims(ordinals).await,
+            Guard::Sealed => self.is_sealed().await,
+            Guard::FirstListed { members } => self.first_listed(*members).await,
+            Guard::NoOtherLearner { peer_url } => {
+                let membership = self.list().await?;
+                let is_other = |member: &&crate::value::member::Member| {
+                    member.role == Role::Learner && !member.is_at(peer_url)
+                };
+                match membership.members.iter().find(is_other) {
+                    Some(other) => Err(Halt::because(format!(
+                        "member {} at {} is already a learner, and etcd allows only one learner at a time",
+                        other.id,
+                        other.peer_urls.join(", ")
+                    ))),
+                    None => Ok(()),
+                }
+            }
+        }
+    }
+
+    async fn stateful_set(&mut self) -> Result<Option<Object>, Halt> {
+        self.look(&self.names.stateful_set()).await
+    }
+
+    async fn never_founded(&mut self) -> Result<(), Halt> {
+        let annotation =
+            self.stateful_set().await?.and_then(|object| object.annotation(CLUSTER_ID).map(str::to_owned));
+        // The StatefulSet still names a cluster that was set aside.
+        let annotation = annotation.filter(|id| !id.parse().is_ok_and(|id| self.journal.has_set_aside(id)));
+        let recorded = self.journal.cluster_id.map(|id| id.to_string()).or(annotation);
+        match recorded {
+            Some(id) => Err(Halt::because(format!(
+                "cluster {id} is recorded, so it can never be bootstrapped \
+                                                   again"
+            ))),
+            None => Ok(()),
+        }
+    }
+
+    async fn replicas(&mut self, one_of: &[usize]) -> Result<(), Halt> {
+        let live = self.stateful_set().await?;
+        match live.map_or(Some(0), |live| live.replicas()) {
+            Some(replicas) if one_of.contains(&replicas) => Ok(()),
+            other => Err(Halt::because(format!(
+                "`{}` has {}, but the step was planned for {}",
+                self.names.stateful_set(),
+                other.map_or("an unknown size".to_owned(), |replicas| count(replicas, "replica")),
+                one_of.iter().map(ToString::to_string).collect::<Vec<_>>().join(" or ")
+            ))),
+        }
+    }
+
+    async fn claim_absent(&mut self, ordinal: usize) -> Result<(), Halt> {
+        match self.claim(ordinal).await? {
+            None => Ok(()),
+            Some(_) => Err(Halt::because(format!(
+                "{} already exists, but a joining member needs an empty volume",
+                self.names.holder(ordinal)
+            ))),
+        }
+    }
+
+    async fn claim_is_not(&mut self, ordinal: usize, uid: &str) -> Result<(), Halt> {
+        match self.claim(ordinal).await? {
+            Some(claim) if claim.uid == uid => Err(Halt::because(format!(
+                "{} still belongs to the removed member, but a joining member needs an empty volume",
+                self.names.holder(ordinal)
+            ))),
+            _ => Ok(()),
+        }
+    }
+
+    async fn recorded_claims(&mut self, ordinals: &[usize]) -> Result<(), Halt> {
+        for ordinal in ordinals {
+            if let Some(doubt) = self.against_claim(*ordinal).await? {
+                let (holder, name) = (self.names.holder(*ordinal), self.names.member(*ordinal));
+                return Err(Halt::because(format!(
+                    "{holder} {doubt}: {name} would come back without its data"
+                )));
+            }
+        }
+        Ok(())
+    }
+
+    /// Fails if a claim would now be deleted together with its StatefulSet or pod.
+    async fn claims_stay(&mut self, ordinals: &[usize]) -> Result<(), Halt> {
+        for ordinal in ordinals {
+            let Some(Claim { name, owners, terminating, .. }) = self.claim(*ordinal).await? else { continue };
+            if !owners.is_empty() {
+                let owners = owners.join(", ");
+                return Err(Halt::because(format!(
+                    "claim `{name}` belongs to {owners} and would be deleted with it"
+                )));
+            }
+            if terminating {
+                return Err(Halt::because(format!("claim `{name}` {}", Doubt::Terminating)));
+            }
+        }
+        Ok(())
+    }
+
+    /// Why a claim is not accepted as the one with the member's data. One that was
+    /// recreated around the same volume is accepted: if the volume is empty after all,
+    /// the member cannot start, because the bootstrap list does not let it in.
+    pub(super) async fn against_claim(&mut self, ordinal: usize) -> Result<Option<Doubt>, Halt> {
+        let claim = self.claim(ordinal).await?;
+        let recorded = self.journal.members.get(&self.names.member(ordinal));
+        let doubt = doubt(claim.as_ref(), recorded, self.journal.cluster_id);
+        Ok(doubt.filter(|doubt| *doubt != Doubt::Recreated))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::engine::execute::fake::Fake;
+
+    #[test]
+    fn members_stop_only_while_their_claims_belong_to_nothing() {
+        let fake = Fake::of(2);
+        let guard = Guard::ClaimsStay { ordinals: vec![0, 1, 2] };
+        let stays = |fake: &Fake| match fake.run(async |run| run.guard(&guard).await) {
+            Ok(()) => None,
+            Err(Halt::Stopped { reason, .. }) => Some(reason),
+            Err(other) => panic!("{other:?}"),
+        };
+        assert_eq!(stays(&fake), None);
+        fake.state().claims.get_mut(&1).expect("one").owners = vec!["StatefulSet/orders".to_owned()];
+        let why = "claim `data-orders-1` belongs to StatefulSet/orders and would be deleted with it";
+        assert_eq!(stays(&fake).as_deref(), Some(why));
+        fake.state().claims.get_mut(&0).expect("one").terminating = true;
+        let why = "claim `data-orders-0` is being deleted";
+        assert_eq!(stays(&fake).as_deref(), Some(why));
+    }
+}

@@ -1,0 +1,310 @@
+//! The voters' health, and what may be done to one of them in that state.
+
+use std::time::Duration;
+
+use futures::future::join_all;
+
+use super::{Failure, Halt, Run, World};
+use crate::{
+    value::member::{Alarm, Membership, Role, Status, committed},
+    world::{
+        observed::{EtcdReading, Lookup, Node, Pod},
+        rules::health::{Health, TooFew, Voter, complaint},
+        step::Guard,
+    },
+};
+
+/// How long members may take to become healthy: an election, and the five seconds of
+/// connection that etcd requires before it changes membership.
+const SETTLE: Duration = Duration::from_secs(30);
+
+/// Why a guard does not hold, and what is wrong with each voter.
+struct Objection {
+    /// What would have to hold.
+    wanted: String,
+    reason: String,
+    details: Vec<String>,
+}
+
+impl<W: World> Run<'_, W> {
+    /// Returns once the voters are as healthy as the guard requires.
+    pub(super) async fn healthy_enough(&mut self, guard: &Guard) -> Result<(), Halt> {
+        let began = self.world.now();
+        loop {
+            let objection = match guard {
+                Guard::MayRestart { ordinal, .. } => self.against_restart(guard, *ordinal).await?,
+                _ => {
+                    let membership = self.list().await?;
+                    self.against(guard, &membership).await
+                }
+            };
+            let Some(Objection { wanted, reason, details }) = objection else { return Ok(()) };
+            self.say(wanted);
+            if self.passed(began, SETTLE) {
+                return Err(Halt::Stopped { reason, details });
+            }
+            self.pause(Duration::from_millis(500)).await?;
+        }
+    }
+
+    /// Asks every voter.
+    async fn against(&mut self, guard: &Guard, membership: &Membership) -> Option<Objection> {
+        let alarms = self.raised().await;
+        let unread = alarms.as_ref().err().map(|reason| format!("alarms cannot be read: {reason}"));
+        let health = self.health(membership, alarms.unwrap_or_default()).await;
+        let target = health.target(guard);
+        let concerns = target.is_some() || *guard == Guard::VotersHealthy;
+        let alarm = health.forbidding(guard).first().map(|alarm| alarm.in_words());
+        let alarm = alarm.or(unread.filter(|_| concerns));
+        let few = health.too_few(guard);
+        let reason = few.as_ref().map(ToString::to_string).or_else(|| alarm.clone())?;
+        let whom = match few {
+            Some(TooFew { needs, voters, .. }) if needs < voters => format!("{needs} of {voters} voters"),
+            _ => "every voter".to_owned(),
+        };
+        let mut others = health.voters.iter().filter(|voter| Some(*voter) != target);
+        let of_others = others.find_map(Voter::complains).or_else(|| alarm.clone());
+        let wanted = format!("{whom} to be healthy: {}", of_others.unwrap_or_else(|| reason.clone()));
+        let details = health.complaints().into_iter().chain(alarm.filter(|alarm| *alarm != reason)).collect();
+        Some(Objection { wanted, reason, details })
+    }
+
+    async fn against_restart(&mut self, guard: &Guard, ordinal: usize) -> Result<Option<Objection>, Halt> {
+        let Some(pod) = self.pod(ordinal).await? else { return Ok(None) };
+        match self.try_list(None).await? {
+            Ok(membership) => Ok(self.against(guard, &membership).await),
+            Err(unlisted) => {
+                let answers = self.world.status(ordinal).await.is_ok();
+                Ok(self.against_restart_alone(&pod, answers, unlisted).await)
+            }
+        }
+    }
+
+    /// No voter returns a member list, so there may be no quorum.
+    async fn against_restart_alone(&self, pod: &Pod, answers: bool, unlisted: String) -> Option<Objection> {
+        let node = match &pod.node {
+            Some(node) => Some(self.world.node(node).await),
+            None => None,
+        };
+        let objection = against_restart_alone(pod, answers, node.as_ref())?;
+        let reason = format!("{objection}, and no voter returned the member list: {unlisted}");
+        Some(Objection { wanted: format!("a voter to answer: {unlisted}"), reason, details: Vec::new() })
+    }
+
+    /// Asks all voters concurrently. The others can do without a member that serves
+    /// nothing or lags, but only as long as they do not need its vote: it may be cut off
+    /// from us and not from them.
+    async fn health(&mut self, membership: &Membership, alarms: Vec<Alarm>) -> Health {
+        let reading = self.reading(membership, alarms).await;
+        let mut voters = Vec::new();
+        for member in membership.members.iter().filter(|member| member.role == Role::Voter) {
+            let ordinal = self.names.ordinal(member);
+            let name = ordinal.map(|ordinal| self.names.member(ordinal));
+            voters.push(Voter {
+                id: member.id,
+                ordinal,
+                peer_url: member.peer_urls.first().cloned().unwrap_or_default(),
+                complaint: match &name {
+                    Some(name) => complaint(&reading, member, name),
+                    None => Some("does not belong to this stack".to_owned()),
+                },
+                is_done_without: match ordinal {
+                    Some(ordinal) => self.is_done_without(&reading, ordinal).await,
+                    None => false,
+                },
+                name: name.unwrap_or_else(|| format!("member {}", member.id)),
+            });
+        }
+        Health { voters, alarms: reading.alarms }
+    }
+
+    async fn is_done_without(&self, reading: &EtcdReading, ordinal: usize) -> bool {
+        match reading.statuses.get(&self.names.member(ordinal)) {
+            Some(Ok(status)) if reading.membership.lags(status, reading.due) => true,
+            Some(Ok(status)) if status.leader.0 != 0 => false,
+            _ => !self.world.pod(ordinal).await.found().is_some_and(|pod| pod.ready),
+        }
+    }
+
+    /// Each voter's status, and the entry that it must have applied by now. Voters that
+    /// had not are asked again, so none is called slow because of a write a moment ago.
+    async fn reading(&self, membership: &Membership, alarms: Vec<Alarm>) -> EtcdReading {
+        let ask = async |ordinal: usize| (ordinal, self.world.status(ordinal).await);
+        let first = join_all(self.voters(membership).into_iter().map(ask)).await;
+        let due = committed(first.iter().filter_map(|(_, status)| status.as_ref().ok()));
+        let again = first.into_iter().map(async |(ordinal, status)| match status {
+            Ok(status) if status.raft_applied_index < due => (ordinal, self.applying(ordinal, due).await),
+            known => (ordinal, known),
+        });
+        let named = |(ordinal, status): (usize, Result<Status, Failure>)| {
+            (self.names.member(ordinal), status.map_err(|failure| failure.to_string()))
+        };
+        let statuses = join_all(again).await.into_iter().map(named).collect();
+        EtcdReading {
+            membership: membership.clone(),
+            linearizable: true,
+            statuses,
+            alarms,
+            due,
+            auth: Lookup::Absent,
+        }
+    }
+
+    /// The alarms that are raised.
+    async fn raised(&mut self) -> Result<Vec<Alarm>, String> {
+        match self.answered {
+            Some(via) => self.world.alarms(via).await.map_err(|failure| failure.to_string()),
+            None => Err("no voter answers".to_owned()),
+        }
+    }
+}
+
+/// Why a pod must not be deleted although it may serve nothing, if there is no member
+/// list. A member that answers without a quorum would not open its client port after a
+/// restart, so its data could no longer be saved. A member on a node that is cut off from
+/// us may still serve its peers. Without a node, nothing runs. (`server/embed/serve.go`
+/// waits for `ReadyNotify`)
+fn against_restart_alone(pod: &Pod, answers: bool, node: Option<&Lookup<Node>>) -> Option<String> {
+    let name = &pod.name;
+    if pod.ready || answers {
+        return Some(format!(
+            "`{name}` answers now, but without a quorum it would not answer after a restart"
+        ));
+    }
+    match (node?, &pod.node) {
+        (Lookup::Found(Node { ready: true, .. }), _) => None,
+        (Lookup::Failed(reason), Some(node)) => {
+            Some(format!("`{name}` may still be serving its peers: node `{node}` cannot be read ({reason})"))
+        }
+        (_, node) => {
+            let node = node.as_deref().unwrap_or_default();
+            Some(format!("`{name}` may still be serving its peers: its node `{node}` is not Ready"))
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{
+        engine::execute::fake::{Fake, State},
+        value::member::Id,
+    };
+
+    fn guard(fake: &Fake, guard: &Guard) -> Result<(), Halt> {
+        fake.run(async |run| run.guard(guard).await)
+    }
+
+    type Change = fn(&mut State);
+
+    fn silence(state: &mut State, ordinal: usize) {
+        state.statuses.remove(&ordinal);
+        state.pods.get_mut(&ordinal).unwrap().ready = false;
+    }
+
+    #[test]
+    fn without_a_list_only_what_surely_serves_nobody_is_restarted() {
+        let changes: [(bool, Change); 7] = [
+            (true, |_| {}),
+            (true, |state| state.pods.get_mut(&1).unwrap().node = None),
+            (false, |state| state.pods.get_mut(&1).unwrap().ready = true),
+            (false, |state| state.nodes.get_mut("node-1").unwrap().ready = false),
+            (false, |state| drop(state.nodes.remove("node-1"))),
+            (false, |state| {
+                let status = state.statuses[&0].clone();
+                state.statuses.insert(1, Status { leader: Id(0), ..status });
+            }),
+            (false, |state| drop(state.statuses.insert(1, state.statuses[&0].clone()))),
+        ];
+        for (number, (may, change)) in changes.into_iter().enumerate() {
+            let fake = Fake::of(3);
+            fake.state().membership = None;
+            silence(&mut fake.state(), 1);
+            change(&mut fake.state());
+            assert_eq!(
+                guard(&fake, &Guard::MayRestart { ordinal: 1, full: false, unreachable: false }).is_ok(),
+                may,
+                "{number}"
+            );
+        }
+    }
+
+    #[test]
+    fn a_corrupt_member_may_go_and_nobody_else_may() {
+        let removable = |fake: &Fake, ordinal| {
+            guard(fake, &Guard::Removable { peer_url: fake.names.peer_url(ordinal) }).is_ok()
+        };
+        let fake = Fake::of(3);
+        fake.raise(2, "CORRUPT");
+        assert!(removable(&fake, 2) && !removable(&fake, 1));
+        assert!(guard(&fake, &Guard::VotersHealthy).is_err());
+        assert!(guard(&fake, &Guard::MayRestart { ordinal: 1, full: false, unreachable: false }).is_err());
+        silence(&mut fake.state(), 1);
+        assert!(!removable(&fake, 2), "one of two would be left");
+    }
+
+    #[test]
+    fn a_full_database_stands_in_the_way_of_all_but_restarts_that_give_it_room() {
+        let fake = Fake::of(3);
+        fake.raise(2, "NOSPACE");
+        assert!(guard(&fake, &Guard::MayRestart { ordinal: 1, full: true, unreachable: false }).is_ok());
+        let Err(Halt::Stopped { reason, .. }) =
+            guard(&fake, &Guard::MayRestart { ordinal: 1, full: false, unreachable: false })
+        else {
+            panic!("it may restart")
+        };
+        assert_eq!(reason, "NOSPACE alarm on member a2: the database is full, and etcd refuses every write");
+        assert!(guard(&fake, &Guard::VotersHealthy).is_err());
+        assert!(guard(&fake, &Guard::Removable { peer_url: fake.names.peer_url(2) }).is_err());
+    }
+
+    /// Three members, of which 1 has 1000 entries left to apply, at this pace.
+    fn behind(pace: u64) -> Fake {
+        let fake = Fake::of(3);
+        fake.state().statuses.values_mut().for_each(|status| status.raft_index = 1007);
+        for ordinal in [0, 2] {
+            fake.state().statuses.get_mut(&ordinal).unwrap().raft_applied_index = 1007;
+        }
+        fake.state().pace.insert(1, pace);
+        fake
+    }
+
+    #[test]
+    fn while_a_voter_cannot_keep_up_no_other_one_is_touched() {
+        let guards = |fake: &Fake| {
+            let removable = Guard::Removable { peer_url: fake.names.peer_url(2) };
+            [
+                removable,
+                Guard::MayRestart { ordinal: 2, full: false, unreachable: false },
+                Guard::VotersHealthy,
+            ]
+        };
+        for index in 0..3 {
+            let fake = behind(1);
+            let Err(Halt::Stopped { details, .. }) = guard(&fake, &guards(&fake)[index]) else {
+                panic!("guard {index} holds")
+            };
+            let [detail] = &details[..] else { panic!("{details:?}") };
+            assert!(detail.starts_with("orders-1 is not keeping up with the leader: it is "), "{detail}");
+            let fake = behind(100);
+            assert!(guard(&fake, &guards(&fake)[index]).is_ok(), "guard {index}");
+        }
+        let fake = behind(0);
+        assert!(guard(&fake, &Guard::Removable { peer_url: fake.names.peer_url(1) }).is_ok());
+    }
+
+    #[test]
+    fn a_removal_says_for_whom_it_waits() {
+        let fake = Fake::of(5);
+        for ordinal in 2..5 {
+            silence(&mut fake.state(), ordinal);
+        }
+        let url = fake.names.peer_url(2);
+        let said = fake.run(async |run| {
+            let halt = run.guard(&Guard::Removable { peer_url: url }).await.unwrap_err();
+            assert!(matches!(halt, Halt::Stopped { details, .. } if details.len() == 3));
+            run.said.clone()
+        });
+        assert_eq!(said, "3 of 5 voters to be healthy: orders-3 does not answer: connection refused");
+    }
+}

@@ -1,0 +1,100 @@
+//! Transfers leadership before a leader stops: otherwise the cluster is unavailable until
+//! the others have held an election.
+
+use std::time::Duration;
+
+use super::{Failure, Halt, Run, World};
+use crate::{
+    clients::etcd::Change,
+    value::member::{Id, Member, Membership, Role, complaint},
+};
+
+/// The time between two checks of who leads.
+const LOOK: Duration = Duration::from_millis(300);
+
+/// The member that is about to stop.
+pub(super) struct Going<'a> {
+    /// Its ordinal; `None` for an unknown member.
+    pub ordinal: Option<usize>,
+    /// Its name.
+    pub name: &'a str,
+    /// Its id.
+    pub id: Id,
+}
+
+impl<W: World> Run<'_, W> {
+    /// Returns once a remaining voter reports a leader other than the member that stops.
+    pub(super) async fn hand_over(&mut self, going: &Going<'_>, to: &[usize]) -> Result<(), Halt> {
+        let began = self.world.now();
+        loop {
+            let membership = self.list_but(going.ordinal).await?;
+            let leader = match self.answered {
+                Some(stays) => self.world.status(stays).await.map(|status| status.leader),
+                None => Err(Failure::NotNow("no voter answers".to_owned())),
+            };
+            let reason = match leader {
+                Ok(leader) if leader == going.id => self.move_on(going, &membership, to).await?,
+                Ok(Id(0)) => "the cluster has no leader".to_owned(),
+                Ok(_) => return Ok(()),
+                Err(failure) => failure.to_string(),
+            };
+            let wanted = format!("a member other than {} to become the leader: {reason}", going.name);
+            self.say(wanted.clone());
+            if self.passed(began, self.patience()) {
+                return Err(Halt::because(format!("waited {} s for {wanted}", self.patience().as_secs())));
+            }
+            self.pause(LOOK).await?;
+        }
+    }
+
+    /// Asks the leader to transfer leadership. Returns what to wait for then.
+    async fn move_on(
+        &mut self,
+        going: &Going<'_>,
+        membership: &Membership,
+        to: &[usize],
+    ) -> Result<String, Halt> {
+        let Some(leader) = going.ordinal else {
+            return Err(Halt::because(format!(
+                "{} is the leader and does not belong to this stack: transfer leadership with `etcdctl \
+                 move-leader` first",
+                going.name
+            )));
+        };
+        let Some((successor, id)) = self.successor(leader, going.id, membership, to).await else {
+            return Ok("no other voter is healthy and has caught up".to_owned());
+        };
+        self.world.hold_lock().await?;
+        match self.world.change(leader, &Change::MoveLeader(id)).await {
+            // The others learn of it in a moment.
+            Ok(()) => Ok(format!("leadership is being transferred to {}", self.names.member(successor))),
+            Err(Failure::NotNow(reason) | Failure::Unknown(reason)) => Ok(reason),
+            Err(failure) => Err(failure.into()),
+        }
+    }
+
+    /// The first candidate that can lead immediately.
+    async fn successor(
+        &mut self,
+        leader: usize,
+        leader_id: Id,
+        membership: &Membership,
+        to: &[usize],
+    ) -> Option<(usize, Id)> {
+        let due = self.world.status(leader).await.ok()?.raft_index;
+        let alarms = self.world.alarms(self.answered?).await.ok()?;
+        let raises = |id: Id| alarms.iter().any(|one| one.member_id == id && !one.is_of_space());
+        for ordinal in to {
+            let can_lead =
+                |member: &&Member| member.role == Role::Voter && member.id != leader_id && !raises(member.id);
+            let Some(member) = membership.at(&self.names.peer_url(*ordinal)).filter(can_lead) else {
+                continue;
+            };
+            let Ok(status) = self.applying(*ordinal, due).await else { continue };
+            if complaint(&status, membership, member.id, leader_id, due).is_none() {
+                return Some((*ordinal, member.id));
+            }
+        }
+        None
+    }
+}

@@ -1,0 +1,468 @@
+//! The real world: the API server, and each member through a port-forward.
+
+use std::{
+    collections::BTreeMap,
+    hash::{BuildHasher, Hasher, RandomState},
+    path::{Path, PathBuf},
+    time::Duration,
+};
+
+use jiff::{SignedDuration, Timestamp};
+use tokio::sync::Mutex;
+
+use super::{Failure, World};
+use crate::{
+    backup::snapshot::{self, Confirmed, Place},
+    clients::{
+        etcd::{self, Change},
+        kubernetes::{self, Expect, Lock, Reader, Version, Writer},
+        pki::{self, Signer},
+        tunnel,
+    },
+    desired::{Names, RECEIVER},
+    plan::SnapshotFile,
+    value::{
+        access::{self, SecretVersion},
+        certificate::{Credentials, Handshake, Request, Side, Usage, Writes},
+        member::{Alarm, DataHash, Id, Membership, Status},
+        object::{Kind, Object, ObjectKey},
+        quantity::Quantity,
+    },
+    world::observed::{self, Claim, Conflict, Journal, Lookup, Neighbours, Node, Pod, journal::Snapshot},
+};
+
+mod members;
+
+/// How long the lock stays valid without being renewed, in seconds. The next run waits
+/// this long if a run has died.
+pub const LOCK_SECONDS: u32 = 30;
+/// How long a run continues without renewing its lock, in seconds. The rest of the lock's
+/// time is for the call that it makes last.
+pub const UNRENEWED_SECONDS: u32 = 20;
+/// How often the lock is renewed.
+const RENEW: SignedDuration = SignedDuration::from_secs(8);
+
+/// A cluster, its members, and the lock on them.
+pub struct LiveWorld {
+    reader: Reader,
+    writer: Writer,
+    names: Names,
+    clock: fn() -> Timestamp,
+    lock: Mutex<(Lock, Timestamp)>,
+    journal: Mutex<Option<Version>>,
+    credentials: Mutex<Option<Credentials>>,
+    members: Mutex<BTreeMap<usize, etcd::Client>>,
+    snapshots: Option<PathBuf>,
+}
+
+impl LiveWorld {
+    /// Takes the lock. `clock` tells the time, and `is_dead` whether the run that
+    /// holds the lock is known to have ended. `snapshots` is the folder where
+    /// snapshots are saved.
+    ///
+    /// # Errors
+    ///
+    /// [`kubernetes::Error::Locked`] while another run holds it.
+    pub async fn locked(
+        reader: Reader,
+        writer: Writer,
+        names: Names,
+        identity: &str,
+        clock: fn() -> Timestamp,
+        is_dead: impl Fn(&str) -> bool,
+        snapshots: Option<PathBuf>,
+    ) -> Result<Self, kubernetes::Error> {
+        let now = clock();
+        let lock = writer.lock(&names, identity, now, LOCK_SECONDS, is_dead).await?;
+        Ok(LiveWorld {
+            reader,
+            writer,
+            names,
+            clock,
+            lock: Mutex::new((lock, now)),
+            journal: Mutex::new(None),
+            credentials: Mutex::new(None),
+            members: Mutex::new(BTreeMap::new()),
+            snapshots,
+        })
+    }
+
+    /// Releases the lock. If that fails, it expires by itself.
+    pub async fn unlock(self) {
+        let (lock, _) = self.lock.into_inner();
+        drop(self.writer.unlock(lock).await);
+    }
+
+    /// Why the StatefulSet does not create this pod: a quota, a policy, a webhook.
+    async fn events_of_no_pod(&self, pod: &str) -> Vec<observed::Event> {
+        let key = self.names.stateful_set();
+        let Lookup::Found(found) = self.reader.object(&key).await else { return Vec::new() };
+        let mut events = self.reader.events(&key, found.uid().unwrap_or_default()).await;
+        events.retain(|event| event.message.contains(pod));
+        events
+    }
+
+    /// An authority to sign with.
+    async fn authority(&self, key: &ObjectKey) -> Result<Credentials, Failure> {
+        match self.writer.pair(key).await {
+            Lookup::Found(found) => Ok(found),
+            Lookup::Absent => Err(Failure::Refused(format!("`{key}` does not exist"))),
+            Lookup::Failed(reason) => Err(Failure::Unknown(reason)),
+        }
+    }
+
+    /// The password in a Secret that still has this version.
+    async fn password(&self, secret: &str, version: Option<&SecretVersion>) -> Result<String, Failure> {
+        let key = ObjectKey::new(Kind::Secret, &self.names.namespace, secret);
+        match self.reader.password(&key).await {
+            Lookup::Found((found, Some(password))) if Some(&found.secret) == version => Ok(password),
+            Lookup::Found(_) => Err(Failure::Refused(format!("`{key}` has changed since the plan was made"))),
+            Lookup::Absent => Err(Failure::Refused(format!("`{key}` does not exist"))),
+            Lookup::Failed(reason) => Err(Failure::Unknown(reason)),
+        }
+    }
+
+    /// Does something that takes long while holding the lock.
+    async fn while_held<T>(&self, work: impl Future<Output = Result<T, Failure>>) -> Result<T, Failure> {
+        let hold = async {
+            loop {
+                tokio::time::sleep(Duration::from_secs(2)).await;
+                if let Err(failure) = self.hold_lock().await {
+                    return failure;
+                }
+            }
+        };
+        tokio::select! {
+            done = work => done,
+            failure = hold => Err(failure),
+        }
+    }
+
+    fn snapshot_folder(&self) -> Result<&Path, Failure> {
+        self.snapshots.as_deref().ok_or_else(|| {
+            Failure::Refused("no snapshot folder is set: choose one with --snapshot-dir".to_owned())
+        })
+    }
+}
+
+impl World for LiveWorld {
+    fn now(&self) -> Timestamp {
+        (self.clock)()
+    }
+
+    async fn sleep(&self, time: Duration) {
+        tokio::time::sleep(time).await;
+    }
+
+    /// Unique, not secret: the standard library seeds its hasher randomly.
+    fn token(&self) -> String {
+        let chance = || RandomState::new().build_hasher().finish();
+        format!("{}-{}-{:016x}{:016x}", self.names.namespace, self.names.stack, chance(), chance())
+    }
+
+    async fn object(&self, key: &ObjectKey) -> Lookup<Object> {
+        self.reader.object(key).await
+    }
+
+    async fn pod(&self, ordinal: usize) -> Lookup<Pod> {
+        self.reader.pod(&self.names, ordinal).await
+    }
+
+    async fn claim(&self, ordinal: usize) -> Lookup<Claim> {
+        self.reader.claim(&self.names, ordinal).await
+    }
+
+    async fn node(&self, name: &str) -> Lookup<Node> {
+        self.reader.node(name).await
+    }
+
+    async fn events(&self, ordinal: usize) -> Vec<observed::Event> {
+        let (pod, claim) = (self.names.pod(ordinal), self.names.claim(ordinal));
+        let mut told = match self.reader.pod(&self.names, ordinal).await {
+            Lookup::Found(found) => self.reader.events(&pod, &found.uid).await,
+            Lookup::Absent => self.events_of_no_pod(&pod.name).await,
+            Lookup::Failed(_) => Vec::new(),
+        };
+        if let Lookup::Found(found) = self.reader.claim(&self.names, ordinal).await
+            && found.phase != "Bound"
+        {
+            let events = self.reader.events(&claim, &found.uid).await;
+            let of_it = |event| observed::Event { claim: Some(claim.name.clone()), ..event };
+            told.extend(events.into_iter().map(of_it));
+        }
+        told
+    }
+
+    async fn create(&self, object: &Object) -> Result<(), Failure> {
+        self.writer.create(object).await.map(drop).map_err(Failure::from)
+    }
+
+    async fn apply(
+        &self,
+        object: &Object,
+        uid: Option<&str>,
+        version: Option<&str>,
+        take: &[Conflict],
+    ) -> Result<(), Failure> {
+        let expect = expect(uid, version);
+        let applied = match take {
+            [] => self.writer.apply(object, &expect).await,
+            take => self.writer.apply_taking(object, &expect, take).await,
+        };
+        applied.map(drop).map_err(Failure::from)
+    }
+
+    async fn adopt(&self, object: &Object, uid: &str, version: Option<&str>) -> Result<(), Failure> {
+        self.writer.adopt(object, uid, version).await.map_err(Failure::from)
+    }
+
+    async fn remove_at(
+        &self,
+        key: &ObjectKey,
+        uid: &str,
+        version: &str,
+        pointer: &str,
+    ) -> Result<(), Failure> {
+        self.writer.remove_at(key, uid, version, pointer).await.map_err(Failure::from)
+    }
+
+    async fn delete(&self, key: &ObjectKey, uid: &str) -> Result<(), Failure> {
+        let deleted = self.writer.delete(key, uid).await;
+        if key.kind == Kind::Pod
+            && let Some(ordinal) = self.names.ordinal_named(&key.name)
+        {
+            self.members.lock().await.remove(&ordinal);
+        }
+        deleted.map_err(Failure::from)
+    }
+
+    async fn set_aside(&self, namespace: &str, release: &str) -> Result<(), Failure> {
+        self.writer.set_aside(namespace, release).await.map_err(Failure::from)
+    }
+
+    async fn run_in(&self, ordinal: usize, container: &str, script: &str) -> Result<(), Failure> {
+        self.writer.run_in(&self.names.pod(ordinal), container, script).await.map_err(Failure::from)
+    }
+
+    async fn delete_as_read(&self, object: &Object) -> Result<(), Failure> {
+        self.writer.delete_as_read(object).await.map_err(Failure::from)
+    }
+
+    async fn release(&self, object: &Object) -> Result<(), Failure> {
+        self.writer.release(object).await.map_err(Failure::from)
+    }
+
+    async fn neighbours(&self) -> Lookup<Neighbours> {
+        // The stack's own objects have been deleted by then.
+        match self.reader.neighbours(&self.names, &[]).await {
+            Ok(neighbours) => Lookup::Found(neighbours),
+            Err(error) => Lookup::Failed(error.to_string()),
+        }
+    }
+
+    async fn orphan(&self, key: &ObjectKey, uid: &str, version: &str) -> Result<(), Failure> {
+        self.writer.orphan(key, uid, version).await.map_err(Failure::from)
+    }
+
+    async fn grow(&self, key: &ObjectKey, uid: &str, version: &str, size: Quantity) -> Result<(), Failure> {
+        self.writer.grow(key, uid, version, size).await.map_err(Failure::from)
+    }
+
+    async fn annotate(
+        &self,
+        key: &ObjectKey,
+        uid: &str,
+        annotations: &BTreeMap<String, String>,
+    ) -> Result<(), Failure> {
+        self.writer.annotate(key, uid, annotations).await.map_err(Failure::from)
+    }
+
+    async fn issue(
+        &self,
+        object: &Object,
+        request: &Request,
+        authority: Option<&ObjectKey>,
+        uid: Option<&str>,
+        writes: Writes,
+        take: &[Conflict],
+    ) -> Result<(), Failure> {
+        // The Secret is claimed before anything is signed, so the write only succeeds at
+        // the version that was read here.
+        let claimed = self.writer.claim_secret(object, uid).await?;
+        if writes == Writes::First && claimed.holds_a_certificate {
+            return Ok(());
+        }
+        let other = match authority {
+            Some(key) => Some(self.authority(key).await?),
+            None => None,
+        };
+        let signer = match (writes, other) {
+            (Writes::ByNext, Some(authority)) if request.usage != Usage::Authority => {
+                Signer::ByNext(authority)
+            }
+            (_, Some(authority)) if request.usage != Usage::Authority => Signer::Authority(authority),
+            (Writes::First, copied) => Signer::Itself(copied),
+            (Writes::Next, copied) => Signer::Next(self.authority(&object.key).await?, copied),
+            (Writes::TakesOver, _) => Signer::TakesOver(self.authority(&object.key).await?),
+            (Writes::Another | Writes::ByNext, copied) => {
+                Signer::Again(self.authority(&object.key).await?, copied)
+            }
+        };
+        let issued = pki::certify(request, signer, self.now())
+            .map_err(|error| Failure::Refused(format!("cannot issue `{}`: {error}", request.subject)))?;
+        let Some(Credentials { ca_pem, certificate_pem, key_pem, next }) = issued else { return Ok(()) };
+        let next = next.map(|next| [("next.crt", next.certificate_pem), ("next.key", next.key_pem)]);
+        let values = [("ca.crt", ca_pem), ("tls.crt", certificate_pem), ("tls.key", key_pem)]
+            .into_iter()
+            .chain(next.into_iter().flatten())
+            .map(|(key, value)| (key.to_owned(), value.into_bytes()));
+        self.writer.put_secret(object, values.collect(), &claimed, take).await?;
+        // The credentials in use may be the ones that were just renewed.
+        *self.credentials.lock().await = None;
+        self.members.lock().await.clear();
+        Ok(())
+    }
+
+    async fn handshake(&self, ordinal: usize, side: Side) -> Option<Handshake> {
+        let pod = self.reader.pod(&self.names, ordinal).await;
+        let presented = self.reader.credentials_in(&self.names, &self.names.presented(side)).await;
+        tunnel::said(&self.reader, &self.names, pod.found()?, side, presented.found()).await
+    }
+
+    async fn status(&self, ordinal: usize) -> Result<Status, Failure> {
+        self.ask(ordinal, async |member| member.status().await).await?.map_err(Failure::from)
+    }
+
+    async fn members(&self, via: usize) -> Result<Membership, Failure> {
+        self.ask(via, async |member| member.members(true).await).await?.map_err(Failure::from)
+    }
+
+    async fn members_applied(&self, via: usize) -> Result<Membership, Failure> {
+        self.ask(via, async |member| member.members(false).await).await?.map_err(Failure::from)
+    }
+
+    async fn alarms(&self, via: usize) -> Result<Vec<Alarm>, Failure> {
+        self.ask(via, async |member| member.alarms().await).await?.map_err(Failure::from)
+    }
+
+    async fn hash(&self, via: usize, revision: i64) -> Result<DataHash, Failure> {
+        self.ask(via, async |member| member.hash(revision).await).await?.map_err(Failure::from)
+    }
+
+    async fn change(&self, via: usize, change: &Change) -> Result<(), Failure> {
+        let changed = self.while_held(self.ask(via, async |member| member.change(change).await)).await?;
+        changed.map_err(|error| match (change, error) {
+            (Change::AddLearner(_), error @ (etcd::Error::PeerUrlExists | etcd::Error::MemberExists))
+            | (Change::Remove(_), error @ etcd::Error::MemberNotFound)
+            | (Change::Promote(_), error @ etcd::Error::NotLearner) => Failure::Unknown(error.to_string()),
+            // Within a second of its removal, a member would get the same ID again.
+            (Change::AddLearner(_), error @ etcd::Error::MemberNotFound)
+            | (Change::MoveLeader(_), error @ etcd::Error::NotLeader) => Failure::NotNow(error.to_string()),
+            (_, error) => Failure::from(error),
+        })
+    }
+
+    async fn change_auth(
+        &self,
+        via: usize,
+        change: &access::Change,
+        password: Option<&SecretVersion>,
+    ) -> Result<(), Failure> {
+        if *change == access::Change::Enable {
+            self.is_root().await?;
+        }
+        let password = match change.password_secret() {
+            Some(secret) => Some(self.password(secret, password).await?),
+            None => None,
+        };
+        let ask = async |member: etcd::Client| member.change_auth(change, password.as_deref()).await;
+        self.ask(via, ask).await?.map_err(Failure::from)
+    }
+
+    async fn snapshot(&self, via: usize, confirmed: Confirmed) -> Result<Snapshot, Failure> {
+        let folder = self.snapshot_folder()?;
+        let place = Place { folder, namespace: &self.names.namespace, stack: &self.names.stack };
+        let now = self.now();
+        let save = async |client| snapshot::save(&client, confirmed, place, now).await;
+        let snapshot::Saved { path, revision, sha256, bytes: _ } = self.download(via, save).await?;
+        Ok(Snapshot { path: path.display().to_string(), revision, sha256, saved_at: now })
+    }
+
+    async fn marked_removed(&self, via: usize, among: &[Id]) -> Result<Vec<Id>, Failure> {
+        let folder = self.snapshot_folder()?;
+        self.download(via, async |client| snapshot::marked_removed(&client, folder, among).await).await
+    }
+
+    async fn send_snapshot(&self, pod: &ObjectKey, file: &SnapshotFile) -> Result<(), Failure> {
+        let dial = tunnel::dial(&self.reader, pod.clone(), RECEIVER);
+        self.while_held(async { Ok(snapshot::send(&dial, Path::new(&file.path), Some(&file.sha256)).await?) })
+            .await
+    }
+
+    async fn journal(&self) -> Result<Journal, Failure> {
+        match self.reader.journal(&self.names).await? {
+            Lookup::Found((journal, version)) => {
+                *self.journal.lock().await = Some(version);
+                Ok(journal)
+            }
+            Lookup::Absent => {
+                *self.journal.lock().await = None;
+                Ok(Journal::default())
+            }
+            Lookup::Failed(reason) => Err(Failure::Refused(reason)),
+        }
+    }
+
+    async fn write_journal(&self, journal: &Journal) -> Result<(), Failure> {
+        let mut version = self.journal.lock().await;
+        let written = self.writer.write_journal(&self.names, journal, version.as_ref()).await;
+        match written {
+            Ok(new) => {
+                *version = Some(new);
+                Ok(())
+            }
+            // The answer to our own last write may have been lost. We hold the lock, so
+            // if the journal says what we wrote, it is ours.
+            Err(error) if error.is_stale() => match self.reader.journal(&self.names).await? {
+                Lookup::Found((found, new)) if found == *journal => {
+                    *version = Some(new);
+                    Ok(())
+                }
+                _ => Err(Failure::Stale(format!("`{}` was written by another run", self.names.journal()))),
+            },
+            Err(error) => Err(Failure::from(error)),
+        }
+    }
+
+    async fn hold_lock(&self) -> Result<(), Failure> {
+        let mut held = self.lock.lock().await;
+        let now = self.now();
+        let since = now.duration_since(held.1);
+        if since < RENEW {
+            return Ok(());
+        }
+        match self.writer.renew(&mut held.0, now).await {
+            Ok(()) => {
+                held.1 = now;
+                Ok(())
+            }
+            Err(error) if error.is_stale() => Err(Failure::LockLost(error.to_string())),
+            // A busy API server is no reason to stop while the lock is still valid. The
+            // request itself may have taken long.
+            Err(_)
+                if self.now().duration_since(held.1)
+                    < SignedDuration::from_secs(i64::from(UNRENEWED_SECONDS)) =>
+            {
+                Ok(())
+            }
+            Err(error) => Err(Failure::LockLost(format!("it could not be renewed: {error}"))),
+        }
+    }
+}
+
+fn expect(uid: Option<&str>, version: Option<&str>) -> Expect {
+    match uid {
+        Some(uid) => Expect::Present { uid: uid.to_owned(), resource_version: version.map(str::to_owned) },
+        None => Expect::Absent,
+    }
+}

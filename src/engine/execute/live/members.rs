@@ -1,0 +1,108 @@
+//! Connections to the members through port-forwards, one for each.
+
+use super::LiveWorld;
+use crate::{
+    backup::snapshot,
+    clients::{
+        etcd, pki,
+        tunnel::{self, Operator},
+    },
+    engine::execute::Failure,
+    value::{
+        access::ROOT,
+        certificate::{Credentials, Side},
+    },
+    world::observed::Lookup,
+};
+
+impl LiveWorld {
+    /// Asks a member. If there is no answer, the next question looks at its pod again: it may
+    /// have restarted with another port, or with or without TLS.
+    pub(super) async fn ask<T>(
+        &self,
+        ordinal: usize,
+        question: impl AsyncFnOnce(etcd::Client) -> Result<T, etcd::Error>,
+    ) -> Result<Result<T, etcd::Error>, Failure> {
+        let answer = question(self.client(ordinal).await?).await;
+        if let Err(error) = &answer {
+            self.forget(ordinal, error).await;
+        }
+        Ok(answer)
+    }
+
+    /// The same for a member's database, which can take long enough for the lock to need renewing.
+    pub(super) async fn download<T>(
+        &self,
+        ordinal: usize,
+        read: impl AsyncFnOnce(etcd::Client) -> Result<T, snapshot::Error>,
+    ) -> Result<T, Failure> {
+        self.while_held(async {
+            let answer = read(self.client(ordinal).await?).await;
+            if let Err(snapshot::Error::Member(error)) = &answer {
+                self.forget(ordinal, error).await;
+            }
+            Ok(answer?)
+        })
+        .await
+    }
+
+    async fn forget(&self, ordinal: usize, error: &etcd::Error) {
+        if matches!(error, etcd::Error::Unreachable(_) | etcd::Error::Refused(_) | etcd::Error::Ambiguous(_))
+        {
+            self.members.lock().await.remove(&ordinal);
+        }
+    }
+
+    pub(super) async fn client(&self, ordinal: usize) -> Result<etcd::Client, Failure> {
+        if let Some(client) = self.members.lock().await.get(&ordinal) {
+            return Ok(client.clone());
+        }
+        let pod = match self.reader.pod(&self.names, ordinal).await {
+            Lookup::Found(pod) => pod,
+            Lookup::Absent => {
+                return Err(Failure::NotNow(format!("`{}` does not exist", self.names.pod(ordinal))));
+            }
+            Lookup::Failed(reason) => return Err(Failure::NotNow(reason)),
+        };
+        let operator = match pod.plain.contains(&Side::Client) {
+            true => {
+                let password = self.reader.root_password(&self.names).await.map_err(Failure::Refused)?;
+                Operator { password, credentials: None }
+            }
+            false => Operator { credentials: Some(self.credentials().await?), password: None },
+        };
+        let client = tunnel::client(&self.reader, &self.names, ordinal, &pod, &operator)
+            .map_err(|error| Failure::Refused(error.to_string()))?;
+        self.members.lock().await.insert(ordinal, client.clone());
+        Ok(client)
+    }
+
+    /// Fails if our certificate is for any user but `root`: with auth enabled, this tool could
+    /// no longer do anything.
+    pub(super) async fn is_root(&self) -> Result<(), Failure> {
+        let certificate = self.credentials().await?.certificate_pem;
+        match pki::facts(certificate.as_bytes(), None, None) {
+            Ok(facts) if facts.subject == ROOT => Ok(()),
+            Ok(facts) => Err(Failure::Refused(format!(
+                "`{}` is for the user `{}`, not for `{ROOT}`",
+                self.names.operator_secret(),
+                facts.subject
+            ))),
+            Err(error) => Err(Failure::Refused(error.to_string())),
+        }
+    }
+
+    async fn credentials(&self) -> Result<Credentials, Failure> {
+        let mut known = self.credentials.lock().await;
+        if let Some(credentials) = known.as_ref() {
+            return Ok(credentials.clone());
+        }
+        match self.reader.credentials(&self.names).await {
+            Lookup::Found(found) => Ok(known.insert(found).clone()),
+            Lookup::Absent => {
+                Err(Failure::NotNow(format!("`{}` does not exist yet", self.names.operator_secret())))
+            }
+            Lookup::Failed(reason) => Err(Failure::Refused(reason)),
+        }
+    }
+}

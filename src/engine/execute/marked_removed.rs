@@ -1,0 +1,63 @@
+//! Whether a database marks a current member as removed.
+//!
+//! etcd 3.5 sets that mark by mistake when it replays a log from 3.4, and then ignores it. No
+//! request shows it, and each member has its own marks, so every database is read.
+//! (`server/etcdserver/api/membership/cluster.go`, `CleanupZombieMembersIfNeeded`)
+
+use std::collections::BTreeSet;
+
+use super::{Halt, Run, World, wait::SECOND};
+use crate::value::member::Id;
+
+impl<W: World> Run<'_, W> {
+    pub(super) async fn nobody_marked_removed(&mut self) -> Result<(), Halt> {
+        let membership = self.list().await?;
+        let ids: Vec<Id> = membership.members.iter().map(|member| member.id).collect();
+        let mut marked = BTreeSet::new();
+        for voter in self.voters(&membership) {
+            self.say(format!("{} to send its database", self.names.member(voter)));
+            let read = async |run: &mut Self| Ok(run.world.marked_removed(voter, &ids).await);
+            marked.extend(self.repeated(SECOND, read).await?);
+        }
+        let members = membership.members.iter().filter(|member| marked.contains(&member.id));
+        let mut names: Vec<&str> = members.map(|member| member.name.as_str()).collect();
+        names.sort_unstable();
+        if names.is_empty() {
+            return Ok(());
+        }
+        let next = match membership.members.len() {
+            1 => "restore a fresh snapshot".to_owned(),
+            _ => format!("run `apply --replace {}`", names.join(" --replace ")),
+        };
+        Err(Halt::Stopped {
+            reason: format!(
+                "etcd 3.6 would reject {}, which etcd 3.5 has wrongly marked as removed",
+                names.join(", ")
+            ),
+            details: vec![
+                "no member has been upgraded, and the mark does no harm on 3.5".to_owned(),
+                format!("set `cluster.version` back to its 3.5 release and {next}, then upgrade again"),
+                "see \"Before etcd 3.6\" in docs/migrating.md".to_owned(),
+            ],
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::engine::execute::fake::{Fake, id};
+
+    #[test]
+    fn a_mark_in_any_database_stops_the_step_unless_that_member_is_gone() {
+        let check = |marks: Vec<Id>| {
+            let fake = Fake::of(3);
+            fake.state().marks.insert(2, marks);
+            fake.run(async |run| run.nobody_marked_removed().await)
+        };
+        assert!(check(vec![id(5)]).is_ok());
+        let stopped = format!("{:?}", check(vec![id(5), id(1)]));
+        assert!(stopped.contains("would reject orders-1, which"), "{stopped}");
+        assert!(stopped.contains("`apply --replace orders-1`"), "{stopped}");
+    }
+}

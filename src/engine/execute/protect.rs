@@ -1,0 +1,36 @@
+//! Protects claims and pods from Argo CD, if their template is from an earlier release.
+
+use super::{Failure, Halt, Run, World, act::SOON};
+use crate::{desired::missing_protection, value::object::ObjectKey};
+
+impl<W: World> Run<'_, W> {
+    /// Protects a member's claim.
+    pub(super) async fn protect_claim(&mut self, ordinal: usize) -> Result<(), Halt> {
+        let key = self.names.claim(ordinal);
+        self.repeated(SOON, async |run| run.protect(&key).await).await
+    }
+
+    /// Protects pods that are about to lose their owner. Roles of earlier releases may not patch
+    /// pods, and must still be able to recreate a StatefulSet.
+    pub(super) async fn protect_pods(&mut self, replicas: usize) -> Result<(), Halt> {
+        for ordinal in 0..replicas {
+            let key = self.names.pod(ordinal);
+            let unless_refused = async |run: &mut Self| match run.protect(&key).await? {
+                Err(Failure::Refused(_)) => Ok(Ok(())),
+                answer => Ok(answer),
+            };
+            self.repeated(SOON, unless_refused).await?;
+        }
+        Ok(())
+    }
+
+    async fn protect(&mut self, key: &ObjectKey) -> Result<Result<(), Failure>, Halt> {
+        let Some(live) = self.look(key).await? else { return Ok(Ok(())) };
+        let missing = missing_protection(&live.body);
+        if missing.is_empty() {
+            return Ok(Ok(()));
+        }
+        self.world.hold_lock().await?;
+        Ok(self.world.annotate(key, live.uid().unwrap_or_default(), &missing).await)
+    }
+}

@@ -1,0 +1,82 @@
+//! The bootstrap, recorded in the journal before and after.
+
+use super::{Halt, Run, World};
+use crate::{
+    clients::etcd::Change,
+    plan::Wait,
+    value::member::Alarm,
+    world::observed::journal::{Founding, Made},
+};
+
+impl<W: World> Run<'_, W> {
+    /// From now on, the first member's volume may hold the cluster's data.
+    pub(super) async fn begin_founding(&mut self) -> Result<(), Halt> {
+        let started_at = self.world.now();
+        self.journal.founding.get_or_insert(Founding { started_at, claim_uid: None, snapshot: None });
+        // A new cluster has no users.
+        self.journal.auth = Made::default();
+        self.write_down().await
+    }
+
+    /// Records the first member's claim as soon as it exists. From then on it must stay
+    /// the same: a recreated claim has an empty volume.
+    pub(super) async fn see_founding_claim(&mut self) -> Result<(), Halt> {
+        // A pod without a claim has nothing that a later one could miss.
+        if self.names.data_in_pods {
+            return Ok(());
+        }
+        let seen = self.journal.founding.as_ref().and_then(|founding| founding.claim_uid.clone());
+        let name = self.names.claim(0).name;
+        let may = "the original volume may have held the cluster's data";
+        match (self.claim(0).await?, seen) {
+            (Some(claim), Some(uid)) if claim.uid == uid => Ok(()),
+            (Some(_), Some(_)) => {
+                Err(Halt::because(format!("claim `{name}` was recreated during the bootstrap: {may}")))
+            }
+            (None, Some(_)) => {
+                Err(Halt::because(format!("claim `{name}` was deleted during the bootstrap: {may}")))
+            }
+            (None, None) => Ok(()),
+            (Some(claim), None) => {
+                if let Some(founding) = &mut self.journal.founding {
+                    founding.claim_uid = Some(claim.uid);
+                    self.write_down().await?;
+                }
+                Ok(())
+            }
+        }
+    }
+
+    /// Clears the NOSPACE alarm that came with a snapshot. If the database is still full, a write
+    /// raises it again now, before a member is added that could not be promoted.
+    async fn leave_alarm_behind(&mut self) -> Result<(), Halt> {
+        let via = self.via().await?;
+        self.lower_alarms("NOSPACE", Alarm::is_of_space).await?;
+        self.world.hold_lock().await?;
+        let _refused_if_full = self.world.change(via, &Change::WriteEntry).await;
+        Ok(())
+    }
+
+    /// Ends the bootstrap for good. Waits until the first member leads, because a resumed
+    /// run may find it in its first election.
+    pub(super) async fn record_cluster(&mut self) -> Result<(), Halt> {
+        self.wait(&Wait::Founded { ordinal: 0 }).await?;
+        self.see_founding_claim().await?;
+        let status = self.answer(0).await?;
+        if status.repeats_alarms() {
+            self.leave_alarm_behind().await?;
+        }
+        match self.journal.cluster_id {
+            Some(id) if id != status.cluster_id => Err(Halt::because(format!(
+                "{} belongs to cluster {}, but the journal records cluster {id}",
+                self.names.member(0),
+                status.cluster_id
+            ))),
+            Some(_) => Ok(()),
+            None => {
+                self.journal.cluster_id = Some(status.cluster_id);
+                self.write_down().await
+            }
+        }
+    }
+}

@@ -1,0 +1,51 @@
+//! Records what a step created, by the uid that the server assigned.
+
+use super::{Halt, Run, World};
+use crate::{
+    desired::STACK_LABEL,
+    plan::{Action, Step},
+    value::object::{Kind, Object, ObjectKey},
+};
+
+impl<W: World> Run<'_, W> {
+    /// Records the objects that a step created or recreated, before waiting for anything:
+    /// by the next run, the stack file may no longer name them.
+    pub(super) async fn write_what_was_made(&mut self, step: &Step) -> Result<(), Halt> {
+        let mut news = false;
+        let made: Vec<&ObjectKey> = step.actions.iter().filter_map(|action| self.made(action)).collect();
+        for key in made {
+            let found = self.look(key).await?;
+            let is_ours = |found: &Object| match key.kind {
+                Kind::Namespace => true,
+                _ => found.label(STACK_LABEL) == Some(&self.names.stack),
+            };
+            if let Some(uid) = found.filter(is_ours).as_ref().and_then(Object::uid) {
+                news |= self.journal.inventory.record(key, uid);
+            }
+        }
+        if news { self.write_down().await } else { Ok(()) }
+    }
+
+    /// Records that an object is about to be recreated after this run deleted it: the
+    /// journal only has its old uid, which would not identify the new one.
+    pub(super) async fn announce(&mut self, action: &Action) -> Result<(), Halt> {
+        match self.made(action) {
+            Some(key) if !self.journal.inventory.has(key) => {
+                self.journal.inventory.announce(key);
+                self.write_down().await
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// The object that an action creates if it does not exist, or adopts. Claims are not among them.
+    fn made<'a>(&self, action: &'a Action) -> Option<&'a ObjectKey> {
+        match action {
+            Action::CreateNamespace { object }
+            | Action::Apply { object, .. }
+            | Action::Issue { object, .. }
+            | Action::Adopt { object, .. } => Some(&object.key).filter(|key| self.names.may_make(key)),
+            _ => None,
+        }
+    }
+}

@@ -1,0 +1,350 @@
+//! What a run records in the journal: its start, members, each completed
+//! step, and its end.
+
+use std::time::Duration;
+
+use super::{Failure, Halt, Options, Run, World};
+use crate::{
+    desired::FOLDER,
+    plan::{Etcd, Expects, Fill, Plan, action_hashes, not_ours, removed},
+    value::object::Object,
+    world::observed::journal::{self, Ending, Journal, PastRun, RecordedMember, StepCount},
+};
+
+/// How many earlier runs the journal keeps.
+const KEPT: usize = 30;
+
+impl<W: World> Run<'_, W> {
+    pub(super) async fn begin(&mut self, plan: &Plan) -> Result<(), Halt> {
+        self.journal = self.world.journal().await.map_err(Halt::from)?;
+        self.follow_folder().await?;
+        self.end_former_restore(plan).await?;
+        if self.journal.place.is_none() || self.journal.cluster_id.is_none() {
+            self.journal.place = Some(self.names.data_place());
+        }
+        // If the journal was deleted, the ID comes from wherever else it is recorded. An
+        // adoption records it itself, after its snapshot.
+        let mut actions = plan.steps.iter().flat_map(|step| &step.actions);
+        let adopts = actions.any(|action| matches!(action, crate::plan::Action::AdoptCluster { .. }));
+        self.journal.cluster_id = self.journal.cluster_id.or(plan.recorded.filter(|_| !adopts));
+        let Options { approved, steps_before, who, tool_version, stack, .. } = self.options;
+        let run = journal::Run {
+            digest: approved.clone(),
+            actions: action_hashes(&plan.steps),
+            removed: removed(&plan.steps).collect(),
+            not_ours: not_ours(plan).into_keys().collect(),
+            who: who.clone(),
+            tool_version: tool_version.clone(),
+            started_at: self.world.now(),
+            finished_at: None,
+            earliest_start: None,
+            intended: plan.intended.clone(),
+            summary: crate::report::of_a_run(plan, *steps_before > 0, self.journal.version.as_deref()),
+            steps: StepCount { all: steps_before + plan.steps.len(), done: *steps_before },
+            snapshot: plan.saved.clone(),
+            stack: stack.clone(),
+        };
+        take_over(&mut self.journal, run);
+        self.journal.inventory = plan.inventory.clone();
+        self.journal.from_version = from_version(&self.journal, plan.etcd.as_ref());
+        self.journal.version = Some(plan.version.clone());
+        self.write_down().await
+    }
+
+    /// Records that one more step is done.
+    pub(super) async fn step_done(&mut self) -> Result<(), Halt> {
+        let number = self.number;
+        if let Some(run) = &mut self.journal.run {
+            run.steps.done = number;
+        }
+        self.write_down().await
+    }
+
+    /// Records the end of the run, unless it leaves work for the next one, which must
+    /// know what was requested. `has_restarted` says whether it restarted members, and so has seen
+    /// them healthy.
+    pub(super) async fn finish(&mut self, complete: bool, has_restarted: bool) -> Result<(), Halt> {
+        if !complete {
+            return Ok(());
+        }
+        if has_restarted {
+            self.journal.from_version = None;
+        }
+        let now = self.world.now();
+        if let Some(run) = &mut self.journal.run {
+            run.finished_at = Some(now);
+        }
+        self.write_down().await
+    }
+
+    /// Records a member, if its own status and the member list agree on its ID.
+    pub(super) async fn record_member(
+        &mut self,
+        ordinal: usize,
+        name: &str,
+        peer_url: &str,
+        claim: Option<&Object>,
+    ) -> Result<(), Halt> {
+        let status = self.answer(ordinal).await?;
+        let membership = self.list().await?;
+        let listed =
+            membership.at(peer_url).ok_or_else(|| Halt::because(format!("etcd does not list {name}")))?;
+        if listed.id != status.member_id {
+            let reason = format!(
+                "{name} reports member ID {}, but etcd lists {} at its address",
+                status.member_id, listed.id
+            );
+            return Err(Halt::because(reason));
+        }
+        let Some(found) = self.claim(ordinal).await? else {
+            return Err(Halt::because(format!("the claim of {name} is gone")));
+        };
+        // Once other members are recorded, 0 may have been replaced.
+        let alone = self.journal.members.keys().all(|other| other == name);
+        let founded_on = self.journal.founding.as_ref().and_then(|founding| founding.claim_uid.as_ref());
+        if ordinal == 0 && alone && founded_on.is_some_and(|uid| *uid != found.uid) {
+            return Err(Halt::because(format!("claim `{}` was recreated after the bootstrap", found.name)));
+        }
+        let recorded =
+            RecordedMember { peer_url: peer_url.to_owned(), id: listed.id, claim_uid: found.uid.clone() };
+        self.journal.members.insert(name.to_owned(), recorded);
+        self.write_down().await?;
+        let Some(mut claim) = claim.cloned() else { return Ok(()) };
+        if found.prunable {
+            self.protect_claim(ordinal).await?;
+        }
+        if let Some(folder) = &self.journal.folder {
+            claim.body["metadata"]["annotations"][FOLDER] = folder.as_str().into();
+        }
+        self.apply(&claim, &Expects::Uid(found.uid), &[Fill::ClusterId], &[]).await
+    }
+
+    /// Writes the journal, and repeats that if the outcome is unknown.
+    pub(super) async fn write_down(&mut self) -> Result<(), Halt> {
+        if self.over {
+            return Ok(());
+        }
+        let mut attempt = 0;
+        loop {
+            self.world.hold_lock().await?;
+            match self.world.write_journal(&self.journal).await {
+                Err(Failure::Unknown(_)) if attempt < 5 => attempt += 1,
+                answer => return answer.map_err(Halt::from),
+            }
+            self.world.sleep(Duration::from_secs(1)).await;
+        }
+    }
+}
+
+/// Records that a run is finished, if that only became known when the next plan was made.
+pub async fn finished<W: World>(world: &W) -> Result<(), Failure> {
+    let mut journal = world.journal().await?;
+    if let Some(run) = &mut journal.run {
+        run.finished_at.get_or_insert(world.now());
+    }
+    world.write_journal(&journal).await
+}
+
+/// The version that a run starts from. While a member is unhealthy, the others may be ahead of it,
+/// so what an earlier run has recorded still counts.
+fn from_version(journal: &Journal, etcd: Option<&Etcd>) -> Option<String> {
+    let is_whole = etcd.is_some_and(|etcd| etcd.healthy.len() == etcd.members.len());
+    let earlier = journal.from_version.as_ref().filter(|_| !is_whole);
+    earlier.or_else(|| etcd?.oldest_version.as_ref()).or(journal.version.as_ref()).cloned()
+}
+
+/// Makes this the current run. If it resumes one with the same approval, it keeps what
+/// was approved, and the snapshot, so that the planner knows about it. When a stack is
+/// destroyed, the planner has already chosen the snapshot.
+fn take_over(journal: &mut Journal, mut run: journal::Run) {
+    run.earliest_start = journal.unfinished().map(journal::Run::changing_since);
+    if let Some(last) = journal.run.take() {
+        let goes_on = last.finished_at.is_none() && last.digest == run.digest;
+        if goes_on && run.intended.end != Some(Ending::Destroy) {
+            run.snapshot.clone_from(&last.snapshot);
+        }
+        // The plan for the rest may not contain everything that was approved.
+        if goes_on {
+            run.actions.clone_from(&last.actions);
+            run.removed.clone_from(&last.removed);
+            run.not_ours.clone_from(&last.not_ours);
+        }
+        // A run without any steps is not worth keeping.
+        if last.steps.all > 0 {
+            journal.history.insert(0, past(last));
+        }
+        journal.history.truncate(KEPT);
+    }
+    journal.run = Some(run);
+}
+
+fn past(run: journal::Run) -> PastRun {
+    let journal::Run {
+        digest,
+        actions: _,
+        removed: _,
+        not_ours: _,
+        who,
+        tool_version,
+        started_at,
+        finished_at,
+        earliest_start: _,
+        intended: _,
+        summary,
+        steps,
+        snapshot,
+        stack: _,
+    } = run;
+    PastRun { digest, who, tool_version, started_at, finished_at, summary, steps, snapshot }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use jiff::Timestamp;
+
+    use super::*;
+    use crate::{
+        engine::execute::fake::Fake,
+        value::member::{Id, Role},
+        world::observed::{Intended, journal::Snapshot},
+    };
+
+    fn run(digest: &str, seconds: i64) -> journal::Run {
+        journal::Run {
+            digest: digest.to_owned(),
+            actions: Vec::new(),
+            removed: BTreeSet::new(),
+            not_ours: BTreeSet::new(),
+            who: "you".to_owned(),
+            tool_version: "1".to_owned(),
+            started_at: Timestamp::constant(seconds, 0),
+            finished_at: None,
+            earliest_start: None,
+            intended: Intended::default(),
+            summary: "1 to add".to_owned(),
+            steps: StepCount { all: 3, done: 1 },
+            snapshot: None,
+            stack: String::new(),
+        }
+    }
+
+    fn saved() -> Option<Snapshot> {
+        Some(Snapshot {
+            path: "a.db".to_owned(),
+            revision: 7,
+            sha256: "5a".to_owned(),
+            saved_at: Timestamp::constant(1, 0),
+        })
+    }
+
+    #[test]
+    fn a_run_that_goes_on_with_an_approval_keeps_its_snapshot_and_another_does_not() {
+        let finished_at = Some(Timestamp::constant(2, 0));
+        let before = journal::Run { snapshot: saved(), ..run("a", 1) };
+        for (last, next, expected) in [
+            (before.clone(), "a", saved()),
+            (before.clone(), "b", None),
+            (journal::Run { finished_at, ..before.clone() }, "a", None),
+        ] {
+            let mut journal = Journal { run: Some(last), ..Journal::default() };
+            take_over(&mut journal, run(next, 3));
+            assert_eq!(journal.run.as_ref().unwrap().snapshot, expected);
+            assert_eq!(journal.history[0].snapshot, saved());
+        }
+    }
+
+    #[test]
+    fn the_version_before_an_upgrade_is_kept_until_every_member_is_healthy() {
+        let member = serde_json::json!({ "id": Id(1), "name": "a", "peer_urls": [], "client_urls": [], "role": Role::Voter });
+        let etcd = |healthy: usize| Etcd {
+            cluster_id: Id(9),
+            members: vec![serde_json::from_value(member.clone()).unwrap(); 3],
+            healthy: vec!["a".to_owned(); healthy],
+            has_quorum: true,
+            leader: None,
+            alarms: Vec::new(),
+            db_size: 0,
+            quota: 0,
+            running_quota: None,
+            oldest_version: Some("reported".into()),
+        };
+        for (earlier, healthy, expected) in [
+            (Some("earlier"), Some(2), "earlier"),
+            (Some("earlier"), None, "earlier"),
+            (Some("earlier"), Some(3), "reported"),
+            (None, Some(2), "reported"),
+            (None, None, "applied"),
+        ] {
+            let (earlier, version) = (earlier.map(str::to_owned), Some("applied".into()));
+            let journal = Journal { from_version: earlier, version, ..Journal::default() };
+            assert_eq!(from_version(&journal, healthy.map(etcd).as_ref()).unwrap(), expected);
+        }
+        // A retry with nothing to do finishes, although the last member is still down.
+        for has_restarted in [false, true] {
+            let fake = Fake::of(3);
+            let finish = async |run: &mut Run<'_, Fake>| {
+                run.journal.from_version = Some("earlier".into());
+                run.finish(true, has_restarted).await
+            };
+            fake.run(finish).unwrap();
+            assert_eq!(fake.state().journal.from_version.is_none(), has_restarted);
+        }
+    }
+
+    #[test]
+    fn a_run_that_goes_on_with_an_approval_keeps_all_that_was_approved() {
+        let before =
+            journal::Run { actions: vec!["a".into(), "b".into()], removed: [Id(4)].into(), ..run("a", 1) };
+        for (digest, kept) in [("a", true), ("b", false)] {
+            let mut journal = Journal { run: Some(before.clone()), ..Journal::default() };
+            take_over(&mut journal, journal::Run { actions: vec!["b".into()], ..run(digest, 3) });
+            let run = journal.run.unwrap();
+            assert_eq!((run.actions.len() == 2, run.removed.contains(&Id(4))), (kept, kept));
+        }
+    }
+
+    #[test]
+    fn of_a_stack_that_is_destroyed_only_the_snapshot_counts_that_the_planner_named() {
+        let intended = Intended { end: Some(Ending::Destroy), ..Intended::default() };
+        let last = journal::Run { snapshot: saved(), intended, ..run("a", 1) };
+        for named in [None, saved()] {
+            let mut journal = Journal { run: Some(last.clone()), ..Journal::default() };
+            take_over(&mut journal, journal::Run { snapshot: named.clone(), ..last.clone() });
+            assert_eq!(journal.run.unwrap().snapshot, named);
+        }
+    }
+
+    #[test]
+    fn a_run_that_leaves_work_is_not_finished() {
+        for complete in [true, false] {
+            let fake = Fake::of(1);
+            fake.state().journal.run = Some(run("a", 1));
+            fake.run(async |run| run.finish(complete, false).await).unwrap();
+            assert_eq!(fake.state().journal.unfinished().is_some(), !complete);
+        }
+    }
+
+    #[test]
+    fn a_run_that_found_nothing_to_do_is_not_kept() {
+        let steps = StepCount::default();
+        let idle = journal::Run { steps, finished_at: Some(Timestamp::constant(2, 0)), ..run("a", 1) };
+        let mut journal = Journal { run: Some(idle), ..Journal::default() };
+        take_over(&mut journal, run("b", 3));
+        assert_eq!(journal.history, []);
+    }
+
+    #[test]
+    fn the_last_thirty_runs_are_kept_the_newest_first() {
+        let mut journal = Journal::default();
+        for seconds in 0..40 {
+            take_over(&mut journal, run("a", seconds));
+        }
+        let began: Vec<i64> = journal.history.iter().map(|past| past.started_at.as_second()).collect();
+        assert_eq!(began, (9..39).rev().collect::<Vec<_>>());
+        // None of them finished.
+        let earliest_start = Some(Timestamp::UNIX_EPOCH);
+        assert_eq!(journal.run, Some(journal::Run { earliest_start, ..run("a", 39) }));
+    }
+}

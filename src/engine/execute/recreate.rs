@@ -1,0 +1,167 @@
+//! Deletes a StatefulSet so that it can be recreated, and grows volumes.
+//!
+//! Its pods are kept. It is only deleted if it has the planned number of replicas: the
+//! new one gets the same number, and with fewer, a pod would be stopped.
+
+use super::{Halt, Run, World, act::SOON};
+use crate::{
+    desired::{ORDINALS, Window},
+    value::{
+        field::takeover::{self, Predecessor},
+        object::ObjectKey,
+        quantity::{Quantity, count},
+    },
+    world::observed::Pod,
+};
+
+impl<W: World> Run<'_, W> {
+    /// Deletes the StatefulSet with this uid and waits until it is gone.
+    pub(super) async fn orphan(&mut self, key: &ObjectKey, uid: &str, replicas: usize) -> Result<(), Halt> {
+        self.protect_pods(replicas).await?;
+        self.repeated(SOON, async |run| {
+            let Some(live) = run.look(key).await? else { return Ok(Ok(())) };
+            let has = live.replicas();
+            if has != Some(replicas) {
+                return Err(Halt::because(format!(
+                    "`{key}` now has {}, but the step was planned for {replicas}",
+                    has.map_or("an unknown size".to_owned(), |has| count(has, "replica"))
+                )));
+            }
+            if live.uid() != Some(uid) {
+                return Err(Halt::because(format!("`{key}` was recreated after the plan was made")));
+            }
+            let version = live.resource_version().unwrap_or_default().to_owned();
+            run.world.hold_lock().await?;
+            Ok(run.world.orphan(key, uid, &version).await)
+        })
+        .await?;
+        self.gone(key, uid).await?;
+        self.journal.inventory.forget(key);
+        Ok(())
+    }
+
+    /// Fails if others have set more fields since the plan, which would be lost unseen.
+    pub(super) async fn set_by_these(&mut self, key: &ObjectKey, these: &[Predecessor]) -> Result<(), Halt> {
+        let now = self.look(key).await?.map(|live| takeover::others(&live.body)).unwrap_or_default();
+        match now.iter().find(|one| !these.iter().any(|planned| planned.covers(one))) {
+            None => Ok(()),
+            Some(other) => Err(Halt::because(format!(
+                "`{key}` was not recreated, because {} set fields in it after the plan was made: plan again",
+                other.manager
+            ))),
+        }
+    }
+
+    /// Requests a larger volume, unless that is already done.
+    pub(super) async fn grow(&mut self, ordinal: usize, uid: &str, size: Quantity) -> Result<(), Halt> {
+        let key = self.names.claim(ordinal);
+        self.repeated(SOON, async |run| {
+            let claim = run.claim(ordinal).await?;
+            let Some(claim) = claim.filter(|claim| claim.uid == uid && !claim.terminating) else {
+                return Err(Halt::because(format!(
+                    "claim `{}` was recreated after the plan was made",
+                    key.name
+                )));
+            };
+            if claim.requested.is_some_and(|requested| requested >= size) {
+                return Ok(Ok(()));
+            }
+            run.world.hold_lock().await?;
+            Ok(run.world.grow(&key, uid, &claim.version, size).await)
+        })
+        .await
+    }
+
+    /// Fails unless the cluster is sealed.
+    pub(super) async fn is_sealed(&mut self) -> Result<(), Halt> {
+        let key = self.names.bootstrap();
+        let live = self.look(&key).await?;
+        match live.and_then(|live| Window::read(self.names, &live)) {
+            Some(Window::Sealed) => Ok(()),
+            _ => Err(Halt::because(format!("`{key}` is no longer sealed: a member may be joining"))),
+        }
+    }
+
+    /// Fails unless etcd lists exactly this many of the stack's members, from ordinal 0.
+    pub(super) async fn first_listed(&mut self, members: usize) -> Result<(), Halt> {
+        let membership = self.list().await?;
+        let is_wrong =
+            |ordinal: &usize| membership.at(&self.names.peer_url(*ordinal)).is_some() != (*ordinal < members);
+        match (0..ORDINALS).find(is_wrong) {
+            None => Ok(()),
+            Some(ordinal) => {
+                let name = self.names.member(ordinal);
+                let how = if ordinal < members { "does not list it" } else { "lists it" };
+                Err(Halt::because(format!(
+                    "the step was planned for {}, but {name} does not match: etcd {how}",
+                    count(members, "member")
+                )))
+            }
+        }
+    }
+
+    /// Fails if the pod of a listed member would be stopped as soon as the StatefulSet is
+    /// created, because its ordinal is too high for this many replicas.
+    pub(super) async fn nobody_is_above(&mut self, replicas: usize) -> Result<(), Halt> {
+        let mut above = Vec::new();
+        for ordinal in replicas..ORDINALS {
+            if self.pod(ordinal).await?.is_some_and(|pod| !pod.terminating) {
+                above.push(ordinal);
+            }
+        }
+        if above.is_empty() {
+            return Ok(());
+        }
+        let membership = self.list().await?;
+        match above.iter().find(|ordinal| membership.at(&self.names.peer_url(**ordinal)).is_some()) {
+            None => Ok(()),
+            Some(ordinal) => Err(Halt::because(format!(
+                "creating `{}` with {} would stop {}, which etcd still lists as a member",
+                self.names.stateful_set(),
+                count(replicas, "replica"),
+                self.names.member(*ordinal)
+            ))),
+        }
+    }
+
+    /// The first pod that the StatefulSet has not adopted.
+    pub(super) async fn not_adopted(&mut self, replicas: usize) -> Result<super::awaited::Missing, Halt> {
+        let key = self.names.stateful_set();
+        let Some(live) = self.look(&key).await? else {
+            return Err(Halt::because(format!("`{key}` is gone again")));
+        };
+        if !self.template().await?.settled {
+            return Ok(Some((0, self.controller_to_see())));
+        }
+        for ordinal in 0..replicas {
+            let name = self.names.member(ordinal);
+            let is_its = |pod: &Pod| pod.owner.as_deref() == live.uid() && !pod.terminating;
+            match self.pod(ordinal).await? {
+                Some(pod) if is_its(&pod) => {}
+                Some(pod) if pod.terminating => return Ok(Some((ordinal, super::awaited::leaving(&pod)))),
+                Some(_) => return Ok(Some((ordinal, format!("`{key}` to adopt {name}")))),
+                None => return Ok(Some((ordinal, format!("{name} to be created")))),
+            }
+        }
+        Ok(None)
+    }
+
+    /// What is still missing before a volume has grown.
+    pub(super) async fn not_grown(&mut self, ordinal: usize, size: Quantity) -> Result<Option<String>, Halt> {
+        let name = self.names.claim(ordinal).name;
+        let Some(claim) = self.claim(ordinal).await? else {
+            return Err(Halt::because(format!("claim `{name}` is gone")));
+        };
+        if claim.capacity.is_some_and(|capacity| capacity >= size) {
+            return Ok(None);
+        }
+        let has = claim.capacity.map_or("unknown".to_owned(), |capacity| capacity.to_string());
+        Ok(Some(match claim.waits_for_restart() {
+            true => format!(
+                "the file system of claim {name} to grow from {has} to {size}: some drivers do that only \
+                 when the pod restarts, so the next plan includes a restart"
+            ),
+            false => format!("the volume of claim {name} to grow from {has} to {size}"),
+        }))
+    }
+}

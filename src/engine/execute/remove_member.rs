@@ -1,0 +1,199 @@
+//! Removes a member: first from etcd, then from the journal.
+
+use super::{Failure, Halt, Run, World, leadership::Going, wait::SECOND};
+use crate::{
+    clients::etcd::Change,
+    value::member::{Alarm, Id, Member},
+};
+
+impl<W: World> Run<'_, W> {
+    /// Removes a member from etcd, and clears its alarms once its peer URL is no
+    /// longer listed. Always asks a member that stays, because a removed one may not
+    /// know about it yet.
+    pub(super) async fn remove_member(
+        &mut self,
+        name: &str,
+        peer_url: &str,
+        planned: Option<Id>,
+        hand_over: &[usize],
+    ) -> Result<(), Halt> {
+        let (mut refused, mut refusals) = (None, 0);
+        let ordinal = self.names.ordinal_of(peer_url);
+        loop {
+            let membership = self.list_but(ordinal).await?;
+            let Some(member) = membership.at(peer_url) else {
+                let recorded = self.journal.members.get(name).map(|recorded| recorded.id);
+                let gone = planned.or(recorded).filter(|id| membership.members.iter().all(|m| m.id != *id));
+                let Some(id) = gone else { return Ok(()) };
+                return self.lower_alarms(&format!("of member {id}"), |alarm| alarm.member_id == id).await;
+            };
+            is_planned(name, member, planned)?;
+            let id = member.id;
+            if !member.name.is_empty() {
+                self.remember_data(ordinal).await?;
+            }
+            self.hand_over(&Going { ordinal, name, id }, hand_over).await?;
+            let Some(reason) = self.remove_now(id).await? else { continue };
+            self.say(format!("etcd to remove {name}: {reason}"));
+            let since = *refused.get_or_insert(self.world.now());
+            if self.passed(since, self.patience()) {
+                return Err(Halt::because(format!("etcd could not remove {name}: {reason}")));
+            }
+            refusals += 1;
+            self.ask_another(&membership, ordinal, refusals);
+            self.pause(SECOND).await?;
+        }
+    }
+
+    /// Records that a claim will have data of a former member. Otherwise one that was restored
+    /// later, or never recorded, would pass for unused.
+    async fn remember_data(&mut self, ordinal: Option<usize>) -> Result<(), Halt> {
+        let Some(ordinal) = ordinal.filter(|_| self.journal.is_restored()) else { return Ok(()) };
+        let claim = self.claim(ordinal).await?;
+        match claim.is_some_and(|claim| self.journal.left.insert(claim.uid)) {
+            true => self.write_down().await,
+            false => Ok(()),
+        }
+    }
+
+    /// Requests the removal. Returns the reason if the list must be read again.
+    async fn remove_now(&mut self, id: Id) -> Result<Option<String>, Halt> {
+        let Some(stays) = self.answered else { return Ok(Some("no voter answers".to_owned())) };
+        self.world.hold_lock().await?;
+        match self.world.change(stays, &Change::Remove(id)).await {
+            Ok(()) => Ok(None),
+            Err(Failure::Unknown(reason) | Failure::NotNow(reason)) => Ok(Some(reason)),
+            Err(failure) => Err(failure.into()),
+        }
+    }
+
+    /// Lets etcd accept writes again once its database has room, and checks that it does:
+    /// a member without room raises the alarm again on the first write.
+    pub(super) async fn disarm(&mut self) -> Result<(), Halt> {
+        let via = self.via().await?;
+        self.lower_alarms("NOSPACE", Alarm::is_of_space).await?;
+        let written = self.repeated(SECOND, async |run| {
+            run.world.hold_lock().await?;
+            Ok(run.world.change(via, &Change::WriteEntry).await)
+        });
+        written.await.map_err(|halt| match halt {
+            Halt::Stopped { reason, details } => {
+                Halt::Stopped { reason: format!("etcd still refuses writes: {reason}"), details }
+            }
+            other => other,
+        })
+    }
+
+    /// Clears alarms, which etcd never does by itself: those of a member that was removed
+    /// with its data, or those whose cause is gone.
+    pub(super) async fn lower_alarms(
+        &mut self,
+        which: &str,
+        is_one: impl Fn(&Alarm) -> bool,
+    ) -> Result<(), Halt> {
+        let began = self.world.now();
+        loop {
+            let reason = match self.lower_now(&is_one).await {
+                Ok(()) => return Ok(()),
+                Err(Failure::Unknown(reason) | Failure::NotNow(reason)) => reason,
+                Err(failure) => return Err(failure.into()),
+            };
+            self.say(format!("etcd to clear alarms ({which}): {reason}"));
+            if self.passed(began, self.patience()) {
+                return Err(Halt::because(format!("alarms ({which}) cannot be cleared: {reason}")));
+            }
+            self.pause(SECOND).await?;
+            self.list().await?;
+        }
+    }
+
+    async fn lower_now(&mut self, is_one: impl Fn(&Alarm) -> bool) -> Result<(), Failure> {
+        let stays = self.answered.ok_or_else(|| Failure::NotNow("no voter answers".to_owned()))?;
+        let raised = self.world.alarms(stays).await?;
+        for alarm in raised.iter().filter(|alarm| is_one(alarm)) {
+            self.world.hold_lock().await?;
+            self.world.change(stays, &Change::Disarm(alarm.clone())).await?;
+        }
+        Ok(())
+    }
+
+    /// Deletes a removed member's entry from the journal.
+    pub(super) async fn forget_member(&mut self, name: &str) -> Result<(), Halt> {
+        self.journal.members.remove(name);
+        self.write_down().await
+    }
+}
+
+/// Fails if there is now another member at the same peer URL than when the plan was made.
+fn is_planned(name: &str, member: &Member, planned: Option<Id>) -> Result<(), Halt> {
+    match planned {
+        Some(id) if id == member.id => Ok(()),
+        Some(id) => Err(Halt::because(format!(
+            "etcd lists member {} at the address of {name}, but the plan was made for {id}: it was replaced \
+             in the meantime",
+            member.id
+        ))),
+        None => Err(Halt::because(format!(
+            "etcd now lists member {} at the address of {name}, but listed none there when the plan was made",
+            member.id
+        ))),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{
+        engine::execute::fake::{Fake, id},
+        value::member::Alarm,
+    };
+
+    fn alarms(fake: &Fake) {
+        let raised = |ordinal| Alarm { member_id: id(ordinal), name: "CORRUPT".into() };
+        fake.state().alarms = vec![raised(1), raised(2)];
+    }
+
+    fn remove(fake: &Fake, planned: Option<Id>) {
+        let url = fake.names.peer_url(2);
+        fake.run(async |run| run.remove_member("orders-2", &url, planned, &[0]).await).unwrap();
+    }
+
+    #[test]
+    fn a_member_that_was_removed_leaves_no_alarm_and_others_keep_theirs() {
+        let fake = Fake::of(3);
+        alarms(&fake);
+        remove(&fake, Some(id(2)));
+        let expected = ["remove a2", "disarm CORRUPT of a2"];
+        assert_eq!(fake.state().log, expected);
+        remove(&fake, Some(id(2)));
+        assert_eq!(fake.state().log, expected);
+    }
+
+    #[test]
+    fn a_voter_that_keeps_refusing_a_removal_is_not_the_only_one_asked() {
+        let fake = Fake::of(3);
+        fake.state().refusing.insert(0);
+        remove(&fake, Some(id(2)));
+        assert_eq!(fake.state().log, ["remove a2"]);
+    }
+
+    #[test]
+    fn a_database_that_has_room_again_accepts_writes() {
+        let fake = Fake::of(3);
+        alarms(&fake);
+        fake.state().alarms[0].name = "NOSPACE".into();
+        let before = fake.state().statuses[&0].raft_index;
+        fake.run(async |run| run.disarm().await).unwrap();
+        assert_eq!(fake.state().log, ["disarm NOSPACE of a1"]);
+        assert_eq!(fake.state().statuses[&0].raft_index, before + 1, "nothing was written");
+    }
+
+    #[test]
+    fn a_run_that_died_before_the_alarms_of_the_removed_were_lowered_goes_on() {
+        let fake = Fake::of(3);
+        alarms(&fake);
+        fake.state().membership.as_mut().unwrap().members.truncate(2);
+        remove(&fake, None);
+        assert_eq!(fake.state().log, ["disarm CORRUPT of a2"]);
+    }
+}

@@ -1,0 +1,115 @@
+//! When the number of replicas may change.
+//!
+//! The StatefulSet's controller stops the highest ordinals first and starts whatever is
+//! missing, and it knows nothing about etcd. So pods are only removed once etcd does not
+//! list their members, and only added for members that etcd lists or that existed before:
+//! the first member, and those whose claims still exist.
+
+use std::ops::Range;
+
+use super::{Halt, Run, World};
+use crate::{
+    value::{
+        member::Membership,
+        object::{Kind, Object},
+        quantity::count,
+    },
+    world::rules::claims::Doubt,
+};
+
+impl<W: World> Run<'_, W> {
+    /// Checks a body against the live object, just before it is applied.
+    pub(super) async fn replicas_may_change(
+        &mut self,
+        body: &Object,
+        live: Option<&Object>,
+    ) -> Result<(), Halt> {
+        if let (None, Some(wanted)) = (live, replicas(body))
+            && self.journal.cluster_id.is_some()
+        {
+            self.nobody_is_above(wanted).await?;
+        }
+        let has = live.and_then(replicas).unwrap_or(0);
+        match replicas(body) {
+            Some(wanted) if wanted < has => self.may_go(wanted, has).await,
+            Some(wanted) if wanted > has => self.may_come(has, wanted).await,
+            _ => Ok(()),
+        }
+    }
+
+    async fn may_go(&mut self, wanted: usize, has: usize) -> Result<(), Halt> {
+        let membership = self.list().await?;
+        let listed = |ordinal: &usize| membership.at(&self.names.peer_url(*ordinal)).is_some();
+        match (wanted..has).find(listed) {
+            None => Ok(()),
+            Some(ordinal) => Err(Halt::because(format!(
+                "`{}` now has {} and the step would set {wanted}, but etcd still lists {}",
+                self.names.stateful_set(),
+                count(has, "replica"),
+                self.names.member(ordinal)
+            ))),
+        }
+    }
+
+    /// The member list decides. Without the missing pods, there may be no quorum to
+    /// confirm it. Then the journal decides, or the list that a recorded voter has
+    /// applied: a pod whose member was removed since cannot rejoin anyway.
+    async fn may_come(&mut self, has: usize, wanted: usize) -> Result<(), Halt> {
+        if (has, wanted) == (0, 1) && self.journal.cluster_id.is_none() {
+            return Ok(());
+        }
+        let membership = match self.try_list(None).await? {
+            Ok(membership) => membership,
+            Err(_) if self.are_recorded(has..wanted).await? => return Ok(()),
+            Err(_) => match self.applied_list().await {
+                Some(membership) => membership,
+                None => self.list().await?,
+            },
+        };
+        let unlisted = |ordinal: &usize| membership.at(&self.names.peer_url(*ordinal)).is_none();
+        for ordinal in (has..wanted).filter(unlisted) {
+            // A pod that has outlived its StatefulSet is only adopted.
+            if has > 0 || self.pod(ordinal).await?.is_none_or(|pod| pod.terminating) {
+                return Err(Halt::because(format!(
+                    "`{}` would have {}, but etcd does not list {}",
+                    self.names.stateful_set(),
+                    count(wanted, "replica"),
+                    self.names.member(ordinal)
+                )));
+            }
+        }
+        Ok(())
+    }
+
+    /// The list of the first recorded voter that answers.
+    async fn applied_list(&mut self) -> Option<Membership> {
+        let recorded = self.journal.members.keys().filter_map(|name| self.names.ordinal_named(name));
+        for ordinal in recorded.collect::<Vec<_>>() {
+            if let Ok(membership) = self.world.members_applied(ordinal).await
+                && Some(membership.cluster_id) == self.journal.cluster_id
+            {
+                return Some(membership);
+            }
+        }
+        None
+    }
+
+    /// One that has lost its claim since waits without data: the step's guards say which claims
+    /// are needed.
+    async fn are_recorded(&mut self, ordinals: Range<usize>) -> Result<bool, Halt> {
+        for ordinal in ordinals {
+            let is_member = self.journal.members.contains_key(&self.names.member(ordinal));
+            match self.against_claim(ordinal).await? {
+                None => {}
+                Some(Doubt::Absent) if is_member => {}
+                Some(_) => return Ok(false),
+            }
+        }
+        Ok(true)
+    }
+}
+
+fn replicas(object: &Object) -> Option<usize> {
+    let set = Some(object).filter(|object| object.key.kind == Kind::StatefulSet)?;
+    set.replicas()
+}

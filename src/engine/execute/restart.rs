@@ -1,0 +1,384 @@
+//! Deletes a pod so that it is recreated from the current template, or reads the current
+//! bootstrap list.
+
+use serde_json::Value;
+
+use super::{Halt, Run, World, leadership::Going, wait::SECOND};
+use crate::{
+    plan::{Guard, RestartReason},
+    value::member::Role,
+    world::{observed::Pod, rules::claims::Doubt},
+};
+
+/// States of a container whose process has ended.
+const DEAD: [&str; 4] = ["CrashLoopBackOff", "Error", "Completed", "OOMKilled"];
+
+/// The pod template, as the StatefulSet's controller has observed it.
+pub(super) struct Template {
+    /// Whether the controller has observed the latest change.
+    pub settled: bool,
+    /// The revision that it creates pods from.
+    pub revision: Option<String>,
+}
+
+impl<W: World> Run<'_, W> {
+    /// Restarts one pod, unless that is already done. It must have the planned uid, and
+    /// must not be from the current template.
+    pub(super) async fn restart(
+        &mut self,
+        ordinal: usize,
+        name: &str,
+        pod_uid: &str,
+        why: RestartReason,
+        hand_over: &[usize],
+    ) -> Result<(), Halt> {
+        let template = match why {
+            RestartReason::Outdated => self.settled_template().await?.revision,
+            // The new pod must get the new template. The restart may also have been requested, so
+            // templates are not compared.
+            RestartReason::Unreachable => {
+                self.settled_template().await?;
+                None
+            }
+            RestartReason::Asked
+            | RestartReason::Volume
+            | RestartReason::Authority
+            | RestartReason::NoVolume
+            | RestartReason::Refusing => None,
+        };
+        // A pod that an earlier step created has loaded the old authorities too.
+        if why == RestartReason::Authority
+            && let Some(pod) = self.pod(ordinal).await?
+        {
+            self.replaced.insert(pod_uid.to_owned(), pod.uid);
+        }
+        let pod_uid = self.replaced.get(pod_uid).map_or(pod_uid, String::as_str).to_owned();
+        let is_planned = |pod: &Pod| pod.uid == pod_uid && !pod.terminating;
+        let Some(pod) = self.pod(ordinal).await?.filter(is_planned) else { return Ok(()) };
+        let grown = why == RestartReason::Volume
+            && self.claim(ordinal).await?.is_none_or(|claim| !claim.waits_for_restart());
+        if grown || (template.is_some() && pod.revision == template) {
+            self.left_alone.insert(pod.uid);
+            return Ok(());
+        }
+        if !hand_over.is_empty() {
+            self.stop_leading(ordinal, name, &pod, hand_over).await?;
+        }
+        // The step's guard was checked for all members, before the first one restarted.
+        let is_of_it =
+            |guard: &&Guard| matches!(guard, Guard::MayRestart { ordinal: of, .. } if *of == ordinal);
+        let usual = Guard::MayRestart { ordinal, full: false, unreachable: false };
+        let needs_one = !matches!(why, RestartReason::Refusing | RestartReason::Unreachable);
+        if let Some(guard) = self.guards.iter().find(is_of_it).cloned().or(needs_one.then_some(usual)) {
+            self.healthy_enough(&guard).await?;
+        }
+        if why != RestartReason::NoVolume {
+            self.keeps_its_data(ordinal).await?;
+        }
+        self.disarm_stop_hook(ordinal).await?;
+        self.delete(&self.names.pod(ordinal), &pod_uid).await
+    }
+
+    /// Restarts all pods from an older template, and returns once all of them are gone,
+    /// because until then one may still serve. Leadership is not transferred, since no
+    /// member would be left to take it.
+    pub(super) async fn restart_together(&mut self, ordinals: &[usize]) -> Result<(), Halt> {
+        let template = self.settled_template().await?.revision;
+        let is_old = |pod: &Pod| template.is_none() || pod.revision != template;
+        let mut old = Vec::new();
+        for ordinal in ordinals {
+            let Some(pod) = self.pod(*ordinal).await?.filter(is_old) else { continue };
+            let key = self.names.pod(*ordinal);
+            if !pod.terminating {
+                self.keeps_its_data(*ordinal).await?;
+                self.disarm_stop_hook(*ordinal).await?;
+                self.delete(&key, &pod.uid).await?;
+            }
+            old.push((key, pod.uid));
+        }
+        for (key, uid) in old {
+            self.gone(&key, &uid).await?;
+        }
+        Ok(())
+    }
+
+    /// Fails if the claim is being deleted: only the pod still keeps it, and without the
+    /// pod its data is lost.
+    async fn keeps_its_data(&mut self, ordinal: usize) -> Result<(), Halt> {
+        let name = self.names.member(ordinal);
+        let holds_data = match self.names.data_in_pods {
+            true => self.journal.members.contains_key(&name),
+            false => self.pod(ordinal).await?.is_some_and(|pod| pod.mounts_no_claim),
+        };
+        if holds_data {
+            return Err(Halt::because(format!(
+                "{name} keeps its data in its pod, so a restart would delete that data"
+            )));
+        }
+        match self.against_claim(ordinal).await? {
+            None | Some(Doubt::Unrecorded) => Ok(()),
+            Some(doubt) => Err(Halt::because(format!(
+                "claim `{claim}` {doubt}: restarting `{name}` could lose its data; `--replace {name}` \
+                 rebuilds it from the other members",
+                claim = self.names.claim(ordinal).name,
+            ))),
+        }
+    }
+
+    /// Transfers leadership if the member itself says that it leads: without a quorum,
+    /// there is no one else to ask. If it is Ready but does not answer, it is asked again
+    /// for a while.
+    pub(super) async fn stop_leading(
+        &mut self,
+        ordinal: usize,
+        name: &str,
+        pod: &Pod,
+        to: &[usize],
+    ) -> Result<(), Halt> {
+        for _ in 0..5 {
+            match self.world.status(ordinal).await {
+                Ok(status) if status.leader == status.member_id && status.role == Role::Voter => {
+                    let going = Going { ordinal: Some(ordinal), name, id: status.member_id };
+                    return self.hand_over(&going, to).await;
+                }
+                Err(failure) if pod.ready => self.say(format!(
+                    "{name} to report whether it is the leader: \
+                                                               {failure}"
+                )),
+                _ => return Ok(()),
+            }
+            self.pause(SECOND).await?;
+        }
+        Ok(())
+    }
+
+    /// The current template, once the controller has observed the latest change.
+    pub(super) async fn settled_template(&mut self) -> Result<Template, Halt> {
+        let began = self.world.now();
+        loop {
+            let template = self.template().await?;
+            if template.settled {
+                return Ok(template);
+            }
+            let reason = self.controller_to_see();
+            self.say(reason.clone());
+            if self.is_over(began) {
+                let seconds = self.options.step_timeout.as_secs();
+                return Err(Halt::because(format!("waited {seconds} s for {reason}")));
+            }
+            self.pause(SECOND).await?;
+        }
+    }
+
+    pub(super) fn controller_to_see(&self) -> String {
+        format!("the controller to observe the latest version of `{}`", self.names.stateful_set())
+    }
+
+    /// The current template.
+    pub(super) async fn template(&mut self) -> Result<Template, Halt> {
+        let key = self.names.stateful_set();
+        let Some(live) = self.look(&key).await? else {
+            return Err(Halt::because(format!("`{key}` is gone")));
+        };
+        let number = |pointer: &str| live.body.pointer(pointer).and_then(Value::as_u64).unwrap_or(0);
+        let revision = live.body.pointer("/status/updateRevision").and_then(Value::as_str);
+        Ok(Template {
+            settled: number("/status/observedGeneration") >= number("/metadata/generation"),
+            revision: revision.map(str::to_owned),
+        })
+    }
+
+    /// Deletes the pod of a member that we wait for, if it does not run and is from an
+    /// older template. With an image that cannot be pulled, or a node that does not
+    /// exist, it would never start, and nothing else recreates it.
+    pub(super) async fn take_up_template(&mut self, ordinal: usize) -> Result<(), Halt> {
+        let Some(pod) = self.pod(ordinal).await? else { return Ok(()) };
+        let is_pending = pod.phase == "Pending" && !pod.terminating;
+        if is_pending || has_ended(&pod) {
+            self.is_current_or_delete(ordinal, &pod).await?;
+        }
+        Ok(())
+    }
+
+    /// Whether a pod is known to have the current template. One with an older template is deleted.
+    pub(super) async fn is_current_or_delete(&mut self, ordinal: usize, pod: &Pod) -> Result<bool, Halt> {
+        let Template { settled, revision } = self.template().await?;
+        let is_outdated = revision.is_some() && pod.revision != revision;
+        if settled && is_outdated {
+            self.say(format!("{} to start from the new template", pod.name));
+            self.delete(&self.names.pod(ordinal), &pod.uid).await?;
+        }
+        Ok(settled && !is_outdated)
+    }
+
+    /// Deletes the pod of a member that has never started and whose process has ended: it
+    /// read an earlier bootstrap list. Once started, a member has data and no longer
+    /// reads the list. A pod that another tool created without a volume is deleted even if it runs.
+    pub(super) async fn start_again(
+        &mut self,
+        ordinal: usize,
+        name: &str,
+        peer_url: &str,
+    ) -> Result<(), Halt> {
+        // Without a quorum, it is unknown whether it ever started. The
+        // kubelet retries anyway.
+        let Ok(membership) = self.try_list(None).await? else { return Ok(()) };
+        if !membership.at(peer_url).is_some_and(|member| member.name.is_empty()) {
+            return Ok(());
+        }
+        match self.pod(ordinal).await? {
+            Some(pod) if has_ended(&pod) || self.lacks_its_volume(&pod) => {
+                self.say(format!("{name} to start again, now that it may join"));
+                self.disarm_stop_hook(ordinal).await?;
+                self.delete(&self.names.pod(ordinal), &pod.uid).await
+            }
+            _ => Ok(()),
+        }
+    }
+
+    fn lacks_its_volume(&self, pod: &Pod) -> bool {
+        pod.mounts_no_claim && !pod.terminating && !self.names.data_in_pods
+    }
+}
+
+/// Whether a pod's process has ended and nothing runs until the next retry.
+fn has_ended(pod: &Pod) -> bool {
+    let ended = pod.trouble.as_ref().is_some_and(|trouble| DEAD.contains(&trouble.reason.as_str()));
+    ended && !pod.terminating && !pod.ready
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use serde_json::json;
+
+    use super::*;
+    use crate::{
+        engine::execute::fake::{Fake, State},
+        world::observed::Trouble,
+    };
+
+    fn restart(fake: &Fake) -> Result<(), Halt> {
+        fake.run(async |run| run.restart(1, "orders-1", "pod-1", RestartReason::Asked, &[]).await)
+    }
+
+    #[test]
+    fn a_pod_goes_only_while_its_claim_stays() {
+        let changes: [fn(&mut State); 4] = [
+            |state| state.pods.get_mut(&1).unwrap().mounts_no_claim = true,
+            |state| state.claims.get_mut(&1).unwrap().terminating = true,
+            |state| drop(state.claims.remove(&1)),
+            |state| {
+                let claim = state.claims.get_mut(&1).unwrap();
+                (claim.uid, claim.cluster_id) = ("other".into(), None);
+            },
+        ];
+        for change in changes {
+            let fake = Fake::of(3);
+            change(&mut fake.state());
+            let ended = restart(&fake);
+            assert!(matches!(ended, Err(Halt::Stopped { .. })), "{ended:?}");
+            assert!(fake.state().log.is_empty());
+        }
+        let fake = Fake::of(3);
+        restart(&fake).unwrap();
+        assert_eq!(fake.state().log, ["delete orders-1"]);
+    }
+
+    /// The start script of a chart may loop forever, while its pod is Ready.
+    #[test]
+    fn a_running_pod_without_a_volume_makes_way_for_the_member_that_joins() {
+        for (lacks_volume, log) in [(true, vec!["delete orders-1"]), (false, vec![])] {
+            let fake = Fake::of(3);
+            fake.state().pods.get_mut(&1).unwrap().mounts_no_claim = lacks_volume;
+            fake.state().membership.as_mut().unwrap().members[1].name.clear();
+            fake.run(async |run| run.start_again(1, "orders-1", &run.names.peer_url(1)).await).unwrap();
+            assert_eq!(fake.state().log, log);
+        }
+    }
+
+    /// With an image that cannot be pulled it would never run, and nothing else recreates it.
+    #[test]
+    fn a_pod_that_does_not_run_takes_up_a_newer_template() {
+        let goes = |phase: &str, trouble: Option<&str>, revision: &str| {
+            let fake = Fake::of(3);
+            fake.state().set = json!({
+                "metadata": { "generation": 2 },
+                "status": { "observedGeneration": 2, "updateRevision": "new" },
+            });
+            let changed = Pod { phase: phase.into(), revision: Some(revision.into()), ..pod(trouble) };
+            fake.state().pods.insert(1, changed);
+            fake.run(async |run| run.take_up_template(1).await).unwrap();
+            !fake.state().log.is_empty()
+        };
+        assert!(goes("Pending", Some("ImagePullBackOff"), "old"));
+        assert!(goes("Running", Some("CrashLoopBackOff"), "old"));
+        assert!(!goes("Pending", Some("ImagePullBackOff"), "new"));
+        assert!(!goes("Running", None, "old"));
+    }
+
+    /// Until then, the status is about the previous template.
+    #[test]
+    fn a_template_that_the_controller_has_not_seen_is_waited_for() {
+        let restart = |seen: u64| {
+            let fake = Fake::of(3);
+            fake.state().set = json!({
+                "metadata": { "generation": 2 },
+                "status": { "observedGeneration": seen, "updateRevision": format!("revision-{seen}") },
+            });
+            fake.state().pods.get_mut(&1).unwrap().revision = Some("revision-1".into());
+            let why = RestartReason::Outdated;
+            let ended = fake.run(async |run| run.restart(1, "orders-1", "pod-1", why, &[]).await);
+            (ended.is_ok(), fake.state().log.clone())
+        };
+        assert_eq!(restart(1), (false, Vec::new()));
+        assert_eq!(restart(2), (true, vec!["delete orders-1".to_owned()]));
+    }
+
+    fn pod(reason: Option<&str>) -> Pod {
+        let trouble = reason.map(|reason| Trouble {
+            reason: reason.to_owned(),
+            message: String::new(),
+            last_words: None,
+            exit_code: None,
+        });
+        Pod {
+            name: "orders-1".into(),
+            uid: "1".into(),
+            created: None,
+            node: Some("node-1".into()),
+            phase: "Running".into(),
+            ready: false,
+            terminating: false,
+            image: None,
+            client_port: Some(2379),
+            plain: BTreeSet::new(),
+            stop_hook: None,
+            mounts_no_claim: false,
+            killed_for_memory: None,
+            restarts: 3,
+            revision: None,
+            owner: None,
+            trouble,
+        }
+    }
+
+    #[test]
+    fn each_restart_looks_again_at_how_the_others_are() {
+        let fake = Fake::of(3);
+        restart(&fake).unwrap();
+        let next = fake.run(async |run| run.restart(2, "orders-2", "pod-2", RestartReason::Asked, &[]).await);
+        assert!(matches!(next, Err(Halt::Stopped { .. })), "{next:?}");
+        assert_eq!(fake.state().log, ["delete orders-1"]);
+    }
+
+    #[test]
+    fn only_a_pod_whose_process_has_ended_is_started_again() {
+        assert!(has_ended(&pod(Some("CrashLoopBackOff"))) && has_ended(&pod(Some("Error"))));
+        for runs_or_waits in [None, Some("Unschedulable"), Some("ImagePullBackOff")] {
+            assert!(!has_ended(&pod(runs_or_waits)), "{runs_or_waits:?}");
+        }
+        assert!(!has_ended(&Pod { terminating: true, ..pod(Some("CrashLoopBackOff")) }));
+    }
+}

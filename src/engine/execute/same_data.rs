@@ -1,0 +1,59 @@
+//! Whether members hold the same data.
+//!
+//! They do unless someone has rolled back a volume, which etcd does not report.
+//! A snapshot covers one member, so data that only another one has would be
+//! lost with the claims.
+
+use futures::future::join_all;
+
+use super::{Halt, Run, World};
+use crate::value::member::DataHash;
+
+impl<W: World> Run<'_, W> {
+    pub(super) async fn same_data(&mut self) -> Result<(), Halt> {
+        let membership = self.list().await?;
+        let voters = self.voters(&membership);
+        let statuses = join_all(voters.iter().map(async |voter| self.world.status(*voter).await)).await;
+        let Some(revision) = statuses.iter().flatten().map(|status| status.revision).min() else {
+            return Ok(());
+        };
+        self.say("members to compare their data".to_owned());
+        // A member that returns no hash is not asked for a snapshot either, or says why.
+        let hashes =
+            join_all(voters.iter().map(async |voter| self.world.hash(*voter, revision).await.ok())).await;
+        let known: Vec<(usize, DataHash)> =
+            voters.into_iter().zip(hashes).filter_map(|(voter, hash)| Some((voter, hash?))).collect();
+        let differ =
+            |one: &DataHash, other: &DataHash| one.compacted == other.compacted && one.hash != other.hash;
+        for (voter, hash) in &known {
+            if let Some((other, _)) = known.iter().find(|(_, other)| differ(hash, other)) {
+                let (one, other) = (self.names.member(*voter), self.names.member(*other));
+                return Err(Halt::because(format!(
+                    "{one} and {other} hold different data up to revision {revision}, and a snapshot covers \
+                     only one member: save both with `etcdctl-stack connect FILE --member {one} -- etcdctl snapshot save \
+                     {one}.db` and the same for {other}, then continue with `--skip-snapshot`"
+                )));
+            }
+        }
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::engine::execute::fake::Fake;
+
+    #[test]
+    fn members_that_differ_stop_the_step_unless_they_cannot_be_compared() {
+        let compare = |hash: DataHash| {
+            let fake = Fake::of(3);
+            fake.state().hashes.insert(2, hash);
+            fake.run(async |run| run.same_data().await)
+        };
+        assert!(compare(DataHash::default()).is_ok());
+        assert!(compare(DataHash { hash: 7, compacted: 3 }).is_ok());
+        let stopped = format!("{:?}", compare(DataHash { hash: 7, compacted: 0 }));
+        assert!(stopped.contains("orders-0 and orders-2 hold different data"), "{stopped}");
+    }
+}

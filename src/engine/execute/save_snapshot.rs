@@ -1,0 +1,116 @@
+//! Saves a snapshot before data is deleted.
+
+use super::{Failure, Halt, Run, World, wait::SECOND};
+use crate::{
+    backup::snapshot::Confirmed, report::Event, value::member::Id, world::observed::journal::Snapshot,
+};
+
+impl<W: World> Run<'_, W> {
+    /// Saves a snapshot and records it in the journal. The planner decides whether an
+    /// earlier one is enough: if it plans a snapshot, a new one is saved.
+    pub(super) async fn snapshot(&mut self) -> Result<(), Halt> {
+        let saved = self.save().await?;
+        (self.events)(Event::StepSaved { number: self.number, path: saved.path.clone() });
+        if let Some(run) = &mut self.journal.run {
+            run.snapshot = Some(saved);
+        }
+        self.write_down().await
+    }
+
+    /// Saves what each of the last members has, and keeps the newest. They are not restarted
+    /// before that: without a quorum, they would not answer again.
+    pub(super) async fn save_survivors(&mut self, ordinals: &[usize]) -> Result<(), Halt> {
+        let mut newest: Option<(u64, Snapshot)> = None;
+        for ordinal in ordinals {
+            // Files are named by revision and second, and survivors tend to have the same revision.
+            if newest.is_some() {
+                self.pause(SECOND).await?;
+            }
+            let name = self.names.member(*ordinal);
+            self.say(format!("{name} to send a snapshot"));
+            self.world.hold_lock().await?;
+            let applied = self.answer(*ordinal).await?.raft_applied_index;
+            let saved = self.world.snapshot(*ordinal, Confirmed::No).await?;
+            (self.events)(Event::StepSaved { number: self.number, path: saved.path.clone() });
+            if newest.as_ref().is_none_or(|(other, _)| applied > *other) {
+                newest = Some((applied, saved));
+            }
+        }
+        if let (Some(run), Some((_, saved))) = (&mut self.journal.run, newest) {
+            run.snapshot = Some(saved);
+        }
+        self.write_down().await
+    }
+
+    async fn save(&mut self) -> Result<Snapshot, Halt> {
+        let began = self.world.now();
+        loop {
+            let mut reason = "no voter is healthy".to_owned();
+            for via in self.followers_first().await? {
+                self.world.hold_lock().await?;
+                self.say(format!("{} to send a snapshot", self.names.member(via)));
+                match self.world.snapshot(via, Confirmed::ByQuorum).await {
+                    Ok(saved) => return Ok(saved),
+                    Err(Failure::NotNow(failed) | Failure::Unknown(failed)) => reason = failed,
+                    Err(failure) => return Err(failure.into()),
+                }
+            }
+            if self.passed(began, self.patience()) {
+                return Err(Halt::because(format!("no snapshot could be saved: {reason}")));
+            }
+            self.pause(SECOND).await?;
+        }
+    }
+
+    /// The healthy voters, the leader last because it has the most to do.
+    async fn followers_first(&mut self) -> Result<Vec<usize>, Halt> {
+        let membership = self.list().await?;
+        let Some(via) = self.answered else { return Ok(Vec::new()) };
+        let Ok(alarms) = self.world.alarms(via).await else { return Ok(Vec::new()) };
+        let is_corrupt = |id: Id| alarms.iter().any(|one| one.is_of_corruption() && one.member_id == id);
+        let (mut followers, mut leaders) = (Vec::new(), Vec::new());
+        for ordinal in self.voters(&membership) {
+            let Ok(status) = self.world.status(ordinal).await else { continue };
+            let stranger = status.cluster_id != membership.cluster_id;
+            if status.leader == Id(0) || stranger || is_corrupt(status.member_id) {
+                continue;
+            }
+            if status.leader == status.member_id { leaders.push(ordinal) } else { followers.push(ordinal) }
+        }
+        followers.extend(leaders);
+        Ok(followers)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::engine::execute::fake::Fake;
+
+    #[test]
+    fn survivors_are_saved_a_second_apart_and_the_one_that_got_furthest_counts() {
+        let fake = Fake::of(7);
+        fake.state().statuses.get_mut(&4).unwrap().raft_applied_index += 1;
+        let began = fake.state().now;
+        fake.run(async |run| run.save_survivors(&[2, 4, 6]).await).unwrap();
+        let saved = fake.state().journal.unfinished().unwrap().snapshot.clone().unwrap();
+        assert_eq!((saved.path.as_str(), saved.saved_at.duration_since(began).as_secs()), ("4.db", 1));
+    }
+
+    #[test]
+    fn a_planned_snapshot_is_saved_though_the_journal_has_one() {
+        let fake = Fake::of(3);
+        for _ in 0..2 {
+            fake.run(async |run| run.snapshot().await).unwrap();
+            assert!(fake.state().journal.unfinished().unwrap().snapshot.is_some());
+        }
+        assert_eq!(fake.state().log, ["snapshot of orders-1", "snapshot of orders-1"]);
+    }
+
+    #[test]
+    fn it_is_asked_of_a_member_that_is_not_corrupt_though_each_repeats_the_alarm() {
+        let fake = Fake::of(3);
+        fake.raise(1, "CORRUPT");
+        fake.run(async |run| run.snapshot().await).unwrap();
+        assert_eq!(fake.state().log, ["snapshot of orders-2"]);
+    }
+}

@@ -1,0 +1,46 @@
+//! Sets the URLs at which members reach each other.
+
+use super::{Halt, Run, World, wait::SECOND};
+use crate::{clients::etcd::Change, value::certificate::Side};
+
+impl<W: World> Run<'_, W> {
+    /// Sets the peer URLs of one member, unless etcd already lists exactly these.
+    pub(super) async fn set_peer_urls(&mut self, name: &str, peer_urls: &[String]) -> Result<(), Halt> {
+        // First, because no later run would notice that it is missing. etcd lists this URL already.
+        if let ([only], Some(recorded)) = (peer_urls, self.journal.members.get_mut(name)) {
+            recorded.peer_url.clone_from(only);
+            self.write_down().await?;
+        }
+        self.repeated(SECOND, async |run| {
+            let membership = run.list().await?;
+            let Some(member) = peer_urls.first().and_then(|url| membership.at(url)) else {
+                return Err(Halt::because(format!("etcd no longer lists {name}")));
+            };
+            if member.peer_urls == peer_urls {
+                return Ok(Ok(()));
+            }
+            let change = Change::SetPeerUrls(member.id, peer_urls.to_vec());
+            let via = run.via().await?;
+            run.world.hold_lock().await?;
+            Ok(run.world.change(via, &change).await)
+        })
+        .await
+    }
+
+    /// Fails unless every pod of a listed member was started with TLS between members, or
+    /// every one without.
+    pub(super) async fn peers_speak(&mut self, tls: bool) -> Result<(), Halt> {
+        for member in self.list().await?.members {
+            let Some(ordinal) = self.names.ordinal(&member) else { continue };
+            let pod = self.pod(ordinal).await?;
+            if pod.is_some_and(|pod| pod.plain.contains(&Side::Peer) == tls) {
+                let how = if tls { "with" } else { "without" };
+                let name = self.names.member(ordinal);
+                return Err(Halt::because(format!(
+                    "{name} has not restarted {how} peer TLS yet: plan again"
+                )));
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,149 @@
+//! Everything that a run reads and changes, as one trait: implemented by the live cluster
+//! and by the simulator in the tests.
+
+use std::{collections::BTreeMap, time::Duration};
+
+use jiff::Timestamp;
+
+use super::Failure;
+use crate::{
+    backup::snapshot::Confirmed,
+    clients::etcd::Change,
+    plan::SnapshotFile,
+    value::{
+        access::{self, SecretVersion},
+        certificate::{Handshake, Request, Side, Writes},
+        member::{Alarm, DataHash, Id, Membership, Status},
+        object::{Object, ObjectKey},
+        quantity::Quantity,
+    },
+    world::observed::{Claim, Conflict, Event, Journal, Lookup, Neighbours, Node, Pod, journal::Snapshot},
+};
+
+/// What a run reads and changes. Members are named by ordinal.
+#[expect(async_fn_in_trait, reason = "one task runs all of it; nothing needs to be Send")]
+pub trait World {
+    /// The time.
+    fn now(&self) -> Timestamp;
+    /// Waits for this long.
+    async fn sleep(&self, time: Duration);
+    /// A new cluster token.
+    fn token(&self) -> String;
+
+    /// One object, without Secret values.
+    async fn object(&self, key: &ObjectKey) -> Lookup<Object>;
+    /// A member's pod.
+    async fn pod(&self, ordinal: usize) -> Lookup<Pod>;
+    /// A member's claim.
+    async fn claim(&self, ordinal: usize) -> Lookup<Claim>;
+    /// A node.
+    async fn node(&self, name: &str) -> Lookup<Node>;
+    /// Warnings about a member's pod, newest first, then about its claim while it has no
+    /// volume. Without a pod, why none is created.
+    async fn events(&self, ordinal: usize) -> Vec<Event>;
+
+    /// Creates an object.
+    async fn create(&self, object: &Object) -> Result<(), Failure>;
+    /// Applies an object that has this uid and version, or does not exist if there is no
+    /// uid. With `take`, a conflict in exactly these fields is forced.
+    async fn apply(
+        &self,
+        object: &Object,
+        uid: Option<&str>,
+        version: Option<&str>,
+        take: &[Conflict],
+    ) -> Result<(), Failure>;
+    /// Transfers the fields of an object's previous managers to us, if it has this uid
+    /// and version. Does nothing if that is already done.
+    async fn adopt(&self, object: &Object, uid: &str, version: Option<&str>) -> Result<(), Failure>;
+    /// Removes the field at this JSON pointer from the object with this uid and
+    /// version.
+    async fn remove_at(
+        &self,
+        key: &ObjectKey,
+        uid: &str,
+        version: &str,
+        pointer: &str,
+    ) -> Result<(), Failure>;
+    /// Deletes the object with this uid, gracefully. Does nothing if it is gone or was
+    /// recreated. The object may continue to exist for a while.
+    async fn delete(&self, key: &ObjectKey, uid: &str) -> Result<(), Failure>;
+    /// Sets a Helm release aside. Does nothing if that is already done.
+    async fn set_aside(&self, namespace: &str, release: &str) -> Result<(), Failure>;
+    /// Runs a script in a container of a member's pod, and fails if the script does.
+    async fn run_in(&self, ordinal: usize, container: &str, script: &str) -> Result<(), Failure>;
+    /// Deletes the object exactly as it was read, by uid and version. It may continue to
+    /// exist for a while.
+    async fn delete_as_read(&self, object: &Object) -> Result<(), Failure>;
+    /// Releases the object as it was read: removes this tool's two labels, except from a
+    /// claim, and its entries in the list of field managers.
+    async fn release(&self, object: &Object) -> Result<(), Failure>;
+    /// What else is in the namespace.
+    async fn neighbours(&self) -> Lookup<Neighbours>;
+    /// Deletes the object with this uid and version, but not what it owns. Does nothing
+    /// if it is gone. It may continue to exist for a while.
+    async fn orphan(&self, key: &ObjectKey, uid: &str, version: &str) -> Result<(), Failure>;
+    /// Requests a larger volume for the claim with this uid and version.
+    async fn grow(&self, key: &ObjectKey, uid: &str, version: &str, size: Quantity) -> Result<(), Failure>;
+    /// Sets annotations on the object with this uid, without owning any other field.
+    async fn annotate(
+        &self,
+        key: &ObjectKey,
+        _uid: &str,
+        _annotations: &BTreeMap<String, String>,
+    ) -> Result<(), Failure> {
+        Err(Failure::Refused(format!("`{key}` cannot be annotated")))
+    }
+    /// Issues a certificate into a Secret, which must have this uid, or not exist if
+    /// there is none. With `take`, a conflict in exactly these fields is forced.
+    async fn issue(
+        &self,
+        object: &Object,
+        request: &Request,
+        authority: Option<&ObjectKey>,
+        uid: Option<&str>,
+        writes: Writes,
+        take: &[Conflict],
+    ) -> Result<(), Failure>;
+
+    /// What a member says in a TLS handshake on this side; `None` if it does not answer.
+    async fn handshake(&self, ordinal: usize, side: Side) -> Option<Handshake>;
+    /// A member's own status.
+    async fn status(&self, ordinal: usize) -> Result<Status, Failure>;
+    /// The member list, confirmed by a quorum, from one voter.
+    async fn members(&self, via: usize) -> Result<Membership, Failure>;
+    /// The member list as one voter has applied it, which may be outdated.
+    async fn members_applied(&self, via: usize) -> Result<Membership, Failure> {
+        self.members(via).await
+    }
+    /// The alarms that are raised, from one voter.
+    async fn alarms(&self, via: usize) -> Result<Vec<Alarm>, Failure>;
+    /// The hash of a member's data up to a revision.
+    async fn hash(&self, via: usize, revision: i64) -> Result<DataHash, Failure>;
+    /// Changes something in etcd through one voter. [`Failure::Unknown`] if it may be done
+    /// already: the next read decides.
+    async fn change(&self, via: usize, change: &Change) -> Result<(), Failure>;
+    /// Changes a user or role, or enables or disables auth, through one voter. Does nothing
+    /// if that is already done. A new password is read from its Secret, which must still have
+    /// this version.
+    async fn change_auth(
+        &self,
+        via: usize,
+        change: &access::Change,
+        password: Option<&SecretVersion>,
+    ) -> Result<(), Failure>;
+    /// Sends the snapshot in this file to the pod that waits for it, unless the file has changed.
+    /// Does nothing if the pod has a whole one.
+    async fn send_snapshot(&self, pod: &ObjectKey, file: &SnapshotFile) -> Result<(), Failure>;
+    /// Saves a snapshot of one voter's database, and verifies it.
+    async fn snapshot(&self, via: usize, confirmed: Confirmed) -> Result<Snapshot, Failure>;
+    /// Which of these members one voter's database marks as removed.
+    async fn marked_removed(&self, via: usize, among: &[Id]) -> Result<Vec<Id>, Failure>;
+
+    /// The journal; an empty one before the first run.
+    async fn journal(&self) -> Result<Journal, Failure>;
+    /// Writes the journal, if it is unchanged since this run last read or wrote it.
+    async fn write_journal(&self, journal: &Journal) -> Result<(), Failure>;
+    /// Renews the lock if it is due, and fails if it was lost.
+    async fn hold_lock(&self) -> Result<(), Failure>;
+}

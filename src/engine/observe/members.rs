@@ -1,0 +1,308 @@
+//! Asks the members: status, member list, alarms, users, and what they say in a TLS handshake.
+
+use std::{collections::BTreeMap, time::Duration};
+
+use futures::future::join_all;
+
+use crate::{
+    clients::{
+        etcd,
+        kubernetes::{self, Reader},
+        tunnel::{self, Operator},
+    },
+    desired::{Desired, Names},
+    stack::{ClientTls, Stack},
+    value::{
+        certificate::{Handshake, Side},
+        member::{Alarm, Id, KEEPS_UP, Membership, Role, Status, committed, quorum},
+        version::Version,
+    },
+    world::observed::{EtcdReading, Handshakes, Live, Lookup, Members, Pod, each_once},
+};
+
+/// The members that could be asked, by name.
+pub type Clients = BTreeMap<String, etcd::Client>;
+
+/// Reads etcd's users and roles, if the stack has anything to do with them. That needs a
+/// quorum, and a voter.
+pub async fn read_auth(members: &mut Members, clients: &Clients, stack: &Stack, live: &Live) {
+    let Members::Read(reading) = members else { return };
+    let is_ours = live.journal.found().is_some_and(|journal| !journal.auth.is_nothing());
+    // Whether auth is enabled decides if a cluster can be adopted, and it stays as it was.
+    let is_theirs = !live.former.is_absent() || !stack.inherited.is_nothing();
+    // It also decides whether members may stop checking certificates.
+    let is_open = stack.tls.clients != ClientTls::Mutual;
+    if !reading.linearizable || stack.auth.is_none() && !is_ours && !is_theirs && !is_open {
+        return;
+    }
+    let is_voter = |name: &&String| {
+        let status = reading.statuses.get(*name).and_then(|status| status.as_ref().ok());
+        status.is_some_and(|status| status.role == Role::Voter)
+    };
+    let is_old = has_member_before_3_5(reading, !stack.inherited.is_nothing());
+    reading.auth = Lookup::Failed("no voter could be asked".to_owned());
+    for client in clients.keys().filter(is_voter).filter_map(|name| clients.get(name)) {
+        match if is_old { client.auth_before_3_5().await } else { client.auth().await } {
+            Ok(auth) => {
+                reading.auth = Lookup::Found(auth);
+                return;
+            }
+            Err(error) => reading.auth = Lookup::Failed(error.to_string()),
+        }
+    }
+}
+
+/// Whether a member may run etcd 3.4 or older. In an adopted cluster, any member that does not
+/// answer may: even if its pod has a newer image, it can still go back.
+fn has_member_before_3_5(reading: &EtcdReading, is_adopted: bool) -> bool {
+    let reported = reading.versions();
+    // They would not work together.
+    if reported.iter().any(|version| version.minor > 5) {
+        return false;
+    }
+    (is_adopted && reading.is_anybody_silent()) || reported.into_iter().any(Version::is_before_3_5)
+}
+
+/// What members say to one side in TLS handshakes, by name.
+pub type Said = Vec<(String, Side, Handshake)>;
+
+/// Adds what members have said.
+pub fn note(handshakes: &mut Handshakes, said: Said) {
+    for (name, side, said) in said {
+        handshakes.entry(name).or_default().insert(side, said);
+    }
+}
+
+/// Asks every pod concurrently which authorities it has loaded for other members.
+pub async fn by_peers(reader: &Reader, names: &Names, pods: &Lookup<Vec<Pod>>) -> Said {
+    let Some(pods) = pods.found().filter(|pods| !pods.is_empty()) else { return Said::new() };
+    let credentials = reader.credentials_in(names, &names.peer_secret()).await;
+    let asked = pods.iter().map(async |pod| {
+        let said = tunnel::said_to_peers(reader, names, pod, credentials.found()).await?;
+        Some((pod.name.clone(), Side::Peer, said))
+    });
+    join_all(asked).await.into_iter().flatten().collect()
+}
+
+/// Asks every pod concurrently as a client: its status, its member list, and which authorities it
+/// has loaded. Also returns who can be asked further questions.
+pub async fn by_clients(
+    reader: &Reader,
+    desired: &Desired,
+    pods: impl Future<Output = Result<Lookup<Vec<Pod>>, kubernetes::Error>>,
+) -> (Members, Said, Clients) {
+    let (pods, credentials, password) =
+        tokio::join!(pods, reader.credentials(&desired.names), reader.root_password(&desired.names));
+    let without = |members: Members| (members, Vec::new(), Clients::new());
+    let pods = match pods {
+        Ok(Lookup::Found(pods)) if pods.is_empty() => return without(Members::NotRunning),
+        Ok(Lookup::Found(pods)) => pods,
+        Ok(Lookup::Absent) => return without(Members::NotRunning),
+        Ok(Lookup::Failed(reason)) => return without(Members::Failed(reason)),
+        Err(error) => return without(Members::Failed(error.to_string())),
+    };
+    let is_plain = |pod: &Pod| pod.plain.contains(&Side::Client);
+    let credentials = match credentials {
+        Lookup::Found(credentials) => Some(credentials),
+        Lookup::Absent if pods.iter().all(is_plain) => None,
+        Lookup::Absent => {
+            let reason = format!("`{}` does not exist", desired.names.operator_secret());
+            return without(Members::Failed(reason));
+        }
+        Lookup::Failed(reason) => return without(Members::Failed(reason)),
+    };
+    let password = match password {
+        Err(reason) if pods.iter().any(is_plain) => return without(Members::Failed(reason)),
+        password => password.unwrap_or_default(),
+    };
+    let operator = Operator { credentials, password };
+    let known = pods.iter().filter_map(|pod| Some((desired.names.ordinal_named(&pod.name)?, pod)));
+    let known: Vec<(usize, &Pod)> = known.collect();
+    let client = |(ordinal, pod): &(usize, &Pod)| {
+        (*ordinal, tunnel::client(reader, &desired.names, *ordinal, pod, &operator))
+    };
+    let clients: Vec<_> = known.iter().map(client).collect();
+    let ask_all = || join_all(clients.iter().map(|(ordinal, client)| ask(*ordinal, client)));
+    let began = tokio::time::Instant::now();
+    let mut answers = ask_all().await;
+    while began.elapsed() < ELECTION && is_electing(&answers) {
+        tokio::time::sleep(Duration::from_millis(250)).await;
+        answers = ask_all().await;
+    }
+    let alarms = alarms(&clients, &answers).await;
+    let said =
+        clients.iter().zip(&answers).zip(&known).map(async |(((ordinal, client), answer), (_, pod))| {
+            let said = match (client, &answer.status) {
+                (Ok(client), Ok(_)) => tunnel::heard(client),
+                // It may have refused the certificate.
+                _ => {
+                    let credentials = operator.credentials.as_ref();
+                    tunnel::said(reader, &desired.names, pod, Side::Client, credentials).await?
+                }
+            };
+            Some((desired.names.member(*ordinal), Side::Client, said))
+        });
+    let said = join_all(said).await.into_iter().flatten().collect();
+    let mut members = reading(desired, answers, alarms);
+    let named = |(ordinal, client): (usize, Result<etcd::Client, etcd::Error>)| {
+        Some((desired.names.member(ordinal), client.ok()?))
+    };
+    let clients = clients.into_iter().filter_map(named).collect();
+    if let Members::Read(reading) = &mut members {
+        look_again(reading, &clients).await;
+    }
+    (members, said, clients)
+}
+
+/// Asks voters again that had not yet applied what was committed, until they have or take
+/// too long. If there are no writes, no member is asked twice.
+async fn look_again(reading: &mut EtcdReading, clients: &Clients) {
+    let EtcdReading { membership, statuses, due, .. } = reading;
+    let (membership, due) = (&*membership, *due);
+    let again = statuses.iter_mut().map(|(name, status)| {
+        let client = clients.get(name);
+        let until_it_has = async move {
+            let mut turns = tokio::time::interval(Duration::from_millis(100));
+            while let Some(client) = client
+                && status.as_ref().is_ok_and(|status| membership.lags(status, due))
+            {
+                // The first tick is immediate.
+                turns.tick().await;
+                *status = client.status().await.map_err(|error| error.to_string());
+            }
+        };
+        tokio::time::timeout(KEEPS_UP, until_it_has)
+    });
+    join_all(again).await;
+}
+
+struct Answer {
+    ordinal: usize,
+    status: Result<Status, String>,
+    list: Result<(Membership, bool), String>,
+}
+
+/// How long members may take to agree on a leader before that counts against them.
+const ELECTION: Duration = Duration::from_secs(3);
+
+/// Whether the answers may have been given during an election: enough voters answer, but they do
+/// not agree on a leader, or none could confirm the list.
+fn is_electing(answers: &[Answer]) -> bool {
+    let statuses = answers.iter().flat_map(|answer| &answer.status);
+    let leaders: Vec<Id> = statuses.filter(|one| one.role == Role::Voter).map(|one| one.leader).collect();
+    let lists = || answers.iter().flat_map(|answer| &answer.list);
+    let agree = leaders.iter().all(|leader| leader.0 != 0 && *leader == leaders[0]);
+    lists().any(|(list, _)| leaders.len() >= quorum(list.voters()))
+        && !(agree && lists().any(|(_, confirmed)| *confirmed))
+}
+
+async fn ask(ordinal: usize, client: &Result<etcd::Client, etcd::Error>) -> Answer {
+    let client = match client {
+        Ok(client) => client,
+        Err(error) => {
+            return Answer { ordinal, status: Err(error.to_string()), list: Err(error.to_string()) };
+        }
+    };
+    let (status, list) = client.status_and_members().await;
+    let list = match (&status, list) {
+        (_, Ok(membership)) => Ok((membership, true)),
+        // No member answers there.
+        (Err(_), Err(error)) => Err(error),
+        (Ok(_), Err(_)) => client.members(false).await.map(|membership| (membership, false)),
+    };
+    let in_words = |error: etcd::Error| error.to_string();
+    Answer { ordinal, status: status.map_err(in_words), list: list.map_err(in_words) }
+}
+
+/// The alarms that are raised. Every member repeats them in its status, and asking for
+/// them writes an entry to the log, so they are only requested if there are any.
+async fn alarms(
+    clients: &[(usize, Result<etcd::Client, etcd::Error>)],
+    answers: &[Answer],
+) -> Result<Vec<Alarm>, String> {
+    let mut statuses = answers.iter().filter_map(|answer| answer.status.as_ref().ok());
+    if !statuses.any(Status::repeats_alarms) {
+        return Ok(Vec::new());
+    }
+    let asked = clients.iter().filter_map(|(_, client)| client.as_ref().ok()).map(etcd::Client::alarms);
+    let mut told = join_all(asked).await.into_iter();
+    told.find_map(Result::ok).ok_or_else(|| "alarms cannot be read".to_owned())
+}
+
+/// The member list that a quorum confirmed, or else any list, and the
+/// status of every member.
+fn reading(desired: &Desired, answers: Vec<Answer>, alarms: Result<Vec<Alarm>, String>) -> Members {
+    let confirmed =
+        answers.iter().find_map(|answer| answer.list.as_ref().ok().filter(|(_, linearizable)| *linearizable));
+    let any = confirmed.or_else(|| answers.iter().find_map(|answer| answer.list.as_ref().ok()));
+    let Some((membership, linearizable)) = any.cloned() else {
+        let reason = |answer: Answer| Some((desired.names.member(answer.ordinal), answer.list.err()?));
+        return Members::Failed(each_once(answers.into_iter().filter_map(reason).collect()));
+    };
+    // Alarms need a quorum, like the list.
+    let alarms = match (alarms, linearizable) {
+        (Ok(alarms), _) => alarms,
+        (Err(_), false) => Vec::new(),
+        (Err(reason), true) => return Members::Failed(reason),
+    };
+    let statuses: BTreeMap<String, Result<Status, String>> =
+        answers.into_iter().map(|answer| (desired.names.member(answer.ordinal), answer.status)).collect();
+    let due = committed(statuses.values().flatten());
+    Members::Read(EtcdReading { membership, linearizable, statuses, alarms, due, auth: Lookup::Absent })
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    /// The answer of one of three voters.
+    fn answer(leader: u64, confirmed: bool) -> Answer {
+        let status = json!({
+            "cluster_id": Id(9), "member_id": Id(1), "leader": Id(leader), "role": Role::Voter,
+            "version": "", "storage_version": "", "db_size": 0, "db_size_in_use": 0, "db_size_quota": 0,
+            "raft_index": 0, "raft_applied_index": 0, "raft_term": 0, "revision": 0, "errors": [],
+        });
+        let voter = |id| json!({ "id": Id(id), "name": "a", "peer_urls": [], "client_urls": [], "role": Role::Voter });
+        let list = json!({ "cluster_id": Id(9), "members": [voter(1), voter(2), voter(3)] });
+        let list = Ok((serde_json::from_value(list).unwrap(), confirmed));
+        Answer { ordinal: 0, status: Ok(serde_json::from_value(status).unwrap()), list }
+    }
+
+    #[test]
+    fn a_silent_member_of_an_adopted_cluster_may_be_older_than_the_others() {
+        let may_be_old = |versions: [Option<&str>; 3], is_adopted| {
+            let Answer { status, list, .. } = answer(1, true);
+            let status = |(version, id): (Option<&str>, u64)| {
+                let version = version.ok_or_else(String::new)?.to_owned();
+                Ok(Status { version, member_id: Id(id), ..status.clone()? })
+            };
+            let statuses = versions.into_iter().zip(1..).map(status);
+            let reading = EtcdReading {
+                membership: list.unwrap().0,
+                linearizable: true,
+                statuses: ["a", "b", "c"].map(str::to_owned).into_iter().zip(statuses).collect(),
+                alarms: Vec::new(),
+                due: Default::default(),
+                auth: Lookup::Absent,
+            };
+            has_member_before_3_5(&reading, is_adopted)
+        };
+        let [old, middle, new] = ["3.4.35", "3.5.35", "3.6.16"].map(Some);
+        assert!(may_be_old([middle, middle, old], false));
+        assert!(may_be_old([middle, middle, None], true));
+        assert!(!may_be_old([middle, middle, None], false));
+        assert!(!may_be_old([middle, middle, middle], true));
+        assert!(!may_be_old([new, middle, None], true));
+    }
+
+    #[test]
+    fn an_election_is_waited_for_but_a_lost_quorum_is_not() {
+        assert!(!is_electing(&[answer(1, true), answer(1, true)]));
+        assert!(is_electing(&[answer(1, true), answer(2, true)]));
+        assert!(is_electing(&[answer(0, true), answer(0, true)]));
+        assert!(is_electing(&[answer(1, false), answer(1, false)]));
+        assert!(!is_electing(&[answer(0, false)]) && !is_electing(&[]));
+    }
+}

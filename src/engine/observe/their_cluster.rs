@@ -1,0 +1,79 @@
+//! Looks at a running cluster of another tool, to describe it in a stack file.
+
+use std::collections::BTreeSet;
+
+use serde_json::json;
+
+use super::look;
+use crate::{
+    clients::kubernetes::{Reader, TheirCluster},
+    desired::STACK_LABEL,
+    stack::{Theirs, from_cluster, parse_and_check, selector},
+    value::{
+        object::{Object, selects},
+        options::{Refusal, Starts, unseen},
+        version::Version,
+    },
+    world::observed::Members,
+};
+
+/// The stack file of this cluster, once a member has said which version it runs.
+///
+/// # Errors
+///
+/// Why the cluster cannot be adopted.
+pub async fn stack_file_of(reader: &Reader, found: TheirCluster) -> Result<String, String> {
+    let TheirCluster { stateful_set, services, pods, claims } = found;
+    let pod_labels = &stateful_set.body["spec"]["template"]["metadata"]["labels"];
+    if pod_labels.get(STACK_LABEL).is_some() {
+        return Err("this tool created it, so there is a stack file for it already".to_owned());
+    }
+    let starts = reader.their_options(&stateful_set).await.map_err(|error| error.to_string())?;
+    let stateful_set = as_started(stateful_set, &starts)?;
+    let named = |name: &str| services.iter().find(|service| service.key.name == name);
+    let peers = stateful_set.body["spec"]["serviceName"].as_str().and_then(named);
+    let selector = selector(&stateful_set, peers);
+    let with_address = |service: &&Object| {
+        let wanted = &service.body["spec"]["selector"];
+        service.body["spec"]["clusterIP"] != "None" && *wanted != json!({}) && selects(wanted, &selector)
+    };
+    let nodes: BTreeSet<_> = pods.iter().filter_map(|pod| pod.node.as_ref()).collect();
+    let tag = pods.iter().find_map(|pod| Version::of_image(pod.image.as_deref()?));
+    let theirs = Theirs {
+        peer_service: peers.cloned(),
+        client_service: services.iter().find(with_address).cloned(),
+        selector,
+        volumes: claims.iter().filter_map(|claim| claim.requested).min(),
+        share_a_node: nodes.len() < pods.len(),
+        version: tag.unwrap_or(Version::DEFAULT),
+        asks_for_certificates: false,
+        stateful_set,
+    };
+    let first = from_cluster(&theirs)?;
+    let stack = parse_and_check("the new file", &first).map_err(|findings| findings.count())?.stack;
+    let observed = look(reader, &stack).await.map_err(|error| error.to_string())?;
+    let theirs = Theirs { asks_for_certificates: observed.client_authorities().is_some(), ..theirs };
+    let why = match observed.members {
+        Members::Read(reading) => match reading.versions().first() {
+            Some(oldest) => return from_cluster(&Theirs { version: *oldest, ..theirs }),
+            None => "no member answers".to_owned(),
+        },
+        Members::NotRunning => "it has no pods".to_owned(),
+        Members::Failed(reason) => reason,
+    };
+    if tag.is_some() {
+        from_cluster(&theirs)
+    } else {
+        Err(format!("its members do not say which version they run: {why}"))
+    }
+}
+
+/// The StatefulSet with the options that its members run with. If none runs, the file lists what was
+/// not read.
+fn as_started(declared: Object, starts: &Starts) -> Result<Object, String> {
+    let namespace = declared.key.namespace.as_deref().unwrap_or_default();
+    if let Some(Refusal { why, help }) = unseen(namespace, starts).into_iter().next() {
+        return Err(format!("{why}\nhelp: {help}"));
+    }
+    Ok(starts.values().flatten().next().map(|first| first.stateful_set(&declared)).unwrap_or(declared))
+}

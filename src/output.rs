@@ -1,0 +1,4 @@
+//! Plans and reports as files and as text.
+
+pub mod plan_file;
+pub mod render;

@@ -1,0 +1,116 @@
+//! What a plan costs: the badge of a restart, what is deleted, and the line
+//! that counts.
+
+use crate::{
+    plan::{Action, Change, Cost, Ending, Plan, Step, Verb},
+    report::needed,
+    value::{
+        object::{Kind, ObjectKey},
+        quantity::count,
+    },
+};
+
+/// Whether this change makes members restart: it changes the pod template of the
+/// StatefulSet.
+pub fn restarts(plan: &Plan, change: &Change) -> bool {
+    let is_template = |path: &str| path.starts_with("spec.template");
+    // Of one that replaces another tool's, no fields are listed.
+    let replaces = change.verb == Verb::Adopt && change.fields.is_empty();
+    change.key.kind == Kind::StatefulSet
+        && (replaces || change.fields.iter().any(|field| is_template(&field.path)))
+        && !plan.restarts().is_empty()
+}
+
+/// The badge of a change that costs something.
+pub fn badge(plan: &Plan, change: &Change) -> String {
+    let recreated = match (change.verb, change.key.kind) {
+        (Verb::Recreate, Kind::StatefulSet) => Some("RECREATE, pods keep running".to_owned()),
+        (Verb::Recreate, _) => Some("RECREATE".to_owned()),
+        (Verb::Create | Verb::Update | Verb::Adopt | Verb::Delete | Verb::Release, _) => None,
+    };
+    let restart = restarts(plan, change).then(|| restart_badge(plan));
+    recreated.into_iter().chain(restart).collect::<Vec<_>>().join(", ")
+}
+
+/// The badge of a restart: `ROLLING RESTART of 3 members`.
+fn restart_badge(plan: &Plan) -> String {
+    let down = !plan.needs().downtime.is_empty();
+    match plan.restarts().len() {
+        1 if down => "RESTART of 1 member with DOWNTIME".to_owned(),
+        1 => "RESTART of 1 member".to_owned(),
+        all if down => format!("ROLLING RESTART of {all} members with DOWNTIME"),
+        all => format!("ROLLING RESTART of {all} members"),
+    }
+}
+
+/// A claim whose data a plan deletes, or a pod with its member's data.
+pub struct Deleted {
+    /// Which one.
+    pub key: ObjectKey,
+    /// Whether it is recreated, for the same member.
+    pub recreated: bool,
+}
+
+/// The claims whose data is deleted, in the order of the steps.
+pub fn deleted(plan: &Plan) -> Vec<Deleted> {
+    let claims = needed(plan).data_loss.into_iter();
+    claims
+        .map(|claim| Deleted {
+            recreated: plan.steps.iter().any(|step| empties(step, &claim)),
+            key: ObjectKey::new(kind(plan, &claim), &plan.namespace, &claim),
+        })
+        .collect()
+}
+
+/// A claim has a name before that of its pod.
+fn kind(plan: &Plan, name: &str) -> Kind {
+    let ordinal = name.strip_prefix(&plan.stack).and_then(|rest| rest.strip_prefix('-'));
+    let is_pod = ordinal.is_some_and(|rest| rest.parse::<usize>().is_ok());
+    if is_pod { Kind::Pod } else { Kind::PersistentVolumeClaim }
+}
+
+fn empties(step: &Step, claim: &str) -> bool {
+    step.costs.contains(&Cost::DataLoss { claim: claim.to_owned() })
+        && step.actions.iter().any(|action| matches!(action, Action::Empty { .. }))
+}
+
+/// What is shown beside the numbers of a step where they are not the whole story.
+pub fn remark(step: &Step) -> Option<&'static str> {
+    let is_down = |cost: &Cost| matches!(cost, Cost::Downtime { .. });
+    let restarts = |cost: &Cost| matches!(cost, Cost::Restart { .. });
+    let down = step.costs.iter().any(is_down).then_some("DOWNTIME");
+    down.or_else(|| step.costs.iter().any(restarts).then_some("while one restarts"))
+}
+
+/// What it costs, in a line: `No restart. No data is deleted.`
+pub fn in_total(plan: &Plan) -> String {
+    let while_down = |who: &str| match plan.needs().downtime.is_empty() {
+        true => String::new(),
+        false => format!("; the cluster is unavailable while {who}"),
+    };
+    let restarts = match plan.restarts().len() {
+        _ if plan.shuts_down() => "Shuts down the cluster.".to_owned(),
+        _ if plan.intended.end == Some(Ending::Release) => "The cluster keeps running.".to_owned(),
+        0 => plan
+            .pause()
+            .map_or("No restart.".to_owned(), |when| format!("The cluster is unavailable {when}.")),
+        1 => format!("Restarts 1 member{}.", while_down("it restarts")),
+        all if at_once(plan) => format!("Restarts {all} members{}.", while_down("they restart")),
+        all => format!("Restarts {all} members, one by one{}.", while_down("each restarts")),
+    };
+    let data = match plan.needs().data_loss.len() {
+        0 if plan.needs().rollback => "Clients may see older data; no data is deleted.".to_owned(),
+        0 if plan.steps.iter().any(|step| step.actions.contains(&Action::Compact)) => {
+            "Deletes the old values of keys.".to_owned()
+        }
+        0 => "No data is deleted.".to_owned(),
+        all => format!("Deletes the data of {}.", count(all, "member")),
+    };
+    format!("{restarts} {data}")
+}
+
+/// Whether any step restarts more than one member.
+fn at_once(plan: &Plan) -> bool {
+    let one = |cost: &&Cost| matches!(cost, Cost::Restart { .. } | Cost::Downtime { .. });
+    plan.steps.iter().any(|step| step.costs.iter().filter(one).count() > 1)
+}

@@ -1,0 +1,144 @@
+//! The objects of a plan: what is created, and what changes, field by field.
+
+use std::fmt::Write as _;
+
+use super::{
+    cost::{Deleted, badge, deleted},
+    detail::Detail,
+    field::{fields, whole},
+    new_object::{Fact, around_members, describe},
+    style::{Style, count, padded, visible},
+};
+use crate::{
+    plan::{Change, Confidence, Plan, Verb, makers},
+    value::object::Kind,
+};
+
+/// Every object that differs from the stack file, and how many do not.
+pub fn objects(plan: &Plan, detail: Detail, style: Style) -> String {
+    let deleted = deleted(plan);
+    let nothing = plan.changes.is_empty() && deleted.is_empty();
+    if nothing && (plan.unchanged.is_empty() || detail == Detail::Counted) {
+        return String::new();
+    }
+    let mut text = format!("{}\n", style.bold("Objects"));
+    let keys = plan.changes.iter().map(|change| &change.key).chain(deleted.iter().map(|claim| &claim.key));
+    let longest = keys.map(|key| key.to_string().chars().count()).max().unwrap_or(0);
+    // Beside the names where all of them leave room, or else below each.
+    let column = Some(longest).filter(|longest| longest + 15 <= style.width);
+    let mut alike = 1;
+    for (index, change) in plan.changes.iter().enumerate() {
+        text.push_str(&object(change, &badge(plan, change), column, detail, style));
+        let next = plan.changes.get(index + 1).filter(|_| detail < Detail::Whole);
+        if next.is_some_and(|next| is_alike(change, next)) {
+            alike += 1;
+            continue;
+        }
+        if alike > 1 {
+            let _infallible = writeln!(text, "      in each of these {alike} objects:");
+        }
+        alike = 1;
+        text.push_str(&fields(change, detail, style));
+        if detail == Detail::Whole {
+            text.push_str(&format!("      full object:\n{}", whole(&change.wanted, 8, style)));
+        }
+    }
+    for claim in &deleted {
+        text.push_str(&gone(claim, column, style));
+    }
+    text.push_str(&summed_up(plan, detail, style));
+    if !plan.unchanged.is_empty() {
+        let names: Vec<String> = plan.unchanged.iter().map(ToString::to_string).collect();
+        let line = if detail >= Detail::Listed { names.join(", ") } else { "-v lists them".to_owned() };
+        let line = format!("{} unchanged: {line}", count(plan.unchanged.len(), "object"));
+        let _infallible = writeln!(text, "{}", style.wrap("    ", 6, &line));
+    }
+    text.push('\n');
+    text
+}
+
+/// How many new objects are summarized.
+fn summed_up(plan: &Plan, detail: Detail, style: Style) -> String {
+    let made = plan.with(Verb::Create);
+    if made == 0 || detail == Detail::Whole {
+        return String::new();
+    }
+    let line = format!("{} summarized: -vv shows them in full", count(made, "new object"));
+    format!("{}\n", style.wrap("    ", 6, &line))
+}
+
+/// A claim whose data is deleted.
+fn gone(claim: &Deleted, column: Option<usize>, style: Style) -> String {
+    let Deleted { key, recreated } = claim;
+    let (symbol, after) = if *recreated { ("±", ", recreated empty") } else { ("-", "") };
+    let (symbol, fate) = (style.bad(symbol), style.bad("DELETES DATA"));
+    match column {
+        Some(column) => {
+            let first = format!("  {symbol} {}  {fate}", padded(&key.to_string(), column));
+            format!("{}\n", style.wrap(&first, 6, after))
+        }
+        None => format!("  {symbol} {key}\n{}\n", style.wrap(&format!("      {fate}"), 6, after)),
+    }
+}
+
+fn object(change: &Change, badge: &str, column: Option<usize>, detail: Detail, style: Style) -> String {
+    let Change { key, verb, confidence, before: _, after, wanted: _, fields, notes, adopting } = change;
+    let symbol = match verb {
+        Verb::Create => style.good("+"),
+        Verb::Update => style.mind("~"),
+        Verb::Adopt => style.mind("^"),
+        Verb::Delete => style.bad("-"),
+        Verb::Recreate => style.mind("±"),
+        Verb::Release => style.mind("~"),
+    };
+    let sure = match (verb, confidence) {
+        (Verb::Delete, _) => style.bad("deleted"),
+        (Verb::Release, _) => style.mind("released"),
+        (_, Confidence::Verified) => style.dim("verified"),
+        (_, Confidence::Predicted) => style.dim("predicted"),
+    };
+    let sure = match verb {
+        Verb::Adopt => format!("adopted from {}, {sure}", makers(adopting)),
+        Verb::Create | Verb::Update | Verb::Recreate | Verb::Delete | Verb::Release => sure,
+    };
+    let mut text = match column {
+        Some(column) => format!("  {symbol} {}  {sure}", padded(&key.to_string(), column)),
+        None => format!("  {symbol} {key}\n      {sure}"),
+    };
+    text.push_str(&beside(&text, badge, style));
+    text.push('\n');
+    let described = match verb {
+        // With a note it is created again, around members that already exist.
+        Verb::Create if key.kind == Kind::StatefulSet && !notes.is_empty() => around_members(after, detail),
+        // It replaces the one of another tool.
+        Verb::Adopt if key.kind == Kind::StatefulSet && fields.is_empty() => around_members(after, detail),
+        Verb::Create => describe(key.kind, after, detail),
+        Verb::Update | Verb::Recreate | Verb::Adopt | Verb::Delete | Verb::Release => Vec::new(),
+    };
+    for Fact { name, value } in described {
+        let name = if name.is_empty() { String::new() } else { format!("{name:<11}") };
+        let indent = if style.width < 60 { 8 } else { 6 + name.len().max(2) };
+        let _infallible = writeln!(text, "{}", style.wrap(&format!("      {name}"), indent, &value));
+    }
+    for note in notes {
+        let _infallible = writeln!(text, "{}", style.wrap("      ", 8, note));
+    }
+    text
+}
+
+/// Whether two objects change in the same way, as all do with a label of the stack. What
+/// changes is then shown once, below the last of them.
+fn is_alike(one: &Change, next: &Change) -> bool {
+    let is_plain = |change: &Change| change.verb == Verb::Update && change.notes.is_empty();
+    is_plain(one) && is_plain(next) && !one.fields.is_empty() && one.fields == next.fields
+}
+
+/// A badge behind the last line, or below it where it does not fit.
+fn beside(text: &str, badge: &str, style: Style) -> String {
+    let last = text.lines().last().map_or(0, visible);
+    match visible(badge) {
+        0 => String::new(),
+        width if last + 2 + width <= style.width => format!("  {}", style.mind(badge)),
+        _ => format!("\n{}", style.wrap("      ", 8, badge)),
+    }
+}

@@ -1,0 +1,182 @@
+//! What `status` knows of clusters: a table of all, and then each one.
+
+use jiff::Timestamp;
+use maud::{Markup, html};
+
+use super::{
+    Tone, badge,
+    members::{gauge, members},
+    notes, page,
+};
+use crate::{
+    output::render::{
+        size,
+        status::{Fact, TITLES, cells, facts, health, next_command, spare},
+        style::{Style, count},
+        when,
+    },
+    report::status::{ClusterStatus, MemberStatus, PendingState, State},
+};
+
+/// Text for a page has no colour, and no width.
+const PLAIN: Style = Style { color: false, width: usize::MAX };
+
+/// One stack: its file, and its status or why there is none.
+type Row<'a> = (&'a str, Result<&'a ClusterStatus, String>);
+
+/// The clusters as a page, those that need somebody first.
+pub fn clusters(all: &[Row<'_>], made_at: Timestamp) -> String {
+    let mut sorted: Vec<&Row<'_>> = all.iter().collect();
+    sorted.sort_by_key(|row| tone(row));
+    let needy = all.iter().filter(|row| tone(row) < Tone::Calm).count();
+    let title = match all {
+        [(_, Ok(one))] => format!("{} · etcd", one.stack),
+        _ => count(all.len(), "etcd cluster"),
+    };
+    let content = html! {
+        @if all.len() > 1 {
+            h1 { (count(all.len(), "cluster")) }
+            p { (match needy {
+                0 => "None of them needs attention.".to_owned(),
+                1 => "1 needs attention.".to_owned(),
+                _ => format!("{needy} need attention."),
+            }) }
+            (fleet(&sorted))
+        }
+        @for (index, row) in sorted.iter().enumerate() { (one(index, row, all.len() == 1)) }
+    };
+    page(&title, made_at, &content)
+}
+
+fn tone((_, status): &Row<'_>) -> Tone {
+    match status {
+        Err(_) => Tone::Bad,
+        Ok(status) => match status.state {
+            State::Unhealthy | State::Unknown => Tone::Bad,
+            State::Absent => Tone::Calm,
+            _ if status.needs_attention() => Tone::Mind,
+            State::Hibernating => Tone::Calm,
+            State::Healthy => Tone::Good,
+        },
+    }
+}
+
+fn fleet(all: &[&Row<'_>]) -> Markup {
+    html! {
+        div.wide tabindex="0" role="region" aria-label="All clusters" {
+            table {
+                thead { tr {
+                    @for title in ["Cluster", "State", "Members", "etcd", "Database", "Last backup", "Stack file"] {
+                        th scope="col" { (title) }
+                    }
+                } }
+                tbody { @for (index, row) in all.iter().enumerate() { (line(index, row)) } }
+            }
+        }
+    }
+}
+
+fn line(index: usize, row: &Row<'_>) -> Markup {
+    let anchor = format!("#c{index}");
+    let Ok(status) = &row.1 else {
+        return html! { tr {
+            th scope="row" { a href=(anchor) { (row.0) } }
+            td colspan="6" { (badge(Tone::Bad, "unknown")) }
+        } };
+    };
+    let version = status.members.iter().find_map(|member| member.version.as_deref()).unwrap_or("-");
+    let applied = match status.pending.state {
+        PendingState::None => "applied",
+        PendingState::Changes => "pending changes",
+        PendingState::Blocked => "blocked",
+        PendingState::Unknown => "unknown",
+    };
+    html! { tr {
+        th scope="row" { a href=(anchor) { (status.stack) } " " small { (status.namespace) } }
+        // The rest is in its own section.
+        td { (badge(tone(row), health(status.state, PLAIN).split(':').next().unwrap_or_default())) }
+        td { (members(status)) }
+        td { (version) }
+        td { (fullest(&status.members)) }
+        td { (backup(status)) }
+        td { (applied) }
+    } }
+}
+
+fn backup(status: &ClusterStatus) -> String {
+    status.last_backup.map_or_else(|| "-".to_owned(), when)
+}
+
+/// The database that is nearest to its quota.
+fn fullest(members: &[MemberStatus]) -> Markup {
+    let share = |member: &MemberStatus| {
+        let quota = i64::try_from(member.quota?).ok().filter(|quota| *quota > 0)?;
+        Some((member.db_size? * 100 / quota, member.db_size?, quota))
+    };
+    let Some((percent, used, quota)) = members.iter().filter_map(share).max() else { return html! { "-" } };
+    let bytes = |number: i64| size(u64::try_from(number).unwrap_or_default());
+    let words = format!("{} of {}", bytes(used), bytes(quota));
+    html! { (gauge(percent, &format!("{percent}% of the quota"))) " " (words) }
+}
+
+fn one(index: usize, row: &Row<'_>, is_alone: bool) -> Markup {
+    let (file, status) = row;
+    let status = match status {
+        Ok(status) => status,
+        Err(reason) => {
+            return html! { section id={ "c" (index) } {
+                h2 { (file) " " (badge(Tone::Bad, "unknown")) }
+                (notes(Tone::Bad, std::slice::from_ref(reason)))
+            } };
+        }
+    };
+    let wrong: Vec<String> = status
+        .members
+        .iter()
+        .filter_map(|member| Some(format!("{} {}", member.name, member.problem.as_ref()?)))
+        .chain(status.problems.iter().cloned())
+        .chain(status.alarms_in_words())
+        .chain(status.unread.iter().cloned())
+        .collect();
+    let mind: Vec<String> = status.notes.iter().chain(&status.attention).cloned().collect();
+    let about: Vec<String> = [Some(format!("namespace {}", status.namespace))]
+        .into_iter()
+        .chain([status.cluster_id.map(|id| format!("cluster {id}")), spare(status, PLAIN)])
+        .flatten()
+        .collect();
+    let heading = html! { (status.stack) " " (badge(tone(row), &health(status.state, PLAIN))) };
+    html! { section id={ "c" (index) } {
+        @if is_alone { h1 { (heading) } } @else { h2 { (heading) } }
+        p { (members(status)) " " (about.join(" · ")) }
+        (notes(Tone::Bad, &wrong))
+        (notes(Tone::Mind, &mind))
+        @if !status.members.is_empty() { (table(&status.members)) }
+        dl {
+            @for Fact { name, mark, words } in facts(status, PLAIN) { dt { (name) } dd { (mark) (words) } }
+        }
+        @if let Some(next) = status.next { p { code { (next_command(next, file)) } } }
+    } }
+}
+
+/// On a phone, each member is a card.
+fn table(members: &[MemberStatus]) -> Markup {
+    let in_a_sentence = |title: &str| match title {
+        "ID" => title.to_owned(),
+        _ => title.chars().take(1).chain(title.to_lowercase().chars().skip(1)).collect(),
+    };
+    let titles: Vec<String> = TITLES.iter().map(|title| in_a_sentence(title)).collect();
+    html! {
+        table.cards {
+            thead { tr { @for title in &titles { th scope="col" { (title) } } } }
+            tbody {
+                @for member in members {
+                    tr {
+                        @for (column, (title, cell)) in titles.iter().zip(cells(member)).enumerate() {
+                            @if column == 0 { th scope="row" { (cell) } } @else { td data-title=(title) { (cell) } }
+                        }
+                    }
+                }
+            }
+        }
+    }
+}

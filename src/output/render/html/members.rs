@@ -1,0 +1,78 @@
+//! Members as a row of dots. Colour is never the only difference, and the same is there in words.
+
+use maud::{Markup, html};
+
+use crate::{
+    plan::Tally,
+    report::status::{ClusterStatus, MemberStatus},
+    value::{member::Role, quantity::count},
+};
+
+const STEP: usize = 22;
+
+/// The members of a cluster: the leader has a ring, a learner is small, one that is not healthy is
+/// crossed out.
+pub fn members(status: &ClusterStatus) -> Markup {
+    let all = &status.members;
+    let words = match (status.voters_up, status.quorum) {
+        (Some(up), Some(quorum)) => format!("healthy voters: {up}, needed: {quorum}"),
+        _ => "members that could not be checked".to_owned(),
+    };
+    row(all.len(), &words, &html! { @for (index, member) in all.iter().enumerate() { (dot(index, member)) } })
+}
+
+fn dot(index: usize, member: &MemberStatus) -> Markup {
+    let x = STEP * index + STEP / 2;
+    let class = match member.healthy {
+        Some(true) => "up",
+        Some(false) => "down",
+        None => "unknown",
+    };
+    let radius = if member.role == Some(Role::Learner) { 4 } else { 7 };
+    html! {
+        circle.(class) cx=(x) cy="11" r=(radius) {}
+        @if member.leader == Some(true) { circle.leads cx=(x) cy="11" r="9.5" {} }
+        @if member.healthy == Some(false) { path.cross d={ "M" (x - 4) " 7l8 8m0-8l-8 8" } {} }
+    }
+}
+
+/// Voters after a step: those that the quorum needs, and those that can be lost.
+pub fn tally(Tally { voters, quorum, can_lose }: Tally) -> Markup {
+    let spare = quorum + can_lose;
+    let class = |index: usize| match index {
+        _ if index < quorum.min(voters) => "up",
+        _ if index < spare => "spare",
+        _ => "down",
+    };
+    let words = format!("{}, quorum {quorum}, can lose {can_lose}", count(voters, "voter"));
+    row(
+        voters,
+        &words,
+        &html! {
+            @for index in 0..voters { circle.(class(index)) cx=(STEP * index + STEP / 2) cy="11" r="7" {} }
+        },
+    )
+}
+
+fn row(count: usize, words: &str, dots: &Markup) -> Markup {
+    let width = (STEP * count).max(1);
+    html! {
+        svg.members role="img" aria-label=(words) width=(width) height="22" viewBox={ "0 0 " (width) " 22" } {
+            title { (words) }
+            (dots)
+        }
+    }
+}
+
+/// How full something is, in percent.
+pub fn gauge(percent: i64, words: &str) -> Markup {
+    let percent = percent.clamp(0, 100);
+    let class = if percent >= 80 { "down" } else { "up" };
+    html! {
+        svg.gauge role="img" aria-label=(words) width="80" height="8" viewBox="0 0 100 8" preserveAspectRatio="none" {
+            title { (words) }
+            rect.empty width="100" height="8" {}
+            rect.(class) width=(percent) height="8" {}
+        }
+    }
+}

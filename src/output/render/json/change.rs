@@ -1,0 +1,340 @@
+//! What happens to each object, with the names of Terraform's JSON plan.
+
+use schemars::JsonSchema;
+use serde::Serialize;
+use serde_json::{Map, Value, json};
+
+use crate::{
+    output::render::cost::{Deleted, restarts},
+    plan::{self, Action, Change, Confidence, FieldChange, Plan, Source, Verb, never_changes},
+    value::{
+        field::{self, takeover::Predecessor},
+        object::{Kind, Object, ObjectKey},
+    },
+};
+
+/// A position in a stack file. Both numbers start at 1; columns count characters.
+#[derive(Clone, Serialize, JsonSchema)]
+pub struct Span {
+    /// The file, as it was named on the command line.
+    pub file: String,
+    /// The line.
+    pub line: usize,
+    /// The character within the line.
+    pub column: usize,
+}
+
+/// An object and what happens to it.
+#[derive(Serialize, JsonSchema)]
+pub struct ResourceChange {
+    /// The object: `StatefulSet/etcd-orders/orders`.
+    pub address: String,
+    /// Always `managed`, as policies for Terraform expect.
+    #[schemars(extend("const" = "managed"))]
+    pub mode: &'static str,
+    /// The kind, under the name that policies for Terraform use.
+    #[serde(rename = "type")]
+    pub resource_type: Kind,
+    /// `apiVersion`.
+    pub api_version: String,
+    /// The kind.
+    pub kind: Kind,
+    /// Its namespace; null for a cluster-scoped object.
+    pub namespace: Option<String>,
+    /// Its name.
+    pub name: String,
+    /// The UID that the server gave it; null before it is created.
+    pub uid: Option<String>,
+    /// How certain `change.after` is.
+    pub confidence: Confidence,
+    /// Whether members restart because of it.
+    pub restart: Restart,
+    /// Why, if Terraform has a name for the reason. Readers must tolerate unknown
+    /// values.
+    pub action_reason: Option<&'static str>,
+    /// What happens to it.
+    pub change: Diff,
+    /// Fields that are taken from other managers, as requested.
+    pub forces: Vec<Taken>,
+    /// Who created it, if it is adopted.
+    pub adopting: Option<Vec<From>>,
+    /// Remarks that no field expresses.
+    pub notes: Vec<String>,
+    /// The SHA-256 of the object before and after, as used in the digest of the
+    /// plan.
+    pub digest: Option<String>,
+}
+
+/// Whether members restart.
+#[derive(Serialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum Restart {
+    /// One by one.
+    Rolling,
+    /// Not at all.
+    None,
+}
+
+/// What happens to an object.
+#[derive(Serialize, JsonSchema)]
+pub struct Diff {
+    /// Exactly as in Terraform: `["create"]`, `["update"]`, `["delete"]`,
+    /// `["delete","create"]`, `["forget"]`, `["no-op"]`.
+    #[schemars(extend("enum" = [["create"], ["update"], ["delete"], ["delete", "create"], ["forget"], ["no-op"]]))]
+    pub actions: &'static [&'static str],
+    /// The object as it is, without what the server keeps changing; null before it
+    /// is created, and if none of its `fields` differ.
+    pub before: Value,
+    /// The object as it would be; null if it is deleted or unchanged.
+    pub after: Value,
+    /// `true` wherever the value is known only after the apply.
+    pub after_unknown: Value,
+    /// `true` wherever the value is secret: no plan contains those values.
+    pub before_sensitive: Value,
+    /// The same for `after`.
+    pub after_sensitive: Value,
+    /// The fields that force the object to be recreated.
+    pub replace_paths: Vec<Vec<Value>>,
+    /// What differs, field by field; for a new object, only what admission adds.
+    pub fields: Vec<Field>,
+}
+
+/// A field that differs.
+#[derive(Serialize, JsonSchema)]
+pub struct Field {
+    /// The field, for people: `spec.ports[client].port`.
+    pub field: String,
+    /// The same field as a list of keys. A list item is an object with the values
+    /// that identify it, and a command-line argument is an object with its flag.
+    pub path: Vec<Value>,
+    /// The current value; null if there is none.
+    pub before: Option<Value>,
+    /// The new value; null if the field is removed.
+    pub after: Option<Value>,
+    /// Who causes the difference.
+    pub source: Source,
+    /// The key in the stack file that requests it, if known.
+    pub key: Option<String>,
+    /// The position of that key.
+    pub span: Option<Span>,
+}
+
+/// A field that is taken from another manager.
+#[derive(Serialize, JsonSchema)]
+pub struct Taken {
+    /// The field, as the API server shows it in a conflict.
+    pub field: String,
+    /// Who loses it.
+    pub manager: String,
+}
+
+/// Who created an object that is adopted.
+#[derive(Serialize, JsonSchema)]
+pub struct From {
+    /// The field manager.
+    pub from_manager: String,
+    /// `Apply` or `Update`.
+    pub operation: String,
+    /// What it set.
+    pub fields: Vec<String>,
+}
+
+/// Every object: those that change, claims whose data is deleted, and the rest.
+pub fn changes(plan: &Plan, deleted: &[Deleted]) -> Vec<ResourceChange> {
+    let changed = plan.changes.iter().map(|one| changed(plan, one));
+    let gone = deleted.iter().map(|one| gone(plan, one));
+    let unchanged = plan.unchanged.iter().map(|key| match super::stepwise::last_sent(plan, key) {
+        Some(object) if plan.basis.semantics <= FIRST_RELEASE => by_steps(plan, object),
+        _ => resource(plan, key, nothing(key, NO_OP)),
+    });
+    changed.chain(gone).chain(unchanged).collect()
+}
+
+/// The semantics of the first release's plans.
+const FIRST_RELEASE: u32 = 4;
+
+/// An object that steps change, although the plan lists it as unchanged: the first release saved
+/// its plans that way.
+fn by_steps(plan: &Plan, object: &Object) -> ResourceChange {
+    let key = &object.key;
+    let diff = Diff { after: shown(key.kind, &object.body), ..nothing(key, actions(Verb::Update)) };
+    ResourceChange {
+        confidence: Confidence::Predicted,
+        notes: vec!["changed step by step, as members come and go".to_owned()],
+        ..resource(plan, key, diff)
+    }
+}
+
+pub(super) const NO_OP: &[&str] = &["no-op"];
+const RECREATE: &[&str] = &["delete", "create"];
+
+/// The same in Terraform's words.
+pub(super) fn actions(verb: Verb) -> &'static [&'static str] {
+    match verb {
+        Verb::Create => &["create"],
+        Verb::Update | Verb::Adopt => &["update"],
+        Verb::Recreate => RECREATE,
+        Verb::Delete => &["delete"],
+        Verb::Release => &["forget"],
+    }
+}
+
+/// An object with nothing but what happens to it.
+fn resource(plan: &Plan, key: &ObjectKey, change: Diff) -> ResourceChange {
+    ResourceChange {
+        address: key.to_string(),
+        mode: "managed",
+        resource_type: key.kind,
+        api_version: key.kind.api_version(),
+        kind: key.kind,
+        namespace: key.namespace.clone(),
+        name: key.name.clone(),
+        uid: plan.inventory.uid(key).map(str::to_owned),
+        confidence: Confidence::Verified,
+        restart: Restart::None,
+        action_reason: None,
+        change,
+        forces: Vec::new(),
+        adopting: None,
+        notes: Vec::new(),
+        digest: plan.basis.objects.get(key).cloned(),
+    }
+}
+
+/// What happens to an object whose content does not matter.
+fn nothing(key: &ObjectKey, actions: &'static [&'static str]) -> Diff {
+    Diff {
+        actions,
+        before: Value::Null,
+        after: Value::Null,
+        after_unknown: json!({}),
+        before_sensitive: sensitive(key, true),
+        after_sensitive: sensitive(key, true),
+        replace_paths: Vec::new(),
+        fields: Vec::new(),
+    }
+}
+
+fn changed(plan: &Plan, change: &Change) -> ResourceChange {
+    let key = &change.key;
+    let uid = change.before.as_ref().and_then(|body| body.pointer("/metadata/uid")).and_then(Value::as_str);
+    let whole = resource(plan, key, diff(plan, change));
+    ResourceChange {
+        uid: uid.map(str::to_owned).or(whole.uid.clone()),
+        confidence: change.confidence,
+        restart: if restarts(plan, change) { Restart::Rolling } else { Restart::None },
+        action_reason: match change.verb {
+            Verb::Recreate => Some("replace_because_cannot_update"),
+            Verb::Delete if plan.intended.end.is_none() => Some("delete_because_no_resource_config"),
+            _ => None,
+        },
+        forces: forces(plan, key),
+        adopting: adopting(change),
+        notes: change.notes.clone(),
+        ..whole
+    }
+}
+
+fn diff(plan: &Plan, change: &Change) -> Diff {
+    let Change { key, verb, before, after, fields, .. } = change;
+    let field = |one: &FieldChange| field(change, one);
+    let kept = fields.iter().filter(|one| *verb == Verb::Recreate && never_changes(key.kind, &one.path));
+    Diff {
+        actions: actions(*verb),
+        before: before.as_ref().map_or(Value::Null, |body| shown(key.kind, body)),
+        after: if after.is_null() { Value::Null } else { shown(key.kind, after) },
+        after_unknown: plan::unknown(plan, key),
+        before_sensitive: sensitive(key, before.is_some()),
+        after_sensitive: sensitive(key, !after.is_null()),
+        replace_paths: kept.map(|one| path(change, &one.path)).collect(),
+        fields: fields.iter().map(field).collect(),
+    }
+}
+
+fn field(change: &Change, one: &FieldChange) -> Field {
+    let FieldChange { path: field, before, after, source } = one;
+    let hidden = is_secret(change.key.kind, field);
+    let value =
+        |value: &Option<Value>| value.as_ref().map(|value| if hidden { masked() } else { value.clone() });
+    Field {
+        field: field.clone(),
+        path: path(change, field),
+        before: value(before),
+        after: value(after),
+        source: *source,
+        key: None,
+        span: None,
+    }
+}
+
+/// The keys that lead to a field: by the names of list items, or as the server
+/// shows a foreign field.
+fn path(change: &Change, field: &str) -> Vec<Value> {
+    let bodies = || [Some(&change.after), change.before.as_ref()].into_iter().flatten();
+    let owned = || {
+        let owners = bodies().flat_map(field::owners);
+        let mut paths = owners.flat_map(|owner| owner.fields);
+        paths.find(|path| path.is_shown_as(field)).map(|path| path.keys())
+    };
+    bodies().find_map(|body| plan::keys(body, field)).or_else(owned).unwrap_or_else(|| vec![json!(field)])
+}
+
+/// A body without what only the server cares about. A Secret never has values at
+/// this point; if one ever does, they are masked here.
+fn shown(kind: Kind, body: &Value) -> Value {
+    let mut body = plan::stable(body);
+    for field in SECRET.iter().filter(|_| kind == Kind::Secret) {
+        let values = body.get_mut(*field).and_then(Value::as_object_mut);
+        values.into_iter().flat_map(Map::values_mut).for_each(|value| *value = masked());
+    }
+    body
+}
+
+/// Where a Secret keeps its values.
+const SECRET: [&str; 2] = ["data", "stringData"];
+
+fn is_secret(kind: Kind, field: &str) -> bool {
+    kind == Kind::Secret && SECRET.iter().any(|secret| field.starts_with(secret))
+}
+
+/// What is shown instead of a value.
+fn masked() -> Value {
+    json!({ "$sensitive": true })
+}
+
+/// Which parts are secret, if the object exists.
+fn sensitive(key: &ObjectKey, is_there: bool) -> Value {
+    if key.kind == Kind::Secret && is_there { json!({ "data": true }) } else { json!(false) }
+}
+
+/// The fields of an object that are taken from other managers.
+fn forces(plan: &Plan, key: &ObjectKey) -> Vec<Taken> {
+    let taken = plan::forces(plan, key).into_iter();
+    taken.map(|one| Taken { field: one.field, manager: one.manager }).collect()
+}
+
+/// Who created it, if it is adopted.
+fn adopting(change: &Change) -> Option<Vec<From>> {
+    let one = |one: &Predecessor| From {
+        from_manager: one.manager.clone(),
+        operation: one.operation.clone(),
+        fields: one.fields.clone(),
+    };
+    (change.verb == Verb::Adopt).then(|| change.adopting.iter().map(one).collect())
+}
+
+/// A claim whose data is deleted.
+fn gone(plan: &Plan, claim: &Deleted) -> ResourceChange {
+    let Deleted { key, recreated } = claim;
+    let actions: &[&str] = if *recreated { RECREATE } else { &["delete"] };
+    let uid = plan.steps.iter().flat_map(|step| &step.actions).find_map(|action| match action {
+        Action::DeleteClaim { claim, uid, .. } if *claim == key.name => Some(uid.clone()),
+        _ => None,
+    });
+    ResourceChange {
+        uid,
+        confidence: Confidence::Predicted,
+        notes: vec!["its data will be deleted".to_owned()],
+        ..resource(plan, key, nothing(key, actions))
+    }
+}

@@ -1,0 +1,209 @@
+//! What to watch out for, in boxes that stand out: what is permanently deleted,
+//! what blocks the plan, and warnings. GitHub draws no box inside a folded part.
+//! <https://docs.github.com/en/get-started/writing-on-github/getting-started-with-writing-and-formatting-on-github/basic-writing-and-formatting-syntax#alerts>
+
+use serde_json::Value;
+
+use super::escape::{clipped, code, fence, words};
+use crate::{
+    output::render::{plan::THEN, steps::lowest, style::count},
+    plan::{Blocked, Fact, Plan, Step, Tally},
+    report::{needed, unread},
+};
+
+/// How many items of a list are shown.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Most(pub usize);
+
+impl Most {
+    /// Where there is plenty of room.
+    pub const ALL: Most = Most(50);
+    /// Where there is little room.
+    pub const FEW: Most = Most(3);
+}
+
+/// How many names are listed before the rest is only counted.
+const NAMES: usize = 20;
+
+/// How urgent it is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Kind {
+    Caution,
+    Warning,
+    Note,
+}
+
+/// How it stands out.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Frame {
+    /// A box.
+    Box,
+    /// None: inside a folded part.
+    Folded,
+}
+
+/// A list that stands out.
+fn alert(frame: Frame, kind: Kind, first: Option<String>, items: &[String]) -> String {
+    if first.is_none() && items.is_empty() {
+        return String::new();
+    }
+    let (name, sign) = match kind {
+        Kind::Caution => ("CAUTION", "🛑"),
+        Kind::Warning => ("WARNING", "⚠️"),
+        Kind::Note => ("NOTE", "ℹ️"),
+    };
+    let mut lines = match frame {
+        Frame::Box => vec![format!("[!{name}]")],
+        Frame::Folded => vec![format!("{sign} **{name}**"), String::new()],
+    };
+    lines.extend(first.clone());
+    if first.is_some() && !items.is_empty() {
+        lines.push(String::new());
+    }
+    match items {
+        [only] if first.is_none() => lines.push(only.clone()),
+        items => lines.extend(items.iter().map(|item| format!("- {}", item.replace('\n', "\n  ")))),
+    }
+    let text = lines.join("\n");
+    if frame == Frame::Folded {
+        return format!("{text}\n\n");
+    }
+    let quoted: Vec<String> = text.lines().map(|line| format!("> {line}").trim_end().to_owned()).collect();
+    format!("{}\n\n", quoted.join("\n"))
+}
+
+/// The first of a list, and how many more there are.
+pub fn first(mut items: Vec<String>, Most(most): Most) -> Vec<String> {
+    let more = items.len().saturating_sub(most);
+    items.truncate(most);
+    items.extend((more > 0).then(|| format!("and {more} more")));
+    items
+}
+
+/// Names as code; the rest of a long list is only counted.
+fn names(all: &[String]) -> String {
+    let mut told: Vec<String> = all.iter().take(NAMES).map(|name| code(&clipped(name, 100))).collect();
+    let more = all.len().saturating_sub(NAMES);
+    told.extend((more > 0).then(|| format!("and {more} more")));
+    told.join(", ")
+}
+
+/// What the plan deletes, when the cluster is unavailable, and how few members may
+/// fail in the meantime.
+pub fn costs(plan: &Plan, frame: Frame) -> String {
+    let needed = needed(plan);
+    let mut items = Vec::new();
+    if plan.shuts_down() {
+        items.push("**Shuts down the cluster**: clients lose access.".to_owned());
+    }
+    if !needed.data_loss.is_empty() {
+        let members = count(needed.data_loss.len(), "member");
+        items.push(format!("**Deletes the data of {members}**: {}.", names(&needed.data_loss)));
+    }
+    if !needed.delete.is_empty() {
+        let objects: Vec<String> = needed.delete.iter().map(ToString::to_string).collect();
+        items.push(format!("**Permanently deletes**: {}.", names(&objects)));
+    }
+    if let Some(when) = plan.pause() {
+        items.push(format!("**The cluster will be unavailable** {when}."));
+    } else if !needed.downtime.is_empty() {
+        let restart = if needed.downtime.len() == 1 { "restarts" } else { "restart" };
+        items.push(format!(
+            "**The cluster will be unavailable** while {} {restart}.",
+            names(&needed.downtime)
+        ));
+    }
+    if needed.rollback {
+        items.push("**Clients may see older data**: recent writes may be missing.".to_owned());
+    }
+    let saves = plan.steps.iter().position(Step::saves_snapshot);
+    if let Some(index) = saves.filter(|_| !needed.data_loss.is_empty()) {
+        items.push(format!(
+            "A snapshot is saved first (step {}), on the machine that applies the plan.",
+            index + 1
+        ));
+    }
+    let kind = if items.is_empty() { Kind::Warning } else { Kind::Caution };
+    if let Some(index) = lowest(plan)
+        && let Some(Tally { voters, quorum, can_lose }) = plan.steps[index].tally
+    {
+        let voters = count(voters, "voter");
+        let number = index + 1;
+        items.push(format!("Lowest point: {voters}, quorum {quorum}, can lose {can_lose} (step {number})."));
+    }
+    alert(frame, kind, None, &items)
+}
+
+/// The reasons that block the plan, with the details of each.
+pub fn blocked(plan: &Plan, frame: Frame, most: Most) -> String {
+    if plan.is_applicable() {
+        return String::new();
+    }
+    let unread = unread(plan);
+    let total = count(plan.blocked.len() + unread.len(), "reason");
+    let reasons = unread.iter().map(|reason| words(reason)).chain(plan.blocked.iter().map(reason));
+    let headline = format!("**Blocked for {total}.** Nothing was changed.");
+    alert(frame, Kind::Caution, Some(headline), &first(reasons.collect(), most))
+}
+
+fn reason(blocked: &Blocked) -> String {
+    let Blocked { code: id, reason, facts, help, key: _, contested: _ } = blocked;
+    let facts = facts.iter().map(|Fact { label, text }| {
+        // A flag is meant to be copied.
+        let text = if text.starts_with("--") { code(text) } else { words(text) };
+        format!("- {}: {text}", words(label))
+    });
+    let help = help.as_ref().map(|help| format!("- help: {}", words(help)));
+    let lines = std::iter::once(format!("{} ({})", bold(reason), code(id)));
+    lines.chain(facts.take(20)).chain(help).collect::<Vec<_>>().join("\n")
+}
+
+/// Words in bold. Markdown would turn an empty `****` into a horizontal line.
+fn bold(text: &str) -> String {
+    let words = words(text);
+    if words.is_empty() { "(no reason)".to_owned() } else { format!("**{words}**") }
+}
+
+/// What a reviewer should know.
+pub fn warnings(plan: &Plan, frame: Frame, most: Most) -> String {
+    let mut items: Vec<String> = plan.warnings.iter().map(|warning| words(warning)).collect();
+    if !plan.complete && plan.is_applicable() && !plan.is_empty() {
+        items.push(format!("Plan again afterwards: {THEN}"));
+    }
+    alert(frame, Kind::Note, None, &first(items, most))
+}
+
+/// Why there is no plan: the errors in the file, or why the cluster could not be
+/// read.
+pub fn no_plan(diagnostics: &[Value], frame: Frame, most: Most) -> String {
+    let errors = diagnostics.iter().filter(is_error).map(diagnostic).collect();
+    let headline = "**Planning failed.** Nothing was changed.".to_owned();
+    alert(frame, Kind::Caution, Some(headline), &first(errors, most))
+}
+
+/// A warning is not why planning failed.
+pub fn is_error(diagnostic: &&Value) -> bool {
+    diagnostic["severity"] != "warning"
+}
+
+fn diagnostic(one: &Value) -> String {
+    let text = |name: &str| one[name].as_str().unwrap_or_default();
+    let start = &one["range"]["start"];
+    let place = start["line"].as_u64().map(|line| {
+        let column = start["column"].as_u64().unwrap_or(1);
+        format!(" in {}", code(&format!("{}:{line}:{column}", text("file"))))
+    });
+    let mut lines = vec![format!("{}{}", bold(text("summary")), place.unwrap_or_default())];
+    lines.extend((!text("detail").is_empty()).then(|| format!("- help: {}", words(text("detail")))));
+    lines.extend((!text("code").is_empty()).then(|| format!("- {}", code(text("code")))));
+    lines.join("\n")
+}
+
+/// What happened to the plan: a sentence, and what was reported.
+pub fn news(detail: Option<&str>, lines: &[String], most: Most) -> String {
+    let detail = detail.map(|detail| format!("{}\n\n", words(detail))).unwrap_or_default();
+    let shown: Vec<String> = lines.iter().map(|line| clipped(line, 400)).collect();
+    let shown = first(shown, most);
+    let seen = if shown.is_empty() { String::new() } else { format!("{}\n", fence("text", &shown)) };
+    format!("{detail}{seen}")
+}

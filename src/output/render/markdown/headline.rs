@@ -1,0 +1,104 @@
+//! A plan in a line of numbers; and how dangerous it is, to sort several.
+
+use super::{
+    Told,
+    escape::{code, html, words},
+};
+use crate::{
+    output::{
+        plan_file::{Content, Saved},
+        render::{danger::Danger, style::count},
+    },
+    plan::{Counts, Ending, Plan, Verb},
+    report::{command, reasons},
+};
+
+/// How dangerous a plan is, given what happened to it.
+pub fn danger(told: &Told<'_>) -> Danger {
+    match &told.saved.content {
+        _ if told.news.as_ref().is_some_and(|news| news.stopped) => Danger::Stopped,
+        Content::NoPlan(_) => Danger::Error,
+        Content::Plan(made) => Danger::of(&made.plan),
+    }
+}
+
+/// The symbol of a plan: for what happened to it, or for how dangerous it is.
+pub fn symbol(told: &Told<'_>) -> &'static str {
+    match (&told.news, danger(told)) {
+        (Some(news), _) => news.symbol,
+        (None, Danger::Stopped | Danger::Error | Danger::Blocked) => "⛔",
+        (None, Danger::None) => "✅",
+        (None, Danger::Loss) => "🔴",
+        (None, Danger::Restart | Danger::Update | Danger::Create) => "🟡",
+    }
+}
+
+/// The stack, and where it is: `orders → prod-eu / etcd-orders`.
+pub fn subject(saved: &Saved) -> String {
+    let Some(made) = saved.made() else { return code(&saved.file) };
+    format!("{} → {}", code(&made.plan.stack), place(&made.plan, code))
+}
+
+/// The same inside HTML.
+pub fn subject_html(saved: &Saved) -> String {
+    let Some(made) = saved.made() else { return html(&saved.file) };
+    format!("{} → {}", html(&made.plan.stack), place(&made.plan, html))
+}
+
+/// Where it is: a recording does not say in which cluster.
+fn place(plan: &Plan, name: fn(&str) -> String) -> String {
+    let namespace = name(&plan.namespace);
+    match &plan.against {
+        Some(_) => format!("{namespace} (offline)"),
+        None => format!("{} / {namespace}", name(&plan.target.context)),
+    }
+}
+
+/// What happened to the plan, and the plan in numbers.
+pub fn outcome(told: &Told<'_>) -> String {
+    let numbers = match &told.saved.content {
+        Content::NoPlan(_) => "no plan".to_owned(),
+        Content::Plan(made) => numbers(&made.plan),
+    };
+    match &told.news {
+        None => numbers,
+        Some(news) => format!("{}: {numbers}", words(&news.words)),
+    }
+}
+
+/// A plan in numbers, without the zeros.
+fn numbers(plan: &Plan) -> String {
+    let reasons = count(reasons(plan).len(), "reason");
+    match plan {
+        _ if !plan.is_applicable() => return format!("**blocked** for {reasons}"),
+        _ if plan.is_empty() => return nothing(plan),
+        _ => {}
+    }
+    let Counts { create, change, recreate, release, delete } = plan.counts();
+    let adopt = plan.with(Verb::Adopt);
+    let parts = [
+        (create, "to create", ""),
+        (change - adopt, "to change", ""),
+        (adopt, "to adopt", ""),
+        (recreate, "to recreate", ""),
+        (release, "to release", ""),
+        (delete, "to delete", "**"),
+    ];
+    let end = plan.intended.end.map(|_| format!("**{}**", command(plan.intended.end)));
+    let parts = parts.into_iter().filter(|(number, ..)| *number > 0);
+    let parts = parts.map(|(number, what, bold)| format!("{bold}{number} {what}{bold}"));
+    let access = Some(plan.access_changes()).filter(|changes| *changes > 0);
+    let access = access.map(|changes| count(changes, "access change"));
+    let steps = (!plan.steps.is_empty()).then(|| count(plan.steps.len(), "step"));
+    let (before, after) = (plan.voters.before, plan.voters.after);
+    let voters = (before != after).then(|| format!("voters {before} → {after}"));
+    end.into_iter().chain(parts).chain(access).chain(steps).chain(voters).collect::<Vec<_>>().join(", ")
+}
+
+fn nothing(plan: &Plan) -> String {
+    match plan.intended.end {
+        Some(Ending::Destroy) => "nothing left to destroy".to_owned(),
+        Some(Ending::Release) => "nothing left to release".to_owned(),
+        None => "no changes".to_owned(),
+    }
+}

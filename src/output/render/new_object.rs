@@ -1,0 +1,192 @@
+//! What a reviewer wants to know about an object: all of it if it is new, and otherwise what to
+//! compare.
+
+use serde_json::{Value, json};
+
+use super::detail::Detail;
+use crate::value::object::{DATA_MOUNT, ENDPOINT_VARIABLE, Kind, items, words};
+
+/// One fact that a reviewer wants to know about a new object.
+pub struct Fact {
+    /// What it is; empty where the value says that.
+    pub name: &'static str,
+    /// In words.
+    pub value: String,
+}
+
+fn fact(name: &'static str, value: String) -> Fact {
+    Fact { name, value }
+}
+
+/// The facts about a new object.
+pub fn describe(kind: Kind, body: &Value, detail: Detail) -> Vec<Fact> {
+    match kind {
+        Kind::Service => vec![fact("", service(body))],
+        Kind::PodDisruptionBudget => {
+            vec![fact("", budget(&body["spec"]["minAvailable"]))]
+        }
+        Kind::CronJob => cron_job(&body["spec"]),
+        Kind::NetworkPolicy => items(&body["spec"]["ingress"]).map(|rule| opening(rule, detail)).collect(),
+        Kind::PodMonitor => vec![fact("", "lets Prometheus find the members' metrics".into())],
+        Kind::PrometheusRule => vec![fact("", "alerts for etcd".into())],
+        Kind::ConfigMap => {
+            vec![fact("", "bootstrap list, sealed at the end; token known after apply".into())]
+        }
+        Kind::StatefulSet => stateful_set(body, detail),
+        _ => Vec::new(),
+    }
+}
+
+fn cron_job(spec: &Value) -> Vec<Fact> {
+    let pod = &spec["jobTemplate"]["spec"]["template"]["spec"];
+    let container = &pod["containers"][0];
+    let secret = container["envFrom"][0]["secretRef"]["name"].as_str();
+    let flag = |start: &str| items(&container["args"]).find_map(|one| one.as_str()?.strip_prefix(start));
+    let server = items(&container["env"]).find(|variable| variable["name"] == ENDPOINT_VARIABLE);
+    let facts = [
+        Some(format!("runs on the schedule `{}` (UTC)", words(&spec["schedule"]))),
+        flag("--bucket=").map(|to| format!("copies all data to {to}, using {}", words(&container["image"]))),
+        server.map(|variable| format!("the bucket is on the server {}", words(&variable["value"]))),
+        secret.map(|name| format!("takes its variables from Secret `{name}`")),
+        pod["serviceAccountName"].as_str().map(|name| format!("runs as ServiceAccount `{name}`")),
+        flag("--keep=").map(|keep| format!("deletes older snapshots, keeping {keep}")),
+    ];
+    facts.into_iter().flatten().map(|text| fact("", text)).collect()
+}
+
+/// Whom one rule of a NetworkPolicy lets in.
+fn opening(rule: &Value, detail: Detail) -> Fact {
+    let who = |peer: &Value| match peer["ipBlock"]["cidr"].as_str() {
+        _ if detail >= Detail::Listed => peer.to_string(),
+        Some(block) => block.to_owned(),
+        None if peer["namespaceSelector"] == json!({}) => "pods in every namespace".to_owned(),
+        None if peer.get("namespaceSelector").is_some() => "pods in the selected namespaces".to_owned(),
+        None if peer["podSelector"] == json!({}) => "all pods in this namespace".to_owned(),
+        None => "selected pods in this namespace".to_owned(),
+    };
+    let mut all: Vec<String> = items(&rule["from"]).map(who).collect();
+    all.dedup();
+    let all = if all.is_empty() { "everyone".to_owned() } else { all.join(", ") };
+    fact("", format!("opens port {} to {all}", words(&rule["ports"][0]["port"])))
+}
+
+fn budget(available: &Value) -> String {
+    match available.as_u64() {
+        Some(1) => "at least 1 member stays up".to_owned(),
+        _ => format!("at least {} members stay up", words(available)),
+    }
+}
+
+fn service(body: &Value) -> String {
+    let spec = &body["spec"];
+    let kind = if spec["clusterIP"] == "None" {
+        "headless".to_owned()
+    } else {
+        spec["type"].as_str().unwrap_or("ClusterIP").to_owned()
+    };
+    let ports =
+        items(&spec["ports"]).map(|port| format!("{} {}", words(&port["name"]), words(&port["port"])));
+    std::iter::once(kind).chain(ports).collect::<Vec<_>>().join(", ")
+}
+
+fn stateful_set(body: &Value, detail: Detail) -> Vec<Fact> {
+    let spec = &body["spec"];
+    let container = &spec["template"]["spec"]["containers"][0];
+    let resources = &container["resources"];
+    let mut facts = vec![
+        fact("replicas", replicas(spec)),
+        fact("image", words(&container["image"])),
+        fact(
+            "resources",
+            format!("{} (limit {})", amounts(&resources["requests"]), amounts(&resources["limits"])),
+        ),
+        fact("storage", in_pods(spec, container).unwrap_or_else(|| storage(spec))),
+        fact("args", arguments(container, detail)),
+    ];
+    if detail >= Detail::Listed {
+        facts.extend(reach(&spec["template"]));
+    }
+    facts
+}
+
+/// What a pod can reach, and where it may run. The values of variables may be tokens.
+fn reach(pod: &Value) -> Vec<Fact> {
+    let spec = &pod["spec"];
+    let names: Vec<String> = items(&spec["containers"][0]["env"]).map(|one| words(&one["name"])).collect();
+    let variables = (!names.is_empty()).then(|| fact("env", names.join(" ")));
+    let mounts = |volume: &Value| {
+        let all = items(&spec["containers"][0]["volumeMounts"]).filter(|one| one["name"] == volume["name"]);
+        all.map(|one| format!(" at {}", words(&one["mountPath"]))).collect::<Vec<_>>().concat()
+    };
+    let volumes = items(&spec["volumes"]).map(|volume| fact("volume", format!("{volume}{}", mounts(volume))));
+    let settings = [
+        (&pod["metadata"], "annotations"),
+        (spec, "serviceAccountName"),
+        (spec, "priorityClassName"),
+        (spec, "nodeSelector"),
+        (spec, "tolerations"),
+    ];
+    let settings = settings
+        .into_iter()
+        .filter_map(|(table, name)| Some(fact("pod", format!("{name}: {}", words(table.get(name)?)))));
+    variables.into_iter().chain(volumes).chain(settings).collect()
+}
+
+/// The facts about a StatefulSet whose members exist already.
+pub fn around_members(body: &Value, detail: Detail) -> Vec<Fact> {
+    stateful_set(body, detail).into_iter().filter(|fact| fact.name != "replicas").collect()
+}
+
+fn replicas(spec: &Value) -> String {
+    let how = if spec["replicas"] == 1 { "" } else { ", scaled up one by one as members join" };
+    format!("{}{how}", words(&spec["replicas"]))
+}
+
+/// Where the data is, if it is in the pods.
+fn in_pods(spec: &Value, container: &Value) -> Option<String> {
+    let mount = items(&container["volumeMounts"]).find(|mount| mount["mountPath"] == DATA_MOUNT)?;
+    let volume =
+        items(&spec["template"]["spec"]["volumes"]).find(|volume| volume["name"] == mount["name"])?;
+    let folder = volume.get("emptyDir")?;
+    let place = if folder["medium"] == "Memory" { "in memory" } else { "on the node's disk" };
+    Some(format!("{} each, {place}, deleted with its pod", words(&folder["sizeLimit"])))
+}
+
+fn storage(spec: &Value) -> String {
+    let claim = &spec["volumeClaimTemplates"][0]["spec"];
+    let class = match claim["storageClassName"].as_str() {
+        None => "default class".to_owned(),
+        Some("") => "no class".to_owned(),
+        Some(name) => format!("class {name}"),
+    };
+    let retention = &spec["persistentVolumeClaimRetentionPolicy"];
+    let kept = if retention["whenDeleted"] == "Retain" && retention["whenScaled"] == "Retain" {
+        ", kept on deletion"
+    } else {
+        ""
+    };
+    format!("{} each, {class}{kept}", words(&claim["resources"]["requests"]["storage"]))
+}
+
+/// The arguments that a reviewer asks about, and how many more there are.
+fn arguments(container: &Value, detail: Detail) -> String {
+    const TELLING: [&str; 4] =
+        ["--quota-backend-bytes", "--auto-compaction-retention", "--feature-gates", "--experimental"];
+    let all: Vec<&str> = items(&container["args"]).filter_map(Value::as_str).collect();
+    if detail >= Detail::Listed {
+        return all.join(" ");
+    }
+    let told: Vec<&str> =
+        all.iter().copied().filter(|one| TELLING.iter().any(|flag| one.starts_with(flag))).collect();
+    match all.len() - told.len() {
+        0 => told.join(" "),
+        more if told.is_empty() => format!("{more}, -v lists them"),
+        more => format!("{} and {more} more, -v lists them", told.join(" ")),
+    }
+}
+
+fn amounts(table: &Value) -> String {
+    let all = table.as_object().into_iter().flatten();
+    let all: Vec<String> = all.map(|(name, amount)| format!("{name} {}", words(amount))).collect();
+    if all.is_empty() { "none".to_owned() } else { all.join(", ") }
+}

@@ -1,0 +1,352 @@
+//! A plan for a person: objects, steps, checks, the reasons that block it, and one
+//! line that counts.
+
+use std::{collections::BTreeSet, fmt::Write as _};
+
+use super::{
+    access::access,
+    cost::in_total,
+    detail::Detail,
+    diff::objects,
+    foreign::{counted, kept},
+    steps::steps,
+    style::{Style, bytes, count, plain, when},
+};
+use crate::{
+    plan::{self, Against, Check, Digest, Ending, Etcd, Outcome, Plan},
+    report::{self, Permissions, Unfinished, in_numbers, needed, short_name, unread},
+    value::{
+        member::{Member, Role, quorum},
+        object::Kind,
+    },
+};
+
+/// Why another plan is needed after this one.
+pub const THEN: &str = "any remaining changes can only be planned once these steps are done.";
+
+/// What a plan is shown with.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct About<'a> {
+    /// The stack file, as it was named on the command line.
+    pub file: &'a str,
+    /// What was allowed.
+    pub permissions: &'a Permissions,
+    /// The run that the plan resumes.
+    pub unfinished: Option<&'a Unfinished>,
+}
+
+/// How a plan is shown to a person.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct View<'a> {
+    /// What it is shown with.
+    pub about: About<'a>,
+    /// How much of it.
+    pub detail: Detail,
+    /// Whether the namespace was created first: then something was changed.
+    pub made_namespace: bool,
+    /// How the next command is shown; `None` if `apply` asks anyway, or if no
+    /// person reads the output.
+    pub hint: Option<Hint<'a>>,
+}
+
+/// What the next command needs, so that it can be copied. The targets come
+/// from [`target`](super::target).
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Hint<'a> {
+    /// The stack file is applied, if it still results in this plan.
+    File {
+        /// Whether the full digest is shown: without a terminal, `apply` rejects
+        /// the short one, which does not identify a plan reliably.
+        whole_digest: bool,
+        /// The stack file.
+        target: &'a str,
+        /// The flags for the one-time operations.
+        asked: &'a [String],
+    },
+    /// The saved plan is applied, which contains all of that.
+    Saved {
+        /// The saved plan.
+        target: &'a str,
+    },
+}
+
+/// The plan as text.
+pub fn plan(plan: &Plan, view: View<'_>, style: Style) -> String {
+    let mut text = header(plan, view, style);
+    if plan.is_empty() && plan.unread.is_empty() {
+        text.push_str(&nothing_to_do(plan, view, style));
+        if view.detail >= Detail::Listed {
+            text.push_str(&access(plan, style));
+            text.push_str(&kept(plan, style));
+        }
+        text.push_str(&notes(plan, style));
+        text.push_str(&offline(plan, style));
+        return text;
+    }
+    text.push_str(&objects(plan, view.detail, style));
+    text.push_str(&access(plan, style));
+    text.push_str(&kept(plan, style));
+    text.push_str(&steps(plan, style));
+    text.push_str(&checked(plan, style));
+    text.push_str(&notes(plan, style));
+    text.push_str(&blocked(plan, style));
+    text.push_str(&footer(plan, view, style));
+    text.push_str(&offline(plan, style));
+    text
+}
+
+/// What a plan that was made without a cluster cannot be used for.
+fn offline(plan: &Plan, style: Style) -> String {
+    let Some(Against { file, .. }) = &plan.against else { return String::new() };
+    let line = format!(
+        "predicted from {}, without contacting a cluster. This plan has no digest for `apply --expect`; to \
+         get one, plan without --against.",
+        plain(file)
+    );
+    format!("{}\n", style.wrap(&style.mind("Offline: "), 2, &line))
+}
+
+fn header(plan: &Plan, view: View<'_>, style: Style) -> String {
+    let mut parts = vec![
+        style.bold(&plan.stack),
+        plan.against.as_ref().map_or_else(|| format!("context {}", plain(&plan.target.context)), recording),
+        format!("namespace {}{}", plan.namespace, whether_new(plan)),
+    ];
+    parts.extend(
+        plan.intended
+            .end
+            .filter(|_| plan.blocked.is_empty())
+            .map(|_| style.bad(report::command(plan.intended.end))),
+    );
+    parts.extend(plan.digest.as_ref().map(|digest| format!("plan {}", digest.short())));
+    let mut text = format!("{}\n", style.join(2, &parts));
+    if let Some(etcd) = &plan.etcd {
+        let _infallible = writeln!(text, "{}", style.join(2, &running(plan, etcd, style)));
+    }
+    if let Some(unfinished) = view.about.unfinished {
+        let (first, words) = resumes(unfinished);
+        let _infallible = writeln!(text, "{}", style.wrap(&style.mind(first), 2, &words));
+    }
+    text.push('\n');
+    text
+}
+
+/// What an offline plan is made from, instead of a context.
+pub fn recording(against: &Against) -> String {
+    let applied = against.applied_at.map(|at| format!(", last applied {}", when(at)));
+    format!("offline, against {}{}", plain(&against.file), applied.unwrap_or_default())
+}
+
+/// The run that the plan resumes, in a line.
+pub fn resumes(unfinished: &Unfinished) -> (&'static str, String) {
+    let Unfinished { who, started_at, digest: _, steps, asked_for, holds_lock } = unfinished;
+    let asked = report::requested(asked_for);
+    let first = if *holds_lock { "in progress: " } else { "resumes " };
+    let from = format!("the apply by {}, started {}", short_name(who), when(*started_at));
+    (first, format!("{from}, with {} of {} done{asked}", steps.done, count(steps.all, "step")))
+}
+
+/// Nothing is claimed about a namespace that could not be read.
+fn whether_new(plan: &Plan) -> &'static str {
+    let made = plan.changes.iter().any(|change| change.key.kind == Kind::Namespace);
+    let missing = plan.blocked.iter().any(|blocked| blocked.code == "plan::namespace_missing");
+    match plan.namespace_exists {
+        true => "",
+        false if made => " (new)",
+        false if missing => " (missing)",
+        false => " (unknown)",
+    }
+}
+
+/// The etcd cluster in a line: what responds now, not what did earlier.
+pub fn running(plan: &Plan, etcd: &Etcd, style: Style) -> Vec<String> {
+    let Etcd {
+        cluster_id,
+        members,
+        healthy,
+        has_quorum,
+        leader,
+        alarms,
+        db_size: _,
+        quota: _,
+        running_quota: _,
+        oldest_version: _,
+    } = etcd;
+    let (voters, learners): (Vec<&Member>, Vec<&Member>) =
+        members.iter().partition(|member| member.role == Role::Voter);
+    let up = voters.iter().filter(|voter| healthy.contains(&voter.name)).count();
+    let health = format!("{up} of {} healthy", count(voters.len(), "voter"));
+    // A member that was deleted is still the leader of those that have not
+    // noticed.
+    let leader = match leader {
+        Some(name) if up < quorum(voters.len()) && *has_quorum => format!("leader {}", plain(name)),
+        _ if up < quorum(voters.len()) => style.bad("no quorum"),
+        Some(name) if healthy.contains(name) => format!("leader {}", plain(name)),
+        _ if *has_quorum => style.bad("leader unknown"),
+        _ => style.bad("no leader"),
+    };
+    let mut parts = vec![
+        format!("cluster {cluster_id}"),
+        if up == voters.len() { health } else { style.bad(&health) },
+        leader,
+    ];
+    // A recording does not hold what changes all the time.
+    parts.extend(plan.against.is_none().then(|| database(etcd)));
+    if !learners.is_empty() {
+        parts.insert(2, count(learners.len(), "learner"));
+    }
+    let kinds: BTreeSet<&str> = alarms.iter().map(|alarm| alarm.name.as_str()).collect();
+    parts.extend(kinds.into_iter().map(|name| style.bad(&format!("alarm {}", plain(name)))));
+    parts
+}
+
+/// The size of the database, and the quota that the members run with.
+fn database(etcd: &Etcd) -> String {
+    let size = bytes(u64::try_from(etcd.db_size).unwrap_or(0));
+    match etcd.running_quota {
+        Some(quota) => format!("database {size} of {}", bytes(quota)),
+        None => format!("database {size} (quota {} in the stack file)", bytes(etcd.quota)),
+    }
+}
+
+fn nothing_to_do(plan: &Plan, view: View<'_>, style: Style) -> String {
+    match plan.intended.end {
+        Some(Ending::Destroy) => return format!("{}\n", style.good("Nothing left to destroy.")),
+        Some(Ending::Release) => return format!("{}\n", style.good("Nothing left to release.")),
+        None => {}
+    }
+    let objects = count(plan.unchanged.len(), "object");
+    let voters = count(plan.voters.after, "voter");
+    let mut line = format!("{objects} and {voters} match {}.", view.about.file);
+    if let Some(foreign) = counted(plan).filter(|_| view.detail == Detail::Counted) {
+        let _infallible = write!(line, " {foreign}");
+    }
+    format!("{}\n", style.wrap(&style.good("No changes. "), 0, &line))
+}
+
+fn checked(plan: &Plan, style: Style) -> String {
+    let done: Vec<String> = plan
+        .checks
+        .iter()
+        .filter_map(|check| match check.outcome {
+            Outcome::Pass => Some(format!("{} ok", check.detail)),
+            Outcome::Fail => Some(format!("{}: NOT OK", check.detail)),
+            Outcome::Unchecked => None,
+        })
+        .collect();
+    let mut text = String::new();
+    if !done.is_empty() {
+        let _infallible = writeln!(text, "{}", style.wrap("Checked      ", 13, &done.join(" · ")));
+    }
+    for (detail, names) in open(&plan.checks) {
+        let line = format!("{}: {detail}", names.join(", "));
+        let _infallible = writeln!(text, "{}", style.wrap("Not checked  ", 13, &line));
+    }
+    if !text.is_empty() {
+        text.push('\n');
+    }
+    text
+}
+
+/// What could not be checked, grouped by reason.
+pub fn open(checks: &[Check]) -> Vec<(&str, Vec<&str>)> {
+    let mut reasons: Vec<(&str, Vec<&str>)> = Vec::new();
+    for Check { name, outcome, detail } in checks {
+        if *outcome != Outcome::Unchecked {
+            continue;
+        }
+        let name = match name.as_str() {
+            // Programs know them by these names.
+            "rights" => "permissions",
+            "storage_class" => "StorageClass",
+            other => other,
+        };
+        match reasons.iter_mut().find(|(reason, _)| reason == detail) {
+            Some((_, names)) => names.push(name),
+            None => reasons.push((detail, vec![name])),
+        }
+    }
+    reasons
+}
+
+fn notes(plan: &Plan, style: Style) -> String {
+    let mark = style.mind("!");
+    let lines = plan.warnings.iter().map(|warning| style.wrap(&format!("{mark} "), 2, warning));
+    let mut text = lines.collect::<Vec<_>>().join("\n");
+    if !text.is_empty() {
+        text.push_str("\n\n");
+    }
+    text
+}
+
+fn blocked(plan: &Plan, style: Style) -> String {
+    let mut text = String::new();
+    let mark = style.bad("✗");
+    for reason in unread(plan) {
+        let _infallible = writeln!(text, "{}\n", style.wrap(&format!("{mark} "), 2, &reason));
+    }
+    for blocked in &plan.blocked {
+        let _infallible = writeln!(text, "{}", style.wrap(&format!("{mark} "), 2, &blocked.reason));
+        for plan::Fact { label, text: fact } in &blocked.facts {
+            let label = style.dim(&format!("{label:<9}"));
+            let _infallible = writeln!(text, "{}", style.wrap(&format!("    {label}"), 13, fact));
+        }
+        if let Some(help) = &blocked.help {
+            let _infallible = writeln!(text, "{}", style.wrap("  help: ", 8, help));
+        }
+        let _infallible = writeln!(text, "  {}\n", style.dim(&blocked.code));
+    }
+    text
+}
+
+fn footer(plan: &Plan, view: View<'_>, style: Style) -> String {
+    if !plan.is_applicable() {
+        let reasons = count(plan.blocked.len() + unread(plan).len(), "reason");
+        let line = match view.made_namespace {
+            false => format!("for {reasons}. Nothing was changed."),
+            true => format!("for {reasons}. The namespace was created; nothing else was changed."),
+        };
+        return format!("{}\n", style.wrap(&style.bad("Blocked "), 0, &line));
+    }
+    let mut text = format!("{}\n", style.bold(&style.wrap("Plan: ", 0, &in_numbers(plan))));
+    let _infallible = writeln!(text, "{}", style.wrap("", 0, &in_total(plan)));
+    if !plan.complete {
+        let _infallible = writeln!(text, "{}", style.wrap(&style.mind("Plan again afterwards: "), 0, THEN));
+    }
+    for flag in view.about.permissions.missing(plan).flags() {
+        let _infallible = writeln!(text, "{}", style.wrap(&style.bad("Needs: "), 2, &flag));
+    }
+    if let (Some(digest), Some(hint)) = (&plan.digest, view.hint) {
+        let _infallible = writeln!(text, "\n{}", apply_it(plan, digest, hint));
+    }
+    text
+}
+
+/// On one line, however long: it is meant to be copied.
+fn apply_it(plan: &Plan, digest: &Digest, hint: Hint<'_>) -> String {
+    let needed = needed(plan).flags();
+    let (first, command) = match hint {
+        Hint::Saved { target } => {
+            let flags: String = needed.iter().map(|flag| format!(" {flag}")).collect();
+            (command(plan, "", "", &[]).0, format!("etcdctl-stack apply {target}{flags}"))
+        }
+        Hint::File { whole_digest, target, asked } => {
+            let digest = if whole_digest { digest.0.clone() } else { digest.short() };
+            command(plan, &digest, target, &[asked, &needed].concat())
+        }
+    };
+    format!("{first}  {command}")
+}
+
+/// The command that applies exactly this plan, and what introduces it.
+pub fn command(plan: &Plan, digest: &str, target: &str, flags: &[String]) -> (&'static str, String) {
+    let flags: String = flags.iter().map(|flag| format!(" {flag}")).collect();
+    let end = plan.intended.end;
+    let first = match end {
+        Some(Ending::Destroy) => "Destroy it:",
+        Some(Ending::Release) => "Release it:",
+        None => "Apply it:",
+    };
+    let command = report::command(end);
+    (first, format!("etcdctl-stack {command} {target}{flags} --expect {digest}"))
+}

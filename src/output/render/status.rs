@@ -1,0 +1,259 @@
+//! The state of a cluster: a table, or a few lines for each member where a table
+//! does not fit. Nothing is left out to save space.
+
+use std::fmt::Write as _;
+
+use super::{
+    plan::recording,
+    style::{Style, bytes, count, padded, plain, when},
+};
+use crate::{
+    report::status::{
+        CertificateStatus, ClusterStatus, MemberStatus, Next, Pending, PendingState, SOON, State,
+    },
+    value::member::Role,
+};
+
+/// The status as text; `target` is how the stack was named.
+pub fn status(status: &ClusterStatus, target: &str, style: Style) -> String {
+    let mut text = format!("{}\n\n", style.join(2, &header(status, style)));
+    text.push_str(&members(&status.members, style));
+    text.push_str(&wrong(status, style));
+    if !status.members.is_empty() {
+        text.push('\n');
+    }
+    for Fact { name, mark, words } in facts(status, style) {
+        let _infallible = writeln!(text, "{}", style.wrap(&format!("{name:<14}{mark}"), 14, &words));
+    }
+    for reason in &status.unread {
+        let _infallible = writeln!(text, "{}", style.wrap(&format!("{} ", style.bad("✗")), 2, reason));
+    }
+    if let Some(next) = status.next {
+        let _infallible = writeln!(text, "{}", next_command(next, target));
+    }
+    text
+}
+
+pub(super) fn health(state: State, style: Style) -> String {
+    match state {
+        State::Absent => style.mind("not created yet"),
+        State::Healthy => style.good("healthy"),
+        State::Hibernating => style.mind("hibernating: all members are stopped"),
+        State::Unhealthy => style.bad("UNHEALTHY"),
+        State::Unknown => style.bad("unknown: could not be checked"),
+    }
+}
+
+/// Several clusters, a line each, and below it what is wrong or needs attention.
+pub fn statuses(all: &[(&str, Result<&ClusterStatus, String>)], style: Style) -> String {
+    let widest = all.iter().map(|(file, _)| file.chars().count()).max().unwrap_or(0);
+    let mut text = String::new();
+    for (file, status) in all {
+        let name = style.bold(&padded(&plain(file), widest));
+        let status = match status {
+            Ok(status) => status,
+            Err(reason) => {
+                let _infallible =
+                    writeln!(text, "{name}  {}", style.wrap(&style.bad("✗ "), widest + 4, reason));
+                continue;
+            }
+        };
+        let mut parts = vec![health(status.state, style)];
+        parts.extend(status.voters_up.map(|up| count(up, "healthy voter")));
+        parts.extend(spare(status, style));
+        let version = status.members.iter().find_map(|member| member.version.as_deref());
+        parts.extend(version.map(|version| format!("etcd {}", plain(version))));
+        let _infallible = writeln!(text, "{name}  {}", style.join(widest + 2, &parts));
+        text.push_str(&wrong(status, style));
+    }
+    let needy = all.iter().filter(|(_, status)| status.as_ref().map_or(true, |one| one.needs_attention()));
+    let _infallible = match (needy.count(), count(all.len(), "stack")) {
+        (0, _) => writeln!(text, "\nNo stack needs attention."),
+        (1, all) => writeln!(text, "\n1 of {all} needs attention."),
+        (needy, all) => writeln!(text, "\n{needy} of {all} need attention."),
+    };
+    text
+}
+
+fn header(status: &ClusterStatus, style: Style) -> Vec<String> {
+    let health = health(status.state, style);
+    let mut parts = vec![style.bold(&status.stack), format!("namespace {}", status.namespace)];
+    parts.extend(status.against.as_ref().map(recording));
+    parts.extend(status.cluster_id.map(|id| format!("cluster {id}")));
+    parts.push(health);
+    parts.extend(spare(status, style));
+    parts
+}
+
+/// How many more voters can fail, if etcd lists any.
+pub(super) fn spare(status: &ClusterStatus, style: Style) -> Option<String> {
+    let quorum = status.quorum?;
+    Some(match status.voters_up?.checked_sub(quorum) {
+        None if status.has_quorum != Some(true) => style.bad("no quorum"),
+        None | Some(0) => style.mind(&format!("quorum {quorum}, can lose 0")),
+        Some(spare) => format!("quorum {quorum}, can lose {spare}"),
+    })
+}
+
+/// A line for every problem and every note.
+fn wrong(status: &ClusterStatus, style: Style) -> String {
+    let mut text = String::new();
+    let (bad, mind) = (style.bad("✗"), style.mind("!"));
+    let mut line = |mark: &str, indent: usize, words: &str| {
+        let _infallible = writeln!(text, "{}", style.wrap(&format!("{mark} "), indent, words));
+    };
+    for member in &status.members {
+        if let Some(problem) = &member.problem {
+            line(&bad, 4, &format!("{} {problem}", member.name));
+        }
+    }
+    for problem in &status.problems {
+        line(&bad, 2, problem);
+    }
+    for alarm in status.alarms_in_words() {
+        line(&bad, 2, &alarm);
+    }
+    for note in status.notes.iter().chain(&status.attention) {
+        line(&mind, 2, note);
+    }
+    text
+}
+
+/// On one line, however long: it is meant to be copied.
+pub(super) fn next_command(next: Next, target: &str) -> String {
+    let (command, purpose) = match next {
+        Next::Apply => ("apply", "to create it"),
+        Next::ApplyAgain => ("apply", "to resume"),
+        Next::Plan => ("plan", "to see what is wrong"),
+        Next::Rights => ("plan", "to list the missing permissions"),
+    };
+    format!("Next: etcdctl-stack {command} {target}  {purpose}")
+}
+
+pub(super) const TITLES: [&str; 8] =
+    ["MEMBER", "ROLE", "HEALTH", "VERSION", "DATABASE", "NODE", "ZONE", "ID"];
+
+fn members(members: &[MemberStatus], style: Style) -> String {
+    if members.is_empty() {
+        return String::new();
+    }
+    let rows: Vec<[String; 8]> = members.iter().map(cells).collect();
+    let widest = |column: usize| {
+        let cells = rows.iter().map(|row| row[column].chars().count());
+        cells.chain([TITLES[column].len()]).max().unwrap_or(0)
+    };
+    let widths: Vec<usize> = (0..TITLES.len()).map(widest).collect();
+    let whole: usize = widths.iter().map(|width| width + 2).sum();
+    if whole > style.width + 2 {
+        return rows.iter().map(|row| card(row, style)).collect();
+    }
+    let line = |cells: [String; 8]| {
+        let padded: Vec<String> =
+            cells.iter().zip(&widths).map(|(cell, width)| padded(cell, *width)).collect();
+        format!("{}\n", padded.join("  ").trim_end())
+    };
+    let head = line(TITLES.map(|title| style.dim(title)));
+    std::iter::once(head).chain(rows.into_iter().map(line)).collect()
+}
+
+pub(super) fn cells(member: &MemberStatus) -> [String; 8] {
+    let dash = || "-".to_owned();
+    let role = match (member.role, member.leader) {
+        (_, Some(true)) => "leader",
+        (Some(Role::Voter), _) => "voter",
+        (Some(Role::Learner), _) => "learner",
+        (None, _) if member.listed.is_none() => "unknown",
+        (None, _) => "not listed",
+    };
+    let size = member.db_size.and_then(|size| u64::try_from(size).ok()).map(bytes);
+    let database = match (size, member.quota) {
+        (Some(size), Some(quota)) => format!("{size} of {}", bytes(quota)),
+        (Some(size), None) => size,
+        (None, _) => dash(),
+    };
+    [
+        plain(&member.name),
+        role.to_owned(),
+        match member.healthy {
+            Some(true) => "ok",
+            Some(false) => "NOT OK",
+            None => "unknown",
+        }
+        .to_owned(),
+        member.version.as_deref().map_or_else(dash, plain),
+        database,
+        member.node.clone().unwrap_or_else(dash),
+        member.zone.clone().unwrap_or_else(dash),
+        member.id.map_or_else(dash, |id| id.to_string()),
+    ]
+}
+
+/// One member where the table is too wide.
+fn card(row: &[String; 8], style: Style) -> String {
+    let [name, role, health, rest @ ..] = row;
+    let named = TITLES[3..].iter().zip(rest).filter(|(_, cell)| *cell != "-");
+    let mut rest: Vec<String> =
+        named.map(|(title, cell)| format!("{} {cell}", title.to_lowercase())).collect();
+    let head = style.wrap(&format!("{name}  "), 4, &format!("{role}, {health}"));
+    let Some(first) = rest.first_mut() else { return format!("{head}\n") };
+    first.insert_str(0, "    ");
+    format!("{head}\n{}\n", style.join(4, &rest))
+}
+
+/// Something to know about a cluster as a whole.
+pub(super) struct Fact {
+    /// What it is about.
+    pub name: &'static str,
+    /// How it stands, at a glance.
+    pub mark: String,
+    /// What there is to say.
+    pub words: String,
+}
+
+/// What to know about a cluster as a whole, apart from what is wrong.
+pub(super) fn facts(status: &ClusterStatus, style: Style) -> Vec<Fact> {
+    let plain = |name, words: String| Fact { name, mark: String::new(), words };
+    let all = [
+        certificates(&status.certificates, style),
+        status.last_backup.map(|at| plain("last backup", when(at))),
+        status.auth.map(|enabled| plain("auth", if enabled { "on" } else { "off" }.to_owned())),
+        Some(pending(&status.pending, style)),
+        drift(status.changed_by_others, style),
+    ];
+    all.into_iter().flatten().collect()
+}
+
+fn certificates(all: &[CertificateStatus], style: Style) -> Option<Fact> {
+    let first = all.iter().min_by_key(|certificate| certificate.days_left)?;
+    let days = count(usize::try_from(first.days_left.unsigned_abs()).unwrap_or(usize::MAX), "day");
+    let when = match first.days_left {
+        // A started day counts as a whole one.
+        -1 => format!("{} EXPIRED within the last day", first.secret),
+        ..0 => format!("{} EXPIRED {days} ago", first.secret),
+        _ => format!("the next to expire is {} in {days}", first.secret),
+    };
+    let mark = match first.days_left {
+        days if days < 0 => format!("{} ", style.bad("✗")),
+        days if days < SOON => format!("{} ", style.mind("!")),
+        _ => String::new(),
+    };
+    Some(Fact { name: "certificates", mark, words: format!("{}, {when}", all.len()) })
+}
+
+fn pending(Pending { state, summary }: &Pending, style: Style) -> Fact {
+    let mark = match state {
+        PendingState::None => style.good("applied: "),
+        PendingState::Changes => style.mind("pending: "),
+        PendingState::Blocked => style.bad("✗ "),
+        PendingState::Unknown => style.bad("unknown: "),
+    };
+    Fact { name: "stack file", mark, words: summary.clone() }
+}
+
+fn drift(changed: Option<usize>, style: Style) -> Option<Fact> {
+    let (mark, words) = match changed? {
+        0 => (style.good("none"), String::new()),
+        all => (style.mind("! "), format!("{} outside this tool: see plan --drift", count(all, "change"))),
+    };
+    Some(Fact { name: "drift", mark, words })
+}

@@ -1,0 +1,395 @@
+//! A run for programs: one JSON object per line, with the names of Terraform's
+//! stream where it has them. Only `@message` is meant for people.
+//! <https://developer.hashicorp.com/terraform/internals/machine-readable-ui>
+//!
+//! ```text
+//! version                                         first
+//! planned_change, foreign_field, conflict         one for each
+//! diagnostic                                      reasons that block the plan, and warnings
+//! change_summary                                  the plan in numbers, and its digest
+//! lock, step_start, step_progress, step_saved,
+//! step_complete, step_errored                     as they come
+//! change_summary                                  what was done, if everything was
+//! apply_summary                                   last
+//! ```
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+use schemars::JsonSchema;
+use serde::Serialize;
+use serde_json::{Value, json};
+
+use super::{
+    About,
+    cost::deleted,
+    event::{seconds, words},
+    json::{self, Conflict, Diagnostic, ForeignField, Severity},
+    style::count,
+};
+use crate::{
+    plan::{Counts, Ending, Plan, Verb},
+    report::{Event, Outcome, Report, command, in_numbers},
+    value::object::{Kind, ObjectKey},
+};
+
+/// The version of the stream.
+const UI: &str = "1.0";
+
+/// One line of the stream; `type` says which kind. A reader ignores types and
+/// keys that it does not know.
+#[derive(Serialize, JsonSchema)]
+#[serde(rename_all = "snake_case", tag = "type")]
+#[schemars(title = "A line of what `etcdctl-stack apply --json` prints")]
+pub enum Line {
+    /// The first line.
+    Version {
+        /// The version of the stream, `MAJOR.MINOR`.
+        #[schemars(regex(pattern = r"^1\.[0-9]+$"))]
+        ui: &'static str,
+        /// The version of the tool.
+        tool_version: &'static str,
+    },
+    /// An object that the plan changes.
+    PlannedChange {
+        /// Which object, and what happens to it.
+        change: Planned,
+    },
+    /// A foreign field: set in the stack's objects by another tool or user, and
+    /// not by the stack.
+    ForeignField {
+        /// Which field, and who set it.
+        foreign_field: ForeignField,
+    },
+    /// A field that another tool or user owns and that the plan would change.
+    Conflict {
+        /// Which field, and who set it.
+        conflict: Conflict,
+    },
+    /// A reason that blocks the plan, or a warning.
+    Diagnostic {
+        /// What is wrong, and what to do about it.
+        diagnostic: Diagnostic,
+    },
+    /// The plan in numbers; again at the end, if everything was done.
+    ChangeSummary {
+        /// Objects and claims, as Terraform counts them.
+        changes: Changes,
+        /// The digest that an approval is bound to; null if something could not be
+        /// read.
+        #[schemars(regex(pattern = "^[0-9a-f]{64}$"))]
+        digest: Option<String>,
+    },
+    /// The lock on the stack.
+    Lock {
+        /// The state of the lock.
+        state: Lock,
+        /// Who holds it, or why it was lost.
+        holder: String,
+    },
+    /// A step begins.
+    StepStart {
+        /// Its number, from 1.
+        number: usize,
+        /// How many there are.
+        of: usize,
+        /// What it does.
+        title: String,
+    },
+    /// A step is waiting for something new.
+    StepProgress {
+        /// Its number.
+        number: usize,
+        /// What it is waiting for.
+        waiting_for: String,
+        /// How long ago the step began.
+        elapsed_seconds: u64,
+    },
+    /// A step has saved a snapshot and checked it.
+    StepSaved {
+        /// Its number.
+        number: usize,
+        /// The file.
+        path: String,
+    },
+    /// A step is done.
+    StepComplete {
+        /// Its number.
+        number: usize,
+        /// What it did.
+        title: String,
+        /// How long it took.
+        milliseconds: u64,
+    },
+    /// A step failed or was interrupted.
+    StepErrored {
+        /// Its number.
+        number: usize,
+        /// What it should have done.
+        title: String,
+        /// Why it was not done.
+        reason: String,
+        /// More details.
+        details: Vec<String>,
+    },
+    /// The last line.
+    ApplySummary {
+        /// How it ended.
+        outcome: Outcome,
+        /// How many steps are done.
+        done: usize,
+        /// The titles of the steps that are not.
+        left: Vec<String>,
+    },
+}
+
+/// An object and what is planned for it.
+#[derive(Serialize, JsonSchema)]
+pub struct Planned {
+    /// The object.
+    pub resource: Resource,
+    /// What happens to it.
+    #[schemars(extend("enum" = ["create", "update", "delete", "replace", "forget"]))]
+    pub action: &'static str,
+}
+
+/// An object, with the names of Terraform's stream.
+#[derive(Serialize, JsonSchema)]
+pub struct Resource {
+    /// As in `resource_changes[].address` of a plan.
+    pub addr: String,
+    /// The same, because there are no modules.
+    pub resource: String,
+    /// The kind.
+    pub resource_type: Kind,
+    /// The name.
+    pub resource_name: String,
+}
+
+/// Objects and claims, as Terraform counts them: one that is recreated counts as
+/// both added and removed.
+#[derive(Clone, Copy, Serialize, JsonSchema)]
+pub struct Changes {
+    /// Created.
+    pub add: usize,
+    /// Changed in place.
+    pub change: usize,
+    /// Deleted.
+    pub remove: usize,
+    /// Released.
+    pub forget: usize,
+    /// `plan`, or the operation that was done.
+    #[schemars(extend("enum" = ["plan", "apply", "destroy", "forget"]))]
+    pub operation: &'static str,
+}
+
+/// The state of the lock.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum Lock {
+    /// Another run holds it, and this one waits.
+    Waiting,
+    /// This run holds it.
+    Held,
+    /// Another run took it.
+    Lost,
+}
+
+/// The published schema of a line, in JSON Schema's draft 2020-12.
+pub fn events_schema() -> Value {
+    let mut schema = json::of::<Line>();
+    let common = json!({
+        "@level": { "description": "The severity.", "enum": ["info", "warn", "error"] },
+        "@message": { "description": "A message for people.", "type": "string" },
+        "@timestamp": { "description": "When it happened.", "type": "string", "format": "date-time" },
+    });
+    for line in schema["oneOf"].as_array_mut().into_iter().flatten() {
+        for (name, of) in common.as_object().into_iter().flatten() {
+            line["properties"][name] = of.clone();
+            if let Some(required) = line["required"].as_array_mut() {
+                required.push(json!(name));
+            }
+        }
+        line["properties"]["@stack"] = json!({ "description": "The stack that the line belongs to, if several stacks are applied.", "type": "string" });
+    }
+    crate::value::canonical::head_first(schema)
+}
+
+/// The first line of a stream.
+pub fn version_json(now: Timestamp) -> Value {
+    let tool_version = env!("CARGO_PKG_VERSION");
+    line("info", &format!("etcdctl-stack {tool_version}"), now, Line::Version { ui: UI, tool_version })
+}
+
+/// The lines of the plan that a run is about.
+pub fn planned_json(plan: &Plan, about: About<'_>, now: Timestamp) -> Vec<Value> {
+    let missing = about.permissions.missing(plan);
+    let changed = plan.changes.iter().map(|one| (&one.key, action(one.verb)));
+    let deleted = deleted(plan);
+    let gone = deleted.iter().map(|one| (&one.key, if one.recreated { "replace" } else { "delete" }));
+    let changes = changed.chain(gone).map(|(key, action)| planned(key, action, now));
+    let foreign = plan.foreign.iter().map(|one| foreign_field(json::foreign(one), now));
+    let conflicts = json::conflicts(plan).into_iter().map(|conflict| {
+        let message = format!("{}: `{}` is set by {}", conflict.address, conflict.field, conflict.manager);
+        line("error", &message, now, Line::Conflict { conflict })
+    });
+    let stops = json::diagnostics(plan, &missing).into_iter();
+    let warnings = plan.warnings.iter().map(|text| Diagnostic {
+        severity: Severity::Warning,
+        ..Diagnostic::error("plan::warning", text.clone(), None)
+    });
+    let diagnostics = stops.chain(warnings).map(|one| diagnostic(one, now));
+    let changes_in_all = line(
+        "info",
+        &format!("plan: {}", in_numbers(plan)),
+        now,
+        Line::ChangeSummary { changes: counted(plan, "plan"), digest: digest(plan) },
+    );
+    changes.chain(foreign).chain(conflicts).chain(diagnostics).chain([changes_in_all]).collect()
+}
+
+/// What Terraform's stream calls it.
+fn action(verb: Verb) -> &'static str {
+    match verb {
+        Verb::Create => "create",
+        Verb::Update | Verb::Adopt => "update",
+        Verb::Recreate => "replace",
+        Verb::Delete => "delete",
+        Verb::Release => "forget",
+    }
+}
+
+fn planned(key: &ObjectKey, action: &'static str, now: Timestamp) -> Value {
+    let (addr, resource_name) = (key.to_string(), key.name.clone());
+    let resource = Resource { resource: addr.clone(), addr, resource_type: key.kind, resource_name };
+    let change = Planned { resource, action };
+    line("info", &format!("{key}: plan to {action}"), now, Line::PlannedChange { change })
+}
+
+fn foreign_field(foreign_field: ForeignField, now: Timestamp) -> Value {
+    let ForeignField { address, field, manager, severity, .. } = &foreign_field;
+    let message = format!("{address}: `{field}` is set by {manager}, not by this stack");
+    line(level(*severity), &message, now, Line::ForeignField { foreign_field })
+}
+
+fn diagnostic(diagnostic: Diagnostic, now: Timestamp) -> Value {
+    let message = match diagnostic.severity {
+        Severity::Error => format!("error: {}", diagnostic.summary),
+        Severity::Warning | Severity::Info => format!("warning: {}", diagnostic.summary),
+    };
+    line(level(diagnostic.severity), &message, now, Line::Diagnostic { diagnostic })
+}
+
+/// Why a run ends before its first step.
+pub fn stopped_json(code: &str, what: &str, help: Option<&str>, now: Timestamp) -> Value {
+    diagnostic(Diagnostic::error(code, what.to_owned(), help.map(str::to_owned)), now)
+}
+
+fn level(severity: Severity) -> &'static str {
+    match severity {
+        Severity::Error => "error",
+        Severity::Warning => "warn",
+        Severity::Info => "info",
+    }
+}
+
+fn counted(plan: &Plan, operation: &'static str) -> Changes {
+    let Counts { create, change, recreate, release, delete } = plan.counts();
+    let again = deleted(plan).iter().filter(|one| one.recreated).count();
+    Changes { add: create + recreate + again, change, remove: delete + recreate, forget: release, operation }
+}
+
+fn digest(plan: &Plan) -> Option<String> {
+    plan.digest.as_ref().map(|digest| digest.0.clone())
+}
+
+/// A change of the lock.
+pub fn lock_json(state: Lock, holder: &str, now: Timestamp) -> Value {
+    let (level, message) = match state {
+        Lock::Waiting => ("info", format!("waiting for the lock: {holder}")),
+        Lock::Held => ("info", format!("lock held as {holder}")),
+        Lock::Lost => ("error", format!("lost the lock: {holder}")),
+    };
+    line(level, &message, now, Line::Lock { state, holder: holder.to_owned() })
+}
+
+/// An event as one line, with the time since its step began.
+pub fn event_json(event: &Event, elapsed: Duration, now: Timestamp) -> Value {
+    let message = match event {
+        Event::StepStart { number, of, title } => format!("step {number} of {of}: {title}"),
+        Event::StepProgress { number, waiting_for } => format!("step {number} is waiting for {waiting_for}"),
+        Event::StepSaved { number, path } => format!("step {number} saved {path}"),
+        Event::StepComplete { number, title, milliseconds } => {
+            format!("step {number} done in {}: {title}", seconds(*milliseconds))
+        }
+    };
+    let rest = match event.clone() {
+        Event::StepStart { number, of, title } => Line::StepStart { number, of, title },
+        Event::StepProgress { number, waiting_for } => {
+            Line::StepProgress { number, waiting_for, elapsed_seconds: elapsed.as_secs() }
+        }
+        Event::StepSaved { number, path } => Line::StepSaved { number, path },
+        Event::StepComplete { number, title, milliseconds } => {
+            Line::StepComplete { number, title, milliseconds }
+        }
+    };
+    line("info", &message, now, rest)
+}
+
+/// The end of a run: what failed, or that the whole plan was done; and last, how
+/// far it got.
+pub fn report_json(report: &Report, plan: &Plan, now: Timestamp) -> Vec<Value> {
+    let Report { outcome, done, left } = report.clone();
+    let end = plan.intended.end;
+    let is_over = outcome == Outcome::Completed && left.is_empty();
+    let (level, how) = match &outcome {
+        Outcome::Completed => ("info", words(end).done.to_lowercase()),
+        Outcome::Interrupted => ("warn", "interrupted between two steps".to_owned()),
+        Outcome::BrokenOff { number, .. } => ("warn", format!("interrupted in the middle of step {number}")),
+        Outcome::Stopped { number, reason, .. } => ("error", format!("stopped at step {number}: {reason}")),
+        Outcome::LockLost(reason) => ("error", format!("lost the lock: {reason}")),
+    };
+    let message = format!("{how}; {} done, {} left", count(done, "step"), left.len());
+    let before = failed(&outcome, now).or_else(|| is_over.then(|| all_done(plan, end, now)));
+    let last = line(level, &message, now, Line::ApplySummary { outcome, done, left });
+    before.into_iter().chain([last]).collect()
+}
+
+/// The operation of a run. Programs know a release by Terraform's name for it.
+fn operation(end: Option<Ending>) -> &'static str {
+    match end {
+        Some(Ending::Release) => "forget",
+        None | Some(Ending::Destroy) => command(end),
+    }
+}
+
+fn all_done(plan: &Plan, end: Option<Ending>, now: Timestamp) -> Value {
+    let command = command(end);
+    let changes = counted(plan, operation(end));
+    let Changes { add, change, remove, forget, .. } = changes;
+    let message = format!("{command}: {add} added, {change} changed, {remove} removed, {forget} released");
+    line("info", &message, now, Line::ChangeSummary { changes, digest: digest(plan) })
+}
+
+fn failed(outcome: &Outcome, now: Timestamp) -> Option<Value> {
+    let (number, title, reason, details) = match outcome.clone() {
+        Outcome::Completed | Outcome::Interrupted => return None,
+        Outcome::LockLost(reason) => return Some(lock_json(Lock::Lost, &reason, now)),
+        Outcome::Stopped { number, title, reason, details } => (number, title, reason, details),
+        Outcome::BrokenOff { number, title, acted, not_acted, waiting_for } => {
+            let details = super::event::half_done(&acted, &not_acted, waiting_for.as_deref());
+            (number, title, "interrupted".to_owned(), details)
+        }
+    };
+    let message = format!("step {number} failed: {reason}");
+    Some(line("error", &message, now, Line::StepErrored { number, title, reason, details }))
+}
+
+/// The keys that every line has, followed by those of this kind.
+fn line(level: &str, message: &str, now: Timestamp, rest: Line) -> Value {
+    let mut line = json!({ "@level": level, "@message": message, "@timestamp": now });
+    if let (Some(line), Value::Object(rest)) = (line.as_object_mut(), json!(rest)) {
+        line.extend(rest);
+    }
+    line
+}

@@ -1,0 +1,201 @@
+//! Resolves one-time operations to what is there.
+//!
+//! A flag names a member; a plan names its identity. `--replace orders-1` means the
+//! member and the claim that have that name now. Once that member is gone the request is
+//! fulfilled, so an interrupted run keeps its requests in the journal and needs no flags
+//! to resume.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::{
+    desired::Desired,
+    plan::{
+        Blocked, Intent,
+        data::{lost_in_pods, restore},
+        ownership::{
+            adopt, adopt_cluster,
+            foreign::{self, Foreign},
+        },
+        trust::rotation,
+    },
+    value::{
+        field::{self, Owned},
+        member::{Id, Role},
+        object::Object,
+    },
+    world::{
+        observed::{Intended, Live, Observed, journal::Replaced},
+        roster::{Known, Roster},
+    },
+};
+
+/// The requested identities, including those of an unfinished run, and why some requests
+/// have none.
+pub fn resolve(
+    desired: &Desired,
+    observed: &Observed,
+    roster: &Roster<'_>,
+    intent: &Intent,
+    foreign: &[Foreign],
+) -> (Intended, Vec<Blocked>) {
+    let begun = intent.goes_on_with(&observed.live);
+    let mut intended = begun.map(|run| run.intended.clone()).unwrap_or_default();
+    let mut blocked = Vec::new();
+    for name in &intent.replace {
+        if intended.replace.get(name).is_some_and(|old| is_pending(roster, name, old)) {
+            continue;
+        }
+        match replaced(desired, roster, name) {
+            Ok(one) => drop(intended.replace.insert(name.clone(), one)),
+            Err(stop) => blocked.push(stop),
+        }
+    }
+    for known in roster.members().filter(|known| adopt_cluster::has_no_volume(desired, observed, known)) {
+        let replaced = Replaced { id: known.id(), started: true, claim_uid: None };
+        // The start script of a chart may have added it again, with another ID.
+        let votes = known.listed.is_some_and(|member| member.role == Role::Voter);
+        if votes || !intended.replace.contains_key(&known.name) {
+            intended.replace.insert(known.name.clone(), replaced);
+        }
+    }
+    if desired.names.data_in_pods && roster.has_quorum() {
+        for (known, lost) in lost_in_pods::lost(roster, desired.stack.members.into()) {
+            let old = intended.replace.get(&known.name);
+            if !old.is_some_and(|old| is_pending(roster, &known.name, old)) {
+                intended.replace.insert(known.name.clone(), lost);
+            }
+        }
+    }
+    let every_pod = every_pod(&observed.live);
+    let left = every_pod.iter().any(|(name, uid)| intended.restart.get(name) == Some(uid));
+    if intent.restart && !left {
+        intended.restart = every_pod;
+    }
+    for id in intent.remove.difference(&intended.remove.clone()) {
+        match stranger(desired, roster, *id) {
+            Ok(()) => drop(intended.remove.insert(*id)),
+            Err(stop) => blocked.push(stop),
+        }
+    }
+    let standing = &desired.stack.ownership.take;
+    let asked: BTreeSet<Owned> = intended.take.iter().chain(&intent.take).chain(standing).cloned().collect();
+    let may_take = |one: &Owned| {
+        let live = takeable(desired, observed, one)?;
+        foreign::may_go(foreign, live, &asked, one)
+    };
+    for one in intent.take.difference(&intended.take.clone()) {
+        match may_take(one) {
+            Ok(()) => drop(intended.take.insert(one.clone())),
+            Err(stop) => blocked.push(stop),
+        }
+    }
+    intended.take.extend(standing.iter().filter(|one| may_take(one).is_ok()).cloned());
+    blocked.extend(adopt::resolve(desired, &observed.live, intent, &mut intended));
+    blocked.extend(rotation::resolve(desired, &observed.live, intent, &mut intended));
+    let (restore, stops) = restore::resolve(desired, &observed.live, roster, intent);
+    intended.restore = restore;
+    if intent.maintain {
+        // Asked again, it begins again: there may be more to free by now.
+        (intended.maintain, intended.maintained) = (true, None);
+    }
+    blocked.extend(stops);
+    if restore::pending(desired, &observed.live, &intended).is_some() {
+        blocked.extend(restore::dropped(intent));
+        // The rest is about members that the restored cluster does not have.
+        let Intended { rotate, take, adopt, restore, .. } = intended;
+        intended = Intended { rotate, take, adopt, restore, ..Intended::default() };
+    }
+    (intended, blocked)
+}
+
+/// The pods that exist now, each with its UID.
+pub fn every_pod(live: &Live) -> BTreeMap<String, String> {
+    let pods = live.pods.found().into_iter().flatten();
+    pods.map(|pod| (pod.name.clone(), pod.uid.clone())).collect()
+}
+
+/// The object of this stack in which the named manager owns the field.
+fn takeable<'a>(desired: &Desired, observed: &'a Observed, one: &Owned) -> Result<&'a Object, Blocked> {
+    let Some(object) = desired.objects().into_iter().find(|object| one.is_of(&object.key)) else {
+        return Err(Blocked::new(
+            "plan::no_such_object",
+            format!("`{}/{}` is not part of this stack", one.kind, one.name),
+            "the plan lists each field that someone else set",
+        ));
+    };
+    let live = observed.live.object(&object.key);
+    let owners = live.map(|live| field::owners(&live.body)).unwrap_or_default();
+    let sets = |owner: &&field::Owner| {
+        !owner.is_us() && owner.fields.iter().any(|path| path.is_shown_as(&one.field))
+    };
+    let others: Vec<&str> = owners.iter().filter(sets).map(|owner| owner.manager.as_str()).collect();
+    if let Some(live) = live.filter(|_| others.contains(&one.manager.as_str())) {
+        return Ok(live);
+    }
+    let help = match others.as_slice() {
+        [] => "nobody else sets it: leave `--take` out".to_owned(),
+        others => format!("it is set by {}", others.join(", ")),
+    };
+    Err(Blocked::new(
+        "plan::nothing_to_take",
+        format!("`{}` of `{}` is not set by {}", one.field, object.key, one.manager),
+        help,
+    ))
+}
+
+/// Whether a replacement is unfinished: the old member is still listed, or none is. Once
+/// a new one is listed, the name means that one.
+fn is_pending(roster: &Roster<'_>, name: &str, old: &Replaced) -> bool {
+    let listed = roster.members().find(|known| known.name == name).and_then(|known| known.listed);
+    listed.is_none_or(|member| old.is_still(member.id, !member.name.is_empty()))
+}
+
+/// The member and the claim that have this name now. A claim that was recreated since the
+/// member was recorded holds none of its data, unless it came from a backup and names a cluster.
+fn replaced(desired: &Desired, roster: &Roster<'_>, name: &str) -> Result<Replaced, Blocked> {
+    let highest = roster.members().filter(|known| known.listed.is_some()).map(|known| known.ordinal).max();
+    // A member that does not exist yet joins without being asked to.
+    let is_there = |known: &&Known<'_>| known.name == name && Some(known.ordinal) <= highest;
+    if highest.is_none() && roster.members().any(|known| known.name == name && known.record.is_some()) {
+        return Err(Blocked::new(
+            "plan::no_such_member",
+            format!("{name} cannot be replaced while no member answers"),
+            "first apply without `--replace`, to bring the other members back",
+        ));
+    }
+    let Some(known) = roster.members().find(is_there) else {
+        let all = roster.members().take(desired.stack.members.into());
+        let all: Vec<&str> = all.map(|known| known.name.as_str()).collect();
+        return Err(Blocked::new(
+            "plan::no_such_member",
+            format!("there is no member `{name}` to replace"),
+            match highest.is_some() && all.contains(&name) {
+                true => format!("leave out `--replace`: {name} will join as a new member anyway"),
+                false => format!("the members are {}", all.join(", ")),
+            },
+        ));
+    };
+    let recorded = known.record.filter(|recorded| known.id() == Some(recorded.id));
+    let is_used = !desired.names.data_in_pods && known.claim.is_some_and(|claim| claim.cluster_id.is_some());
+    // Without a claim there is nothing to delete: the next one is new.
+    let is_gone = !desired.names.data_in_pods && known.claim.is_none();
+    let claim_uid = recorded.filter(|_| !is_used && !is_gone).map(|recorded| &recorded.claim_uid);
+    Ok(Replaced {
+        id: known.id(),
+        started: known.listed.is_none_or(|member| !member.name.is_empty()),
+        claim_uid: claim_uid.or(known.claim.map(|claim| &claim.uid)).cloned(),
+    })
+}
+
+fn stranger(desired: &Desired, roster: &Roster<'_>, id: Id) -> Result<(), Blocked> {
+    let refuse = |reason: String, help: &str| Err(Blocked::new("plan::no_such_member", reason, help));
+    let mut listed = roster.reading.into_iter().flat_map(|reading| &reading.membership.members);
+    match listed.find(|member| member.id == id) {
+        Some(member) if member.peer_urls.iter().all(|url| desired.names.ordinal_of(url).is_none()) => Ok(()),
+        Some(member) => refuse(
+            format!("member {id} is {}, which belongs to this stack", member.name),
+            "lower `members` to remove the last one, or use `--replace` with its name",
+        ),
+        None => refuse(format!("etcd lists no member {id}"), "`etcdctl member list` shows the member IDs"),
+    }
+}

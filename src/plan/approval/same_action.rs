@@ -1,0 +1,271 @@
+//! How an action is recognized: in the plan that was approved, and in the plan that
+//! resumes it after an interruption.
+
+use std::collections::BTreeMap;
+
+use serde_json::{Value, json};
+
+use crate::{
+    desired::CLUSTER_ID,
+    plan::{Action, FieldChange, Foreign, Plan, Source, Step},
+    value::{
+        canonical::sha256,
+        certificate::Writes,
+        member::Id,
+        object::{Kind, ObjectKey},
+    },
+    world::observed::journal::Run,
+};
+
+/// The content hash of every action in these steps, in order: this is how an approval is
+/// recognized. Restarts have no fixed order, because it depends on who leads; they are
+/// marked and sorted here, and so is what else is done to one member after the other.
+pub fn action_hashes(steps: &[Step]) -> Vec<String> {
+    let mut hashes: Vec<String> = steps.iter().flat_map(|step| &step.actions).map(action_hash).collect();
+    hashes.chunk_by_mut(|a, b| is_restart(a) && is_restart(b)).for_each(<[String]>::sort);
+    hashes
+}
+
+/// Whether these actions are among the approved ones, in the same order: the rest of an
+/// interrupted run, and nothing more. Some in between may already be done. Restarts may
+/// come in any order, and so may the budget, which follows the voters that are left.
+pub fn goes_on(approved: &[String], left: &[String]) -> bool {
+    let snapshot = action_hash(&Action::Snapshot);
+    let mut ahead = approved.iter().filter(|hash| !is_restart(hash));
+    left.iter().all(|hash| match hash {
+        // A resumed run may always save another snapshot, as long as the cluster has a quorum.
+        _ if *hash == snapshot => true,
+        _ if is_restart(hash) || hash.starts_with(BUDGET) => approved.contains(hash),
+        _ => ahead.any(|approved| approved == hash),
+    })
+}
+
+/// Whether a plan is the rest of an approved run: every action was approved, every member it
+/// removes was shown, and no approved snapshot is dropped, by `--skip-snapshot` or because a
+/// restore has no member left to save.
+pub fn is_left_of(run: &Run, plan: &Plan, skips_snapshot: bool) -> bool {
+    let cannot_save = plan.intended.restore.is_some() && !plan.steps.iter().any(Step::saves_snapshot);
+    !(owes_snapshot(run) && (skips_snapshot || cannot_save))
+        && goes_on(&run.actions, &action_hashes(&plan.steps))
+        && removed(&plan.steps).all(|id| run.removed.contains(&id))
+}
+
+fn named(key: &ObjectKey) -> String {
+    format!("{}/{}", key.kind, key.name)
+}
+
+/// Every foreign field and every field that admission changes, in words, by its hash: a
+/// resumed run must meet none that its approval did not show. Missing ones do not matter:
+/// a step may have taken them.
+pub fn not_ours(plan: &Plan) -> BTreeMap<String, String> {
+    let set = plan.foreign.iter().map(|foreign| {
+        let Foreign { key, field, manager, fingerprint, .. } = foreign;
+        (
+            json!([key.to_string(), field, manager, fingerprint]),
+            format!("{} {field}, set by {manager}", named(key)),
+        )
+    });
+    let admitted = plan.changes.iter().flat_map(|change| {
+        let by_admission = change.fields.iter().filter(|field| field.source == Source::Admission);
+        by_admission.map(move |FieldChange { path, after, .. }| {
+            let key = &change.key;
+            (json!([key.to_string(), path, after]), format!("{} {path}, by admission", named(key)))
+        })
+    });
+    set.chain(admitted).map(|(field, words)| (sha256(&field), words)).collect()
+}
+
+/// Whether a run was to save a snapshot but has not.
+pub fn owes_snapshot(run: &Run) -> bool {
+    let snapshot = action_hash(&Action::Snapshot);
+    run.snapshot.is_none() && run.actions.iter().any(|hash| *hash == snapshot || hash.starts_with(RESCUE))
+}
+
+/// The members that these steps remove.
+pub fn removed(steps: &[Step]) -> impl Iterator<Item = Id> {
+    steps.iter().flat_map(|step| &step.actions).filter_map(|action| match action {
+        Action::RemoveMember { id, .. } => *id,
+        _ => None,
+    })
+}
+
+/// Marks the hash of a restart.
+const RESTART: &str = "restart:";
+
+/// Marks the hash of applying the disruption budget.
+const BUDGET: &str = "budget:";
+
+/// Marks the hash of saving members that have no quorum.
+const RESCUE: &str = "rescue:";
+
+fn is_restart(hash: &str) -> bool {
+    hash.starts_with(RESTART)
+}
+
+/// The hash of an action's content, without what the server assigns: the same in the
+/// approved plan and in the plan that resumes it.
+fn action_hash(action: &Action) -> String {
+    let mut value = json!(action);
+    if let Some(fields) = value.as_object_mut() {
+        for field in may_differ(action) {
+            fields.remove(*field);
+        }
+    }
+    // The file may be elsewhere on another machine.
+    if let Some(snapshot) = value.get_mut("snapshot").and_then(Value::as_object_mut) {
+        snapshot.remove("path");
+    }
+    for object in ["object", "claim"] {
+        let Some(body) = value.get_mut(object).and_then(|object| object.get_mut("body")) else { continue };
+        forget(body, "/metadata/annotations", CLUSTER_ID);
+        forget(body, "/data", "initial-cluster-token");
+        forget(body, "/data", "data-folder");
+        forget(body, "/spec", "minAvailable");
+    }
+    let hash = sha256(&value);
+    match action {
+        Action::Restart { .. } | Action::Defragment { .. } => format!("{RESTART}{hash}"),
+        Action::SaveSurvivors { .. } => format!("{RESCUE}{hash}"),
+        Action::Apply { object, .. } if object.key.kind == Kind::PodDisruptionBudget => {
+            format!("{BUDGET}{hash}")
+        }
+        _ => hash,
+    }
+}
+
+/// Fields that may differ between the approved plan and the one that resumes it. All
+/// others count.
+fn may_differ(action: &Action) -> &'static [&'static str] {
+    match action {
+        // A Secret that was empty when the run was interrupted holds a certificate later.
+        Action::Issue { writes: Writes::First | Writes::Another, .. } => {
+            &["expects", "reason", "take", "writes"]
+        }
+        Action::Issue { .. } => &["expects", "reason", "take"],
+        // `fill` names holes in the body; the values that fill them are removed as well.
+        Action::Apply { .. } => &["expects", "fill", "take"],
+        Action::Adopt { .. } => &["from"],
+        Action::StopMembers { .. } => &["expects", "take"],
+        Action::RemoveMember { .. } => &["id", "hand_over"],
+        Action::Defragment { .. } => &["hand_over"],
+        Action::Restart { .. } => &["pod_uid", "why", "hand_over"],
+        Action::EndPods { .. } | Action::RestartTogether { .. } => &["ordinals"],
+        Action::CreateNamespace { .. }
+        | Action::RemoveField { .. }
+        | Action::AdoptCluster { .. }
+        | Action::SetAside { .. }
+        | Action::DisarmStopHook { .. }
+        | Action::BeginFounding
+        | Action::RecordCluster
+        | Action::AddLearner { .. }
+        | Action::Promote { .. }
+        | Action::Snapshot
+        | Action::SaveSurvivors { .. }
+        | Action::ForgetMember { .. }
+        | Action::DeleteClaim { .. }
+        | Action::Delete { .. }
+        | Action::Restore { .. }
+        | Action::Release { .. }
+        | Action::DeleteRecords
+        | Action::DeleteNamespace { .. }
+        | Action::Empty { .. }
+        | Action::Orphan { .. }
+        | Action::Grow { .. }
+        | Action::ProtectClaim { .. }
+        | Action::CreatePod { .. }
+        | Action::StartAgain { .. }
+        | Action::SetPeerUrls { .. }
+        | Action::ChangeAuth { .. }
+        | Action::Downgrade { .. }
+        | Action::FlushLogs
+        | Action::Compact
+        | Action::Disarm
+        | Action::RecordMember { .. } => &[],
+    }
+}
+
+fn forget(body: &mut Value, parent: &str, key: &str) {
+    let Some(fields) = body.pointer_mut(parent).and_then(Value::as_object_mut) else { return };
+    fields.remove(key);
+    if fields.is_empty()
+        && let Some((grandparent, name)) = parent.rsplit_once('/')
+        && let Some(fields) = body.pointer_mut(grandparent).and_then(Value::as_object_mut)
+    {
+        fields.remove(name);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{
+        plan::{Expects, Fill},
+        value::object::{Kind, Object, ObjectKey},
+    };
+
+    fn apply(data: Value, annotations: Option<Value>, expects: Expects, fill: Vec<Fill>) -> Action {
+        let key = ObjectKey::new(Kind::ConfigMap, "ns", "orders-bootstrap");
+        let mut body = json!({ "metadata": { "name": key.name }, "data": data });
+        if let Some(annotations) = annotations {
+            body["metadata"]["annotations"] = annotations;
+        }
+        Action::Apply { object: Object { key, body }, expects, fill, take: Vec::new() }
+    }
+
+    #[test]
+    fn an_action_is_known_again_once_its_holes_are_filled() {
+        let planned = apply(json!({ "a": "b" }), None, Expects::Absent, vec![Fill::NewToken]);
+        let annotations = json!({ CLUSTER_ID: "1f" });
+        let resumed = apply(
+            json!({ "a": "b", "initial-cluster-token": "t" }),
+            Some(annotations),
+            Expects::Uid("u".into()),
+            vec![],
+        );
+        assert_eq!(action_hash(&planned), action_hash(&resumed));
+    }
+
+    #[test]
+    fn another_content_is_another_action() {
+        let one = apply(json!({ "a": "b" }), None, Expects::Absent, vec![]);
+        let other = apply(json!({ "a": "c" }), None, Expects::Absent, vec![]);
+        assert_ne!(action_hash(&one), action_hash(&other));
+    }
+
+    #[test]
+    fn a_field_counts_unless_it_is_listed_for_its_action() {
+        let restart = |field: &str, value: Value| {
+            let mut action = json!({ "do": "restart", "ordinal": 1, "name": "orders-1", "pod_uid": "a", "why": "outdated", "hand_over": [0] });
+            action[field] = value;
+            action_hash(&serde_json::from_value(action).unwrap())
+        };
+        let approved = restart("ordinal", json!(1));
+        assert_ne!(restart("ordinal", json!(2)), approved);
+        assert_ne!(restart("name", json!("orders-2")), approved);
+        for (field, value) in [("pod_uid", json!("b")), ("why", json!("asked")), ("hand_over", json!([]))] {
+            assert_eq!(restart(field, value), approved, "{field}");
+        }
+    }
+
+    #[test]
+    fn a_claim_that_was_made_anew_is_another_one_to_delete() {
+        let delete = |uid: &str| {
+            action_hash(&Action::DeleteClaim { ordinal: 3, claim: "data-orders-3".into(), uid: uid.into() })
+        };
+        assert_ne!(delete("a"), delete("b"));
+    }
+
+    #[test]
+    fn what_is_left_is_in_the_order_that_was_approved_and_no_more() {
+        let restart = |name: &str| format!("{RESTART}{name}");
+        let all = |names: &[&str]| names.iter().map(|name| (*name).to_owned()).collect::<Vec<_>>();
+        let snapshot = action_hash(&Action::Snapshot);
+        let approved = [all(&["a", "b", "c"]), vec![restart("0"), restart("1")]].concat();
+        let holds = |left: Vec<String>| goes_on(&approved, &left);
+        assert!(holds(Vec::new()) && holds(all(&["c"])) && holds(all(&["a", "c"])));
+        assert!(holds(vec![snapshot, "b".into(), restart("1")]));
+        assert!(holds(vec![restart("1"), restart("0")]));
+        assert!(!holds(all(&["b", "a"])) && !holds(all(&["c", "c"])) && !holds(all(&["d"])));
+        assert!(!holds(vec![restart("2")]));
+    }
+}

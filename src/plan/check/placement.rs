@@ -1,0 +1,223 @@
+//! Which nodes could run a member's pod, so that nothing is removed that could not be
+//! replaced.
+//!
+//! It considers what the scheduler considers and a plan can know: node selector and
+//! required node affinity, taints, what keeps the members apart, and volumes if none are
+//! provisioned on demand. It does not know how much CPU and memory is free, what pods of
+//! others ask for, or what scheduler plug-ins want.
+//! <https://kubernetes.io/docs/concepts/scheduling-eviction/assign-pod-node/>
+
+use std::collections::BTreeMap;
+
+use serde_json::Value;
+
+use crate::{
+    desired::Desired,
+    value::{
+        object::{ZONE, items},
+        quantity::Quantity,
+    },
+    world::observed::{Live, Node, Volume},
+};
+
+/// Why nodes cannot run a pod, and how many.
+pub type Reasons = BTreeMap<&'static str, usize>;
+
+/// The first node that could run an ordinal's pod once its member and claim are gone.
+/// By then the StatefulSet has `replicas`. `own` counts the volume that it leaves behind as free.
+pub fn room<'a>(
+    desired: &Desired,
+    live: &'a Live,
+    ordinal: usize,
+    replicas: usize,
+    own: bool,
+) -> Result<&'a Node, Reasons> {
+    let nodes = live.nodes.found().map_or(&[][..], Vec::as_slice);
+    let is_gone = |other: usize| other == ordinal || other >= replicas;
+    let pods = live.pods.found().into_iter().flatten();
+    let pods = pods.filter(|pod| !desired.names.ordinal_named(&pod.name).is_some_and(is_gone));
+    let taken: Vec<&Node> =
+        pods.filter_map(|pod| nodes.iter().find(|node| Some(&node.name) == pod.node.as_ref())).collect();
+    let claim = desired.names.claim(ordinal);
+    let left = format!("{}/{}", desired.names.namespace, claim.name);
+    let is_free =
+        |volume: &Volume| volume.free || (own && volume.emptied && volume.claim.as_ref() == Some(&left));
+    let mut reasons = Reasons::new();
+    for node in nodes {
+        let why = closed(desired, node)
+            .or_else(|| too_near(desired, node, &taken))
+            .or_else(|| too_many(desired, node, nodes, &taken))
+            .or_else(|| no_volume(desired, live, node, is_free));
+        match why {
+            None => return Ok(node),
+            Some(why) => *reasons.entry(why).or_default() += 1,
+        }
+    }
+    Err(reasons)
+}
+
+/// Why a node accepts no pod of the stack, whatever else runs there. Of a recorded node,
+/// only the basics are known.
+pub fn closed(desired: &Desired, node: &Node) -> Option<&'static str> {
+    let spec = &desired.pod.body["spec"];
+    if !node.ready {
+        return Some("not Ready");
+    }
+    let Some(traits) = &node.traits else { return (!node.schedulable).then_some("cordoned or tainted") };
+    let tolerated = |taint: &Value| items(&spec["tolerations"]).any(|one| tolerates(one, taint));
+    if traits.taints.iter().any(|taint| taint["effect"] != "PreferNoSchedule" && !tolerated(taint)) {
+        return Some("cordoned, or tainted without a matching toleration");
+    }
+    (!is_chosen(spec, node)).then_some("excluded by `placement`")
+}
+
+/// Whether a member's volume keeps it from every node that accepts pods.
+pub fn holds(desired: &Desired, live: &Live, volumes: &[Volume], ordinal: usize) -> bool {
+    let claim = format!("{}/{}", desired.names.namespace, desired.names.claim(ordinal).name);
+    let Some(volume) = volumes.iter().find(|volume| volume.claim.as_ref() == Some(&claim)) else {
+        return false;
+    };
+    let nodes = live.nodes.found().into_iter().flatten();
+    let mut reached = nodes.filter(|node| selects_node(&volume.nodes, node));
+    reached.all(|node| closed(desired, node).is_some())
+}
+
+/// Whether these are all the volumes that there will be.
+pub fn are_limited(volumes: &[Volume]) -> bool {
+    !volumes.iter().any(|volume| volume.on_demand)
+}
+
+/// How many volumes are free for a claim of the stack.
+pub fn free_volumes(desired: &Desired, volumes: &[Volume]) -> usize {
+    volumes.iter().filter(|volume| volume.free && fits(desired, volume)).count()
+}
+
+/// Whether node selector and required affinity allow a node.
+fn is_chosen(spec: &Value, node: &Node) -> bool {
+    let mut selector = spec["nodeSelector"].as_object().into_iter().flatten();
+    let required = &spec["affinity"]["nodeAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"];
+    selector.all(|(key, value)| label(node, key) == value.as_str()) && selects_node(required, node)
+}
+
+/// A node selector matches if one of its terms does; an absent one always matches.
+fn selects_node(selector: &Value, node: &Node) -> bool {
+    let holds = |term: &Value| {
+        let (labels, fields) = (&term["matchExpressions"], &term["matchFields"]);
+        let mut both = items(labels).chain(items(fields));
+        // A term without expressions matches nothing.
+        both.next().is_some()
+            && items(labels).all(|one| agrees(one, |key| label(node, key)))
+            && items(fields).all(|one| agrees(one, |_| Some(&node.name)))
+    };
+    selector.is_null() || items(&selector["nodeSelectorTerms"]).any(holds)
+}
+
+/// Required anti-affinity between members: one per node, or what the stack file says.
+fn too_near(desired: &Desired, node: &Node, taken: &[&Node]) -> Option<&'static str> {
+    let spec = &desired.pod.body["spec"];
+    let terms = &spec["affinity"]["podAntiAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"];
+    let near = |term: &Value| {
+        let key = term["topologyKey"].as_str().unwrap_or_default();
+        let here = label(node, key);
+        selects_members(desired, &term["labelSelector"])
+            && here.is_some()
+            && taken.iter().any(|other| label(other, key) == here)
+    };
+    items(terms).any(near).then_some("too close to another member")
+}
+
+/// Required spreading across zones.
+fn too_many(desired: &Desired, node: &Node, all: &[Node], taken: &[&Node]) -> Option<&'static str> {
+    let spec = &desired.pod.body["spec"];
+    let is_over = |rule: &Value| {
+        let key = rule["topologyKey"].as_str().unwrap_or_default();
+        let mut members: BTreeMap<&str, i64> = all
+            .iter()
+            .filter(|one| is_chosen(spec, one))
+            .filter_map(|one| Some((label(one, key)?, 0)))
+            .collect();
+        for place in taken.iter().filter_map(|one| label(one, key)) {
+            members.entry(place).and_modify(|count| *count += 1);
+        }
+        let enough = rule["minDomains"]
+            .as_u64()
+            .is_none_or(|least| u64::try_from(members.len()).is_ok_and(|all| all >= least));
+        let fewest = members.values().min().copied().filter(|_| enough).unwrap_or(0);
+        let here = label(node, key).and_then(|place| members.get(place));
+        here.is_none_or(|count| count + 1 - fewest > rule["maxSkew"].as_i64().unwrap_or(1))
+    };
+    let mut rules = items(&spec["topologySpreadConstraints"]).filter(|rule| {
+        rule["whenUnsatisfiable"] != "ScheduleAnyway" && selects_members(desired, &rule["labelSelector"])
+    });
+    rules.any(is_over).then_some("where members would be spread unevenly")
+}
+
+fn no_volume(
+    desired: &Desired,
+    live: &Live,
+    node: &Node,
+    is_free: impl Fn(&Volume) -> bool,
+) -> Option<&'static str> {
+    let volumes = live.volumes.found().filter(|all| are_limited(all))?;
+    let there = |volume: &&Volume| fits(desired, volume) && selects_node(&volume.nodes, node);
+    (!volumes.iter().filter(there).any(is_free)).then_some("without a free volume")
+}
+
+fn fits(desired: &Desired, volume: &Volume) -> bool {
+    let Some(claim) = &desired.claim else { return false };
+    let spec = &claim.body["spec"];
+    let size =
+        spec["resources"]["requests"]["storage"].as_str().and_then(|size| size.parse::<Quantity>().ok());
+    let mode = spec["volumeMode"].as_str().unwrap_or("Filesystem");
+    items(&spec["accessModes"]).all(|mode| volume.access_modes.iter().any(|one| mode == one))
+        && volume.mode == mode
+        && volume.capacity >= size
+}
+
+/// Whether a label selector matches the members' own pods.
+fn selects_members(desired: &Desired, selector: &Value) -> bool {
+    let labels = &desired.pod.body["metadata"]["labels"];
+    let has = |key: &str| labels[key].as_str();
+    let mut exact = selector["matchLabels"].as_object().into_iter().flatten();
+    selector.is_object()
+        && exact.all(|(key, value)| has(key) == value.as_str())
+        && items(&selector["matchExpressions"]).all(|one| agrees(one, has))
+}
+
+/// Whether one expression of a selector holds.
+fn agrees<'a>(expression: &Value, has: impl Fn(&str) -> Option<&'a str>) -> bool {
+    let found = has(expression["key"].as_str().unwrap_or_default());
+    let is_one = || items(&expression["values"]).any(|value| value.as_str() == found);
+    let number = |text: Option<&str>| text.and_then(|text| text.parse::<i64>().ok());
+    let limit = number(expression["values"][0].as_str());
+    match expression["operator"].as_str() {
+        Some("In") => found.is_some() && is_one(),
+        Some("NotIn") => found.is_none() || !is_one(),
+        Some("Exists") => found.is_some(),
+        Some("DoesNotExist") => found.is_none(),
+        Some("Gt") => limit.is_some() && number(found) > limit,
+        Some("Lt") => number(found).is_some_and(|found| limit.is_some_and(|limit| found < limit)),
+        _ => false,
+    }
+}
+
+/// <https://kubernetes.io/docs/concepts/scheduling-eviction/taint-and-toleration/>
+fn tolerates(toleration: &Value, taint: &Value) -> bool {
+    let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
+    let (key, effect) = (text(&toleration["key"]), text(&toleration["effect"]));
+    let exists = toleration["operator"] == "Exists";
+    (effect.is_empty() || taint["effect"] == *effect)
+        && (taint["key"] == *key || (key.is_empty() && exists))
+        && (exists || text(&toleration["value"]) == text(&taint["value"]))
+}
+
+/// A label of a node. Of a recorded node, only the two that say where it is are known.
+fn label<'a>(node: &'a Node, key: &str) -> Option<&'a str> {
+    let labels = node.traits.as_ref().map(|traits| &traits.labels);
+    match (labels.and_then(|labels| labels.get(key)), key) {
+        (Some(value), _) => Some(value),
+        (None, "kubernetes.io/hostname") => Some(&node.name),
+        (None, ZONE) => node.zone.as_deref(),
+        (None, _) => None,
+    }
+}

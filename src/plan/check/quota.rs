@@ -1,0 +1,271 @@
+//! Compares what the members need beyond what they use now with the quotas of the
+//! namespace.
+//!
+//! Quotas are checked for each pod and claim as it is created: the dry-run of a single
+//! pod passes when three do not fit, and a StatefulSet that grows into a quota gets stuck
+//! in the middle of a join. So do volumes that grow one after another. What admission
+//! adds, such as the defaults of a LimitRange, is in the pod and claim that the server
+//! would store.
+
+use serde_json::Value;
+
+use crate::{
+    desired::Desired,
+    plan::{
+        Action, Blocked, Check, Outcome,
+        members::procedures::Moved,
+        model::given::Given,
+        objects::dry_runs::{next_claim, next_pod},
+    },
+    value::{
+        object::{Object, ObjectKey},
+        quantity::Quantity,
+    },
+    world::{
+        observed::{Live, Lookup, Observed, Proposal, Quota, Scope},
+        roster::Known,
+    },
+};
+
+/// Checks the quotas, if the members need more than they have.
+pub fn quotas(given: Given<'_>, moves: &[Moved]) -> Option<(Check, Vec<Blocked>)> {
+    let mut need = Need { growth: growth(given, moves), ..Need::of(given) };
+    need.growth.extend(replaced(given));
+    if !need.is_any() {
+        return None;
+    }
+    let check = |outcome, detail: String| Check { name: "quota".to_owned(), outcome, detail };
+    let all = match &given.observed.live.quotas {
+        Lookup::Failed(reason) => return Some((check(Outcome::Unchecked, reason.clone()), Vec::new())),
+        Lookup::Absent => return None,
+        Lookup::Found(all) if all.is_empty() => return None,
+        Lookup::Found(all) => all,
+    };
+    let blocked: Vec<Blocked> = all.iter().flat_map(|quota| need.beyond(quota)).collect();
+    let names: Vec<String> = all.iter().map(|quota| format!("`{}`", quota.name)).collect();
+    let what = if names.len() == 1 { "quota" } else { "quotas" };
+    let outcome = if blocked.is_empty() { Outcome::Pass } else { Outcome::Fail };
+    Some((check(outcome, format!("{what} {}", names.join(", "))), blocked))
+}
+
+/// What replacing members takes from each class, and gives back, if their new volumes differ.
+fn replaced(given: Given<'_>) -> Vec<(Option<String>, Quantity)> {
+    let storage = &given.desired.stack.storage;
+    let members = given.roster.members().filter(|known| given.intended.replace.contains_key(&known.name));
+    let changes = members.filter_map(|known| {
+        let old = known.claim.filter(|_| given.desired.claim.is_some())?;
+        let (class, size) = (storage.class.clone().or_else(|| old.class.clone()), old.requested?);
+        (class != old.class || size != storage.size)
+            .then(|| [(class, storage.size), (old.class.clone(), Quantity::ZERO - size)])
+    });
+    changes.flatten().collect()
+}
+
+/// What is needed beyond what is used.
+struct Need<'a> {
+    /// Members at the end, and how many of them already have a pod and a claim.
+    members: usize,
+    pods: usize,
+    claims: usize,
+    /// A pod as it would be, and as the existing ones are. Without a StatefulSet those
+    /// are unknown, and count as new ones.
+    pod: &'a Value,
+    other: Option<&'a Value>,
+    /// A new pod before admission adds to it.
+    wanted: &'a Value,
+    claim: &'a Value,
+    /// How much each volume grows, with its class.
+    growth: Vec<(Option<String>, Quantity)>,
+}
+
+impl<'a> Need<'a> {
+    fn of(given: Given<'a>) -> Self {
+        let Given { desired, observed, roster, .. } = given;
+        let members = usize::from(desired.stack.members);
+        let has_pod = |known: &&Known<'_>| known.pod.is_some_and(|pod| !pod.terminating);
+        let (pod, claim) = probed(desired, &observed.live);
+        let set = observed.live.object(&desired.names.stateful_set());
+        Need {
+            members,
+            pods: roster.members().take(members).filter(has_pod).count(),
+            claims: match &desired.claim {
+                Some(_) => roster.members().take(members).filter(|known| known.claim.is_some()).count(),
+                None => members,
+            },
+            pod: stored(observed, &pod).unwrap_or(&desired.pod.body),
+            other: set.and_then(|set| set.body.pointer("/spec/template")),
+            wanted: &desired.pod.body,
+            claim: claim.map_or(&Value::Null, |(key, body)| stored(observed, &key).unwrap_or(body)),
+            growth: Vec::new(),
+        }
+    }
+
+    fn is_any(&self) -> bool {
+        let more = |kind: &str| {
+            let names = ["cpu", "memory", "ephemeral-storage"];
+            names.iter().any(|name| self.compute(kind, name).is_positive())
+        };
+        let grows = !self.growth.is_empty();
+        grows || self.members > self.pods || self.members > self.claims || more("requests") || more("limits")
+    }
+
+    /// Each resource that the quota has too little of.
+    fn beyond(&self, quota: &Quota) -> Vec<Blocked> {
+        let counts = quota.scopes.iter().all(|scope| self.is_counted(scope));
+        let hard = quota.hard.iter().filter(|_| counts);
+        hard.filter_map(|(name, hard)| {
+            let used = quota.used.get(name).copied().unwrap_or(Quantity::ZERO);
+            let left = *hard - used;
+            let need = self.of_resource(name, quota.scopes.is_empty())?;
+            (need.is_positive() && need > left).then(|| self.too_little(&quota.name, name, need, left, *hard))
+        })
+        .collect()
+    }
+
+    fn too_little(&self, quota: &str, name: &str, need: Quantity, left: Quantity, hard: Quantity) -> Blocked {
+        let new = self.members - self.pods.min(self.members);
+        let plural = |number: usize| if number == 1 { "member needs" } else { "members need" };
+        let who = match self.pods {
+            0 => format!("{new} {}", plural(new)),
+            _ if new > 0 => format!("{new} more {}", plural(new)),
+            _ => format!(
+                "the {} would need an additional",
+                if self.members == 1 { "member" } else { "members" }
+            ),
+        };
+        let left = if left.is_positive() { left } else { Quantity::ZERO };
+        Blocked::new(
+            "plan::quota",
+            format!("{who} {need} {}, but quota `{quota}` has only {left} of {hard} left", in_words(name)),
+            "ask for a larger quota, or lower `[resources]`, `storage.size` or `members`",
+        )
+    }
+
+    /// How much more is needed of a resource that a quota calls `name`; `None` if members
+    /// do not use it.
+    fn of_resource(&self, name: &str, with_claims: bool) -> Option<Quantity> {
+        let count = |number: usize| Quantity::milli(1000) * number;
+        let claims = self.members - self.claims.min(self.members);
+        let storage = || amount(self.claim.pointer("/spec/resources/requests/storage")) * claims;
+        let growth = |class: Option<&str>| {
+            let of_class = self.growth.iter().filter(|(has, _)| class.is_none() || has.as_deref() == class);
+            of_class.fold(Quantity::ZERO, |all, (_, more)| all + *more)
+        };
+        let of_class = name.split_once(".storageclass.storage.k8s.io/");
+        match (name, of_class) {
+            ("pods" | "count/pods", _) => Some(count(self.members - self.pods.min(self.members))),
+            ("persistentvolumeclaims" | "count/persistentvolumeclaims", _) if with_claims => {
+                Some(count(claims))
+            }
+            ("requests.storage", _) if with_claims => Some(storage() + growth(None)),
+            (_, Some((class, what))) if with_claims => {
+                let is_new = self.claim["spec"]["storageClassName"] == class;
+                let new = |amount: Quantity| if is_new { amount } else { Quantity::ZERO };
+                let is_size = what == "requests.storage";
+                Some(if is_size { new(storage()) + growth(Some(class)) } else { new(count(claims)) })
+            }
+            ("cpu" | "memory" | "ephemeral-storage", _) => Some(self.compute("requests", name)),
+            _ => {
+                let (kind, name) =
+                    name.split_once('.').filter(|(kind, _)| ["requests", "limits"].contains(kind))?;
+                Some(self.compute(kind, name))
+            }
+        }
+    }
+
+    /// What all pods need in the end, without what the existing ones already have.
+    fn compute(&self, kind: &str, name: &str) -> Quantity {
+        let each = of_pod(self.pod, kind, name);
+        let now = self.other.map_or(Quantity::ZERO, |template| of_pod(template, kind, name));
+        // What admission added to the new pod, it has also added to the existing ones.
+        let now = if self.same(kind, name) { each } else { now };
+        each * self.members - now * self.pods
+    }
+
+    /// Whether the existing pods ask for the same as new ones. If neither template asks
+    /// for any, admission has added it to all of them.
+    fn same(&self, kind: &str, name: &str) -> bool {
+        let now = self.other.map(|template| of_pod(template, kind, name));
+        let is_added = !of_pod(self.wanted, kind, name).is_positive();
+        now.is_none_or(|now| now == of_pod(self.pod, kind, name) || is_added && !now.is_positive())
+    }
+
+    /// Whether a quota with this scope counts the members' pods.
+    fn is_counted(&self, Scope { name, operator, values }: &Scope) -> bool {
+        let best_effort = ["requests", "limits"]
+            .iter()
+            .all(|kind| ["cpu", "memory"].iter().all(|name| !of_pod(self.pod, kind, name).is_positive()));
+        let class = self.pod["spec"]["priorityClassName"].as_str();
+        let listed = class.is_some_and(|class| values.iter().any(|value| value == class));
+        match (name.as_str(), operator.as_str()) {
+            ("NotTerminating", _) => true,
+            ("BestEffort", _) => best_effort,
+            ("NotBestEffort", _) => !best_effort,
+            ("PriorityClass", "In") => listed,
+            ("PriorityClass", "NotIn") => class.is_some() && !listed,
+            ("PriorityClass", "Exists") => class.is_some(),
+            ("PriorityClass", "DoesNotExist") => class.is_none(),
+            _ => false,
+        }
+    }
+}
+
+/// What growing claims do not request yet.
+fn growth(given: Given<'_>, moves: &[Moved]) -> Vec<(Option<String>, Quantity)> {
+    let size = given.desired.stack.storage.size;
+    let actions = moves.iter().flat_map(|one| &one.step.actions);
+    let more = |action: &Action| {
+        let Action::Grow { ordinal, .. } = action else { return None };
+        let claim = given.roster.at(*ordinal)?.claim?;
+        let asks = claim.requested.filter(|asks| *asks < size)?;
+        Some((claim.class.clone(), size - asks))
+    };
+    actions.filter_map(more).collect()
+}
+
+/// The pod and the claim that the server was asked about, and what the claim is like if it
+/// did not answer.
+fn probed<'a>(desired: &'a Desired, live: &Live) -> (ObjectKey, Option<(ObjectKey, &'a Value)>) {
+    let key = |asked: Option<Object>, first: &Object| asked.map_or_else(|| first.key.clone(), |one| one.key);
+    let claim = desired.claim.as_ref().map(|first| (key(next_claim(desired, live), first), &first.body));
+    (key(next_pod(desired, live), &desired.pod), claim)
+}
+
+fn stored<'a>(observed: &'a Observed, key: &ObjectKey) -> Option<&'a Value> {
+    match observed.proposals.get(key)? {
+        Proposal::Accepted { object, .. } => Some(&object.body),
+        _ => None,
+    }
+}
+
+fn amount(value: Option<&Value>) -> Quantity {
+    value.and_then(|value| value.as_str()?.parse().ok()).unwrap_or(Quantity::ZERO)
+}
+
+/// What all containers of a pod request. A limit alone is a request as well.
+fn of_pod(pod: &Value, kind: &str, name: &str) -> Quantity {
+    let containers = pod.pointer("/spec/containers").and_then(Value::as_array);
+    let of = |container: &Value| {
+        let resources = &container["resources"];
+        let own = resources[kind].get(name);
+        amount(own.or_else(|| resources["limits"].get(name).filter(|_| kind == "requests")))
+    };
+    containers.into_iter().flatten().map(of).fold(Quantity::ZERO, |all, one| all + one)
+}
+
+/// `cpu` for `requests.cpu`, as people say it.
+fn in_words(name: &str) -> String {
+    match name {
+        "requests.cpu" => "cpu".to_owned(),
+        "requests.memory" => "memory".to_owned(),
+        "requests.storage" => "storage".to_owned(),
+        "persistentvolumeclaims" | "count/persistentvolumeclaims" => "claims".to_owned(),
+        "pods" | "count/pods" => "pods".to_owned(),
+        "cpu" | "memory" => name.to_owned(),
+        other => match other.split_once(".storageclass.storage.k8s.io/") {
+            Some((class, "requests.storage")) => format!("storage of class {class}"),
+            Some((class, _)) => format!("claims of class {class}"),
+            None => format!("of `{other}`"),
+        },
+    }
+}

@@ -1,0 +1,5 @@
+//! Where the members' data is, and which data a cluster continues with.
+
+pub mod data_place;
+pub mod lost_in_pods;
+pub mod restore;

@@ -1,0 +1,91 @@
+//! Members that kept their data in their pods and have lost it with them.
+//!
+//! The others have a copy, so nobody needs to ask for such a member to join again. Once a
+//! quorum has lost its data, there is no way back but a snapshot.
+
+use crate::{
+    plan::{
+        Blocked,
+        model::{
+            blocked::{DATA_GONE, saves},
+            given::Given,
+        },
+    },
+    value::{crash_log, member::quorum},
+    world::{
+        observed::journal::Replaced,
+        roster::{Known, Roster},
+    },
+};
+
+/// Those that the others can bring back, as members to replace. Members that leave anyway
+/// are not among them.
+pub fn lost<'a>(roster: &'a Roster<'a>, wanted: usize) -> impl Iterator<Item = (&'a Known<'a>, Replaced)> {
+    let highest = roster.members().filter(|known| known.listed.is_some()).map(|known| known.ordinal).max();
+    roster.members().take(wanted).filter(move |known| Some(known.ordinal) <= highest).filter_map(|known| {
+        let claim_uid = known.record.map(|record| record.claim_uid.clone());
+        let is_gone = match known.listed {
+            Some(member) => !member.name.is_empty() && !has_data(known),
+            // A run that was replacing it was interrupted, or someone removed it.
+            None => known.record.is_some(),
+        };
+        is_gone.then(|| (known, Replaced { id: known.id(), started: true, claim_uid }))
+    })
+}
+
+/// Whether the pod is still the one with the member's data, as far as anything tells.
+fn has_data(known: &Known<'_>) -> bool {
+    let Some(pod) = known.pod else { return false };
+    let is_recorded = match known.record.filter(|record| known.id() == Some(record.id)) {
+        Some(record) => record.claim_uid == pod.uid,
+        None => true,
+    };
+    let words = pod.trouble.as_ref().and_then(|trouble| trouble.last_words.as_deref());
+    is_recorded && words.and_then(crash_log::loss).is_none()
+}
+
+/// What to know before such a cluster exists.
+pub fn to_know(given: Given<'_>) -> Option<String> {
+    let members = usize::from(given.desired.stack.members);
+    let fatal = members - quorum(members) + 1;
+    (given.desired.names.data_in_pods && !given.founded).then(|| {
+        format!(
+            "members keep their data in their pods: one that loses its pod gets the data back from the others \
+             with the next `apply`, and if {fatal} of {members} are lost before that, all data is lost"
+        )
+    })
+}
+
+/// Why a cluster without a quorum will never have one again.
+pub fn beyond_repair(given: Given<'_>) -> Option<Blocked> {
+    let roster = given.roster;
+    let voters = || roster.members().filter(|known| known.record.is_some());
+    let (have, lost): (Vec<_>, Vec<_>) = voters().partition(|known| has_data(known));
+    let (all, needed) = (have.len() + lost.len(), quorum(have.len() + lost.len()));
+    if !given.desired.names.data_in_pods || roster.has_quorum() || all == 0 || have.len() >= needed {
+        return None;
+    }
+    let names: Vec<&str> = lost.iter().map(|known| known.name.as_str()).collect();
+    let help = match have.iter().find(|known| known.answer().is_some()) {
+        Some(known) => {
+            format!(
+                "save the data of {} with {}, and restore it into a new stack with volumes (`--restore SNAPSHOT`)",
+                known.name,
+                saves(&known.name)
+            )
+        }
+        None => "restore a snapshot into a new stack with volumes (`--restore SNAPSHOT`), or start \
+                 over without data: `destroy --skip-snapshot`, then `apply`"
+            .to_owned(),
+    };
+    Some(Blocked::new(
+        DATA_GONE,
+        format!(
+            "{} of {all} members lost their data with their pods ({}); a quorum needs {needed} with data, so the \
+             cluster cannot recover",
+            lost.len(),
+            names.join(", ")
+        ),
+        help,
+    ))
+}

@@ -1,0 +1,469 @@
+//! The data that a cluster continues with instead of its own: a snapshot, or what its members had
+//! before the last restore.
+//!
+//! ```text
+//! snapshot   save a snapshot · stop all members · restore into a new folder · found from there
+//! previous   save a snapshot · stop all members · name the former folder · start all members
+//! ```
+//!
+//! No data is deleted: members look into another folder on their volumes. Without a cluster, one
+//! is founded from the snapshot.
+
+use crate::{
+    desired::{Desired, restorer},
+    plan::{
+        Blocked, Intent, Restore,
+        model::{
+            admission_help,
+            facts::{can_log_in, data_folder, recorded_cluster},
+            given::Given,
+        },
+        ownership::adopt_cluster,
+    },
+    value::{
+        member::{Contents, Id},
+        quantity::Quantity,
+        version::Version,
+    },
+    world::{
+        observed::{
+            Claim, Intended, Journal, Live, Observed, Proposal, SetAside,
+            journal::{Restored, Source},
+        },
+        roster::{Known, Roster},
+    },
+};
+
+mod recover;
+mod saving;
+mod version;
+
+use recover::{is_lost, is_mostly_lost, survivors};
+pub use recover::{volume_is_gone, way_out};
+pub use saving::{already_saved, saves_again, to_rescue};
+pub use version::{changes_version, old_version};
+use version::{needs_etcdutl, version_for_data, wrong_version};
+
+/// What is to be restored, as it was requested now or by an unfinished run, and why it cannot be.
+pub fn resolve(
+    desired: &Desired,
+    live: &Live,
+    roster: &Roster<'_>,
+    intent: &Intent,
+) -> (Option<Restored>, Vec<Blocked>) {
+    let begun = intent.goes_on_with(live).and_then(|run| run.intended.restore.clone());
+    let returns = begun.as_ref().is_some_and(|begun| matches!(begun.source, Source::Folder(_)));
+    let mut blocked = Vec::new();
+    let source = match &intent.restore {
+        None => {
+            let left = intent.goes_on_with(live).and_then(|run| pending(desired, live, &run.intended));
+            if let Some(Restored { source: Source::Snapshot { contents, .. }, .. }) = left {
+                blocked.extend(unusable(desired, *contents));
+            }
+            return (begun, blocked);
+        }
+        Some(Restore::Snapshot { path, sha256, bytes, contents }) => {
+            blocked.extend(unusable(desired, *contents));
+            let is_down = !roster.has_quorum() && live.object(&desired.names.stateful_set()).is_some();
+            let is_full = || over_quota(desired, *bytes).filter(|_| !is_down);
+            blocked.extend(no_room(roster, *bytes).or_else(is_full));
+            Source::Snapshot { sha256: sha256.clone(), path: path.clone(), contents: *contents }
+        }
+        Some(Restore::Survivors) => Source::Survivors,
+        // The run that returns was interrupted. By now, what was before may be the other data.
+        Some(Restore::Previous) if returns => return (begun, blocked),
+        Some(Restore::Previous) => match previous(desired, live) {
+            Ok(folder) => Source::Folder(folder),
+            Err(stop) => return (None, vec![stop]),
+        },
+    };
+    let is_same = |begun: &Restored| intent.restore.as_ref().is_some_and(|asked| asked.is(&begun.source));
+    let folder = in_use(desired, live);
+    // Once members have switched folders, the restore only starts over if that data is lost too.
+    let continues = |begun: &Restored| begun.instead_of == folder || !is_mostly_lost(live, roster);
+    let restored = match begun.filter(|begun| is_same(begun) && continues(begun)) {
+        Some(begun) => Restored { source, ..begun },
+        None => {
+            let old_version = version_for_data(desired, live, roster.reading).map(|one| one.to_string());
+            Restored { source, instead_of: folder, old_version }
+        }
+    };
+    (Some(restored), blocked)
+}
+
+/// Why the members, once they are stopped, could not continue with a snapshot.
+fn unusable(desired: &Desired, contents: Contents) -> Option<Blocked> {
+    let stop = |reason: String, help: String| Blocked::new("plan::cannot_restore", reason, help);
+    let runs = desired.stack.version;
+    // Newer versions start anyway, and the restore then cancels the downgrade.
+    if let Some(to) = contents.downgrade.filter(|to| runs.minor == 5 && *to != 5) {
+        return Some(stop(
+            format!(
+                "the snapshot was saved during a downgrade to etcd 3.{to}, so {runs} would refuse to start with it"
+            ),
+            format!(
+                "choose another snapshot, or restore this one into a stack that runs etcd 3.{to} or newer"
+            ),
+        ));
+    }
+    // etcd 3.5 ignores the format, but its next upgrade would not.
+    if let Some(format) = contents.format.filter(|format| *format > runs.minor.max(6)) {
+        return Some(stop(
+            format!("the snapshot has the data format of etcd 3.{format}, which is too new for {runs}"),
+            format!("choose an older snapshot, or restore this one into a stack that runs etcd 3.{format}"),
+        ));
+    }
+    (contents.has_auth && !can_log_in(desired)).then(|| {
+        stop(
+            "the snapshot has auth enabled, so members that check no certificates would refuse this tool"
+                .to_owned(),
+            "under `[tls.client]`, set `mode = \"mutual\"`".to_owned(),
+        )
+    })
+}
+
+/// Why a snapshot cannot fit next to the database that is on the first member's volume.
+fn no_room(roster: &Roster<'_>, bytes: u64) -> Option<Blocked> {
+    let first = roster.at(0)?;
+    let capacity = first.claim?.capacity?;
+    let has = first.answer().map_or(0, |status| u64::try_from(status.db_size).unwrap_or(0));
+    (Quantity::from_bytes(has.saturating_add(bytes)) > capacity).then(|| {
+        Blocked::new(
+            "plan::no_room",
+            format!(
+                "the snapshot does not fit next to the data that {} has now: its volume has only {capacity}",
+                first.name
+            ),
+            "first set a larger `storage.size`, and apply",
+        )
+    })
+}
+
+/// Why the restored cluster would refuse every write.
+fn over_quota(desired: &Desired, bytes: u64) -> Option<Blocked> {
+    let etcd = &desired.stack.etcd;
+    let needs = bytes.saturating_add(etcd.max_request);
+    (needs >= etcd.quota).then(|| {
+        Blocked::new(
+            "plan::no_room",
+            format!(
+                "the restored data leaves no room for writes: `etcd.quota` is {}",
+                Quantity::from_bytes(etcd.quota)
+            ),
+            format!(
+                "set `etcd.quota` above {}, and raise `storage.size` if necessary",
+                Quantity::in_mebibytes(needs)
+            ),
+        )
+    })
+}
+
+/// Warns of the same for a cluster that is down. One member that serves reads is still a gain, and
+/// its volumes cannot grow first.
+pub fn stays_full(desired: &Desired, roster: &Roster<'_>, intent: &Intent) -> Option<String> {
+    let bytes = match intent.restore.as_ref()? {
+        Restore::Snapshot { bytes, .. } => *bytes,
+        Restore::Survivors => {
+            u64::try_from(roster.members().filter_map(Known::answer).map(|one| one.db_size).max()?).ok()?
+        }
+        Restore::Previous => return None,
+    };
+    let Blocked { reason, .. } = over_quota(desired, bytes)?;
+    Some(format!(
+        "{reason}. No member can join until there is room, so `apply` may stop at one member. Raise the quota now if \
+         `storage.size` allows it; otherwise run `apply --maintain` afterwards"
+    ))
+}
+
+/// Warns of data on the first member's volume that [`no_room`] cannot count.
+pub fn unmeasured(given: Given<'_>) -> Option<String> {
+    needs_etcdutl(given).then_some(())?;
+    let claim = given.roster.at(0)?.claim?;
+    let is_on_it = |one: &SetAside| one.members.values().any(|member| member.claim_uid == claim.uid);
+    given.observed.live.journal.found()?.set_aside.values().any(is_on_it).then(|| {
+        format!(
+            "claim `{}` still holds data from before an earlier restore, whose size is not known: check that \
+             the volume has room for another copy",
+            claim.name
+        )
+    })
+}
+
+/// What is still to be restored: members use the folder that they used before.
+pub fn pending<'a>(desired: &Desired, live: &Live, intended: &'a Intended) -> Option<&'a Restored> {
+    intended.restore.as_ref().filter(|restored| restored.instead_of == in_use(desired, live))
+}
+
+/// The folder that members use; `None` if there was never a cluster. One that was destroyed
+/// may still have its claims.
+fn in_use(desired: &Desired, live: &Live) -> Option<String> {
+    let was_there = !matches!(recorded_cluster(desired, live), Ok(None));
+    let is_there = live.object(&desired.names.bootstrap()).is_some();
+    (is_there || was_there).then(|| data_folder(desired, live))
+}
+
+/// The ID that the cluster will have, if it is known.
+pub fn cluster_id(live: &Live, restored: &Restored) -> Option<Id> {
+    match &restored.source {
+        Source::Snapshot { .. } | Source::Survivors => None,
+        Source::Folder(folder) => live.journal.found()?.set_aside.get(folder)?.cluster_id,
+    }
+}
+
+/// The folder with the data that the members had before the last restore.
+fn previous(desired: &Desired, live: &Live) -> Result<String, Blocked> {
+    let stop = |reason: String, help: &str| Err(Blocked::new("plan::nothing_to_restore", reason, help));
+    let journal = live.journal.found();
+    let begun = journal.and_then(Journal::unfinished).and_then(|run| pending(desired, live, &run.intended));
+    if begun.is_some_and(|begun| !matches!(begun.source, Source::Folder(_))) {
+        return stop(
+            "the unfinished restore has not changed the members' data yet, so there is nothing to undo"
+                .to_owned(),
+            "use `--abandon` instead of `--restore previous`: the members start again with the data that they have",
+        );
+    }
+    let Some((folder, previous)) = journal.and_then(|journal| journal.previous()) else {
+        return stop(
+            format!(
+                "the journal of stack `{}` records no restore, so there is no earlier data to return to",
+                desired.stack.name
+            ),
+            "name a snapshot: `--restore SNAPSHOT`",
+        );
+    };
+    match cannot_return(desired, live, previous) {
+        None => Ok(folder.to_owned()),
+        Some(why) => {
+            stop(why, "restore a snapshot instead: if the last restore saved one, `history` names the file")
+        }
+    }
+}
+
+/// Why members cannot start with what they had.
+pub fn cannot_return(desired: &Desired, live: &Live, previous: &SetAside) -> Option<String> {
+    let is_there = |uid: &String| {
+        live.claims.found().into_iter().flatten().any(|claim| claim.uid == *uid && claim.phase != "Lost")
+    };
+    let lost = previous.members.iter().filter(|(_, member)| !is_there(&member.claim_uid));
+    let lost: Vec<&str> = lost.map(|(name, _)| name.as_str()).collect();
+    if !lost.is_empty() {
+        return Some(format!(
+            "the data from before the last restore is incomplete: the volume of {} was lost or replaced",
+            lost.join(", ")
+        ));
+    }
+    let mut going = live.claims.found().into_iter().flatten().filter(|claim| claim.terminating);
+    if let Some(claim) = going.find(|claim| previous.members.values().any(|one| one.claim_uid == claim.uid)) {
+        return Some(format!(
+            "claim `{}`, which has data from before the last restore, is being deleted",
+            claim.name
+        ));
+    }
+    let wanted = desired.stack.version;
+    let version = previous.version.as_deref().and_then(|version| version.parse::<Version>().ok());
+    if let Some(version) = version.filter(|version| version.minor != wanted.minor) {
+        return Some(format!(
+            "the data from before the last restore was written by etcd {version}, but the stack file asks for {wanted}"
+        ));
+    }
+    let moved = previous.members.iter().find(|(name, member)| {
+        let url = desired.names.ordinal_named(name).map(|ordinal| desired.names.peer_url(ordinal));
+        url.is_some_and(|url| url != member.peer_url)
+    });
+    moved.map(|(name, member)| {
+        format!(
+            "before the last restore, {name} had another address: {}. To return to the earlier data, first \
+             revert the setting that changed the address, such as peer TLS",
+            member.peer_url
+        )
+    })
+}
+
+/// What to know before it begins. `saves` says whether the plan saves a snapshot.
+pub fn to_know(given: Given<'_>, saves: bool) -> Option<String> {
+    let (live, roster, restored) = (&given.observed.live, given.roster, given.restore?);
+    let folder = restored.instead_of.as_ref()?;
+    let journal = live.journal.found()?;
+    journal.cluster_id?;
+    if let Some(known) = roster.members().find(|known| known.claim.is_some_and(|claim| claim.terminating)) {
+        let name = &known.name;
+        let first = match restored.is_recovery() || saves {
+            true => "Once a snapshot is saved".to_owned(),
+            false => {
+                format!(
+                    "This plan saves no snapshot, so first run {}. Then",
+                    crate::plan::model::blocked::saves(name)
+                )
+            }
+        };
+        return Some(format!(
+            "the claim of {name} is being deleted, so `apply` will refuse to stop the members. {first}, \
+             delete pod {name}, which deletes its data, and apply again. Writes that are not in the restored \
+             snapshot are lost"
+        ));
+    }
+    let revision =
+        |known: &Known<'_>| Some(format!("; {} is at revision {}", known.name, known.answer()?.revision));
+    Some(match &restored.source {
+        // Members that never had volumes have left nothing behind.
+        Source::Snapshot { .. } if journal.members.is_empty() && live.claims.found().is_some_and(Vec::is_empty) => return None,
+        Source::Survivors => format!(
+            "any writes that reached only the lost members are gone{}. The cluster gets a new ID, and its revision jumps \
+             ahead by at least a billion. What the remaining members have now stays on their \
+             volumes, in the folder `{folder}`",
+            roster.members().filter_map(revision).collect::<String>()
+        ),
+        Source::Snapshot { .. } if survivors(given).is_ok() => format!(
+            "some members still have their data, but too few to form a quorum{}. To keep that data instead of \
+             restoring the snapshot, use `--recover`. `--restore previous` cannot undo this restore",
+            roster.members().filter_map(revision).collect::<String>()
+        ),
+        Source::Snapshot { .. }
+            if roster.members().any(|known| known.record.is_some() && is_lost(live, known)) =>
+        {
+            format!(
+                "do not count on undoing this restore, because not every member still has its data. Whatever is left \
+             stays on the volumes, in the folder `{folder}`"
+            )
+        }
+        Source::Snapshot { .. } if changes_version(given) => format!(
+            "`--restore previous` cannot undo this restore, because it also changes the etcd version. The current data \
+             stays on the members' volumes, in the folder `{folder}`"
+        ),
+        Source::Snapshot { .. } => format!(
+            "what the members have now stays on their volumes, in the folder `{folder}`: `--restore previous` returns to \
+             it. Until a member is replaced, its volume holds both databases"
+        ),
+        Source::Folder(_) => {
+            "revisions may go back too: restart every client that watches keys, or it will silently miss changes"
+                .to_owned()
+        }
+    })
+}
+
+/// Refuses a request that a restore would not carry out.
+pub fn dropped(intent: &Intent) -> Option<Blocked> {
+    let Intent {
+        replace,
+        maintain,
+        retire,
+        // A restore does these anyway: all members restart, and no unknown one is left.
+        restart: _,
+        remove: _,
+        // These are carried out with it.
+        rotate: _,
+        take: _,
+        adopt: _,
+        delete: _,
+        // These are not operations on members.
+        end: _,
+        restore: _,
+        skip_snapshot: _,
+        abandon: _,
+        verify: _,
+    } = intent;
+    let flags = [("--replace", !replace.is_empty()), ("--maintain", *maintain), ("--retire-ca", *retire)];
+    let (flag, _) = flags.into_iter().find(|(_, is_given)| *is_given)?;
+    Some(Blocked::new(
+        "plan::cannot_restore",
+        format!("`{flag}` cannot be combined with a restore"),
+        format!("finish the restore first, then apply again with `{flag}`"),
+    ))
+}
+
+/// Why nothing can be restored now. `recreate` says whether the StatefulSet would have to be recreated.
+pub fn refused(given: Given<'_>, recreate: bool) -> Vec<Blocked> {
+    let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
+    let stop = |reason: String, help: String| Blocked::new("plan::cannot_restore", reason, help);
+    let in_pods = desired.names.data_in_pods.then(|| {
+        stop(
+            "a snapshot cannot be restored here, because the members keep their data in their pods"
+                .to_owned(),
+            "restore the snapshot into a stack with volumes".to_owned(),
+        )
+    });
+    let is_gone = live.object(&desired.names.stateful_set()).is_none();
+    let pods = live.pods.found().is_some_and(|pods| !pods.is_empty());
+    let orphans = (is_gone && pods).then(|| {
+        stop(
+            format!("`{}` does not exist, but its pods are running", desired.names.stateful_set()),
+            "first run `apply` without `--restore`, which creates it again".to_owned(),
+        )
+    });
+    let asleep = desired.stack.hibernate.then(|| {
+        stop(
+            "the cluster is set to hibernate".to_owned(),
+            "first remove `cluster.hibernate` from the stack file".to_owned(),
+        )
+    });
+    let combined = match adopt_cluster::is_recorded_first(given) {
+        true => {
+            Some(("a cluster cannot be adopted and restored in one plan", "adopt it first, then restore"))
+        }
+        false => recreate.then_some((
+            "a restore cannot also recreate the StatefulSet",
+            "change `[storage]` before or after the restore; if the old storage is gone, delete the \
+             StatefulSet and plan again",
+        )),
+    };
+    let combined = combined.map(|(reason, help)| stop(reason.to_owned(), help.to_owned()));
+    // The others would be down while its pod is waited for.
+    // A recovery has checks of its own.
+    let recovers = given.restore.is_some_and(Restored::is_recovery);
+    let checks_nodes = roster.has_quorum() || !recovers && roster.has_answers();
+    let cut_off = roster.members().filter(|_| checks_nodes).find_map(|known| {
+        let node = known.silent_node()?;
+        Some(stop(
+            format!("{} cannot be stopped, because {node} does not answer", known.name),
+            format!("bring {node} back, or delete it if it is gone for good"),
+        ))
+    });
+    let cut_off = cut_off.or_else(|| unplaced(given).filter(|_| checks_nodes));
+    let in_pods = in_pods.or_else(|| adopt_cluster::half_adopted(desired, live));
+    [in_pods, wrong_version(given), orphans, asleep, combined, cut_off, pod_refused(given)]
+        .into_iter()
+        .flatten()
+        .collect()
+}
+
+/// Members start in order, so one whose volume no node can reach holds up all after it. Without a
+/// quorum, even one member is a gain.
+fn unplaced(given: Given<'_>) -> Option<Blocked> {
+    let Given { desired, observed, roster, .. } = given;
+    let needed = if roster.has_quorum() { usize::from(desired.stack.members).max(2) - 1 } else { 1 };
+    let keeps_volume = |known: &&Known<'_>| {
+        !volume_is_gone(known) && (roster.has_quorum() || !is_lost(&observed.live, known))
+    };
+    let mut members = roster.members().take(needed).filter(keeps_volume);
+    let name = &members.find_map(|known| known.pod.filter(|pod| pod.node.is_none()))?.name;
+    let help = match roster.has_quorum() {
+        true => format!("first get its pod running again, or use `--replace {name}`"),
+        false => {
+            "first get its pod running again, or delete its claim if the volume is gone for good".to_owned()
+        }
+    };
+    Some(Blocked::new(
+        "plan::cannot_restore",
+        format!("{name} has no node, and the restore would wait for it"),
+        help,
+    ))
+}
+
+/// A quota does not count: the members free their share first.
+fn pod_refused(given: Given<'_>) -> Option<Blocked> {
+    let key = restorer(&given.desired.names);
+    let Proposal::Rejected { message, .. } = given.observed.proposals.get(&key)? else { return None };
+    (!admission_help::is_of_a_quota(message)).then(|| admission_help::refused("pod", &key, message))
+}
+
+/// Whether a claim has no data in the folder that members use, whatever else is on it: that
+/// folder was made for a snapshot, and no member of this cluster has used the claim.
+pub fn is_elsewhere(live: &Live, claim: &Claim) -> bool {
+    live.journal.found().is_some_and(|journal| {
+        let is_recorded = journal.members.values().any(|member| member.claim_uid == claim.uid);
+        let was_used = is_recorded || journal.left.contains(&claim.uid);
+        journal.is_restored()
+            && !was_used
+            && (claim.cluster_id.is_none() || claim.cluster_id != journal.cluster_id)
+    })
+}

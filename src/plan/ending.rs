@@ -1,0 +1,5 @@
+//! Deleting or releasing a whole stack.
+
+pub mod destroy;
+pub mod end_of_stack;
+pub mod release;

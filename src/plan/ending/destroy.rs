@@ -1,0 +1,292 @@
+//! What is deleted with a stack, what stays, and why.
+//!
+//! The members stop, and everything that `apply` can create again is deleted. Claims and
+//! authorities stay, so that the same file brings the cluster back, unless they are named
+//! or the file says to delete the claims. The namespace is deleted only if it is named
+//! and no one else has anything in it.
+
+use crate::{
+    desired::{Desired, ORDINALS},
+    plan::{
+        Blocked, Intent, Plan,
+        model::{facts, object_owner::stays},
+        order::{
+            self,
+            end_of_stack::{Goes, Target},
+        },
+        ownership::{inventory::known, prune::delete},
+        recorded_cluster,
+    },
+    value::{
+        certificate::Usage,
+        object::{Kind, Named, ObjectKey},
+    },
+    world::{
+        observed::{Claim, Intended, Journal, Live, Lookup, Members, Observed, journal::Ending},
+        roster::{Known, Roster},
+    },
+};
+
+mod clients;
+mod keeping;
+mod namespace;
+mod recreated;
+mod snapshot;
+
+pub use keeping::takes_claims_along;
+
+/// Makes the plan that deletes a stack.
+pub fn destroy(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: &Intent) {
+    let without_claims;
+    let observed = if desired.names.data_in_pods {
+        let claims = Lookup::Found(Vec::new());
+        without_claims = Observed { live: Live { claims, ..observed.live.clone() }, ..observed.clone() };
+        &without_claims
+    } else {
+        observed
+    };
+    let live = &observed.live;
+    plan.intended = intended(plan, desired, live, intent);
+    if facts::namespace_goes(desired, live) {
+        plan.warnings.push(format!("`{}` is being deleted, with everything in it", desired.namespace.key));
+        return;
+    }
+    if let Some(stop) = hidden_claims(desired, observed).filter(|_| plan.recorded.is_some()) {
+        return plan.blocked.push(stop);
+    }
+    let mut goes = Goes { claims: claims(plan, desired, live), ..objects(plan, desired, live) };
+    goes.namespace = namespace::namespace(plan, desired, live, &goes);
+    goes.pods = pods(desired, live, &goes);
+    if let Some(stop) =
+        crate::plan::ownership::adopt_cluster::half_adopted(desired, live).filter(|_| !goes.pods.is_empty())
+    {
+        return plan.blocked.push(stop);
+    }
+    goes.data_in_pods = desired.names.data_in_pods && plan.recorded.is_some() && !goes.pods.is_empty();
+    goes.stay = keeping::keep(plan, desired, live, &goes);
+    goes.snapshot = snapshot::snapshot(plan, desired, observed, intent, &goes);
+    plan.saved = snapshot::complete(desired, live).cloned();
+    goes_along(plan, live);
+    // Disconnecting clients restarts members, with which this data would go.
+    if goes.snapshot && goes.data_in_pods {
+        plan.warnings.push(
+            "clients can write until the members stop: what they write after the snapshot is lost".to_owned(),
+        );
+    } else if goes.snapshot {
+        goes.disconnect = clients::disconnect(desired, observed, &goes);
+    }
+    let kept = kept(desired, live, &goes);
+    let records = live.journal.found().is_some() || live.lease.found().is_some();
+    goes.records = records && goes.namespace.is_none() && left_claims(live, &goes).next().is_none();
+    say_what_stays(plan, desired, observed, &goes, &kept);
+    let found = |target: &Target| live.object(&target.key);
+    let gone = goes.applied().chain(&goes.namespace).filter_map(found);
+    plan.changes = gone.map(|object| delete(object, "")).collect();
+    plan.steps = order::end_of_stack::destroy(desired, &goes);
+    plan.voters.after = 0;
+}
+
+/// Blocks the plan if the stack file does not point to the data that the StatefulSet uses, which
+/// would otherwise look deleted. The journal may be gone, or an adoption unfinished.
+fn hidden_claims(desired: &Desired, observed: &Observed) -> Option<Blocked> {
+    let names = &desired.names;
+    let set = observed.live.object(&names.stateful_set())?;
+    let claim = set.body["spec"]["volumeClaimTemplates"][0]["metadata"]["name"].as_str();
+    let key = match claim {
+        _ if claim.is_none() != names.data_in_pods => "storage.kind",
+        Some(claim) if claim != names.inherited.claim => "inherited.claim",
+        _ => return None,
+    };
+    Some(Blocked::new(
+        "plan::immutable",
+        format!("`{key}` does not match where the members keep their data"),
+        format!("put the old `{key}` back; if the cluster is being adopted, finish that first"),
+    ))
+}
+
+/// Objects of others that Kubernetes would delete together with their owner.
+fn goes_along(plan: &mut Plan, live: &Live) {
+    let owned: Vec<&str> = live.neighbours.owned.iter().map(String::as_str).collect();
+    if !owned.is_empty() {
+        plan.blocked.push(Blocked::new(
+            "plan::others_go_along",
+            format!(
+                "Kubernetes would also delete objects that do not belong to this stack, because an object of \
+                 this stack owns {}",
+                owned.join(", ")
+            ),
+            "remove this stack's object from their `metadata.ownerReferences`, or delete them first",
+        ));
+    }
+}
+
+/// The members' pods, unless their StatefulSet stays.
+fn pods(desired: &Desired, live: &Live, goes: &Goes) -> Vec<usize> {
+    let set = desired.names.stateful_set();
+    if live.objects.get(&set).is_some_and(|found| !found.is_absent()) && !goes.has(&set) {
+        return Vec::new();
+    }
+    let pods = live.pods.found().into_iter().flatten();
+    pods.filter_map(|pod| desired.names.ordinal_named(&pod.name)).collect()
+}
+
+/// What was requested by name, as the identity that has the name now, and what an
+/// interrupted run was asked to delete.
+fn intended(plan: &mut Plan, desired: &Desired, live: &Live, intent: &Intent) -> Intended {
+    let begun = intent.goes_on_with(live).filter(|run| run.intended.end == Some(Ending::Destroy));
+    let mut delete = begun.map(|run| run.intended.delete.clone()).unwrap_or_default();
+    for named in &intent.delete {
+        match identity(desired, live, named) {
+            Some((key, uid)) => drop(delete.record(&key, &uid)),
+            // Already gone, perhaps deleted by an earlier run.
+            None if may_be(desired, named) => {}
+            None => plan.blocked.push(Blocked::new(
+                "plan::no_such_object",
+                format!("there is no `{named}` to delete"),
+                "`--delete` takes the names of claims, authority Secrets and the namespace as the plan shows \
+                 them",
+            )),
+        }
+    }
+    Intended { end: Some(Ending::Destroy), delete, ..Intended::default() }
+}
+
+/// Whether a stack could ever have an object with this name.
+fn may_be(desired: &Desired, named: &Named) -> bool {
+    let claims = (0..ORDINALS).map(|ordinal| desired.names.claim(ordinal));
+    let objects = desired.objects().into_iter().map(|object| object.key.clone());
+    claims.chain(objects).any(|key| named.is(&key))
+}
+
+fn identity(desired: &Desired, live: &Live, named: &Named) -> Option<(ObjectKey, String)> {
+    if named.kind == Kind::PersistentVolumeClaim {
+        let claim = live.claim(&named.name)?;
+        return Some((claim_key(desired, claim), claim.uid.clone()));
+    }
+    let (key, found) = live.objects.iter().find(|(key, _)| named.is(key))?;
+    Some((key.clone(), found.found()?.uid()?.to_owned()))
+}
+
+fn claim_key(desired: &Desired, claim: &Claim) -> ObjectKey {
+    ObjectKey::new(Kind::PersistentVolumeClaim, &desired.stack.namespace, &claim.name)
+}
+
+fn is_authority(desired: &Desired, key: &ObjectKey) -> bool {
+    let secret = desired.secrets.iter().find(|secret| secret.object.key == *key);
+    secret.is_some_and(|secret| secret.request.usage == Usage::Authority)
+}
+
+/// The objects that runs created, except the namespace. Anything that is not certainly
+/// theirs stays.
+fn objects(plan: &mut Plan, desired: &Desired, live: &Live) -> Goes {
+    let mut goes = Goes::default();
+    let found = live.objects.values().filter_map(Lookup::found);
+    for object in found.filter(|object| object.key.kind != Kind::Namespace) {
+        let key = &object.key;
+        let named = plan.intended.delete.uid(key) == object.uid();
+        if is_authority(desired, key) && !named {
+            continue;
+        }
+        match stays(object, &known(desired, live), desired.has(key), &desired.stack.name) {
+            None => match recreated::not_again(desired, live, object) {
+                Some(why) => goes.unique.push((Target::of(object), why)),
+                None => goes.objects.push(Target::of(object)),
+            },
+            Some(why) if *key == desired.names.stateful_set() => plan.blocked.push(Blocked::new(
+                "plan::foreign_object",
+                format!("`{key}` cannot be deleted, because {why}"),
+                "its pods need objects that would be deleted; `apply` shows how to adopt it",
+            )),
+            Some(why) => plan.warnings.push(format!("`{key}` is left alone, because {why}")),
+        }
+    }
+    goes
+}
+
+/// Claims that are named, or that hold this cluster's data if the file says to delete
+/// them.
+fn claims(plan: &Plan, desired: &Desired, live: &Live) -> Vec<(Target, &'static str)> {
+    let by_file = desired.destroys_claims();
+    let claims = live.claims.found().into_iter().flatten();
+    let goes = claims.filter_map(|claim| {
+        let key = claim_key(desired, claim);
+        let why = match plan.intended.delete.uid(&key) == Some(&claim.uid) {
+            true => "requested with `--delete`",
+            false if by_file && holds_data_of(plan, live, claim) => "`storage.on_destroy` is `delete`",
+            false => return None,
+        };
+        Some((Target { key, uid: claim.uid.clone() }, why))
+    });
+    goes.collect()
+}
+
+/// Whether a claim is recorded as one of this cluster's.
+fn holds_data_of(plan: &Plan, live: &Live, claim: &Claim) -> bool {
+    let journal = live.journal.found();
+    let member =
+        journal.is_some_and(|journal| journal.members.values().any(|one| one.claim_uid == claim.uid));
+    let founder = journal.and_then(|journal| journal.founding.as_ref()?.claim_uid.as_ref());
+    member || founder == Some(&claim.uid) || (plan.recorded.is_some() && claim.cluster_id == plan.recorded)
+}
+
+fn left_claims<'a>(live: &'a Live, goes: &'a Goes) -> impl Iterator<Item = &'a Claim> {
+    let all = live.claims.found().into_iter().flatten();
+    all.filter(|claim| !goes.claims.iter().any(|(target, _)| target.uid == claim.uid))
+}
+
+/// Whether some claims are deleted and others stay.
+fn some_claims_go(live: &Live, goes: &Goes) -> bool {
+    !goes.claims.is_empty() && left_claims(live, goes).next().is_some()
+}
+
+/// What stays of the stack, as `--delete` would name it.
+fn kept(desired: &Desired, live: &Live, goes: &Goes) -> Vec<String> {
+    let claims = left_claims(live, goes).map(|claim| Named::from(&claim_key(desired, claim)).to_string());
+    let authorities = desired.secrets.iter().map(|secret| &secret.object.key).filter(|key| {
+        let there = live.object(key).is_some();
+        there && is_authority(desired, key) && !goes.has(key)
+    });
+    claims.chain(authorities.map(|key| Named::from(key).to_string())).collect()
+}
+
+fn say_what_stays(plan: &mut Plan, desired: &Desired, observed: &Observed, goes: &Goes, kept: &[String]) {
+    let live = &observed.live;
+    if !kept.is_empty() {
+        let apply = match some_claims_go(live, goes) {
+            true => "Without the deleted claims, `apply` cannot bring the cluster back",
+            false if left_claims(live, goes).next().is_none() => {
+                "`apply` would use them for a new, empty cluster"
+            }
+            false => "`apply` with the same stack file brings the cluster back with them",
+        };
+        plan.warnings.push(format!(
+            "kept: {}. {apply}; to delete them as well, name them with `--delete`",
+            kept.join(", ")
+        ));
+    }
+    if let Some(others) = live.neighbours.in_words() {
+        plan.warnings.push(format!(
+            "left alone in `{}`, because they do not belong to this stack: {others}",
+            desired.namespace.key
+        ));
+    }
+    if let Some(unread) = live.neighbours.unread_in_words() {
+        plan.warnings
+            .push(format!("there may be more in `{}`: {unread} cannot be listed", desired.namespace.key));
+    }
+    let unknown = unknown_members(&Roster::of(&desired.names, observed));
+    if !unknown.is_empty() && !kept.is_empty() {
+        plan.warnings.push(format!(
+            "the journal has no record of {}: run `apply` first, because only the volumes of recorded \
+             members can be used again",
+            unknown.join(", ")
+        ));
+    }
+}
+
+/// Started members that no run has recorded.
+fn unknown_members(roster: &Roster<'_>) -> Vec<String> {
+    let has_started = |known: &&Known<'_>| known.listed.is_some_and(|member| !member.name.is_empty());
+    let unknown = roster.members().filter(has_started).filter(|known| known.record.is_none());
+    unknown.map(|known| known.name.clone()).collect()
+}

@@ -1,0 +1,96 @@
+//! Clients are disconnected before the members' data is saved for the last time, so that
+//! no acknowledged write is missing from the snapshot.
+
+use std::collections::BTreeSet;
+
+use super::{Desired, Goes, Live, Members, Observed};
+use crate::{
+    desired::{ORDINALS, without_clients},
+    plan::{
+        check::placement::room, members::member_state::current_revision, order::end_of_stack::Disconnect,
+    },
+    value::{field, object::Object},
+};
+
+/// The metadata that an object's creator sets, not the server.
+const METADATA: [&str; 4] = ["name", "namespace", "labels", "annotations"];
+
+/// Whether clients can be disconnected while members run: the StatefulSet tells the
+/// members where to listen.
+pub fn can_be_disconnected(desired: &Desired, live: &Live) -> bool {
+    stateful_set(desired, live).and_then(|set| without_clients(&as_it_stands(set))).is_some()
+}
+
+/// Whether no client can reach a member. Without a StatefulSet, it is unknown where pods
+/// listen.
+pub fn is_disconnected(desired: &Desired, live: &Live) -> bool {
+    let Some(pods) = live.pods.found() else { return false };
+    let Some(set) = stateful_set(desired, live) else { return pods.is_empty() };
+    let Some(current) = current_revision(live, set) else { return false };
+    disconnects(set) && pods.iter().all(|pod| pod.revision.as_deref() == Some(current))
+}
+
+/// Whether members would restart from a pod template that no responding member runs, because a
+/// rollout failed or has not begun.
+pub fn is_untried(desired: &Desired, observed: &Observed) -> bool {
+    let live = &observed.live;
+    let (Members::Read(reading), Some(set)) = (&observed.members, stateful_set(desired, live)) else {
+        return false;
+    };
+    let Some(current) = current_revision(live, set) else { return false };
+    let answers = reading.statuses.iter().filter(|(_, status)| status.is_ok());
+    let mut revisions = answers.filter_map(|(name, _)| live.pod(name)?.revision.as_deref());
+    !disconnects(set) && !revisions.any(|revision| revision == current)
+}
+
+/// Whether members that start from this StatefulSet cannot be reached by clients.
+fn disconnects(stateful_set: &Object) -> bool {
+    let as_it_is = as_it_stands(stateful_set);
+    without_clients(&as_it_is).as_ref() == Some(&as_it_is)
+}
+
+/// How to disconnect clients; `None` if they already are.
+pub fn disconnect(desired: &Desired, observed: &Observed, goes: &Goes) -> Option<Disconnect> {
+    let live = &observed.live;
+    let set = stateful_set(desired, live).filter(|_| !is_disconnected(desired, live))?;
+    let stateful_set = without_clients(&as_it_stands(set))?;
+    let back = goes.pods.iter().copied().filter(|ordinal| comes_back(desired, observed, *ordinal)).collect();
+    // One without a pod may get one in the meantime, from the old template.
+    let all = (0..set.replicas().unwrap_or_default()).chain(goes.pods.iter().copied());
+    let all: BTreeSet<usize> = all.collect();
+    let uid = set.uid().unwrap_or_default().to_owned();
+    Some(Disconnect { stateful_set, uid, all: all.into_iter().collect(), back })
+}
+
+/// Whether a member answers, and will again once its pod is recreated.
+pub fn comes_back(desired: &Desired, observed: &Observed, ordinal: usize) -> bool {
+    let Members::Read(reading) = &observed.members else { return false };
+    let answers = reading.statuses.get(&desired.names.member(ordinal)).is_some_and(Result::is_ok);
+    let nodes_are_known = observed.live.nodes.found().is_some();
+    answers && (!nodes_are_known || room(desired, &observed.live, ordinal, ORDINALS, true).is_ok())
+}
+
+fn stateful_set<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Object> {
+    live.object(&desired.names.stateful_set())
+}
+
+/// The object as an apply that changes nothing: without what others set and what the
+/// server writes.
+fn as_it_stands(live: &Object) -> Object {
+    let mut object = live.clone();
+    let owners = field::owners(&live.body);
+    let (ours, others): (Vec<_>, Vec<_>) = owners.iter().partition(|owner| owner.is_us());
+    let ours: Vec<&field::Path> = ours.iter().flat_map(|owner| &owner.fields).collect();
+    // A list item that they added goes whole: without its name, the rest is not found.
+    let theirs = others.iter().flat_map(|owner| &owner.fields);
+    theirs
+        .filter(|path| !ours.iter().any(|our| our.is_within(path)))
+        .for_each(|path| path.remove(&mut object.body));
+    if let Some(fields) = object.body.as_object_mut() {
+        fields.remove("status");
+    }
+    if let Some(metadata) = object.body["metadata"].as_object_mut() {
+        metadata.retain(|field, _| METADATA.contains(&field.as_str()));
+    }
+    object
+}

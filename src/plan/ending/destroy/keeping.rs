@@ -1,0 +1,109 @@
+//! Claims that stay: nothing may be deleted that would take one with it, or that one
+//! needs to be used again.
+//!
+//! A claim is deleted with its owner: with `whenDeleted: Delete` the StatefulSet's
+//! controller makes the StatefulSet the owner of its claims, and with
+//! `whenScaled: Delete` a pod.
+//! <https://kubernetes.io/docs/concepts/workloads/controllers/statefulset/#persistentvolumeclaim-retention>
+
+use super::{
+    Blocked, Claim, Desired, Goes, Live, Named, Plan, claim_key, holds_data_of, is_authority, left_claims,
+};
+use crate::value::object::Object;
+
+/// Where a StatefulSet says what happens to its claims.
+const POLICY: &str = "persistentVolumeClaimRetentionPolicy";
+
+/// The ordinals whose claims stay. Whatever would delete them blocks the plan.
+pub fn keep(plan: &mut Plan, desired: &Desired, live: &Live, goes: &Goes) -> Vec<usize> {
+    let kept: Vec<&Claim> = left_claims(live, goes).collect();
+    let stops = [policy(desired, live, goes), owned(desired, goes, &kept), going(desired, goes, &kept)];
+    plan.blocked.extend(stops.into_iter().flatten());
+    let needed = authority(plan, desired, live, goes, &kept);
+    plan.blocked.extend(needed);
+    let names = &desired.names;
+    (0..super::ORDINALS)
+        .filter(|ordinal| kept.iter().any(|one| one.name == names.claim(*ordinal).name))
+        .collect()
+}
+
+/// Whether claims are deleted with their StatefulSet, or with its pods.
+pub fn takes_claims_along(set: &Object) -> bool {
+    let policy = set.body.pointer(&format!("/spec/{POLICY}"));
+    let retains = |when: &str| policy.and_then(|policy| policy.get(when)).is_none_or(|how| how == "Retain");
+    !(retains("whenDeleted") && retains("whenScaled"))
+}
+
+fn policy(desired: &Desired, live: &Live, goes: &Goes) -> Option<Blocked> {
+    let set = desired.names.stateful_set();
+    let found = live.object(&set).filter(|_| goes.has(&set))?;
+    takes_claims_along(found).then(|| {
+        Blocked::new(
+            "plan::claims_not_kept",
+            format!("deleting `{set}` would delete its claims and their data (`spec.{POLICY}`)"),
+            "run `apply`, which sets the policy back to `Retain` or says how to, then plan again",
+        )
+    })
+}
+
+fn owned(desired: &Desired, goes: &Goes, kept: &[&Claim]) -> Option<Blocked> {
+    let tied = |claim: &&&Claim| !claim.owners.is_empty();
+    let words = |claim: &&Claim| format!("{} belongs to {}", named(desired, claim), claim.owners.join(", "));
+    let owned: Vec<String> = kept.iter().filter(tied).map(words).collect();
+    (stops(desired, goes) && !owned.is_empty()).then(|| {
+        Blocked::new(
+            "plan::claims_not_kept",
+            format!(
+                "deleting the owners of claims would delete the claims and their data: {}",
+                owned.join("; ")
+            ),
+            "a StatefulSet stops owning its claims soon after its policy is set back to `Retain`; remove any \
+             other owner, or delete the claims and their data as well by naming them with `--delete`",
+        )
+    })
+}
+
+/// A deleted claim exists only as long as its pod.
+fn going(desired: &Desired, goes: &Goes, kept: &[&Claim]) -> Option<Blocked> {
+    let held = |claim: &&&Claim| {
+        claim.terminating && goes.pods.iter().any(|ordinal| desired.names.claim(*ordinal).name == claim.name)
+    };
+    let held: Vec<String> = kept.iter().filter(held).map(|claim| named(desired, claim)).collect();
+    let (are, pods_stop, them, their) = match held.len() {
+        1 => ("is", "its pod stops", "it", "its"),
+        _ => ("are", "their pods stop", "them", "their"),
+    };
+    (!held.is_empty()).then(|| {
+        Blocked::new(
+            "plan::claims_not_kept",
+            format!("{} {are} marked for deletion, and will be gone once {pods_stop}", held.join(", ")),
+            format!("name {them} with `--delete`, or save {their} data first"),
+        )
+    })
+}
+
+/// Whether this run stops members, and so may delete what owns a claim.
+fn stops(desired: &Desired, goes: &Goes) -> bool {
+    !goes.pods.is_empty() || goes.has(&desired.names.stateful_set())
+}
+
+/// Members with data start only with the authorities they know.
+fn authority(plan: &Plan, desired: &Desired, live: &Live, goes: &Goes, kept: &[&Claim]) -> Option<Blocked> {
+    let needs = |claim: &&&Claim| {
+        holds_data_of(plan, live, claim) || (plan.recorded.is_none() && claim.cluster_id.is_some())
+    };
+    let claims: Vec<String> = kept.iter().filter(needs).map(|claim| named(desired, claim)).collect();
+    let keys = goes.applied().map(|target| &target.key).filter(|key| is_authority(desired, key));
+    let keys: Vec<String> = keys.map(|key| format!("`{key}`")).collect();
+    (!claims.is_empty() && !keys.is_empty()).then(|| {
+        Blocked::new(
+            "plan::authority_needed",
+            format!("{} would be unusable without {}", claims.join(", "), keys.join(", ")),
+            "name the claims with `--delete` as well, or leave the authority out of `--delete`",
+        )
+    })
+}
+
+fn named(desired: &Desired, claim: &Claim) -> String {
+    Named::from(&claim_key(desired, claim)).to_string()
+}

@@ -1,0 +1,25 @@
+//! Secrets that no run can create again as they are.
+
+use super::{Desired, Kind, Live};
+use crate::{
+    plan::{set_by_others, trust::certificates},
+    value::object::Object,
+};
+
+/// What `apply` could not create again in an object; `None` if it could create
+/// everything. Outside Secrets, others set no value that exists nowhere else.
+pub fn not_again(desired: &Desired, live: &Live, object: &Object) -> Option<String> {
+    let key = &object.key;
+    if key.kind != Kind::Secret {
+        return None;
+    }
+    if !desired.has(key) {
+        return Some("it cannot be created again, because it is not in the stack file".to_owned());
+    }
+    if let Some(more) = certificates::other_keys(key, live) {
+        return Some(format!("{more} in it cannot be created again"));
+    }
+    let others = set_by_others(object);
+    (!others.is_empty())
+        .then(|| format!("the values that {} set in it cannot be created again", others.join(", ")))
+}

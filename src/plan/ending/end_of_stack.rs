@@ -1,0 +1,102 @@
+//! Deletes or releases a stack as a whole: an intent like any other, in a plan of its
+//! own.
+//!
+//! A run of the same kind resumes what an interrupted one began. Any other plan is
+//! blocked: a half-deleted stack must not be recreated by someone who does not know.
+
+use std::collections::BTreeSet;
+
+use super::{destroy, release};
+use crate::{
+    desired::Desired,
+    plan::{
+        Action, Blocked, Intent, Plan, check, compare,
+        empty::empty,
+        model::facts::{reported_version, running_version},
+        ownership::inventory::{self, known, there},
+    },
+    value::object::Kind,
+    world::{
+        observed::{
+            Observed, Unread,
+            journal::{Ending, Run},
+        },
+        roster::Roster,
+    },
+};
+
+/// The plan that ends a stack, if that was requested, or the one that says that an
+/// earlier run began to.
+pub fn ending(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Plan> {
+    let begun = intent.goes_on_with(&observed.live).and_then(|run| Some((run, run.intended.end?)));
+    let mut plan = idle(desired, observed);
+    match (begun, intent.end) {
+        (None, None) => return None,
+        (Some((run, begun)), asked) if asked != Some(begun) => {
+            plan.blocked.push(unfinished(&plan, run, begun));
+            plan.intended = run.intended.clone();
+        }
+        (_, Some(Ending::Destroy)) => destroy::destroy(&mut plan, desired, observed, intent),
+        (_, Some(Ending::Release)) => release::release(&mut plan, desired, observed),
+        (Some(_), None) => {}
+    }
+    Some(plan.sealed(desired, observed))
+}
+
+/// A plan that does nothing, blocked for these reasons.
+pub fn blocked(desired: &Desired, observed: &Observed, intent: &Intent, stops: Vec<Blocked>) -> Plan {
+    let mut plan = idle(desired, observed);
+    plan.intended.end = intent.end;
+    plan.blocked.extend(stops);
+    plan.sealed(desired, observed)
+}
+
+/// A plan that does nothing.
+fn idle(desired: &Desired, observed: &Observed) -> Plan {
+    let live = &observed.live;
+    let (check, missing) = check::rights(&live.rights);
+    let unread = live.objects.iter().filter_map(|(key, found)| Unread::of(format!("`{key}`"), found));
+    let version = reported_version(observed).or_else(|| running_version(desired, live));
+    Plan {
+        // That of the data which stays, whatever the file says.
+        version: version.unwrap_or(desired.stack.version).to_string(),
+        blocked: missing.into_iter().chain(inventory::foreign(desired, live)).collect(),
+        warnings: inventory::ignored(desired, live).into_iter().collect(),
+        checks: vec![check],
+        inventory: there(&known(desired, live), live),
+        unread: unread.chain(compare::unread(observed)).collect(),
+        ..empty(desired, observed, &Roster::of(&desired.names, observed))
+    }
+}
+
+/// What an earlier run began, and the two ways forward.
+fn unfinished(plan: &Plan, run: &Run, begun: Ending) -> Blocked {
+    let (code, command, what) = match begun {
+        Ending::Destroy => ("plan::unfinished_destroy", "destroy", "is being destroyed"),
+        Ending::Release => ("plan::unfinished_forget", "release", "is being released"),
+    };
+    Blocked::new(
+        code,
+        format!(
+            "stack `{}` {what}: the run started by {} stopped after {} of {} steps",
+            plan.stack, run.who, run.steps.done, run.steps.all
+        ),
+        format!(
+            "`etcdctl-stack {command}` resumes it; `--abandon` drops it and makes a new plan from the \
+             current state"
+        ),
+    )
+}
+
+/// The kinds of objects that a plan deletes: each needs a permission.
+pub fn deletes(plan: &Plan) -> BTreeSet<Kind> {
+    let actions = plan.steps.iter().flat_map(|step| &step.actions);
+    let kinds = actions.flat_map(|action| match action {
+        Action::Delete { key, .. } | Action::DeleteNamespace { key, .. } | Action::Orphan { key, .. } => {
+            vec![key.kind]
+        }
+        Action::DeleteRecords => vec![Kind::ConfigMap, Kind::Lease],
+        _ => Vec::new(),
+    });
+    kinds.collect()
+}

@@ -1,0 +1,64 @@
+//! Releases a stack: everything keeps running, and this tool no longer manages it.
+//!
+//! Only the two labels by which this tool recognizes its objects are removed, and its
+//! name as a field manager. Everything else stays as it is, including the labels by which
+//! Services and the StatefulSet find the pods.
+
+use crate::{
+    desired::Desired,
+    plan::{
+        Change, Plan, Verb,
+        model::object_owner::stays,
+        order::{self, end_of_stack::Target},
+        ownership::inventory::known,
+    },
+    value::{
+        object::{Kind, ObjectKey},
+        version::minor_of,
+    },
+    world::observed::{Intended, Journal, Lookup, Members, Observed, journal::Ending},
+};
+
+/// Makes the plan that releases a stack.
+pub fn release(plan: &mut Plan, desired: &Desired, observed: &Observed) {
+    let live = &observed.live;
+    plan.intended = Intended { end: Some(Ending::Release), ..Intended::default() };
+    let mut targets = Vec::new();
+    let found = live.objects.values().filter_map(Lookup::found);
+    for object in found.filter(|object| object.key.kind != Kind::Namespace) {
+        match stays(object, &known(desired, live), desired.has(&object.key), &desired.stack.name) {
+            None => targets.push(Target::of(object)),
+            // It was already released, or no run ever created it.
+            Some(_) if !known(desired, live).has(&object.key) => {}
+            Some(why) => plan.warnings.push(format!("`{}` is left alone, because {why}", object.key)),
+        }
+    }
+    let records = live.journal.found().is_some() || live.lease.found().is_some();
+    if targets.is_empty() && !records {
+        return;
+    }
+    if live.journal.found().and_then(Journal::previous).is_some() {
+        let warning = "the journal is deleted, so `--restore previous` can never return to the data from before \
+                       the last restore";
+        plan.warnings.push(warning.to_owned());
+    }
+    plan.warnings.extend(downgrade(observed));
+    let claims = live.claims.found().into_iter().flatten().filter(|claim| claim.cluster_id.is_some());
+    targets.extend(claims.map(|claim| {
+        let key = ObjectKey::new(Kind::PersistentVolumeClaim, &desired.stack.namespace, &claim.name);
+        Target { key, uid: claim.uid.clone() }
+    }));
+    plan.changes = targets.iter().map(|target| Change::new(&target.key, Verb::Release)).collect();
+    plan.steps = order::end_of_stack::release(&targets);
+}
+
+/// An interrupted run can leave a downgrade enabled, even during an upgrade.
+fn downgrade(observed: &Observed) -> Option<String> {
+    let Members::Read(reading) = &observed.members else { return None };
+    let to = reading.statuses.values().flatten().find_map(|status| status.downgrade.as_deref())?;
+    Some(format!(
+        "a downgrade to etcd {} is enabled, so no new member can join. First finish the version change \
+         with `apply`, or run `etcdctl downgrade cancel`",
+        minor_of(to)
+    ))
+}

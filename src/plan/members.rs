@@ -1,0 +1,13 @@
+//! What happens to the members: joining, leaving, restarting, upgrading and hibernating.
+
+pub mod budget;
+pub mod cluster_health;
+pub mod hibernate;
+pub mod member_state;
+pub mod membership;
+pub mod peer_urls;
+pub mod procedures;
+pub mod protect;
+pub mod unreachable;
+pub mod upgrade;
+pub mod volumes;

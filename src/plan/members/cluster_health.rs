@@ -1,0 +1,382 @@
+//! The etcd cluster as it is, for display and as a reason not to start.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::procedures::{Listed, Moved, Space, State};
+use crate::{
+    desired::Desired,
+    plan::{
+        Action, Blocked, Etcd, Guard,
+        model::{
+            facts::{live_quota, running_quota},
+            given::Given,
+        },
+    },
+    value::{
+        member::{Alarm, Id, Member, Role, Status},
+        quantity::Quantity,
+        version::Version,
+    },
+    world::{
+        observed::{EtcdReading, Live, Pod, Trouble},
+        roster::{Known, Roster},
+        rules::health::{CORRUPT, Health, TooFew, Voter},
+    },
+};
+
+/// The cluster in a few numbers; `None` while no member can be asked.
+pub fn summary(desired: &Desired, live: &Live, roster: &Roster<'_>) -> Option<Etcd> {
+    let reading = roster.reading?;
+    let stateful_set = live.object(&desired.names.stateful_set()).map(|set| live.as_started(set));
+    let leads = |member: &&Member| Some(member.id) == reading.leader();
+    let is_healthy = |one: &&Known<'_>| one.listed.is_some() && roster.complaint(one).is_none();
+    let healthy = roster.members().filter(is_healthy);
+    Some(Etcd {
+        cluster_id: reading.membership.cluster_id,
+        members: reading.membership.members.clone(),
+        healthy: healthy.map(|one| one.name.clone()).collect(),
+        has_quorum: roster.has_quorum(),
+        leader: reading.membership.members.iter().find(leads).map(|member| member.name.clone()),
+        alarms: reading.alarms.clone(),
+        db_size: largest(reading, |status| status.db_size),
+        quota: desired.stack.etcd.quota,
+        running_quota: reading
+            .statuses
+            .values()
+            .flatten()
+            .filter_map(|one| running_quota(one, stateful_set.as_deref()))
+            .min(),
+        oldest_version: reading.versions().first().map(Version::to_string),
+    })
+}
+
+fn largest(reading: &EtcdReading, size: impl Fn(&Status) -> i64) -> i64 {
+    reading.statuses.values().flatten().map(size).max().unwrap_or(0)
+}
+
+/// Whether the largest database fits the wanted quota. Each member compares its own file
+/// with its quota, free pages included. One without room stops writes for the whole
+/// cluster until the alarm is cleared by hand. The first request that does not fit raises
+/// it, when a little room is still left.
+/// <https://etcd.io/docs/v3.6/op-guide/maintenance/#space-quota>
+pub fn space(given: Given<'_>) -> Space {
+    let Some(reading) = given.roster.reading else { return Space::Free };
+    let takes = u64::try_from(largest(reading, |status| status.db_size)).unwrap_or(0);
+    let raised = reading.alarms.iter().any(Alarm::is_of_space);
+    let etcd = &given.desired.stack.etcd;
+    match raised {
+        true if takes + etcd.max_request < etcd.quota => Space::Regained,
+        false if takes < etcd.quota => Space::Free,
+        _ => Space::Full,
+    }
+}
+
+/// Why the database does not fit the quota, in numbers, and what helps.
+fn no_room(desired: &Desired, reading: &EtcdReading) -> (String, String) {
+    let largest =
+        |of: fn(&Status) -> i64| Quantity::in_mebibytes(u64::try_from(largest(reading, of)).unwrap_or(0));
+    let quota = desired.stack.etcd.quota;
+    let takes = largest(|status| status.db_size);
+    let used = largest(|status| status.db_size_in_use);
+    // The alarm is raised by the first request that would not fit.
+    let raised = reading.alarms.iter().any(Alarm::is_of_space);
+    let request = Quantity::from_bytes(if raised { desired.stack.etcd.max_request } else { 0 });
+    let quota_is = Quantity::from_bytes(quota);
+    let reason = match raised {
+        true => format!(
+            "etcd refuses every write: the database takes up {takes}, and `etcd.quota`, {quota_is}, leaves no room for \
+             another request"
+        ),
+        false => {
+            format!(
+                "the database takes up {takes}, but `etcd.quota` is {quota_is}: etcd would refuse every write"
+            )
+        }
+    };
+    let more = Quantity::in_mebibytes(takes.bytes() + request.bytes()).max(Quantity::from_bytes(quota));
+    let help = match used.bytes() < quota {
+        true => format!(
+            "run `apply --maintain`, because only {used} of the database is in use; or set `etcd.quota` above {more}"
+        ),
+        false => format!("set `etcd.quota` above {more}, or delete keys and run `apply --maintain`"),
+    };
+    (reason, help)
+}
+
+/// Why membership changes and restarts may not start. Every voter must answer, agree on a
+/// leader and report no error, and no alarm may be active. Otherwise only dead members
+/// may be removed, and only members that serve nothing may restart. etcd itself would
+/// refuse most changes; the tool does not try.
+pub fn unhealthy(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
+    let roster = given.roster;
+    let Some(reading) = roster.reading else { return Vec::new() };
+    if let Some(stop) = full_learner(roster, moves) {
+        return vec![stop];
+    }
+    let guarded: Vec<(&State, &Guard)> = moves
+        .iter()
+        .filter(|one| one.before.recorded && one.before.quorum)
+        .flat_map(|one| one.step.before.iter().map(|guard| (&one.before, guard)))
+        .filter(|(state, guard)| needs_health(state, guard))
+        .collect();
+    let asked = || guarded.iter().map(|(state, guard)| (health(given, state), *guard));
+    let leads = moves.iter().find_map(|one| stranger_leads(roster, one));
+    let few = asked().find_map(|(health, guard)| {
+        // The alarm is reported below, with its cure.
+        let has_only_alarm = |voter: &Voter| voter.complaint.as_deref().is_none_or(|what| what == CORRUPT);
+        let is_told = health.voters.iter().all(has_only_alarm) && !health.forbidding(guard).is_empty();
+        let few = health.too_few(guard).filter(|_| !is_told)?;
+        Some(too_few(given, &few, &health))
+    });
+    let needs_room = |guard: &Guard| !matches!(guard, Guard::MayPause { .. });
+    let is_full = guarded.iter().any(|(state, guard)| state.space == Space::Full && needs_room(guard));
+    // Nobody knows how much maintenance frees until it has run.
+    let hopes = given.intended.maintain && space(given) == Space::Full && lowers_quota(given);
+    let full = (is_full || hopes).then(|| {
+        let (reason, help) = no_room(given.desired, reading);
+        let help = if hopes {
+            "first run `apply --maintain` with the old quota, then lower it".to_owned()
+        } else {
+            help
+        };
+        Blocked { key: Some("etcd.quota".into()), ..Blocked::new("plan::quota_reached", reason, help) }
+    });
+    let raised = asked().find_map(|(health, guard)| raised(roster, &health.forbidding(guard)));
+    let is_short = guarded.iter().any(|(state, _)| state.space != Space::Free && !state.sick.is_empty());
+    let is_blocked = few.is_some() || full.is_some() || raised.is_some();
+    if is_blocked && is_short && reading.alarms.iter().any(Alarm::is_of_space) {
+        return vec![Blocked::new(
+            "plan::alarm",
+            "the database is full and a member is unhealthy, and each blocks the repair of the other"
+                .to_owned(),
+            "bring that member back; or make room by hand with `connect`: delete keys if needed, then run `etcdctl \
+             compact REVISION`, `etcdctl defrag` and `etcdctl alarm disarm`, and plan again. That deletes the old values \
+             of all keys, and the cluster may be unavailable while a member is defragmented",
+        )];
+    }
+    // A restart may be what brings the members back to one version.
+    let changes = |guard: &Guard| !matches!(guard, Guard::MayRestart { .. });
+    let is_resized = moves.first().map(|one| one.before.size()) != moves.last().map(|one| one.after.size());
+    let skew = skew(reading).filter(|_| is_resized && guarded.iter().any(|(_, guard)| changes(guard)));
+    leads.or(few).into_iter().chain(full).chain(raised).chain(skew).collect()
+}
+
+/// A learner can be neither restarted with a larger quota nor defragmented, so it would raise
+/// the alarm again.
+fn full_learner(roster: &Roster<'_>, moves: &[Moved]) -> Option<Blocked> {
+    let (first, last) = (&moves.first()?.before, &moves.last()?.after);
+    let stays = |known: &&Known<'_>| first.learns(known.ordinal) && !last.left.contains(&known.ordinal);
+    let name = &roster.members().find(stays).filter(|_| first.has_alarm && first.quorum)?.name;
+    let room = if last.space == Space::Full {
+        " together with either `--maintain` or a larger `etcd.quota`"
+    } else {
+        ""
+    };
+    Some(Blocked::new(
+        "plan::alarm",
+        format!("the database became full while {name} was joining"),
+        format!("use `--replace {name}`{room}: it then joins again once there is room"),
+    ))
+}
+
+fn lowers_quota(Given { desired, observed, .. }: Given<'_>) -> bool {
+    let set = observed.live.object(&desired.names.stateful_set());
+    set.and_then(|set| live_quota(&observed.live.as_started(set)))
+        .is_some_and(|has| desired.stack.etcd.quota < has)
+}
+
+/// Whether the guarded action needs healthy voters: restarting a member that serves
+/// nothing need not wait for the others.
+fn needs_health(state: &State, guard: &Guard) -> bool {
+    match guard {
+        Guard::VotersHealthy | Guard::Removable { .. } | Guard::MayPause { .. } => true,
+        Guard::MayRestart { ordinal, .. } => !state.silent.contains(ordinal),
+        _ => false,
+    }
+}
+
+/// The voters as they will be by then.
+fn health(given: Given<'_>, state: &State) -> Health {
+    let Given { desired, roster, .. } = given;
+    let ours = state.members.keys().filter(|ordinal| !state.learns(**ordinal)).map(|ordinal| {
+        // Nothing is wrong with members that join along the way.
+        let known = roster.at(*ordinal).filter(|known| known.listed.is_some());
+        let sick = known.filter(|_| state.is_dead(*ordinal));
+        Voter {
+            name: desired.names.member(*ordinal),
+            id: known.and_then(Known::id).unwrap_or(Id(0)),
+            ordinal: Some(*ordinal),
+            peer_url: desired.names.peer_url(*ordinal),
+            complaint: sick.and_then(|known| roster.complaint(known)),
+            is_done_without: state.behind.contains(ordinal),
+        }
+    });
+    let votes = |member: &&Member| state.strangers.get(&member.id) == Some(&Role::Voter);
+    let others = roster.unknown().filter(votes).map(|member| Voter {
+        name: format!("member {}", member.id),
+        id: member.id,
+        ordinal: None,
+        peer_url: member.peer_urls.first().cloned().unwrap_or_default(),
+        complaint: Some("does not belong to this stack".to_owned()),
+        is_done_without: false,
+    });
+    let has_left = |alarm: &&Alarm| {
+        let whose = roster.with_id(alarm.member_id);
+        alarm.is_of_corruption() && whose.is_some_and(|known| state.left.contains(&known.ordinal))
+    };
+    // While the wanted quota has no room, that is reported in numbers instead.
+    let is_told = |alarm: &&Alarm| alarm.is_of_space() && state.space != Space::Regained;
+    let alarms = roster.reading.into_iter().flat_map(|reading| &reading.alarms);
+    let alarms = alarms.filter(|alarm| !has_left(alarm) && !is_told(alarm));
+    Health { voters: ours.chain(others).collect(), alarms: alarms.cloned().collect() }
+}
+
+/// An unknown member that leads does not hand over leadership by itself.
+fn stranger_leads(roster: &Roster<'_>, one: &Moved) -> Option<Blocked> {
+    let leader = roster.reading?.leader().filter(|id| roster.with_id(*id).is_none())?;
+    let goes = |action: &Action| matches!(action, Action::RemoveMember { id: Some(id), .. } if *id == leader);
+    one.step.actions.iter().any(goes).then(|| {
+        Blocked::new(
+            "plan::stranger_leads",
+            format!("member {leader} is the leader and does not belong to this stack"),
+            "first transfer leadership to another member: run `etcdctl move-leader` against the leader's \
+             endpoint",
+        )
+    })
+}
+
+fn too_few(Given { roster, intended, .. }: Given<'_>, few: &TooFew, health: &Health) -> Blocked {
+    let sick = || health.voters.iter().filter(|voter| voter.complaint.is_some());
+    let pods = || sick().filter_map(|voter| roster.at(voter.ordinal?)?.pod);
+    let held_up: Vec<String> = pods()
+        .filter_map(|pod| Some(format!("{}: {}", pod.name, pod.trouble.as_ref()?.in_words())))
+        .collect();
+    let help = match held_up.is_empty() {
+        _ if intended.maintain && (held_up.is_empty() || !intended.replace.is_empty()) => {
+            "check the pods named here. To replace a member that is lost, use \
+             `--abandon` and `--replace`, without `--maintain`"
+                .to_owned()
+        }
+        true => "check the pods named here. Revert the stack file if a change to it broke them, or use \
+                 `--replace` to replace a member that is lost"
+            .to_owned(),
+        false if pods().any(|pod| pod.trouble.as_ref().is_some_and(Trouble::is_of_image)) => {
+            format!("if the stack file names the wrong image, correct or revert it ({})", held_up.join("; "))
+        }
+        // Their data is intact, and a replacement would not start either.
+        false => format!("first fix what keeps these pods from running ({})", held_up.join("; ")),
+    };
+    Blocked::new(
+        "plan::unhealthy",
+        format!("{few}: {}", health.complaints().join("; ")),
+        format!("membership changes and restarts wait until every voter is healthy; {help}"),
+    )
+}
+
+/// What a plan that leaves members alone should still say about them.
+pub fn warnings(given: Given<'_>, state: &State) -> Vec<String> {
+    let Given { desired, roster, .. } = given;
+    let Some(reading) = roster.reading.filter(|reading| reading.linearizable) else { return Vec::new() };
+    let say = |known: &Known<'_>| {
+        let (name, what) = (&known.name, roster.complaint(known)?);
+        Some(match known.pod.and_then(|pod| pod.trouble.as_ref()) {
+            Some(trouble) => format!("{name} {what}: its pod is not running ({})", trouble.in_words()),
+            None if what == CORRUPT => {
+                format!("{name} {what}; `--replace {name}` rebuilds it from the other members")
+            }
+            None => {
+                format!(
+                    "{name} {what}; if its volume is lost, `--replace {name}` rebuilds it from the other members"
+                )
+            }
+        })
+    };
+    let full = (state.space == Space::Full).then(|| {
+        let (reason, help) = no_room(desired, reading);
+        format!("{reason}; {help}")
+    });
+    let sick = state.sick.iter().filter_map(|ordinal| roster.at(*ordinal));
+    full.into_iter().chain(sick.filter_map(say)).collect()
+}
+
+fn raised(roster: &Roster<'_>, alarms: &[&Alarm]) -> Option<Blocked> {
+    let whose = |alarm: &Alarm| match roster.with_id(alarm.member_id) {
+        Some(known) => known.name.clone(),
+        None => format!("member {}", alarm.member_id),
+    };
+    let first = alarms.first()?;
+    let all: Vec<String> = alarms.iter().map(|alarm| format!("{} on {}", alarm.name, whose(alarm))).collect();
+    let reason = format!("active alarms: {}", all.join(", "));
+    Some(Blocked::new("plan::alarm", reason, cure(first, roster.with_id(first.member_id))))
+}
+
+/// What clears the cause of an alarm.
+/// <https://etcd.io/docs/v3.6/op-guide/maintenance/>
+/// <https://etcd.io/docs/v3.6/op-guide/data_corruption/>
+fn cure(alarm: &Alarm, whose: Option<&Known<'_>>) -> String {
+    if alarm.is_of_space() {
+        "clear the alarm with `etcdctl alarm disarm`, then plan again; if the members still run with a \
+         smaller quota, first stop all clients that write, or the alarm will return"
+            .to_owned()
+    } else if let Some(Known { name, .. }) = whose.filter(|_| alarm.is_of_corruption()) {
+        format!("`--replace {name}` rebuilds it from the other members")
+    } else {
+        "fix the cause, then clear the alarm with `etcdctl alarm disarm`".to_owned()
+    }
+}
+
+/// Members that run two minor versions: an upgrade or downgrade is half done, and until
+/// it is finished no member may join or leave.
+/// <https://etcd.io/docs/v3.6/upgrades/upgrade_3_6/>
+fn skew(reading: &EtcdReading) -> Option<Blocked> {
+    let minor = |version: &str| version.rsplit_once('.').map(|(minor, _)| minor.to_owned());
+    let answers = || reading.statuses.iter().filter_map(|(name, status)| Some((name, status.as_ref().ok()?)));
+    let minors: BTreeSet<Option<String>> = answers().map(|(_, status)| minor(&status.version)).collect();
+    let all: Vec<String> = answers().map(|(name, status)| format!("{name} {}", status.version)).collect();
+    // An adopted cluster gets its next version and its volumes in one go.
+    let is_on_the_way = |status: &Status| status.version.parse().is_ok_and(Version::is_on_the_way);
+    let adopts = answers().any(|(_, status)| is_on_the_way(status));
+    (minors.len() > 1 && !adopts).then(|| {
+        Blocked::new(
+            "plan::version_skew",
+            format!("the members run different minor versions of etcd: {}", all.join(", ")),
+            "bring them to the same minor version first",
+        )
+    })
+}
+
+/// Voters that are not healthy, and those of them that do not answer at all.
+pub fn sick(roster: &Roster<'_>, members: &BTreeMap<usize, Listed>) -> (BTreeSet<usize>, BTreeSet<usize>) {
+    let votes =
+        |known: &&Known<'_>| matches!(members.get(&known.ordinal), Some(Listed::Voter | Listed::Unstarted));
+    // Without a member list, none counts as healthy.
+    let is_sick = |known: &&Known<'_>| roster.reading.is_none() || roster.complaint(known).is_some();
+    let sick: Vec<&Known<'_>> = roster.members().filter(votes).filter(is_sick).collect();
+    let is_silent = |known: &&&Known<'_>| known.answer().is_none() && !serves_perhaps(known);
+    let silent = sick.iter().filter(is_silent).map(|known| known.ordinal).collect();
+    (sick.iter().map(|known| known.ordinal).collect(), silent)
+}
+
+/// Voters that do not keep up with the leader.
+pub fn behind(roster: &Roster<'_>) -> BTreeSet<usize> {
+    let lags = |known: &&Known<'_>| {
+        let answer = roster.reading.zip(known.answer());
+        answer.is_some_and(|(reading, status)| reading.membership.lags(status, reading.due))
+    };
+    roster.members().filter(lags).map(|known| known.ordinal).collect()
+}
+
+/// Members that have raised a CORRUPT alarm.
+pub fn corrupt(roster: &Roster<'_>) -> BTreeSet<usize> {
+    let is_corrupt = |known: &&Known<'_>| {
+        roster.reading.zip(known.id()).is_some_and(|(reading, id)| reading.is_corrupt(id))
+    };
+    roster.members().filter(is_corrupt).map(|known| known.ordinal).collect()
+}
+
+/// Whether a member that cannot be asked from here may still serve: its pod is Ready, or
+/// on a node that is unknown or not Ready.
+fn serves_perhaps(known: &Known<'_>) -> bool {
+    let is_cut_off = |pod: &Pod| pod.node.is_some() && !known.node.is_some_and(|node| node.ready);
+    known.pod.is_some_and(|pod| pod.ready || is_cut_off(pod))
+}

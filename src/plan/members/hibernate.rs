@@ -1,0 +1,42 @@
+//! What a cluster cannot do while it goes to sleep, or sleeps: everything that needs running members.
+
+use super::{peer_urls, procedures::State, upgrade};
+use crate::{
+    desired::Window,
+    plan::{
+        Blocked,
+        model::given::Given,
+        trust::{access, rotation::Rotation},
+    },
+    value::certificate::Side,
+};
+
+/// Why the cluster cannot hibernate with this plan. The request would be dropped, or take effect on
+/// all members at once when they wake.
+pub fn refused(given: Given<'_>, state: &State, access: &access::Changes) -> Option<Blocked> {
+    let has_learner = state.members.keys().any(|ordinal| state.learns(*ordinal));
+    let is_joining = has_learner || state.window != Some(Window::Sealed) || !state.unrecorded.is_empty();
+    let when = match () {
+        () if !state.hibernates || state.restore.is_some() => return None,
+        () if !state.recorded => "before it has started",
+        () if state.quorum && is_joining => "until every member has joined and is recorded in the journal",
+        () if !state.replace.is_empty() || !state.strangers.is_empty() => {
+            "while a member is being replaced or removed"
+        }
+        () if upgrade::is_under_way(given) => "while etcd changes to another minor version",
+        () if peer_urls::is_switched(given) => "while `tls.peer.mode` changes",
+        () if state.recreate || !state.small.is_empty() => "while its volumes change",
+        () if !access.takes.is_empty() => "while access is being revoked",
+        () if state.maintain.is_some() => "during `--maintain`",
+        () if state.rotations.iter().any(|one| one != (&Side::Client, &Rotation::Given)) => {
+            "while an authority is being replaced"
+        }
+        () if state.clients_moved => "during `--retire-ca`",
+        () => return None,
+    };
+    let help = "first apply without `cluster.hibernate`, then set it again";
+    Some(Blocked {
+        key: Some("cluster.hibernate".into()),
+        ..Blocked::new("plan::hibernate", format!("the cluster cannot hibernate {when}"), help)
+    })
+}

@@ -1,0 +1,443 @@
+//! What membership is decided from: the live objects and everything known about the
+//! members, as a state, or the reasons why there is none.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde_json::Value;
+
+use super::{
+    cluster_health, peer_urls,
+    procedures::{self, Data, Gone, Listed, Replacing, State, Volume},
+    unreachable, upgrade, volumes,
+};
+use crate::{
+    desired::Window,
+    plan::{
+        Blocked, NO_QUORUM,
+        compare::{
+            Comparison,
+            template::{self, Template},
+        },
+        data::{lost_in_pods, restore},
+        model::{
+            blocked::NOT_RUNNING,
+            facts::{data_folder, other_peer_port, recorded_cluster, replicas},
+            given::Given,
+        },
+        ownership::adopt_cluster,
+        trust::{
+            loaded_authorities::{self, Outlived},
+            rotation,
+        },
+    },
+    value::{
+        member::{Alarm, Id, Member, Role},
+        object::Object,
+    },
+    world::{
+        observed::{
+            Claim, Live, Lookup, Members, Observed, Pod,
+            journal::{Replaced, Restored, Source},
+        },
+        roster::Known,
+    },
+};
+
+mod reasons;
+
+pub use reasons::to_replace;
+
+/// The state, or every reason why it cannot be determined. `Err` is empty if the members
+/// could not be read, which is reported elsewhere, or are cut off: then nothing is
+/// decided about them. `saved` says whether members and data may be deleted without
+/// another snapshot.
+pub fn state(given: Given<'_>, found: &Comparison, saved: bool) -> Result<State, Vec<Blocked>> {
+    let Given { desired, observed, roster, intended, now, .. } = given;
+    let live = &observed.live;
+    let recreate = found.recreated.contains_key(&desired.names.stateful_set());
+    if let Some(restored) = given.restore {
+        return restoring(given, restored, saved, recreate);
+    }
+    let recorded = recorded_cluster(desired, live).map_err(|blocked| vec![blocked])?.or(given.recorded);
+    let outlived = loaded_authorities::outlived(desired, observed, &intended.rotate, now);
+    let rotations = rotation::rotations(desired, observed, &found.issues);
+    let plain = State { wanted: desired.stack.members.into(), recreate, saved, rotations, ..objects(given) };
+    let Some(id) = recorded else {
+        let blocked = reasons::unfounded(given);
+        // A founder that refuses every connection never shows that it leads.
+        let state = State { refusing: outlived.refusing, ..plain };
+        return if blocked.is_empty() { Ok(state) } else { Err(blocked) };
+    };
+    let cut_off = found.cut_off && outlived.refusing.is_empty() && !roster.has_quorum();
+    if cut_off || other_peer_port(desired, live, given.restore).is_some() {
+        return Err(Vec::new());
+    }
+    let state = founded(given, &found.template, outlived, plain);
+    let mut blocked = Vec::new();
+    blocked.extend(reasons::other_cluster(roster, id));
+    blocked.extend(lost_in_pods::beyond_repair(given));
+    blocked.extend(restore::way_out(given));
+    blocked.extend(reasons::nobody_to_come_back(given, id, &state));
+    blocked.extend(reasons::refusing_in_pods(desired, &state));
+    if !blocked.is_empty() {
+        return Err(blocked);
+    }
+    blocked.extend(reasons::foreign_members(given));
+    blocked.extend(reasons::lost_claims(given, &state));
+    blocked.extend(reasons::lost_volumes(roster, &state));
+    blocked.extend(reasons::members_in_doubt(desired, &state));
+    blocked.extend(volumes::refused(given, &state));
+    // A lost quorum that a move would restore blocks nothing, unless something else does.
+    let sleeps = state.hibernates && !state.has_pods;
+    if !sleeps && !state.quorum && (!blocked.is_empty() || procedures::next(&state).is_none()) {
+        match &observed.members {
+            Members::Read(reading) => blocked.push(reasons::no_quorum(roster, reading)),
+            Members::NotRunning if state.gone.is_some() || (state.replicas == 0 && !blocked.is_empty()) => {}
+            Members::NotRunning => blocked.push(reasons::not_running(desired, &state, id)),
+            // Reported once, as something that could not be read.
+            Members::Failed(_) => return Err(blocked),
+        }
+    }
+    if blocked.is_empty() { Ok(state) } else { Err(blocked) }
+}
+
+/// Members that are to have other data: what they have now does not matter.
+fn restoring(
+    given: Given<'_>,
+    restored: &Restored,
+    saved: bool,
+    recreate: bool,
+) -> Result<State, Vec<Blocked>> {
+    let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
+    let blocked = restore::refused(given, recreate);
+    if !blocked.is_empty() {
+        return Err(blocked);
+    }
+    let data = match &restored.source {
+        Source::Snapshot { .. } | Source::Survivors => Data::Snapshot,
+        Source::Folder(folder) => {
+            let earlier = live.journal.found().and_then(|journal| journal.set_aside.get(folder));
+            // An unfinished run may have asked for this long ago.
+            if let Some(why) = earlier.and_then(|earlier| restore::cannot_return(desired, live, earlier)) {
+                return Err(vec![Blocked::new(
+                    "plan::nothing_to_restore",
+                    why,
+                    "`--abandon` keeps the current data",
+                )]);
+            }
+            let names = earlier.into_iter().flat_map(|earlier| earlier.members.keys());
+            Data::Earlier(names.filter_map(|name| desired.names.ordinal_named(name)).collect())
+        }
+    };
+    let to_rescue = restore::to_rescue(given, &restored.source, saved).map_err(|stop| vec![stop])?;
+    if roster.serves_unseen() && !saved {
+        return Err(vec![Blocked::new(
+            "plan::no_snapshot",
+            "the members seem to be serving clients, but cannot be asked for a snapshot".to_owned(),
+            "first fix what `status` reports, or continue without a snapshot of the current data: `--skip-snapshot`",
+        )]);
+    }
+    let claims = roster.members().filter(|known| known.claim.is_some());
+    Ok(State {
+        wanted: desired.stack.members.into(),
+        saved: saved || !roster.has_quorum(),
+        to_rescue,
+        has_no_volume: roster.at(0).is_some_and(restore::volume_is_gone),
+        restore: Some(data),
+        claims: claims.map(unused).collect(),
+        ..objects(given)
+    })
+}
+
+/// Whether a reason means leaving members alone, but not objects.
+pub fn is_for_want_of_a_quorum(reason: &Blocked) -> bool {
+    [NO_QUORUM, NOT_RUNNING].contains(&reason.code.as_str())
+}
+
+/// What the objects alone say.
+fn objects(given: Given<'_>) -> State {
+    let Given { desired, observed, .. } = given;
+    let names = &desired.names;
+    let found = |key| observed.live.object(&key);
+    State {
+        replicas: found(names.stateful_set()).map_or(0, replicas),
+        window: found(names.bootstrap()).and_then(|object| Window::read(names, object)),
+        delete_claims: desired.deletes_claims(),
+        in_pods: names.data_in_pods,
+        has_data: observed.live.is_restored(),
+        claims: elsewhere(given).collect(),
+        has_pods: given.roster.members().any(|known| known.pod.is_some()),
+        hibernates: desired.stack.hibernate,
+        ..State::default()
+    }
+}
+
+fn founded(given: Given<'_>, template: &Template, outlived: Outlived, plain: State) -> State {
+    let roster = given.roster;
+    let quorum = roster.has_quorum();
+    let ids = listed(given);
+    let members: BTreeMap<usize, Listed> =
+        ids.iter().map(|(ordinal, (_, listed))| (*ordinal, *listed)).collect();
+    let replace = replace(given, &ids);
+    let (sick, silent) = cluster_health::sick(roster, &members);
+    let outdated = outdated(given, template);
+    let lost = |ordinal: usize| {
+        let id = ids.get(&ordinal).map(|(id, _)| *id);
+        id.is_some_and(|id| reasons::lost_claim(given, ordinal, id).is_some())
+    };
+    // A list that no quorum confirmed may be incomplete.
+    let is_left = |known: &&Known<'_>| {
+        let (ordinal, recorded) = (known.ordinal, known.record.is_some());
+        quorum && recorded && !members.contains_key(&ordinal) && !replace.contains_key(&ordinal)
+    };
+    let crashes = |known: &&Known<'_>| known.pod.and_then(|pod| pod.trouble.as_ref()?.exit_code).is_some();
+    let state = State {
+        recorded: true,
+        quorum,
+        strangers: strangers(given),
+        crashing: roster.members().filter(crashes).map(|known| known.ordinal).collect(),
+        unreachable: unreachable::since_their_change(given),
+        behind: cluster_health::behind(roster),
+        corrupt: cluster_health::corrupt(roster),
+        leader: roster.leader().map(|known| known.ordinal),
+        unrecorded: unrecorded(given, &ids),
+        recorded_only: roster.members().filter(is_left).map(|known| known.ordinal).collect(),
+        claims: claims(given, &members),
+        // A member that has lost its claim would not survive a restart.
+        outdated: outdated.union(&outlived.soon).copied().filter(|ordinal| !lost(*ordinal)).collect(),
+        without_claim: members.keys().copied().filter(|ordinal| lost(*ordinal)).collect(),
+        reloading: outlived.soon.difference(&outdated).copied().collect(),
+        clients_moved: rotation::retires(given.desired, &given.observed.live, given.intended),
+        refusing: outlived.refusing,
+        space: cluster_health::space(given),
+        has_alarm: roster.reading.is_some_and(|reading| reading.alarms.iter().any(Alarm::is_of_space)),
+        maintain: given.intended.maintain.then(|| to_defragment(given, &members)),
+        is_compacted: given.intended.maintained.is_some(),
+        gone: gone(given, &members),
+        is_theirs: adopt_cluster::theirs(given.desired, &given.observed.live, &given.intended.adopt)
+            .is_some(),
+        joins_wait: !plain.in_pods && (upgrade::is_downgrade(given) || peer_urls::is_under_way(given)),
+        members,
+        replace,
+        sick,
+        silent,
+        ..plain
+    };
+    let lost = reasons::dispensable(given, &state);
+    let state = State { lost, ..state };
+    let small = volumes::small(given, &state);
+    State { resizing: volumes::resizing(given, &small), small, ..state }
+}
+
+/// Members whose databases no run has defragmented since this was requested.
+fn to_defragment(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> BTreeSet<usize> {
+    let names = &given.desired.names;
+    let is_done = |ordinal: &usize| {
+        let done = given.intended.maintained.as_ref();
+        done.is_some_and(|done| done.contains(&names.member(*ordinal)))
+    };
+    // A learner refuses the request.
+    members.keys().copied().filter(|ordinal| members[ordinal] == Listed::Voter && !is_done(ordinal)).collect()
+}
+
+/// The StatefulSet that is gone. It needs a replica for every member's pod that may exist
+/// or must come back: with too few, it would delete pods of members. A list that no
+/// quorum confirmed may be incomplete.
+fn gone(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> Option<Gone> {
+    let Given { desired, observed, roster, .. } = given;
+    if !observed.live.objects.get(&desired.names.stateful_set()).is_some_and(Lookup::is_absent) {
+        return None;
+    }
+    let has_pod = |known: &Known<'_>| known.pod.is_some_and(|pod| !pod.terminating);
+    let is_needed = |known: &&Known<'_>| match members.get(&known.ordinal) {
+        Some(listed) if listed.has_started() || has_pod(known) => true,
+        _ => !roster.has_quorum() && (has_pod(known) || known.record.is_some()),
+    };
+    let highest = roster.members().filter(is_needed).map(|known| known.ordinal).max();
+    let pods = roster.members().filter(|known| has_pod(known)).map(|known| known.ordinal);
+    Some(Gone { replicas: highest.map_or(0, |highest| highest + 1), pods: pods.collect() })
+}
+
+/// Members by ordinal, with their IDs: from etcd's list if there is one, otherwise as
+/// last recorded.
+fn listed(given: Given<'_>) -> BTreeMap<usize, (Id, Listed)> {
+    let Given { observed, roster, .. } = given;
+    let by_claims = known_by_claims(given);
+    let listed = |known: &Known<'_>| match &observed.members {
+        Members::Read(_) => known.listed.map(|member| (member.id, how_far(member))),
+        Members::NotRunning if !by_claims.is_empty() => {
+            by_claims.contains(&known.ordinal).then_some((NOT_KNOWN, Listed::Voter))
+        }
+        Members::NotRunning | Members::Failed(_) => known.record.map(|one| (one.id, Listed::Voter)),
+    };
+    roster.members().filter_map(|known| Some((known.ordinal, listed(known)?))).collect()
+}
+
+/// The ID of a member that is known only by its claim: etcd never assigns it.
+const NOT_KNOWN: Id = Id(0);
+
+/// Members known only by their claims, because the journal was deleted, as after a
+/// `destroy` that kept the claims. Either each claim says which cluster's data it holds,
+/// or none counts as a member's. A member that left is included if its claim stayed: etcd
+/// does not let it in again.
+fn known_by_claims(given: Given<'_>) -> BTreeSet<usize> {
+    let Given { observed: Observed { live, .. }, roster, .. } = given;
+    let knows = match &live.journal {
+        Lookup::Found(journal) => journal.founding.is_some() || !journal.members.is_empty(),
+        Lookup::Absent => false,
+        // It may: it could not be read.
+        Lookup::Failed(_) => true,
+    };
+    let claims = live.claims.found().map_or(&[][..], Vec::as_slice);
+    if knows || claims.iter().any(|claim| claim.cluster_id.is_none() || claim.terminating) {
+        return BTreeSet::new();
+    }
+    roster.members().filter(|known| known.claim.is_some()).map(|known| known.ordinal).collect()
+}
+
+/// Says that the members are known by their claims, if nothing else records them.
+pub fn told_by_claims(given: Given<'_>) -> Option<String> {
+    let Given { observed, roster, .. } = given;
+    let ordinals = known_by_claims(given);
+    let known = roster.members().filter(|known| ordinals.contains(&known.ordinal));
+    let names: Vec<&str> = known.map(|known| known.name.as_str()).collect();
+    (observed.members == Members::NotRunning && !names.is_empty()).then(|| {
+        format!(
+            "the journal, which records the members, was deleted: each member whose claim is marked as \
+             holding this cluster's data will come back ({})",
+            names.join(", ")
+        )
+    })
+}
+
+fn how_far(member: &Member) -> Listed {
+    match (member.role, member.name.is_empty()) {
+        (Role::Voter, true) => Listed::Unstarted,
+        (Role::Voter, false) => Listed::Voter,
+        (Role::Learner, true) => Listed::Invited,
+        (Role::Learner, false) => Listed::Learner,
+    }
+}
+
+fn strangers(given: Given<'_>) -> BTreeMap<Id, Role> {
+    let asked = given.roster.unknown().filter(|member| given.intended.remove.contains(&member.id));
+    asked.map(|member| (member.id, member.role)).collect()
+}
+
+/// Unfinished replacements: the old member is still listed, or none is.
+fn replace(given: Given<'_>, ids: &BTreeMap<usize, (Id, Listed)>) -> BTreeMap<usize, Replacing> {
+    let how = |(name, old): (&String, &Replaced)| {
+        let ordinal = given.desired.names.ordinal_named(name)?;
+        match ids.get(&ordinal) {
+            Some((id, listed)) if old.is_still(*id, listed.has_started()) => {
+                Some((ordinal, Replacing::Listed))
+            }
+            Some(_) => None,
+            // One that is no longer wanted does not come back.
+            None => (ordinal < given.desired.stack.members.into()).then_some((ordinal, Replacing::Removed)),
+        }
+    };
+    given.intended.replace.iter().filter_map(how).collect()
+}
+
+/// Voters that the journal does not have, or has with another ID or URL, or whose claims name another folder.
+fn unrecorded(given: Given<'_>, ids: &BTreeMap<usize, (Id, Listed)>) -> BTreeSet<usize> {
+    let (roster, folder) = (given.roster, data_folder(given.desired, &given.observed.live));
+    let misleads = |claim: &Claim| claim.folder.as_ref().is_some_and(|named| *named != folder);
+    let is_known = |known: &Known<'_>, id: Id| {
+        let url = given.desired.names.peer_url(known.ordinal);
+        // Someone may have finished a change of `tls.peer.mode` by hand.
+        let is_there = known.listed.is_some_and(|member| member.peer_urls == [url.as_str()]);
+        known.record.is_some_and(|recorded| recorded.id == id && (recorded.peer_url == url || !is_there))
+    };
+    let missing = |known: &&Known<'_>| match ids.get(&known.ordinal) {
+        // One without a volume joins again.
+        Some((id, Listed::Voter)) => {
+            known.claim.is_some_and(|claim| misleads(claim) || !is_known(known, *id))
+        }
+        _ => false,
+    };
+    roster.members().filter(missing).map(|known| known.ordinal).collect()
+}
+
+/// Claims with data of clusters that were set aside, and no other.
+fn elsewhere(given: Given<'_>) -> impl Iterator<Item = (usize, Volume)> {
+    let Given { observed: Observed { live, .. }, roster, .. } = given;
+    let is_elsewhere =
+        |known: &&Known<'_>| known.claim.is_some_and(|claim| restore::is_elsewhere(live, claim));
+    roster.members().filter(is_elsewhere).map(unused)
+}
+
+/// A claim that the next member can use as it is, unless its volume was deleted.
+fn unused(known: &Known<'_>) -> (usize, Volume) {
+    (known.ordinal, if restore::volume_is_gone(known) { Volume::Old } else { Volume::Elsewhere })
+}
+
+fn claims(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> BTreeMap<usize, Volume> {
+    let Given { roster, intended, .. } = given;
+    let what = |known: &Known<'_>| {
+        let claim = known.claim?;
+        let is_recorded = known.record.is_some_and(|record| record.claim_uid == claim.uid);
+        let replaced = intended.replace.get(&known.name);
+        if given.desired.names.data_in_pods {
+            let is_new = |old: &Replaced| old.claim_uid.as_deref() != Some(claim.uid.as_str());
+            return Some(match members.contains_key(&known.ordinal) {
+                true if replaced.is_some_and(|old| old.id == known.id() && is_new(old)) => Volume::Fresh,
+                true => Volume::Held,
+                // A pod that no member has started in waits without data.
+                false if is_recorded => Volume::Old,
+                false => Volume::Fresh,
+            });
+        }
+        Some(match replaced {
+            Some(old) if old.claim_uid.is_none() && old.id == known.id() => Volume::Fresh,
+            _ if members.contains_key(&known.ordinal) => Volume::Held,
+            Some(old) if old.claim_uid.as_deref() != Some(claim.uid.as_str()) => Volume::Fresh,
+            _ if claim.cluster_id.is_some() => Volume::Old,
+            _ if is_recorded => Volume::Old,
+            _ => Volume::Unknown,
+        })
+    };
+    let started = |ordinal: &usize| members.get(ordinal).is_some_and(|listed| listed.has_started());
+    let is_replaced = |ordinal: usize| {
+        let uid = roster.at(ordinal).and_then(|known| known.claim).map(|claim| &claim.uid);
+        intended.replace.values().any(|old| old.claim_uid.as_ref() == uid)
+    };
+    let elsewhere = elsewhere(given).filter(|(ordinal, _)| !started(ordinal) && !is_replaced(*ordinal));
+    let all = roster.members().filter_map(|known| Some((known.ordinal, what(known)?)));
+    all.chain(elsewhere).collect()
+}
+
+/// Members whose pods were not made from the template as it will be, or that someone
+/// asked to restart. With a new template, this includes members whose pods the old
+/// template kept from being created.
+fn outdated(given: Given<'_>, template: &Template) -> BTreeSet<usize> {
+    let Given { desired, observed: Observed { live, .. }, roster, intended, .. } = given;
+    let stateful_set = live.object(&desired.names.stateful_set());
+    let goes = |pod: &Pod| intended.restart.get(&pod.name) == Some(&pod.uid);
+    if *template != Template::Stays {
+        let put_back = stateful_set.and_then(|set| template.revision(live, set));
+        let has_it = |pod: &Pod| put_back.is_some() && pod.revision.as_deref() == put_back;
+        let stays = |pod: &Pod| has_it(pod) && !pod.terminating && !goes(pod);
+        let all = 0..stateful_set.map_or(0, replicas);
+        let pod = |ordinal: usize| roster.at(ordinal)?.pod;
+        return all.filter(|ordinal| !pod(*ordinal).is_some_and(stays)).collect();
+    }
+    let current = stateful_set.and_then(|set| current_revision(live, set));
+    let older = |pod: &Pod| current.is_some_and(|current| pod.revision.as_deref() != Some(current));
+    let restarts = |known: &&Known<'_>| known.pod.is_some_and(|pod| older(pod) || goes(pod));
+    roster.members().filter(restarts).map(|known| known.ordinal).collect()
+}
+
+/// The revision of the current template; `None` if nothing tells. A template that the
+/// controller has not seen yet has an older revision, or `Some("")`, which no pod has.
+pub fn current_revision<'a>(live: &'a Live, stateful_set: &'a Object) -> Option<&'a str> {
+    let body = &stateful_set.body;
+    let seen = body.pointer("/status/observedGeneration").and_then(Value::as_i64)?;
+    let is = body.pointer("/metadata/generation").and_then(Value::as_i64)?;
+    if seen < is {
+        let template = body.pointer("/spec/template")?;
+        return Some(template::revision(live, stateful_set, template).unwrap_or_default());
+    }
+    body.pointer("/status/updateRevision")?.as_str()
+}

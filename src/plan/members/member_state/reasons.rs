@@ -1,0 +1,449 @@
+//! Why membership cannot be decided, in words.
+
+use std::collections::BTreeSet;
+
+use super::{Listed, Replacing, State};
+use crate::{
+    desired::{CLUSTER_ID, Desired, Window},
+    plan::{
+        Blocked, NO_QUORUM,
+        data::restore,
+        members::procedures::due_for_restart,
+        model::{
+            blocked::{NOT_RUNNING, saves},
+            given::Given,
+        },
+        ownership::adopt_cluster,
+    },
+    value::{
+        crash_log::{self, Loss},
+        member::{Id, Role, quorum},
+    },
+    world::{
+        observed::{EtcdReading, Lookup},
+        roster::{Known, Roster},
+        rules::claims::{Doubt, doubt},
+    },
+};
+
+pub fn other_cluster(roster: &Roster<'_>, id: Id) -> Option<Blocked> {
+    let serves = roster.reading?.membership.cluster_id;
+    (serves != id).then(|| {
+        Blocked::new(
+            "plan::other_cluster",
+            format!("the pods belong to cluster {serves}, but the journal records cluster {id}"),
+            "another cluster was bootstrapped in its place; do not write to it until you know where the \
+             recorded cluster's data is",
+        )
+    })
+}
+
+/// The StatefulSet is gone, and neither a pod nor the journal says how many members it
+/// had.
+pub fn nobody_to_come_back(given: Given<'_>, id: Id, state: &State) -> Option<Blocked> {
+    let Given { desired, observed, .. } = given;
+    state.gone.as_ref().filter(|gone| gone.replicas == 0)?;
+    let claims = observed.live.claims.found().into_iter().flatten();
+    let (of_it, others): (Vec<_>, Vec<_>) = claims.partition(|claim| claim.cluster_id == Some(id));
+    let names: Vec<&str> = of_it.iter().map(|claim| claim.name.as_str()).collect();
+    let journal = desired.names.journal();
+    let help = match others.iter().map(|claim| claim.name.as_str()).collect::<Vec<_>>().as_slice() {
+        [] if names.is_empty() => {
+            "there is no claim to start from: go back to a snapshot with `--restore SNAPSHOT`".to_owned()
+        }
+        [] => format!("keep the claims, and restore `{journal}` from a backup: it records the members"),
+        // The journal may never have existed, or be lost for good.
+        others => format!(
+            "keep the claims, and restore `{journal}` from a backup: it records the members. Without a \
+             backup, mark the claims that hold this cluster's data, and leave any others out of \
+             this command: `kubectl annotate pvc -n {} {} \
+             {CLUSTER_ID}={id}`",
+            desired.names.namespace,
+            others.join(" ")
+        ),
+    };
+    Some(Blocked::new(
+        "plan::stateful_set_gone",
+        format!(
+            "`{}` is gone, none of its pods exist, and the journal records no members of cluster {id}; {} of {} \
+             claims are marked as holding its data: {}",
+            desired.names.stateful_set(),
+            of_it.len(),
+            of_it.len() + others.len(),
+            if names.is_empty() { "none".to_owned() } else { names.join(", ") },
+        ),
+        help,
+    ))
+}
+
+pub fn not_running(desired: &Desired, state: &State, id: Id) -> Blocked {
+    let help = if !state.members.is_empty() {
+        "check the events of the StatefulSet: it has replicas but creates no pods"
+    } else {
+        "the journal does not say how many members there were: scale the StatefulSet to the number of claims \
+         with data"
+    };
+    let name = &desired.names.stateful_set().name;
+    Blocked::new(
+        NOT_RUNNING,
+        format!("cluster {id} is recorded, but none of the pods of `{name}` exist"),
+        help,
+    )
+}
+
+/// Unknown members, at addresses that are not this stack's.
+pub fn foreign_members(given: Given<'_>) -> Vec<Blocked> {
+    let Given { desired, roster, intended, .. } = given;
+    roster
+        .unknown()
+        .filter(|member| !intended.remove.contains(&member.id))
+        .map(|member| {
+            let urls = member.peer_urls.join(", ");
+            Blocked::new(
+                "plan::foreign_member",
+                format!(
+                    "etcd lists member {} `{}` at {urls}, which does not belong to this stack",
+                    member.id, member.name
+                ),
+                if member.peer_urls.iter().any(|url| desired.names.ordinal_of(url).is_some()) {
+                    format!(
+                        "run `etcdctl member update {} --peer-urls=URL` with that member's own peer URL",
+                        member.id
+                    )
+                } else if roster.has_quorum() {
+                    format!("`--remove {}` removes it", member.id)
+                } else {
+                    format!("it cannot be removed without a quorum: start the process at {urls}")
+                },
+            )
+        })
+        .collect()
+}
+
+/// What happened to the claim with which a member was recorded, if it no longer holds the
+/// member's data. The pod may not show it until its next start.
+pub fn lost_claim(given: Given<'_>, ordinal: usize, id: Id) -> Option<Doubt> {
+    let live = &given.observed.live;
+    let known = given.roster.at(ordinal).filter(|_| live.claims.found().is_some())?;
+    let recorded = known.record.filter(|recorded| recorded.id == id);
+    let cluster = live.journal.found().and_then(|journal| journal.cluster_id);
+    doubt(known.claim, recorded, cluster).filter(|doubt| match doubt {
+        // Nothing says that there ever was a claim.
+        Doubt::Absent => recorded.is_some(),
+        Doubt::Terminating | Doubt::Recreated | Doubt::Another => true,
+        Doubt::Unrecorded => false,
+    })
+}
+
+/// Voters that have lost their data, if pods of others are to come back and are a quorum then. Their
+/// own pods wait on empty volumes: a sealed cluster starts no member without data.
+pub fn dispensable(given: Given<'_>, state: &State) -> BTreeSet<usize> {
+    let is_lost = |ordinal: usize, id: Id| match given.roster.at(ordinal) {
+        Some(known) if known.pod.is_some() => loss(known).is_some(),
+        // Another claim may hold older data of this member.
+        _ => lost_claim(given, ordinal, id) == Some(Doubt::Absent),
+    };
+    let listed = super::listed(given).into_iter();
+    let lost: BTreeSet<usize> =
+        listed.filter(|(ordinal, (id, _))| is_lost(*ordinal, *id)).map(|(ordinal, _)| ordinal).collect();
+    let is_enough = state.voters().saturating_sub(lost.len()) >= quorum(state.voters());
+    // After `destroy` there is no bootstrap list, and the new one is sealed before any pod starts.
+    let is_sealed = state.window.as_ref().map_or(state.gone.is_some(), |window| *window == Window::Sealed);
+    let highest = state.members.keys().next_back();
+    let some_come = state.gone.is_some() || highest.is_some_and(|highest| state.replicas <= *highest);
+    let all = !state.quorum && !state.in_pods && is_sealed && is_enough && some_come;
+    if all { lost } else { BTreeSet::new() }
+}
+
+/// Says what becomes of them.
+pub fn to_replace(given: Given<'_>, state: &State) -> Vec<String> {
+    let one = |ordinal: &usize| {
+        let member = given.desired.names.member(*ordinal);
+        format!(
+            "{member} has lost its data: once the other members are running, `--replace {member}` rebuilds it from them"
+        )
+    };
+    state.lost.iter().map(one).collect()
+}
+
+/// Members that have lost their claim and that no one asked to replace.
+pub fn lost_claims(given: Given<'_>, state: &State) -> Vec<Blocked> {
+    let names = &given.desired.names;
+    let goes = |ordinal: &usize| {
+        state.replace.contains_key(ordinal)
+            || state.lost.contains(ordinal)
+            || (state.quorum && *ordinal >= state.wanted)
+    };
+    let listed = super::listed(given).into_iter();
+    // What its process said is told by `lost_volumes`.
+    let has_said =
+        |ordinal: usize| state.silent.contains(&ordinal) && given.roster.at(ordinal).and_then(loss).is_some();
+    // As after a namespace came back from a backup.
+    let are_all_recreated = state.quorum
+        && !state.in_pods
+        && super::listed(given)
+            .into_iter()
+            .all(|(ordinal, (id, _))| lost_claim(given, ordinal, id) == Some(Doubt::Recreated));
+    let lost = listed.filter(|(ordinal, _)| !goes(ordinal) && !has_said(*ordinal));
+    let lost = lost.filter_map(|(ordinal, (id, _))| {
+        let what = lost_claim(given, ordinal, id)?;
+        let (member, holder) = (names.member(ordinal), names.holder(ordinal));
+        Some(Blocked::new(
+            "plan::claim_lost",
+            match are_all_recreated {
+                true => format!("{holder} {what}, so {member} may not have its latest data"),
+                false => format!("{holder} {what}, so {member} cannot restart with its data"),
+            },
+            match what {
+                Doubt::Recreated if !state.has_pods || are_all_recreated => format!(
+                    "if every claim holds the data that its member had when it stopped, delete `{}` and apply. \
+                     That also deletes the history of past runs, and `--restore previous` will no longer work",
+                    names.journal()
+                ),
+                Doubt::Another if !state.has_pods => {
+                    "if the claim is empty, delete it: the others then start without this member".to_owned()
+                }
+                _ => what_replaces(given.roster, state, &member),
+            },
+        ))
+    });
+    lost.collect()
+}
+
+/// What helps a member that has lost its data.
+fn what_replaces(roster: &Roster<'_>, state: &State, member: &str) -> String {
+    let has_data = |ordinal: &usize| roster.at(*ordinal).and_then(loss).is_none();
+    let may_revive = due_for_restart(state, &state.silent).iter().any(has_data);
+    match state.voters() {
+        1 => format!(
+            "there is no copy of its data: if it is still running, save its data with {}; otherwise go \
+             back to a snapshot with `--restore SNAPSHOT`",
+            saves(member)
+        ),
+        _ if !state.quorum && may_revive => format!(
+            "this member cannot be replaced without a quorum. If your changes to the stack file will let the other \
+             members start, apply with `--replace {member}` to restart them, then apply again to replace {member}"
+        ),
+        _ if !state.quorum => {
+            "bring the other members back first; this member cannot be replaced without a quorum".to_owned()
+        }
+        _ => format!(
+            "`--replace {member}` removes the member and lets it rejoin with a copy of the others' data"
+        ),
+    }
+}
+
+/// Members that refuse every connection until they restart, which would delete their data.
+pub fn refusing_in_pods(desired: &Desired, state: &State) -> Option<Blocked> {
+    if state.refusing.is_empty() || !state.in_pods {
+        return None;
+    }
+    let names: Vec<String> = state.refusing.iter().map(|ordinal| desired.names.member(*ordinal)).collect();
+    Some(Blocked::new(
+        "plan::refusing",
+        format!(
+            "{} must restart to load the authorities in use, but members keep their data in their pods, and would lose it",
+            names.join(", ")
+        ),
+        "kill the etcd processes on their nodes: Kubernetes starts the containers again, and they keep the data",
+    ))
+}
+
+/// What the last words of a member's process prove about its volume.
+fn loss<'a>(known: &Known<'a>) -> Option<&'a str> {
+    let words = known.pod?.trouble.as_ref()?.last_words.as_deref()?;
+    match crash_log::loss(words)? {
+        Loss::VolumeEmpty | Loss::VolumeBehind | Loss::DatabaseGone | Loss::Damaged => {
+            crash_log::meaning(words)
+        }
+        Loss::RemovedFromCluster => None,
+    }
+}
+
+/// Members whose last words say that their data is gone. A joining member whose window is
+/// open may have read the bootstrap list before that.
+pub fn lost_volumes(roster: &Roster<'_>, state: &State) -> Vec<Blocked> {
+    let learners = state.members.iter().filter(|(_, listed)| **listed == Listed::Learner);
+    let asked = |ordinal: &&usize| {
+        let goes = state.replace.contains_key(ordinal) || (state.quorum && **ordinal >= state.wanted);
+        !goes && !state.lost.contains(ordinal) && state.replicas > **ordinal
+    };
+    let all = state.silent.iter().chain(learners.map(|(ordinal, _)| ordinal));
+    let lost = all.filter(asked).filter_map(|ordinal| {
+        // The status of a pod can still show a crash when its member already answers again.
+        let known = roster.at(*ordinal).filter(|known| known.answer().is_none())?;
+        let why = format!("{} is lost: {}", known.name, loss(known)?);
+        Some(Blocked::new("plan::member_lost", why, what_replaces(roster, state, &known.name)))
+    });
+    lost.collect()
+}
+
+/// Members in a state that the tool never leaves behind and that no one asked to replace,
+/// and replacements that make no sense.
+pub fn members_in_doubt(desired: &Desired, state: &State) -> Vec<Blocked> {
+    let mut all = gaps(desired, state);
+    all.extend(unstarted_voters(desired, state));
+    all.extend(only_member(desired, state));
+    all.extend(leaving_anyway(desired, state));
+    all
+}
+
+/// Ordinals below a listed one that are not listed themselves.
+fn gaps(desired: &Desired, state: &State) -> Vec<Blocked> {
+    let Some(highest) = state.members.keys().next_back() else { return Vec::new() };
+    let missing =
+        |ordinal: &usize| !state.members.contains_key(ordinal) && !state.replace.contains_key(ordinal);
+    let gap = |ordinal: usize| {
+        let member = desired.names.member(ordinal);
+        Blocked::new(
+            "plan::gap",
+            format!(
+                "someone removed {member} from etcd's member list, and it cannot rejoin with its old data"
+            ),
+            format!("`--replace {member}` lets it rejoin on an empty volume"),
+        )
+    };
+    (0..state.wanted.min(*highest)).filter(missing).map(gap).collect()
+}
+
+fn unstarted_voters(desired: &Desired, state: &State) -> Vec<Blocked> {
+    let doubtful = |(ordinal, listed): &(&usize, &Listed)| {
+        let leaves = state.quorum && **ordinal >= state.wanted;
+        **listed == Listed::Unstarted && !state.replace.contains_key(ordinal) && !leaves
+    };
+    let voter = |(ordinal, _): (&usize, &Listed)| {
+        let (member, url) = (desired.names.member(*ordinal), desired.names.peer_url(*ordinal));
+        let help = match state.quorum {
+            true => format!("`--replace {member}` removes it and lets it join as a learner"),
+            false => format!(
+                "adding it cost the cluster its quorum, and only starting it restores the quorum: `--replace \
+                 {member}` starts its pod"
+            ),
+        };
+        let reason = format!("etcd lists voter {member} at {url}, which has never started: someone added it");
+        Blocked::new("plan::unstarted_voter", reason, help)
+    };
+    state.members.iter().filter(doubtful).map(voter).collect()
+}
+
+fn only_member(desired: &Desired, state: &State) -> Option<Blocked> {
+    let ordinal = state.replace.keys().find(|ordinal| state.quorum && state.listed() == [**ordinal])?;
+    Some(Blocked::new(
+        "plan::only_member",
+        format!("{} is the only member: there is no copy of its data", desired.names.member(*ordinal)),
+        "add members first, then replace it; if its volume is lost, go back to a snapshot with `--restore SNAPSHOT`",
+    ))
+}
+
+fn leaving_anyway(desired: &Desired, state: &State) -> Vec<Blocked> {
+    let leaves = |(ordinal, replacing): &(&usize, &Replacing)| {
+        state.quorum && **ordinal >= state.wanted && **replacing == Replacing::Listed
+    };
+    let blocked = |(ordinal, _): (&usize, &Replacing)| {
+        Blocked::new(
+            "plan::leaves_anyway",
+            format!(
+                "{} will be removed anyway: `members` is {}",
+                desired.names.member(*ordinal),
+                state.wanted
+            ),
+            "leave out `--replace`; if it comes from an interrupted apply, drop it with `--abandon`",
+        )
+    };
+    state.replace.iter().filter(leaves).map(blocked).collect()
+}
+
+/// Before a cluster is recorded, nothing that holds data may exist, except what the
+/// bootstrap recorded in the journal created.
+pub fn unfounded(given: Given<'_>) -> Vec<Blocked> {
+    let Given { desired, observed, roster, .. } = given;
+    let names = &desired.names;
+    let founding = observed.live.journal.found().and_then(|journal| journal.founding.as_ref());
+    let Lookup::Found(claims) = &observed.live.claims else { return Vec::new() };
+    let mut blocked = Vec::new();
+    let first = names.claim(0).name;
+    let seen = founding.and_then(|founding| founding.claim_uid.as_ref());
+    if seen.is_some_and(|uid| !claims.iter().any(|claim| claim.name == first && claim.uid == *uid)) {
+        blocked.push(Blocked::new(
+            "plan::founding_claim",
+            format!(
+                "claim `{first}` is not the one that the bootstrap began with, and the original volume may \
+                 have held the cluster's data"
+            ),
+            format!(
+                "if you do not need that data, delete the StatefulSet, the claim and `{}`, then plan again",
+                names.journal()
+            ),
+        ));
+    }
+    let adoption = adopt_cluster::deleted_during(desired, &observed.live);
+    let help = match adoption.and_then(|run| run.snapshot.as_ref()) {
+        Some(saved) => format!(
+            "keep it: the cluster was deleted during its adoption. Bring it back with its old tool, or go back \
+             to the snapshot that was saved: `--restore {}`",
+            saved.path
+        ),
+        None => "delete the claim if its data is not needed, or choose another stack name".to_owned(),
+    };
+    for claim in claims {
+        match founding {
+            Some(_) if claim.name == first => {}
+            _ if restore::is_elsewhere(&observed.live, claim) => {}
+            _ => blocked.push(Blocked::new(
+                "plan::claim_exists",
+                format!(
+                    "claim `{}` exists, but no cluster is recorded, so it is unclear whose data it holds",
+                    claim.name
+                ),
+                help.as_str(),
+            )),
+        }
+    }
+    let listed = roster.reading.map_or(0, |reading| reading.membership.members.len());
+    if listed > 1 {
+        blocked.push(Blocked::new(
+            "plan::unrecorded_members",
+            format!("etcd lists {listed} members, but no cluster is recorded"),
+            format!("restore `{}` from a backup, or choose another stack name", names.journal()),
+        ));
+    }
+    blocked
+}
+
+/// Says who does not answer and why, and what not to do now: a member that still answers
+/// would stop doing so once it restarts.
+pub fn no_quorum(roster: &Roster<'_>, reading: &EtcdReading) -> Blocked {
+    let voters = reading.membership.members.iter().filter(|member| member.role == Role::Voter);
+    let (mut answer, mut silent) = (Vec::new(), Vec::new());
+    for member in voters {
+        match roster.with_id(member.id) {
+            Some(known) if known.answer().is_some() => answer.push(known.name.as_str()),
+            Some(Known { name, pod: None, .. }) => silent.push(format!("{name} (no pod)")),
+            Some(Known { name, pod: Some(pod), .. }) => silent.push(match &pod.trouble {
+                Some(trouble) => format!("{name} ({})", trouble.in_words()),
+                None => name.clone(),
+            }),
+            None => silent.push(format!("{} (no pod)", member.peer_urls.join(", "))),
+        }
+    }
+    let voters = answer.len() + silent.len();
+    let help = format!(
+        "bring members back with their volumes: once {} members answer in total, the cluster recovers by itself. \
+         Until then, do not delete any claim, and do not restart {}, which would stop answering: save its \
+         data with {}",
+        quorum(voters),
+        answer.join(" or "),
+        answer.first().map(|name| saves(name)).unwrap_or_default(),
+    );
+    Blocked::new(
+        NO_QUORUM,
+        format!(
+            "the cluster has no quorum: {} of {voters} members {}, {} are needed; not answering: {}",
+            answer.len(),
+            if answer.len() == 1 { "answers" } else { "answer" },
+            quorum(voters),
+            silent.join(", ")
+        ),
+        help,
+    )
+}

@@ -1,0 +1,65 @@
+//! Gives free space in the databases back, one member at a time, the leader last.
+
+use super::state::{Move, Space, State};
+use crate::{
+    plan::{Action, Cost, Guard, Step, actions::Inputs},
+    value::member::can_lose,
+};
+
+#[derive(Debug)]
+enum Maintain {
+    /// Forget the history of all keys.
+    Compact,
+    /// Let a member write its database again.
+    Defragment(usize),
+}
+
+pub fn next(state: &State) -> Option<Box<dyn Move>> {
+    let members = state.maintain.as_ref()?;
+    let follows = |ordinal: &&usize| Some(**ordinal) != state.leader;
+    Some(Box::new(match members.iter().rev().find(follows).or(members.first()) {
+        _ if !state.is_compacted => Maintain::Compact,
+        Some(ordinal) => Maintain::Defragment(*ordinal),
+        None => return None,
+    }))
+}
+
+impl Move for Maintain {
+    fn change(&self, state: &mut State) {
+        match self {
+            Maintain::Compact => state.is_compacted = true,
+            Maintain::Defragment(ordinal) => {
+                let left = state.maintain.as_mut().map_or(0, |members| {
+                    members.remove(ordinal);
+                    members.len()
+                });
+                if left == 0 && state.space == Space::Full {
+                    // There is room now, and only the alarm is left, if there is one.
+                    state.space = if state.has_alarm { Space::Regained } else { Space::Free };
+                }
+            }
+        }
+    }
+
+    fn step(&self, inputs: &Inputs<'_>, before: &State, _: &State) -> Step {
+        let Maintain::Defragment(ordinal) = self else {
+            let title = "delete the old values of all keys, but not the current ones (compact): clients that \
+                         watch from an earlier revision must list the keys again";
+            return Step::new(title, vec![Action::Compact]);
+        };
+        let name = inputs.desired.names.member(*ordinal);
+        let leads = before.leader == Some(*ordinal) && before.voters() > 1;
+        let first = if leads { ", which transfers leadership first" } else { "" };
+        let hand_over = before.heirs(*ordinal);
+        let downtime = (can_lose(before.voters()) == 0).then(|| Cost::Downtime { member: name.clone() });
+        Step {
+            tally: Some(before.tally_without_one()),
+            costs: downtime.into_iter().collect(),
+            before: vec![Guard::MayPause { ordinal: *ordinal }],
+            ..Step::new(
+                format!("defragment {name}{first}: it does not answer until that is done"),
+                vec![Action::Defragment { ordinal: *ordinal, name, hand_over }],
+            )
+        }
+    }
+}

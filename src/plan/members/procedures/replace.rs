@@ -1,0 +1,152 @@
+//! Removes members that are being replaced, are dead, or do not belong to this stack. A
+//! replacement joins like any other member.
+
+use super::{
+    grow,
+    shrink::{remove_member, saved_before},
+    state::{Move, Replacing, State, Volume},
+};
+use crate::{
+    plan::{
+        Action, Cost, Guard, RestartReason, Step, Wait,
+        actions::{Inputs, pod_uid},
+    },
+    value::member::Id,
+};
+
+#[derive(Debug)]
+enum Replace {
+    /// Remove a member from the list.
+    Remove(usize),
+    /// Remove an unknown member from the list.
+    RemoveStranger(Id),
+    /// Recreate a pod that holds its member's data itself, so that it gets a volume.
+    Vacate(usize),
+}
+
+pub fn next(state: &State) -> Option<Box<dyn Move>> {
+    let is_first = state.replace.values().all(|how| *how == Replacing::Listed);
+    // While none can join, only one member leaves, and only if the change could not end with it.
+    let may_leave =
+        |ordinal: &usize| !state.joins_wait || (is_first && state.without_claim.contains(ordinal));
+    let listed = |(ordinal, how): (&usize, &Replacing)| (*how == Replacing::Listed).then_some(*ordinal);
+    let ordinal = state.replace.iter().filter_map(listed).find(may_leave)?;
+    let has_volume = state.claims.contains_key(&ordinal) || state.in_pods;
+    let one = if has_volume { Replace::Remove(ordinal) } else { Replace::Vacate(ordinal) };
+    Some(saved_before(state, Box::new(one)))
+}
+
+/// Lets a member join again that would lose its data with a restart.
+pub fn renew(state: &State, ordinal: usize) -> Box<dyn Move> {
+    saved_before(state, Box::new(Replace::Remove(ordinal)))
+}
+
+/// Dead members that are leaving for any reason, and unknown members: while they count,
+/// no other member may join or leave.
+pub fn dead(state: &State) -> Option<Box<dyn Move>> {
+    let useless = |ordinal: &&usize| {
+        let asked = state.replace.get(ordinal) == Some(&Replacing::Listed);
+        let leaves = **ordinal >= state.wanted && state.voters() > 1;
+        // The last learner leaves together with its pod instead.
+        let is_below = state.members.keys().next_back() > Some(*ordinal);
+        match state.learns(**ordinal) {
+            true => asked || (leaves && is_below),
+            false => (asked || leaves) && state.is_dead(**ordinal),
+        }
+    };
+    let stranger = state.strangers.first_key_value().map(|(id, _)| Replace::RemoveStranger(*id));
+    // The alarm of a corrupt member forbids removing any other.
+    let corrupt = state.members.keys().filter(useless).find(|ordinal| state.corrupt.contains(ordinal));
+    let remove = |ordinal: &usize| Replace::Remove(*ordinal);
+    let one = corrupt.map(remove).or(stranger).or_else(|| state.members.keys().find(useless).map(remove))?;
+    Some(saved_before(state, Box::new(one)))
+}
+
+/// Lets a member that was removed for replacement join again.
+pub fn rejoin(state: &State) -> Option<Box<dyn Move>> {
+    let removed = |(ordinal, how): (&usize, &Replacing)| (*how == Replacing::Removed).then_some(*ordinal);
+    Some(grow::invite(state, state.replace.iter().find_map(removed)?))
+}
+
+impl Move for Replace {
+    fn change(&self, state: &mut State) {
+        match self {
+            Replace::Remove(ordinal) => {
+                state.forget(*ordinal);
+                if *ordinal < state.wanted {
+                    state.replace.insert(*ordinal, Replacing::Removed);
+                }
+            }
+            Replace::RemoveStranger(id) => {
+                state.strangers.remove(id);
+            }
+            Replace::Vacate(ordinal) => {
+                state.restarted(*ordinal);
+                state.claims.insert(*ordinal, Volume::Fresh);
+                state.sick.insert(*ordinal);
+                state.silent.insert(*ordinal);
+            }
+        }
+    }
+
+    fn step(&self, inputs: &Inputs<'_>, before: &State, _: &State) -> Step {
+        match self {
+            Replace::Remove(ordinal) => remove(inputs, before, *ordinal),
+            Replace::RemoveStranger(id) => remove_stranger(inputs, *id),
+            Replace::Vacate(ordinal) => vacate(inputs, before, *ordinal),
+        }
+    }
+}
+
+fn remove(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
+    let names = &inputs.desired.names;
+    let member = names.member(ordinal);
+    let title = match ordinal < before.wanted {
+        true => format!("remove {member}, so that a new member can take its place"),
+        false if before.learns(ordinal) => format!("remove {member}, which has not finished joining"),
+        false => format!("remove {member}, which is unhealthy"),
+    };
+    Step {
+        before: vec![Guard::Removable { peer_url: names.peer_url(ordinal) }],
+        ..Step::new(title, vec![remove_member(inputs, before, ordinal)])
+    }
+}
+
+/// The new pod waits on its empty volume, because the cluster is sealed.
+fn vacate(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
+    let name = inputs.desired.names.member(ordinal);
+    let restart = Action::Restart {
+        ordinal,
+        name: name.clone(),
+        pod_uid: pod_uid(inputs, ordinal),
+        why: RestartReason::NoVolume,
+        hand_over: before.heirs(ordinal),
+    };
+    Step {
+        before: vec![Guard::Sealed, Guard::MayRestart { ordinal, full: false, unreachable: false }],
+        after: vec![Wait::Emptied { ordinal, claim_uid: String::new() }],
+        costs: vec![Cost::Restart { member: name.clone() }],
+        ..Step::new(
+            format!("recreate the pod of {name} with a volume: its data was in the pod"),
+            vec![restart],
+        )
+    }
+}
+
+fn remove_stranger(inputs: &Inputs<'_>, id: Id) -> Step {
+    let peer_url = inputs.roster.unknown().find(|member| member.id == id);
+    let peer_url = peer_url.and_then(|member| member.peer_urls.first()).cloned().unwrap_or_default();
+    let action = Action::RemoveMember {
+        name: peer_url.clone(),
+        peer_url: peer_url.clone(),
+        id: Some(id),
+        hand_over: Vec::new(),
+    };
+    Step {
+        before: vec![Guard::Removable { peer_url: peer_url.clone() }],
+        ..Step::new(
+            format!("remove member {id} at {peer_url}, which does not belong to this stack"),
+            vec![action],
+        )
+    }
+}

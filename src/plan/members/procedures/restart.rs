@@ -1,0 +1,217 @@
+//! Restarts pods and keeps their volumes: one at a time, the leader last, with every
+//! voter healthy before the next. Pods that serve nothing need not wait for that.
+
+use std::collections::BTreeSet;
+
+use super::{
+    replace,
+    state::{Move, Space, State},
+};
+use crate::{
+    plan::{
+        Action, Cost, Guard, RestartReason, Step, Wait,
+        actions::{Inputs, pod_uid},
+    },
+    value::member::can_lose,
+};
+
+#[derive(Debug)]
+enum Restart {
+    /// A member that serves.
+    One(usize),
+    /// Members that serve nothing, all at once.
+    Revive(BTreeSet<usize>),
+    /// Members that have not answered since their last change, all at once.
+    Unreachable(BTreeSet<usize>),
+    /// Members that refuse each other, all at once.
+    Together(BTreeSet<usize>),
+}
+
+/// Followers from the highest ordinal down, the leader last. A member that does not keep
+/// up goes first: the change may be what it needs, and no other can restart before it has
+/// caught up.
+pub fn next(state: &State) -> Option<Box<dyn Move>> {
+    let follows = |ordinal: &&usize| Some(**ordinal) != state.leader;
+    let voters = || state.outdated.iter().filter(|ordinal| state.members.contains_key(ordinal));
+    let behind = voters().find(|ordinal| state.behind.contains(ordinal));
+    let one = behind.or_else(|| voters().rev().find(follows)).or_else(|| voters().next())?;
+    if state.in_pods {
+        return Some(replace::renew(state, *one));
+    }
+    Some(Box::new(Restart::One(*one)))
+}
+
+/// A member whose file system grows only when its pod starts.
+pub fn resizing(state: &State) -> Option<Box<dyn Move>> {
+    state.resizing.first().map(|ordinal| Box::new(Restart::One(*ordinal)) as _)
+}
+
+/// Pods that serve nothing and are due for a restart anyway need not wait for healthy
+/// voters. The same goes for pods that have been unreachable since their last change.
+pub fn revive(state: &State) -> Option<Box<dyn Move>> {
+    let due = |among| Some(due_for_restart(state, among)).filter(|due| !due.is_empty());
+    let restart = due(&state.silent).map(Restart::Revive);
+    Some(Box::new(restart.or_else(|| due(&state.unreachable).map(Restart::Unreachable))?))
+}
+
+/// The members in `among` whose pods are outdated. Members that are leaving are skipped, and so are
+/// pods that hold their data themselves.
+pub fn due_for_restart(state: &State, among: &BTreeSet<usize>) -> BTreeSet<usize> {
+    let goes =
+        |ordinal: &usize| state.quorum && (*ordinal >= state.wanted || state.replace.contains_key(ordinal));
+    let holds_data = |ordinal: &usize| {
+        state.in_pods || (state.replace.contains_key(ordinal) && !state.claims.contains_key(ordinal))
+    };
+    let outdated = among.intersection(&state.outdated).copied();
+    outdated.filter(|ordinal| !goes(ordinal) && !holds_data(ordinal)).collect()
+}
+
+/// Members that refuse every new connection.
+pub fn together(state: &State) -> Box<dyn Move> {
+    Box::new(Restart::Together(state.refusing.clone()))
+}
+
+impl Move for Restart {
+    fn change(&self, state: &mut State) {
+        match self {
+            Restart::One(ordinal) => {
+                state.restarted(*ordinal);
+                state.resizing.remove(ordinal);
+            }
+            Restart::Revive(ordinals) | Restart::Unreachable(ordinals) => {
+                ordinals.iter().for_each(|ordinal| state.restarted(*ordinal))
+            }
+            Restart::Together(ordinals) => {
+                ordinals.iter().for_each(|ordinal| state.restarted(*ordinal));
+                state.refusing.clear();
+            }
+        }
+    }
+
+    fn step(&self, inputs: &Inputs<'_>, before: &State, after: &State) -> Step {
+        match self {
+            Restart::One(ordinal) => one(inputs, before, after, *ordinal),
+            Restart::Revive(ordinals) => dead(inputs, before, ordinals),
+            Restart::Unreachable(ordinals) => unreachable(inputs, before, ordinals),
+            Restart::Together(ordinals) => refusing(inputs, before, ordinals),
+        }
+    }
+}
+
+fn one(inputs: &Inputs<'_>, before: &State, after: &State, ordinal: usize) -> Step {
+    let member = inputs.desired.names.member(ordinal);
+    let down = can_lose(before.voters()) == 0;
+    let cost = |member: String| if down { Cost::Downtime { member } } else { Cost::Restart { member } };
+    let leads =
+        if before.leader == Some(ordinal) && !down { ", which transfers leadership first" } else { "" };
+    let reason = match () {
+        () if before.resizing.contains(&ordinal) => ", because its file system grows only during a restart",
+        () if before.behind.contains(&ordinal) => {
+            ", which is not keeping up with the leader, and wait until it has caught up"
+        }
+        () if before.reloading.contains(&ordinal) => {
+            ", because it loads certificate authorities only when it starts"
+        }
+        () => "",
+    };
+    Step {
+        before: vec![may_restart(before, ordinal)],
+        after: vec![restarted(inputs, ordinal)],
+        tally: Some(after.tally_without_one()),
+        costs: vec![cost(member.clone())],
+        ..Step::new(format!("restart {member}{leads}{reason}"), vec![restart(inputs, before, ordinal)])
+    }
+}
+
+fn dead(inputs: &Inputs<'_>, before: &State, ordinals: &BTreeSet<usize>) -> Step {
+    let members = members(inputs, ordinals);
+    let serve = if members.len() == 1 { "serves" } else { "serve" };
+    Step {
+        before: ordinals.iter().map(|ordinal| may_restart(before, *ordinal)).collect(),
+        after: ordinals.iter().map(|ordinal| restarted(inputs, *ordinal)).collect(),
+        // They are down until the step is over.
+        tally: (before.voters() > 0).then(|| before.tally()),
+        costs: members.iter().map(|member| Cost::Restart { member: member.clone() }).collect(),
+        ..Step::new(
+            format!("restart {}, which currently {serve} no requests", members.join(", ")),
+            ordinals.iter().map(|ordinal| restart(inputs, before, *ordinal)).collect(),
+        )
+    }
+}
+
+/// They may still vote. So unless the healthy voters are a quorum, it counts as downtime, and
+/// there is no health to wait for.
+fn unreachable(inputs: &Inputs<'_>, before: &State, ordinals: &BTreeSet<usize>) -> Step {
+    let members = members(inputs, ordinals);
+    let since = match members.len() {
+        1 => "has not answered since its pod changed",
+        _ => "have not answered since their pods changed",
+    };
+    let title = format!("restart {}, which {since}", members.join(", "));
+    let step = Step { title, ..dead(inputs, before, ordinals) };
+    if before.quorum && before.healthy() >= before.tally().quorum {
+        return step;
+    }
+    let costs = members.into_iter().map(|member| Cost::Downtime { member }).collect();
+    Step { before: Vec::new(), costs, ..step }
+}
+
+/// Nothing is asked of them first: they refuse every new connection, and one that
+/// restarted alone would be refused by the others.
+fn refusing(inputs: &Inputs<'_>, before: &State, ordinals: &BTreeSet<usize>) -> Step {
+    let members = members(inputs, ordinals);
+    let (how, they) = match members.len() {
+        1 => ("", "it has not loaded the authorities in use, and refuses"),
+        _ => (" together", "they have not loaded the authorities in use, and refuse"),
+    };
+    let restart = |ordinal: &usize| {
+        let name = inputs.desired.names.member(*ordinal);
+        let (pod_uid, why) = (pod_uid(inputs, *ordinal), RestartReason::Refusing);
+        Action::Restart { ordinal: *ordinal, name, pod_uid, why, hand_over: Vec::new() }
+    };
+    // Before a cluster is recorded, no one is being served, and the next step waits.
+    let (after, costs) = match before.recorded {
+        true => (
+            ordinals.iter().map(|ordinal| restarted(inputs, *ordinal)).collect(),
+            members.iter().map(|member| Cost::Downtime { member: member.clone() }).collect(),
+        ),
+        false => (Vec::new(), Vec::new()),
+    };
+    let title = format!("restart {}{how}: {they} new connections", members.join(", "));
+    Step { after, costs, ..Step::new(title, ordinals.iter().map(restart).collect()) }
+}
+
+fn members(inputs: &Inputs<'_>, ordinals: &BTreeSet<usize>) -> Vec<String> {
+    ordinals.iter().map(|ordinal| inputs.desired.names.member(*ordinal)).collect()
+}
+
+fn may_restart(before: &State, ordinal: usize) -> Guard {
+    let unreachable = before.unreachable.contains(&ordinal);
+    Guard::MayRestart { ordinal, full: before.space == Space::Regained, unreachable }
+}
+
+fn restart(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Action {
+    let name = inputs.desired.names.member(ordinal);
+    let pod_uid = pod_uid(inputs, ordinal);
+    let asked = inputs.intended.restart.get(&name) == Some(&pod_uid);
+    let why = match (asked, before.resizing.contains(&ordinal)) {
+        _ if before.unreachable.contains(&ordinal) => RestartReason::Unreachable,
+        (true, _) => RestartReason::Asked,
+        (_, true) if !before.outdated.contains(&ordinal) => RestartReason::Volume,
+        _ if before.reloading.contains(&ordinal) => RestartReason::Authority,
+        _ => RestartReason::Outdated,
+    };
+    Action::Restart { ordinal, name, pod_uid, why, hand_over: before.heirs(ordinal) }
+}
+
+fn restarted(inputs: &Inputs<'_>, ordinal: usize) -> Wait {
+    let names = &inputs.desired.names;
+    let pod_uid = pod_uid(inputs, ordinal);
+    Wait::Restarted { ordinal, peer_url: names.peer_url(ordinal), pod_uid }
+}
+
+/// Says which members come back.
+pub fn come_back(members: &[String]) -> String {
+    let whose = if members.len() == 1 { "its" } else { "their" };
+    format!("bring {} back with {whose} data", members.join(", "))
+}

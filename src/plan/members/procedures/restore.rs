@@ -1,0 +1,208 @@
+//! Other data for the cluster: all members stop, and start again with what is in another folder.
+
+use std::collections::BTreeSet;
+
+use super::{
+    shrink::saved_before,
+    state::{Listed, Move, State},
+};
+use crate::{
+    desired::{FOLDER, Window, restore_pod, with_replicas},
+    plan::{
+        Action, Cost, Expects, Guard, SnapshotFile, Step, Tally, Wait,
+        actions::{Inputs, apply, as_it_is, bare_claim, claim_uid, expects, window, with_kept},
+        objects::between_moves::with_cluster_id,
+        ownership::field_owner,
+    },
+    world::observed::{
+        Journal,
+        journal::{Restored, Source},
+    },
+};
+
+/// The data that the members are to have.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Data {
+    /// That of a snapshot, which the first member starts with.
+    Snapshot,
+    /// What these members had earlier.
+    Earlier(BTreeSet<usize>),
+}
+
+#[derive(Debug)]
+enum Restore {
+    /// Save what the members that still answer have.
+    Rescue,
+    /// Delete the first member's claim, whose volume no pod can use.
+    Vacate,
+    /// Stop all members.
+    Stop,
+    /// Restore the snapshot.
+    Bring,
+    /// Let members use an earlier folder.
+    Return(BTreeSet<usize>),
+}
+
+pub fn next(state: &State, data: &Data) -> Box<dyn Move> {
+    if !state.to_rescue.is_empty() {
+        return Box::new(Restore::Rescue);
+    }
+    if state.replicas > 0 || state.has_pods {
+        return saved_before(state, Box::new(Restore::Stop));
+    }
+    Box::new(match data {
+        _ if state.has_no_volume => Restore::Vacate,
+        Data::Snapshot => Restore::Bring,
+        Data::Earlier(members) => Restore::Return(members.clone()),
+    })
+}
+
+/// Stops all members of a cluster that is to hibernate.
+pub fn sleep(state: &State) -> Option<Box<dyn Move>> {
+    let runs = state.replicas > 0 || state.has_pods;
+    let stop: Box<dyn Move> = Box::new(Restore::Stop);
+    runs.then(|| if state.quorum { saved_before(state, stop) } else { stop })
+}
+
+impl Move for Restore {
+    fn change(&self, state: &mut State) {
+        match self {
+            Restore::Rescue => state.to_rescue.clear(),
+            Restore::Vacate => {
+                state.has_no_volume = false;
+                state.claims.remove(&0);
+            }
+            Restore::Stop => (state.replicas, state.has_pods, state.quorum) = (0, false, false),
+            Restore::Bring => {
+                state.restore = None;
+                (state.has_data, state.window) = (true, Some(Window::Sealed));
+            }
+            Restore::Return(members) => {
+                state.restore = None;
+                (state.recorded, state.window) = (true, Some(Window::Sealed));
+                state.members = members.iter().map(|ordinal| (*ordinal, Listed::Voter)).collect();
+            }
+        }
+    }
+
+    fn step(&self, inputs: &Inputs<'_>, before: &State, _: &State) -> Step {
+        let replaces = inputs.intended.restore.as_ref().is_some_and(|one| one.instead_of.is_some());
+        let costs = if replaces { vec![Cost::Rollback] } else { Vec::new() };
+        match self {
+            Restore::Rescue => rescue(inputs, &before.to_rescue),
+            Restore::Vacate => vacate(inputs),
+            Restore::Stop => stop(inputs, before),
+            Restore::Bring => Step { costs, ..bring(inputs) },
+            Restore::Return(members) => Step { costs, ..go_back(inputs, members) },
+        }
+    }
+}
+
+fn stop(inputs: &Inputs<'_>, before: &State) -> Step {
+    let names = &inputs.desired.names;
+    let there =
+        inputs.roster.members().filter(|known| known.pod.is_some() || known.ordinal < before.replicas);
+    let ordinals: Vec<usize> = there.map(|known| known.ordinal).collect();
+    let members: Vec<String> = ordinals.iter().map(|ordinal| names.member(*ordinal)).collect();
+    let has_quorum = inputs.roster.has_quorum() || inputs.roster.serves_unseen();
+    let cost = |member: String| match has_quorum {
+        true => Cost::Downtime { member },
+        false => Cost::Restart { member },
+    };
+    let tail = if has_quorum { ": the cluster is unavailable until they start again" } else { "" };
+    let object = with_replicas(&as_it_is(inputs, &inputs.desired.stateful_set), 0);
+    let take = field_owner::taken(inputs.live, inputs.intended, &object.key);
+    let expects = expects(inputs, &object.key);
+    let pods = if members.len() == 1 { "its pod is" } else { "their pods are" };
+    Step {
+        before: vec![Guard::ClaimsStay { ordinals: ordinals.clone() }],
+        after: ordinals.iter().map(|ordinal| Wait::Gone { ordinal: *ordinal }).collect(),
+        costs: members.iter().cloned().map(cost).collect(),
+        tally: (before.voters() > 0).then(|| Tally { can_lose: 0, ..before.tally() }),
+        ..Step::new(
+            format!("stop {}, and wait until {pods} gone{tail}", members.join(", ")),
+            vec![Action::StopMembers { object, expects, take }],
+        )
+    }
+}
+
+fn rescue(inputs: &Inputs<'_>, members: &BTreeSet<usize>) -> Step {
+    let ordinals: Vec<usize> = members.iter().copied().collect();
+    let names: Vec<String> = ordinals.iter().map(|ordinal| inputs.desired.names.member(*ordinal)).collect();
+    let recovers = inputs.restore.is_some_and(Restored::is_recovery);
+    let title = match (names.len(), names.join(", "), recovers) {
+        (1, only, true) => format!("save a snapshot of {only}, the only member that is left, and verify it"),
+        (1, only, false) => format!("save a snapshot of {only}, the only voter that answers, and verify it"),
+        (_, all, true) => format!("save a snapshot of each remaining member ({all}), and use the newest"),
+        (_, all, false) => format!("save a snapshot of each voter that answers ({all}), and verify each one"),
+    };
+    Step::new(title, vec![Action::SaveSurvivors { ordinals }])
+}
+
+fn vacate(inputs: &Inputs<'_>) -> Step {
+    let key = inputs.desired.names.claim(0);
+    let uid = claim_uid(inputs, 0);
+    Step {
+        costs: vec![Cost::DataLoss { claim: key.name.clone() }],
+        ..Step::new(
+            format!("delete {key} and its data, because its volume was deleted"),
+            vec![Action::Delete { key, uid }],
+        )
+    }
+}
+
+fn bring(inputs: &Inputs<'_>) -> Step {
+    let (desired, names) = (inputs.desired, &inputs.desired.names);
+    let source = inputs.intended.restore.as_ref().map(|restored| restored.source.clone());
+    let (snapshot, file) = match source {
+        Some(Source::Snapshot { sha256, path, .. }) => {
+            let file = path.rsplit('/').next().unwrap_or_default().to_owned();
+            (Some(SnapshotFile { sha256, path }), file)
+        }
+        Some(Source::Folder(_) | Source::Survivors) | None => (None, "the saved snapshot".to_owned()),
+    };
+    let journal = inputs.live.journal.found();
+    let pod = restore_pod(&desired.stack, names, journal.map_or(0, Journal::clusters));
+    let restore = desired.claim_of(0).map(|claim| Action::Restore { snapshot, claim, pod });
+    Step {
+        before: vec![Guard::Replicas { one_of: vec![0] }],
+        ..Step::new(
+            format!("restore {file} into a new folder on the volume of {}", names.member(0)),
+            restore.into_iter().chain([window(inputs, &Window::Sealed)]).collect(),
+        )
+    }
+}
+
+fn go_back(inputs: &Inputs<'_>, members: &BTreeSet<usize>) -> Step {
+    // Should the journal be deleted, only the claims say which of their folders is in use.
+    let annotate = |ordinal: &usize| {
+        let Source::Folder(folder) = &inputs.restore?.source else { return None };
+        let mut object = with_cluster_id(bare_claim(inputs, *ordinal), inputs.cluster_id);
+        object.body["metadata"]["annotations"][FOLDER] = folder.as_str().into();
+        let expects = Expects::Uid(claim_uid(inputs, *ordinal));
+        Some(Action::Apply { object, expects, fill: Vec::new(), take: Vec::new() })
+    };
+    Step {
+        before: vec![Guard::Replicas { one_of: vec![0] }],
+        ..Step::new(
+            "switch the members back to the data from before the last restore",
+            members.iter().filter_map(annotate).chain([window(inputs, &Window::Sealed)]).collect(),
+        )
+    }
+}
+
+/// Starts the first member with the data of the snapshot.
+pub fn start_first(inputs: &Inputs<'_>) -> Step {
+    let (first, set) = (inputs.desired.names.member(0), &with_kept(inputs));
+    let title = match inputs.live.object(&set.key) {
+        Some(_) => {
+            format!("replicas 0 -> 1, then wait until {first} is the leader: clients can connect again")
+        }
+        None => format!("create {} with 1 replica and wait until {first} is the leader", set.key),
+    };
+    Step {
+        before: vec![Guard::NeverFounded, Guard::Replicas { one_of: vec![0, 1] }, Guard::SameFoundingClaim],
+        after: vec![Wait::Founded { ordinal: 0 }],
+        ..Step::new(title, vec![apply(inputs, &with_replicas(set, 1), Vec::new())])
+    }
+}

@@ -1,0 +1,102 @@
+//! Lets the next authority of a side take over, once every member has loaded it.
+
+use super::state::{Move, State};
+use crate::{
+    desired::SecretRequest,
+    plan::{
+        Action, Guard, IssueReason, Step, Wait,
+        actions::{Inputs, issue},
+        trust::rotation::{self, Rotation},
+    },
+    value::{
+        certificate::{Side, Writes},
+        quantity::count,
+    },
+};
+
+#[derive(Debug)]
+enum Rotate {
+    /// Clients get certificates that the next authority signs.
+    Clients,
+    /// Members do.
+    Members(Side),
+    /// Nobody trusts the old authority any more.
+    Retire(Side),
+}
+
+/// Peers go all the way. Clients restart in their own time before members present other
+/// certificates, and only people know when the last one has.
+pub fn next(state: &State) -> Option<Box<dyn Move>> {
+    let one = |(side, rotation): (&Side, &Rotation)| match (side, rotation) {
+        (_, Rotation::Presented) => Some(Rotate::Retire(*side)),
+        (Side::Client, Rotation::Trusted) => Some(Rotate::Clients),
+        (Side::Client, Rotation::Given) if !state.clients_moved => None,
+        (_, Rotation::Trusted | Rotation::Given) => Some(Rotate::Members(*side)),
+    };
+    state.rotations.iter().find_map(one).map(|one| Box::new(one) as _)
+}
+
+impl Move for Rotate {
+    fn change(&self, state: &mut State) {
+        match self {
+            Rotate::Clients => drop(state.rotations.insert(Side::Client, Rotation::Given)),
+            Rotate::Members(side) => drop(state.rotations.insert(*side, Rotation::Presented)),
+            Rotate::Retire(side) => {
+                state.rotations.remove(side);
+                state.outdated = state.members.keys().copied().collect();
+                state.reloading.clone_from(&state.outdated);
+            }
+        }
+    }
+
+    fn step(&self, inputs: &Inputs<'_>, _before: &State, _after: &State) -> Step {
+        let side = match self {
+            Rotate::Clients => Side::Client,
+            Rotate::Members(side) | Rotate::Retire(side) => *side,
+        };
+        let key = inputs.desired.names.authority(side);
+        let next = match (rotation::next(inputs.live, &key), inputs.issues.get(&key)) {
+            (Some(next), _) => next.name.clone(),
+            (None, Some(IssueReason::Rotation(name))) => name.clone(),
+            (None, _) => String::new(),
+        };
+        let (members, clients) = rotation::leaves(inputs.desired, side);
+        let reason = IssueReason::Rotation(next.clone());
+        let issued = |secret: &SecretRequest, writes| issue(inputs, secret, reason.clone(), writes);
+        let by_next = |secret| issued(secret, Writes::ByNext);
+        let accepts = Guard::Accepts { side, authority: next.clone() };
+        match self {
+            Rotate::Clients => {
+                // A client whose certificate is gone gets another one; the others have moved.
+                let has_it = |secret: &&SecretRequest| {
+                    let next = rotation::next(inputs.live, &key);
+                    next.is_some_and(|next| rotation::is_signed_by(inputs.live, &secret.object.key, next))
+                };
+                let actions: Vec<Action> = clients.filter(|secret| !has_it(secret)).map(by_next).collect();
+                let certificates = count(actions.len(), "client certificate");
+                let title = format!("issue {certificates} signed by `{next}`");
+                Step { before: vec![Guard::VotersHealthy, accepts], ..Step::new(title, actions) }
+            }
+            Rotate::Members(_) => Step {
+                before: vec![Guard::VotersHealthy, accepts],
+                after: vec![Wait::Presents { side, authority: next.clone() }],
+                ..Step::new(
+                    format!(
+                        "issue the members' certificate, signed by `{next}`, and wait until each presents it"
+                    ),
+                    members.map(by_next).into_iter().collect(),
+                )
+            },
+            Rotate::Retire(_) => {
+                let authority = inputs.desired.secrets.iter().find(|secret| secret.object.key == key);
+                let leaves = members.into_iter().chain(clients);
+                let taken = authority.map(|authority| issued(authority, Writes::TakesOver));
+                let leaves = leaves.map(|secret| issued(secret, Writes::Another));
+                Step {
+                    before: vec![Guard::VotersHealthy],
+                    ..Step::new(format!("trust only `{next}`"), taken.into_iter().chain(leaves).collect())
+                }
+            }
+        }
+    }
+}

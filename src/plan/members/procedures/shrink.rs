@@ -1,0 +1,186 @@
+//! Removes members from the highest ordinal down, because a StatefulSet removes no other
+//! pod. A snapshot is saved before the first one.
+
+use super::state::{Move, Replacing, State, Volume};
+use crate::{
+    plan::{
+        Action, Cost, Guard, Step, Wait,
+        actions::{Inputs, claim_uid, sized},
+    },
+    world::roster::Known,
+};
+
+#[derive(Debug)]
+enum Shrink {
+    /// Save a snapshot before members or data are deleted.
+    Save,
+    /// Remove the highest ordinal from the list, and its pod.
+    Retire(usize),
+    /// Delete the claim of an ordinal that has no pod.
+    DeleteClaim(usize),
+    /// Delete the claim and pod of an ordinal that is not listed, so that both are
+    /// recreated.
+    Empty(usize),
+}
+
+pub fn next(state: &State) -> Option<Box<dyn Move>> {
+    let listed = state.members.keys().next_back().copied();
+    let pod = state.replicas.checked_sub(1);
+    let recorded = state.recorded_only.last().copied();
+    let highest = listed.into_iter().chain(pod).chain(recorded).max()?;
+    let left = |(ordinal, volume): &(&usize, &Volume)| {
+        **ordinal >= state.wanted.max(highest + 1) && **volume == Volume::Old
+    };
+    if state.delete_claims
+        && let Some((ordinal, _)) = state.claims.iter().rev().find(left)
+    {
+        return Some(saved_before(state, Box::new(Shrink::DeleteClaim(*ordinal))));
+    }
+    if highest < state.wanted {
+        return None;
+    }
+    Some(match state.members.contains_key(&highest) {
+        true => saved_before(state, retire(highest)),
+        false => retire(highest),
+    })
+}
+
+/// The same before a replacement joins, which may need the node of a member that leaves. The
+/// cluster never has fewer voters than it ends with.
+pub fn to_make_room(state: &State) -> Option<Box<dyn Move>> {
+    let are_removed = state.replace.values().all(|how| *how == Replacing::Removed);
+    next(state).filter(|_| !state.replace.is_empty() && are_removed && state.voters() > state.wanted)
+}
+
+pub fn retire(ordinal: usize) -> Box<dyn Move> {
+    Box::new(Shrink::Retire(ordinal))
+}
+
+/// Deletes a used volume, so that a member can join on an empty one.
+pub fn empty(state: &State, ordinal: usize) -> Box<dyn Move> {
+    let has_pod = state.replicas > ordinal;
+    saved_before(state, Box::new(if has_pod { Shrink::Empty(ordinal) } else { Shrink::DeleteClaim(ordinal) }))
+}
+
+/// The move, or the snapshot that must come before it.
+pub fn saved_before(state: &State, one: Box<dyn Move>) -> Box<dyn Move> {
+    if state.saved { one } else { Box::new(Shrink::Save) }
+}
+
+impl Move for Shrink {
+    fn change(&self, state: &mut State) {
+        match self {
+            Shrink::Save => state.saved = true,
+            Shrink::Retire(ordinal) => {
+                state.forget(*ordinal);
+                state.replicas = state.replicas.min(*ordinal);
+                if state.in_pods {
+                    state.claims.remove(ordinal);
+                }
+            }
+            Shrink::DeleteClaim(ordinal) => {
+                state.claims.remove(ordinal);
+            }
+            Shrink::Empty(ordinal) => {
+                state.claims.insert(*ordinal, Volume::Fresh);
+                // The new pod is made from the current template.
+                state.outdated.remove(ordinal);
+            }
+        }
+    }
+
+    fn step(&self, inputs: &Inputs<'_>, before: &State, _: &State) -> Step {
+        match self {
+            Shrink::Save => Step::snapshot(),
+            Shrink::Retire(ordinal) => leave(inputs, before, *ordinal),
+            Shrink::DeleteClaim(ordinal) => delete_claim(inputs, *ordinal),
+            Shrink::Empty(ordinal) => delete_claim_and_pod(inputs, *ordinal),
+        }
+    }
+}
+
+/// Removing the member, lowering the replicas and waiting for the pod to go are one step:
+/// between the first two, a pod runs that etcd does not know.
+fn leave(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
+    let names = &inputs.desired.names;
+    let (name, peer_url) = (names.member(ordinal), names.peer_url(ordinal));
+    let replicas = before.replicas.min(ordinal);
+    let title = match before.members.contains_key(&ordinal) {
+        true if replicas == before.replicas => format!("remove {name}, which has no pod"),
+        false if replicas == before.replicas => format!("record in the journal that {name} is gone"),
+        true => {
+            format!(
+                "remove {name}, replicas {} -> {replicas}, then wait until its pod is gone",
+                before.replicas
+            )
+        }
+        false => format!("replicas {} -> {replicas}: etcd does not list {name}", before.replicas),
+    };
+    let remove = remove_member(inputs, before, ordinal);
+    Step {
+        before: vec![Guard::Removable { peer_url }],
+        after: vec![Wait::Gone { ordinal }],
+        ..Step::new(
+            title,
+            vec![remove, sized(inputs, before.recreate, replicas), Action::ForgetMember { name }],
+        )
+    }
+}
+
+fn delete_claim(inputs: &Inputs<'_>, ordinal: usize) -> Step {
+    let names = &inputs.desired.names;
+    let (key, uid) = (names.claim(ordinal), claim_uid(inputs, ordinal));
+    let why = match ordinal < usize::from(inputs.desired.stack.members) {
+        true => "a joining member needs an empty volume",
+        false => "`storage.on_scale_down` is `delete`",
+    };
+    let claim = key.name.clone();
+    Step {
+        before: vec![Guard::NotListed { peer_url: names.peer_url(ordinal) }],
+        after: vec![Wait::ClaimGone { ordinal, uid: uid.clone() }],
+        costs: vec![Cost::DataLoss { claim: claim.clone() }],
+        ..Step::new(format!("delete {key}: {why}"), vec![Action::DeleteClaim { ordinal, claim, uid }])
+    }
+}
+
+fn delete_claim_and_pod(inputs: &Inputs<'_>, ordinal: usize) -> Step {
+    let names = &inputs.desired.names;
+    let (name, claim_uid) = (names.member(ordinal), claim_uid(inputs, ordinal));
+    if names.data_in_pods {
+        return recreate_pod(inputs, ordinal, name, claim_uid);
+    }
+    Step {
+        before: vec![Guard::NotListed { peer_url: names.peer_url(ordinal) }],
+        after: vec![Wait::Emptied { ordinal, claim_uid: claim_uid.clone() }],
+        costs: vec![Cost::DataLoss { claim: names.claim(ordinal).name }],
+        ..Step::new(
+            format!(
+                "delete {} and the pod of {name}, then wait until both are recreated",
+                names.claim(ordinal)
+            ),
+            vec![Action::Empty { ordinal, name, claim_uid }],
+        )
+    }
+}
+
+/// The other members have all the data that is deleted with the pod.
+fn recreate_pod(inputs: &Inputs<'_>, ordinal: usize, name: String, uid: String) -> Step {
+    let delete = Action::DeleteClaim { ordinal, claim: name.clone(), uid: uid.clone() };
+    Step {
+        before: vec![Guard::NotListed { peer_url: inputs.desired.names.peer_url(ordinal) }],
+        after: vec![Wait::Emptied { ordinal, claim_uid: uid }],
+        costs: vec![Cost::Restart { member: name.clone() }],
+        ..Step::new(format!("recreate the pod of {name}, without data"), vec![delete])
+    }
+}
+
+/// The call that removes a member of this stack from the list.
+pub fn remove_member(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Action {
+    let names = &inputs.desired.names;
+    Action::RemoveMember {
+        name: names.member(ordinal),
+        peer_url: names.peer_url(ordinal),
+        id: inputs.roster.at(ordinal).and_then(Known::id),
+        hand_over: before.heirs(ordinal),
+    }
+}

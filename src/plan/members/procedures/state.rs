@@ -1,0 +1,308 @@
+//! What membership is decided from, and what a move is: a change to that, and a step.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fmt,
+};
+
+use super::restore::Data;
+use crate::{
+    desired::Window,
+    plan::{Step, Tally, actions::Inputs, trust::rotation::Rotation},
+    value::{
+        certificate::Side,
+        member::{Id, Role, quorum},
+    },
+};
+
+/// One membership change.
+pub trait Move: fmt::Debug {
+    /// Changes the state to what the move leaves behind.
+    fn change(&self, state: &mut State);
+
+    /// The step that makes the move, with its preconditions, waits, costs and title.
+    fn step(&self, inputs: &Inputs<'_>, before: &State, after: &State) -> Step;
+}
+
+/// What membership is decided from. Members are identified by ordinal.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct State {
+    /// How many voters there should be.
+    pub wanted: usize,
+    /// Whether members keep their data in their pods, and lose it with them.
+    pub in_pods: bool,
+    /// Whether a cluster ID is recorded: then it can never be bootstrapped again.
+    pub recorded: bool,
+    /// Whether a quorum confirmed the list. Without one, no member can be added or
+    /// removed; only pods can be brought back.
+    pub quorum: bool,
+    /// Who may start without data; `None` before the ConfigMap exists.
+    pub window: Option<Window>,
+    /// The StatefulSet's replicas; zero before it exists.
+    pub replicas: usize,
+    /// The members that etcd lists.
+    pub members: BTreeMap<usize, Listed>,
+    /// Unknown members to remove.
+    pub strangers: BTreeMap<Id, Role>,
+    /// Voters that do not answer, or report that something is wrong.
+    pub sick: BTreeSet<usize>,
+    /// Those of them that do not answer. One that answers without a quorum is a survivor:
+    /// after a restart, it would not even do that.
+    pub silent: BTreeSet<usize>,
+    /// Members that have not answered since they got another pod template, although they are Ready.
+    pub unreachable: BTreeSet<usize>,
+    /// Voters that do not keep up with the leader: the others already manage without
+    /// them.
+    pub behind: BTreeSet<usize>,
+    /// Voters whose data differs from that of the others.
+    pub corrupt: BTreeSet<usize>,
+    /// Voters that have lost their data, and that the others can do without once they run.
+    pub lost: BTreeSet<usize>,
+    /// The leader.
+    pub leader: Option<usize>,
+    /// Voters that are not yet in the journal.
+    pub unrecorded: BTreeSet<usize>,
+    /// Ordinals in the journal that etcd does not list and that are not being
+    /// replaced.
+    pub recorded_only: BTreeSet<usize>,
+    /// Claims, by the ordinal of their name.
+    pub claims: BTreeMap<usize, Volume>,
+    /// Members whose replacement is not finished.
+    pub replace: BTreeMap<usize, Replacing>,
+    /// Members whose pods are to be restarted.
+    pub outdated: BTreeSet<usize>,
+    /// Those of them that must load other authorities.
+    pub reloading: BTreeSet<usize>,
+    /// Authorities that are being replaced.
+    pub rotations: BTreeMap<Side, Rotation>,
+    /// Whether no client needs the former client authority any more.
+    pub clients_moved: bool,
+    /// Members that have loaded an authority that is not valid: they refuse every new
+    /// connection, and one that restarts is refused by the others.
+    pub refusing: BTreeSet<usize>,
+    /// The StatefulSet, if it is gone although a cluster is recorded.
+    pub gone: Option<Gone>,
+    /// Whether the StatefulSet must be recreated, because an immutable field differs.
+    pub recreate: bool,
+    /// Whether that is because it is another tool's, which cannot be changed until then.
+    pub is_theirs: bool,
+    /// Members whose volumes must grow.
+    pub small: BTreeSet<usize>,
+    /// Those of them whose file systems grow when their pods restart.
+    pub resizing: BTreeSet<usize>,
+    /// Members whose processes exit soon after they start.
+    pub crashing: BTreeSet<usize>,
+    /// Ordinals whose member an earlier move removed from the list.
+    pub left: BTreeSet<usize>,
+    /// Whether a member's claim is deleted when the stack shrinks.
+    pub delete_claims: bool,
+    /// Whether a snapshot was saved, or is not wanted.
+    pub saved: bool,
+    /// Members to save one by one before a restore stops them, because there is no quorum.
+    pub to_rescue: BTreeSet<usize>,
+    /// Other data that the members are to have.
+    pub restore: Option<Data>,
+    /// Whether no pod can use the first member's volume.
+    pub has_no_volume: bool,
+    /// Whether members have pods, for all of them to stop.
+    pub has_pods: bool,
+    /// Whether a snapshot was restored for the first member to start with.
+    pub has_data: bool,
+    /// Whether etcd has room for writes.
+    pub space: Space,
+    /// Whether the alarm of a full database is raised.
+    pub has_alarm: bool,
+    /// Members whose databases are to be defragmented, if that was requested.
+    pub maintain: Option<BTreeSet<usize>>,
+    /// Whether the history was forgotten before that.
+    pub is_compacted: bool,
+    /// Whether no member could join before this plan is finished, so that joins wait for the next.
+    pub joins_wait: bool,
+    /// Members that would not survive a restart, because their claims are gone or being deleted.
+    pub without_claim: BTreeSet<usize>,
+    /// Whether the cluster is to hibernate.
+    pub hibernates: bool,
+}
+
+/// Whether etcd has room for writes.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Space {
+    /// There is room.
+    #[default]
+    Free,
+    /// The database has reached the wanted quota.
+    Full,
+    /// The database fits the wanted quota again, but the alarm is still active: every
+    /// write is refused.
+    Regained,
+}
+
+/// A StatefulSet that no longer exists.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Gone {
+    /// How many replicas it needs so that no member loses its pod.
+    pub replicas: usize,
+    /// Ordinals whose pods exist, and stay.
+    pub pods: BTreeSet<usize>,
+}
+
+/// How far a listed member has got.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Listed {
+    /// A learner whose process has not yet joined: its name is empty.
+    Invited,
+    /// A learner that runs.
+    Learner,
+    /// A voter that has never started: someone added it by hand.
+    Unstarted,
+    /// A voter.
+    Voter,
+}
+
+impl Listed {
+    /// Whether its process has ever joined.
+    pub fn has_started(self) -> bool {
+        matches!(self, Listed::Voter | Listed::Learner)
+    }
+}
+
+/// What a claim holds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Volume {
+    /// The data of the listed member.
+    Held,
+    /// The data of a member that is no longer listed.
+    Old,
+    /// Unknown data, so no member may start on it.
+    Unknown,
+    /// Nothing yet: it was recreated for a member that is being replaced.
+    Fresh,
+    /// Data of a cluster that was set aside, in another folder.
+    Elsewhere,
+}
+
+/// How far a replacement has got.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Replacing {
+    /// The old member is still in the list.
+    Listed,
+    /// The old member was removed, and the new one is not listed yet.
+    Removed,
+}
+
+impl State {
+    /// The numbers while one voter cannot be counted on.
+    pub fn tally_without_one(&self) -> Tally {
+        let all = self.tally();
+        Tally { can_lose: all.can_lose.saturating_sub(1), ..all }
+    }
+
+    /// Whether a voter serves nothing.
+    pub fn is_dead(&self, ordinal: usize) -> bool {
+        self.sick.contains(&ordinal) || self.members.get(&ordinal) == Some(&Listed::Unstarted)
+    }
+
+    /// Whether a listed member does not vote.
+    pub fn learns(&self, ordinal: usize) -> bool {
+        matches!(self.members.get(&ordinal), Some(Listed::Invited | Listed::Learner))
+    }
+
+    /// Whether a member that this plan has replaced must be replaced again. Steps name the member and
+    /// the pod that they delete, and those do not exist yet.
+    pub fn needs_another_plan(&self) -> bool {
+        self.in_pods && !self.outdated.is_disjoint(&self.left)
+    }
+
+    /// Whether a member has yet to join, and cannot in this plan.
+    pub fn has_waiting_joins(&self) -> bool {
+        self.joins_wait && (!self.replace.is_empty() || self.members.len() < self.wanted)
+    }
+
+    /// Every listed ordinal, ascending.
+    pub fn listed(&self) -> Vec<usize> {
+        self.members.keys().copied().collect()
+    }
+
+    /// How many members there are, with those that left only to join again.
+    pub fn size(&self) -> usize {
+        let joins_again = |(_, how): &(&usize, &Replacing)| **how == Replacing::Removed;
+        self.members.len() + self.replace.iter().filter(joins_again).count()
+    }
+
+    /// How many members vote, not counting unknown ones.
+    pub fn voters(&self) -> usize {
+        let votes = |listed: &&Listed| matches!(listed, Listed::Voter | Listed::Unstarted);
+        self.members.values().filter(votes).count()
+    }
+
+    /// How many voters are healthy.
+    pub fn healthy(&self) -> usize {
+        let healthy = |(ordinal, listed): &(&usize, &Listed)| {
+            **listed == Listed::Voter && !self.sick.contains(*ordinal)
+        };
+        self.members.iter().filter(healthy).count()
+    }
+
+    /// Voters, quorum and how many healthy voters can be lost. An unknown member counts
+    /// as a voter, but not as a healthy one.
+    pub fn tally(&self) -> Tally {
+        let strangers = self.strangers.values().filter(|role| **role == Role::Voter).count();
+        let voters = self.voters() + strangers;
+        let quorum = quorum(voters);
+        Tally { voters, quorum, can_lose: self.healthy().saturating_sub(quorum) }
+    }
+
+    /// Whether pods have outlived their StatefulSet.
+    pub fn has_orphans(&self) -> bool {
+        self.gone.as_ref().is_some_and(|gone| !gone.pods.is_empty())
+    }
+
+    /// Notes that a pod has the current template, and serves.
+    pub fn answers(&mut self, ordinal: usize) {
+        self.outdated.remove(&ordinal);
+        self.reloading.remove(&ordinal);
+        self.sick.remove(&ordinal);
+        self.silent.remove(&ordinal);
+        self.unreachable.remove(&ordinal);
+        self.behind.remove(&ordinal);
+    }
+
+    /// The same for a member that was restarted: if it led, another one does now.
+    pub fn restarted(&mut self, ordinal: usize) {
+        self.answers(ordinal);
+        if self.leader == Some(ordinal) {
+            self.leader = self.heirs(ordinal).first().copied();
+        }
+    }
+
+    /// Removes a member from everything that is about listed ones.
+    pub fn forget(&mut self, ordinal: usize) {
+        self.left.insert(ordinal);
+        self.members.remove(&ordinal);
+        self.recorded_only.remove(&ordinal);
+        self.unrecorded.remove(&ordinal);
+        if let Some(claim) = self
+            .claims
+            .get_mut(&ordinal)
+            .filter(|claim| !matches!(**claim, Volume::Fresh | Volume::Elsewhere))
+        {
+            *claim = Volume::Old;
+        }
+        // Its replacement is made from the current template.
+        self.restarted(ordinal);
+    }
+
+    /// Who a member hands leadership over to, the best choice first: a healthy member
+    /// that stays and need not restart again.
+    pub fn heirs(&self, ordinal: usize) -> Vec<usize> {
+        let votes = |(other, listed): (&usize, &Listed)| {
+            (*other != ordinal && *listed == Listed::Voter).then_some(*other)
+        };
+        let mut heirs: Vec<usize> = self.members.iter().filter_map(votes).collect();
+        let goes = |heir: &usize| {
+            *heir >= self.wanted || self.replace.contains_key(heir) || self.outdated.contains(heir)
+        };
+        heirs.sort_by_key(|heir| (self.sick.contains(heir), goes(heir), *heir));
+        heirs
+    }
+}

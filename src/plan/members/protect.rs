@@ -1,0 +1,46 @@
+//! Stacks of earlier releases get the annotations that keep Argo CD from pruning them.
+//!
+//! For most objects, that is a change like any other. Claims are not applied from the stack file,
+//! so they need a step of their own.
+
+use crate::{
+    desired::{STACK_LABEL, is_protection, missing_protection},
+    plan::{Action, Change, Step, Verb, actions::Inputs},
+    value::quantity::count,
+};
+
+/// Protects the claims with data of this stack, including those of members that have left.
+pub fn claims(inputs: &Inputs<'_>) -> Option<Step> {
+    let exposed = inputs.roster.members().filter_map(|known| {
+        let claim =
+            known.claim.filter(|claim| claim.prunable && claim.cluster_id.is_some() && !claim.terminating)?;
+        Some(Action::ProtectClaim { ordinal: known.ordinal, claim: claim.name.clone() })
+    });
+    let actions: Vec<Action> = exposed.collect();
+    let title = format!("annotate {}, so that Argo CD never prunes the data", count(actions.len(), "claim"));
+    (!actions.is_empty()).then(|| Step::new(title, actions))
+}
+
+/// Warns if the StatefulSet is recreated around pods that are only safe while it owns them.
+pub fn exposed_pods(inputs: &Inputs<'_>) -> Option<String> {
+    let names = &inputs.desired.names;
+    let set =
+        inputs.live.object(&names.stateful_set()).filter(|set| inputs.recreated.contains_key(&set.key))?;
+    let is_exposed =
+        set.label(STACK_LABEL).is_some() && !missing_protection(&set.body["spec"]["template"]).is_empty();
+    is_exposed.then(|| {
+        format!(
+            "while the StatefulSet is recreated, an Argo CD application named `{}` could prune its pods, unless \
+             you may `patch` pods. If there is one, run `apply --restart` before you make this change",
+            names.stack
+        )
+    })
+}
+
+/// Whether a change only adds the protection, and so makes no difference to the members.
+pub fn only_protects(change: &Change) -> bool {
+    change.verb == Verb::Update
+        && change.notes.is_empty()
+        && !change.fields.is_empty()
+        && change.fields.iter().all(|field| is_protection(&field.path, field.after.as_ref()))
+}

@@ -1,0 +1,461 @@
+//! Takes a running cluster to the next minor version of etcd, or back to the one before.
+//!
+//! ```text
+//! up     save a snapshot · prepare the data, template · restarts · wait for the new format
+//! down   save a snapshot · change the format · template · restarts · wait for etcd to finish
+//! ```
+//!
+//! Members of two adjacent versions work together. So an interrupted change can continue, or
+//! return to the old version, with nothing but restarts. Once all members run the new version,
+//! etcd changes the format of the data, and the old one no longer starts on it.
+//! <https://etcd.io/docs/v3.6/upgrades/upgrade_3_6/>
+//! <https://etcd.io/docs/v3.6/downgrades/downgrade_3_6/>
+
+use std::collections::BTreeSet;
+
+use super::procedures::{Moved, State, leaves_no_restarts};
+use crate::{
+    plan::{
+        Action, Blocked, Guard, Step, Wait,
+        compare::Comparison,
+        model::{
+            facts::{data_folder, running_version},
+            given::Given,
+        },
+        ownership::adopt_cluster::{half_adopted, theirs},
+    },
+    value::{
+        member::{Role, Status},
+        object::{DATA_MOUNT, ObjectKey},
+        options::data_path,
+        version::{Version, minor_of},
+    },
+};
+
+/// What is done about the minor version besides restarting members.
+#[derive(Debug, Default)]
+pub struct Upgrade {
+    /// Before the template is applied.
+    pub first: Vec<Step>,
+    /// In the step that applies the template.
+    preparation: Option<Preparation>,
+    /// Right after the template is applied.
+    pub second: Option<Step>,
+    /// After the last restart.
+    pub last: Option<Step>,
+}
+
+/// What older versions leave in the data, and the next one cannot run with.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Preparation {
+    /// When it replays a log from 3.4, etcd 3.5 can mark current members as removed. 3.6 rejects them.
+    CheckMarks,
+    /// etcd 3.5 leaves entries in the logs that 3.6 reads, and 3.7 crashes on.
+    FlushLogs,
+}
+
+/// The oldest patch releases from which etcd can be upgraded to the next minor version.
+const FROM: [Version; 2] = [Version::new(3, 5, 32), Version::new(3, 6, 11)];
+
+/// Whether the plan saves a snapshot because the minor version changes.
+pub fn is_saved_first(given: Given<'_>) -> bool {
+    Now::of(given).is_some_and(|now| now.begins(given.desired.stack.version))
+}
+
+/// Whether members have yet to change to the wanted minor version.
+pub fn is_under_way(given: Given<'_>) -> bool {
+    Now::of(given).is_some_and(|now| !now.is_at(given.desired.stack.version) || now.downgrade.is_some())
+}
+
+/// Whether etcd is being downgraded, or is about to be. A new member refuses to start until that is
+/// over. (`server/etcdserver/cluster_util.go`, `allowedVersionRange`)
+pub fn is_downgrade(given: Given<'_>) -> bool {
+    let wanted = given.desired.stack.version;
+    Now::of(given).is_some_and(|now| {
+        let enables = !now.has_format_of(wanted) || (now.begins(wanted) && !now.is_anybody_silent);
+        let continues = now.downgrade == Some(text(wanted)) && !now.is_deadlocked(wanted);
+        continues || (!now.is_up(wanted) && enables)
+    })
+}
+
+/// Plans the steps around the moves. What prevents them is added to the result of comparing
+/// objects.
+pub fn upgrade(given: Given<'_>, saved: bool, moves: &[Moved], found: &mut Comparison) -> Upgrade {
+    let Some(now) = Now::of(given) else { return Upgrade::default() };
+    let wanted = given.desired.stack.version;
+    if let Some(stop) = out_of_reach(given, &now).or_else(|| loses_its_last_old_member(given, moves)) {
+        found.blocked.push(stop);
+        return Upgrade::default();
+    }
+    let begins = now.begins(wanted);
+    let snapshot = (begins && !saved).then(Step::snapshot);
+    if begins && wanted < now.oldest && !wanted.supported() && now.oldest.supported() {
+        found.warnings.push(only_if_never_started(now.oldest, wanted));
+    }
+    if !now.oldest.supported() {
+        // These versions change the format of their data by themselves, and never back.
+        if begins && wanted.minor == 5 {
+            found.warnings.push(WRITE_A_KEY.to_owned());
+        }
+        return Upgrade { first: snapshot.into_iter().collect(), ..Upgrade::default() };
+    }
+    // Another reason would only say the same.
+    let is_said =
+        |stop: &Blocked| stop.code == "plan::unknown_version" || (begins && stop.code == "plan::upgrade");
+    if found.blocked.iter().any(is_said) {
+        return Upgrade::default();
+    }
+    let is_told = found.blocked.iter().any(|stop| stop.code == "plan::unhealthy");
+    if begins && let Some(stop) = prevented(given, &now, moves, is_told) {
+        found.blocked.push(stop);
+        return Upgrade::default();
+    }
+    let preparation = preparation(given, &now);
+    if preparation == Some(Preparation::CheckMarks) {
+        found.warnings.push(keys_of_v2(given));
+    }
+    // Until the template has changed, only the downgrade tells a later run that this is no upgrade.
+    let second = now.turns_back(wanted).then(stay);
+    let mut first: Vec<Step> = snapshot.into_iter().collect();
+    if second.is_none() {
+        first.extend(format_steps(&now, wanted, preparation));
+    }
+    let last =
+        (leaves_no_restarts(moves) && !now.is_settled(wanted)).then(|| settle(wanted, now.is_up(wanted)));
+    Upgrade { first, preparation, second, last }
+}
+
+/// What the data needs before an upgrade begins.
+fn preparation(given: Given<'_>, now: &Now) -> Option<Preparation> {
+    let wanted = given.desired.stack.version;
+    let is_adopted = !given.desired.names.inherited.is_nothing();
+    match wanted.minor {
+        _ if !now.begins(wanted) || !now.is_up(wanted) => None,
+        6 if is_adopted => Some(Preparation::CheckMarks),
+        7 => Some(Preparation::FlushLogs),
+        _ => None,
+    }
+}
+
+/// The steps that give the data a format that the wanted version starts with.
+fn format_steps(now: &Now, wanted: Version, preparation: Option<Preparation>) -> Vec<Step> {
+    let is_other_downgrade = now.downgrade.as_deref().is_some_and(|to| to != text(wanted));
+    match now.is_up(wanted) {
+        true if now.is_deadlocked(wanted) => vec![stay()],
+        true if is_other_downgrade && preparation != Some(Preparation::FlushLogs) => vec![stay()],
+        // etcd 3.5 would accept the request, and no member would start again.
+        false if !wanted.supported() => Vec::new(),
+        // With all members up, etcd is about to change the format.
+        false if now.begins(wanted) && now.is_early(wanted) && !now.is_anybody_silent => {
+            vec![settle(now.oldest, true), give_way(wanted)]
+        }
+        false if !now.has_format_of(wanted) => vec![give_way(wanted)],
+        _ => Vec::new(),
+    }
+}
+
+impl Upgrade {
+    /// Adds the preparation to the first step that applies the StatefulSet while members run. It is
+    /// in the same step, because nothing else would tell a later run that it was done.
+    pub fn prepare(&self, steps: &mut [Step], set: &ObjectKey) {
+        let applies = |one: &Action| matches!(one, Action::Apply { object, .. } if object.key == *set);
+        let stops = |one: &Action| matches!(one, Action::StopMembers { .. });
+        let mut running = steps.iter_mut().take_while(|step| !step.actions.iter().any(stops));
+        let Some(step) = running.find(|step| step.actions.iter().any(applies)) else { return };
+        let first = match self.preparation {
+            None => return,
+            Some(Preparation::CheckMarks) => {
+                step.before.insert(0, Guard::NobodyMarkedRemoved);
+                "check that no member is wrongly marked as removed (3.6 would reject it)"
+            }
+            Some(Preparation::FlushLogs) => {
+                step.before.insert(0, Guard::VotersHealthy);
+                step.actions.insert(0, Action::FlushLogs);
+                "switch the data format to 3.5 and back, which clears log entries that 3.7 cannot read"
+            }
+        };
+        step.title = format!("{first}, then {}", step.title);
+    }
+}
+
+/// What the members say about their version and the format of their data.
+struct Now {
+    is_anybody_silent: bool,
+    /// The roles of the stack's own members that do not answer; unknown members are not included.
+    silent_roles: Vec<Role>,
+    minors: BTreeSet<u16>,
+    oldest: Version,
+    /// What members start with.
+    template: Option<Version>,
+    downgrade: Option<String>,
+    formats: BTreeSet<String>,
+}
+
+impl Now {
+    /// `None` if nobody answers, or if a restore replaces the data.
+    fn of(given: Given<'_>) -> Option<Now> {
+        let reading = given.roster.reading.filter(|_| given.founded)?;
+        let statuses: Vec<&Status> = reading.statuses.values().flatten().collect();
+        let versions = reading.versions();
+        let oldest = *versions.first()?;
+        let template = running_version(given.desired, &given.observed.live);
+        let silent = given.roster.members().filter(|known| known.answer().is_none());
+        Some(Now {
+            is_anybody_silent: reading.is_anybody_silent(),
+            silent_roles: silent.filter_map(|known| Some(known.listed?.role)).collect(),
+            minors: versions.iter().map(|version| version.minor).collect(),
+            oldest,
+            template,
+            downgrade: statuses
+                .iter()
+                .find_map(|one| one.downgrade.as_deref().map(|to| minor_of(to).to_owned())),
+            formats: statuses.iter().map(|one| minor_of(&one.storage_version).to_owned()).collect(),
+        })
+    }
+
+    /// Whether no member runs a newer minor version than the wanted one.
+    fn is_up(&self, wanted: Version) -> bool {
+        self.minors.iter().all(|minor| *minor <= wanted.minor)
+    }
+
+    /// Whether every member that answers runs the wanted minor version.
+    fn is_at(&self, wanted: Version) -> bool {
+        self.minors == BTreeSet::from([wanted.minor])
+    }
+
+    /// Whether the data format is already final. Before 3.5, there is no way to ask.
+    fn is_settled(&self, wanted: Version) -> bool {
+        !wanted.supported() || (self.is_at(wanted) && self.downgrade.is_none() && self.has_format_of(wanted))
+    }
+
+    /// Whether a downgrade is waiting only for a learner, which cannot join until the downgrade ends.
+    fn is_deadlocked(&self, wanted: Version) -> bool {
+        self.is_at(wanted) && self.downgrade == Some(text(wanted)) && self.silent_roles == [Role::Learner]
+    }
+
+    /// Whether a new change of version begins.
+    fn begins(&self, wanted: Version) -> bool {
+        self.is_unasked(wanted) && !self.turns_back(wanted)
+    }
+
+    /// Whether no member has been asked to change yet.
+    fn is_unasked(&self, wanted: Version) -> bool {
+        let is_other = |minor: u16| minor != wanted.minor;
+        self.minors.len() == 1
+            && self.minors.iter().copied().all(is_other)
+            && self.template.is_none_or(|template| is_other(template.minor))
+    }
+
+    /// Whether a downgrade is given up whose last member did not start.
+    fn turns_back(&self, wanted: Version) -> bool {
+        let is_stuck = self.is_anybody_silent && self.downgrade == Some(text(self.oldest));
+        is_stuck && wanted > self.oldest && self.is_unasked(wanted)
+    }
+
+    /// Whether members can return to an older version with nothing but restarts, because etcd
+    /// has not changed the format yet.
+    fn is_early(&self, wanted: Version) -> bool {
+        wanted < self.oldest && self.downgrade.is_none() && self.has_format_of(wanted)
+    }
+
+    /// Before 3.6, members do not say.
+    fn has_format_of(&self, version: Version) -> bool {
+        self.formats.iter().all(|format| format.is_empty() || *format == text(version))
+    }
+}
+
+fn text(version: Version) -> String {
+    format!("{}.{}", version.major, version.minor)
+}
+
+/// Before 3.5, only a write to a key records how much of the log is already in the database.
+const WRITE_A_KEY: &str = "if no key has been written since the last member joined, write any key first. \
+                           Otherwise, etcd 3.5 can mark that member as removed, and you have to replace it \
+                           before an upgrade to 3.6";
+
+/// What the data of an adopted cluster may have from before 3.5.
+fn keys_of_v2(Given { desired, observed, intended, .. }: Given<'_>) -> String {
+    let path = match theirs(desired, &observed.live, &intended.adopt) {
+        Some(set) => observed.live.as_started(set).etcd().and_then(data_path),
+        None => Some(format!("{DATA_MOUNT}/{}", data_folder(desired, &observed.live))),
+    };
+    format!(
+        "etcd 3.6 does not start with data from the old v2 API. Check each member, for example with \
+         `kubectl exec -n {} {} -- etcdutl check v2store --data-dir={}`. If the check finds v2 data, see \
+         \"Before etcd 3.6\" in docs/migrating.md",
+        desired.names.namespace,
+        desired.names.member(0),
+        path.as_deref().unwrap_or("DATA_DIR")
+    )
+}
+
+/// Why the members cannot get to the wanted version from those that they run.
+fn out_of_reach(given: Given<'_>, now: &Now) -> Option<Blocked> {
+    let wanted = given.desired.stack.version;
+    if now.minors.len() > 1 && !now.minors.contains(&wanted.minor) {
+        return Some(half_done(now, wanted));
+    }
+    // If an upgrade stopped at its last voter, the data is still that of the older version.
+    let before = given.observed.live.version_before();
+    let is_stuck = now.silent_roles.contains(&Role::Voter)
+        && (!now.begins(wanted) || before.is_some_and(|before| before.minor <= wanted.minor));
+    (wanted.minor < now.oldest.minor && !wanted.supported() && !is_stuck)
+        .then(|| no_way_back(now.oldest, wanted))
+}
+
+/// Members before 3.6 do not say whether etcd has finished the upgrade.
+fn only_if_never_started(runs: Version, wanted: Version) -> String {
+    format!(
+        "going back to {wanted} only works if at least one member has never run {}. Otherwise, `apply` stops at \
+         the first restart, and you have to set `cluster.version` to \"{runs}\" again",
+        text(runs)
+    )
+}
+
+/// etcd 3.5 accepts the request to downgrade, and then no member starts again.
+fn no_way_back(runs: Version, wanted: Version) -> Blocked {
+    Blocked {
+        key: Some("cluster.version".into()),
+        ..Blocked::new(
+            "plan::upgrade",
+            format!(
+                "etcd cannot be downgraded from {runs} to {wanted}: {} cannot read its data",
+                text(wanted)
+            ),
+            format!(
+                "set `cluster.version` to \"{runs}\". The only way back is the snapshot from before the upgrade, \
+                 restored into a cluster that you create without this tool"
+            ),
+        )
+    }
+}
+
+/// On the way back from a half-done upgrade, a member without the new version must stay listed.
+/// Otherwise etcd finishes the upgrade within seconds, and the old version can no longer join.
+fn loses_its_last_old_member(given: Given<'_>, moves: &[Moved]) -> Option<Blocked> {
+    if is_downgrade(given) {
+        return None;
+    }
+    let wanted = given.desired.stack.version;
+    let newer = |ordinal: usize| {
+        let version: Version = given.roster.at(ordinal)?.answer()?.version.parse().ok()?;
+        Some(version).filter(|version| version.minor > wanted.minor)
+    };
+    // A member that does not answer counts as old: etcd waits for it too.
+    let old = |state: &State| {
+        state.members.keys().copied().find(|one| newer(*one).is_none() || !state.outdated.contains(one))
+    };
+    let leaves = |one: &Moved| old(&one.before).filter(|_| old(&one.after).is_none());
+    let name = given.desired.names.member(moves.iter().find_map(leaves)?);
+    let runs = given.roster.members().find_map(|known| newer(known.ordinal))?;
+    let has_lost = moves.first().is_some_and(|first| !first.before.without_claim.is_empty());
+    let is_requested = !has_lost
+        && !given.desired.names.data_in_pods
+        && half_adopted(given.desired, &given.observed.live).is_none();
+    let or = if is_requested { "; or go back first, without replacing or removing that member" } else { "" };
+    Some(Blocked {
+        key: Some("cluster.version".into()),
+        ..Blocked::new(
+            "plan::upgrade",
+            format!(
+                "etcd cannot go back to {wanted} now: {name} would leave the cluster, and the other members \
+                 would then finish the upgrade to {}",
+                text(runs)
+            ),
+            format!("set `cluster.version` to \"{runs}\" and apply{or}"),
+        )
+    })
+}
+
+fn half_done(now: &Now, wanted: Version) -> Blocked {
+    let minors: Vec<String> = now.minors.iter().map(|minor| format!("3.{minor}")).collect();
+    Blocked {
+        key: Some("cluster.version".into()),
+        ..Blocked::new(
+            "plan::upgrade",
+            format!("etcd cannot change to {wanted} now: some members run {}", minors.join(" and others ")),
+            "first set `cluster.version` to one of these and apply",
+        )
+    }
+}
+
+/// Why the minor version cannot change now. `is_told` says whether it is already known that
+/// members are not healthy.
+fn prevented(given: Given<'_>, now: &Now, moves: &[Moved], is_told: bool) -> Option<Blocked> {
+    let wanted = given.desired.stack.version;
+    let stop = |why: String, help: String| {
+        Some(Blocked {
+            key: Some("cluster.version".into()),
+            ..Blocked::new(
+                "plan::upgrade",
+                format!("etcd cannot change from {} to {wanted} now: {why}", now.oldest),
+                help,
+            )
+        })
+    };
+    let first = |version: Version| format!("first set `cluster.version` to \"{version}\" and apply");
+    let floor =
+        FROM.into_iter().find(|floor| floor.minor + 1 == wanted.minor && now.oldest.minor < wanted.minor);
+    if let Some(floor) = floor.filter(|floor| now.oldest < *floor) {
+        let newest = Version::newest(&text(floor)).unwrap_or(floor);
+        return stop(format!("that needs {floor} or newer"), first(newest));
+    }
+    if given.observed.live.object(&given.desired.names.stateful_set()).is_none() {
+        let why = format!("`{}` does not exist", given.desired.names.stateful_set());
+        return stop(why, first(now.oldest));
+    }
+    let is_half_adopted = half_adopted(given.desired, &given.observed.live).is_some();
+    if (given.desired.names.data_in_pods || is_half_adopted) && is_downgrade(given) {
+        return stop(
+            "members that keep their data in their pods rejoin after each restart, and none can join during a \
+             downgrade"
+                .to_owned(),
+            format!("keep \"{}\", or restore a snapshot into a stack with volumes and downgrade that", now.oldest),
+        );
+    }
+    // Members that did not get to the newer version may be why.
+    let is_early = now.is_early(wanted);
+    let sick = given.roster.members().filter(|_| !is_told && !is_early).find_map(|known| {
+        known.listed?;
+        Some(format!("{} {}", known.name, given.roster.complaint(known)?))
+    });
+    if let Some(why) = sick {
+        return stop(why, format!("{}; change the version once every member is healthy", first(now.oldest)));
+    }
+    moves.first().is_some_and(|one| one.before.size() != one.before.wanted).then(|| {
+        stop(
+            "members join or leave in the same plan".to_owned(),
+            "first apply one of the two changes, then the other".to_owned(),
+        )
+    })?
+}
+
+/// Cancels a downgrade that is no longer wanted, or that cannot finish. That only needs a quorum:
+/// the cause may be a member that does not start.
+fn stay() -> Step {
+    Step::new("cancel the unfinished downgrade", vec![Action::Downgrade { to: None }])
+}
+
+/// An older version only starts on data that has its format.
+fn give_way(wanted: Version) -> Step {
+    let minor = text(wanted);
+    Step {
+        before: vec![Guard::VotersHealthy],
+        after: vec![Wait::DataOf { minor: minor.clone(), settled: false }],
+        ..Step::new(
+            format!("change the format of the data to {minor}, which both versions read"),
+            vec![Action::Downgrade { to: Some(minor) }],
+        )
+    }
+}
+
+fn settle(wanted: Version, is_up: bool) -> Step {
+    let minor = text(wanted);
+    let title = match is_up {
+        true => format!(
+            "wait until the data has the format of {minor}: from then on, going back requires a downgrade"
+        ),
+        false => "wait until etcd has finished the downgrade".to_owned(),
+    };
+    Step { after: vec![Wait::DataOf { minor, settled: true }], ..Step::new(title, Vec::new()) }
+}

@@ -1,0 +1,230 @@
+//! Compares the volumes that members have with those that the stack file asks for.
+//!
+//! A StatefulSet's claim template affects only new claims. So existing claims grow one by
+//! one, before the template does, if their StorageClass allows it. Nothing shrinks a
+//! volume or moves it to another class, except a member that rejoins on a new one.
+//! <https://kubernetes.io/docs/concepts/storage/persistent-volumes/#expanding-persistent-volumes-claims>
+
+use std::collections::BTreeSet;
+
+use serde_json::json;
+
+use super::procedures::{Moved, State};
+use crate::{
+    desired::Desired,
+    plan::{
+        Action, Blocked, Change, FieldChange, Source, Verb, compare::Comparison, model::given::Given,
+        objects::immutable,
+    },
+    value::quantity::Quantity,
+    world::observed::{Claim, Live, Lookup, Observed},
+};
+
+/// Members that stay, each with its claim.
+fn claims<'a>(given: Given<'a>, state: &State) -> Vec<(usize, &'a Claim)> {
+    let stays = |ordinal: &usize| *ordinal < state.wanted && !state.replace.contains_key(ordinal);
+    let members = state.members.keys().copied().filter(stays);
+    members.filter_map(|ordinal| Some((ordinal, given.roster.at(ordinal)?.claim?))).collect()
+}
+
+/// Whether a volume is smaller than the stack file says. One that is larger than
+/// requested is large enough.
+fn is_small(claim: &Claim, size: Quantity) -> bool {
+    let has = claim.capacity.or(claim.requested);
+    claim.phase == "Bound" && !claim.terminating && has.is_some_and(|has| has < size)
+}
+
+/// Whether the class lets a volume grow, as far as is known: without permission to list
+/// classes, the API server says so itself.
+fn may_grow(live: &Live, claim: &Claim) -> bool {
+    let Lookup::Found(classes) = &live.storage_classes else { return true };
+    classes.iter().any(|class| claim.class.as_ref() == Some(&class.name) && class.expandable)
+}
+
+/// Members whose volumes must grow, and can.
+pub fn small(given: Given<'_>, state: &State) -> BTreeSet<usize> {
+    let size = given.desired.stack.storage.size;
+    let all = claims(given, state).into_iter();
+    all.filter(|(_, claim)| is_small(claim, size) && may_grow(&given.observed.live, claim))
+        .map(|(ordinal, _)| ordinal)
+        .collect()
+}
+
+/// Those of them whose volumes have grown except for the file system, and wait for a
+/// restart. With some drivers the file system grows only when the pod starts. With others
+/// it is done soon, and no restart is needed by then.
+/// <https://kubernetes.io/docs/concepts/storage/persistent-volumes/#resizing-an-in-use-persistentvolumeclaim>
+pub fn resizing(given: Given<'_>, small: &BTreeSet<usize>) -> BTreeSet<usize> {
+    let waits = |ordinal: &usize| {
+        let claim = given.roster.at(*ordinal).and_then(|known| known.claim);
+        claim.is_some_and(Claim::waits_for_restart)
+    };
+    small.iter().copied().filter(waits).collect()
+}
+
+/// Whether the stack file asks for another size than the StatefulSet has.
+fn is_resized(given: Given<'_>) -> bool {
+    let wanted = &given.desired.stateful_set;
+    let live = given.observed.live.object(&wanted.key);
+    let unchangeable = live.map(|live| immutable::unchangeable(wanted, live)).unwrap_or_default();
+    unchangeable.iter().any(|one| one.path.ends_with("requests.storage"))
+}
+
+/// Volumes that would have to grow and cannot, or would have to shrink. This blocks only
+/// a newly requested size: a stack that has lived with its old one carries on.
+pub fn refused(given: Given<'_>, state: &State) -> Vec<Blocked> {
+    let Given { desired, observed: Observed { live, .. }, .. } = given;
+    if !is_resized(given) {
+        return Vec::new();
+    }
+    let size = desired.stack.storage.size;
+    let all = claims(given, state);
+    let of = |keep: &dyn Fn(&Claim) -> bool| -> Vec<&(usize, &Claim)> {
+        all.iter().filter(|(_, claim)| keep(claim)).collect()
+    };
+    let stuck = of(&|claim| is_small(claim, size) && !may_grow(live, claim));
+    let large = of(&|claim| claim.requested.is_some_and(|has| has > size));
+    let grow = (!stuck.is_empty()).then(|| cannot_grow(desired, size, &stuck));
+    let shrink = (!large.is_empty()).then(|| cannot_shrink(desired, size, &large));
+    grow.into_iter().chain(shrink).collect()
+}
+
+fn cannot_grow(desired: &Desired, size: Quantity, stuck: &[&(usize, &Claim)]) -> Blocked {
+    let classes: BTreeSet<String> = stuck
+        .iter()
+        .map(|(_, claim)| match &claim.class {
+            Some(class) if !class.is_empty() => format!(
+                "StorageClass `{class}` does not allow volumes to \
+                                                         grow"
+            ),
+            _ => "claims without a StorageClass cannot grow".to_owned(),
+        })
+        .collect();
+    let classes: Vec<String> = classes.into_iter().collect();
+    let reason = format!(
+        "`storage.size` is {size}, but {}: {}",
+        listed(stuck, |claim| claim.capacity.or(claim.requested)),
+        classes.join("; ")
+    );
+    let help = "set `allowVolumeExpansion` on the class, if its driver supports that; or restore the old \
+                size";
+    sized(Blocked::new("plan::volume_cannot_grow", reason, with_replace(desired, help, stuck)))
+}
+
+fn cannot_shrink(desired: &Desired, size: Quantity, large: &[&(usize, &Claim)]) -> Blocked {
+    let reason = format!(
+        "`storage.size` is {size}, but {}: a volume can never shrink",
+        listed(large, |claim| claim.requested)
+    );
+    let largest = large.iter().filter_map(|(_, claim)| claim.requested).max().unwrap_or(size);
+    let help = with_replace(desired, &format!("set `storage.size` to \"{largest}\""), large);
+    sized(Blocked::new("plan::volume_cannot_shrink", reason, help))
+}
+
+/// Claims with their sizes: `claim data-orders-0 has 8Gi`.
+fn listed(claims: &[&(usize, &Claim)], size: impl Fn(&Claim) -> Option<Quantity>) -> String {
+    let one = |(_, claim): &&(usize, &Claim)| {
+        let size = size(claim).map_or("an unknown size".to_owned(), |size| size.to_string());
+        format!("claim `{}` has {size}", claim.name)
+    };
+    claims.iter().map(one).collect::<Vec<_>>().join(", ")
+}
+
+/// A member that rejoins gets a volume as the file says. A single member has no copy to
+/// rejoin from.
+fn with_replace(desired: &Desired, help: &str, claims: &[&(usize, &Claim)]) -> String {
+    if desired.stack.members < 2 {
+        return help.to_owned();
+    }
+    let flags: Vec<String> =
+        claims.iter().map(|(ordinal, _)| format!("--replace {}", desired.names.member(*ordinal))).collect();
+    format!("{help}; or let each of these members rejoin on a new volume: `{}`", flags.join(" "))
+}
+
+fn sized(blocked: Blocked) -> Blocked {
+    Blocked { key: Some("storage.size".into()), ..blocked }
+}
+
+/// Adds the claims that grow, and warns about those that differ from the file.
+pub fn tell(given: Given<'_>, state: &State, found: &mut Comparison) {
+    found.changes.extend(growing(given, &state.small));
+    found.warnings.extend(unlike_the_file(given, state));
+}
+
+/// What stays as it is although the file says otherwise. Every plan says so, for as long
+/// as it is true.
+fn unlike_the_file(given: Given<'_>, state: &State) -> Vec<String> {
+    let Given { desired, observed: Observed { live, .. }, .. } = given;
+    let storage = &desired.stack.storage;
+    let replace = |ordinal: usize| {
+        format!(
+            "`--replace {}` deletes the claim and its data, and lets the member rejoin on a new one",
+            desired.names.member(ordinal)
+        )
+    };
+    let mut all = Vec::new();
+    for (ordinal, claim) in claims(given, state) {
+        if let (Some(wanted), Some(has)) = (&storage.class, &claim.class)
+            && wanted != has
+        {
+            all.push(format!(
+                "claim `{}` keeps its StorageClass `{has}`, but the stack file says `{wanted}`: {}",
+                claim.name,
+                replace(ordinal)
+            ));
+        }
+        if is_small(claim, storage.size) && !may_grow(live, claim) && !is_resized(given) {
+            all.push(format!(
+                "claim `{}` has {}, less than `storage.size`, and cannot grow: {}",
+                claim.name,
+                claim.capacity.or(claim.requested).unwrap_or(Quantity::ZERO),
+                replace(ordinal)
+            ));
+        }
+    }
+    all
+}
+
+/// The claims that grow, as changes.
+fn growing(given: Given<'_>, small: &BTreeSet<usize>) -> Vec<Change> {
+    let Given { desired, roster, .. } = given;
+    let wanted = desired.stack.storage.size;
+    let change = |ordinal: &usize| {
+        let has = roster.at(*ordinal)?.claim?.requested?;
+        let body = |size: Quantity| json!({ "spec": { "resources": { "requests": { "storage": size } } } });
+        let field = FieldChange {
+            path: "spec.resources.requests.storage".to_owned(),
+            before: Some(json!(has)),
+            after: Some(json!(wanted)),
+            source: Source::Stack,
+        };
+        Some(Change {
+            before: Some(body(has)),
+            after: body(wanted),
+            wanted: body(wanted),
+            fields: Some(field).filter(|_| has < wanted).into_iter().collect(),
+            ..Change::new(&desired.names.claim(*ordinal), Verb::Update)
+        })
+    };
+    small.iter().filter_map(change).collect()
+}
+
+/// What happens to the volumes of members that leave, if they are kept.
+pub fn left_behind(desired: &Desired, moves: &[Moved]) -> Option<String> {
+    let kept = moves.iter().filter(|one| !one.after.delete_claims).flat_map(|one| {
+        let leaves = one.step.actions.iter().filter_map(|action| match action {
+            Action::ForgetMember { name } => desired.names.ordinal_named(name),
+            _ => None,
+        });
+        let has_one = leaves.filter(|ordinal| one.after.claims.contains_key(ordinal));
+        has_one.map(|ordinal| desired.names.claim(ordinal).name)
+    });
+    let kept: Vec<String> = kept.collect();
+    (!kept.is_empty()).then(|| {
+        format!(
+            "the volumes of removed members are kept ({}) but never reused: they and their data are deleted \
+             before members are added again; `storage.on_scale_down = \"delete\"` deletes them now",
+            kept.join(", ")
+        )
+    })
+}

@@ -1,0 +1,14 @@
+//! The parts of a plan, and what it is made from.
+
+pub mod admission_help;
+pub mod blocked;
+pub mod change;
+pub mod defaults;
+pub mod facts;
+pub mod given;
+pub mod intent;
+pub mod known_after_apply;
+pub mod needs;
+pub mod object_owner;
+pub mod removal;
+pub mod source;

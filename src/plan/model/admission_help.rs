@@ -1,0 +1,44 @@
+//! What helps when admission rejects a pod or a claim, judging by its message.
+
+use crate::{plan::Blocked, value::object::ObjectKey};
+
+/// Blocks a plan because of a rejection. `what` is `pod` or `claim`.
+pub fn refused(what: &str, key: &ObjectKey, message: &str) -> Blocked {
+    let reason = format!("the API server would reject `{key}`: {message}");
+    Blocked::new(&format!("plan::{what}_refused"), reason, help(message))
+}
+
+/// Whether a quota is the reason.
+pub fn is_of_a_quota(message: &str) -> bool {
+    message.contains("exceeded quota: ")
+}
+
+/// What to do about it.
+fn help(message: &str) -> &'static str {
+    let says = |words: &str| message.contains(words);
+    if says("violates PodSecurity") {
+        return "the namespace enforces a Pod Security standard (`pod-security.kubernetes.io/enforce`): \
+                change the fields named in the message under `[pod]`, or ask for a less strict standard";
+    }
+    if is_of_a_quota(message) {
+        return "ask for a larger quota, or lower `[resources]`, `storage.size` or `members`";
+    }
+    if says("failed quota: ") && says("must specify") {
+        return "set the resources named in the message under `[resources]`: a quota in the namespace counts \
+                them, so every pod has to specify them";
+    }
+    if says("per PersistentVolumeClaim") {
+        return "a LimitRange in the namespace limits the size of claims: set `storage.size` within its \
+                limits";
+    }
+    // The stack file cannot set requests above its own limits: this limit is a default.
+    if says("must be less than or equal to") && says(" limit of ")
+        || says("usage per Container")
+        || says("usage per Pod")
+        || says("limit to request ratio")
+    {
+        return "a LimitRange in the namespace limits the resources of pods: set `[resources]` within its \
+                limits";
+    }
+    "change the stack file, or ask for a change to the cluster's policy"
+}

@@ -1,0 +1,110 @@
+//! What was checked, and why a plan is blocked.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use crate::value::object::ObjectKey;
+
+/// The code for a lost quorum.
+pub const NO_QUORUM: &str = "plan::no_quorum";
+
+/// The code for a recorded cluster without pods.
+pub const NOT_RUNNING: &str = "plan::not_running";
+
+/// The code for a cluster whose members have lost their data.
+pub const DATA_GONE: &str = "plan::data_gone";
+
+/// The code for missing permissions.
+pub const MISSING_RIGHTS: &str = "plan::missing_rights";
+
+/// Why a check could not be made.
+pub const NOBODY_ASKED: &str = "no API server was contacted";
+
+/// Why the plan cannot be applied.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Blocked {
+    /// A stable code, such as `plan::foreign_object`.
+    pub code: String,
+    /// The reason, with names and numbers.
+    pub reason: String,
+    /// More facts about it, each with a label.
+    #[serde(default)]
+    pub facts: Vec<Fact>,
+    /// What the user can do.
+    pub help: Option<String>,
+    /// The stack file key that it is about, such as `storage.size`.
+    #[serde(default)]
+    pub key: Option<Box<str>>,
+    /// The field that others own, if it is about one.
+    #[serde(default)]
+    pub contested: Option<Box<Contested>>,
+}
+
+/// A field that others own and that the plan would change.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Contested {
+    /// The object.
+    pub object: ObjectKey,
+    /// The field, as the server shows it.
+    pub field: String,
+    /// The keys that lead there, one by one; empty if no owner is recorded.
+    pub path: Vec<Value>,
+    /// What the stack wants; `None` if that is nothing, or may be secret.
+    pub yours: Option<Value>,
+    /// What is there; `None` likewise.
+    pub theirs: Option<Value>,
+    /// Who owns it.
+    pub manager: String,
+    /// Through which subresource, such as `scale`.
+    pub subresource: Option<String>,
+    /// When they last changed something, in the server's format.
+    pub time: Option<String>,
+    /// What it means for the members.
+    pub meaning: Option<String>,
+}
+
+/// One fact about a reason.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct Fact {
+    /// What it is, in a word or two.
+    pub label: String,
+    /// The fact, in words.
+    pub text: String,
+}
+
+impl Blocked {
+    /// Creates a reason with its code and what helps.
+    pub fn new(code: &str, reason: String, help: impl Into<String>) -> Self {
+        let (code, help) = (code.to_owned(), Some(help.into()));
+        Blocked { code, reason, facts: Vec::new(), help, key: None, contested: None }
+    }
+}
+
+/// How to save one member's data, which needs no quorum.
+pub fn saves(member: &str) -> String {
+    format!("`etcdctl-stack connect FILE --member {member} -- etcdctl snapshot save {member}.db`")
+}
+
+/// One thing that was checked.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Check {
+    /// Which check, such as `rights`, `storage_class` or `nodes`.
+    pub name: String,
+    /// The result.
+    pub outcome: Outcome,
+    /// In words: `StorageClass fast-ssd (expandable, WaitForFirstConsumer)`.
+    pub detail: String,
+}
+
+/// The result of a check.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Outcome {
+    /// Nothing is wrong.
+    Pass,
+    /// Something is wrong; a [`Blocked`] or, for nodes and volumes, a warning says what.
+    Fail,
+    /// It could not be checked; the detail says why.
+    Unchecked,
+}

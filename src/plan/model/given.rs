@@ -1,0 +1,36 @@
+//! What a plan is made from.
+
+use jiff::Timestamp;
+
+use super::removal::Removal;
+use crate::{
+    desired::Desired,
+    value::member::Id,
+    world::{
+        observed::{Intended, Observed, journal::Restored},
+        roster::Roster,
+    },
+};
+
+/// What is wanted, what is there, and what was asked for.
+#[derive(Clone, Copy)]
+pub struct Given<'a> {
+    /// The wanted objects.
+    pub desired: &'a Desired,
+    /// The live ones, and what the API server says about the wanted ones.
+    pub observed: &'a Observed,
+    /// The members, with everything known about them.
+    pub roster: &'a Roster<'a>,
+    /// The requested one-time operations.
+    pub intended: &'a Intended,
+    /// Foreign fields to remove.
+    pub removals: &'a [Removal],
+    /// Whether a cluster is recorded.
+    pub founded: bool,
+    /// Its ID, if that is clear.
+    pub recorded: Option<Id>,
+    /// Other data that the cluster is to continue with.
+    pub restore: Option<&'a Restored>,
+    /// The current time.
+    pub now: Timestamp,
+}

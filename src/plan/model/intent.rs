@@ -1,0 +1,193 @@
+//! One-time operations, as they were requested: by name.
+
+use std::{cmp::Ordering, collections::BTreeSet};
+
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    value::{
+        certificate::Side,
+        field::Owned,
+        member::{Contents, Id},
+        object::Named,
+    },
+    world::observed::{
+        Intended, Journal, Live,
+        journal::{Ending, Run, Source},
+    },
+};
+
+/// What is requested besides the stack file.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Intent {
+    /// Members to remove, empty and let rejoin, by name.
+    pub replace: BTreeSet<String>,
+    /// Whether every member is to be restarted.
+    pub restart: bool,
+    /// Authorities to replace.
+    pub rotate: BTreeSet<Side>,
+    /// Whether no client needs the former client authority any more.
+    pub retire: bool,
+    /// Unknown members to remove, by ID.
+    pub remove: BTreeSet<Id>,
+    /// Fields to take from other managers.
+    pub take: BTreeSet<Owned>,
+    /// Objects of others to adopt.
+    pub adopt: BTreeSet<Named>,
+    /// Whether to delete or release the stack as a whole.
+    pub end: Option<Ending>,
+    /// What to delete with it that would otherwise stay.
+    pub delete: BTreeSet<Named>,
+    /// Whether to compact and defragment the databases.
+    pub maintain: bool,
+    /// The data to continue with, instead of the cluster's own.
+    pub restore: Option<Restore>,
+    /// Whether to save no snapshot before a restore, or before members or data are deleted.
+    pub skip_snapshot: bool,
+    /// Whether to give up what an unfinished run was asked to do.
+    pub abandon: bool,
+    /// Whether to ask the API server even about objects that an apply would not change.
+    pub verify: bool,
+}
+
+/// Data to restore.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Restore {
+    /// What the members had before the last restore.
+    Previous,
+    /// What the members have that still answer, after most of them were lost.
+    Survivors,
+    /// A snapshot on this machine.
+    Snapshot {
+        /// The file.
+        path: String,
+        /// The SHA-256 of its database, which was verified.
+        sha256: String,
+        /// Its size.
+        #[serde(default)]
+        bytes: u64,
+        /// What it says about its cluster.
+        #[serde(default)]
+        contents: Contents,
+    },
+}
+
+impl Intent {
+    /// The interrupted run that this resumes, unless it is given up.
+    pub fn goes_on_with<'a>(&self, live: &'a Live) -> Option<&'a Run> {
+        live.journal.found().and_then(Journal::unfinished).filter(|_| !self.abandon)
+    }
+
+    /// Whether this requests only operations that the run already has. With `--abandon` it must
+    /// request all of them, or some would be dropped.
+    pub fn repeats(&self, run: &Intended) -> bool {
+        /// Whether less was typed than the run has, or the same; `None` for anything else.
+        fn order<T: Ord>(typed: &BTreeSet<T>, run: impl IntoIterator<Item = T>) -> Option<Ordering> {
+            let run = run.into_iter().collect();
+            typed.is_subset(&run).then(|| typed.len().cmp(&run.len()))
+        }
+        // Whoever adds an operation decides here how it is compared.
+        let Intent {
+            replace,
+            restart,
+            rotate,
+            retire,
+            remove,
+            take,
+            adopt,
+            end,
+            delete,
+            maintain,
+            restore,
+            skip_snapshot: _,
+            abandon,
+            verify: _,
+        } = self;
+        let restore = match (restore, run.restore.as_ref().map(|restored| &restored.source)) {
+            (Some(typed), Some(source)) => typed.is(source).then_some(Ordering::Equal),
+            (typed, source) => Some(typed.is_some().cmp(&source.is_some())),
+        };
+        let operations = [
+            order(replace, run.replace.keys().cloned()),
+            order(rotate, run.rotate.keys().copied()),
+            order(remove, run.remove.iter().copied()),
+            order(take, run.take.iter().cloned()),
+            order(adopt, run.adopt.iter().map(|one| Named::from(&one.object))),
+            Some(restart.cmp(&!run.restart.is_empty())),
+            Some(retire.cmp(&run.retire.is_some())),
+            Some(maintain.cmp(&run.maintain)),
+            restore,
+        ];
+        let deletes_all = run.delete.keys().all(|key| delete.contains(&key.into()));
+        let ends_alike = !*abandon || (*end == run.end && deletes_all);
+        let is_allowed = |order: Ordering| if *abandon { order.is_eq() } else { order.is_le() };
+        ends_alike && operations.into_iter().all(|order| order.is_some_and(is_allowed))
+    }
+}
+
+impl Restore {
+    /// Whether a run restores this. A snapshot is the same wherever its file is.
+    pub fn is(&self, source: &Source) -> bool {
+        match (self, source) {
+            (Restore::Snapshot { sha256, .. }, Source::Snapshot { sha256: other, .. }) => sha256 == other,
+            (Restore::Previous, Source::Folder(_)) | (Restore::Survivors, Source::Survivors) => true,
+            _ => false,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{
+        value::object::{Kind, ObjectKey},
+        world::observed::journal::Restored,
+    };
+
+    #[test]
+    fn a_run_resumes_with_the_same_operations_or_with_none() {
+        let source = Source::Snapshot {
+            sha256: "a".to_owned(),
+            path: "/here".to_owned(),
+            contents: Contents::default(),
+        };
+        let restore = Some(Restored { source, instead_of: None, old_version: None });
+        let run = Intended { restore, remove: [Id(1)].into(), ..Intended::default() };
+        let snapshot = |sha256: &str| {
+            Some(Restore::Snapshot {
+                path: "/there".into(),
+                sha256: sha256.into(),
+                bytes: 0,
+                contents: Contents::default(),
+            })
+        };
+        let none = Intent::default;
+        let all = || Intent { restore: snapshot("a"), remove: [Id(1)].into(), ..none() };
+        for intent in [none(), all(), Intent { restore: None, ..all() }, Intent { abandon: true, ..all() }] {
+            assert!(intent.repeats(&run), "{intent:?}");
+        }
+        for intent in [
+            Intent { abandon: true, ..none() },
+            Intent { abandon: true, restore: None, ..all() },
+            Intent { restore: snapshot("b"), ..all() },
+            Intent { restore: Some(Restore::Previous), ..all() },
+            Intent { remove: [Id(2)].into(), ..all() },
+            Intent { restart: true, ..all() },
+        ] {
+            assert!(!intent.repeats(&run), "{intent:?}");
+        }
+    }
+
+    #[test]
+    fn abandon_can_drop_the_deletions_of_a_destroy() {
+        let claim = ObjectKey::new(Kind::PersistentVolumeClaim, "ns", "data-orders-0");
+        let mut run = Intended { end: Some(Ending::Destroy), ..Intended::default() };
+        let destroy = Intent { end: run.end, abandon: true, ..Intent::default() };
+        assert!(destroy.repeats(&run) && !Intent { end: None, ..destroy.clone() }.repeats(&run));
+        run.delete.record(&claim, "uid");
+        assert!(!destroy.repeats(&run));
+        assert!(Intent { delete: [Named::from(&claim)].into(), ..destroy }.repeats(&run));
+    }
+}

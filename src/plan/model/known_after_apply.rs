@@ -1,0 +1,36 @@
+//! What is known about an object only once the steps have run.
+
+use serde_json::{Value, json};
+
+use crate::{
+    desired::CLUSTER_ID,
+    plan::{Action, Fill, Plan},
+    value::object::ObjectKey,
+};
+
+/// `true` at each place in an object whose value is generated when the plan is applied,
+/// in the object's own shape.
+pub fn unknown(plan: &Plan, key: &ObjectKey) -> Value {
+    let mut unknown = json!({});
+    for action in plan.steps.iter().flat_map(|step| &step.actions) {
+        match action {
+            Action::Issue { object, .. } if object.key == *key => unknown["data"] = json!(true),
+            Action::Apply { object, fill, .. } if object.key == *key => {
+                fill.iter().for_each(|fill| hole(&mut unknown, *fill, plan.recorded.is_some()));
+            }
+            _ => {}
+        }
+    }
+    unknown
+}
+
+fn hole(unknown: &mut Value, fill: Fill, is_founded: bool) {
+    match fill {
+        Fill::NewToken => unknown["data"]["initial-cluster-token"] = json!(true),
+        Fill::DataFolder => unknown["data"]["data-folder"] = json!(true),
+        Fill::ClusterId if !is_founded => {
+            unknown["metadata"] = json!({ "annotations": { CLUSTER_ID: true } });
+        }
+        Fill::ClusterId | Fill::LiveToken => {}
+    }
+}

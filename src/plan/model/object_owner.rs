@@ -1,0 +1,83 @@
+//! Who an object belongs to, and why one is not deleted, in the words that every plan and
+//! run uses.
+//!
+//! A label can be copied and a name can be reused. So an object is deleted only if a run
+//! recorded its UID, it carries the stack's labels, and no other object owns it.
+
+use std::collections::BTreeSet;
+
+use crate::{
+    desired::{FIELD_MANAGER, MANAGED_BY, STACK_LABEL},
+    value::{
+        field::takeover,
+        object::{Kind, Object},
+    },
+    world::observed::Inventory,
+};
+
+/// Who an object belongs to, if it is not the stack's.
+pub fn others(found: &Object, stack: &str) -> Option<String> {
+    let none = |label: &str| Some(format!("it has no label `{label}`"));
+    match (found.label(STACK_LABEL), found.label(MANAGED_BY)) {
+        (Some(label), Some(manager)) if label == stack && manager == FIELD_MANAGER => None,
+        (Some(label), _) if label != stack => Some(format!("it belongs to stack `{label}`")),
+        (_, Some(manager)) if manager != FIELD_MANAGER => Some(format!("it is managed by `{manager}`")),
+        (None, _) => none(STACK_LABEL),
+        (Some(_), _) => none(MANAGED_BY),
+    }
+}
+
+/// Why an object does not count as created by a run. If nothing is recorded, the labels
+/// are enough for one that the stack file names.
+pub fn stays(object: &Object, known: &Inventory, named: bool, stack: &str) -> Option<String> {
+    match known.uid(&object.key) {
+        Some(uid) if object.uid() != Some(uid) => Some("someone recreated it".to_owned()),
+        None if !named => Some("an apply created it, but was killed before it could record that".to_owned()),
+        _ => stays_because(object, stack),
+    }
+}
+
+/// Why an object is not deleted, whatever was planned; `None` if it may be. Namespaces
+/// and claims have no such labels: what is planned for them is decided by their names.
+pub fn stays_because(object: &Object, stack: &str) -> Option<String> {
+    let labelled = !matches!(object.key.kind, Kind::PersistentVolumeClaim | Kind::Namespace);
+    let alien = others(object, stack).filter(|_| labelled);
+    alien.or_else(|| Some(format!("it belongs to {}", owner(object)?)))
+}
+
+/// The object that owns this one, such as `Deployment/web`.
+pub fn owner(object: &Object) -> Option<String> {
+    let owner = object.body.pointer("/metadata/ownerReferences/0")?;
+    let text = |field: &str| owner[field].as_str().unwrap_or_default();
+    Some(format!("{}/{}", text("kind"), text("name")))
+}
+
+/// The program that applies an object again and again, if its labels say so.
+pub fn applied_by(object: &Object) -> Option<String> {
+    owner(object).or_else(|| from_git(object))
+}
+
+/// The Flux or Argo CD object that applies an object from a Git repository.
+pub fn from_git(object: &Object) -> Option<String> {
+    let flux = |prefix: &str, what: &str| {
+        let label = |name: &str| object.label(&format!("{prefix}/{name}"));
+        let namespace = label("namespace").map(|namespace| format!("{namespace}/")).unwrap_or_default();
+        Some(format!("{what} `{namespace}{}`", label("name")?))
+    };
+    let argo = || {
+        let tracked = object.annotation("argocd.argoproj.io/tracking-id").and_then(|id| id.split(':').next());
+        let name = tracked.or_else(|| object.label("argocd.argoproj.io/instance"))?;
+        Some(format!("Argo CD application `{name}`"))
+    };
+    flux("helm.toolkit.fluxcd.io", "Flux HelmRelease")
+        .or_else(|| flux("kustomize.toolkit.fluxcd.io", "Flux Kustomization"))
+        .or_else(argo)
+}
+
+/// Other managers that set fields of an object, not counting controllers that write its
+/// status.
+pub fn set_by_others(object: &Object) -> Vec<String> {
+    let names: BTreeSet<String> =
+        takeover::others(&object.body).into_iter().map(|other| other.manager).collect();
+    names.into_iter().collect()
+}

@@ -1,0 +1,11 @@
+//! What is sent for an object, and what the API server would make of it.
+
+pub mod as_applied;
+pub mod between_moves;
+pub mod changes_by_moves;
+pub mod dry_runs;
+pub mod immutable;
+pub mod quantities;
+pub mod recreate;
+pub mod same_value;
+pub mod settle;

@@ -1,0 +1,170 @@
+//! Objects that are exactly as the last apply left them: another apply would
+//! change nothing, so the API server need not be asked.
+//!
+//! The server records which fields an apply set. If these are the fields that would be
+//! sent now, with the same values, it would store the same object. Only policies and
+//! webhooks newer than the last apply could change that. They matter once something is
+//! applied, and then everything is asked about; `--verify` always asks.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use jiff::Timestamp;
+use serde_json::Value;
+
+use super::{dry_runs::questions, same_value::stays};
+use crate::{
+    desired::Desired,
+    value::{
+        field::{self, Owner, Path, token},
+        object::{Kind, Object, ObjectKey},
+    },
+    world::observed::{Live, Proposal},
+};
+
+/// What the API server would say about every object, if that is known for all of them.
+pub fn as_applied(desired: &Desired, live: &Live) -> Option<BTreeMap<ObjectKey, Proposal>> {
+    let answer = |sent: Object| Some((sent.key.clone(), answer(&sent, live)?));
+    questions(desired, live).into_iter().map(answer).collect()
+}
+
+/// Whether the members' own Secret was last written before any of their pods was created. They have
+/// then loaded the authorities that it holds now, and need not be asked which.
+pub fn peers_are_as_mounted(desired: &Desired, live: &Live) -> bool {
+    let (Some(secret), Some(pods)) = (live.object(&desired.names.peer_secret()), live.pods.found()) else {
+        return false;
+    };
+    pods.iter().all(|pod| pod.created.is_some_and(|created| is_older(&secret.body, created)))
+}
+
+/// Times are whole seconds. Within the same one, only the write that created the Secret is known to
+/// come first: no pod starts without it.
+fn is_older(secret: &Value, pod_created: Timestamp) -> bool {
+    let time = |text: Option<&str>| text?.parse::<Timestamp>().ok();
+    let created = time(secret["metadata"]["creationTimestamp"].as_str());
+    let is_before =
+        |written: Timestamp| written < pod_created || (written == pod_created && Some(written) == created);
+    created.is_some_and(is_before)
+        && field::owners(secret).iter().all(|owner| time(owner.time.as_deref()).is_some_and(is_before))
+}
+
+fn answer(wanted: &Object, live: &Live) -> Option<Proposal> {
+    let found = live.object(&wanted.key)?;
+    let owners = field::owners(&found.body);
+    let mut ours = owners.iter().filter(|owner| owner.is_us());
+    let (Some(applied), None) = (ours.next(), ours.next()) else { return None };
+    is_as_applied(wanted, found, applied)
+        .then(|| Proposal::Accepted { object: found.clone(), warnings: Vec::new() })
+}
+
+/// Whether we own exactly what we would send, and the live values match.
+fn is_as_applied(wanted: &Object, live: &Object, applied: &Owner) -> bool {
+    // The values of a Secret are sent back unchanged, whatever they are.
+    let data = Path::of(&["data"]);
+    let is_sent = |path: &&Path| wanted.key.kind != Kind::Secret || !path.is_within(&data);
+    let owned = applied.leaves().filter(is_sent);
+    let owned = owned.map(|path| path.pointer(&wanted.body).filter(|_| stays(path, wanted, live)));
+    let Some(owned) = owned.collect::<Option<BTreeSet<String>>>() else { return false };
+    let mut leaves = Vec::new();
+    collect(&wanted.body, String::new(), &mut leaves);
+    leaves
+        .iter()
+        .all(|leaf| NAMES.contains(&leaf.as_str()) || prefixes(leaf).any(|part| owned.contains(part)))
+}
+
+/// What identifies an object is sent, but has no owner.
+const NAMES: [&str; 4] = ["/apiVersion", "/kind", "/metadata/name", "/metadata/namespace"];
+
+/// Collects the JSON pointers of all leaf values.
+fn collect(value: &Value, at: String, leaves: &mut Vec<String>) {
+    match value {
+        Value::Object(fields) if !fields.is_empty() => {
+            fields.iter().for_each(|(name, value)| collect(value, format!("{at}/{}", token(name)), leaves));
+        }
+        Value::Array(items) if !items.is_empty() => {
+            items
+                .iter()
+                .enumerate()
+                .for_each(|(index, value)| collect(value, format!("{at}/{index}"), leaves));
+        }
+        _ => leaves.push(at),
+    }
+}
+
+/// A pointer, and those of everything that contains it.
+fn prefixes(pointer: &str) -> impl Iterator<Item = &str> {
+    std::iter::successors(Some(pointer), |part| part.rsplit_once('/').map(|(around, _)| around))
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    fn object(body: Value) -> Object {
+        Object { key: ObjectKey::new(Kind::Service, "ns", "orders"), body }
+    }
+
+    fn wanted() -> Value {
+        json!({
+            "apiVersion": "v1", "kind": "Service",
+            "metadata": { "name": "orders", "namespace": "ns", "labels": { "a": "b" } },
+            "spec": { "ports": [{ "name": "client", "port": 2379 }] },
+        })
+    }
+
+    /// The same object once applied, with what the server filled in.
+    fn applied() -> Value {
+        let mut body = wanted();
+        body["spec"]["type"] = json!("ClusterIP");
+        body["spec"]["ports"][0]["protocol"] = json!("TCP");
+        let port = json!({ ".": {}, "f:name": {}, "f:port": {} });
+        body["metadata"]["managedFields"] = json!([{
+            "manager": field::OURS, "operation": "Apply", "fieldsV1": {
+                "f:metadata": { "f:labels": { "f:a": {} } },
+                "f:spec": { "f:ports": { "k:{\"port\":2379,\"protocol\":\"TCP\"}": port } },
+            },
+        }]);
+        body
+    }
+
+    fn holds(wanted: Value, live: Value) -> bool {
+        let live = object(live);
+        let owners = field::owners(&live.body);
+        is_as_applied(&object(wanted), &live, &owners[0])
+    }
+
+    #[test]
+    fn what_was_applied_and_is_there_needs_no_question() {
+        assert!(holds(wanted(), applied()));
+    }
+
+    #[test]
+    fn a_secret_is_older_than_a_pod_only_if_every_write_to_it_is() {
+        let at = |second: u8| format!("2026-01-01T00:00:0{second}Z");
+        let is_older = |created: u8, writes: &[u8]| {
+            let writes: Vec<Value> = writes.iter().map(|second| json!({ "time": at(*second) })).collect();
+            let secret = json!({ "metadata": { "creationTimestamp": at(created), "managedFields": writes } });
+            is_older(&secret, at(5).parse().unwrap())
+        };
+        assert!(is_older(1, &[1, 4]) && is_older(5, &[5]));
+        assert!(!is_older(1, &[1, 5]) && !is_older(1, &[6, 1]));
+        // It was restored from a backup, with the times of the original's writes.
+        assert!(!is_older(6, &[1]));
+    }
+
+    #[test]
+    fn a_field_more_or_less_or_another_value_is_asked_about() {
+        let with = |mut body: Value, pointer: &str, value: Value| {
+            *body.pointer_mut(pointer).expect("a place") = value;
+            body
+        };
+        // The file sets one label more, or leaves one out.
+        assert!(!holds(with(wanted(), "/metadata/labels", json!({ "a": "b", "c": "d" })), applied()));
+        assert!(!holds(with(wanted(), "/metadata/labels", json!({})), applied()));
+        // The value differs in the file, or in the cluster.
+        assert!(!holds(with(wanted(), "/metadata/labels/a", json!("c")), applied()));
+        assert!(!holds(wanted(), with(applied(), "/metadata/labels/a", json!("c"))));
+        assert!(!holds(wanted(), with(applied(), "/spec/ports", json!([]))));
+    }
+}

@@ -1,0 +1,70 @@
+//! The body of an object between moves: what a live cluster depends on, and everything
+//! else as wanted.
+
+use serde_json::json;
+
+use super::immutable;
+use crate::{
+    desired::{self, CLUSTER_ID, Desired, Window, with_replicas},
+    plan::model::facts::{data_folder, recorded_cluster},
+    value::{member::Id, object::Object},
+    world::observed::Live,
+};
+
+/// The body of an object between moves: replicas, window, token and cluster ID as they
+/// are live, everything else as wanted.
+pub fn settled(desired: &Desired, live: &Live, object: &Object) -> Object {
+    let Desired { names, stack, .. } = desired;
+    let found = live.object(&object.key);
+    if object.key == names.stateful_set() {
+        let object = &found.map_or_else(|| object.clone(), |found| immutable::with_kept(object, found));
+        let replicas = found.and_then(Object::replicas);
+        let sized = replicas.map_or_else(|| object.clone(), |replicas| with_replicas(object, replicas));
+        let recorded = recorded_cluster(desired, live).ok().flatten();
+        let until_then = found.and_then(|found| set_aside(live, found));
+        return with_cluster_id(sized, until_then.or(recorded));
+    }
+    if object.key == names.bootstrap() {
+        let open = found.and_then(|found| Window::read(names, found)).unwrap_or(Window::Sealed);
+        let window = in_folder(desired::window(stack, names, &open), Some(&data_folder(desired, live)));
+        return with_token(window, found);
+    }
+    object.clone()
+}
+
+/// The ID of a cluster that was set aside, which a StatefulSet has until members start with
+/// other data.
+fn set_aside(live: &Live, stateful_set: &Object) -> Option<Id> {
+    let id = stateful_set.annotation(CLUSTER_ID)?.parse().ok()?;
+    live.journal.found()?.has_set_aside(id).then_some(id)
+}
+
+/// The StatefulSet with the ID of the cluster that runs in it.
+pub fn with_cluster_id(mut object: Object, cluster_id: Option<Id>) -> Object {
+    if let Some(id) = cluster_id {
+        let metadata = &mut object.body["metadata"];
+        if !metadata["annotations"].is_object() {
+            metadata["annotations"] = json!({});
+        }
+        metadata["annotations"][CLUSTER_ID] = json!(id);
+    }
+    object
+}
+
+/// The bootstrap list for members that have their data in this folder, if it is known.
+pub fn in_folder(mut object: Object, folder: Option<&str>) -> Object {
+    match (folder, object.body["data"].as_object_mut()) {
+        (Some(folder), Some(data)) => drop(data.insert("data-folder".to_owned(), json!(folder))),
+        (None, Some(data)) => drop(data.remove("data-folder")),
+        (_, None) => {}
+    }
+    object
+}
+
+/// The bootstrap list with the token that the cluster was bootstrapped with.
+pub fn with_token(mut object: Object, live: Option<&Object>) -> Object {
+    if let Some(token) = live.and_then(desired::token) {
+        object.body["data"]["initial-cluster-token"] = json!(token);
+    }
+    object
+}

@@ -1,0 +1,143 @@
+//! What membership moves do to objects, as changes like any other.
+//!
+//! The API server is asked about an object as it is between two moves, so its answer
+//! lacks what the moves send later. That is merged into it:
+//!
+//! ```text
+//! live 3 replicas   answer 3 replicas   last sent 5   ~ spec.replicas: 3 -> 5
+//! ```
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde_json::Value;
+
+use super::{
+    between_moves::settled,
+    immutable::{self, never_changes},
+};
+use crate::{
+    desired::Desired,
+    plan::{
+        Action, Change, Confidence, IssueReason, Step, Verb,
+        model::{
+            change,
+            defaults::Defaults,
+            source::{self, FieldChange, Sides, Source},
+        },
+        trust::certificates,
+    },
+    value::object::{Kind, Object, ObjectKey},
+    world::observed::Live,
+};
+
+/// Adds what the steps change, and removes it from what stays unchanged.
+pub fn tell(
+    desired: &Desired,
+    live: &Live,
+    steps: &[Step],
+    changes: &mut Vec<Change>,
+    unchanged: &mut Vec<ObjectKey>,
+) {
+    let defaults = Defaults::of(live.kubernetes.as_deref());
+    for wanted in desired.objects() {
+        let key = &wanted.key;
+        let Some(found) = live.object(key).filter(|found| !immutable::is_replaced(wanted, found)) else {
+            continue;
+        };
+        if let Some(note) = issued_by_moves(desired, steps, key).filter(|_| unchanged.contains(key)) {
+            let notes = vec![note];
+            changes.push(Change { notes, ..as_it_is(found) });
+            unchanged.retain(|one| one != key);
+            continue;
+        }
+        let asked = settled(desired, live, wanted);
+        let Some(sent) = Sent::of(steps, &asked) else { continue };
+        let planned = changes.iter().position(|change| change.key == *key);
+        let one = planned.map_or_else(|| as_it_is(found), |index| changes.remove(index));
+        changes.push(sent.added_to(one, found, defaults));
+        unchanged.retain(|one| one != key);
+    }
+    let order: Vec<&ObjectKey> = desired.objects().into_iter().map(|object| &object.key).collect();
+    changes.sort_by_key(|change| order.iter().position(|key| **key == change.key).unwrap_or(order.len()));
+}
+
+/// What the moves issue into a Secret.
+fn issued_by_moves(desired: &Desired, steps: &[Step], key: &ObjectKey) -> Option<String> {
+    let secret = desired.secrets.iter().find(|secret| secret.object.key == *key)?;
+    steps.iter().flat_map(|step| &step.actions).find_map(|action| match action {
+        Action::Issue { object, .. } if object.key != *key => None,
+        Action::Issue { reason: IssueReason::Rotation(name), .. } if secret.authority.is_none() => {
+            Some(format!("trust only `{name}`"))
+        }
+        Action::Issue { reason, .. } => Some(certificates::note(secret, reason)),
+        _ => None,
+    })
+}
+
+fn as_it_is(found: &Object) -> Change {
+    let (before, after) = (Some(found.body.clone()), found.body.clone());
+    Change { confidence: Confidence::Verified, before, after, ..Change::new(&found.key, Verb::Update) }
+}
+
+/// What the moves send for an object that the API server was not asked about.
+struct Sent<'a> {
+    /// Fields that differ from what was asked, in any of the steps.
+    paths: BTreeSet<String>,
+    /// Where they are in the end, and their values.
+    last: BTreeMap<String, Value>,
+    /// The whole body in the end.
+    body: &'a Value,
+}
+
+impl<'a> Sent<'a> {
+    fn of(steps: &'a [Step], asked: &Object) -> Option<Self> {
+        let actions = steps.iter().flat_map(|step| &step.actions);
+        let bodies = actions.filter_map(|action| match action {
+            Action::Apply { object, .. } if object.key == asked.key => Some(&object.body),
+            _ => None,
+        });
+        let bodies: Vec<&Value> = bodies.collect();
+        let kind = asked.key.kind;
+        let differing = |body: &Value| {
+            let all = change::differences(&asked.body, body).into_iter();
+            // Immutable fields are reported where the object is recreated.
+            all.filter(|one| !never_changes(kind, &one.path)).collect::<Vec<_>>()
+        };
+        let paths: BTreeSet<String> =
+            bodies.iter().flat_map(|body| differing(body)).map(|one| one.path).collect();
+        let body = bodies.last().copied().filter(|_| !paths.is_empty())?;
+        let last = differing(body).into_iter().filter_map(|one| one.after);
+        Some(Sent { paths, last: last.map(|part| (part.pointer, part.value)).collect(), body })
+    }
+
+    /// The change, with what the moves add to it.
+    fn added_to(self, one: Change, found: &Object, defaults: Defaults) -> Change {
+        let Sent { paths, last, body } = self;
+        // The budget is only raised in between, and ends up as the API server was asked.
+        let is_budget = one.key.kind == Kind::PodDisruptionBudget;
+        let confidence = if is_budget && last.is_empty() { one.confidence } else { Confidence::Predicted };
+        let mut after = one.after;
+        for (pointer, value) in last {
+            after.pointer_mut(&pointer).into_iter().for_each(|field| *field = value.clone());
+        }
+        let sides = Sides { kind: one.key.kind, before: &found.body, after: &after, sent: body, defaults };
+        let is_moved = |path: &String| paths.contains(path);
+        let mut fields = one.fields;
+        fields.retain(|field| !is_moved(&field.path));
+        let moved = source::differences(&sides).into_iter().filter(|field| is_moved(&field.path));
+        fields.extend(moved.map(|field| FieldChange { source: Source::Stack, ..field }));
+        fields.sort_by(|a, b| a.path.cmp(&b.path));
+        let mut notes = one.notes;
+        notes.extend((fields.is_empty() || is_budget).then(|| in_between(one.key.kind).to_owned()));
+        Change { after, wanted: body.clone(), fields, notes, confidence, ..one }
+    }
+}
+
+/// What to say about changes that the fields do not show.
+fn in_between(kind: Kind) -> &'static str {
+    match kind {
+        Kind::ConfigMap => "lets one member join at a time, and is sealed again after each",
+        Kind::PodDisruptionBudget => "allows fewer evictions until members have left",
+        _ => "changes during the run, but ends up as it is now",
+    }
+}

@@ -1,0 +1,151 @@
+//! An object that must be recreated, shown as a change.
+//!
+//! The API server is asked about it with the immutable fields at their live values, so
+//! that it checks everything else. It is never asked about the object that is then
+//! created, and foreign fields on the old object are not on the new one.
+
+use serde_json::Value;
+
+use super::{
+    immutable::{self, Unchangeable},
+    settle,
+};
+use crate::{
+    desired::{Desired, SecretRequest},
+    plan::{
+        Blocked, Change, FieldChange, IssueReason, Source, Verb,
+        model::{
+            change,
+            defaults::Defaults,
+            source::{self, Sides},
+        },
+        trust::certificates::{self, Verdict},
+    },
+    value::{
+        field::{self, Owned},
+        object::{Kind, Object},
+    },
+    world::observed::Live,
+};
+
+/// Why and how an object is recreated.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Recreated {
+    /// What differs, briefly.
+    pub what: String,
+    /// Whether it is changed in place first, because other fields differ too.
+    pub in_place: bool,
+}
+
+/// The change, and how it is made. `stored` is what the API server would store with the
+/// immutable fields left as they are.
+pub fn change(
+    wanted: &Object,
+    live: &Object,
+    stored: &Value,
+    unchangeable: &[Unchangeable],
+    defaults: Defaults,
+) -> (Change, Recreated) {
+    let around_pods = wanted.key.kind == Kind::StatefulSet;
+    let is_replaced = immutable::is_replaced(wanted, live);
+    let (after, fields) = match around_pods {
+        // Field by field, nothing would be the same.
+        true if is_replaced => (wanted.body.clone(), Vec::new()),
+        true => around(wanted, live, stored, defaults),
+        false => (wanted.body.clone(), unchangeable.iter().map(field).collect()),
+    };
+    let one = Change {
+        before: Some(live.body.clone()),
+        after,
+        wanted: wanted.body.clone(),
+        fields,
+        notes: (!is_replaced).then(|| meaning(wanted)).into_iter().collect(),
+        ..Change::new(&wanted.key, Verb::Recreate)
+    };
+    let in_place = around_pods && !is_replaced && !change::differences(&live.body, stored).is_empty();
+    (one, Recreated { what: immutable::briefly(unchangeable), in_place })
+}
+
+/// The StatefulSet that adopts the pods, and how it differs from this one.
+fn around(wanted: &Object, live: &Object, stored: &Value, defaults: Defaults) -> (Value, Vec<FieldChange>) {
+    let mut after = immutable::without_kept(stored, wanted);
+    lose_what_others_set(&mut after, live);
+    let (kind, before, sent) = (wanted.key.kind, &live.body, &wanted.body);
+    let fields = source::differences(&Sides { kind, before, after: &after, sent, defaults });
+    (after, fields)
+}
+
+fn field(one: &Unchangeable) -> FieldChange {
+    let Unchangeable { path, before, after, way: _ } = one.clone();
+    FieldChange { path, before, after, source: Source::Stack }
+}
+
+/// What to do about a certificate whose Secret must be recreated. An authority's key
+/// exists nowhere else.
+pub fn certificate(secret: &SecretRequest, unchangeable: &[Unchangeable]) -> Verdict {
+    let what = immutable::briefly(unchangeable);
+    if secret.authority.is_some() {
+        return Verdict::Issue(IssueReason::Broken(format!("its Secret cannot be changed in place: {what}")));
+    }
+    Verdict::Stop(Blocked::new(
+        "plan::immutable",
+        format!(
+            "`{}` would have to be recreated, but it holds the private key of an authority: {what}",
+            secret.object.key
+        ),
+        "save its values, delete it, and create it again as `Opaque` with the same labels and values",
+    ))
+}
+
+/// Why an object must not be recreated: that would lose what others keep in a Secret, or
+/// fields that the stack file leaves to others and therefore would not set.
+pub fn refused(
+    desired: &Desired,
+    live: &Live,
+    found: &Object,
+    unchangeable: &[Unchangeable],
+) -> Vec<Blocked> {
+    let (key, what) = (&found.key, immutable::briefly(unchangeable));
+    let held = certificates::other_keys(key, live).map(|others| {
+        Blocked::new(
+            "plan::immutable",
+            format!("`{key}` would have to be recreated, but it also holds {others}"),
+            "move everything that is not part of the certificate into another Secret, then plan again",
+        )
+    });
+    let left = settle::left(desired, found).into_iter().map(|Owned { field, manager, .. }| {
+        Blocked::new(
+            "plan::tolerated_field",
+            format!("`{key}` would be recreated ({what}) without `{field}`, which is left to {manager}"),
+            "for this apply only, put their value into the stack file and remove the field from \
+             `[[ownership.tolerate]]`",
+        )
+    });
+    held.into_iter().chain(left).collect()
+}
+
+/// What recreating it means for members and clients.
+fn meaning(wanted: &Object) -> String {
+    let headless = wanted.body.pointer("/spec/clusterIP").is_some_and(|address| address == "None");
+    match wanted.key.kind {
+        Kind::Service if headless => {
+            "recreated: in the meantime members cannot find each other by name, but existing connections \
+             stay open"
+        }
+        Kind::Service => "recreated: clients cannot connect in the meantime, and its IP address changes",
+        Kind::Secret => "deleted and issued again: a pod that starts in the meantime waits for it",
+        _ => "the API server checked all of it except the fields that can never change",
+    }
+    .to_owned()
+}
+
+/// Removes from the new object what only others set on the old one.
+fn lose_what_others_set(after: &mut Value, live: &Object) {
+    let owners = field::owners(&live.body);
+    let (ours, others): (Vec<_>, Vec<_>) = owners.iter().partition(|owner| owner.is_us());
+    let is_ours = |path: &field::Path| ours.iter().any(|owner| owner.fields.contains(path));
+    let of_the_spec = others.iter().filter(|owner| owner.subresource.as_deref() != Some("status"));
+    let lost = of_the_spec.flat_map(|owner| &owner.fields).filter(|path| !is_ours(path));
+    let replicas = field::Path::of(&["spec", "replicas"]);
+    lost.filter(|path| !path.is_within(&replicas)).for_each(|path| path.remove(after));
+}

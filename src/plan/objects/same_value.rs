@@ -1,0 +1,74 @@
+//! Whether a field that we own would keep its value in another apply.
+
+use serde_json::{Value, json};
+
+use crate::value::{field::Path, object::Object};
+
+/// Whether the field is still wanted, with the value that it has.
+pub fn stays(path: &Path, wanted: &Object, live: &Object) -> bool {
+    let name = path.words().pop().unwrap_or_default();
+    path.get(&wanted.body)
+        .zip(path.get(&live.body))
+        .is_some_and(|(sent, stored)| is_same(&name, sent, stored))
+}
+
+/// Whether `stored` is what the server would store if field `name` were set to `sent`. Many lists
+/// and maps are owned as a whole, so any extra entry is either a default or from an earlier apply.
+fn is_same(name: &str, sent: &Value, stored: &Value) -> bool {
+    match (sent, stored) {
+        (Value::Object(sent), Value::Object(stored)) => {
+            sent.iter().all(|(key, value)| is_same(key, value, stored.get(key).unwrap_or(&Value::Null)))
+                && stored.iter().all(|(key, value)| sent.contains_key(key) || is_default(name, key, value))
+        }
+        (Value::Array(sent), Value::Array(stored)) => {
+            sent.len() == stored.len()
+                && sent.iter().zip(stored).all(|(sent, stored)| is_same(name, sent, stored))
+        }
+        // The server omits an empty list. It keeps an empty selector, which selects everything.
+        (_, Value::Null) => sent.is_null() || *sent == json!([]),
+        _ => sent == stored,
+    }
+}
+
+/// What the server fills in within such lists and maps. One that is missing here only costs time.
+fn is_default(parent: &str, key: &str, value: &Value) -> bool {
+    match (parent, key) {
+        ("volumeClaimTemplates", "apiVersion" | "kind" | "status") | ("fieldRef", "apiVersion") => true,
+        ("metadata", "creationTimestamp") => value.is_null(),
+        ("spec", "volumeMode") => value == "Filesystem",
+        ("ports", "protocol") => value == "TCP",
+        _ => false,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn adding_or_removing_an_entry_is_a_change() {
+        let from = |peer: Value| json!([{ "from": [peer] }]);
+        for (name, less, more) in [
+            ("args", json!(["--name=a"]), json!(["--name=a", "--enable-pprof=true"])),
+            ("nodeSelector", json!({ "a": "b" }), json!({ "a": "b", "c": "d" })),
+            ("tolerations", json!([{ "key": "a" }]), json!([{ "key": "a", "effect": "NoSchedule" }])),
+            ("podSelector", json!({}), json!({ "matchLabels": { "a": "b" } })),
+            ("ingress", json!([{}]), from(json!({ "podSelector": {} }))),
+            (
+                "ingress",
+                from(json!({ "podSelector": {} })),
+                from(json!({ "podSelector": {}, "namespaceSelector": {} })),
+            ),
+        ] {
+            assert!(is_same(name, &less, &less) && is_same(name, &more, &more), "{more}");
+            assert!(!is_same(name, &less, &more) && !is_same(name, &more, &less), "{more}");
+        }
+    }
+
+    #[test]
+    fn a_server_default_is_not_a_change() {
+        let port = |protocol: &str| json!([{ "port": 2379, "protocol": protocol }]);
+        assert!(is_same("ports", &json!([{ "port": 2379 }]), &port("TCP")));
+        assert!(!is_same("ports", &json!([{ "port": 2379 }]), &port("UDP")));
+    }
+}

@@ -1,0 +1,123 @@
+//! The desired state, adjusted to what a live cluster keeps.
+
+use std::collections::BTreeSet;
+
+use serde_json::Value;
+
+use super::quantities;
+use crate::{
+    desired::{self, Desired, PROTECTION, STACK_LABEL, with_defaults_of, without_go_memory_limit},
+    plan::model::facts::running_version,
+    value::{
+        field::{self, Owned, Path},
+        object::Object,
+        version::Version,
+    },
+    world::observed::Live,
+};
+
+/// The desired state, adjusted to the live cluster. A changed default must never restart a
+/// running cluster, so the defaults of its pod template stay what they are, and so does an etcd
+/// version that the file does not name. Fields that are left to other managers are not ours to set;
+/// quantities are spelled as on the server; and objects that the server does not know are left out.
+pub fn settle(desired: &Desired, live: &Live) -> Desired {
+    let wanted = with_running_version(desired, live);
+    let kept = match running_template(desired, live) {
+        Some(template) => with_defaults_of(wanted, template),
+        None => wanted,
+    };
+    with_live_fields(kept, live)
+}
+
+/// The same with the defaults of this release, for members that all restart anyway.
+pub fn settle_with_new_defaults(desired: &Desired, live: &Live) -> Desired {
+    with_live_fields(with_running_version(desired, live), live)
+}
+
+/// The pod template that this tool gave the members. If the StatefulSet is gone, its pods tell.
+fn running_template<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Value> {
+    let of_pods = || {
+        let (pods, revisions) = (live.pods.found()?, live.revisions.found()?);
+        let used =
+            revisions.iter().filter(|one| pods.iter().any(|pod| pod.revision.as_ref() == Some(&one.name)));
+        used.max_by_key(|one| one.number).map(|one| &one.template)
+    };
+    let set = live.object(&desired.names.stateful_set());
+    let template = set.map_or_else(of_pods, |set| set.body.pointer("/spec/template"))?;
+    template["metadata"]["labels"].get(STACK_LABEL).map(|_| template)
+}
+
+fn with_live_fields(mut settled: Desired, live: &Live) -> Desired {
+    settled.monitoring.retain(|object| !live.unknown_kinds.contains(&object.key.kind));
+    let tolerate = settled.stack.ownership.tolerate.clone();
+    for object in settled.objects_mut() {
+        if let Some(found) = live.object(&object.key) {
+            desired::stay_kept_from_helm(object, found);
+            leave(&tolerate, object, found);
+            leave_protection(object, found);
+            quantities::as_live(object, found);
+        }
+    }
+    // If another manager sets the memory limit, a value that is derived from ours would be wrong.
+    let etcd = settled.stateful_set.body.pointer_mut("/spec/template/spec/containers/0");
+    if let Some(etcd) = etcd.filter(|etcd| etcd.pointer("/resources/limits/memory").is_none()) {
+        without_go_memory_limit(&settled.stack, etcd);
+    }
+    settled
+}
+
+/// Someone may have protected the stack's objects before this tool did, with other options. These
+/// are left to them, unless the stack file names the annotation.
+fn leave_protection(object: &mut Object, live: &Object) {
+    let owners = field::owners(&live.body);
+    for (name, ours) in PROTECTION.into_iter().filter(|_| live.label(STACK_LABEL).is_some()) {
+        let path = Path::of(&["metadata", "annotations", name]);
+        let is_theirs = owners.iter().any(|owner| !owner.is_us() && owner.fields.contains(&path));
+        if is_theirs && object.annotation(name) == Some(ours) && live.annotation(name) != Some(ours) {
+            path.remove(&mut object.body);
+        }
+    }
+}
+
+/// Removes from an object what is left to other managers.
+fn leave(tolerate: &BTreeSet<Owned>, object: &mut Object, live: &Object) {
+    let owners = field::owners(&live.body);
+    for one in tolerate.iter().filter(|one| one.is_of(&object.key)) {
+        let owner = owners.iter().filter(|owner| owner.manager == one.manager && !owner.is_us());
+        let path = owner.flat_map(|owner| &owner.fields).find(|path| path.is_shown_as(&one.field));
+        if let Some(path) = path {
+            path.remove(&mut object.body);
+        }
+    }
+}
+
+/// The fields that are left to other managers but that the stack would otherwise set: a
+/// recreated object would not have them.
+pub fn left(desired: &Desired, live: &Object) -> Vec<Owned> {
+    let whole = desired::desired(&desired.stack);
+    let Some(wanted) = whole.objects().into_iter().find(|object| object.key == live.key) else {
+        return Vec::new();
+    };
+    let owners = field::owners(&live.body);
+    let is_left = |one: &&Owned| {
+        let owner = owners.iter().filter(|owner| owner.manager == one.manager && !owner.is_us());
+        let mut paths = owner.flat_map(|owner| &owner.fields).filter(|path| path.is_shown_as(&one.field));
+        one.is_of(&live.key) && paths.any(|path| path.get(&wanted.body).is_some())
+    };
+    desired.stack.ownership.tolerate.iter().filter(is_left).cloned().collect()
+}
+
+fn with_running_version(desired: &Desired, live: &Live) -> Desired {
+    let stack = &desired.stack;
+    match running_version(desired, live).map(Version::usable) {
+        Some(version) if !stack.version_pinned && version != stack.version => {
+            let mut stack = stack.clone();
+            if stack.image.tag == format!("v{}", stack.version) {
+                stack.image.tag = format!("v{version}");
+            }
+            stack.version = version;
+            desired::desired(&stack)
+        }
+        _ => desired.clone(),
+    }
+}

@@ -1,0 +1,11 @@
+//! Which objects and fields are the stack's, and what happens to those of others.
+
+pub mod adopt;
+pub mod adopt_cluster;
+pub mod drift;
+pub mod field_owner;
+pub mod foreign;
+pub mod inventory;
+pub mod name_taken;
+pub mod prune;
+pub mod renamed_stack;

@@ -1,0 +1,312 @@
+//! Objects with this stack's names that others made: who owns them, which can be adopted,
+//! and which were requested.
+//!
+//! An object is requested by name but adopted by identity, so that a resumed run needs no
+//! flag, and another object with that name stays with its owner.
+
+use std::collections::BTreeSet;
+
+use crate::{
+    desired::{self, CLUSTER_ID, Desired, STACK_LABEL, Window},
+    plan::{
+        Blocked, Fact, Intent,
+        model::object_owner,
+        objects::{between_moves::settled, immutable},
+        recorded_cluster,
+        trust::certificates,
+    },
+    value::{
+        field::{
+            self, Owner,
+            takeover::{self, NOBODY, Predecessor},
+        },
+        object::{Kind, Object, ObjectKey},
+    },
+    world::observed::{Intended, Live, Lookup, journal::Adopted},
+};
+
+/// The objects to adopt, each as it would be applied: what to ask the API server about.
+pub fn adoptions(desired: &Desired, live: &Live, intent: &Intent) -> Vec<Object> {
+    let intended = requested(desired, live, intent);
+    let pending = |object: &&Object| {
+        let found = live.object(&object.key);
+        found.is_some_and(|found| {
+            is_pending(&intended, desired, live, object, found) && !immutable::is_replaced(object, found)
+        })
+    };
+    desired.objects().into_iter().filter(pending).map(|object| settled(desired, live, object)).collect()
+}
+
+/// The objects to adopt: those that were requested, and those of an unfinished run.
+pub fn requested(desired: &Desired, live: &Live, intent: &Intent) -> BTreeSet<Adopted> {
+    with_typed(desired, live, intent, unfinished(live, intent)).0
+}
+
+fn unfinished(live: &Live, intent: &Intent) -> BTreeSet<Adopted> {
+    intent.goes_on_with(live).map(|run| run.intended.adopt.clone()).unwrap_or_default()
+}
+
+/// Adds the objects requested by name to those of an unfinished run, and says why some
+/// cannot be adopted.
+pub fn resolve(desired: &Desired, live: &Live, intent: &Intent, intended: &mut Intended) -> Vec<Blocked> {
+    let (adopt, blocked) = with_typed(desired, live, intent, std::mem::take(&mut intended.adopt));
+    intended.adopt = adopt;
+    blocked
+}
+
+fn with_typed(
+    desired: &Desired,
+    live: &Live,
+    intent: &Intent,
+    mut adopt: BTreeSet<Adopted>,
+) -> (BTreeSet<Adopted>, Vec<Blocked>) {
+    let mut blocked = Vec::new();
+    for named in &intent.adopt {
+        let Some(object) = desired.objects().into_iter().find(|object| named.is(&object.key)) else {
+            blocked.push(Blocked::new(
+                "plan::no_such_object",
+                format!("`{named}` is not part of this stack"),
+                "the plan lists each object that another tool made",
+            ));
+            continue;
+        };
+        match adoptable(desired, live, object) {
+            Ok(uid) => {
+                adopt.retain(|one| one.object != object.key);
+                adopt.insert(Adopted { object: object.key.clone(), uid });
+            }
+            Err(_) if adopt.iter().any(|one| one.object == object.key) => {}
+            Err(stop) => blocked.extend(stop),
+        }
+    }
+    adopt.extend(along_with_members(desired, live, &adopt));
+    (adopt, blocked)
+}
+
+/// Whoever adopts the members of another tool's cluster also adopts how clients and
+/// members find them.
+fn along_with_members(desired: &Desired, live: &Live, adopt: &BTreeSet<Adopted>) -> Vec<Adopted> {
+    let members = desired.names.stateful_set();
+    if desired.names.inherited.is_nothing() || !adopt.iter().any(|one| one.object == members) {
+        return Vec::new();
+    }
+    let others = [&desired.peer_service, &desired.client_service].into_iter().chain(&desired.budget);
+    let adopted = others.filter_map(|object| {
+        live.object(&object.key).filter(|found| is_foreign(desired, found))?;
+        let uid = adoptable(desired, live, object).ok()?;
+        Some(Adopted { object: object.key.clone(), uid })
+    });
+    adopted.collect()
+}
+
+/// The UID of an object that can be adopted, or why there is nothing to adopt. Refusals
+/// are reported where the object is compared.
+fn adoptable(desired: &Desired, live: &Live, object: &Object) -> Result<String, Option<Blocked>> {
+    let key = &object.key;
+    let nothing = |why: &str| {
+        let help = "leave `--adopt` out";
+        Err(Some(Blocked::new("plan::nothing_to_adopt", format!("`{key}` {why}"), help)))
+    };
+    if key.kind == Kind::Namespace {
+        return nothing("is used as is, no matter who created it");
+    }
+    match live.objects.get(key) {
+        Some(Lookup::Found(found)) if is_foreign(desired, found) || !is_applied(found) => {
+            match refusal(desired, live, object, found) {
+                None => found.uid().map(str::to_owned).ok_or(None),
+                Some(_) if is_foreign(desired, found) => Err(None),
+                Some(why) => nothing(&format!("cannot be adopted: {why}")),
+            }
+        }
+        Some(Lookup::Found(_)) => nothing("already belongs to this stack"),
+        Some(Lookup::Absent) | None => nothing("does not exist"),
+        Some(Lookup::Failed(_)) => Err(None),
+    }
+}
+
+fn is_foreign(desired: &Desired, found: &Object) -> bool {
+    object_owner::others(found, &desired.stack.name).is_some()
+}
+
+/// Whether we have applied it. An object restored by a backup tool has our labels, but
+/// all its fields belong to that tool.
+fn is_applied(found: &Object) -> bool {
+    field::owners(&found.body).iter().any(Owner::is_us)
+}
+
+/// Whether this very object is to be adopted, and can be.
+pub fn is_pending(
+    adopt: &BTreeSet<Adopted>,
+    desired: &Desired,
+    live: &Live,
+    wanted: &Object,
+    found: &Object,
+) -> bool {
+    let asked = |one: &Adopted| one.object == found.key && found.uid() == Some(&one.uid);
+    adopt.iter().any(asked)
+        && (is_foreign(desired, found) || !is_applied(found))
+        && refusal(desired, live, wanted, found).is_none()
+}
+
+/// Whether an object belongs to someone else, or is to be adopted from them.
+pub fn is_of_others(desired: &Desired, live: &Live, adopt: &BTreeSet<Adopted>, key: &ObjectKey) -> bool {
+    let Some(found) = live.object(key) else { return false };
+    let asked = |one: &Adopted| one.object == *key && found.uid() == Some(&one.uid);
+    is_foreign(desired, found) || (adopt.iter().any(asked) && !is_applied(found))
+}
+
+/// Who gives up their fields when the object is adopted.
+pub fn predecessors(desired: &Desired, live: &Live, wanted: &Object, found: &Object) -> Vec<Predecessor> {
+    takeover::predecessors(&found.body, &settled(desired, live, wanted).body)
+}
+
+/// The names of everyone who made an object, each once.
+pub fn makers(predecessors: &[Predecessor]) -> String {
+    let names: BTreeSet<&str> = predecessors.iter().map(|one| one.manager.as_str()).collect();
+    match names.into_iter().collect::<Vec<_>>().as_slice() {
+        // That run was interrupted after it had taken the fields, or it released the object.
+        [] => "an earlier run of this tool".to_owned(),
+        [NOBODY] => "an unknown tool or user".to_owned(),
+        names => names.join(", "),
+    }
+}
+
+/// Why a foreign object blocks the plan: who made it, and the way out.
+pub fn card(desired: &Desired, live: &Live, wanted: &Object, found: &Object, whose: &str) -> Blocked {
+    let key = &wanted.key;
+    let refusal = refusal(desired, live, wanted, found);
+    let help = match refusal {
+        None => "adopt it, or choose another stack name or namespace",
+        Some(_) => "choose another stack name or namespace",
+    };
+    let way = match refusal {
+        None => fact("adopt it", format!("--adopt {}/{}", key.kind, key.name)),
+        Some(why) => fact("stays", format!("it cannot be adopted: {why}")),
+    };
+    Blocked {
+        facts: origin(found).into_iter().chain([way]).collect(),
+        ..Blocked::new(
+            "plan::foreign_object",
+            format!("`{key}` exists and does not belong to this stack: {whose}"),
+            help,
+        )
+    }
+}
+
+/// Who made an object, and what may apply it again.
+pub fn origin(found: &Object) -> Vec<Fact> {
+    made_by(found).into_iter().chain(release(found)).collect()
+}
+
+fn fact(label: &str, text: String) -> Fact {
+    Fact { label: label.to_owned(), text }
+}
+
+fn made_by(found: &Object) -> Option<Fact> {
+    let owners = field::owners(&found.body).into_iter().filter(|owner| owner.subresource.is_none());
+    let words = |owner: Owner| {
+        let time = owner.time.map(|time| format!(", {time}")).unwrap_or_default();
+        format!("{} ({}{time})", owner.manager, owner.operation)
+    };
+    let all: Vec<String> = owners.map(words).collect();
+    (!all.is_empty()).then(|| fact("made by", all.join("; ")))
+}
+
+/// The Helm, Flux or Argo CD object that may apply it again.
+fn release(found: &Object) -> Option<Fact> {
+    let helm = || {
+        let name = found.annotation("meta.helm.sh/release-name")?;
+        let namespace = found.annotation("meta.helm.sh/release-namespace");
+        let place = namespace.map(|namespace| format!("{namespace}/")).unwrap_or_default();
+        Some(format!("Helm release `{place}{name}`"))
+    };
+    let what = object_owner::from_git(found).or_else(helm)?;
+    Some(fact("part of", format!("{what}, which may apply it again")))
+}
+
+/// Why an object cannot be adopted, whoever asks.
+fn refusal(desired: &Desired, live: &Live, wanted: &Object, found: &Object) -> Option<String> {
+    if let Some(owner) = object_owner::owner(found) {
+        return Some(format!("it belongs to {owner}, which creates and deletes it"));
+    }
+    if let Some(stack) = found.label(STACK_LABEL).filter(|stack| *stack != desired.stack.name) {
+        return Some(format!("it belongs to stack `{stack}`"));
+    }
+    if found.body.pointer("/metadata/deletionTimestamp").is_some() {
+        return Some("it is being deleted".to_owned());
+    }
+    match found.key.kind {
+        Kind::Secret => of_a_secret(live, wanted, found),
+        Kind::Service => of_a_service(wanted, found),
+        Kind::ConfigMap => of_the_window(desired, live, found),
+        Kind::StatefulSet => of_the_members(desired, live, wanted, found),
+        _ => None,
+    }
+}
+
+fn of_a_secret(live: &Live, wanted: &Object, found: &Object) -> Option<String> {
+    if let Some(others) = certificates::other_keys(&found.key, live) {
+        return Some(format!(
+            "it also holds {others}, which would be deleted when the next certificate is \
+                             issued"
+        ));
+    }
+    let kind = |object: &Object| object.body["type"].as_str().unwrap_or("Opaque").to_owned();
+    let (wanted, made) = (kind(wanted), kind(found));
+    if wanted != made {
+        return Some(format!("its `type` is `{made}`, not `{wanted}`, and can never change"));
+    }
+    let fixed = found.body["immutable"] == true;
+    fixed.then(|| "it is `immutable`, so its certificate could not be renewed".to_owned())
+}
+
+fn of_a_service(wanted: &Object, found: &Object) -> Option<String> {
+    let headless = |object: &Object| object.body.pointer("/spec/clusterIP").is_some_and(|ip| ip == "None");
+    match (headless(wanted), headless(found)) {
+        (true, false) => Some("it has an address (`spec.clusterIP`), which cannot be removed".to_owned()),
+        (false, true) => {
+            Some("it is headless (`spec.clusterIP` is None), which cannot be changed".to_owned())
+        }
+        _ => None,
+    }
+}
+
+/// A list that is not sealed, or not ours, would let a member start without data.
+fn of_the_window(desired: &Desired, live: &Live, found: &Object) -> Option<String> {
+    if !matches!(recorded_cluster(desired, live), Ok(Some(_))) {
+        return Some("no cluster is recorded here, so it cannot be this stack's bootstrap list".to_owned());
+    }
+    let sealed = Window::read(&desired.names, found) == Some(Window::Sealed);
+    (!sealed || desired::token(found).is_none_or(str::is_empty))
+        .then(|| "it is not the sealed bootstrap list of this stack".to_owned())
+}
+
+/// Members are adopted only if their cluster is recorded, or if the stack file
+/// says what another tool has called everything.
+fn of_the_members(desired: &Desired, live: &Live, wanted: &Object, found: &Object) -> Option<String> {
+    if !desired.names.inherited.is_nothing() {
+        return None;
+    }
+    let recorded = live.journal.found().and_then(|journal| journal.cluster_id);
+    // `release` deletes the journal.
+    let recorded = recorded.or_else(|| live.claims.found()?.iter().find_map(|claim| claim.cluster_id));
+    let Some(recorded) = recorded else {
+        return Some("no cluster is recorded here, and the stack file has no `[inherited]`".to_owned());
+    };
+    match found.annotation(CLUSTER_ID).map(str::parse) {
+        Some(Ok(id)) if recorded == id => {}
+        Some(_) => {
+            return Some(format!(
+                "it belongs to another cluster, but cluster {recorded} is recorded \
+                                        here"
+            ));
+        }
+        None => {
+            return Some(format!(
+                "it has no `{CLUSTER_ID}` annotation to show that it belongs to cluster {recorded}"
+            ));
+        }
+    }
+    let path = immutable::unchangeable(wanted, found).into_iter().next()?.path;
+    Some(format!("its `{path}` differs, and can never change in a StatefulSet"))
+}

@@ -1,0 +1,207 @@
+//! A cluster that another tool runs, and that this stack adopts with its pods, data and
+//! addresses.
+//!
+//! `[inherited]` in the stack file has the names that it came with. Once its ID is recorded,
+//! it is planned like any other cluster: the StatefulSet is recreated around the running
+//! pods, and then one member after another restarts from our template.
+//!
+//! ```text
+//! save a snapshot
+//! record the cluster: from now on, it belongs to this stack
+//! disarm the stop hooks, which would take members out of the cluster
+//! ```
+
+use std::collections::BTreeSet;
+
+use serde_json::Value;
+
+use crate::{
+    desired::Desired,
+    plan::{
+        Blocked,
+        model::{blocked::saves, given::Given, object_owner::others},
+    },
+    value::{
+        certificate::Side,
+        member::{Id, quorum},
+        object::{Object, etcd_container, other_containers},
+        options::{LIMITS_ON_ACCESS, Refusal, data_folder, has_self_signed_peers, option},
+    },
+    world::{
+        observed::{
+            Live, Members, Observed,
+            journal::{Adopted, Run},
+        },
+        roster::{Known, Roster},
+    },
+};
+
+mod refusals;
+mod running_options;
+
+pub use refusals::refused;
+
+/// The StatefulSet of another tool that is to be adopted.
+pub fn theirs<'a>(desired: &Desired, live: &'a Live, adopt: &BTreeSet<Adopted>) -> Option<&'a Object> {
+    let found = live.object(&desired.names.stateful_set())?;
+    let asked = adopt.iter().any(|one| one.object == found.key && found.uid() == Some(&one.uid));
+    let is_theirs = asked && others(found, &desired.stack.name).is_some();
+    (is_theirs && !desired.names.inherited.is_nothing()).then_some(found)
+}
+
+/// Whether the members of this StatefulSet make their own certificates for each other.
+pub fn is_self_signed(set: &Object, live: &Live) -> bool {
+    let mut pods = live.pods.found().into_iter().flatten();
+    live.as_started(set).etcd().is_some_and(has_self_signed_peers)
+        && !pods.any(|pod| pod.plain.contains(&Side::Peer))
+}
+
+/// Why members would not find their data, although their adoption has begun: an earlier release may
+/// have begun it without knowing their options.
+pub fn loses_data(live: &Live, set: &Object) -> Option<Blocked> {
+    let Refusal { why, help } =
+        running_options::misplaced_data(live, &live.as_started(set)).into_iter().next()?;
+    Some(Blocked::new("plan::adopt_cluster", format!("`{}` cannot be adopted: {why}", set.key), help))
+}
+
+/// Whether that StatefulSet was deleted during the adoption, before any member used the stack's
+/// certificates.
+pub fn was_deleted_early(desired: &Desired, live: &Live) -> bool {
+    let (Some(journal), Some(pods)) = (live.journal.found(), live.pods.found()) else { return false };
+    let is_unused = match pods.as_slice() {
+        [] => journal.members.is_empty(),
+        pods => pods.iter().all(|pod| pod.plain.len() == Side::BOTH.len()),
+    };
+    is_unused && deleted_during(desired, live).is_some()
+}
+
+/// The unfinished run that was adopting that StatefulSet, if the StatefulSet is gone.
+pub fn deleted_during<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Run> {
+    let key = desired.names.stateful_set();
+    let run = live.journal.found()?.unfinished().filter(|_| live.object(&key).is_none())?;
+    run.intended.adopt.iter().any(|one| one.object == key).then_some(run)
+}
+
+/// The ID of the cluster that is to be adopted, until it is recorded.
+pub fn cluster(desired: &Desired, observed: &Observed, adopt: &BTreeSet<Adopted>) -> Option<Id> {
+    theirs(desired, &observed.live, adopt)?;
+    match &observed.members {
+        Members::Read(reading) => Some(reading.membership.cluster_id),
+        Members::NotRunning | Members::Failed(_) => None,
+    }
+}
+
+/// Whether its adoption has yet to begin. Claims keep their marks from one that was given up.
+pub fn is_new(desired: &Desired, live: &Live) -> bool {
+    let set = live.object(&desired.names.stateful_set());
+    live.journal.found().is_none_or(|journal| journal.cluster_id.is_none())
+        && set.is_none_or(|set| set.annotation(crate::desired::CLUSTER_ID).is_none())
+}
+
+/// Whether the plan saves and records the cluster before anything else.
+pub fn is_recorded_first(given: Given<'_>) -> bool {
+    let Given { desired, observed: Observed { live, .. }, intended, .. } = given;
+    theirs(desired, live, &intended.adopt).is_some() && is_new(desired, live)
+}
+
+/// Whether a member keeps its data in its pod, as some older charts have it: it would lose it
+/// with a restart, so it joins again with a volume.
+pub fn has_no_volume(desired: &Desired, observed: &Observed, known: &Known<'_>) -> bool {
+    let inherited = !desired.names.inherited.is_nothing();
+    let is_read = observed.live.claims.found().is_some();
+    let runs = known.listed.is_some() && known.pod.is_some();
+    inherited && is_read && runs && known.claim.is_none() && known.record.is_none()
+}
+
+/// Why the members cannot be stopped: some still wait for their volumes.
+pub fn half_adopted(desired: &Desired, live: &Live) -> Option<Blocked> {
+    let is_adopted = !desired.names.inherited.is_nothing() && !desired.names.data_in_pods;
+    let pod = live.pods.found()?.iter().find(|pod| is_adopted && pod.mounts_no_claim)?;
+    Some(Blocked::new(
+        "plan::adopt_cluster",
+        format!("{} has no volume yet, so its data would be deleted with its pod", pod.name),
+        format!(
+            "finish the adoption first. If that is not possible, run `etcdctl snapshot save` with `kubectl \
+             exec`, copy the file out of the pod, and check the copy. Only then delete pod {}",
+            pod.name
+        ),
+    ))
+}
+
+/// What to do when members have no quorum and no volumes yet. Starting their pods again would not
+/// bring their data back.
+pub fn lost_with_pods(
+    desired: &Desired,
+    observed: &Observed,
+    roster: &Roster<'_>,
+    set: &Object,
+) -> Option<Blocked> {
+    if set.claim_template().is_some() || matches!(observed.members, Members::Failed(_)) {
+        return None;
+    }
+    let run = observed.live.journal.found().and_then(|journal| journal.unfinished());
+    let saved = run.and_then(|run| run.snapshot.as_ref());
+    let snapshot = match (roster.members().find(|known| known.answer().is_some()), saved) {
+        (Some(known), _) => format!("save what {} has with {}", known.name, saves(&known.name)),
+        (None, Some(saved)) => format!("find the snapshot that the adoption saved as `{}`", saved.path),
+        (None, None) => "find the newest snapshot".to_owned(),
+    };
+    Some(Blocked::new(
+        "plan::adopt_cluster",
+        "the cluster has no quorum, and its members have no volumes yet".to_owned(),
+        format!(
+            "a member that still has its original pod can come back; one whose pod was deleted has lost its \
+             data. If fewer than {} are left: (1) {snapshot}; (2) run `kubectl --namespace {} delete \
+             statefulset {} --cascade=foreground`, which permanently deletes the data in the remaining \
+             pods; (3) apply with `--restore SNAPSHOT`, which needs a stack file with volumes",
+            quorum(desired.stack.members.into()),
+            desired.stack.namespace,
+            set.key.name
+        ),
+    ))
+}
+
+/// Another tool's StatefulSet was scaled down before it was replaced, and this tool cannot change it.
+pub fn too_few_replicas(desired: &Desired, replicas: usize) -> Blocked {
+    let key = desired.names.stateful_set();
+    Blocked::new(
+        "plan::adopt_cluster",
+        format!("`{key}` no longer runs every member, and it has not been adopted yet"),
+        format!(
+            "start the missing members, then plan again: `kubectl --namespace {} scale statefulset {} --replicas {replicas}`",
+            desired.stack.namespace, key.name
+        ),
+    )
+}
+
+/// Warns of what the pods lose. The plan does not show it, because the StatefulSet is a new one.
+pub fn dropped(given: Given<'_>) -> Option<String> {
+    let found = theirs(given.desired, &given.observed.live, &given.intended.adopt)?;
+    let found = given.observed.live.as_started(found);
+    let [old, new] = [&*found, &given.desired.stateful_set].map(|set| &set.body["spec"]["template"]["spec"]);
+    let has = |spec: &Value, name: &str| {
+        etcd_container(spec, "/containers").is_some_and(|etcd| option(etcd, name).is_some())
+    };
+    let limits = LIMITS_ON_ACCESS.into_iter().filter(|name| has(old, name) && !has(new, name));
+    let containers = other_containers(old).map(|name| format!("container `{name}`"));
+    let all: Vec<String> = containers.chain(limits.map(|name| format!("`--{name}`"))).collect();
+    (!all.is_empty()).then(|| format!("once they restart, the pods will no longer have {}", all.join(", ")))
+}
+
+/// Warns if only the stack file says where the data is.
+pub fn unchecked_folder(given: Given<'_>) -> Option<String> {
+    let found = theirs(given.desired, &given.observed.live, &given.intended.adopt)?;
+    let found = &*given.observed.live.as_started(found);
+    (found.claim_template().is_some() && folder_of(found).is_none()).then(|| {
+        format!(
+            "the StatefulSet does not show where its members keep their data. Check that the folder `{}` \
+             on each volume contains `member`: `inherited.data_dir` cannot be corrected afterwards",
+            given.desired.names.data_folder()
+        )
+    })
+}
+
+/// The folder with the data on the volumes of this StatefulSet, if it shows that.
+fn folder_of(set: &Object) -> Option<String> {
+    data_folder(set.etcd()?, set.claim_template()?)
+}

@@ -1,0 +1,341 @@
+//! Why a cluster cannot be adopted as it is, and what to change first.
+
+use serde_json::Value;
+
+use super::{folder_of, is_self_signed, running_options, theirs};
+use crate::{
+    desired::Desired,
+    plan::{Blocked, Intent, model::object_owner, ownership::adopt},
+    value::{
+        access::Auth,
+        certificate::Side,
+        member::Role,
+        object::{Object, etcd_container, items},
+        options::{Refusal, data_folder, data_outside, port_of},
+        quantity::count,
+        version::Version,
+    },
+    world::{
+        observed::{Former, Live, Lookup, Members, Observed},
+        roster::{Known, Roster},
+    },
+};
+
+const AGAIN: &str = "plan again in a moment; if this lasts, repair the cluster with its old tool first";
+pub(super) const INTO_A_NEW_STACK: &str = "save a snapshot with `backup FILE --no-drill`, and restore it into a new stack with `--restore SNAPSHOT`";
+
+/// Why a cluster cannot be adopted now; `None` if no one asks for that.
+pub fn refused(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Vec<Blocked>> {
+    let adopt = adopt::requested(desired, &observed.live, intent);
+    let found = theirs(desired, &observed.live, &adopt)?;
+    let found = &*observed.live.as_started(found);
+    let roster = Roster::of(&desired.names, observed);
+    let stop = |why: String, help: &str| {
+        Blocked::new("plan::adopt_cluster", format!("`{}` cannot be adopted: {why}", found.key), help)
+    };
+    let unread = running_options::unread(desired, &observed.live, found);
+    // Any other reason would be a guess.
+    if !unread.is_empty() {
+        return Some(unread.into_iter().map(|Refusal { why, help }| stop(why, &help)).collect());
+    }
+    let folders = running_options::misplaced_data(&observed.live, found).into_iter();
+    let names = other_names(desired, found)
+        .into_iter()
+        .chain(folders.map(|Refusal { why, help }| ("inherited.data_dir", why, help)))
+        .chain(other_port(desired, &observed.live))
+        .map(|(key, why, help)| Blocked { key: Some(key.into()), ..stop(why, &help) });
+    let others = object_owner::applied_by(found).map(|who| {
+        stop(
+            format!("{who} applies it, and would undo the plan"),
+            "first make that tool stop managing the objects, without deleting them",
+        )
+    });
+    // With its default tracking, Argo CD 2 leaves no other mark. It would also prune the stack's
+    // Secrets, which get the same labels.
+    let by_argo = object_owner::set_by_others(found).into_iter().find(|one| one.starts_with("argocd-"));
+    let others = others.or(by_argo.map(|manager| {
+        let help = format!(
+            "first delete the Argo CD application but keep its objects, with `argocd app delete NAME \
+             --cascade=false`; then run `kubectl --namespace {} patch \
+             statefulset {} --type=merge --patch '{{\"metadata\":{{\"managedFields\":[{{}}]}}}}'`",
+            desired.names.namespace, found.key.name
+        );
+        stop(format!("{manager} has applied it, and would undo the plan"), &help)
+    }));
+    let former = around(&desired.names.namespace, &observed.live.former)
+        .into_iter()
+        .map(|(why, help)| stop(why, &help));
+    let members = against_members(desired, observed, &roster, found);
+    let members = members.into_iter().map(|(why, help)| stop(why, &help));
+    Some(names.chain(others).chain(former).chain(members).collect())
+}
+
+/// What another tool has around the cluster that would harm it.
+fn around(namespace: &str, former: &Lookup<Former>) -> Vec<(String, String)> {
+    let former = match former {
+        Lookup::Found(former) => former,
+        Lookup::Absent => return Vec::new(),
+        Lookup::Failed(reason) => {
+            let help = "adopting it needs permission to list Secrets, disruption budgets and the \
+                        other workloads in its namespace";
+            return vec![(
+                format!("the other objects in its namespace cannot be read: {reason}"),
+                help.to_owned(),
+            )];
+        }
+    };
+    let release = former.release.as_ref().filter(|release| !release.runs.is_empty()).map(|release| {
+        let runs = release.runs.iter().cloned().collect::<Vec<_>>().join(", ");
+        (
+            format!(
+                "Helm release `{}` also runs {runs}, which Helm would no longer be able to upgrade",
+                release.name
+            ),
+            "first take etcd out of that release, but keep its objects: the chart needs the annotation \
+             `helm.sh/resource-policy: keep` on them"
+                .to_owned(),
+        )
+    });
+    let budgets = former.budgets.iter().map(|name| {
+        (
+            format!("PodDisruptionBudget `{name}` also selects its pods, and Kubernetes refuses to evict a pod that has two budgets"),
+            format!("delete that budget: `kubectl --namespace {namespace} delete pdb {name}`. The stack has one of its own"),
+        )
+    });
+    release.into_iter().chain(budgets).collect()
+}
+
+/// Names in the stack file that differ from those of the cluster: its members would not find
+/// each other, or their data.
+fn other_names(desired: &Desired, found: &Object) -> Vec<(&'static str, String, String)> {
+    let names = &desired.names;
+    let text = |pointer: &str| found.body.pointer(pointer).and_then(Value::as_str);
+    let claim = found.claim_template();
+    let etcd = found.etcd();
+    let folder = folder_of(found);
+    let service = text("/spec/serviceName").map(str::to_owned);
+    let all = [
+        ("inherited.peer_service", "its headless Service", service, names.peer_service().name),
+        ("inherited.claim", "its claim template", claim.map(str::to_owned), names.inherited.claim.clone()),
+        ("inherited.data_dir", "the folder with its data", folder, names.data_folder().to_owned()),
+    ];
+    let outside = etcd.zip(claim).and_then(|(etcd, claim)| data_outside(etcd, claim)).map(|path| {
+        let help = format!("before any pod restarts, {INTO_A_NEW_STACK}");
+        (
+            "inherited.claim",
+            format!("its data is in `{path}`, which is not on the volume of its first claim template"),
+            help,
+        )
+    });
+    let is_hidden = claim.is_some() && all[2].2.is_none() && names.inherited.data_dir.is_none();
+    let hidden = is_hidden.then(|| {
+        (
+            "inherited.data_dir",
+            "it does not show which folder has its data".to_owned(),
+            "set `inherited.data_dir` to that folder, relative to the volume".to_owned(),
+        )
+    });
+    let differs = |(key, what, has, wanted): (&'static str, &str, Option<String>, String)| {
+        let has = has.filter(|has| *has != wanted)?;
+        Some((key, format!("{what} is `{has}`, not `{wanted}`"), format!("set `{key}` to \"{has}\"")))
+    };
+    all.into_iter().filter_map(differs).chain(outside.or(hidden)).collect()
+}
+
+/// A Service whose clients would be cut off, because the stack gives it etcd's own port.
+fn other_port(desired: &Desired, live: &Live) -> Option<(&'static str, String, String)> {
+    let (service, port) = (live.object(&desired.names.client_service())?, desired.names.ports.client);
+    items(&service.body["spec"]["ports"]).all(|one| one["port"] != port).then(|| {
+        (
+            "inherited.client_service",
+            format!("Service `{}` would move to port {port}, which cuts off its clients", service.key.name),
+            "set `inherited.client_service` to a new name, so that this Service stays as it is".to_owned(),
+        )
+    })
+}
+
+/// The list of members must be what runs, and all of them must be healthy.
+fn against_members(
+    desired: &Desired,
+    observed: &Observed,
+    roster: &Roster<'_>,
+    found: &Object,
+) -> Vec<(String, String)> {
+    // No member would be recognised.
+    if let Some(port) = listed_port(roster).filter(|port| *port != desired.names.ports.peer) {
+        let why = format!("its members use peer port {port}, not {}", desired.names.ports.peer);
+        return vec![(why, format!("set `ports.peer` to {port}"))];
+    }
+    let Some(reading) = roster.reading.filter(|_| roster.has_quorum()) else {
+        return vec![unanswered(observed)];
+    };
+    if found.claim_template().is_none() && is_self_signed(found, &observed.live) {
+        let why = "its members have no volumes, and a new member could not join them, because they use \
+                   self-signed peer certificates";
+        return vec![(why.to_owned(), INTO_A_NEW_STACK.to_owned())];
+    }
+    let mut why = Vec::new();
+    let (replicas, members) = (found.replicas().unwrap_or(1), usize::from(desired.stack.members));
+    if let Some(claim) = named_claim(found) {
+        why.push((
+            format!("its data is on claim `{claim}`, which does not come from a claim template"),
+            INTO_A_NEW_STACK.to_owned(),
+        ));
+    } else if found.claim_template().is_none() {
+        why.extend(against_new_volumes(desired, &observed.live, roster, replicas));
+    }
+    if replicas != members {
+        why.push((
+            format!("it has {}, but the stack file says {members}", count(replicas, "member")),
+            format!(
+                "set `cluster.members` to {replicas}, and change it once the cluster belongs to this stack"
+            ),
+        ));
+    }
+    why.extend(against_login(desired, &reading.auth));
+    why.extend(against_peers(desired, &observed.live, roster));
+    let others = observed.live.pods.found().into_iter().flatten();
+    let others = others.filter(|pod| desired.names.ordinal_named(&pod.name).is_none());
+    why.extend(others.map(|pod| {
+        (
+            format!("pod {} also has the labels in `inherited.labels`, but is not a member", pod.name),
+            "add a label that only the members' pods have".to_owned(),
+        )
+    }));
+    let complaint = |known: &Known<'_>| {
+        let name = &known.name;
+        let Some(member) = known.listed else { return Some(format!("etcd does not list {name}")) };
+        let is_learner = (member.role == Role::Learner).then(|| format!("{name} is a learner"));
+        is_learner.or_else(|| Some(format!("{name} {}", roster.complaint(known)?)))
+    };
+    let complaints = roster.members().take(replicas).filter_map(complaint);
+    let unknown = roster.unknown().map(|member| {
+        format!("etcd lists member {} at {}, which has no pod", member.id, member.peer_urls.join(", "))
+    });
+    let alarms = reading.alarms.iter().map(|alarm| alarm.in_words());
+    why.extend(complaints.chain(unknown).chain(alarms).map(|why| (why, AGAIN.to_owned())));
+    let pods = roster.members().filter_map(|known| known.pod);
+    why.extend(pods.filter_map(|pod| {
+        let hook = pod.stop_hook.as_ref().filter(|hook| hook.needs.is_none())?;
+        Some((
+            format!(
+                "{} runs `{}` before it stops, and that may remove its member from the cluster",
+                pod.name, hook.command
+            ),
+            "use its old tool to restart the pods without that `preStop` hook".to_owned(),
+        ))
+    }));
+    why
+}
+
+/// Why no quorum of members could be asked.
+fn unanswered(observed: &Observed) -> (String, String) {
+    let why = match &observed.members {
+        Members::NotRunning => "no pod has the labels in `inherited.labels`".to_owned(),
+        Members::Failed(reason) => format!("its members cannot be reached: {reason}"),
+        Members::Read(_) => "its members have no quorum".to_owned(),
+    };
+    let mut pods = observed.live.pods.found().into_iter().flatten();
+    let uses_tls = pods.any(|pod| !pod.plain.contains(&Side::Client));
+    let help = match observed.members {
+        Members::Failed(_) if uses_tls => format!(
+            "with TLS, `[tls.existing]` must name the members' certificate in `client_secret`, and one \
+                 that they accept in `operator_secret`; `--auto-tls` is not supported. Otherwise, {AGAIN}"
+        ),
+        _ => AGAIN.to_owned(),
+    };
+    (why, help)
+}
+
+/// Why this tool cannot act as `root`.
+fn against_login(desired: &Desired, auth: &Lookup<Auth>) -> Option<(String, String)> {
+    let (has_certificate, has_password) =
+        (desired.names.existing.client.is_some(), desired.names.root_password().is_some());
+    let (why, help) = match auth {
+        // With a certificate, they have accepted it as that of `root`.
+        Lookup::Found(auth) if !auth.enabled || has_password || has_certificate => return None,
+        Lookup::Absent => return None,
+        Lookup::Failed(reason) if has_certificate => (
+            format!("its members do not accept this tool as `root`: {reason}"),
+            "with TLS, the tool uses no password: make the members check client certificates, and set \
+             `tls.existing.operator_secret` to a Secret with a certificate for `root`",
+        ),
+        Lookup::Failed(reason) if has_password => (
+            format!("its members refuse the password of `root`: {reason}"),
+            "check `inherited.root_password`",
+        ),
+        _ => (
+            "its members check passwords, and this tool has none".to_owned(),
+            "set `inherited.root_password` to the Secret with the password of `root`",
+        ),
+    };
+    Some((why, help.to_owned()))
+}
+
+/// A claim with the data that the pod template names, as one member alone may have. A claim
+/// template with the same name would take its place.
+fn named_claim(set: &Object) -> Option<&str> {
+    let spec = &set.body["spec"]["template"]["spec"];
+    let etcd = etcd_container(spec, "/containers")?;
+    let has_data =
+        |volume: &&Value| volume["name"].as_str().is_some_and(|name| data_folder(etcd, name).is_some());
+    let volume = items(&spec["volumes"]).find(has_data)?;
+    volume["persistentVolumeClaim"]["claimName"]
+        .as_str()
+        .filter(|_| volume["name"].as_str() != set.claim_template())
+}
+
+/// The peer port of the first member that etcd lists.
+fn listed_port(roster: &Roster<'_>) -> Option<u16> {
+    port_of(roster.reading?.membership.members.first()?.peer_urls.first()?)
+}
+
+/// Why members that keep their data in their pods cannot join again, each with a new volume.
+fn against_new_volumes(
+    desired: &Desired,
+    live: &Live,
+    roster: &Roster<'_>,
+    replicas: usize,
+) -> Option<(String, String)> {
+    let they = "its members keep their data in their pods";
+    if replicas < 3 {
+        return Some((
+            format!("{they}, and with fewer than 3 there is no quorum while one gets a volume"),
+            INTO_A_NEW_STACK.to_owned(),
+        ));
+    }
+    // It would add a voter instead, without saying so.
+    let mut versions = roster.members().filter_map(|known| known.answer()?.version.parse::<Version>().ok());
+    if let Some(version) = versions.find(|version| version.minor < 4) {
+        return Some((
+            format!("{they} and must join again as learners, which etcd {version} does not support"),
+            "upgrade it to 3.4 with its old tool, or copy its keys to a new stack with `etcdctl make-mirror`"
+                .to_owned(),
+        ));
+    }
+    let claim = roster.members().find_map(|known| live.claim(&desired.names.claim(known.ordinal).name))?;
+    Some((
+        format!("{they} and need empty volumes, but claim `{}` already exists", claim.name),
+        "delete that claim, or set `inherited.claim` to another name".to_owned(),
+    ))
+}
+
+/// Why the first member that restarts could not reach the others.
+fn against_peers(desired: &Desired, live: &Live, roster: &Roster<'_>) -> Option<(String, String)> {
+    let names = &desired.names;
+    let known =
+        roster.members().find(|known| known.pod.is_some_and(|pod| !pod.plain.contains(&Side::Peer)))?;
+    if known.listed?.peer_urls.iter().all(|url| url.starts_with("http://")) {
+        return Some((
+            format!("{} is listed without TLS, but its pod does not show how it listens", known.name),
+            "use its old tool to set `--listen-peer-urls` in the container's arguments".to_owned(),
+        ));
+    }
+    let has_authority = names.existing.peer.is_some() || live.object(&names.peer_secret()).is_some();
+    (names.peer_tls && !has_authority).then(|| {
+        (
+            "its members use TLS among themselves, and would reject a new certificate authority".to_owned(),
+            "set `tls.existing.peer_secret` to a Secret with a certificate that they accept".to_owned(),
+        )
+    })
+}

@@ -1,0 +1,62 @@
+//! Why the options that members run with, or not knowing them, rule out an adoption.
+
+use super::{folder_of, refusals::INTO_A_NEW_STACK};
+use crate::{
+    desired::Desired,
+    value::{
+        object::{NOT_SHOWN, Object},
+        options::{Refusal, data_path, separate_log, sources_elsewhere, unseen},
+    },
+    world::observed::{Live, Lookup},
+};
+
+/// Why the options of some members are unknown. One that does not run is refused as unhealthy.
+pub fn unread(desired: &Desired, live: &Live, set: &Object) -> Vec<Refusal> {
+    match &live.former {
+        Lookup::Found(former) if !former.starts.is_empty() => {
+            unseen(&desired.names.namespace, &former.starts)
+        }
+        // These have reasons of their own.
+        Lookup::Failed(_) => Vec::new(),
+        _ if live.pods.found().is_none_or(Vec::is_empty) => Vec::new(),
+        _ => never_asked(set).into_iter().collect(),
+    }
+}
+
+/// Older recordings only have the StatefulSet.
+fn never_asked(set: &Object) -> Option<Refusal> {
+    let source = sources_elsewhere(set.etcd()?).into_iter().next()?;
+    Some(Refusal {
+        why: format!("`{source}` may set options of etcd, and its members were not asked for them"),
+        help: "plan against the cluster, or against a new recording".to_owned(),
+    })
+}
+
+/// Why a member would not find all of its data after a restart. Each may have options of its own.
+pub fn misplaced_data(live: &Live, set: &Object) -> Vec<Refusal> {
+    let members = live.as_each_started(set);
+    let mut all = members.iter().map(|(_, set)| set).chain([set]).filter_map(Object::etcd);
+    let log = all.find_map(separate_log).map(|folder| Refusal {
+        why: match folder.as_str() {
+            NOT_SHOWN => "its write-ahead log is in a separate folder, which a Secret names".to_owned(),
+            folder => format!("its write-ahead log is in a separate folder, `{folder}`"),
+        },
+        help: format!(
+            "do not just remove `wal-dir`: a member cannot start without its log. First use the old tool to \
+             move the log to `member/wal` in the data folder, while that member is stopped. Or \
+             {INTO_A_NEW_STACK}"
+        ),
+    });
+    let path =
+        |set: &Object| set.etcd().and_then(data_path).unwrap_or_else(|| "its default folder".to_owned());
+    let other = members.iter().find(|(_, one)| folder_of(one) != folder_of(set));
+    let folders = members.first().zip(other).map(|((first, _), (pod, one))| Refusal {
+        why: format!(
+            "{first} keeps its data in `{}` and {pod} in `{}`, but a stack uses one folder for all members",
+            path(set),
+            path(one)
+        ),
+        help: INTO_A_NEW_STACK.to_owned(),
+    });
+    log.into_iter().chain(folders).collect()
+}

@@ -1,0 +1,169 @@
+//! Who else owns a field that a step changes.
+//!
+//! <https://kubernetes.io/docs/reference/using-api/server-side-apply/#field-management>
+
+use std::collections::BTreeSet;
+
+use serde_json::Value;
+
+use crate::{
+    desired::CERTIFICATE_KEYS,
+    plan::{Action, Blocked, Contested, Fact, Plan},
+    value::{
+        field::{self, Owned, Owner, Path},
+        object::{Kind, NOT_SHOWN, Object, ObjectKey, words},
+    },
+    world::observed::{Conflict, Intended, Live},
+};
+
+/// Everyone but this tool who owns a field.
+fn others(object: &Object, field: &Path) -> Vec<Owner> {
+    let owners = field::owners(&object.body).into_iter();
+    owners.filter(|owner| !owner.is_us() && owner.fields.contains(field)).collect()
+}
+
+/// The fields of an object to take from whoever owns them now.
+pub fn taken(live: &Live, intended: &Intended, key: &ObjectKey) -> Vec<Conflict> {
+    let found = live.object(key);
+    let owners = found.map(|live| field::owners(&live.body)).unwrap_or_default();
+    let owned = |take: &&Owned| {
+        let owner = |owner: &&Owner| owner.manager == take.manager;
+        let sets = |owner: &Owner| owner.fields.iter().any(|path| path.is_shown_as(&take.field));
+        owners.iter().filter(owner).any(sets)
+    };
+    let take = intended.take.iter().filter(|take| take.is_of(key)).filter(owned);
+    take.map(|take| Conflict { field: take.field.clone(), manager: take.manager.clone() }).collect()
+}
+
+/// What a plan takes from others on an object, by force or by removing it.
+pub fn forces(plan: &Plan, key: &ObjectKey) -> BTreeSet<Conflict> {
+    let actions = plan.steps.iter().flat_map(|step| &step.actions);
+    let taken = actions.flat_map(|action| match action {
+        Action::Apply { object, take, .. } | Action::Issue { object, take, .. } if object.key == *key => {
+            take.clone()
+        }
+        Action::RemoveField { key: of, field, managers, .. } if of == key => {
+            let one = |manager: &String| Conflict { field: field.clone(), manager: manager.clone() };
+            managers.iter().map(one).collect()
+        }
+        _ => Vec::new(),
+    });
+    taken.collect()
+}
+
+/// Whether the user asked to take a field from its manager.
+pub fn is_taken(take: &BTreeSet<Owned>, key: &ObjectKey, conflict: &Conflict) -> bool {
+    let Conflict { field, manager } = conflict;
+    take.iter().any(|one| one.is_of(key) && one.field == *field && one.manager == *manager)
+}
+
+/// The field that others may have set with `kubectl scale`.
+pub const REPLICAS: &str = "spec.replicas";
+
+/// Parts of a certificate that others set and that a new one would replace. A dry-run
+/// cannot tell, because it sends the live values.
+pub fn certificates_of_others(take: &BTreeSet<Owned>, object: &Object, live: &Object) -> Vec<Blocked> {
+    contested(take, object, live, &CERTIFICATE_KEYS.map(|key| Path::of(&["data", key])))
+}
+
+/// Which of these fields others own without the user having asked to take them.
+pub fn contested(take: &BTreeSet<Owned>, wanted: &Object, live: &Object, fields: &[Path]) -> Vec<Blocked> {
+    let conflicts = fields.iter().flat_map(|field| {
+        let owners = others(live, field).into_iter();
+        owners.map(move |owner| Conflict { field: field.to_string(), manager: owner.manager })
+    });
+    let not_taken = conflicts.filter(|conflict| !is_taken(take, &wanted.key, conflict));
+    not_taken.map(|conflict| card(&wanted.key, Some(wanted), Some(live), &conflict)).collect()
+}
+
+/// Describes a field that someone else owns: both values, who set it and when, what it
+/// means for the members, and the ways out.
+pub fn card(key: &ObjectKey, wanted: Option<&Object>, live: Option<&Object>, conflict: &Conflict) -> Blocked {
+    let Conflict { field, manager } = conflict;
+    let owners = live.map(|live| field::owners(&live.body)).unwrap_or_default();
+    let shown = |path: &&Path| path.is_shown_as(field);
+    let found = owners.iter().filter(|owner| owner.manager == *manager);
+    let found = found.into_iter().find_map(|owner| Some((owner, owner.fields.iter().find(shown)?)));
+    let part = |object: Option<&Object>| found?.1.get(&object?.body).cloned();
+    let value = |object: Option<&Object>| Some(in_words(&part(object)?, field));
+    let set_by = found.map_or_else(|| manager.clone(), |(owner, _)| owner.in_words());
+    let take =
+        Owned { kind: key.kind, name: key.name.clone(), field: field.clone(), manager: manager.clone() };
+    let facts = [
+        ("you want", value(wanted)),
+        ("now", value(live)),
+        ("set by", Some(set_by)),
+        ("meaning", meaning(key.kind, field).map(str::to_owned)),
+        ("take it", Some(format!("--take '{take}'"))),
+    ];
+    let facts =
+        facts.into_iter().filter_map(|(label, text)| Some(Fact { label: label.to_owned(), text: text? }));
+    let shown = |value: Option<Value>| value.filter(|_| !is_hidden(field));
+    let contested = Contested {
+        object: key.clone(),
+        field: field.clone(),
+        path: found.map(|(_, path)| path.keys()).unwrap_or_default(),
+        yours: shown(part(wanted)),
+        theirs: shown(part(live)),
+        manager: manager.clone(),
+        subresource: found.and_then(|(owner, _)| owner.subresource.clone()),
+        time: found.and_then(|(owner, _)| owner.time.clone()),
+        meaning: meaning(key.kind, field).map(str::to_owned),
+    };
+    let help = match take.needed() {
+        None => "put their value into the stack file, take the field back, or leave it to them under \
+                 `[[ownership.tolerate]]`"
+            .to_owned(),
+        // Replicas follow etcd's member list, whatever `cluster.members` says.
+        Some(why) if key.kind == Kind::StatefulSet && field == REPLICAS => {
+            format!(
+                "take the field back, then change `cluster.members` if you want another size; it cannot be left to them: {why}"
+            )
+        }
+        Some(why) => {
+            format!(
+                "put their value into the stack file, or take the field back; it cannot be left to them: \
+                     {why}"
+            )
+        }
+    };
+    Blocked {
+        facts: facts.collect(),
+        contested: Some(Box::new(contested)),
+        ..Blocked::new(
+            "plan::conflict",
+            format!("`{field}` of `{key}` was set by {manager}, and the plan would change it"),
+            help,
+        )
+    }
+}
+
+/// Environment variables of others may be secret.
+fn is_hidden(field: &str) -> bool {
+    field.contains(".env[")
+}
+
+fn in_words(value: &Value, field: &str) -> String {
+    if is_hidden(field) { NOT_SHOWN.to_owned() } else { words(value) }
+}
+
+/// What a field that someone else set means for the members.
+fn meaning(kind: Kind, field: &str) -> Option<&'static str> {
+    match kind {
+        Kind::StatefulSet if field == REPLICAS => {
+            Some("the StatefulSet was scaled by hand; etcd was not told, and still lists its old members")
+        }
+        Kind::StatefulSet if field.starts_with("spec.template.") => {
+            Some("their value reaches each member at its next restart")
+        }
+        Kind::ConfigMap => Some(
+            "it decides which members may start without data; running members do not \
+                                 read it",
+        ),
+        Kind::PodDisruptionBudget => Some("it decides how many members a drain may evict at once"),
+        Kind::CronJob => Some("it decides what runs on a schedule"),
+        Kind::NetworkPolicy => Some("it decides who can connect to the members"),
+        Kind::Service => Some("it decides how members and clients find each other"),
+        _ => None,
+    }
+}

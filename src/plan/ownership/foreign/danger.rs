@@ -1,0 +1,107 @@
+//! Which foreign fields are dangerous for etcd, and why, in a line each.
+
+use std::path::Path;
+
+use crate::{
+    desired::Desired,
+    value::object::{DATA_MOUNT, Kind, ObjectKey},
+};
+
+/// What a field means for the members; `None` if it does no harm.
+pub(super) fn danger(desired: &Desired, key: &ObjectKey, words: &[String]) -> Option<&'static str> {
+    let words: Vec<&str> = words.iter().map(String::as_str).collect();
+    match (key.kind, words.as_slice()) {
+        (_, ["metadata", "ownerReferences", ..]) => {
+            Some("Kubernetes deletes this object when that owner is deleted")
+        }
+        (Kind::StatefulSet, ["spec", "template", "spec", pod @ ..]) => in_pod(pod),
+        (Kind::StatefulSet, ["spec", "ordinals", ..]) => {
+            Some("members are renumbered: the first ones stop, and new ones start without data")
+        }
+        (Kind::ConfigMap, _) if *key != desired.names.bootstrap() => None,
+        (Kind::ConfigMap, ["data" | "binaryData", ..]) => {
+            Some("this is the list of members that may start without data; nothing else belongs here")
+        }
+        (Kind::ConfigMap, ["immutable"]) => Some(
+            "no member could ever join again, because the list of members that may start could not be \
+                  changed",
+        ),
+        // An immutable authority is reported once its renewal is due.
+        (Kind::Secret, ["immutable"]) if is_renewed(desired, key) => Some(
+            "the certificate in it could not be renewed, and members lose contact with each other when \
+                  it expires",
+        ),
+        _ => None,
+    }
+}
+
+fn is_renewed(desired: &Desired, key: &ObjectKey) -> bool {
+    desired.secrets.iter().any(|secret| secret.object.key == *key && secret.authority.is_some())
+}
+
+fn in_pod(words: &[&str]) -> Option<&'static str> {
+    match words {
+        ["initContainers", ..] => {
+            Some("it runs before each member and can access its volumes; while it fails, no member starts")
+        }
+        ["containers", "[etcd]", etcd @ ..] => in_etcd(etcd),
+        ["containers", ..] => Some(
+            "it runs next to each member; while this container is not Ready, neither is the member, which \
+             then gets no traffic",
+        ),
+        ["volumes", "[tls-server]" | "[tls-peer]" | "[existing-server]" | "[existing-peer]", ..] => {
+            Some("members would find other files in place of their certificates")
+        }
+        _ => None,
+    }
+}
+
+fn in_etcd(words: &[&str]) -> Option<&'static str> {
+    match words {
+        ["env", "[ETCD_FORCE_NEW_CLUSTER]", ..] => {
+            Some("at its next start each member removes the others and continues alone, permanently")
+        }
+        ["env", name, ..] if name.starts_with("[ETCD_") => {
+            Some("etcd reads it as an option at its next start, although it is not in the stack file")
+        }
+        ["envFrom", ..] => {
+            Some("its contents become etcd options at the next start, and can change unnoticed")
+        }
+        ["livenessProbe" | "readinessProbe" | "startupProbe", ..] => {
+            Some("it decides when members are killed: losing the quorum could turn into a restart storm")
+        }
+        ["lifecycle", ..] => Some("it runs when etcd starts and stops, and can delay both"),
+        ["args" | "command", ..] => Some("it decides which options etcd starts with"),
+        ["volumeMounts", path, ..] if hides(path.trim_matches(['[', ']'])) => {
+            Some("members would find another directory in place of their data or certificates")
+        }
+        _ => None,
+    }
+}
+
+/// Whether a mount is at, in or above the directories of data and certificates.
+fn hides(path: &str) -> bool {
+    // Compared by component: `/var//lib` is `/var/lib`.
+    let path = Path::new(path);
+    let folders = [DATA_MOUNT, "/etc/etcd/tls/server", "/etc/etcd/tls/peer"].map(Path::new);
+    folders.iter().any(|folder| path.starts_with(folder) || folder.starts_with(path))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::hides;
+
+    #[test]
+    fn a_mount_hides_a_folder_at_it_in_it_and_over_it() {
+        let hiding = [
+            "/var/lib/etcd",
+            "/var//lib/./etcd/data",
+            "/var/lib/etcd/member",
+            "/var/lib",
+            "/",
+            "/etc/etcd/tls/",
+        ];
+        assert!(hiding.into_iter().all(hides));
+        assert!(!["/var/lib/etcd-backup", "/etc/crl", "/srv"].into_iter().any(hides));
+    }
+}

@@ -1,0 +1,79 @@
+//! Which foreign fields a plan removes, because they were requested by name.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::Foreign;
+use crate::{
+    plan::{Blocked, model::removal::Removal},
+    value::{
+        field::{self, OURS, Owned, is_in},
+        object::Object,
+    },
+};
+
+/// The fields to remove, and those that stay.
+pub fn split(found: Vec<Foreign>, take: &BTreeSet<Owned>) -> (Vec<Removal>, Vec<Foreign>) {
+    let of = |one: &Foreign| (one.key.clone(), one.field.clone());
+    let goes = |one: &Foreign| one.removable && !one.tolerated && take.contains(&one.owned());
+    // A field that two managers set is removed only if both are named.
+    let held: BTreeSet<_> = found.iter().filter(|one| !goes(one)).map(of).collect();
+    let (stays, gone): (Vec<Foreign>, Vec<Foreign>) =
+        found.into_iter().partition(|one| held.contains(&of(one)));
+    let mut removals: BTreeMap<_, Removal> = BTreeMap::new();
+    for one in gone {
+        let Foreign { key, uid, field, manager, value, .. } = one;
+        let managers = BTreeSet::new();
+        let removal = Removal { key: key.clone(), uid, field: field.clone(), managers, value };
+        removals.entry((key, field)).or_insert(removal).managers.insert(manager);
+    }
+    (removals.into_values().collect(), stays)
+}
+
+/// Whether a foreign field may be removed as requested. A field that the stack sets
+/// itself is not covered here: an apply takes it.
+pub fn may_go(found: &[Foreign], live: &Object, asked: &BTreeSet<Owned>, one: &Owned) -> Result<(), Blocked> {
+    let refuse = |reason: &str, help: String| {
+        let reason = format!("`{}` of `{}` {reason}", one.field, live.key);
+        Err(Blocked::new("plan::nothing_to_take", reason, help))
+    };
+    let is_whole = |whole: &&Foreign| whole.key == live.key && is_in(&one.field, &whole.field);
+    let Some(whole) = found.iter().find(is_whole) else { return Ok(()) };
+    if whole.field != one.field {
+        return refuse(
+            "is part of a larger field that another tool or user added",
+            format!(
+                "name the whole field: --take \
+                                                                            '{}'",
+                whole.owned()
+            ),
+        );
+    }
+    if whole.tolerated {
+        return refuse(
+            "is listed under `[[ownership.tolerate]]`",
+            "remove it from the stack file first".to_owned(),
+        );
+    }
+    if !whole.removable {
+        return refuse("cannot be removed with `--take`", "remove it with kubectl".to_owned());
+    }
+    match others(live, &one.field)
+        .find(|other| !asked.contains(&Owned { manager: other.clone(), ..one.clone() }))
+    {
+        None => Ok(()),
+        Some(other) => {
+            let also = Owned { manager: other.clone(), ..one.clone() };
+            refuse(&format!("is also set by {other}"), format!("take it from both: add --take '{also}'"))
+        }
+    }
+}
+
+/// Everyone else who set a field, or a part of it.
+fn others(live: &Object, field: &str) -> impl Iterator<Item = String> {
+    let owners = field::owners(&live.body);
+    let whole = owners.iter().flat_map(|owner| &owner.fields).find(|path| path.is_shown_as(field)).cloned();
+    owners.into_iter().filter_map(move |owner| {
+        let whole = whole.as_ref().filter(|_| owner.manager != OURS)?;
+        owner.fields.iter().any(|path| path.is_within(whole)).then_some(owner.manager)
+    })
+}

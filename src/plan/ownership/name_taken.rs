@@ -1,0 +1,122 @@
+//! Another tool's cluster that has the names this stack would use.
+//!
+//! Advice about its objects one by one would do harm: its claims are in use, and its
+//! members mount its Secrets. So there is one reason, and nothing else is planned.
+
+use serde_json::Value;
+
+use super::{adopt, adopt_cluster};
+use crate::{
+    desired::Desired,
+    plan::{
+        Blocked, Fact, Intent, model::object_owner::others, objects::dry_runs::next_pod, recorded_cluster,
+    },
+    value::{
+        object::{Object, ObjectKey},
+        quantity::count,
+    },
+    world::{
+        observed::{Live, Lookup, Observed, Proposal, journal::Ending},
+        roster::Roster,
+    },
+};
+
+/// Why nothing can be planned next to it; nothing if there is no such cluster, or if it can be
+/// adopted.
+pub fn occupied(desired: &Desired, observed: &Observed, intent: &Intent) -> Vec<Blocked> {
+    let is_new = adopt_cluster::is_new(desired, &observed.live);
+    let refused = adopt_cluster::refused(desired, observed, intent).filter(|_| is_new);
+    let other = || in_the_way(desired, observed, intent).or_else(|| cannot_resume(desired, observed, intent));
+    refused.unwrap_or_else(|| other().into_iter().collect())
+}
+
+/// Why an adoption that has begun cannot go on: members would not find their data, someone has
+/// changed the mode of peer TLS, or the quorum is gone.
+fn cannot_resume(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Blocked> {
+    let live = &observed.live;
+    let found = adopt_cluster::theirs(desired, live, &adopt::requested(desired, live, intent));
+    let found = found.filter(|_| intent.end.is_none())?;
+    if let Some(stop) = adopt_cluster::loses_data(live, found) {
+        return Some(stop);
+    }
+    if desired.names.peer_tls && adopt_cluster::is_self_signed(found, live) {
+        return Some(Blocked::new(
+            "plan::adopt_cluster",
+            "the members use self-signed peer certificates, which a new pod would reject".to_owned(),
+            "set `mode = \"off\"` under `[tls.peer]`, and remove it once the adoption has finished",
+        ));
+    }
+    let roster = Roster::of(&desired.names, observed);
+    if roster.has_quorum() {
+        return None;
+    }
+    let members = usize::from(desired.stack.members);
+    adopt_cluster::lost_with_pods(desired, observed, &roster, found)
+        .or((found.replicas()? < members).then(|| adopt_cluster::too_few_replicas(desired, members)))
+}
+
+fn in_the_way(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Blocked> {
+    let live = &observed.live;
+    // Releasing what is not this stack's changes nothing.
+    if intent.end == Some(Ending::Release) || !matches!(recorded_cluster(desired, live), Ok(None)) {
+        return None;
+    }
+    let stateful_set = live.object(&desired.names.stateful_set());
+    let theirs = stateful_set.filter(|found| others(found, &desired.stack.name).is_some());
+    let (what, mut facts) = match theirs {
+        Some(found) => (format!("`{}` {}", found.key, runs(found)), adopt::origin(found)),
+        None => (format!("`{}` is a pod", pod(desired, observed)?), Vec::new()),
+    };
+    facts.extend(uses(desired, live));
+    let help = match theirs.filter(|_| !desired.names.inherited.is_nothing()) {
+        Some(found) => format!("`--adopt {}/{}` adopts it", found.key.kind, found.key.name),
+        None => format!(
+            "leave it alone, and choose another stack name or namespace; or adopt it: `init --from {}/{}` \
+             writes its stack file",
+            desired.names.namespace, desired.names.stack
+        ),
+    };
+    Some(Blocked {
+        facts,
+        ..Blocked::new(
+            "plan::foreign_cluster",
+            format!("{what} that does not belong to this stack, and the stack needs the same names"),
+            help,
+        )
+    })
+}
+
+/// What a StatefulSet runs.
+fn runs(found: &Object) -> String {
+    let containers = found.body.pointer("/spec/template/spec/containers").and_then(Value::as_array);
+    let mut images = containers.into_iter().flatten().filter_map(|one| one["image"].as_str());
+    let is_etcd = images.any(|image| image.contains("etcd"));
+    let what = if is_etcd { " of an etcd cluster" } else { "" };
+    match found.replicas().unwrap_or(1) {
+        0 if is_etcd => "is part of an etcd cluster, scaled to 0,".to_owned(),
+        0 => "is a StatefulSet, scaled to 0,".to_owned(),
+        replicas => format!("runs {}{what}", count(replicas, "pod")),
+    }
+}
+
+/// A pod that has a member's name but none of the stack's labels.
+fn pod(desired: &Desired, observed: &Observed) -> Option<ObjectKey> {
+    let key = next_pod(desired, &observed.live)?.key;
+    let is_absent = observed.live.objects.get(&desired.names.stateful_set()).is_some_and(Lookup::is_absent);
+    (is_absent && observed.proposals.get(&key) == Some(&Proposal::Exists)).then_some(key)
+}
+
+/// What else it has, and what must stay for it.
+fn uses(desired: &Desired, live: &Live) -> Vec<Fact> {
+    let claims = live.claims.found().into_iter().flatten().map(|claim| claim.name.clone());
+    let found = live.objects.values().filter_map(Lookup::found);
+    let theirs = found.filter(|found| {
+        let may_be = found.key.namespace.is_some() && found.key != desired.names.stateful_set();
+        may_be && others(found, &desired.stack.name).is_some()
+    });
+    let objects = theirs.map(|found| format!("{}/{}", found.key.kind, found.key.name));
+    let fact = |label: &str, all: Vec<String>| {
+        (!all.is_empty()).then(|| Fact { label: label.to_owned(), text: all.join(", ") })
+    };
+    fact("its data", claims.collect()).into_iter().chain(fact("it uses", objects.collect())).collect()
+}

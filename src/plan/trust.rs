@@ -1,0 +1,6 @@
+//! Who may connect: certificates, their authorities, and etcd's users and roles.
+
+pub mod access;
+pub mod certificates;
+pub mod loaded_authorities;
+pub mod rotation;

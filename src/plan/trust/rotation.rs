@@ -1,0 +1,201 @@
+//! Replaces an authority by one with another key, and cuts off nobody.
+//!
+//! Members load authorities only when they start, and so do most clients. So first everybody
+//! trusts both, then everybody gets a certificate that the next one signed, and only then
+//! the old one goes. Secrets and TLS handshakes show how far that has got:
+//!
+//! ```text
+//!             trusted      presented by      presented by
+//!                          clients or peers  members
+//! Trusted     old, next    old               old            members restart to load both
+//! Given       old, next    next              old            clients restart in their own time
+//! Presented   old, next    next              next
+//!             next         next              next           members restart to unload the old one
+//! ```
+//!
+//! Among themselves, members are clients and servers at once: nobody else has to restart.
+
+use std::collections::BTreeMap;
+
+use crate::{
+    desired::{Desired, SecretRequest},
+    plan::{Blocked, Intent, IssueReason},
+    value::{
+        certificate::{Authority, Facts, Request, Side},
+        object::ObjectKey,
+    },
+    world::observed::{Intended, Live, Observed},
+};
+
+/// How far a side has got.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Rotation {
+    /// Every Secret holds both authorities.
+    Trusted,
+    /// Clients, or peers, have certificates of the next one.
+    Given,
+    /// Members present such certificates.
+    Presented,
+}
+
+/// Which sides are being rotated, once the certificates that are due have been issued.
+pub fn rotations(
+    desired: &Desired,
+    observed: &Observed,
+    issues: &BTreeMap<ObjectKey, IssueReason>,
+) -> BTreeMap<Side, Rotation> {
+    let rotation = |side| Some((side, rotation(desired, observed, issues, side)?));
+    Side::BOTH.into_iter().filter_map(rotation).collect()
+}
+
+fn rotation(
+    desired: &Desired,
+    observed: &Observed,
+    issues: &BTreeMap<ObjectKey, IssueReason>,
+    side: Side,
+) -> Option<Rotation> {
+    let authority = desired.names.authority(side);
+    let live = &observed.live;
+    let Some(next) = next(live, &authority) else {
+        return matches!(issues.get(&authority), Some(IssueReason::Rotation(_))).then_some(Rotation::Trusted);
+    };
+    let has_it = |secret: &SecretRequest| is_signed_by(live, &secret.object.key, next);
+    let (members, mut clients) = leaves(desired, side);
+    let presents_it = |pod: &crate::world::observed::Pod| {
+        let said = observed.handshakes.get(&pod.name).and_then(|said| said.get(&side));
+        pod.plain.contains(&side) || said.is_some_and(|said| said.issuer.as_ref() == Some(&next.name))
+    };
+    let mut pods = live.pods.found().into_iter().flatten();
+    Some(match clients.all(has_it) {
+        false => Rotation::Trusted,
+        true if members.is_some_and(has_it) && pods.all(presents_it) => Rotation::Presented,
+        true => Rotation::Given,
+    })
+}
+
+/// The Secret that members present on a side, and those of clients.
+pub fn leaves(
+    desired: &Desired,
+    side: Side,
+) -> (Option<&SecretRequest>, impl Iterator<Item = &SecretRequest>) {
+    let (authority, mounted) = (desired.names.authority(side), desired.names.mounted(side));
+    let clients = desired
+        .secrets
+        .iter()
+        .filter(move |secret| secret.authority.as_ref() == Some(&authority) && secret.object.key != mounted);
+    (desired.secrets.iter().find(|secret| secret.object.key == desired.names.mounted(side)), clients)
+}
+
+/// The authority that is about to replace the one in this Secret.
+pub fn next<'a>(live: &'a Live, authority: &ObjectKey) -> Option<&'a Authority> {
+    live.secrets.get(authority)?.next.as_ref()
+}
+
+/// Whether the certificate in a Secret was signed by this authority.
+pub fn is_signed_by(live: &Live, key: &ObjectKey, authority: &Authority) -> bool {
+    facts(live, key).is_some_and(|facts| facts.signed_by.as_ref() == Some(&authority.key_sha256))
+}
+
+fn facts<'a>(live: &'a Live, key: &ObjectKey) -> Option<&'a Facts> {
+    live.secrets.get(key)?.certificate.as_ref()?.as_ref().ok()
+}
+
+/// The name of the authority that replaces this one. It must be another, because members
+/// only say the names of those that they have loaded.
+pub fn successor(wanted: &Request, present: &Facts) -> String {
+    let number = match present.subject.strip_prefix(&wanted.subject) {
+        Some(number) => number.trim().parse().unwrap_or(1) + 1,
+        None => return wanted.subject.clone(),
+    };
+    format!("{} {number}", wanted.subject)
+}
+
+/// Whether this authority is to be replaced, and its successor does not exist yet.
+pub fn is_due(live: &Live, rotate: &BTreeMap<Side, String>, authority: &ObjectKey) -> bool {
+    let asked = |facts: &Facts| rotate.values().any(|key| *key == facts.key_sha256);
+    facts(live, authority).is_some_and(asked) && next(live, authority).is_none()
+}
+
+/// Whether the present client authority is the one that was to be retired.
+pub fn retires(desired: &Desired, live: &Live, intended: &Intended) -> bool {
+    facts(live, &desired.names.authority(Side::Client))
+        .is_some_and(|present| intended.retire.as_ref() == Some(&present.key_sha256))
+}
+
+/// Resolves the requests to the keys that go.
+pub fn resolve(desired: &Desired, live: &Live, intent: &Intent, intended: &mut Intended) -> Vec<Blocked> {
+    let names = &desired.names;
+    let mut blocked = Vec::new();
+    for side in &intent.rotate {
+        let key = names.authority(*side);
+        match facts(live, &key) {
+            Some(_) if *side == Side::Client && names.imported().is_some() => blocked.push(Blocked::new(
+                "plan::no_authority",
+                format!("`{key}` is a copy of the authority that `[tls.ca]` names"),
+                "replace the authority there, and apply without `--rotate-ca client`",
+            )),
+            Some(facts) => drop(intended.rotate.entry(*side).or_insert_with(|| facts.key_sha256.clone())),
+            None => blocked.push(Blocked::new(
+                "plan::no_authority",
+                format!("`{key}` holds no authority that could be replaced"),
+                "leave out `--rotate-ca`: before the first apply there is none, and with `[tls.existing]` another \
+                 program keeps it",
+            )),
+        }
+    }
+    if intent.retire && intended.retire.is_none() {
+        let key = names.client_authority();
+        let (present, next) = (facts(live, &key), next(live, &key));
+        let given = |next: &&Authority| {
+            leaves(desired, Side::Client).1.all(|secret| is_signed_by(live, &secret.object.key, next))
+        };
+        match (present, next.filter(given)) {
+            (Some(present), Some(_)) => intended.retire = Some(present.key_sha256.clone()),
+            _ if next.is_some() => blocked.push(Blocked::new(
+                "plan::clients_have_not_moved",
+                "`--retire-ca client` would cut off clients: not all of them have a certificate \
+                 from the new authority yet"
+                    .to_owned(),
+                "apply the stack without it, restart the clients, and then retire the old authority",
+            )),
+            _ => blocked.push(Blocked::new(
+                "plan::nothing_to_retire",
+                "`--retire-ca client` has nothing to retire: there is only one client authority".to_owned(),
+                "leave it out; `--rotate-ca client` replaces the authority",
+            )),
+        }
+    }
+    blocked
+}
+
+/// Warns that asking again creates no further authority, so nothing of the next one is revoked.
+pub fn already_begun(desired: &Desired, live: &Live, intended: &Intended) -> Option<String> {
+    let next = next(live, &desired.names.client_authority())?;
+    intended.rotate.contains_key(&Side::Client).then(|| {
+        format!(
+            "a rotation to `{0}` is already in progress, so no other authority is created. To replace `{0}` \
+             too, finish with `--retire-ca client`, then rotate again",
+            next.name
+        )
+    })
+}
+
+/// What people have to do before the client authority can go.
+pub fn clients_to_move(desired: &Desired, live: &Live) -> Option<String> {
+    let key = desired.names.client_authority();
+    let old = facts(live, &key)?;
+    let secrets = leaves(desired, Side::Client).1.filter(|secret| {
+        // Only this tool uses it.
+        secret.object.key != desired.names.operator_secret()
+    });
+    let secrets: Vec<String> = secrets.map(|secret| format!("`{}`", secret.object.key)).collect();
+    let whose = if secrets.is_empty() {
+        "every client".to_owned()
+    } else {
+        format!("every client, such as those that use {}", secrets.join(", "))
+    };
+    Some(format!(
+        "clients may still need the authority `{}`: restart {whose}, and then run `apply` with `--retire-ca client`",
+        old.subject
+    ))
+}

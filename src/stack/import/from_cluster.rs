@@ -1,0 +1,355 @@
+//! The file that `init --from` writes: what a running cluster of another tool has, each value
+//! with where it comes from.
+//!
+//! A default of a new stack could hurt a cluster that runs: its database may be larger than
+//! the default quota, or its clients may rely on old revisions. So every
+//! setting that differs from a default is in the file.
+
+use std::collections::BTreeMap;
+
+use serde_json::Value;
+
+mod files;
+mod left_out;
+mod tls;
+
+use crate::{
+    stack::draft::{Draft, Options, Row, further, inline, of_etcd, quoted, row},
+    value::{
+        object::{MANAGED_BY, NOT_SHOWN, Object},
+        options::{LIMITS_ON_ACCESS, OF_GO, all_options, data_folder, option, port_of, variable},
+        quantity::Quantity,
+        version::Version,
+    },
+};
+
+/// A running cluster of another tool, as its objects show it.
+#[derive(Clone, Debug)]
+pub struct Theirs {
+    /// What its members are created from.
+    pub stateful_set: Object,
+    /// The Service that its members find each other by.
+    pub peer_service: Option<Object>,
+    /// The Service with an address that selects its pods.
+    pub client_service: Option<Object>,
+    /// What the Service that members find each other by selects.
+    pub selector: BTreeMap<String, String>,
+    /// The size of its volumes.
+    pub volumes: Option<Quantity>,
+    /// Whether two members are on one node.
+    pub share_a_node: bool,
+    /// The version that its members run.
+    pub version: Version,
+    /// Whether its members ask clients for a certificate, wherever that is set.
+    pub asks_for_certificates: bool,
+}
+
+/// Labels that a chart changes with each of its versions, or that name another manager.
+const OF_A_CHART: [&str; 6] =
+    ["chart", "heritage", "helm.sh/chart", "app.kubernetes.io/version", MANAGED_BY, "pod-template-hash"];
+
+/// The stack file that adopts this cluster, or why there is none.
+pub fn from_cluster(theirs: &Theirs) -> Result<String, String> {
+    let body = &theirs.stateful_set.body;
+    let etcd = theirs
+        .stateful_set
+        .etcd()
+        .ok_or_else(|| format!("`{}` does not run etcd", theirs.stateful_set.key))?;
+    let version = next_version(theirs.version)?;
+    let mut draft = draft(theirs, etcd, version);
+    let (secret, options): (Options, Options) =
+        options(etcd).into_iter().partition(|(_, (value, _))| value == NOT_SHOWN);
+    // Only a script knows what a variable holds.
+    let (unknown, mut options): (Options, Options) =
+        options.into_iter().partition(|(_, (value, _))| value.contains('$'));
+    let unseen = left_out::unseen(etcd);
+    with_defaults(&mut options, |name| unseen.is_empty() && !unknown.contains_key(name));
+    // On by default before 3.4.
+    if theirs.version.minor < 4 {
+        options.entry("enable-v2".into()).or_insert_with(|| ("true".into(), "--enable-v2".into()));
+    }
+    draft.add("etcd", of_etcd(&mut options));
+    options.extend(unknown);
+    let (mut extra, left) = further(options, version);
+    draft.add("pod", files::volumes(etcd, &body["spec"]["template"], &mut extra));
+    let as_before = |extra: Row| row(extra.key, extra.value, "as before");
+    draft.add("etcd.extra_args", extra.into_iter().map(as_before));
+    let of_go = |name: &str| Some(row(name, quoted(variable(etcd, name)?), "as before"));
+    draft.add("etcd.extra_env", OF_GO.into_iter().filter_map(of_go));
+    let secret = secret.into_keys().map(left_out::from_a_secret).collect();
+    draft.left = [
+        left_out::log_folder(etcd),
+        left,
+        secret,
+        unseen,
+        left_out::of_the_pod(&body["spec"]["template"]["spec"]),
+    ]
+    .concat();
+    draft.finish(|table, row| match (table, row.key.as_str()) {
+        ("etcd.extra_args", flag) => Some(format!("--{flag}")),
+        ("placement", "topology_spread") => Some("topologySpreadConstraints".to_owned()),
+        _ => None,
+    })
+}
+
+/// Members restart anyway, so they get the newest patch release, and from 3.4 the next minor
+/// version.
+fn next_version(runs: Version) -> Result<Version, String> {
+    let minor = match (runs.major, runs.minor) {
+        (3, 2..5) => runs.minor + 1,
+        (3, minor) if Version::MINORS.contains(&minor) => minor,
+        _ => {
+            return Err(format!("its members run etcd {runs}, and only 3.2 to 3.7 can be adopted"));
+        }
+    };
+    let on_the_way = Version::ON_THE_WAY.into_iter().find(|version| version.minor == minor);
+    let newest = on_the_way.or_else(|| Version::newest(&format!("3.{minor}"))).unwrap_or(Version::DEFAULT);
+    Ok(newest.max(runs))
+}
+
+/// All but the options of etcd.
+fn draft(theirs: &Theirs, etcd: &Value, version: Version) -> Draft {
+    let key = &theirs.stateful_set.key;
+    let body = &theirs.stateful_set.body;
+    let namespace = key.namespace.as_deref().unwrap_or_default();
+    let pod = &body["spec"]["template"];
+    let mut draft = Draft::new(vec![
+        format!("Adopts {key}. Review it, then plan with"),
+        format!("  --adopt StatefulSet/{}", key.name),
+    ]);
+    draft.add(
+        "stack",
+        [row("name", quoted(&key.name), "pods are named after it"), row("namespace", quoted(namespace), "")],
+    );
+    let runs = if version == theirs.version { "as it runs" } else { &format!("it runs {}", theirs.version) };
+    let members = theirs.stateful_set.replicas().unwrap_or(1);
+    draft.add(
+        "cluster",
+        [row("members", members.to_string(), ""), row("version", quoted(&version.to_string()), runs)],
+    );
+    draft.add("image", image(pod, version));
+    draft.add("storage", storage(theirs));
+    draft.add("resources", resources(etcd));
+    draft.add("ports", ports(etcd, theirs.peer_service.as_ref()));
+    draft.add("service", service(theirs.client_service.as_ref()));
+    let has_volumes = theirs.stateful_set.claim_template().is_some();
+    for (name, rows) in tls::tables(etcd, pod, has_volumes, theirs.asks_for_certificates) {
+        draft.add(name, rows);
+    }
+    draft.add("placement", placement(theirs, pod));
+    draft.add("pod", of_the_pod(theirs, pod));
+    draft.add("pod", files::owner(etcd, pod));
+    draft.add("inherited", inherited(theirs, etcd));
+    draft
+}
+
+fn image(pod: &Value, version: Version) -> Vec<Row> {
+    let elsewhere = "etcd's own registry; remove this line when you upgrade to 3.5";
+    let older =
+        version.is_on_the_way().then(|| row("repository", quoted("gcr.io/etcd-development/etcd"), elsewhere));
+    older.into_iter().chain(pull_secrets(pod)).collect()
+}
+
+fn pull_secrets(pod: &Value) -> Vec<Row> {
+    let secrets = pod["spec"]["imagePullSecrets"].as_array().into_iter().flatten();
+    let names: Vec<Value> = secrets.map(|secret| secret["name"].clone()).collect();
+    if names.is_empty() { Vec::new() } else { vec![row("pull_secrets", inline(&Value::from(names)), "")] }
+}
+
+fn storage(theirs: &Theirs) -> Vec<Row> {
+    let template = theirs.stateful_set.body.pointer("/spec/volumeClaimTemplates/0/spec");
+    let class = template.and_then(|claim| claim["storageClassName"].as_str());
+    let class = class.map(|class| row("class", quoted(class), "as before"));
+    let size =
+        theirs.volumes.map(|size| row("size", quoted(&size.to_string()), "as the existing claims request"));
+    size.into_iter().chain(class).collect()
+}
+
+/// A limit that the members did not have could end them, and a large request keep them off their nodes.
+fn resources(etcd: &Value) -> Vec<Row> {
+    let [requests, limits] = ["requests", "limits"].map(|kind| etcd["resources"][kind].clone());
+    let mut limits = limits.as_object().cloned().unwrap_or_default();
+    let from = if limits.contains_key("memory") { "as before" } else { "there was no limit" };
+    limits.entry("memory").or_insert_with(|| "none".into());
+    let mut requests = requests.as_object().cloned().unwrap_or_default();
+    let mut note = "as before";
+    for (name, little) in [("cpu", "10m"), ("memory", "32Mi")] {
+        // Without a request, Kubernetes uses the limit.
+        requests.entry(name).or_insert_with(|| {
+            etcd["resources"]["limits"].get(name).cloned().unwrap_or_else(|| {
+                note = "missing requests were set low; raise them if the nodes have room";
+                little.into()
+            })
+        });
+    }
+    vec![row("requests", inline(&requests.into()), note), row("limits", inline(&limits.into()), from)]
+}
+
+/// Where etcd listens: as its options say, or else the Service that members find each other by.
+fn ports(etcd: &Value, service: Option<&Object>) -> Vec<Row> {
+    let listed =
+        || service.and_then(|service| service.body["spec"]["ports"].as_array()).into_iter().flatten();
+    let of_service = |names: [&str; 2]| {
+        let is_it = |port: &&Value| {
+            names.iter().any(|name| port["name"].as_str().is_some_and(|has| has.contains(name)))
+        };
+        listed().find(is_it)?["port"].as_u64()
+    };
+    let port = |name: &str| {
+        let urls = option(etcd, name)?;
+        port_of(&urls).map(u64::from)
+    };
+    let client = port("listen-client-urls").or_else(|| of_service(["client", "client"]));
+    let peer = port("listen-peer-urls").or_else(|| of_service(["peer", "server"]));
+    let differs = |(name, port, usual): (&str, Option<u64>, u64)| {
+        Some(row(name, port.filter(|port| *port != usual)?.to_string(), "as before"))
+    };
+    [("client", client, 2379), ("peer", peer, 2380)].into_iter().filter_map(differs).collect()
+}
+
+fn service(found: Option<&Object>) -> Vec<Row> {
+    let Some(found) = found else { return Vec::new() };
+    let spec = &found.body["spec"];
+    let kind = spec["type"].as_str().filter(|kind| *kind != "ClusterIP");
+    let kind = kind.map(|kind| row("type", quoted(kind), ""));
+    let node_port = spec["ports"].as_array().into_iter().flatten().find_map(|port| port["nodePort"].as_u64());
+    let node_port = node_port.map(|port| row("node_port", port.to_string(), ""));
+    let ranges = spec.get("loadBalancerSourceRanges").map(|ranges| row("source_ranges", inline(ranges), ""));
+    let class = spec.get("loadBalancerClass").map(|class| row("load_balancer_class", inline(class), ""));
+    let notes = found.body["metadata"]["annotations"].as_object().cloned().unwrap_or_default();
+    let is_kept =
+        |name: &str| !name.starts_with("meta.helm.sh/") && !name.starts_with("kubectl.kubernetes.io/");
+    let notes: serde_json::Map<_, _> = notes.into_iter().filter(|(name, _)| is_kept(name)).collect();
+    let notes = (!notes.is_empty()).then(|| row("annotations", inline(&notes.into()), "as before"));
+    kind.into_iter().chain(node_port).chain(ranges).chain(class).chain(notes).collect()
+}
+
+fn placement(theirs: &Theirs, pod: &Value) -> Vec<Row> {
+    let spec = &pod["spec"];
+    let has =
+        |field: &str| spec.get(field).filter(|value| value.as_array().is_none_or(|all| !all.is_empty()));
+    let mut rows = Vec::new();
+    match has("affinity").filter(|affinity| affinity.as_object().is_some_and(|rules| !rules.is_empty())) {
+        Some(affinity) => rows.push(row("affinity", inline(affinity), "as before")),
+        None if theirs.share_a_node => {
+            rows.push(row("nodes", quoted("preferred"), "two members are on one node"));
+        }
+        None => {}
+    }
+    if let Some(spread) = has("topologySpreadConstraints") {
+        rows.push(row("zones", quoted("off"), "the pods have rules of their own"));
+        rows.push(row("topology_spread", inline(spread), "as before"));
+    }
+    rows.extend(has("nodeSelector").map(|selector| row("node_selector", inline(selector), "as before")));
+    rows.extend(has("tolerations").map(|tolerations| row("tolerations", inline(tolerations), "as before")));
+    rows.extend(has("priorityClassName").map(|class| row("priority_class", inline(class), "as before")));
+    rows
+}
+
+fn of_the_pod(theirs: &Theirs, pod: &Value) -> Vec<Row> {
+    let table = |field: &str, goes: &dyn Fn(&str) -> bool| {
+        let all = pod["metadata"][field].as_object().cloned().unwrap_or_default();
+        let kept: serde_json::Map<String, Value> = all.into_iter().filter(|(name, _)| !goes(name)).collect();
+        (!kept.is_empty()).then(|| row(field, inline(&kept.into()), "others may select by them"))
+    };
+    // The chart's own labels stay: its NetworkPolicy may let members reach each other by them.
+    let ours = |name: &str| {
+        theirs.selector.contains_key(name)
+            || ["name", "instance", "component"].iter().any(|one| name == format!("app.kubernetes.io/{one}"))
+    };
+    let fleeting = |name: &str| name.starts_with("checksum/") || name.starts_with("kubectl.kubernetes.io/");
+    let account = pod["spec"]["serviceAccountName"].as_str().filter(|account| *account != "default");
+    let grace = pod["spec"]["terminationGracePeriodSeconds"].as_u64().filter(|seconds| *seconds > 60);
+    table("labels", &ours)
+        .into_iter()
+        .chain(table("annotations", &fleeting).map(|notes| row(notes.key, notes.value, "")))
+        .chain(account.map(|account| row("service_account", quoted(account), "")))
+        .chain(grace.map(|seconds| row("termination_grace", quoted(&format!("{seconds}s")), "")))
+        .collect()
+}
+
+/// Options that say where a member is and whom it trusts, which the tool sets.
+const OURS: [&str; 10] = [
+    "root-password",
+    "name",
+    "data-dir",
+    "wal-dir",
+    "listen-",
+    "advertise-",
+    "initial-",
+    "cert-file",
+    "key-file",
+    "strict-reconfig-check",
+];
+
+/// Options of `etcdctl`, which the scripts of older charts call.
+const OF_ETCDCTL: [&str; 8] =
+    ["endpoints", "endpoint", "peer-urls", "command-timeout", "dial-timeout", "cacert", "cert", "key"];
+
+/// Its options, besides those that the tool sets.
+fn options(etcd: &Value) -> Options {
+    let is_ours = |name: &str| {
+        OF_ETCDCTL.contains(&name)
+            || OURS.iter().any(|ours| name.starts_with(ours))
+            || ["trusted-ca", "client-cert", "peer-", "auto-tls"].iter().any(|tls| name.starts_with(tls))
+    };
+    let all = all_options(etcd)
+        .into_iter()
+        .filter(|(name, _)| !is_ours(name) || LIMITS_ON_ACCESS.contains(&name.as_str()));
+    all.map(|(name, value)| (name.clone(), (value, format!("--{name}")))).collect()
+}
+
+/// Adds etcd's defaults where the tool has others.
+fn with_defaults(options: &mut Options, is_sure: impl Fn(&str) -> bool) {
+    for (name, usual) in [("quota-backend-bytes", "2147483648"), ("auto-compaction-retention", "0")] {
+        // For both, 0 is the default.
+        if options.get(name).is_none_or(|(value, _)| value == "0") {
+            let from = match is_sure(name) {
+                true => "etcd's default, which it ran with",
+                false => "etcd's default; check what it really runs with",
+            };
+            options.insert(name.to_owned(), (usual.to_owned(), from.to_owned()));
+        }
+    }
+}
+
+/// The names that can never change.
+fn inherited(theirs: &Theirs, etcd: &Value) -> Vec<Row> {
+    let set = &theirs.stateful_set;
+    let text = |pointer: &str| set.body.pointer(pointer).and_then(Value::as_str);
+    let service = text("/spec/serviceName").unwrap_or_default();
+    let client = theirs.client_service.as_ref().map(|found| found.key.name.clone());
+    let client = client.unwrap_or_else(|| {
+        if service == set.key.name { format!("{}-client", set.key.name) } else { set.key.name.clone() }
+    });
+    let claim = set.claim_template();
+    let folder = claim.and_then(|claim| data_folder(etcd, claim));
+    let labels = theirs.selector.iter().map(|(name, value)| (name.clone(), value.clone().into()));
+    let labels = Value::Object(labels.collect());
+    let is_new = if theirs.client_service.is_some() { "" } else { "a new one" };
+    let mut rows = vec![
+        row("peer_service", quoted(service), "part of the members' addresses"),
+        row("client_service", quoted(&client), is_new),
+    ];
+    rows.extend(claim.map(|claim| {
+        row("claim", quoted(claim), format!("claims are named {claim}-{}-0, ...", set.key.name))
+    }));
+    rows.extend(folder.map(|folder| row("data_dir", quoted(&folder), "on each volume")));
+    rows.push(row("labels", inline(&labels), "of all members' pods"));
+    rows.extend(tls::root_password(etcd, &set.body["spec"]["template"]));
+    rows
+}
+
+/// The labels that all members' pods have, and no others: what their Service and their
+/// StatefulSet select by.
+pub fn selector(stateful_set: &Object, service: Option<&Object>) -> BTreeMap<String, String> {
+    let of = |value: Option<&Value>| {
+        let labels = value.and_then(Value::as_object).into_iter().flatten();
+        labels
+            .filter_map(|(name, value)| Some((name.clone(), value.as_str()?.to_owned())))
+            .collect::<Vec<_>>()
+    };
+    let pods = of(stateful_set.body.pointer("/spec/selector/matchLabels"));
+    let services = of(service.and_then(|service| service.body.pointer("/spec/selector")));
+    pods.into_iter().chain(services).filter(|(name, _)| !OF_A_CHART.contains(&name.as_str())).collect()
+}

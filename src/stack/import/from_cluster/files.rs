@@ -1,0 +1,49 @@
+//! What members need to read their files after the adoption: the same volumes, and the same user.
+
+use serde_json::Value;
+
+use crate::{
+    stack::{
+        check::reserved_folder,
+        draft::{Row, inline, row},
+    },
+    value::object::items,
+};
+
+/// The volumes with files that these options name, such as the key that signs tokens. One
+/// that was mounted where the tool has its own files moves, and the options follow it.
+pub fn volumes(etcd: &Value, pod: &Value, options: &mut [Row]) -> Vec<Row> {
+    let needed = |mount: &Value| {
+        let path = mount["mountPath"].as_str()?;
+        options.iter().find(|one| one.key != "config-file" && one.value.contains(path))?;
+        let volume = items(&pod["spec"]["volumes"]).find(|one| one["name"] == mount["name"])?;
+        let mut mount = mount.clone();
+        if reserved_folder(path).is_some() {
+            let moved = format!("/inherited{path}");
+            // Where a path begins: at the start of the value, or after a name within it.
+            for one in options.iter_mut() {
+                for start in ['"', '='] {
+                    one.value = one.value.replace(&format!("{start}{path}"), &format!("{start}{moved}"));
+                }
+            }
+            mount["mountPath"] = moved.into();
+        }
+        Some((volume.clone(), mount))
+    };
+    let (mut volumes, mounts): (Vec<Value>, Vec<Value>) =
+        items(&etcd["volumeMounts"]).filter_map(needed).unzip();
+    volumes.dedup();
+    let both = [("extra_volumes", volumes), ("extra_volume_mounts", mounts)].into_iter();
+    both.filter(|(_, all)| !all.is_empty())
+        .map(|(key, all)| row(key, inline(&all.into()), "an option names a file in it"))
+        .collect()
+}
+
+/// Who owns the data. Kubernetes cannot change that on every kind of volume.
+pub fn owner(etcd: &Value, pod: &Value) -> Vec<Row> {
+    let one = |(key, field): (&str, &str)| {
+        let id = [etcd, &pod["spec"]].into_iter().find_map(|of| of["securityContext"][field].as_i64())?;
+        (id > 0).then(|| row(key, id.to_string(), "owns the data"))
+    };
+    [("run_as_user", "runAsUser"), ("fs_group", "fsGroup")].into_iter().filter_map(one).collect()
+}

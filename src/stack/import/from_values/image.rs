@@ -1,0 +1,43 @@
+//! Which image and version the members of a new cluster run.
+
+use super::transfer::Transfer;
+use crate::{stack::DEFAULT_REPOSITORY, value::version::Version};
+
+/// Registries that get no new images:
+/// <https://kubernetes.io/blog/2023/03/10/image-registry-redirect/>.
+const FROZEN: [&str; 2] = ["k8s.gcr.io/", "gcr.io/google_containers/"];
+
+/// Sets the image. `from` is what the chart calls its repository and its tag.
+///
+/// A repository of one's own may only have the tag that the chart used. Otherwise, or if members
+/// cannot run that one, a new cluster gets the newest patch release.
+pub fn choose(values: &mut Transfer, repository: &str, tag: &str, from: [&str; 2]) {
+    let is_frozen = FROZEN.iter().any(|registry| repository.starts_with(registry));
+    let is_own = !is_frozen && ![DEFAULT_REPOSITORY, ""].contains(&repository);
+    let of_tag = Version::of_tag(tag).filter(|version| version.supported());
+    if let Some(version) = of_tag.filter(|version| is_own && !version.lacks_probes()) {
+        values.version = version;
+        values.set("image.repository", repository, from[0], "");
+        return values.set("image.tag", tag, from[1], "");
+    }
+    let newest = of_tag.and_then(|old| Version::newest(&format!("{}.{}", old.major, old.minor)));
+    values.version = newest.unwrap_or(Version::DEFAULT);
+    let version = values.version.to_string();
+    if is_frozen {
+        values.set("image.repository", DEFAULT_REPOSITORY, from[0], "the old registry gets no new images");
+    } else if is_own {
+        values.set("image.repository", repository, from[0], &format!("it needs the tag v{version}"));
+    }
+    if !tag.is_empty() {
+        let note = if tag.contains(&version) { String::new() } else { format!("it was {tag}") };
+        values.set("cluster.version", version, from[1], &note);
+    }
+}
+
+/// Splits `registry/name:tag`.
+pub fn split(image: &str) -> (&str, &str) {
+    match image.rsplit_once(':') {
+        Some((repository, tag)) if !tag.contains('/') => (repository, tag),
+        _ => (image, ""),
+    }
+}

@@ -1,0 +1,73 @@
+//! Settings of pods that need a closer look.
+
+use serde_json::{Value, json};
+
+use super::{transfer::Transfer, typed::text};
+use crate::value::{
+    object::STACK_LABEL,
+    version::{Known, flag_known, flag_of_variable},
+};
+
+/// Keeps members without a limit, as in the chart. The one that a stack has by default could end
+/// those with a large database.
+pub fn no_limit(values: &mut Transfer) {
+    values.set_missing("resources.limits", json!({ "memory": "none" }), "the chart sets no limit");
+}
+
+/// Says that members get a volume, which the chart did not give them.
+pub fn volume(values: &mut Transfer, from: &str) {
+    let note = "without volumes, members lost their data when their pods were deleted";
+    values.set("storage.kind", "volume", from, note);
+}
+
+/// Carries over `affinity`.
+pub fn affinity(values: &mut Transfer) {
+    let Some(mut affinity) = values.take("affinity") else { return };
+    if let Some(apart) = affinity.get_mut("podAntiAffinity") {
+        select_members(apart, &values.name());
+    }
+    values.set("placement.affinity", affinity, "affinity", "");
+}
+
+/// What keeps members apart selects them by the chart's labels, which pods do not have here.
+fn select_members(rule: &mut Value, stack: &str) {
+    let is_about_members =
+        |selector: &str| selector.contains("etcd") || selector.contains(&format!("{stack:?}"));
+    match rule {
+        Value::Array(items) => items.iter_mut().for_each(|item| select_members(item, stack)),
+        Value::Object(fields) => {
+            for (name, value) in fields {
+                if name != "labelSelector" {
+                    select_members(value, stack);
+                } else if is_about_members(&value.to_string()) {
+                    *value = json!({ "matchLabels": { STACK_LABEL: stack } });
+                }
+            }
+        }
+        _ => {}
+    }
+}
+
+/// Parts of the names of variables that hold secrets.
+const SECRET: [&str; 5] = ["PASSWORD", "SECRET", "TOKEN", "CREDENTIAL", "_KEY"];
+
+/// Carries over a list of variables. Those that etcd reads become its options.
+pub fn variables(values: &mut Transfer, path: &str) {
+    let Some(Value::Array(variables)) = values.take(path) else { return };
+    for variable in variables {
+        let name = text(&variable["name"]);
+        let from = format!("{path}.{name}");
+        let flag = flag_of_variable(&name);
+        let is_known = flag.as_ref().is_some_and(|flag| flag_known(values.version, flag) != Known::No);
+        match (variable.get("value"), flag) {
+            (None, _) => {
+                values.leave(&from, "only plain values are possible; mount it with `pod.extra_volumes`")
+            }
+            _ if !is_known && SECRET.iter().any(|part| name.contains(part)) => {
+                values.leave(&from, "a stack file holds no secrets; mount it with `pod.extra_volumes`");
+            }
+            (Some(value), Some(flag)) => values.set_option(&flag, value, &from),
+            (Some(value), None) => values.set(&format!("etcd.extra_env.{name}"), value.clone(), &from, ""),
+        }
+    }
+}

@@ -1,0 +1,13 @@
+//! Plain values that all other modules share. They read no file, no clock and no network.
+
+pub mod access;
+pub mod canonical;
+pub mod certificate;
+pub mod crash_log;
+pub mod field;
+pub mod limit;
+pub mod member;
+pub mod object;
+pub mod options;
+pub mod quantity;
+pub mod version;

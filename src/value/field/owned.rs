@@ -1,0 +1,138 @@
+//! A field and its manager in one line, as users type them and a plan shows them.
+
+use std::{fmt, str::FromStr};
+
+use serde::{Deserialize, Serialize};
+
+use super::is_in;
+use crate::value::object::{Kind, ObjectKey, STACK_LABEL};
+
+/// A field of an object and a manager that owns it, as users write them:
+/// `StatefulSet/orders:spec.replicas@kubectl`.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Owned {
+    /// The object's kind.
+    pub kind: Kind,
+    /// Its name, in the stack's namespace.
+    pub name: String,
+    /// The field, as shown in the plan.
+    pub field: String,
+    /// The manager.
+    pub manager: String,
+}
+
+/// Fields of a StatefulSet that can never change.
+const KEPT: [&str; 3] = ["spec.volumeClaimTemplates", "spec.podManagementPolicy", "spec.serviceName"];
+
+impl Owned {
+    /// A field of an object that is written as `KIND/NAME`, with or without the
+    /// namespace before the name.
+    ///
+    /// # Errors
+    /// What is wrong with the object, for a person.
+    pub fn of(object: &str, field: &str, manager: &str) -> Result<Self, String> {
+        let (kind, name) =
+            object.split_once('/').ok_or("write it as `KIND/NAME`, such as `StatefulSet/orders`")?;
+        let kind = kind.parse().map_err(|()| format!("stacks have no objects of kind `{kind}`"))?;
+        // The plan shows objects with their namespace.
+        let name = name.rsplit_once('/').map_or(name, |(_, name)| name).to_owned();
+        let field = field.trim_start_matches('.').to_owned();
+        Ok(Owned { kind, name, field, manager: manager.to_owned() })
+    }
+
+    /// Why the field cannot be left to another manager, if it cannot.
+    pub fn needed(&self) -> Option<&'static str> {
+        let within = |whole: &str| is_in(&self.field, whole);
+        match self.kind {
+            Kind::StatefulSet if within("spec.replicas") => Some("it must match etcd's member list"),
+            Kind::StatefulSet if within("spec.updateStrategy") => Some("members must restart one at a time"),
+            Kind::StatefulSet if within("spec.persistentVolumeClaimRetentionPolicy") => {
+                Some("volumes must be kept when members are removed")
+            }
+            Kind::StatefulSet if within("spec.selector") => Some("it selects the members' pods"),
+            Kind::StatefulSet if KEPT.into_iter().any(within) => {
+                Some("it can never change, so the StatefulSet would have to be recreated without it")
+            }
+            // The client Service of a stack never has such a name.
+            Kind::Service if self.name.ends_with("-peer") && within("spec.clusterIP") => {
+                Some("it can never change, and members could not find each other without it")
+            }
+            Kind::Secret if within("type") => Some("it can never change, and certificates need it"),
+            Kind::ConfigMap if within("data") => Some("it determines which members can start without data"),
+            Kind::Secret if within("data") => Some("members and clients authenticate with it"),
+            _ if within(&format!("metadata.labels.{STACK_LABEL}")) => {
+                Some("it shows which stack the object belongs to")
+            }
+            _ => None,
+        }
+    }
+
+    /// Whether it is about this object.
+    pub fn is_of(&self, key: &ObjectKey) -> bool {
+        self.kind == key.kind && self.name == key.name
+    }
+}
+
+impl FromStr for Owned {
+    type Err = String;
+
+    fn from_str(typed: &str) -> Result<Self, String> {
+        let parts = typed.split_once(':').and_then(|(object, rest)| {
+            // A manager's name has no `@`, but an annotation's key can.
+            let (field, manager) = rest.rsplit_once('@')?;
+            Some([object, field, manager])
+        });
+        match parts {
+            Some(parts @ [object, field, manager])
+                if parts.iter().all(|part| !part.is_empty()) && object.contains('/') =>
+            {
+                Owned::of(object, field, manager)
+            }
+            _ => Err("write it as `KIND/NAME:FIELD@MANAGER`, as shown in the plan".to_owned()),
+        }
+    }
+}
+
+impl fmt::Display for Owned {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Owned { kind, name, field, manager } = self;
+        write!(f, "{kind}/{name}:{field}@{manager}")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_field_and_its_manager_are_read_as_the_plan_shows_them() {
+        let read = |typed: &str| typed.parse::<Owned>().map(|one| one.to_string());
+        let shown = "StatefulSet/orders:spec.template.spec.containers[name=\"etcd\"].image@kubectl-edit";
+        assert_eq!(read(shown), Ok(shown.to_owned()));
+        let replicas = Ok("StatefulSet/orders:spec.replicas@kubectl".to_owned());
+        assert_eq!(read("statefulset/etcd-orders/orders:.spec.replicas@kubectl"), replicas);
+        let mail = "Service/orders:metadata.annotations.me@example.com@helm";
+        assert_eq!(mail.parse::<Owned>().unwrap().manager, "helm");
+        for no_field in ["spec.replicas", "StatefulSet/orders", "StatefulSet/orders:spec.replicas@", ""] {
+            let refused = no_field.parse::<Owned>().unwrap_err();
+            assert!(refused.contains("KIND/NAME:FIELD@MANAGER"), "{refused}");
+        }
+        assert!("Deployment/orders:spec@a".parse::<Owned>().unwrap_err().contains("Deployment"));
+    }
+
+    #[test]
+    fn a_field_that_can_never_change_cannot_be_left_to_another_manager() {
+        let needed = |text: &str| text.parse::<Owned>().unwrap().needed().is_some();
+        for text in [
+            "StatefulSet/orders:spec.volumeClaimTemplates@x",
+            "StatefulSet/orders:spec.podManagementPolicy@x",
+            "StatefulSet/orders:spec.serviceName@x",
+            "Service/orders-peer:spec.clusterIP@x",
+            "Secret/orders-server:type@x",
+        ] {
+            assert!(needed(text), "{text}");
+        }
+        assert!(!needed("Service/orders:spec.clusterIP@x"));
+    }
+}

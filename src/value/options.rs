@@ -1,0 +1,313 @@
+//! etcd's options as a container sets them: as arguments, as variables, or in the script of
+//! a shell. This tool uses arguments; older charts use all three.
+//!
+//! ```text
+//! args:    --data-dir=/var/lib/etcd/data
+//! command: sh -ec 'exec etcd --data-dir /var/run/etcd/default.etcd ...'
+//! env:     ETCD_DATA_DIR=/bitnami/etcd/data
+//! ```
+//!
+//! A container need not show all of them. [`Started`] has those that a member really runs with.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde_json::Value;
+
+use crate::value::{
+    object::{NOT_SHOWN, items},
+    version::{Known, Version, flag_known, flag_of_variable},
+};
+
+mod started;
+
+pub use started::{Refusal, Started, Starts, Unseen, unseen};
+
+/// Variables that tune the Go runtime of etcd.
+pub const OF_GO: [&str; 4] = ["GODEBUG", "GOGC", "GOMAXPROCS", "GOMEMLIMIT"];
+
+/// Variables that change what the stop hook of Bitnami's chart does.
+pub const OF_STOP_HOOKS: [&str; 2] = ["ETCD_DISABLE_PRESTOP", "ETCD_DISABLE_STORE_MEMBER_ID"];
+
+/// Options that are read even from a Secret, because no stack file can be right without them: paths,
+/// addresses, sizes and switches.
+pub const NEVER_SECRET: [&str; 10] = [
+    "auto-compaction-mode",
+    "auto-compaction-retention",
+    "cert-file",
+    "client-cert-auth",
+    "data-dir",
+    "listen-client-urls",
+    "listen-peer-urls",
+    "peer-auto-tls",
+    "peer-cert-file",
+    "quota-backend-bytes",
+];
+
+/// Options that limit who may connect, among those with a valid certificate.
+pub const LIMITS_ON_ACCESS: [&str; 5] = [
+    "client-cert-allowed-hostname",
+    "client-crl-file",
+    "peer-cert-allowed-cn",
+    "peer-cert-allowed-hostname",
+    "peer-crl-file",
+];
+
+/// Options whose values a plan reads from another tool's StatefulSet. None is secret.
+const READ_BY_PLANS: [&str; 5] =
+    ["data-dir", "listen-client-urls", "peer-auto-tls", "quota-backend-bytes", "wal-dir"];
+
+/// The variables that set such an option, or from which the path of the data is put together. The
+/// value of any other variable is hidden before a plan sees it.
+pub fn read_by_plans(container: &Value) -> BTreeSet<String> {
+    let path = data_path(container).unwrap_or_default();
+    let variables = container["env"].as_array().into_iter().flatten();
+    let known = variables.filter_map(|one| one["name"].as_str().zip(one["value"].as_str()));
+    let parts = known.filter(|(_, value)| value.starts_with('/') && path.starts_with(value));
+    parts.map(|(name, _)| name.to_owned()).chain(READ_BY_PLANS.map(in_capitals)).collect()
+}
+
+/// The value of an option, named without dashes; `None` if the container does not show it.
+/// As for etcd, arguments come before variables, and the last one counts.
+pub fn option(container: &Value, name: &str) -> Option<String> {
+    let value = in_arguments(container, name)
+        .or_else(|| variable(container, &in_capitals(name)).map(str::to_owned))?;
+    // Kubernetes fills in `$(NAME)`. A variable can use those before it.
+    let variables = container["env"].as_array().into_iter().flatten().rev();
+    let known = variables.filter_map(|one| one["name"].as_str().zip(one["value"].as_str()));
+    Some(known.fold(value, |value, (name, is)| value.replace(&format!("$({name})"), is)))
+}
+
+/// Whether etcd makes its own certificate for the other members, if they use TLS. It ignores
+/// `--peer-auto-tls` when it is given one.
+pub fn has_self_signed_peers(container: &Value) -> bool {
+    option(container, "peer-auto-tls").is_some_and(|value| value == "true")
+        && option(container, "peer-cert-file").is_none_or(|file| file.is_empty())
+}
+
+/// Every option with its value.
+pub fn all_options(container: &Value) -> BTreeMap<String, String> {
+    let variables = container["env"].as_array().into_iter().flatten();
+    let named = variables.filter_map(|variable| variable["name"].as_str()?.strip_prefix("ETCD_"));
+    let named = named.map(|name| name.to_lowercase().replace('_', "-"));
+    let flags = words(container).into_iter().filter_map(|word| {
+        let flag = plain(word).strip_prefix("--")?;
+        Some(flag.split_once('=').map_or(flag, |(name, _)| name).to_owned())
+    });
+    let all = named.chain(flags).collect::<BTreeSet<String>>().into_iter();
+    all.filter_map(|name| Some((name.clone(), option(container, &name)?))).collect()
+}
+
+/// The folder of the write-ahead log, unless it is where etcd would put it anyway.
+pub fn separate_log(container: &Value) -> Option<String> {
+    let usual = data_path(container).map(|data| format!("{}/member/wal", data.trim_end_matches('/')));
+    option(container, "wal-dir")
+        .filter(|folder| !folder.is_empty() && usual.as_deref() != Some(folder.trim_end_matches('/')))
+}
+
+/// The folder with etcd's data on a volume that the container mounts: `.` for the volume
+/// itself. `None` rather than a guess: a member that looks in the wrong folder finds no data.
+pub fn data_folder(container: &Value, volume: &str) -> Option<String> {
+    let path = literal_data_path(container)?;
+    let (mount, rest) =
+        mounted(container, volume, &path).filter(|(mount, _)| mount["subPathExpr"].is_null())?;
+    let folder = format!("{}{rest}", mount["subPath"].as_str().unwrap_or_default());
+    let folder = folder.trim_matches('/');
+    Some(if folder.is_empty() { "." } else { folder }.to_owned())
+}
+
+/// The path of etcd's data, if it is certainly not on this volume.
+pub fn data_outside(container: &Value, volume: &str) -> Option<String> {
+    literal_data_path(container).filter(|path| mounted(container, volume, path).is_none())
+}
+
+/// The mount of a volume that a path is in, and the rest of the path.
+fn mounted<'a>(container: &'a Value, volume: &str, path: &'a str) -> Option<(&'a Value, &'a str)> {
+    let mut mounts = container["volumeMounts"].as_array()?.iter().filter(|mount| mount["name"] == volume);
+    mounts.find_map(|mount| {
+        let rest = path.strip_prefix(mount["mountPath"].as_str()?.trim_end_matches('/'))?;
+        (rest.is_empty() || rest.starts_with('/')).then_some((mount, rest))
+    })
+}
+
+fn literal_data_path(container: &Value) -> Option<String> {
+    data_path(container)
+        .filter(|path| path.starts_with('/') && !path.contains('$') && !path.contains(NOT_SHOWN))
+}
+
+/// The value of `--data-dir`. A script may begin it with a variable of its own, or of the container.
+pub fn data_path(container: &Value) -> Option<String> {
+    // With a configuration file, etcd ignores arguments and variables.
+    let path = option(container, "data-dir").filter(|_| option(container, "config-file").is_none())?;
+    let Some(rest) = path.strip_prefix('$') else { return Some(path) };
+    let (name, rest) = rest.split_at(rest.find('/').unwrap_or(rest.len()));
+    let name = name.trim_matches(['{', '}', '"']);
+    let assigned =
+        words(container).into_iter().rev().find_map(|word| word.strip_prefix(name)?.strip_prefix('='));
+    Some(format!("{}{rest}", assigned.map(plain).or_else(|| variable(container, name))?))
+}
+
+/// The port of a URL, or of the first in a list.
+pub fn port_of(urls: &str) -> Option<u16> {
+    urls.split(',').next()?.rsplit_once(':')?.1.parse().ok()
+}
+
+/// The value of an environment variable.
+pub fn variable<'a>(container: &'a Value, name: &str) -> Option<&'a str> {
+    let mut all = container["env"].as_array()?.iter();
+    all.find(|variable| variable["name"] == name)?["value"].as_str()
+}
+
+/// The option that a variable sets. Kubernetes and start scripts have others that begin with `ETCD_`.
+pub fn option_of_variable(name: &str) -> Option<String> {
+    flag_of_variable(name).filter(|flag| flag_known(Version::DEFAULT, flag) != Known::No)
+}
+
+/// The program that a container runs, and its arguments.
+pub fn command_line(container: &Value) -> impl Iterator<Item = &str> {
+    items(&container["command"]).chain(items(&container["args"])).filter_map(Value::as_str)
+}
+
+/// Whether a container starts etcd, and not a script or whatever its image names.
+pub fn runs_etcd_directly(container: &Value) -> bool {
+    command_line(container).next().is_some_and(|program| program.rsplit('/').next() == Some("etcd"))
+}
+
+/// Whether an entry of a container's `env` is an option, or may be part of one.
+pub fn may_set_an_option(container: &Value, variable: &Value) -> bool {
+    let name = variable["name"].as_str().unwrap_or_default();
+    let values = items(&container["env"]).filter_map(|one| one["value"].as_str());
+    let mut texts = command_line(container).chain(values);
+    option_of_variable(name).is_some() || texts.any(|text| text.contains(&format!("$({name})")))
+}
+
+/// What a container names that may set options, but does not show: `envFrom`, `--config-file`, or
+/// variables from a ConfigMap or a Secret.
+pub fn sources_elsewhere(container: &Value) -> Vec<&str> {
+    let is_elsewhere =
+        |one: &&Value| ["configMapKeyRef", "secretKeyRef"].iter().any(|of| one["valueFrom"][of].is_object());
+    let variables =
+        items(&container["env"]).filter(is_elsewhere).filter(|one| may_set_an_option(container, one));
+    let file = option(container, "config-file").map(|_| "--config-file");
+    let whole = items(&container["envFrom"]).next().map(|_| "envFrom");
+    variables.filter_map(|one| one["name"].as_str()).chain(file).chain(whole).collect()
+}
+
+fn in_capitals(name: &str) -> String {
+    format!("ETCD_{}", name.to_uppercase().replace('-', "_"))
+}
+
+fn in_arguments(container: &Value, name: &str) -> Option<String> {
+    let words = words(container);
+    let flag = format!("--{name}");
+    let value = |(index, word): (usize, &&str)| match plain(word).strip_prefix(&flag)? {
+        // A flag without a value is on.
+        "" => match words.get(index + 1).map(|next| plain(next)) {
+            Some(next) if !["-", "\n", "&", "|", ">", "2>"].iter().any(|end| next.starts_with(end)) => {
+                Some(next.to_owned())
+            }
+            _ => Some("true".to_owned()),
+        },
+        rest => rest.strip_prefix('=').map(|value| plain(value).to_owned()),
+    };
+    words.iter().enumerate().filter_map(value).next_back()
+}
+
+/// The words of its command line, with a line break wherever a command of a script ends.
+fn words(container: &Value) -> Vec<&str> {
+    let mut words = Vec::new();
+    for line in command_line(container).flat_map(|text| text.split_inclusive('\n')) {
+        match line.strip_suffix("\\\n") {
+            Some(continued) => words.extend(continued.split_whitespace()),
+            None => words.extend(line.split_whitespace().chain(line.ends_with('\n').then_some("\n"))),
+        }
+    }
+    words
+}
+
+/// A word without the quotes of a shell.
+fn plain(word: &str) -> &str {
+    word.trim_matches(['"', '\'', ';'])
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn an_option_is_found_wherever_a_chart_puts_it() {
+        let script = "me=$(hostname)\ncommon=\"--name $me --data-dir $at/default.etcd\n  \
+                      --listen-client-urls http://0.0.0.0:2379\"\nexec etcd $common";
+        let containers = [
+            json!({ "args": ["--data-dir=/var/lib/etcd/data", "--listen-client-urls=http://0.0.0.0:2379"] }),
+            json!({ "command": ["etcd", "--data-dir", "/x", "--listen-client-urls", "http://0.0.0.0:2379"] }),
+            json!({ "command": ["/bin/sh", "-ec", script] }),
+            json!({ "env": [
+                { "name": "ETCD_DATA_DIR", "value": "/bitnami/etcd/data" },
+                { "name": "ETCD_LISTEN_CLIENT_URLS", "value": "http://0.0.0.0:2379" },
+            ] }),
+        ];
+        let folders = containers.each_ref().map(|one| option(one, "data-dir").unwrap_or_default());
+        assert_eq!(folders, ["/var/lib/etcd/data", "/x", "$at/default.etcd", "/bitnami/etcd/data"]);
+        for container in &containers {
+            assert_eq!(option(container, "listen-client-urls").as_deref(), Some("http://0.0.0.0:2379"));
+            assert_eq!(option(container, "data"), None);
+        }
+    }
+
+    #[test]
+    fn the_folder_with_the_data_is_relative_to_its_volume() {
+        let folder = |script: &str, below: &str| {
+            let data = json!({ "name": "data", "mountPath": "/var/run/etcd", "subPath": below });
+            let mounts = json!([{ "name": "tmp", "mountPath": "/tmp" }, data]);
+            let env = json!([{ "name": "BASE", "value": "/var/run/etcd/store" }]);
+            data_folder(&json!({ "args": [script], "env": env, "volumeMounts": mounts }), "data")
+        };
+        for (script, below, expected) in [
+            ("--data-dir=/var/run/etcd/default.etcd", "", Some("default.etcd")),
+            ("--data-dir=/var/run/etcd", "", Some(".")),
+            ("at=/var/run/etcd; etcd --data-dir $at/default.etcd", "etcd", Some("etcd/default.etcd")),
+            ("etcd --data-dir ${BASE}/data", "", Some("store/data")),
+            ("--data-dir=$(BASE)/data", "", Some("store/data")),
+            ("etcd --data-dir $unknown/data", "", None),
+            ("--data-dir=/var/run/etcd/$(POD)", "", None),
+            ("--data-dir=/var/run/etcd2", "", None),
+            ("--data-dir=/var/run/etcd --config-file=/etcd.yaml", "", None),
+        ] {
+            assert_eq!(folder(script, below).as_deref(), expected, "{script}");
+        }
+    }
+
+    #[test]
+    fn a_flag_without_a_value_is_on() {
+        let container = json!({ "args": ["--client-cert-auth", "--trusted-ca-file=/ca", "--peer-auto-tls"] });
+        for name in ["client-cert-auth", "peer-auto-tls"] {
+            assert_eq!(option(&container, name).as_deref(), Some("true"));
+        }
+    }
+
+    #[test]
+    fn the_syntax_of_a_script_is_not_a_value() {
+        let container = json!({ "args": ["etcd --a \\\n --b \\\n 7 --c &\netcd --d\nfi"] });
+        let values = ["a", "b", "c", "d"].map(|name| option(&container, name).unwrap());
+        assert_eq!(values, ["true", "7", "true", "true"]);
+    }
+
+    #[test]
+    fn variables_are_filled_in_as_kubernetes_does() {
+        let env =
+            json!([{ "name": "SCHEME", "value": "http" }, { "name": "URL", "value": "$(SCHEME)://$(IP)" }]);
+        let container = json!({ "args": ["--at=$(URL):2379"], "env": env });
+        assert_eq!(option(&container, "at").as_deref(), Some("http://$(IP):2379"));
+    }
+
+    #[test]
+    fn the_last_argument_counts_and_comes_before_a_variable() {
+        let container = json!({
+            "args": ["--data-dir=/one", "--data-dir=/two"],
+            "env": [{ "name": "ETCD_DATA_DIR", "value": "/three" }],
+        });
+        assert_eq!(option(&container, "data-dir").as_deref(), Some("/two"));
+    }
+}

@@ -1,0 +1,500 @@
+//! The observed state, as data only.
+//!
+//! A failed read is never the same value as "does not exist": see [`Lookup`].
+//! There are no values of Secrets here, only the names of their keys and the
+//! [`Facts`] of their certificates.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use jiff::Timestamp;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use crate::value::{
+    access::{Auth, SecretVersion},
+    certificate::{Authority, Facts, Handshake, Side},
+    member::{Alarm, Id, Membership, Status, quorum},
+    object::{Kind, Object, ObjectKey},
+    quantity::Quantity,
+    version::Version,
+};
+
+mod event;
+mod former;
+mod inventory;
+pub mod journal;
+mod neighbours;
+mod placing;
+mod quota;
+mod set_aside;
+mod stop_hook;
+mod trouble;
+mod unread;
+
+pub use event::Event;
+pub use former::{Former, HelmRelease};
+pub use inventory::Inventory;
+pub use journal::{Intended, Journal};
+pub use neighbours::Neighbours;
+pub use placing::{Node, Traits, Volume};
+pub use quota::{Quota, Scope};
+pub use set_aside::SetAside;
+pub use stop_hook::{Needs, StopHook};
+pub use trouble::Trouble;
+pub use unread::{Tried, Unread, each_once, without_names};
+
+/// The answer to "does it exist?".
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Lookup<T> {
+    /// Yes.
+    Found(T),
+    /// The server says that it does not.
+    Absent,
+    /// Unknown, with the reason for a person to read.
+    Failed(String),
+}
+
+impl<T> Lookup<T> {
+    /// The value, if it was found.
+    pub fn found(&self) -> Option<&T> {
+        match self {
+            Lookup::Found(value) => Some(value),
+            Lookup::Absent | Lookup::Failed(_) => None,
+        }
+    }
+
+    /// Whether the server said that it does not exist.
+    pub fn is_absent(&self) -> bool {
+        matches!(self, Lookup::Absent)
+    }
+
+    /// The same answer about something that is made of the value.
+    pub fn map<U>(self, make: impl FnOnce(T) -> U) -> Lookup<U> {
+        match self {
+            Lookup::Found(value) => Lookup::Found(make(value)),
+            Lookup::Absent => Lookup::Absent,
+            Lookup::Failed(reason) => Lookup::Failed(reason),
+        }
+    }
+}
+
+/// The cluster that was read.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Target {
+    /// The kubeconfig context; `in-cluster` for a service account. Only for
+    /// display and the local check: two people can have different names for the
+    /// same cluster.
+    pub context: String,
+    /// The UID of the namespace `kube-system`, which identifies the cluster.
+    pub cluster_uid: Lookup<String>,
+}
+
+/// Everything that was read before any dry-run.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Live {
+    /// Where it was read.
+    pub target: Target,
+    /// The API server's minor version, such as `1.36`, if known.
+    pub kubernetes: Option<String>,
+    /// The live state of each desired object, whoever created it, and of each
+    /// object that earlier runs applied. Secrets without values.
+    pub objects: BTreeMap<ObjectKey, Lookup<Object>>,
+    /// What each existing Secret contains.
+    pub secrets: BTreeMap<ObjectKey, SecretFacts>,
+    /// The Secrets with passwords of etcd's users, by name.
+    pub passwords: BTreeMap<String, Lookup<Password>>,
+    /// Pods with the stack's labels, sorted by name.
+    pub pods: Lookup<Vec<Pod>>,
+    /// The pod templates that StatefulSets of the stack have had, if we are
+    /// allowed to list them. Not for display: values that other tools set may be
+    /// secret.
+    pub revisions: Lookup<Vec<Revision>>,
+    /// Claims whose names the StatefulSet would use, sorted by name.
+    pub claims: Lookup<Vec<Claim>>,
+    /// The StorageClasses of the cluster.
+    pub storage_classes: Lookup<Vec<StorageClass>>,
+    /// The nodes, if we are allowed to list them.
+    pub nodes: Lookup<Vec<Node>>,
+    /// The volumes of the members' class; absent if they are created on demand.
+    /// Only read if members need new ones.
+    pub volumes: Lookup<Vec<Volume>>,
+    /// The quotas of the namespace, if we are allowed to list them.
+    pub quotas: Lookup<Vec<Quota>>,
+    /// Every permission that was checked, and whether we have it.
+    pub rights: Vec<Right>,
+    /// What earlier runs recorded.
+    pub journal: Lookup<Journal>,
+    /// Whether this machine has the complete snapshot that the last run saved.
+    pub has_snapshot: bool,
+    /// Who holds the lock, or held it last without releasing it.
+    pub lease: Lookup<LeaseHolder>,
+    /// What another tool still has around a cluster that can be adopted.
+    pub former: Lookup<Former>,
+    /// Kinds of the stack that this Kubernetes does not know, because the program that defines
+    /// them is not installed.
+    pub unknown_kinds: BTreeSet<Kind>,
+    /// What else is in the namespace. Except for other stacks, it is only read if
+    /// the stack is destroyed.
+    pub neighbours: Neighbours,
+}
+
+impl Live {
+    /// Whether the journal says that the current cluster began with a snapshot.
+    pub fn is_restored(&self) -> bool {
+        self.journal.found().is_some_and(Journal::is_restored)
+    }
+
+    /// The etcd version that an unfinished upgrade or downgrade began with: [`Journal::from_version`].
+    pub fn version_before(&self) -> Option<Version> {
+        self.journal.found()?.from_version.as_deref()?.parse().ok()
+    }
+
+    /// The live object, if it was found.
+    pub fn object(&self, key: &ObjectKey) -> Option<&Object> {
+        self.objects.get(key).and_then(Lookup::found)
+    }
+
+    /// The pod with this name, if pods could be read.
+    pub fn pod(&self, name: &str) -> Option<&Pod> {
+        self.pods.found()?.iter().find(|pod| pod.name == name)
+    }
+
+    /// The claim with this name, if claims could be read.
+    pub fn claim(&self, name: &str) -> Option<&Claim> {
+        self.claims.found()?.iter().find(|claim| claim.name == name)
+    }
+}
+
+/// What a Secret contains, without its values.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SecretFacts {
+    /// The names of its keys.
+    pub keys: BTreeSet<String>,
+    /// The certificate under `tls.crt`, or why it cannot be read.
+    pub certificate: Option<Result<Facts, String>>,
+    /// The authorities under `ca.crt`, the newest first.
+    #[serde(default)]
+    pub trusts: Vec<Authority>,
+    /// The authority under `next.crt`, which is about to replace the one under `tls.crt`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub next: Option<Authority>,
+}
+
+/// A Secret with a password of one of etcd's users.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Password {
+    /// Which version of it was read.
+    pub secret: SecretVersion,
+    /// Whether there is a password in it.
+    pub is_set: bool,
+    /// Whether it is longer than [`Password::LONGEST`].
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_too_long: bool,
+}
+
+impl Password {
+    /// The most bytes that etcd accepts, because it hashes passwords with bcrypt.
+    pub const LONGEST: usize = 72;
+}
+
+/// A member's pod.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Pod {
+    /// Its name, `<stack>-<ordinal>`.
+    pub name: String,
+    /// The server's identity for it.
+    pub uid: String,
+    /// When it was created.
+    #[serde(default)]
+    pub created: Option<Timestamp>,
+    /// The node that it was assigned to.
+    pub node: Option<String>,
+    /// `Pending`, `Running`, `Succeeded`, `Failed` or `Unknown`.
+    pub phase: String,
+    /// Whether it passes its readiness probe.
+    pub ready: bool,
+    /// Whether it is being deleted.
+    pub terminating: bool,
+    /// The image of its etcd container.
+    pub image: Option<String>,
+    /// The client port that it was started with.
+    pub client_port: Option<u16>,
+    /// The sides on which it was started without TLS.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub plain: BTreeSet<Side>,
+    /// What it runs before it stops, if another tool made it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stop_hook: Option<StopHook>,
+    /// Whether it runs without a claim of its own, even if one exists: the StatefulSet's
+    /// controller creates an empty one for a pod that it adopts.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub mounts_no_claim: bool,
+    /// How often the etcd container was restarted.
+    pub restarts: i32,
+    /// When the etcd container was killed for memory, if that is how it last ended. It may be
+    /// running again.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub killed_for_memory: Option<Timestamp>,
+    /// The template that it was created from: its `controller-revision-hash`.
+    pub revision: Option<String>,
+    /// The UID of the controller that owns it.
+    pub owner: Option<String>,
+    /// Why it is not running: `CrashLoopBackOff`, `OOMKilled`,
+    /// `ImagePullBackOff`, `Unschedulable` or `Evicted`, with the message of the
+    /// kubelet or scheduler.
+    pub trouble: Option<Trouble>,
+}
+
+/// A pod template that the StatefulSet's controller has kept.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Revision {
+    /// Its name, which every pod created from it has as a label.
+    pub name: String,
+    /// Its number; the newest has the highest.
+    pub number: i64,
+    /// The UID of its StatefulSet.
+    pub owner: Option<String>,
+    /// The template, as the API server shows it in the StatefulSet.
+    pub template: Value,
+}
+
+/// A member's claim, or its pod if that holds the data.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Claim {
+    /// Its name, such as `data-<stack>-<ordinal>`.
+    pub name: String,
+    /// The server's identity for it.
+    pub uid: String,
+    /// The version that a write can be made conditional on.
+    pub version: String,
+    /// `Pending`, `Bound` or `Lost`.
+    pub phase: String,
+    /// The cluster whose data it contains, as recorded on it.
+    pub cluster_id: Option<Id>,
+    /// The folder with that data, as recorded on it after a restore.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub folder: Option<String>,
+    /// Whether it is being deleted.
+    pub terminating: bool,
+    /// Its owners, with which it is deleted: `StatefulSet/orders`.
+    pub owners: Vec<String>,
+    /// Its StorageClass.
+    pub class: Option<String>,
+    /// The requested size.
+    pub requested: Option<Quantity>,
+    /// The actual size of its volume.
+    pub capacity: Option<Quantity>,
+    /// What its expansion is waiting for, as reported by the server: `Resizing`
+    /// or `FileSystemResizePending`.
+    pub growing: Option<String>,
+    /// Whether it is known to lack the annotations that keep Argo CD from pruning it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub prunable: bool,
+}
+
+impl Claim {
+    /// A pod that holds its member's data itself: it is gone with the pod, as with a claim.
+    pub fn of_pod(pod: &Pod) -> Self {
+        Claim {
+            name: pod.name.clone(),
+            uid: pod.uid.clone(),
+            version: String::new(),
+            phase: "Bound".to_owned(),
+            cluster_id: None,
+            terminating: pod.terminating,
+            owners: Vec::new(),
+            class: None,
+            requested: None,
+            capacity: None,
+            growing: None,
+            prunable: false,
+            folder: None,
+        }
+    }
+
+    /// Whether its volume has grown except for the file system. With some drivers, that only
+    /// grows when the pod starts.
+    pub fn waits_for_restart(&self) -> bool {
+        self.growing.as_deref() == Some("FileSystemResizePending")
+    }
+}
+
+/// A StorageClass.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StorageClass {
+    /// Its name.
+    pub name: String,
+    /// Whether claims without a class use it.
+    pub is_default: bool,
+    /// Whether its volumes can grow.
+    pub expandable: bool,
+    /// `Immediate` or `WaitForFirstConsumer`.
+    pub binding_mode: String,
+}
+
+/// A permission that was checked, and the answer.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Right {
+    /// `get`, `patch`, ...
+    pub verb: String,
+    /// API group; empty for the core group.
+    pub group: String,
+    /// The plural name of the resource, with its subresource: `pods/portforward`.
+    pub resource: String,
+    /// The namespace; `None` for the whole cluster.
+    pub namespace: Option<String>,
+    /// The answer.
+    pub allowed: bool,
+}
+
+/// Who holds the lock.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LeaseHolder {
+    /// The run that holds it.
+    pub identity: String,
+    /// When it expires unless renewed.
+    pub until: Timestamp,
+}
+
+/// What the API server would store if one apply were sent.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Proposal {
+    /// The server would accept it.
+    Accepted {
+        /// The object that would be stored. Secrets without values.
+        object: Object,
+        /// The `Warning` headers of admission.
+        warnings: Vec<String>,
+    },
+    /// Another manager owns fields that the apply would change.
+    Conflict {
+        /// All of them.
+        conflicts: Vec<Conflict>,
+        /// The answer if all of them were taken.
+        forced: Box<Proposal>,
+    },
+    /// A pod or claim with that name already exists.
+    Exists,
+    /// The server would reject it.
+    Rejected {
+        /// The server's reason.
+        message: String,
+        /// The fields that it names, if any.
+        fields: Vec<String>,
+    },
+    /// The namespace does not exist yet, so the server cannot answer.
+    NamespaceMissing,
+    /// Unknown, because the request failed.
+    Failed(String),
+}
+
+impl Proposal {
+    /// The object that would be stored if all foreign fields were taken.
+    pub fn stored(&self) -> Option<&Object> {
+        match self {
+            Proposal::Accepted { object, .. } => Some(object),
+            Proposal::Conflict { forced, .. } => forced.stored(),
+            _ => None,
+        }
+    }
+}
+
+/// A field that another manager owns with a different value.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+pub struct Conflict {
+    /// The field, without the leading dot.
+    pub field: String,
+    /// The manager's name.
+    pub manager: String,
+}
+
+/// What etcd itself reports.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Members {
+    /// There is no pod to ask.
+    NotRunning,
+    /// The answers.
+    Read(EtcdReading),
+    /// There are pods, but none could be asked, or none answered.
+    Failed(String),
+}
+
+/// The answers of the members.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct EtcdReading {
+    /// The member list.
+    pub membership: Membership,
+    /// Whether a quorum confirmed the list. Otherwise the cluster has no quorum,
+    /// and the list may be outdated.
+    pub linearizable: bool,
+    /// Each pod's own status, or why there is none, by pod name.
+    pub statuses: BTreeMap<String, Result<Status, String>>,
+    /// Active alarms.
+    pub alarms: Vec<Alarm>,
+    /// The newest entry that was committed when the members were first asked. A
+    /// voter that keeps up has applied it by the time of these statuses. Zero if
+    /// they were only asked once.
+    pub due: u64,
+    /// etcd's own users and roles; absent if the stack has nothing to do with them, so
+    /// that they were not read.
+    pub auth: Lookup<Auth>,
+}
+
+impl EtcdReading {
+    /// Whether a listed member has not answered, with or without a pod.
+    pub fn is_anybody_silent(&self) -> bool {
+        let answers = |id: Id| self.statuses.values().flatten().any(|status| status.member_id == id);
+        !self.membership.members.iter().all(|member| answers(member.id))
+    }
+
+    /// The etcd versions that members report, oldest first.
+    pub fn versions(&self) -> BTreeSet<Version> {
+        self.statuses.values().flatten().filter_map(|status| status.version.parse().ok()).collect()
+    }
+
+    /// The leader: the voter that most members name, if they are a quorum or if a
+    /// quorum confirmed the list. An isolated voter may still name a leader that
+    /// is gone.
+    pub fn leader(&self) -> Option<Id> {
+        let EtcdReading { membership, linearizable, statuses, .. } = self;
+        let (id, voices) = membership.most_named(statuses.values().flatten())?;
+        let enough = if *linearizable { 1 } else { quorum(membership.voters()) };
+        (voices >= enough).then_some(id)
+    }
+
+    /// Whether the data of the member with this ID differs from that of the
+    /// others.
+    pub fn is_corrupt(&self, id: Id) -> bool {
+        self.alarms.iter().any(|alarm| alarm.is_of_corruption() && alarm.member_id == id)
+    }
+}
+
+/// Everything that a plan is based on.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Observed {
+    /// What was read.
+    pub live: Live,
+    /// The server's answer about each object.
+    pub proposals: BTreeMap<ObjectKey, Proposal>,
+    /// What etcd reports.
+    pub members: Members,
+    /// What the ports of running members say in TLS handshakes, by pod name.
+    pub handshakes: Handshakes,
+}
+
+impl Observed {
+    /// The authorities whose client certificates a running member accepts; `None` if no member asks
+    /// for a certificate.
+    pub fn client_authorities(&self) -> Option<&[String]> {
+        self.handshakes.values().find_map(|said| said.get(&Side::Client)?.accepts.as_deref())
+    }
+}
+
+/// What the ports of running members say in TLS handshakes, by pod name. Those that did
+/// not answer are left out.
+pub type Handshakes = BTreeMap<String, BTreeMap<Side, Handshake>>;

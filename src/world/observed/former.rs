@@ -1,0 +1,50 @@
+//! What another tool still has around a cluster that this stack can adopt.
+//!
+//! `helm uninstall` deletes whatever the stored manifest of a release lists, no matter who
+//! manages it today. Helm finds its releases by a label of the Secrets that hold them.
+
+use std::{borrow::Cow, collections::BTreeSet};
+
+use serde::{Deserialize, Serialize};
+
+use super::Live;
+use crate::value::{object::Object, options::Starts};
+
+/// What another tool still has around a cluster.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Former {
+    /// The Helm release that lists it, as long as Helm finds it.
+    pub release: Option<HelmRelease>,
+    /// Budgets that select its pods. With two for one pod, Kubernetes refuses every eviction.
+    pub budgets: BTreeSet<String>,
+    /// The options that its members run with. Empty if they were not asked, as in older recordings.
+    #[serde(default, skip_serializing_if = "Starts::is_empty")]
+    pub starts: Starts,
+}
+
+impl Live {
+    /// A StatefulSet with the options of each member that has told them, by the name of its pod.
+    pub fn as_each_started(&self, set: &Object) -> Vec<(&str, Object)> {
+        let starts = self.former.found().into_iter().flat_map(|former| &former.starts);
+        starts
+            .filter_map(|(pod, start)| Some((pod.as_str(), start.as_ref().ok()?.stateful_set(set))))
+            .collect()
+    }
+
+    /// The stack's StatefulSet with the options that its members run with. Only those of another
+    /// tool are asked; any other is as it was read.
+    pub fn as_started<'a>(&self, set: &'a Object) -> Cow<'a, Object> {
+        self.as_each_started(set).into_iter().next().map_or(Cow::Borrowed(set), |(_, set)| Cow::Owned(set))
+    }
+}
+
+/// A Helm release.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct HelmRelease {
+    /// Its name.
+    pub name: String,
+    /// The namespace that it is stored in.
+    pub namespace: String,
+    /// What else it runs: `Deployment/web`.
+    pub runs: BTreeSet<String>,
+}

@@ -1,0 +1,380 @@
+//! What runs record, so that the next one knows what this one was doing.
+//!
+//! Plans are based on the live objects, the member list and the claims. The
+//! journal is only used for what these cannot say:
+//!
+//! - whether the cluster was bootstrapped: once its ID is recorded, it never is again;
+//! - who the members are while there is no quorum to list them;
+//! - which claim has a member's data, and so which member has lost it;
+//! - which objects, and which of etcd's users and roles, runs have created, and can
+//!   therefore delete;
+//! - which etcd version an unfinished upgrade began with;
+//! - what an unfinished run was asked to do, and the snapshot that it saved.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use jiff::Timestamp;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::{Inventory, SetAside};
+use crate::value::{
+    access::SecretVersion,
+    certificate::Side,
+    field::Owned,
+    member::{Contents, DataPlace, Id},
+    object::ObjectKey,
+};
+
+/// The version of the format, `MAJOR.MINOR`. It rises with every new field, value or meaning: a run
+/// rewrites the whole journal, so a tool must not touch one that it understands only in part.
+pub const FORMAT_VERSION: &str = "1.0";
+
+/// The journal of one stack.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Journal {
+    /// The current or last run.
+    pub run: Option<Run>,
+    /// The runs before it, newest first. Plans never depend on them.
+    #[serde(default)]
+    pub history: Vec<PastRun>,
+    /// The bootstrap, recorded just before its first effect.
+    pub founding: Option<Founding>,
+    /// The cluster ID, recorded as soon as the first member serves clients.
+    pub cluster_id: Option<Id>,
+    /// The etcd version that the members were last meant to run, in case the
+    /// StatefulSet is deleted.
+    #[serde(default)]
+    pub version: Option<String>,
+    /// The oldest etcd version that a member ran when the last run began. It is carried over while
+    /// a member is unhealthy. It is cleared when members switch folders, or when a run that
+    /// restarts members finishes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub from_version: Option<String>,
+    /// Where the stack file said that members keep their data.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub place: Option<DataPlace>,
+    /// The members as last verified, by name.
+    pub members: BTreeMap<String, RecordedMember>,
+    /// The objects of all applied plans, including those that the stack file no
+    /// longer asks for.
+    pub inventory: Inventory,
+    /// What runs have made of etcd's own users and roles.
+    #[serde(default, skip_serializing_if = "Made::is_empty")]
+    pub auth: Made,
+    /// The folder with this cluster's data; `None` if it never had another one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub folder: Option<String>,
+    /// The folder that members used before that.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub before: Option<String>,
+    /// The UIDs of claims with data of members that were removed from this cluster. Recorded
+    /// only if it began with a snapshot: then other claims may have no data of it.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub left: BTreeSet<String>,
+    /// Clusters whose data is in other folders, by folder.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub set_aside: BTreeMap<String, SetAside>,
+}
+
+impl Journal {
+    /// The run that has started but not finished its plan.
+    pub fn unfinished(&self) -> Option<&Run> {
+        self.run.as_ref().filter(|run| run.finished_at.is_none())
+    }
+}
+
+/// What runs have made of etcd's own users and roles.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Made {
+    /// Whether a run was to enable auth, and none has disabled it since.
+    pub enabled: bool,
+    /// Roles.
+    pub roles: BTreeSet<String>,
+    /// Users, each with the Secret that its password was read from. Another version of
+    /// the Secret means another password.
+    pub users: BTreeMap<String, Option<SecretVersion>>,
+    /// Users that had a password when they were deleted or recreated: a snapshot may still have it.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub had_password: BTreeSet<String>,
+}
+
+impl Made {
+    /// Whether there is nothing to record.
+    pub fn is_empty(&self) -> bool {
+        *self == Made::default()
+    }
+
+    /// Whether no run has made anything that is still there.
+    pub fn is_nothing(&self) -> bool {
+        !self.enabled && self.roles.is_empty() && self.users.is_empty()
+    }
+}
+
+/// One run of `apply`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Run {
+    /// The digest that was approved.
+    pub digest: String,
+    /// The content hash of each approved action, in order.
+    pub actions: Vec<String>,
+    /// The members whose removal was approved.
+    #[serde(default)]
+    pub removed: BTreeSet<Id>,
+    /// Fields that other tools set or that admission changes, as shown in the
+    /// plan: a hash of each.
+    #[serde(default)]
+    pub not_ours: BTreeSet<String>,
+    /// Who runs it: user, host and process.
+    pub who: String,
+    /// The tool's version.
+    pub tool_version: String,
+    /// When it started.
+    pub started_at: Timestamp,
+    /// When it finished its plan.
+    pub finished_at: Option<Timestamp>,
+    /// If this run follows a series of unfinished runs, the start time of the first one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub earliest_start: Option<Timestamp>,
+    /// The one-time operations that it was asked for.
+    #[serde(default)]
+    pub intended: Intended,
+    /// What it changes, in numbers.
+    #[serde(default)]
+    pub summary: String,
+    /// How many steps it has, and how many of them are done.
+    #[serde(default)]
+    pub steps: StepCount,
+    /// The snapshot that it saved.
+    #[serde(default)]
+    pub snapshot: Option<Snapshot>,
+    /// The text of the stack file that it applies, which drift is compared with.
+    #[serde(default)]
+    pub stack: String,
+}
+
+impl Run {
+    /// When this run started, or the first of the unfinished ones right before it.
+    pub fn changing_since(&self) -> Timestamp {
+        self.earliest_start.unwrap_or(self.started_at)
+    }
+}
+
+/// The progress of a run.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct StepCount {
+    /// All steps.
+    pub all: usize,
+    /// Steps that are done.
+    pub done: usize,
+}
+
+/// The one-time operations that a run was asked for, with the identities that the
+/// objects had then: once such an object is gone, that part is done. So a resumed
+/// run needs no flags, and never replaces a member or restarts a pod twice.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Intended {
+    /// Members to replace, by name.
+    #[serde(default)]
+    pub replace: BTreeMap<String, Replaced>,
+    /// Pods to restart: name and UID.
+    #[serde(default)]
+    pub restart: BTreeMap<String, String>,
+    /// Authorities to replace, by the SHA-256 of their public keys.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub rotate: BTreeMap<Side, String>,
+    /// The client authority that no client needs any more, in the same way.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub retire: Option<String>,
+    /// Unknown members to remove.
+    #[serde(default)]
+    pub remove: BTreeSet<Id>,
+    /// Fields to take from other managers.
+    #[serde(default)]
+    pub take: BTreeSet<Owned>,
+    /// Objects to adopt.
+    #[serde(default)]
+    pub adopt: BTreeSet<Adopted>,
+    /// Whether the whole stack is destroyed or released.
+    #[serde(default)]
+    pub end: Option<Ending>,
+    /// What is deleted with it, although it would be kept by default.
+    #[serde(default)]
+    pub delete: Inventory,
+    /// Whether the databases are compacted and defragmented.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub maintain: bool,
+    /// Members whose databases were defragmented for that; `None` until they are compacted.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub maintained: Option<BTreeSet<String>>,
+    /// The data that the cluster continues with.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub restore: Option<Restored>,
+}
+
+impl Intended {
+    /// Whether both request the same operations, ignoring the snapshot's path.
+    pub fn is_same(&self, other: &Intended) -> bool {
+        let anywhere = |mut intended: Intended| {
+            if let Some(Restored { source: Source::Snapshot { path, .. }, .. }) = &mut intended.restore {
+                path.clear();
+            }
+            intended
+        };
+        anywhere(self.clone()) == anywhere(other.clone())
+    }
+}
+
+/// Data that a cluster continues with, instead of its own.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Restored {
+    /// Where it comes from.
+    pub source: Source,
+    /// The folder that members used before; `None` if there was no cluster. Once they use
+    /// another one, this is done.
+    pub instead_of: Option<String>,
+    /// The etcd version of the data in that folder. A restore updates the template first, so the
+    /// StatefulSet may no longer show it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub old_version: Option<String>,
+}
+
+impl Restored {
+    /// Whether the data comes from the surviving members (`--recover`).
+    pub fn is_recovery(&self) -> bool {
+        self.source == Source::Survivors
+    }
+}
+
+/// Where data comes from.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Source {
+    /// A snapshot.
+    Snapshot {
+        /// The SHA-256 of its database.
+        sha256: String,
+        /// The file, on the machine of the run.
+        path: String,
+        /// What is in it, so that a resumed restore can be checked against a changed stack file.
+        /// Older journals lack it, and must stay readable.
+        #[serde(default)]
+        contents: Contents,
+    },
+    /// A folder on the volumes that the members used earlier.
+    Folder(String),
+    /// The members that still answer, after most of them were lost.
+    Survivors,
+}
+
+/// An object of another tool that the stack adopts.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Adopted {
+    /// Which object.
+    pub object: ObjectKey,
+    /// Its UID. A different object with the same name is not adopted.
+    pub uid: String,
+}
+
+/// How a stack ends.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum Ending {
+    /// The objects that runs created are deleted, except those with data or
+    /// authorities.
+    Destroy,
+    /// All of it goes on as it is, and is nobody's.
+    #[serde(rename = "forget")]
+    Release,
+}
+
+/// A member that is to be replaced.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Replaced {
+    /// Its ID in the member list; `None` if etcd no longer listed it.
+    pub id: Option<Id>,
+    /// Whether it had ever started.
+    pub started: bool,
+    /// The UID of its claim, whose data is deleted; `None` if it had none.
+    pub claim_uid: Option<String>,
+}
+
+impl Replaced {
+    /// Whether the member that is now listed in its place is still the one to
+    /// replace. If it had never started, it no longer needs to be replaced once
+    /// it has.
+    pub fn is_still(&self, id: Id, started: bool) -> bool {
+        self.id == Some(id) && (self.started || !started)
+    }
+}
+
+/// A snapshot that a run saved and checked.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Snapshot {
+    /// The file, on the machine of the run.
+    pub path: String,
+    /// The revision that it includes at least.
+    pub revision: i64,
+    /// The SHA-256 of its database, which identifies the file later.
+    #[serde(default)]
+    pub sha256: String,
+    /// When it was saved.
+    pub saved_at: Timestamp,
+}
+
+/// A run that has finished, or that another run has replaced.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct PastRun {
+    /// The digest that was approved.
+    pub digest: String,
+    /// Who ran it.
+    pub who: String,
+    /// The tool's version.
+    pub tool_version: String,
+    /// When it started.
+    pub started_at: Timestamp,
+    /// When it finished its plan; `None` if it was interrupted.
+    pub finished_at: Option<Timestamp>,
+    /// What it changed, in numbers.
+    pub summary: String,
+    /// How many steps it had, and how many of them were done.
+    pub steps: StepCount,
+    /// The snapshot that it saved.
+    pub snapshot: Option<Snapshot>,
+}
+
+/// The bootstrap of the cluster, recorded before the first pod can start.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Founding {
+    /// When it started.
+    pub started_at: Timestamp,
+    /// The UID of the first member's claim, once it was seen. A different UID
+    /// later means a different, empty volume.
+    pub claim_uid: Option<String>,
+    /// The SHA-256 of the snapshot that was restored there; `None` if it began without data.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub snapshot: Option<String>,
+}
+
+/// A member as last verified.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct RecordedMember {
+    /// Its peer URL.
+    pub peer_url: String,
+    /// Its ID.
+    pub id: Id,
+    /// The UID of its claim.
+    pub claim_uid: String,
+}

@@ -1,0 +1,140 @@
+//! Clusters whose data is in other folders of the members' volumes.
+//!
+//! A cluster that continues with other data gets a new folder, and the data that it had stays
+//! where it is. The bootstrap ConfigMap names the folder that members use. So it decides which
+//! of the recorded clusters is the current one, and changing it is a single write.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    mem,
+};
+
+use serde::{Deserialize, Serialize};
+
+use super::journal::{Founding, Journal, Made, RecordedMember};
+use crate::value::{access::SecretVersion, member::Id};
+
+/// A recorded cluster that the members do not use.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct SetAside {
+    /// Whether a snapshot was restored into its folder that no member has used yet.
+    #[serde(default)]
+    pub is_new: bool,
+    /// How it began.
+    pub founding: Option<Founding>,
+    /// Its ID.
+    pub cluster_id: Option<Id>,
+    /// Its members, by name.
+    pub members: BTreeMap<String, RecordedMember>,
+    /// Claims with data of its former members.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub left: BTreeSet<String>,
+    /// Its version of etcd.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub version: Option<String>,
+    /// Its users and roles that runs have made.
+    #[serde(default, skip_serializing_if = "Made::is_empty")]
+    pub auth: Made,
+}
+
+impl Journal {
+    /// Makes the cluster in this folder the current one, if that is recorded.
+    pub fn use_folder(&mut self, folder: &str) {
+        let Some(next) = self.set_aside.remove(folder) else { return };
+        let auth = if next.is_new { with_any_password(self.auth.clone()) } else { next.auth };
+        let old = self.folder.as_deref().and_then(|folder| self.version_being_replaced(folder));
+        let old = old.map(str::to_owned).or_else(|| self.version.clone());
+        // `from_version` describes the old folder's data, not the new one's.
+        self.from_version = None;
+        let left = SetAside {
+            is_new: false,
+            founding: mem::replace(&mut self.founding, next.founding),
+            cluster_id: mem::replace(&mut self.cluster_id, next.cluster_id),
+            members: mem::replace(&mut self.members, next.members),
+            left: mem::replace(&mut self.left, next.left),
+            version: old,
+            auth: mem::replace(&mut self.auth, auth),
+        };
+        let Some(before) = self.folder.replace(folder.to_owned()) else { return };
+        // A restored cluster that never started is nothing to return to.
+        if left.cluster_id.is_some() || !next.is_new {
+            self.before = Some(before.clone());
+        }
+        self.set_aside.insert(before, left);
+    }
+
+    /// The version of the data in this folder, if an unfinished restore replaces that data.
+    pub fn version_being_replaced(&self, folder: &str) -> Option<&str> {
+        let restored = self.unfinished()?.intended.restore.as_ref()?;
+        restored.old_version.as_deref().filter(|_| restored.instead_of.as_deref() == Some(folder))
+    }
+
+    /// How many clusters the members have had, with the current one.
+    pub fn clusters(&self) -> usize {
+        1 + self.set_aside.values().filter(|one| !one.is_new).count()
+    }
+
+    /// Whether the current cluster began with a snapshot.
+    pub fn is_restored(&self) -> bool {
+        self.founding.as_ref().is_some_and(|founding| founding.snapshot.is_some())
+    }
+
+    /// The cluster that the members had before the current one, and its folder.
+    pub fn previous(&self) -> Option<(&str, &SetAside)> {
+        let folder = self.before.as_deref()?;
+        let previous = self.set_aside.get(folder)?;
+        Some((folder, previous))
+    }
+
+    /// Whether this is the ID of a cluster that was set aside.
+    pub fn has_set_aside(&self, id: Id) -> bool {
+        self.cluster_id != Some(id) && self.set_aside.values().any(|one| one.cluster_id == Some(id))
+    }
+}
+
+/// The same users. In a snapshot, each one that ever had a password may have any, or none.
+fn with_any_password(mut auth: Made) -> Made {
+    let users = auth.users.iter_mut();
+    let in_doubt = users.filter(|(name, secret)| secret.is_some() || auth.had_password.contains(*name));
+    in_doubt.for_each(|(_, secret)| *secret = Some(SecretVersion::UNKNOWN));
+    auth
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_folder_in_use_decides_which_cluster_is_the_current_one() {
+        let member =
+            |claim: &str| RecordedMember { peer_url: String::new(), id: Id(1), claim_uid: claim.to_owned() };
+        let first = Journal {
+            folder: Some("data".into()),
+            cluster_id: Some(Id(1)),
+            members: [("orders-0".to_owned(), member("a"))].into(),
+            set_aside: [("new".to_owned(), SetAside { is_new: true, ..SetAside::default() })].into(),
+            ..Journal::default()
+        };
+        let mut journal = first.clone();
+        journal.use_folder("data");
+        assert_eq!(journal, first);
+        journal.use_folder("new");
+        assert_eq!((journal.cluster_id, journal.members.len()), (None, 0));
+        assert!(journal.has_set_aside(Id(1)));
+        assert_eq!(
+            journal.previous().map(|(folder, one)| (folder, one.cluster_id)),
+            Some(("data", Some(Id(1))))
+        );
+
+        // And back: what was written meanwhile can be reached in the same way.
+        journal.cluster_id = Some(Id(2));
+        journal.use_folder("data");
+        assert_eq!((journal.cluster_id, &journal.members), (Some(Id(1)), &first.members));
+        assert_eq!(
+            journal.previous().map(|(folder, one)| (folder, one.cluster_id)),
+            Some(("new", Some(Id(2))))
+        );
+        assert!(!journal.has_set_aside(Id(1)));
+    }
+}

@@ -1,0 +1,140 @@
+//! Why a pod is not running, as reported by Kubernetes, but shorter.
+
+use serde::{Deserialize, Serialize};
+
+use crate::value::crash_log;
+
+/// Why a pod is not running.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Trouble {
+    /// One word, as Kubernetes gives it.
+    pub reason: String,
+    /// The rest, as Kubernetes or the process gives it.
+    pub message: String,
+    /// The end of the process's own output, when it died.
+    pub last_words: Option<String>,
+    /// How the process ended, when it died.
+    pub exit_code: Option<i64>,
+}
+
+impl Trouble {
+    /// Whether the process exceeded its memory limit, which it cannot log itself.
+    fn is_of_memory(&self) -> bool {
+        self.reason == "OOMKilled" || self.message.contains("OOM-killed")
+    }
+
+    /// Whether the image is the problem.
+    pub fn is_of_image(&self) -> bool {
+        matches!(self.reason.as_str(), "ErrImagePull" | "ImagePullBackOff")
+    }
+
+    /// What it means, if that is known.
+    pub fn meaning(&self) -> Option<&'static str> {
+        if self.is_of_memory() {
+            return Some("it needs more memory than `resources.limits` allows");
+        }
+        // Kubernetes keeps no log excerpt if a process exits with 0.
+        if self.reason == "CrashLoopBackOff" && self.exit_code == Some(0) && self.last_words.is_none() {
+            return Some(
+                "either the other members consider it removed, or a failing probe keeps restarting it: `kubectl logs --previous` \
+                 shows which",
+            );
+        }
+        crash_log::meaning(self.last_words.as_deref()?)
+    }
+
+    /// What the process logged last, if anything.
+    pub fn said(&self) -> Option<String> {
+        let words = self.last_words.as_deref().filter(|_| !self.is_of_memory())?;
+        Some(crash_log::said(words)).filter(|said| !said.is_empty())
+    }
+
+    /// A one-line summary. For a process that keeps crashing, it does not change
+    /// between restarts.
+    pub fn in_words(&self) -> String {
+        let told = self.meaning().map(str::to_owned).or_else(|| self.said());
+        match (self.exit_code, told) {
+            (Some(code), Some(told)) => format!("exit code {code}: {told}"),
+            (None, Some(told)) => format!("{}: {told}", self.reason),
+            (Some(code), None) => format!("{}, exit code {code}", self.reason),
+            (None, None) if self.is_of_image() => self.image(),
+            (None, None) => format!("{}: {}", self.reason, self.essence()),
+        }
+    }
+
+    /// The message without repetition and filler.
+    pub fn essence(&self) -> &str {
+        let message = self.message.trim();
+        if self.is_of_image() {
+            // The error of a retry quotes the first one.
+            return message.split_once("ErrImagePull: ").map_or(message, |(_, cause)| cause);
+        }
+        // The rest is about preemption.
+        match message.split_once(". ").filter(|_| self.reason == "Unschedulable") {
+            Some((cause, _)) => cause,
+            None => message,
+        }
+    }
+
+    fn image(&self) -> String {
+        let image = self.message.split('"').nth(1).unwrap_or("its image");
+        let reason = self.essence().rsplit_once(": ").map(|(_, reason)| format!(": {reason}"));
+        format!("{image} cannot be pulled{}", reason.unwrap_or_default())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn trouble(reason: &str, message: &str) -> Trouble {
+        Trouble { reason: reason.to_owned(), message: message.to_owned(), last_words: None, exit_code: None }
+    }
+
+    #[test]
+    fn the_summary_contains_only_what_helps() {
+        let unbound = "0/3 nodes are available: pod has unbound immediate PersistentVolumeClaims. not found";
+        let nowhere = "0/3 nodes are available: 3 node(s) didn't match Pod's node affinity/selector. no new claims to deallocate, preemption: 0/3 nodes are available: 3 Preemption is not helpful for scheduling.";
+        let pull = r#"failed to pull and unpack image "registry.k8s.io/etcd:v3.6.99": failed to resolve reference "registry.k8s.io/etcd:v3.6.99": registry.k8s.io/etcd:v3.6.99: not found"#;
+        let again = format!(r#"Back-off pulling image "registry.k8s.io/etcd:v3.6.99": ErrImagePull: {pull}"#);
+        for (trouble, wanted) in [
+            (
+                trouble("Unschedulable", unbound),
+                "Unschedulable: 0/3 nodes are available: pod has unbound immediate PersistentVolumeClaims",
+            ),
+            (
+                trouble("Unschedulable", nowhere),
+                "Unschedulable: 0/3 nodes are available: 3 node(s) didn't match Pod's node affinity/selector",
+            ),
+            (trouble("ErrImagePull", pull), "registry.k8s.io/etcd:v3.6.99 cannot be pulled: not found"),
+            (trouble("ImagePullBackOff", &again), "registry.k8s.io/etcd:v3.6.99 cannot be pulled: not found"),
+            (trouble("ImagePullBackOff", "Back-off pulling image \"etcd:1\""), "etcd:1 cannot be pulled"),
+        ] {
+            assert_eq!(trouble.in_words(), wanted);
+        }
+    }
+
+    #[test]
+    fn the_summary_of_a_crashing_process_does_not_change_between_restarts() {
+        let died = |reason: &str, message: &str| Trouble {
+            last_words: Some("first\npanic: tocommit(9) is out of range".to_owned()),
+            exit_code: Some(2),
+            ..trouble(reason, message)
+        };
+        let between = died("CrashLoopBackOff", "back-off 10s restarting failed container=etcd");
+        assert_eq!(between.in_words(), died("Error", "exit code 2").in_words());
+        assert_eq!(between.in_words(), "exit code 2: its volume has lost entries that the cluster relies on");
+        let killed = Trouble { exit_code: Some(137), ..trouble("OOMKilled", "back-off 10s") };
+        assert_eq!(killed.in_words(), "exit code 137: it needs more memory than `resources.limits` allows");
+        let silent = Trouble { exit_code: Some(137), ..trouble("Error", "exit code 137") };
+        assert_eq!(silent.in_words(), "Error, exit code 137");
+    }
+
+    #[test]
+    fn a_crash_loop_with_exit_code_0_is_explained() {
+        let ended = |reason: &str| Trouble { exit_code: Some(0), ..trouble(reason, "") };
+        assert!(ended("CrashLoopBackOff").in_words().contains("consider it removed"));
+        // Every pod that is deleted ends like this.
+        assert_eq!(ended("Completed").meaning(), None);
+    }
+}

@@ -1,0 +1,332 @@
+//! The live state as a file, `state/orders.json`, so that a plan can be made without
+//! a cluster.
+//!
+//! It holds what a plan depends on, and nothing that changes by itself: no versions of
+//! objects, no status except the little that matters, no database sizes or progress of
+//! members, no labels or taints of nodes, no holder of the lock, and no time except that
+//! of the last apply. So the same state is always the same bytes, and two recordings
+//! differ only if something happened. It holds no secrets, because nothing observed
+//! does, and no permissions, because those belong to a user and not to the cluster.
+//!
+//! It cannot be used to approve anything, so it has no hash of its own: people review
+//! it, and git merges it.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+use thiserror::Error;
+
+use crate::{
+    value::{
+        canonical::{minor, readable},
+        object::{Kind, Object, ObjectKey},
+    },
+    world::observed::{
+        Claim, Former, Handshakes, Live, Lookup, Members, Neighbours, Node, Observed, Password, Pod, Quota,
+        Revision, SecretFacts, StorageClass, Target, Unread,
+    },
+};
+
+mod body;
+mod earlier;
+mod etcd;
+mod journal;
+
+use etcd::Etcd;
+use journal::Past;
+
+/// The version of the format, `MAJOR.MINOR`: a new minor adds keys, which older
+/// tools do not read; a new major is another format.
+pub const FORMAT_VERSION: &str = "1.1";
+
+/// The live state of one stack.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Recording {
+    /// The stack's name.
+    pub stack: String,
+    /// Its namespace.
+    pub namespace: String,
+    /// The uid of namespace `kube-system`: which cluster it is.
+    pub cluster_uid: Option<String>,
+    /// The API server's minor version.
+    kubernetes: Option<String>,
+    /// Each object; null if it does not exist.
+    objects: BTreeMap<ObjectKey, Option<Value>>,
+    secrets: BTreeMap<ObjectKey, SecretFacts>,
+    /// The Secrets with passwords of etcd's users; null if it does not exist.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    passwords: BTreeMap<String, Option<Password>>,
+    pods: Vec<Pod>,
+    /// The templates that pods are made from; null if they could not be listed.
+    revisions: Option<Vec<Template>>,
+    claims: Vec<Value>,
+    storage_classes: Option<Vec<StorageClass>>,
+    nodes: Option<Vec<Node>>,
+    quotas: Option<Vec<Quota>>,
+    /// What runs recorded; null if there is no journal.
+    journal: Option<Past>,
+    /// What etcd says; null if no pod runs.
+    etcd: Option<Etcd>,
+    /// What members say in TLS handshakes.
+    #[serde(default)]
+    handshakes: Handshakes,
+    /// What another tool still has around a cluster that can be adopted.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    former: Option<Former>,
+    /// Kinds of the stack that Kubernetes does not know.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    unknown_kinds: BTreeSet<Kind>,
+}
+
+/// A pod template that pods are made from.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Template {
+    name: String,
+    number: i64,
+    owner: Option<String>,
+    /// Null if it is the StatefulSet's own.
+    template: Option<Value>,
+}
+
+/// Why a file is not a recording.
+#[derive(Clone, Debug, PartialEq, Eq, Error)]
+pub enum Unreadable {
+    /// Something else.
+    #[error("it is not a recording: {0}")]
+    NotARecording(String),
+    /// A later format.
+    #[error("it is a recording of format {0}, but this version only reads formats up to {FORMAT_VERSION}")]
+    Newer(String),
+    /// It was cut off, or edited.
+    #[error("it is damaged: {0}")]
+    Damaged(String),
+}
+
+impl Unreadable {
+    /// What to do about it.
+    pub fn help(&self) -> &'static str {
+        match self {
+            Unreadable::NotARecording(_) => "create one with `etcdctl-stack record FILE`",
+            Unreadable::Newer(_) => "use the version of etcdctl-stack that made it, or record again",
+            Unreadable::Damaged(_) => "record again: `etcdctl-stack record FILE`",
+        }
+    }
+}
+
+/// The reason for whatever could not be read when the recording was made.
+const NOT_RECORDED: &str = "they are not in the recording";
+
+impl Recording {
+    /// Keeps what was read of a stack.
+    ///
+    /// # Errors
+    ///
+    /// What could not be read, in words: a recording is complete, or there is none.
+    pub fn of(stack: &str, namespace: &str, observed: &Observed) -> Result<Recording, Vec<String>> {
+        let Observed { live, members, handshakes, proposals: _ } = observed;
+        let unread = unread(live, members);
+        if !unread.is_empty() {
+            return Err(unread);
+        }
+        let object =
+            |(key, found): (&ObjectKey, &Lookup<Object>)| (key.clone(), found.found().map(body::kept));
+        let of_pods = |revision: &&Revision| {
+            let pods = live.pods.found().into_iter().flatten();
+            pods.map(|pod| pod.revision.as_deref()).any(|name| name == Some(&revision.name))
+        };
+        let template = |revision: &Revision| template(revision, own_template(live));
+        let password = |(name, found): (&String, &Lookup<Password>)| (name.clone(), found.found().cloned());
+        Ok(Recording {
+            stack: stack.to_owned(),
+            namespace: namespace.to_owned(),
+            cluster_uid: live.target.cluster_uid.found().cloned(),
+            kubernetes: live.kubernetes.clone(),
+            objects: live.objects.iter().map(object).collect(),
+            secrets: live.secrets.clone(),
+            passwords: live.passwords.iter().map(password).collect(),
+            pods: sorted(live.pods.found(), |pod| pod.name.clone()).unwrap_or_default(),
+            revisions: live.revisions.found().map(|all| all.iter().filter(of_pods).map(template).collect()),
+            claims: sorted(live.claims.found(), |claim| claim.name.clone())
+                .unwrap_or_default()
+                .iter()
+                .map(claim)
+                .collect(),
+            storage_classes: sorted(live.storage_classes.found(), |class| class.name.clone()),
+            nodes: sorted(live.nodes.found(), |node| node.name.clone())
+                .map(|nodes| nodes.into_iter().map(|node| Node { traits: None, ..node }).collect()),
+            quotas: sorted(live.quotas.found(), |quota| quota.name.clone()),
+            journal: live.journal.found().map(|journal| Past::of(journal, live.has_snapshot)),
+            etcd: Etcd::of(members),
+            handshakes: handshakes.clone(),
+            former: live.former.found().cloned(),
+            unknown_kinds: live.unknown_kinds.clone(),
+        })
+    }
+
+    /// The file.
+    pub fn text(&self) -> String {
+        let mut value = json!(self);
+        value["format_version"] = json!(FORMAT_VERSION);
+        readable(&value)
+    }
+
+    /// Reads a file.
+    ///
+    /// # Errors
+    ///
+    /// When it is anything but a whole recording of a format that is known.
+    pub fn read(text: &str) -> Result<Recording, Unreadable> {
+        let not = |reason: &str| Unreadable::NotARecording(reason.to_owned());
+        let mut value: Value = serde_json::from_str(text).map_err(|error| match text.trim_start() {
+            cut if cut.starts_with('{') && error.is_eof() => {
+                Unreadable::Damaged(format!("it ends early, on line {}", error.line()))
+            }
+            begun if begun.starts_with('{') => Unreadable::Damaged(error.to_string()),
+            _ => not("it is not JSON"),
+        })?;
+        if value.get("sha256").is_some() || value.get("resource_changes").is_some() {
+            return Err(not("it is a plan"));
+        }
+        let version = value.get("format_version").and_then(Value::as_str).map(str::to_owned);
+        let version = version.ok_or_else(|| not("it has no `format_version`"))?;
+        let minor = minor(&version).ok_or_else(|| Unreadable::Newer(version.clone()))?;
+        value.as_object_mut().map(|fields| fields.remove("format_version"));
+        earlier::translate(&mut value);
+        let found: Recording = serde_json::from_value(value).map_err(|error| {
+            match Some(minor) > crate::value::canonical::minor(FORMAT_VERSION) {
+                true => Unreadable::Newer(version),
+                false => Unreadable::Damaged(error.to_string()),
+            }
+        })?;
+        match found.claims.iter().all(|claim| read_claim(claim).is_some()) {
+            true => Ok(found),
+            false => Err(Unreadable::Damaged("it contains an invalid claim".to_owned())),
+        }
+    }
+
+    /// When the last apply finished with nothing left to do: the recording is at least
+    /// that recent.
+    pub fn applied_at(&self) -> Option<Timestamp> {
+        self.journal.as_ref()?.finished_at()
+    }
+
+    /// What was read, without answers of the API server.
+    pub fn observed(&self) -> Observed {
+        Observed {
+            live: self.live(),
+            proposals: BTreeMap::new(),
+            members: self.etcd.as_ref().map_or(Members::NotRunning, Etcd::members),
+            handshakes: self.handshakes.clone(),
+        }
+    }
+
+    fn live(&self) -> Live {
+        let object = |(key, body): (&ObjectKey, &Option<Value>)| {
+            let object = body.clone().map(|body| Object { key: key.clone(), body });
+            (key.clone(), object.map_or(Lookup::Absent, Lookup::Found))
+        };
+        let objects: BTreeMap<_, _> = self.objects.iter().map(object).collect();
+        let own = template_in(&objects).cloned();
+        let password = |(name, found): (&String, &Option<Password>)| {
+            (name.clone(), found.clone().map_or(Lookup::Absent, Lookup::Found))
+        };
+        let unknown = || Lookup::Failed("it is not in the recording".to_owned());
+        Live {
+            target: Target {
+                context: String::new(),
+                cluster_uid: self.cluster_uid.clone().map_or_else(unknown, Lookup::Found),
+            },
+            kubernetes: self.kubernetes.clone(),
+            secrets: self.secrets.clone(),
+            passwords: self.passwords.iter().map(password).collect(),
+            pods: Lookup::Found(self.pods.clone()),
+            revisions: listed(self.revisions.as_ref().map(|all| {
+                all.iter().filter_map(|one| revision(one, own.as_ref())).collect::<Vec<Revision>>()
+            })),
+            claims: Lookup::Found(self.claims.iter().filter_map(read_claim).collect()),
+            storage_classes: listed(self.storage_classes.clone()),
+            nodes: listed(self.nodes.clone()),
+            // Not recorded, and not worth a warning every time.
+            volumes: Lookup::Absent,
+            quotas: listed(self.quotas.clone()),
+            rights: Vec::new(),
+            journal: self.journal.as_ref().map_or(Lookup::Absent, |past| Lookup::Found(past.journal())),
+            lease: Lookup::Absent,
+            has_snapshot: true,
+            former: self.former.clone().map_or(Lookup::Absent, Lookup::Found),
+            unknown_kinds: self.unknown_kinds.clone(),
+            neighbours: Neighbours {
+                unread: ["anything that does not belong to the stack".to_owned()].into(),
+                ..Neighbours::default()
+            },
+            objects,
+        }
+    }
+}
+
+/// What a plan needs and could not be read.
+fn unread(live: &Live, members: &Members) -> Vec<String> {
+    let objects = live.objects.iter().filter_map(|(key, found)| Unread::of(format!("`{key}`"), found));
+    let passwords =
+        live.passwords.iter().filter_map(|(name, found)| Unread::of(format!("`Secret/{name}`"), found));
+    let members = match members {
+        Members::Failed(reason) => Some(Unread::members(reason)),
+        Members::Read(reading) => Unread::of("etcd's users and roles", &reading.auth),
+        Members::NotRunning => None,
+    };
+    let others = [
+        Unread::of("pods", &live.pods),
+        Unread::of("claims", &live.claims),
+        Unread::of("the journal", &live.journal),
+        Unread::of("the other tool's objects", &live.former),
+        members,
+    ];
+    objects.chain(passwords).chain(others.into_iter().flatten()).map(|one| one.to_string()).collect()
+}
+
+fn listed<T>(all: Option<Vec<T>>) -> Lookup<Vec<T>> {
+    all.map_or_else(|| Lookup::Failed(NOT_RECORDED.to_owned()), Lookup::Found)
+}
+
+fn sorted<T: Clone>(all: Option<&Vec<T>>, name: impl Fn(&T) -> String) -> Option<Vec<T>> {
+    let mut all = all?.clone();
+    all.sort_by_key(name);
+    Some(all)
+}
+
+/// A claim without its version, which every update of its status changes.
+fn claim(claim: &Claim) -> Value {
+    let mut value = json!(claim);
+    value.as_object_mut().map(|fields| fields.remove("version"));
+    value
+}
+
+fn read_claim(value: &Value) -> Option<Claim> {
+    let mut value = value.clone();
+    value.as_object_mut()?.insert("version".to_owned(), json!(""));
+    serde_json::from_value(value).ok()
+}
+
+fn own_template(live: &Live) -> Option<&Value> {
+    template_in(&live.objects)
+}
+
+fn template_in(objects: &BTreeMap<ObjectKey, Lookup<Object>>) -> Option<&Value> {
+    let set = objects.iter().find(|(key, _)| key.kind == Kind::StatefulSet)?.1;
+    set.found()?.body.pointer("/spec/template")
+}
+
+fn template(revision: &Revision, own: Option<&Value>) -> Template {
+    let Revision { name, number, owner, template } = revision.clone();
+    let other = Some(template).filter(|template| Some(template) != own);
+    Template { name, number, owner, template: other }
+}
+
+fn revision(one: &Template, own: Option<&Value>) -> Option<Revision> {
+    let Template { name, number, owner, template } = one.clone();
+    Some(Revision { name, number, owner, template: template.or_else(|| own.cloned())? })
+}

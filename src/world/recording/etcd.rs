@@ -1,0 +1,115 @@
+//! What the members said, without the parts that change with every write.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    value::{
+        access::Auth,
+        member::{Alarm, Id, Member, Membership, Role, Status},
+    },
+    world::observed::{EtcdReading, Lookup, Members},
+};
+
+/// The member list, and what each member said.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Etcd {
+    cluster_id: Id,
+    members: Vec<Member>,
+    linearizable: bool,
+    /// By pod name; or why it gave no answer.
+    answers: BTreeMap<String, Result<Answer, String>>,
+    alarms: Vec<Alarm>,
+    /// Users and roles; absent if the stack has nothing to do with them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    auth: Option<Auth>,
+}
+
+/// A member's own status. Includes the leader, because the order of restarts depends
+/// on it.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Answer {
+    cluster_id: Id,
+    member_id: Id,
+    leader: Id,
+    role: Role,
+    version: String,
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    storage_version: String,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    downgrade: Option<String>,
+    quota: i64,
+    errors: Vec<String>,
+}
+
+impl Etcd {
+    /// What was read; `None` if no pod runs.
+    pub fn of(members: &Members) -> Option<Etcd> {
+        let Members::Read(reading) = members else { return None };
+        let EtcdReading { membership, linearizable, statuses, alarms, due: _, auth } = reading;
+        let answer = |status: &Result<Status, String>| status.as_ref().map(answer).map_err(Clone::clone);
+        Some(Etcd {
+            cluster_id: membership.cluster_id,
+            members: membership.members.clone(),
+            linearizable: *linearizable,
+            answers: statuses.iter().map(|(name, status)| (name.clone(), answer(status))).collect(),
+            alarms: alarms.clone(),
+            auth: auth.found().cloned(),
+        })
+    }
+
+    /// As it was read, with sizes and counts of zero.
+    pub fn members(&self) -> Members {
+        let Etcd { cluster_id, members, linearizable, answers, alarms, auth } = self.clone();
+        let statuses = answers.into_iter().map(|(name, answer)| (name, answer.map(status)));
+        Members::Read(EtcdReading {
+            membership: Membership { cluster_id, members },
+            linearizable,
+            statuses: statuses.collect(),
+            alarms,
+            due: 0,
+            auth: auth.map_or(Lookup::Absent, Lookup::Found),
+        })
+    }
+}
+
+fn answer(status: &Status) -> Answer {
+    let Status {
+        cluster_id,
+        member_id,
+        leader,
+        role,
+        version,
+        storage_version,
+        downgrade,
+        db_size_quota: quota,
+        errors,
+        ..
+    } = status.clone();
+    Answer { cluster_id, member_id, leader, role, version, storage_version, downgrade, quota, errors }
+}
+
+fn status(answer: Answer) -> Status {
+    let Answer { cluster_id, member_id, leader, role, version, storage_version, downgrade, quota, errors } =
+        answer;
+    Status {
+        cluster_id,
+        member_id,
+        leader,
+        role,
+        version,
+        storage_version,
+        downgrade,
+        db_size: 0,
+        db_size_in_use: 0,
+        db_size_quota: quota,
+        raft_index: 0,
+        raft_applied_index: 0,
+        raft_term: 0,
+        revision: 0,
+        errors,
+    }
+}

@@ -1,0 +1,171 @@
+//! What runs recorded, as far as the next plan depends on it. Who ran a finished one,
+//! and on which machine, is only in the cluster.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    value::member::{DataPlace, Id},
+    world::observed::{
+        Intended, Inventory, Journal, SetAside,
+        journal::{Ending, Founding, Made, RecordedMember, Restored, Run, Snapshot, Source, StepCount},
+    },
+};
+
+/// The journal, without its history.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Past {
+    /// The last run, if it left nothing to do.
+    finished: Option<Finished>,
+    /// The last run, if it left something to do.
+    unfinished: Option<Run>,
+    founding: Option<Founding>,
+    cluster_id: Option<Id>,
+    version: Option<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    from_version: Option<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    place: Option<DataPlace>,
+    members: BTreeMap<String, RecordedMember>,
+    inventory: Inventory,
+    #[serde(default, skip_serializing_if = "Made::is_empty")]
+    auth: Made,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    folder: Option<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    before: Option<String>,
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    left: BTreeSet<String>,
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    set_aside: BTreeMap<String, SetAside>,
+}
+
+/// A run that left nothing to do.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Finished {
+    at: Timestamp,
+    end: Option<Ending>,
+    /// What a destroy saved: it counts until someone writes again.
+    snapshot: Option<Snapshot>,
+}
+
+impl Past {
+    /// The part of a journal that is kept. A snapshot only counts if it is on the machine
+    /// that records.
+    pub fn of(journal: &Journal, has_snapshot: bool) -> Past {
+        // Whoever adds a field decides here whether it is recorded.
+        let Journal {
+            run,
+            history: _,
+            founding,
+            cluster_id,
+            version,
+            from_version,
+            place,
+            members,
+            inventory,
+            auth,
+            folder,
+            before,
+            left,
+            set_aside,
+        } = journal.clone();
+        let (finished, unfinished) = match run {
+            Some(Run { finished_at: Some(at), intended, snapshot, .. }) => {
+                let end = intended.end;
+                let counts = has_snapshot && end == Some(Ending::Destroy);
+                let snapshot = snapshot.filter(|_| counts).map(without_folder);
+                (Some(Finished { at, end, snapshot }), None)
+            }
+            Some(run) => {
+                let snapshot = run.snapshot.filter(|_| has_snapshot).map(without_folder);
+                let intended = without_path(run.intended);
+                (None, Some(Run { snapshot, stack: String::new(), intended, ..run }))
+            }
+            None => (None, None),
+        };
+        Past {
+            finished,
+            unfinished,
+            founding,
+            cluster_id,
+            version,
+            from_version,
+            place,
+            members,
+            inventory,
+            auth,
+            folder,
+            before,
+            left,
+            set_aside,
+        }
+    }
+
+    /// When the last run ended with nothing left to do.
+    pub fn finished_at(&self) -> Option<Timestamp> {
+        self.finished.as_ref().map(|run| run.at)
+    }
+
+    /// The journal, as far as it was kept.
+    pub fn journal(&self) -> Journal {
+        let Past { finished, unfinished, founding, cluster_id, version, members, inventory, auth, .. } =
+            self.clone();
+        let Past { from_version, place, folder, before, left, set_aside, .. } = self.clone();
+        Journal {
+            run: unfinished.or_else(|| finished.map(run)),
+            history: Vec::new(),
+            founding,
+            cluster_id,
+            version,
+            from_version,
+            place,
+            members,
+            inventory,
+            auth,
+            folder,
+            before,
+            left,
+            set_aside,
+        }
+    }
+}
+
+/// The folder only exists on the machine that saved the snapshot.
+fn without_folder(snapshot: Snapshot) -> Snapshot {
+    Snapshot { path: file_name(&snapshot.path), ..snapshot }
+}
+
+fn file_name(path: &str) -> String {
+    path.rsplit('/').next().unwrap_or_default().to_owned()
+}
+
+fn without_path(mut intended: Intended) -> Intended {
+    if let Some(Restored { source: Source::Snapshot { path, .. }, .. }) = &mut intended.restore {
+        *path = file_name(path);
+    }
+    intended
+}
+
+fn run(Finished { at, end, snapshot }: Finished) -> Run {
+    Run {
+        digest: String::new(),
+        actions: Vec::new(),
+        removed: BTreeSet::new(),
+        not_ours: BTreeSet::new(),
+        who: String::new(),
+        tool_version: String::new(),
+        started_at: at,
+        finished_at: Some(at),
+        earliest_start: None,
+        intended: Intended { end, ..Intended::default() },
+        summary: String::new(),
+        steps: StepCount::default(),
+        snapshot,
+        stack: String::new(),
+    }
+}

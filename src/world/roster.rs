@@ -1,0 +1,156 @@
+//! Every member of a stack, with everything that is known about it.
+//!
+//! Kubernetes knows its pod and claim, etcd its list entry and status, and the
+//! journal what earlier runs verified. All of that is joined here, once, for
+//! plans and for `status`.
+
+use crate::{
+    desired::{Names, ORDINALS},
+    value::member::{Id, Member, Status, same_address},
+    world::{
+        observed::{Claim, EtcdReading, Members, Node, Observed, Pod, journal::RecordedMember},
+        rules::health,
+    },
+};
+
+/// The members by ordinal, and what the cluster says as a whole.
+#[derive(Debug)]
+pub struct Roster<'a> {
+    members: Vec<Known<'a>>,
+    /// What the members answered, if any did.
+    pub reading: Option<&'a EtcdReading>,
+}
+
+/// What is known about one member; nothing, if it has never existed.
+#[derive(Debug)]
+pub struct Known<'a> {
+    /// Its ordinal.
+    pub ordinal: usize,
+    /// Its name, which is its pod's.
+    pub name: String,
+    /// Its entry in etcd's member list.
+    pub listed: Option<&'a Member>,
+    /// Its own status, or why it does not answer.
+    pub status: Option<&'a Result<Status, String>>,
+    /// Its pod.
+    pub pod: Option<&'a Pod>,
+    /// The node of its pod.
+    pub node: Option<&'a Node>,
+    /// The claim with its data.
+    pub claim: Option<&'a Claim>,
+    /// Its record in the journal.
+    pub record: Option<&'a RecordedMember>,
+}
+
+impl<'a> Roster<'a> {
+    /// Joins what was observed.
+    pub fn of(names: &Names, observed: &'a Observed) -> Self {
+        let live = &observed.live;
+        let reading = match &observed.members {
+            Members::Read(reading) => Some(reading),
+            Members::NotRunning | Members::Failed(_) => None,
+        };
+        let journal = live.journal.found();
+        let known = |ordinal: usize| {
+            let name = names.member(ordinal);
+            let pod = live.pod(&name);
+            let node = pod.and_then(|pod| pod.node.as_ref());
+            let url = names.peer_url(ordinal);
+            let mut listed = reading.into_iter().flat_map(|reading| &reading.membership.members);
+            let is_used = names.data_in_pods || pod.is_none_or(|pod| !pod.mounts_no_claim);
+            Known {
+                ordinal,
+                listed: listed.find(|member| is_only_at(member, &url)),
+                status: reading.and_then(|reading| reading.statuses.get(&name)),
+                pod,
+                node: live.nodes.found().into_iter().flatten().find(|one| Some(&one.name) == node),
+                claim: live.claim(&names.claim(ordinal).name).filter(|_| is_used),
+                record: journal.and_then(|journal| journal.members.get(&name)),
+                name,
+            }
+        };
+        Roster { members: (0..ORDINALS).map(known).collect(), reading }
+    }
+
+    /// Every member that exists or could exist, by ordinal.
+    pub fn members(&self) -> impl Iterator<Item = &Known<'a>> {
+        self.members.iter()
+    }
+
+    /// The member with this ordinal.
+    pub fn at(&self, ordinal: usize) -> Option<&Known<'a>> {
+        self.members.get(ordinal)
+    }
+
+    /// The member with this ID in etcd's list.
+    pub fn with_id(&self, id: Id) -> Option<&Known<'a>> {
+        self.members().find(|known| known.id() == Some(id))
+    }
+
+    /// Unknown members: etcd lists them, but they do not belong to this stack.
+    pub fn unknown(&self) -> impl Iterator<Item = &'a Member> {
+        let all = self.reading.into_iter().flat_map(|reading| &reading.membership.members);
+        all.filter(|member| self.with_id(member.id).is_none())
+    }
+
+    /// How many members vote, as far as is known.
+    pub fn voters(&self) -> usize {
+        self.reading.map_or(0, |reading| reading.membership.voters())
+    }
+
+    /// Whether a quorum confirmed the list.
+    pub fn has_quorum(&self) -> bool {
+        self.reading.is_some_and(|reading| reading.linearizable)
+    }
+
+    /// Whether at least one member answers, with or without a quorum.
+    pub fn has_answers(&self) -> bool {
+        self.members().any(|known| known.answer().is_some())
+    }
+
+    /// Whether a member seems to serve clients, although none can be asked from here.
+    pub fn serves_unseen(&self) -> bool {
+        let mut pods = self.members().filter_map(|known| known.pod);
+        self.reading.is_none() && pods.any(|pod| pod.ready && !pod.terminating)
+    }
+
+    /// The leader, if it is this stack's.
+    pub fn leader(&self) -> Option<&Known<'a>> {
+        self.with_id(self.reading?.leader()?)
+    }
+
+    /// What is wrong with a listed member, in words that follow its name.
+    pub fn complaint(&self, known: &Known<'_>) -> Option<String> {
+        health::complaint(self.reading?, known.listed?, &known.name)
+    }
+}
+
+/// Whether a member has this address and no other. While TLS between members is switched on
+/// or off, it has two URLs.
+fn is_only_at(member: &Member, url: &str) -> bool {
+    !member.peer_urls.is_empty() && member.peer_urls.iter().all(|one| same_address(one, url))
+}
+
+impl Known<'_> {
+    /// An unknown member, about which nothing else is known.
+    pub fn named(name: &str) -> Self {
+        let name = name.to_owned();
+        let (listed, status, pod, node, claim, record) = (None, None, None, None, None, None);
+        Known { ordinal: usize::MAX, name, listed, status, pod, node, claim, record }
+    }
+
+    /// Its ID in etcd's list.
+    pub fn id(&self) -> Option<Id> {
+        self.listed.map(|member| member.id)
+    }
+
+    /// Its node, if that does not answer: no kubelet would confirm that its pod has stopped.
+    pub fn silent_node(&self) -> Option<&str> {
+        self.node.filter(|node| !node.ready).map(|node| node.name.as_str())
+    }
+
+    /// Its own status, if it answers.
+    pub fn answer(&self) -> Option<&Status> {
+        self.status?.as_ref().ok()
+    }
+}

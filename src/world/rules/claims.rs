@@ -1,0 +1,89 @@
+//! Whether a claim holds a member's data.
+
+use thiserror::Error;
+
+use crate::{
+    value::member::Id,
+    world::observed::{Claim, journal::RecordedMember},
+};
+
+/// What is wrong with a member's claim, in words that follow its name.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
+pub enum Doubt {
+    /// There is none.
+    #[error("is gone")]
+    Absent,
+    /// It will be gone once no pod uses it.
+    #[error("is being deleted")]
+    Terminating,
+    /// It is not the one in the journal, but says that it holds data of this
+    /// cluster: it may have been recreated around the same volume.
+    #[error("was recreated")]
+    Recreated,
+    /// It is not the one in the journal, and nothing says what it holds.
+    #[error("was recreated and is not annotated with the cluster ID")]
+    Another,
+    /// Nothing says what it holds.
+    #[error("is not in the journal and is not annotated with the cluster ID")]
+    Unrecorded,
+}
+
+/// A claim is known by its uid, which the journal records, and by the cluster ID on
+/// it.
+pub fn doubt(claim: Option<&Claim>, recorded: Option<&RecordedMember>, cluster: Option<Id>) -> Option<Doubt> {
+    let Some(claim) = claim else { return Some(Doubt::Absent) };
+    if claim.terminating {
+        return Some(Doubt::Terminating);
+    }
+    let is_annotated = cluster.is_some() && claim.cluster_id == cluster;
+    match recorded {
+        Some(recorded) if recorded.claim_uid == claim.uid => None,
+        Some(_) if is_annotated => Some(Doubt::Recreated),
+        Some(_) => Some(Doubt::Another),
+        None if is_annotated => None,
+        None => Some(Doubt::Unrecorded),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_claim_is_known_by_its_uid_or_by_the_cluster_on_it() {
+        let cluster = Id(7);
+        let claim = |uid: &str, cluster_id: Option<u64>| Claim {
+            name: "data-orders-0".to_owned(),
+            uid: uid.to_owned(),
+            version: String::new(),
+            phase: "Bound".to_owned(),
+            cluster_id: cluster_id.map(Id),
+            terminating: false,
+            owners: Vec::new(),
+            class: None,
+            requested: None,
+            capacity: None,
+            growing: None,
+            prunable: false,
+            folder: None,
+        };
+        let recorded = RecordedMember { peer_url: String::new(), id: Id(1), claim_uid: "its-own".to_owned() };
+        let going = Claim { terminating: true, ..claim("its-own", Some(7)) };
+        let table = [
+            (Some(claim("its-own", Some(7))), true, None),
+            (Some(claim("its-own", None)), true, None),
+            (Some(claim("other", Some(7))), true, Some(Doubt::Recreated)),
+            (Some(claim("other", Some(7))), false, None),
+            (Some(claim("other", None)), true, Some(Doubt::Another)),
+            (Some(claim("other", Some(5))), true, Some(Doubt::Another)),
+            (Some(claim("its-own", None)), false, Some(Doubt::Unrecorded)),
+            (Some(going), true, Some(Doubt::Terminating)),
+            (None, true, Some(Doubt::Absent)),
+        ];
+        for (claim, is_recorded, expected) in table {
+            let found = doubt(claim.as_ref(), is_recorded.then_some(&recorded), Some(cluster));
+            assert_eq!(found, expected, "{claim:?}, {is_recorded}");
+        }
+        assert_eq!(doubt(Some(&claim("its-own", None)), None, None), Some(Doubt::Unrecorded));
+    }
+}

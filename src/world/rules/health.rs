@@ -1,0 +1,208 @@
+//! How healthy the voters must be before one of them joins, leaves or restarts.
+//!
+//! Members are only added or removed while every voter is healthy, except that unhealthy
+//! ones can be removed while the others are a quorum. A member that serves nothing can
+//! restart while the others do without it.
+
+use std::fmt;
+
+use crate::{
+    value::member::{self, Alarm, Id, Member, quorum, removal_needs, same_address},
+    world::{observed::EtcdReading, step::Guard},
+};
+
+/// What is wrong with a listed member, in words that follow its name; `None` if it
+/// is healthy.
+pub fn complaint(reading: &EtcdReading, member: &Member, name: &str) -> Option<String> {
+    match reading.statuses.get(name) {
+        // etcd counts it, but it is unknown what will start there.
+        _ if member.name.is_empty() => Some("has never started".to_owned()),
+        None => Some("has no pod".to_owned()),
+        Some(Err(reason)) => Some(format!("does not answer: {reason}")),
+        Some(Ok(status)) => {
+            let leader = reading.leader().unwrap_or(Id(0));
+            let corrupt = || reading.is_corrupt(member.id).then(|| CORRUPT.to_owned());
+            member::complaint(status, &reading.membership, member.id, leader, reading.due).or_else(corrupt)
+        }
+    }
+}
+
+/// The complaint about a member whose data differs from that of the others.
+pub const CORRUPT: &str = "has raised a CORRUPT alarm";
+
+/// A voter, and what is wrong with it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Voter {
+    /// Its name; `member 8e9e…` for an unknown member.
+    pub name: String,
+    /// Its ID.
+    pub id: Id,
+    /// Its ordinal, if it is this stack's.
+    pub ordinal: Option<usize>,
+    /// Its peer URL.
+    pub peer_url: String,
+    /// What is wrong, in words that follow the name.
+    pub complaint: Option<String>,
+    /// Whether the others already do without it: it serves nothing, or cannot keep up. A plan
+    /// is stricter than a run: to a plan, any member that answers still serves.
+    pub is_done_without: bool,
+}
+
+/// Every voter, and the alarms that are raised.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Health {
+    /// The voters.
+    pub voters: Vec<Voter>,
+    /// The alarms.
+    pub alarms: Vec<Alarm>,
+}
+
+/// Too few healthy voters for a change.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct TooFew {
+    /// How many are healthy.
+    pub healthy: usize,
+    /// How many vote.
+    pub voters: usize,
+    /// The change that needs them.
+    pub change: String,
+    /// How many it needs; more than there are if it can never be done.
+    pub needs: usize,
+}
+
+impl fmt::Display for TooFew {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let TooFew { healthy, voters, change, needs } = self;
+        if needs > voters {
+            return write!(f, "{change} would leave no cluster: it is the only voter");
+        }
+        let are = if *healthy == 1 { "is" } else { "are" };
+        write!(f, "only {healthy} of {voters} voters {are} healthy, but {change} needs {needs}")
+    }
+}
+
+impl Voter {
+    fn is_healthy(&self) -> bool {
+        self.complaint.is_none()
+    }
+
+    /// Its name, and what is wrong with it.
+    pub fn complains(&self) -> Option<String> {
+        Some(format!("{} {}", self.name, self.complaint.as_ref()?))
+    }
+}
+
+impl Health {
+    /// How many voters are healthy.
+    pub fn healthy(&self) -> usize {
+        self.voters.iter().filter(|voter| voter.is_healthy()).count()
+    }
+
+    /// What is wrong with each voter that is not healthy.
+    pub fn complaints(&self) -> Vec<String> {
+        self.voters.iter().filter_map(Voter::complains).collect()
+    }
+
+    /// Why a guard on the voters' health does not hold.
+    pub fn too_few(&self, guard: &Guard) -> Option<TooFew> {
+        let (healthy, voters) = (self.healthy(), self.voters.len());
+        let target = self.target(guard);
+        let (change, needs) = match (guard, target) {
+            (Guard::VotersHealthy, _) => ("this change".to_owned(), voters),
+            (Guard::Removable { .. }, Some(target)) => {
+                let needs = removal_needs(voters, healthy, target.is_healthy()).err()?;
+                (format!("removing {}", target.name), needs)
+            }
+            (Guard::MayRestart { .. }, Some(target)) => (format!("restarting {}", target.name), voters),
+            (Guard::MayPause { .. }, Some(target)) => (format!("defragmenting {}", target.name), voters),
+            _ => return None,
+        };
+        (healthy < needs).then_some(TooFew { healthy, voters, change, needs })
+    }
+
+    /// The alarms that forbid the change that a guard protects. A restart can give a full
+    /// database room, and a member whose data is corrupt can be removed.
+    pub fn forbidding(&self, guard: &Guard) -> Vec<&Alarm> {
+        let target = self.target(guard);
+        let forbids = |alarm: &&Alarm| match (guard, target) {
+            (Guard::VotersHealthy, _) => true,
+            (Guard::MayRestart { full, .. }, Some(_)) => !(*full && alarm.is_of_space()),
+            (Guard::MayPause { .. }, _) => !alarm.is_of_space(),
+            (Guard::Removable { .. }, Some(target)) => {
+                !(alarm.is_of_corruption() && alarm.member_id == target.id)
+            }
+            _ => false,
+        };
+        self.alarms.iter().filter(forbids).collect()
+    }
+
+    /// The voter to remove, or the voter to restart if the others need it.
+    pub fn target(&self, guard: &Guard) -> Option<&Voter> {
+        match guard {
+            Guard::Removable { peer_url } => {
+                let is_it = |voter: &&Voter| same_address(&voter.peer_url, peer_url);
+                self.voters.iter().find(is_it)
+            }
+            Guard::MayPause { ordinal } => self.voters.iter().find(|voter| voter.ordinal == Some(*ordinal)),
+            Guard::MayRestart { ordinal, unreachable, .. } => {
+                let target = self.voters.iter().find(|voter| voter.ordinal == Some(*ordinal))?;
+                let others = self.healthy() - usize::from(target.is_healthy());
+                let is_spared = target.is_done_without || (*unreachable && !target.is_healthy());
+                (!is_spared || others < quorum(self.voters.len())).then_some(target)
+            }
+            _ => None,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// This many voters, the last of which do not answer.
+    fn health(voters: usize, silent: usize) -> Health {
+        let voter = |ordinal: usize| Voter {
+            name: format!("orders-{ordinal}"),
+            id: Id(ordinal as u64),
+            ordinal: Some(ordinal),
+            peer_url: format!("https://orders-{ordinal}"),
+            complaint: (ordinal >= voters - silent).then(|| "does not answer".to_owned()),
+            is_done_without: ordinal >= voters - silent,
+        };
+        Health { voters: (0..voters).map(voter).collect(), alarms: Vec::new() }
+    }
+
+    fn told(health: &Health, guard: &Guard) -> Option<String> {
+        health.too_few(guard).map(|few| few.to_string())
+    }
+
+    #[test]
+    fn a_member_that_may_still_serve_restarts_unanswered_only_if_the_plan_says_so() {
+        for (silent, unreachable, may) in [(1, false, false), (1, true, true), (2, true, false)] {
+            let mut health = health(3, silent);
+            health.voters[2].is_done_without = false;
+            let guard = Guard::MayRestart { ordinal: 2, full: false, unreachable };
+            assert_eq!(told(&health, &guard).is_none(), may, "{silent} {unreachable}");
+        }
+    }
+
+    #[test]
+    fn a_refusal_has_the_numbers() {
+        let removing = |ordinal: usize| Guard::Removable { peer_url: format!("https://orders-{ordinal}") };
+        let restarting = |ordinal| Guard::MayRestart { ordinal, full: false, unreachable: false };
+        let table = [
+            (3, 1, Guard::VotersHealthy, Some("only 2 of 3 voters are healthy, but this change needs 3")),
+            (3, 1, removing(0), Some("only 2 of 3 voters are healthy, but removing orders-0 needs 3")),
+            (3, 1, removing(2), None),
+            (3, 2, removing(2), Some("only 1 of 3 voters is healthy, but removing orders-2 needs 2")),
+            (1, 0, removing(0), Some("removing orders-0 would leave no cluster: it is the only voter")),
+            (3, 1, restarting(0), Some("only 2 of 3 voters are healthy, but restarting orders-0 needs 3")),
+            (3, 1, restarting(2), None),
+            (3, 2, restarting(2), Some("only 1 of 3 voters is healthy, but restarting orders-2 needs 3")),
+            (3, 0, restarting(2), None),
+        ];
+        for (voters, silent, guard, expected) in table {
+            assert_eq!(told(&health(voters, silent), &guard).as_deref(), expected, "{guard:?}");
+        }
+    }
+}

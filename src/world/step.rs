@@ -1,0 +1,90 @@
+//! The steps of a plan: what to do, what must hold before, and what to wait for after.
+//!
+//! `execute` decides nothing: an action contains the full apply body, and a value that is
+//! only known when it runs is a named hole, a [`Fill`].
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::value::object::Named;
+
+mod action;
+mod condition;
+
+pub use action::{Action, Expects, Fill, IssueReason, RestartReason, SnapshotFile};
+pub use condition::{Guard, Wait};
+
+/// One step of a plan.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub struct Step {
+    /// An instruction for people: `promote orders-1 once it has caught up`.
+    pub title: String,
+    /// What to do, in order. Each action can be repeated safely.
+    pub actions: Vec<Action>,
+    /// What must hold when the step begins.
+    pub before: Vec<Guard>,
+    /// What must hold for the step to be done.
+    pub after: Vec<Wait>,
+    /// The voters after the step, if it affects them. For a restart, `can_lose` applies
+    /// while the member is down.
+    pub tally: Option<Tally>,
+    /// What the step costs.
+    pub costs: Vec<Cost>,
+}
+
+impl Step {
+    /// A step that needs nothing and costs nothing.
+    pub fn new(title: impl Into<String>, actions: Vec<Action>) -> Self {
+        let title = title.into();
+        Step { title, actions, before: Vec::new(), after: Vec::new(), tally: None, costs: Vec::new() }
+    }
+
+    /// Saves a snapshot before any data is deleted.
+    pub fn snapshot() -> Self {
+        Step::new("save a snapshot and verify it", vec![Action::Snapshot])
+    }
+
+    /// Whether it saves a snapshot, with or without a quorum.
+    pub fn saves_snapshot(&self) -> bool {
+        self.actions.iter().any(|action| matches!(action, Action::Snapshot | Action::SaveSurvivors { .. }))
+    }
+}
+
+/// What a step costs the users of the cluster.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case", tag = "cost")]
+pub enum Cost {
+    /// This member restarts.
+    Restart {
+        /// Its name.
+        member: String,
+    },
+    /// The cluster is unavailable while this member restarts.
+    Downtime {
+        /// Its name.
+        member: String,
+    },
+    /// Clients go back to older data. What was written since is set aside.
+    Rollback,
+    /// This claim and its data are deleted.
+    DataLoss {
+        /// The claim's name.
+        claim: String,
+    },
+    /// This object is deleted and cannot be recreated as it was.
+    Deletion {
+        /// The object.
+        object: Named,
+    },
+}
+
+/// Voters after a step.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct Tally {
+    /// How many vote.
+    pub voters: usize,
+    /// How many must agree.
+    pub quorum: usize,
+    /// How many can fail without losing the quorum.
+    pub can_lose: usize,
+}

@@ -1,0 +1,441 @@
+//! What a step does.
+
+use std::collections::BTreeSet;
+
+use jiff::Timestamp;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    value::{
+        access::{Change, SecretVersion},
+        certificate::{Request, Writes},
+        field::takeover::Predecessor,
+        member::Id,
+        object::{Object, ObjectKey},
+        quantity::Quantity,
+    },
+    world::observed::Conflict,
+};
+
+/// One write, or one call to etcd.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case", tag = "do")]
+pub enum Action {
+    /// Creates the namespace.
+    CreateNamespace {
+        /// The namespace.
+        object: Object,
+    },
+    /// Issues a certificate and stores it in a Secret, with its key and the authorities to
+    /// trust.
+    Issue {
+        /// The Secret without values.
+        object: Object,
+        /// The certificate.
+        request: Request,
+        /// The authority that signs it. For an authority, the one that it is a copy of, or
+        /// `None` if it signs itself.
+        authority: Option<ObjectKey>,
+        /// What is written.
+        writes: Writes,
+        /// Why it is issued now.
+        reason: IssueReason,
+        /// The state that the Secret is expected to be in.
+        expects: Expects,
+        /// Fields to take from other managers, as requested.
+        #[serde(default)]
+        take: Vec<Conflict>,
+    },
+    /// Applies an object's owned fields.
+    Apply {
+        /// The full apply body.
+        object: Object,
+        /// The state that the object is expected to be in.
+        expects: Expects,
+        /// Values that are only known when the action runs.
+        fill: Vec<Fill>,
+        /// Fields to take from other managers, as requested. The apply is only forced if
+        /// a dry-run just before it conflicts in these fields and no others.
+        take: Vec<Conflict>,
+    },
+    /// Adopts an object that another tool made: ownership of its fields is transferred to
+    /// us, and no value changes.
+    Adopt {
+        /// The full body of the apply that follows.
+        object: Object,
+        /// Its uid when the plan was made. If recreated since, it is not adopted.
+        uid: String,
+        /// The managers whose fields are transferred, and those fields. The step fails if
+        /// any other manager has set one of our fields since.
+        from: Vec<Predecessor>,
+    },
+    /// Removes a foreign field, which the stack does not set.
+    RemoveField {
+        /// The object.
+        key: ObjectKey,
+        /// Its uid when the plan was made. If recreated since, it is left alone.
+        uid: String,
+        /// The field, as the server shows it in a conflict.
+        field: String,
+        /// All managers that set it. The step fails if another one has set it since.
+        managers: BTreeSet<String>,
+    },
+    /// Records in the journal a cluster that another tool runs. From now on, it belongs to
+    /// this stack.
+    AdoptCluster {
+        /// Its ID.
+        cluster_id: Id,
+    },
+    /// Sets a Helm release aside: Helm no longer finds it, and so cannot delete what this
+    /// stack has adopted.
+    SetAside {
+        /// The namespace that it is stored in.
+        namespace: String,
+        /// Its name.
+        release: String,
+    },
+    /// Disarms the stop hook of a pod that another tool created, so that its member stays
+    /// in the cluster when the pod stops.
+    DisarmStopHook {
+        /// The member's ordinal.
+        ordinal: usize,
+        /// Its name.
+        name: String,
+    },
+    /// Records in the journal that the bootstrap begins. From now on, the claim of
+    /// ordinal 0 may contain data.
+    BeginFounding,
+    /// Records in the journal the ID of the cluster that ordinal 0 bootstrapped, and the
+    /// claim of that member. From now on, the cluster can never be bootstrapped again. A
+    /// NOSPACE alarm that came with a snapshot is cleared first.
+    RecordCluster,
+    /// Adds a member to etcd as a learner, unless it is already listed.
+    AddLearner {
+        /// The member's ordinal.
+        ordinal: usize,
+        /// Its name, for display: etcd learns it from the member itself.
+        name: String,
+        /// Its peer URL.
+        peer_url: String,
+    },
+    /// Promotes a learner to a voter, once it is shown to be connected and caught up.
+    Promote {
+        /// The member's ordinal.
+        ordinal: usize,
+        /// Its name.
+        name: String,
+        /// Its peer URL.
+        peer_url: String,
+    },
+    /// Saves a snapshot on the machine that runs the apply, and verifies it. It is taken
+    /// from a healthy follower, if there is one.
+    Snapshot,
+    /// Saves a snapshot of each of these members, which are the only voters that answer in a cluster
+    /// without a quorum, and records the newest one in the journal. A recovery restores that one.
+    SaveSurvivors {
+        /// Ordinals.
+        ordinals: Vec<usize>,
+    },
+    /// Removes a member from etcd. If it leads, leadership is first transferred to the
+    /// first member of `hand_over` that is healthy. If etcd no longer lists the peer URL,
+    /// only the alarms that the member raised are cleared.
+    RemoveMember {
+        /// Its name, or its peer URL if it has none.
+        name: String,
+        /// Its peer URL.
+        peer_url: String,
+        /// Its ID when the plan was made. Another member at this peer URL is not removed.
+        /// `None` if etcd no longer listed the peer URL.
+        id: Option<Id>,
+        /// Ordinals of possible new leaders, the best one first.
+        hand_over: Vec<usize>,
+    },
+    /// Deletes a removed member's entry from the journal.
+    ForgetMember {
+        /// Its name.
+        name: String,
+    },
+    /// Deletes the claim with this uid, and its data with it.
+    DeleteClaim {
+        /// The member's ordinal.
+        ordinal: usize,
+        /// The claim's name.
+        claim: String,
+        /// Its uid when the plan was made. If recreated since, it is kept.
+        uid: String,
+    },
+    /// Deletes the object with this uid, if it still belongs to this stack, and waits
+    /// until it is gone.
+    Delete {
+        /// The object.
+        key: ObjectKey,
+        /// Its uid when the plan was made. If recreated since, it is kept.
+        uid: String,
+    },
+    /// Applies the StatefulSet without replicas, so that every member stops, whatever etcd
+    /// lists.
+    StopMembers {
+        /// The full apply body.
+        object: Object,
+        /// The state that the object is expected to be in.
+        expects: Expects,
+        /// Fields to take from other managers, as requested.
+        take: Vec<Conflict>,
+    },
+    /// Restores a snapshot into a new folder on the first member's volume. The data that is
+    /// there stays in its own folder.
+    Restore {
+        /// The snapshot; `None` for the one that this run has saved.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        snapshot: Option<SnapshotFile>,
+        /// The volume's claim, which is created unless it exists.
+        claim: Object,
+        /// The pod that does it.
+        pod: Object,
+    },
+    /// Deletes the pods with these ordinals, left behind by a deleted StatefulSet.
+    EndPods {
+        /// Ordinals.
+        ordinals: Vec<usize>,
+    },
+    /// Deletes, all at once, the pods with these ordinals that were created from an older
+    /// template, and waits until they are gone. The StatefulSet recreates them.
+    RestartTogether {
+        /// Ordinals.
+        ordinals: Vec<usize>,
+    },
+    /// Releases the object with this uid: its fields keep their values, but this tool no
+    /// longer owns them.
+    Release {
+        /// The object.
+        key: ObjectKey,
+        /// Its uid when the plan was made. If recreated since, it is left alone.
+        uid: String,
+    },
+    /// Deletes the journal and the lock. Nothing is written after that.
+    DeleteRecords,
+    /// Deletes the namespace with this uid and everything in it, including the journal
+    /// and the lock. Nothing is written after that.
+    DeleteNamespace {
+        /// The object.
+        key: ObjectKey,
+        /// Its uid when the plan was made.
+        uid: String,
+    },
+    /// Deletes the claim of a member that etcd does not list, and its pod, because a
+    /// claim is kept while a pod uses it. The StatefulSet recreates both.
+    Empty {
+        /// The member's ordinal.
+        ordinal: usize,
+        /// Its name.
+        name: String,
+        /// Its uid when the plan was made. If recreated since, it is kept.
+        claim_uid: String,
+    },
+    /// Deletes a pod so that it is recreated from the current template. If it
+    /// leads, leadership is first transferred to the first member of
+    /// `hand_over` that is healthy.
+    Restart {
+        /// The member's ordinal.
+        ordinal: usize,
+        /// Its name.
+        name: String,
+        /// The pod's uid when the plan was made. If it has changed, the pod has already
+        /// restarted, unless an earlier step of this plan did that.
+        pod_uid: String,
+        /// Why it restarts.
+        why: RestartReason,
+        /// Ordinals of possible new leaders, the best one first.
+        hand_over: Vec<usize>,
+    },
+    /// Deletes the StatefulSet with this uid but keeps its pods, provided that it still
+    /// has this many replicas, and waits until it is gone. Pods of an earlier release are first
+    /// protected from Argo CD, if that is permitted.
+    Orphan {
+        /// The StatefulSet.
+        key: ObjectKey,
+        /// Its uid when the plan was made.
+        uid: String,
+        /// Its replicas. The StatefulSet that replaces it gets the same number.
+        replicas: usize,
+    },
+    /// Requests a larger volume for the claim with this uid.
+    Grow {
+        /// The member's ordinal.
+        ordinal: usize,
+        /// The claim's name.
+        claim: String,
+        /// Its uid when the plan was made. If recreated since, it is left alone.
+        uid: String,
+        /// The new size.
+        #[schemars(with = "String")]
+        size: Quantity,
+    },
+    /// Adds the annotations that keep Argo CD from pruning a claim, unless it has them.
+    ProtectClaim {
+        /// The member's ordinal.
+        ordinal: usize,
+        /// The claim's name.
+        claim: String,
+    },
+    /// Creates a pod and its claim, unless they exist. The StatefulSet does not: its
+    /// controller stops at the first pod that lacks the claim of its template.
+    CreatePod {
+        /// The member's ordinal.
+        ordinal: usize,
+        /// Its claim.
+        claim: Object,
+        /// Its pod.
+        pod: Object,
+    },
+    /// Deletes the pod of an added member that has never started, if it is waiting in a
+    /// back-off, so that it reads the current bootstrap list.
+    StartAgain {
+        /// The member's ordinal.
+        ordinal: usize,
+        /// Its name.
+        name: String,
+        /// Its peer URL.
+        peer_url: String,
+    },
+    /// Sets the URLs at which other members reach this one.
+    SetPeerUrls {
+        /// Its name.
+        name: String,
+        /// The URLs. They have the same host and port, which identify the member.
+        peer_urls: Vec<String>,
+    },
+    /// Changes a user or a role of etcd, or enables or disables auth. Does nothing if that
+    /// is already done.
+    ChangeAuth {
+        /// The change.
+        change: Change,
+        /// The version of the Secret that holds the new password. If the Secret has changed
+        /// since, the step fails.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        password: Option<SecretVersion>,
+    },
+    /// Lets the cluster be downgraded, which changes the format of its data, or ends that.
+    Downgrade {
+        /// The minor version, such as `3.5`; `None` to end it.
+        to: Option<String>,
+    },
+    /// Makes every member save what it has applied of its log, by changing the format of the
+    /// data to that of etcd 3.5 and back.
+    FlushLogs,
+    /// Deletes the old values of all keys; the current values are kept.
+    Compact,
+    /// Gives free space in a member's database back to its volume. If it leads, leadership is
+    /// first transferred to the first member of `hand_over` that is healthy.
+    Defragment {
+        /// The member's ordinal.
+        ordinal: usize,
+        /// Its name.
+        name: String,
+        /// Ordinals of possible new leaders, the best one first.
+        hand_over: Vec<usize>,
+    },
+    /// Clears the alarm for a full database, and checks that etcd accepts a write.
+    Disarm,
+    /// Records the verified member and its claim in the journal, and the cluster ID on
+    /// the claim. A claim from the template of an earlier release is protected from Argo CD.
+    RecordMember {
+        /// The member's ordinal.
+        ordinal: usize,
+        /// Its name.
+        name: String,
+        /// Its peer URL.
+        peer_url: String,
+        /// The claim's metadata to apply, without the cluster ID, which is filled in; `None`
+        /// if the data is in the pod.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        claim: Option<Object>,
+    },
+}
+
+/// A snapshot in a file.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct SnapshotFile {
+    /// The SHA-256 of its database.
+    pub sha256: String,
+    /// The file, on the machine that runs the apply.
+    pub path: String,
+}
+
+/// The state that an object is expected to be in when it is written.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum Expects {
+    /// It does not exist.
+    Absent,
+    /// It exists, with this uid, as when the plan was made.
+    Uid(String),
+    /// It exists and is ours, because an earlier step of this plan created it.
+    MadeBefore,
+}
+
+/// A value that is only known when the step runs, shown as `known after apply`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum Fill {
+    /// A new cluster token for `data.initial-cluster-token`, unless the
+    /// live object has one.
+    NewToken,
+    /// The live object's `data.initial-cluster-token`, which must exist.
+    LiveToken,
+    /// The recorded cluster ID for the annotation `etcdctl-stack/cluster-id`.
+    ClusterId,
+    /// The folder that a snapshot was restored into; once members use it, the live object's
+    /// `data.data-folder`.
+    DataFolder,
+}
+
+/// Why a pod is restarted.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum RestartReason {
+    /// It was created from an older template. If that is no longer true when the step
+    /// runs, it is left alone.
+    Outdated,
+    /// A user requested it, or auth was enabled: watches that are already open are never
+    /// checked.
+    Asked,
+    /// The file system of its volume only grows on a restart. If it has grown by then,
+    /// the pod is left alone.
+    Volume,
+    /// It has loaded other authorities than the others will soon use, and only reads them
+    /// on a restart.
+    Authority,
+    /// Another tool created it without a volume. Its data is lost with it, and its member
+    /// joins again.
+    NoVolume,
+    /// It has loaded an authority that is not valid. Members reject each other because of
+    /// it, so all of them restart at once, whatever their health.
+    Refusing,
+    /// It has not answered since it got the pod template that is being replaced. Unless its
+    /// step has a guard for it, it restarts whatever the health of the others.
+    Unreachable,
+}
+
+/// Why a certificate is issued.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum IssueReason {
+    /// There is none.
+    Missing,
+    /// It expires within the renewal period. Contains the number of days left.
+    Expiring(i64),
+    /// It is not valid before this time: a clock was wrong when it was issued.
+    NotYet(#[schemars(with = "String")] Timestamp),
+    /// Its authority has, or is about to get, another certificate for the same key.
+    Authority,
+    /// The authority with this name is about to replace its authority, or the authority
+    /// itself.
+    Rotation(String),
+    /// Some of its names are missing or wrong.
+    Names(String),
+    /// It is not usable, for this reason: another authority signed it, its key belongs to
+    /// another certificate, or it cannot be read.
+    Broken(String),
+}
