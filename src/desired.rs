@@ -34,15 +34,17 @@ mod tests;
 
 pub use bootstrap::{Window, data_folder, token, window};
 pub use disruption::must_stay_up;
-pub use editions::{EDITION_ANNOTATION, NewDefault};
+pub use editions::NewDefault;
 pub(crate) use editions::{with_defaults_of, without_go_memory_limit};
 pub use helm::{KEPT_FROM_HELM, stay_kept_from_helm};
-pub use jobs::backup::{BUCKET_SECRET, PROGRAM, SCHEDULED, SHARED, SNAPSHOT};
+pub use jobs::SHARED;
+pub use jobs::backup::{BUCKET_SECRET, PROGRAM, SCHEDULED, SNAPSHOT};
 pub use jobs::drill::{COPY_PORT, drill_pod};
 pub use jobs::restore::{RECEIVER, SNAPSHOT_LABEL, for_snapshot, restore_pod, restored_folder, restorer};
 pub use keys::keys;
 pub use names::{Names, ORDINALS};
 pub use protection::{PROTECTION, is_protection, missing_protection, protected};
+pub use stateful_set::EDITION_ANNOTATION;
 pub use stateful_set::{Shows, accepted_clients, is_without_clients, with_replicas, without_clients};
 
 pub use crate::value::object::{MANAGED_BY, STACK_LABEL};
@@ -130,7 +132,7 @@ pub fn desired(stack: &Stack) -> Desired {
         client_service: service::client(stack, &names),
         budget: (stack.budget == Budget::Quorum).then(|| disruption::budget(stack, &names)),
         network_policy: stack.network.as_ref().map(|network| network::policy(stack, &names, network)),
-        schedules: jobs::schedule::all(stack, &names),
+        schedules: jobs::cron_jobs(stack, &names),
         monitoring: monitoring::objects(stack, &names),
         bootstrap: bootstrap::sealed(stack, &names),
         pod: stateful_set::pod(&stateful_set, &names, 0),

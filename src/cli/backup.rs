@@ -11,11 +11,11 @@ use serde_json::json;
 
 use super::{
     arguments::{Backup, Drill, Folder, Global},
-    backups::{all, bucket_of, folder},
     bucket, clock,
     exit::Exit,
     output::Output,
     signal::Signals,
+    snapshots::{all, bucket_of, required_folder},
     stacks::{self, Loaded},
 };
 use crate::{
@@ -32,7 +32,7 @@ use crate::{
 /// Saves a snapshot, and proves it.
 pub async fn backup(arguments: &Backup, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let loaded = stacks::load(&arguments.file, output)?;
-    let folder = folder(&arguments.folder, output)?;
+    let folder = required_folder(&arguments.folder, output)?;
     let (cluster, desired, observed) = looked(&loaded, global, output).await?;
     let source = source(&cluster, &desired);
     let saved = source.save(&observed, &folder, clock::now()).await;

@@ -1,28 +1,20 @@
 //! `backups`: the snapshots of a stack.
 
-use std::{fmt::Write as _, path::PathBuf};
+use std::fmt::Write as _;
 
 use jiff::{SignedDuration, Timestamp};
 use serde_json::json;
 
-use super::{
-    arguments::{Backups, Folder},
-    bucket, clock,
-    exit::Exit,
-    output::Output,
-    snapshots,
-    stacks::{self, Loaded},
-};
+use super::{arguments::Backups, clock, exit::Exit, output::Output, snapshots, stacks};
 use crate::{
-    backup::snapshot::{self, Kept, Place},
+    backup::snapshot::Kept,
     output::render::{Style, count, size, when},
-    stack::Address,
 };
 
 /// Lists the snapshots of a stack.
 pub async fn backups(arguments: &Backups, output: &Output) -> Result<Exit, Exit> {
     let loaded = stacks::load(&arguments.file, output)?;
-    let (all, place) = all(&loaded, &arguments.folder, output).await?;
+    let (all, place) = snapshots::all(&loaded, &arguments.folder, output).await?;
     let now = clock::now();
     let text = match arguments.json {
         true => format!("{:#}\n", json!(all)),
@@ -73,32 +65,4 @@ fn age(age: SignedDuration) -> String {
         1..48 => format!("{} old", count(hours, "hour")),
         _ => format!("{} old", count(hours / 24, "day")),
     }
-}
-
-/// The snapshots of a stack, the newest first, and where they are.
-pub async fn all(loaded: &Loaded, given: &Folder, output: &Output) -> Result<(Vec<Kept>, String), Exit> {
-    let names = loaded.names();
-    if let Some(below) = bucket_of(loaded, given) {
-        let bucket = bucket::open(below, &loaded.checked.stack, output)?;
-        let all = bucket.kept(below, &names.namespace, &names.stack).await;
-        return Ok((all.map_err(|error| bucket::failed(&error, output))?, below.to_string()));
-    }
-    let folder = folder(given, output)?;
-    let place = Place { folder: &folder, namespace: &names.namespace, stack: &names.stack };
-    let what = |error| format!("cannot read the folder `{}`: {error}", folder.display());
-    let all = snapshot::kept(place).map_err(|error| output.error(&what(error), None))?;
-    Ok((all, folder.display().to_string()))
-}
-
-/// The bucket that the stack file names, unless a folder was typed.
-pub fn bucket_of<'a>(loaded: &'a Loaded, given: &Folder) -> Option<&'a Address> {
-    let backup = loaded.checked.stack.backup.as_ref();
-    backup.filter(|_| given.snapshot_dir.is_none()).map(|backup| &backup.bucket)
-}
-
-/// The folder for snapshots.
-pub fn folder(given: &Folder, output: &Output) -> Result<PathBuf, Exit> {
-    let help = "choose one with --snapshot-dir";
-    snapshots::folder(given.snapshot_dir.as_deref())
-        .ok_or_else(|| output.error("there is no home directory to save snapshots in", Some(help)))
 }

@@ -7,10 +7,11 @@ use std::{
     path::{self, Path, PathBuf},
 };
 
-use super::{arguments::Folder, backups, bucket, exit::Exit, output::Output, stacks::Loaded};
+use super::{arguments::Folder, bucket, exit::Exit, output::Output, stacks::Loaded};
 use crate::{
-    backup::snapshot::{self, Kept},
+    backup::snapshot::{self, Kept, Place},
     plan::{Action, Plan, Restore, SnapshotFile, Step},
+    stack::Address,
     value::member::Contents,
 };
 
@@ -88,7 +89,7 @@ pub async fn fetched(
     if path == LATEST {
         // With a bucket, the folder is only where the copy goes.
         let snapshot_dir = folder.filter(|_| loaded.checked.stack.backup.is_none()).map(Path::to_owned);
-        let (all, place) = backups::all(loaded, &Folder { snapshot_dir }, output).await?;
+        let (all, place) = self::all(loaded, &Folder { snapshot_dir }, output).await?;
         path = latest(&all, &place).map_err(|what| {
             output.error(&what, Some("`etcdctl-stack backups FILE` lists them all: name the one to restore"))
         })?;
@@ -97,7 +98,7 @@ pub async fn fetched(
         let address =
             path.parse().map_err(|error: String| output.error(&format!("`{path}` {error}"), None))?;
         let folder = Folder { snapshot_dir: folder.map(Path::to_owned) };
-        let folder = backups::folder(&folder, output)?;
+        let folder = required_folder(&folder, output)?;
         let copied = bucket::fetch(&address, &loaded.checked.stack, folder, output).await?;
         path = copied.display().to_string();
     }
@@ -164,6 +165,34 @@ fn below(state: Option<OsString>, home: Option<PathBuf>) -> Option<PathBuf> {
     let state = state.map(PathBuf::from).filter(absolute);
     let state = state.or_else(|| Some(home.filter(absolute)?.join(".local/state")))?;
     Some(state.join("etcdctl-stack/snapshots"))
+}
+
+/// The snapshots of a stack, the newest first, and where they are.
+pub async fn all(loaded: &Loaded, given: &Folder, output: &Output) -> Result<(Vec<Kept>, String), Exit> {
+    let names = loaded.names();
+    if let Some(below) = bucket_of(loaded, given) {
+        let bucket = bucket::open(below, &loaded.checked.stack, output)?;
+        let all = bucket.kept(below, &names.namespace, &names.stack).await;
+        return Ok((all.map_err(|error| bucket::failed(&error, output))?, below.to_string()));
+    }
+    let folder = required_folder(given, output)?;
+    let place = Place { folder: &folder, namespace: &names.namespace, stack: &names.stack };
+    let what = |error| format!("cannot read the folder `{}`: {error}", folder.display());
+    let all = snapshot::kept(place).map_err(|error| output.error(&what(error), None))?;
+    Ok((all, folder.display().to_string()))
+}
+
+/// The bucket that the stack file names, unless a folder was typed.
+pub fn bucket_of<'a>(loaded: &'a Loaded, given: &Folder) -> Option<&'a Address> {
+    let backup = loaded.checked.stack.backup.as_ref();
+    backup.filter(|_| given.snapshot_dir.is_none()).map(|backup| &backup.bucket)
+}
+
+/// The folder for snapshots.
+pub fn required_folder(given: &Folder, output: &Output) -> Result<PathBuf, Exit> {
+    let help = "choose one with --snapshot-dir";
+    folder(given.snapshot_dir.as_deref())
+        .ok_or_else(|| output.error("there is no home directory to save snapshots in", Some(help)))
 }
 
 #[cfg(test)]

@@ -11,6 +11,7 @@ mod auth;
 mod change;
 mod channel;
 mod client;
+mod deadlines;
 mod error;
 mod login;
 mod receiver;
@@ -28,8 +29,8 @@ use tokio::io::{AsyncRead, AsyncWrite};
 
 pub use crate::value::certificate::Credentials;
 pub use change::Change;
-pub use channel::CONNECT_TIMEOUT;
-pub use client::{CHANGE_DEADLINE, Client, READ_DEADLINE, STATUS_DEADLINE};
+pub use client::Client;
+pub use deadlines::{CHANGE_DEADLINE, CONNECT_TIMEOUT, READ_DEADLINE, STATUS_DEADLINE};
 pub use error::{Error, NO_USER};
 pub use receiver::send_snapshot;
 pub use snapshot::{SILENCE, Snapshot, TRAILER};

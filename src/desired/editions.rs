@@ -4,22 +4,19 @@
 //! unchanged stack file would get is listed here, with the way to undo it. A running stack keeps
 //! its template until all members restart for another reason.
 //!
-//! To change a default, raise [`EDITION`] and add a [`NewDefault`] that earlier editions lack. Undoing
+//! To change a default, raise [`EDITION`](super::stateful_set::EDITION) and add a [`NewDefault`] that earlier editions lack. Undoing
 //! it must put the earlier number back too, because that is part of the template.
 
 use serde_json::{Value, json};
 
-use super::{Desired, desired, stateful_set::GO_MEMORY_LIMIT};
+use super::{
+    Desired, desired,
+    stateful_set::{EDITION_ANNOTATION, GO_MEMORY_LIMIT},
+};
 use crate::{
     stack::Stack,
     value::object::{DATA_MOUNT, etcd_container, items},
 };
-
-/// The annotation of the pod template that says which defaults it has.
-pub const EDITION_ANNOTATION: &str = "etcdctl-stack/defaults";
-
-/// The current defaults. Templates from before the annotation count as edition 0.
-pub const EDITION: u32 = 1;
 
 /// A change to the pod template between two releases.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -1,33 +1,17 @@
 //! Labels: for selecting pods, and for identifying the stack's objects.
 
-use std::collections::BTreeMap;
-
 use serde_json::{Value, json};
 
-use super::{Names, STACK_LABEL, protected};
+use super::{Names, protected};
 use crate::{
     stack::Stack,
     value::object::{Object, ObjectKey},
 };
 
-/// The labels that all of the stack's objects and pods have. Services, the budget and the
-/// StatefulSet select pods by them, unless the cluster came with labels of its own. The
-/// last one keeps them from selecting the pods of a Helm release with the same name.
-pub fn ours(names: &Names) -> BTreeMap<String, String> {
-    [
-        ("app.kubernetes.io/name", "etcd"),
-        ("app.kubernetes.io/instance", &names.stack),
-        ("app.kubernetes.io/component", "etcd"),
-        (STACK_LABEL, &names.stack),
-    ]
-    .map(|(key, value)| (key.to_owned(), value.to_owned()))
-    .into()
-}
-
 /// An object's metadata: labels and annotations from the stack file, and our own.
 pub fn metadata(stack: &Stack, names: &Names, key: &ObjectKey) -> Value {
     let mut labels = stack.labels.clone();
-    labels.extend(ours(names));
+    labels.extend(names.our_labels());
     // Monitors may look for Services by the labels that they came with.
     labels.extend(names.inherited.labels.clone());
     labels.insert(super::MANAGED_BY.to_owned(), super::FIELD_MANAGER.to_owned());

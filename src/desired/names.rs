@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use super::labels;
+use super::STACK_LABEL;
 use crate::{
     stack::{Existing, Inherited, PeerTls, Ports, Provided, Stack, StorageKind, User},
     value::{
@@ -116,10 +116,24 @@ impl Names {
         Some((ObjectKey::new(Kind::Secret, &self.namespace, secret), key))
     }
 
+    /// The labels that all of the stack's objects and pods have. Services, the budget and the
+    /// StatefulSet select pods by them, unless the cluster came with labels of its own. The
+    /// last one keeps them from selecting the pods of a Helm release with the same name.
+    pub(super) fn our_labels(&self) -> BTreeMap<String, String> {
+        [
+            ("app.kubernetes.io/name", "etcd"),
+            ("app.kubernetes.io/instance", &self.stack),
+            ("app.kubernetes.io/component", "etcd"),
+            (STACK_LABEL, &self.stack),
+        ]
+        .map(|(key, value)| (key.to_owned(), value.to_owned()))
+        .into()
+    }
+
     /// The labels that all members' pods have, and no others.
     pub fn selector(&self) -> BTreeMap<String, String> {
         match self.inherited.labels.is_empty() {
-            true => labels::ours(self),
+            true => self.our_labels(),
             false => self.inherited.labels.clone(),
         }
     }

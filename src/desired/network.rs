@@ -2,7 +2,11 @@
 
 use serde_json::{Value, json};
 
-use super::{Names, jobs::schedule, labels};
+use super::{
+    Names,
+    jobs::{self, schedule},
+    labels,
+};
 use crate::{
     stack::{Network, Stack},
     value::object::Object,
@@ -16,7 +20,7 @@ pub fn policy(stack: &Stack, names: &Names, network: &Network) -> Object {
     // What the stack does by itself is not up to the file.
     let clients = network.clients.clone().map(|mut clients| {
         let pods = json!({ "podSelector": { "matchLabels": schedule::pod_labels(names) } });
-        clients.extend((!schedule::all(stack, names).is_empty()).then_some(pods));
+        clients.extend((!jobs::cron_jobs(stack, names).is_empty()).then_some(pods));
         clients
     });
     let rules = [

@@ -11,11 +11,7 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
-use super::{
-    Names,
-    editions::{EDITION, EDITION_ANNOTATION},
-    labels, protected,
-};
+use super::{Names, labels, protected};
 use crate::{
     stack::{Provided, Spread, Stack, StorageKind},
     value::{
@@ -31,6 +27,12 @@ mod listening;
 pub use arguments::SERVER_TLS;
 pub use container::{GO_MEMORY_LIMIT, image, locked_down};
 pub use listening::{Shows, accepted_clients, is_without_clients, without_clients};
+
+/// The annotation of the pod template that says which defaults it has.
+pub const EDITION_ANNOTATION: &str = "etcdctl-stack/defaults";
+
+/// The current defaults. Templates from before the annotation count as edition 0.
+pub const EDITION: u32 = 1;
 
 /// The StatefulSet at its desired size.
 pub fn stateful_set(stack: &Stack, names: &Names) -> Object {
@@ -99,7 +101,7 @@ pub fn claim(stateful_set: &Object, names: &Names, ordinal: usize) -> Option<Obj
 
 fn pod_metadata(stack: &Stack, names: &Names) -> Value {
     let mut all = stack.pod.labels.clone();
-    all.extend(labels::ours(names));
+    all.extend(names.our_labels());
     all.extend(names.selector());
     let mut annotations = protected(stack.pod.annotations.clone());
     annotations.insert(EDITION_ANNOTATION.to_owned(), EDITION.to_string());
@@ -269,7 +271,7 @@ fn claim_template(stack: &Stack, names: &Names) -> Value {
         "kind": "PersistentVolumeClaim",
         "metadata": {
             "name": names.inherited.claim,
-            "labels": labels::ours(names),
+            "labels": names.our_labels(),
             "annotations": protected(BTreeMap::new()),
         },
         "spec": spec,

@@ -248,5 +248,5 @@ fn cron_jobs_run_on_the_nodes_that_members_may_use() {
          [[placement.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms]]\n\
          matchExpressions = [{ key = \"kubernetes.io/arch\", operator = \"In\", values = [\"arm64\"] }]\n",
     );
-    assert!(schedule::all(&stack, &desired(&stack).names)[0].body.to_string().contains("arm64"));
+    assert!(jobs::cron_jobs(&stack, &desired(&stack).names)[0].body.to_string().contains("arm64"));
 }

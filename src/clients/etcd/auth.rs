@@ -6,8 +6,7 @@ use std::collections::BTreeMap;
 use futures::future::try_join_all;
 
 use super::{
-    Client, Error,
-    client::{CHANGE_DEADLINE, READ_DEADLINE},
+    CHANGE_DEADLINE, Client, Error, READ_DEADLINE,
     proto::{self, auth_client::AuthClient, permission::Type},
 };
 use crate::value::access::{Access, Auth, Change, Keys, ROOT, User};

@@ -1,15 +1,12 @@
 //! The connection to one member: TLS and HTTP/2 over the stream that was dialled.
 
-use std::{error, fmt, io, time::Duration};
+use std::{io, time::Duration};
 
 use futures::future::BoxFuture;
 use hyper_util::rt::TokioIo;
 use tonic::transport::{Channel, Endpoint, Uri};
 
-use super::{Dial, Error, Stream, tls::Tls};
-
-/// How long dialling and the TLS handshake can take together.
-pub const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
+use super::{CONNECT_TIMEOUT, Dial, Error, Stream, error::DialFailed, tls::Tls};
 
 /// How often a connection with a pending request is probed. etcd closes
 /// connections that are probed more often than every 5 s
@@ -19,20 +16,6 @@ const KEEP_ALIVE: Duration = Duration::from_secs(10);
 
 /// How long the answer to a probe can take.
 const KEEP_ALIVE_TIMEOUT: Duration = Duration::from_secs(5);
-
-/// The caller's `dial` failed: nothing was sent to the member. This is not a
-/// failure of the member's TLS, even though `dial` may use TLS as well.
-#[derive(Debug)]
-pub(super) struct DialFailed(io::Error);
-
-impl fmt::Display for DialFailed {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let DialFailed(error) = self;
-        error.fmt(f)
-    }
-}
-
-impl error::Error for DialFailed {}
 
 /// A channel with TLS, or over the plain stream without.
 pub(super) fn channel(server_name: &str, dial: Dial, tls: Option<Tls>) -> Result<Channel, Error> {
@@ -51,7 +34,7 @@ pub(super) fn channel(server_name: &str, dial: Dial, tls: Option<Tls>) -> Result
 async fn connect(
     dialling: BoxFuture<'static, io::Result<Box<dyn Stream>>>,
     tls: Option<Tls>,
-) -> Result<TokioIo<Box<dyn Stream>>, Box<dyn error::Error + Send + Sync>> {
+) -> Result<TokioIo<Box<dyn Stream>>, Box<dyn std::error::Error + Send + Sync>> {
     let stream = dialling.await.map_err(DialFailed)?;
     let Some(tls) = tls else { return Ok(TokioIo::new(stream)) };
     let stream = tls.connect(stream).await?;

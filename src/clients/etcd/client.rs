@@ -9,13 +9,14 @@ use tonic::{
 };
 
 use super::{
-    Dial, Entry, Error, Hello, Snapshot, answer, channel,
+    CHANGE_DEADLINE, CONNECT_TIMEOUT, Dial, Entry, Error, Hello, READ_DEADLINE, STATUS_DEADLINE, answer,
+    channel,
+    deadlines::{HASH_DEADLINE, LONG_DEADLINE},
     login::Login,
     proto::{
         self, cluster_client::ClusterClient, downgrade_request::DowngradeAction, kv_client::KvClient,
         lease_client::LeaseClient, maintenance_client::MaintenanceClient,
     },
-    snapshot,
     tls::Tls,
 };
 use crate::value::{
@@ -24,28 +25,11 @@ use crate::value::{
     version::Version,
 };
 
-/// For `Status`, which a member answers from memory. If it cannot serve requests
-/// because there is no quorum, it accepts the request but never answers.
-pub const STATUS_DEADLINE: Duration = Duration::from_secs(5);
-
-/// For what needs a quorum and changes nothing: etcd itself gives up after 5 s
-/// and two election timeouts of 1 s (`ReqTimeout` in its
-/// `server/config/config.go`).
-pub const READ_DEADLINE: Duration = Duration::from_secs(7);
-
-/// For changes: longer than etcd's own 7 s, so that its answer arrives and the
-/// outcome is known.
-pub const CHANGE_DEADLINE: Duration = Duration::from_secs(10);
-/// For writing 8 GiB to a slow disk.
-pub const LONG_DEADLINE: Duration = Duration::from_secs(900);
-/// For reading 8 GiB from a slow disk.
-pub const HASH_DEADLINE: Duration = Duration::from_secs(300);
-
 /// Talks to one member. It connects for the first request, and again if the
 /// connection is lost, but never retries. Clones share the connection.
 ///
 /// Deadlines start once the connection is established; see
-/// [`CONNECT_TIMEOUT`](super::CONNECT_TIMEOUT).
+/// [`CONNECT_TIMEOUT`].
 #[derive(Clone, Debug)]
 pub struct Client {
     channel: Channel,
@@ -184,13 +168,6 @@ impl Client {
         self.ask(CHANGE_DEADLINE, message, call).await.map(drop)
     }
 
-    /// Reads the current database of this member. The request is sent when the
-    /// first chunk is read. Needs no quorum, so it may be behind the other
-    /// members.
-    pub fn snapshot(&self) -> Snapshot {
-        snapshot::snapshot(self.clone())
-    }
-
     /// Transfers leadership to a voter. Only the leader can do this. If the voter
     /// is dead, it waits until the deadline, and pending proposals are dropped.
     pub async fn move_leader(&self, to: Id) -> Result<(), Error> {
@@ -270,7 +247,7 @@ impl Client {
     ) -> Result<A, Error> {
         let mut request = self.request(message).await?;
         request.set_timeout(deadline);
-        let whole = channel::CONNECT_TIMEOUT + deadline;
+        let whole = CONNECT_TIMEOUT + deadline;
         match tokio::time::timeout(whole, call(self.channel.clone(), request)).await {
             Ok(Ok(answer)) => Ok(answer.into_inner()),
             Ok(Err(status)) => Err(Error::from(status).within(deadline)),

@@ -8,7 +8,7 @@
 
 use std::{
     error::{self, Error as _},
-    io,
+    fmt, io,
     time::Duration,
 };
 
@@ -16,7 +16,7 @@ use thiserror::Error;
 use tokio::time::error::Elapsed;
 use tonic::{Code, ConnectError, Status, TimeoutExpired};
 
-use super::channel::{CONNECT_TIMEOUT, DialFailed};
+use super::CONNECT_TIMEOUT;
 use crate::value::limit::{self, Exceeded};
 
 /// Why a member with auth enabled refuses a client that shows neither certificate nor password.
@@ -276,6 +276,20 @@ fn in_words(text: &str) -> String {
         None => text.to_owned(),
     }
 }
+
+/// The caller's `dial` failed: nothing was sent to the member. This is not a
+/// failure of the member's TLS, even though `dial` may use TLS as well.
+#[derive(Debug)]
+pub(super) struct DialFailed(pub io::Error);
+
+impl fmt::Display for DialFailed {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let DialFailed(error) = self;
+        error.fmt(f)
+    }
+}
+
+impl error::Error for DialFailed {}
 
 #[cfg(test)]
 mod tests {

@@ -76,7 +76,7 @@ impl Login {
     async fn authenticate(&self, channel: Channel) -> Result<Option<Token>, Error> {
         let message = AuthenticateRequest { name: ROOT.to_owned(), password: self.password.clone() };
         let mut request = Request::new(message);
-        request.set_timeout(super::client::READ_DEADLINE);
+        request.set_timeout(super::READ_DEADLINE);
         let answer = match AuthClient::new(channel).authenticate(request).await {
             Ok(answer) => answer.into_inner(),
             Err(status) if status.message().ends_with("authentication is not enabled") => return Ok(None),

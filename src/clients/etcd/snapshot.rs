@@ -12,7 +12,7 @@ use futures::{
 };
 use tonic::Status;
 
-use super::{Client, Error, channel::CONNECT_TIMEOUT, proto};
+use super::{CONNECT_TIMEOUT, Client, Error, proto};
 
 /// How long a snapshot can go without new data. There is no overall deadline,
 /// because its size is not known in advance.
@@ -27,9 +27,15 @@ pub type Snapshot = BoxStream<'static, Result<Vec<u8>, Error>>;
 
 type Answers = BoxStream<'static, Result<proto::SnapshotResponse, Status>>;
 
-pub(super) fn snapshot(member: Client) -> Snapshot {
-    let open = async move { open(&member).await.map(|answers| pieces(answers, SILENCE)) };
-    stream::once(open).try_flatten().boxed()
+impl Client {
+    /// Reads the current database of this member. The request is sent when the
+    /// first chunk is read. Needs no quorum, so it may be behind the other
+    /// members.
+    pub fn snapshot(&self) -> Snapshot {
+        let member = self.clone();
+        let open = async move { open(&member).await.map(|answers| pieces(answers, SILENCE)) };
+        stream::once(open).try_flatten().boxed()
+    }
 }
 
 /// etcd does not answer before the first chunk.

@@ -24,7 +24,7 @@ use rustls_pki_types::{CertificateDer, PrivateKeyDer, ServerName, UnixTime, pem:
 use tokio::io::AsyncReadExt;
 use tokio_rustls::{TlsConnector, client::TlsStream};
 
-use super::{Dial, Error, Stream, channel::CONNECT_TIMEOUT};
+use super::{CONNECT_TIMEOUT, Dial, Error, Stream};
 use crate::value::certificate::{Credentials, Refused};
 
 /// How long a member may take to refuse a certificate. One that accepts it may wait for a

@@ -13,6 +13,7 @@
 use serde_json::{Value, json};
 
 use super::{
+    SHARED,
     drill::{Copy, copy},
     restore::incoming,
     schedule::{self, CLIENT_TLS, endpoints},
@@ -28,9 +29,6 @@ pub const PROGRAM: &str = "/usr/local/bin/etcdctl-stack";
 
 /// The word by which this tool knows that it runs in such a pod.
 pub const SCHEDULED: &str = "scheduled";
-
-/// The folder that its containers share.
-pub const SHARED: &str = "/incoming";
 
 /// The snapshot in that folder.
 pub const SNAPSHOT: &str = "snapshot.db";

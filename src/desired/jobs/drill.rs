@@ -4,7 +4,7 @@
 use serde_json::{Value, json};
 
 use super::{
-    backup::SHARED,
+    SHARED,
     restore::{FILE, container, incoming, pod, restoring},
 };
 use crate::{

@@ -11,7 +11,7 @@
 
 use serde_json::{Value, json};
 
-use super::{backup::SHARED, schedule};
+use super::{SHARED, schedule};
 use crate::{
     desired::{Names, stateful_set},
     stack::Stack,

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
-use super::{backup, maintenance};
 use crate::{
     desired::{Names, labels, stateful_set},
     stack::{ClientTls, Stack},
@@ -13,13 +12,6 @@ use crate::{
 
 /// Where the operator's certificate is mounted.
 pub const CLIENT_TLS: &str = "/etc/etcd/tls/client";
-
-/// Every CronJob of a stack.
-pub fn all(stack: &Stack, names: &Names) -> Vec<Object> {
-    let defragment = stack.maintenance.as_ref().map(|it| maintenance::defragment(stack, names, it));
-    let backup = stack.backup.as_ref().and_then(|it| backup::save(stack, names, it));
-    defragment.into_iter().chain(backup).collect()
-}
 
 /// A CronJob that runs this pod, one at a time. A job that failed is not tried again, unless the
 /// caller says so: the next one comes by itself.

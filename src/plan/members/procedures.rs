@@ -53,8 +53,7 @@ mod state;
 mod tests;
 
 pub use restart::due_for_restart;
-pub use restore::Data;
-pub use state::{Gone, Listed, Move, Replacing, Space, State, Volume};
+pub use state::{Data, Gone, Listed, Move, Replacing, Space, State, Volume};
 
 /// The single next move; `None` if nothing is left.
 pub fn next(state: &State) -> Option<Box<dyn Move>> {

@@ -41,6 +41,9 @@ mod running_options;
 
 pub use refusals::refused;
 
+/// The way out if a cluster cannot be adopted.
+const INTO_A_NEW_STACK: &str = "save a snapshot with `backup FILE --no-drill`, and restore it into a new stack with `--restore SNAPSHOT`";
+
 /// The StatefulSet of another tool that is to be adopted.
 pub fn theirs<'a>(desired: &Desired, live: &'a Live, adopt: &BTreeSet<Adopted>) -> Option<&'a Object> {
     let found = live.object(&desired.names.stateful_set())?;

@@ -1,6 +1,7 @@
 //! `[tls.existing]` and `[tls.ca]`: certificates that are not generated.
 
-use super::tls::our_secrets;
+use std::collections::BTreeMap;
+
 use crate::{
     stack::{
         Existing, Provided,
@@ -108,4 +109,13 @@ fn trust(f: &mut Finder, key: &str, typed: String) -> Option<Named> {
             .label("must be `ConfigMap/NAME` or `Secret/NAME`");
     }
     named
+}
+
+/// Names of Secrets, and who uses them.
+pub(super) fn our_secrets(f: &Finder, stack: &str) -> BTreeMap<String, String> {
+    let server = if f.given("inherited") { "server-tls" } else { "server" };
+    ["client-ca", "peer-ca", server, "peer-tls", "operator"]
+        .into_iter()
+        .map(|part| (format!("{stack}-{part}"), "the tool".to_owned()))
+        .collect()
 }

@@ -12,7 +12,10 @@ use crate::stack::{
     syntax,
 };
 
-use super::{existing, text};
+use super::{
+    existing::{self, our_secrets},
+    text,
+};
 
 pub(super) fn tls(stack: &str, section: TlsSection, f: &mut Finder) -> Tls {
     let TlsSection { server, peer, client, validity, users, ca, existing } = section;
@@ -106,15 +109,6 @@ fn users(f: &mut Finder, stack: &str, sections: Vec<UserSection>) -> Vec<User> {
         users.push(user);
     }
     users
-}
-
-/// Names of Secrets, and who uses them.
-pub(super) fn our_secrets(f: &Finder, stack: &str) -> BTreeMap<String, String> {
-    let server = if f.given("inherited") { "server-tls" } else { "server" };
-    ["client-ca", "peer-ca", server, "peer-tls", "operator"]
-        .into_iter()
-        .map(|part| (format!("{stack}-{part}"), "the tool".to_owned()))
-        .collect()
 }
 
 fn user_name(f: &mut Finder, key: &str, name: &str, names: &mut BTreeSet<String>) {

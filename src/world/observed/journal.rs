@@ -17,7 +17,7 @@ use jiff::Timestamp;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{Inventory, SetAside};
+use super::Inventory;
 use crate::value::{
     access::SecretVersion,
     certificate::Side,
@@ -76,6 +76,30 @@ pub struct Journal {
     /// Clusters whose data is in other folders, by folder.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub set_aside: BTreeMap<String, SetAside>,
+}
+
+/// A recorded cluster that the members do not use.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct SetAside {
+    /// Whether a snapshot was restored into its folder that no member has used yet.
+    #[serde(default)]
+    pub is_new: bool,
+    /// How it began.
+    pub founding: Option<Founding>,
+    /// Its ID.
+    pub cluster_id: Option<Id>,
+    /// Its members, by name.
+    pub members: BTreeMap<String, RecordedMember>,
+    /// Claims with data of its former members.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub left: BTreeSet<String>,
+    /// Its version of etcd.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub version: Option<String>,
+    /// Its users and roles that runs have made.
+    #[serde(default, skip_serializing_if = "Made::is_empty")]
+    pub auth: Made,
 }
 
 impl Journal {

@@ -4,39 +4,10 @@
 //! where it is. The bootstrap ConfigMap names the folder that members use. So it decides which
 //! of the recorded clusters is the current one, and changing it is a single write.
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    mem,
-};
+use std::mem;
 
-use serde::{Deserialize, Serialize};
-
-use super::journal::{Founding, Journal, Made, RecordedMember};
+use super::journal::{Journal, Made, SetAside};
 use crate::value::{access::SecretVersion, member::Id};
-
-/// A recorded cluster that the members do not use.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct SetAside {
-    /// Whether a snapshot was restored into its folder that no member has used yet.
-    #[serde(default)]
-    pub is_new: bool,
-    /// How it began.
-    pub founding: Option<Founding>,
-    /// Its ID.
-    pub cluster_id: Option<Id>,
-    /// Its members, by name.
-    pub members: BTreeMap<String, RecordedMember>,
-    /// Claims with data of its former members.
-    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
-    pub left: BTreeSet<String>,
-    /// Its version of etcd.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub version: Option<String>,
-    /// Its users and roles that runs have made.
-    #[serde(default, skip_serializing_if = "Made::is_empty")]
-    pub auth: Made,
-}
 
 impl Journal {
     /// Makes the cluster in this folder the current one, if that is recorded.
@@ -104,6 +75,7 @@ fn with_any_password(mut auth: Made) -> Made {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::world::observed::journal::RecordedMember;
 
     #[test]
     fn the_folder_in_use_decides_which_cluster_is_the_current_one() {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::{
     shrink::saved_before,
-    state::{Listed, Move, State},
+    state::{Data, Listed, Move, State},
 };
 use crate::{
     desired::{FOLDER, Window, restore_pod, with_replicas},
@@ -19,15 +19,6 @@ use crate::{
         journal::{Restored, Source},
     },
 };
-
-/// The data that the members are to have.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Data {
-    /// That of a snapshot, which the first member starts with.
-    Snapshot,
-    /// What these members had earlier.
-    Earlier(BTreeSet<usize>),
-}
 
 #[derive(Debug)]
 enum Restore {

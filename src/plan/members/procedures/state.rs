@@ -5,7 +5,6 @@ use std::{
     fmt,
 };
 
-use super::restore::Data;
 use crate::{
     desired::Window,
     plan::{Step, Tally, actions::Inputs, trust::rotation::Rotation},
@@ -305,4 +304,13 @@ impl State {
         heirs.sort_by_key(|heir| (self.sick.contains(heir), goes(heir), *heir));
         heirs
     }
+}
+
+/// The data that the members are to have.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Data {
+    /// That of a snapshot, which the first member starts with.
+    Snapshot,
+    /// What these members had earlier.
+    Earlier(BTreeSet<usize>),
 }

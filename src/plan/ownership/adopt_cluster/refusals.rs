@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use super::{folder_of, is_self_signed, running_options, theirs};
+use super::{INTO_A_NEW_STACK, folder_of, is_self_signed, running_options, theirs};
 use crate::{
     desired::Desired,
     plan::{Blocked, Intent, model::object_owner, ownership::adopt},
@@ -22,7 +22,6 @@ use crate::{
 };
 
 const AGAIN: &str = "plan again in a moment; if this lasts, repair the cluster with its old tool first";
-pub(super) const INTO_A_NEW_STACK: &str = "save a snapshot with `backup FILE --no-drill`, and restore it into a new stack with `--restore SNAPSHOT`";
 
 /// Why a cluster cannot be adopted now; `None` if no one asks for that.
 pub fn refused(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Vec<Blocked>> {

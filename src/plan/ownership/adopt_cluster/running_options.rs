@@ -1,6 +1,6 @@
 //! Why the options that members run with, or not knowing them, rule out an adoption.
 
-use super::{folder_of, refusals::INTO_A_NEW_STACK};
+use super::{INTO_A_NEW_STACK, folder_of};
 use crate::{
     desired::Desired,
     value::{
