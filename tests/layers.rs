@@ -214,6 +214,17 @@ fn the_parts_of_a_group_of_plan_form_no_circle() {
 }
 
 #[test]
+fn a_run_checks_its_lock_before_every_write() {
+    let text = |file: &str| fs::read_to_string(src().join("engine/execute").join(file)).expect("readable");
+    let (world, held) = (text("world.rs"), text("held.rs"));
+    let writes = world.split("async fn ").filter(|method| method.contains(") -> Result<(), Failure>"));
+    let names: Vec<&str> = writes.filter_map(|method| method.split('(').next()).collect();
+    assert!(names.contains(&"write_journal"), "{names:?}");
+    let unchecked = names.into_iter().filter(|name| !held.contains(&format!("fn {name}(")));
+    none(unchecked.map(|name| format!("`World::{name}` is missing in src/engine/execute/held.rs")));
+}
+
+#[test]
 fn every_module_has_a_row() {
     let named = |names: &[&str]| names.iter().map(|name| (*name).to_owned()).collect::<BTreeSet<_>>();
     let declared = |file: &str| -> BTreeSet<String> {

@@ -9,6 +9,7 @@
 //! guard, health      what must hold before a step
 //! act                each action; most have a file of their own
 //! wait, awaited      what must hold after it; `diagnose` says why it does not
+//! until, held        how it waits; the lock, checked before every write
 //! record_*           the journal
 //! world, live, fake  what a run can read and write: the trait, the cluster, and one for tests
 //! ```
@@ -44,6 +45,7 @@ mod failure;
 mod fake;
 mod guard;
 mod health;
+mod held;
 mod leadership;
 mod live;
 mod maintain;
@@ -61,10 +63,12 @@ mod restore;
 mod same_data;
 mod save_snapshot;
 mod set_peer_urls;
+mod until;
 mod wait;
 mod world;
 
 pub use failure::Failure;
+use held::Held;
 pub use live::{LOCK_SECONDS, LiveWorld, UNRENEWED_SECONDS};
 pub use record_run::finished;
 pub use world::World;
@@ -137,7 +141,7 @@ impl From<Failure> for Halt {
 
 /// One run: the world, and what the run records.
 struct Run<'a, W> {
-    world: &'a W,
+    world: Held<'a, W>,
     names: &'a Names,
     options: &'a Options,
     stop: &'a Stop,
@@ -157,8 +161,6 @@ struct Run<'a, W> {
     /// The pods that replaced those of the plan, in this run: the uid in the plan, and the
     /// new one.
     replaced: BTreeMap<String, String>,
-    /// Whether the journal and the lock are gone, so nothing is written any more.
-    over: bool,
 }
 
 /// Carries out a plan.
@@ -171,7 +173,7 @@ pub async fn execute<W: World>(
     events: &mut dyn FnMut(Event),
 ) -> Report {
     let mut run = Run {
-        world,
+        world: Held::new(world),
         names,
         options,
         stop,
@@ -184,7 +186,6 @@ pub async fn execute<W: World>(
         answered: None,
         left_alone: BTreeSet::new(),
         replaced: BTreeMap::new(),
-        over: false,
     };
     let before = options.steps_before;
     let (began, mut done) = (world.now(), 0);
@@ -238,7 +239,7 @@ impl<W: World> Run<'_, W> {
             self.guard(guard).await?;
         }
         for action in &step.actions {
-            self.goes_on()?;
+            self.unless_broken_off()?;
             self.world.hold_lock().await?;
             self.announce(action).await?;
             self.act(action).await?;
@@ -259,20 +260,7 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// Sleeps between two checks. Ends the run if it was asked to stop immediately.
-    async fn pause(&mut self, time: Duration) -> Result<(), Halt> {
-        self.goes_on()?;
-        self.hold().await?;
-        self.world.sleep(time).await;
-        self.goes_on()
-    }
-
-    /// Holds the lock, if it still exists.
-    async fn hold(&self) -> Result<(), Halt> {
-        if self.over { Ok(()) } else { Ok(self.world.hold_lock().await?) }
-    }
-
-    fn goes_on(&self) -> Result<(), Halt> {
+    fn unless_broken_off(&self) -> Result<(), Halt> {
         if self.stop.at_once() { Err(Halt::BrokenOff) } else { Ok(()) }
     }
 

@@ -4,7 +4,10 @@ use std::time::Duration;
 
 use serde_json::{Value, json};
 
-use super::{Failure, Halt, Run, World};
+use super::{
+    Halt, Run, World,
+    until::{Deadline, Probe, SECOND, SOON},
+};
 use crate::{
     desired::{CLUSTER_ID, STACK_LABEL},
     plan::{Action, Expects, Fill},
@@ -15,10 +18,6 @@ use crate::{
     world::observed::{Claim, Conflict, Lookup, Pod},
 };
 
-/// How often a write is retried after the object has changed.
-const ATTEMPTS: u32 = 8;
-/// How long to wait before a retry.
-pub(super) const SOON: Duration = Duration::from_millis(300);
 /// How long the API server may be unavailable during a run.
 const PATIENCE: Duration = Duration::from_secs(20);
 
@@ -36,10 +35,7 @@ impl<W: World> Run<'_, W> {
                 self.remove_field(key, uid, field, managers).await
             }
             Action::AdoptCluster { cluster_id } => self.adopt_cluster(*cluster_id).await,
-            Action::SetAside { namespace, release } => {
-                self.world.hold_lock().await?;
-                Ok(self.world.set_aside(namespace, release).await?)
-            }
+            Action::SetAside { namespace, release } => Ok(self.world.set_aside(namespace, release).await?),
             Action::DisarmStopHook { ordinal, name: _ } => self.disarm_stop_hook(*ordinal).await,
             Action::BeginFounding => self.begin_founding().await,
             Action::RecordCluster => self.record_cluster().await,
@@ -143,36 +139,17 @@ impl<W: World> Run<'_, W> {
         what: &str,
         ask: impl AsyncFn(&W) -> Lookup<T>,
     ) -> Result<Option<T>, Halt> {
-        let began = self.world.now();
-        loop {
-            match ask(self.world).await {
-                Lookup::Found(live) => return Ok(Some(live)),
-                Lookup::Absent => return Ok(None),
-                Lookup::Failed(reason) if self.passed(began, PATIENCE) => {
-                    return Err(Halt::because(format!("{what} cannot be read: {reason}")));
+        let read = self.until(Deadline::After(PATIENCE), SECOND, async |run| {
+            Ok(match ask(&run.world).await {
+                Lookup::Found(live) => Probe::Done(Some(live)),
+                Lookup::Absent => Probe::Done(None),
+                Lookup::Failed(reason) => {
+                    run.say(format!("the API server to answer: {reason}"));
+                    Probe::NotYet(reason)
                 }
-                Lookup::Failed(reason) => self.say(format!("the API server to answer: {reason}")),
-            }
-            self.pause(Duration::from_secs(1)).await?;
-        }
-    }
-
-    /// Repeats a call until its outcome is known, reading the live state each time.
-    pub(super) async fn repeated<T>(
-        &mut self,
-        pause: Duration,
-        call: impl AsyncFn(&mut Self) -> Result<Result<T, Failure>, Halt>,
-    ) -> Result<T, Halt> {
-        let mut attempt = 0;
-        loop {
-            match call(self).await? {
-                Err(Failure::Stale(_) | Failure::Unknown(_) | Failure::NotNow(_)) if attempt < ATTEMPTS => {
-                    attempt += 1
-                }
-                known => return known.map_err(Halt::from),
-            }
-            self.pause(pause).await?;
-        }
+            })
+        });
+        read.await?.map_err(|reason| Halt::because(format!("{what} cannot be read: {reason}")))
     }
 
     pub(super) async fn apply(
@@ -188,7 +165,6 @@ impl<W: World> Run<'_, W> {
             run.replicas_may_change(&body, live.as_ref()).await?;
             let uid = live.as_ref().and_then(Object::uid);
             let version = live.as_ref().filter(|_| exact(object.key.kind)).and_then(Object::resource_version);
-            run.world.hold_lock().await?;
             Ok(run.world.apply(&body, uid, version, take).await)
         })
         .await?;
@@ -208,7 +184,6 @@ impl<W: World> Run<'_, W> {
         self.repeated(SOON, async |run| {
             let live = run.expected(object, expects).await?;
             let uid = live.as_ref().and_then(Object::uid);
-            run.world.hold_lock().await?;
             Ok(run.world.issue(object, request, authority, uid, writes, take).await)
         })
         .await

@@ -2,7 +2,10 @@
 
 use std::time::Duration;
 
-use super::{Failure, Halt, Run, World, wait::SECOND};
+use super::{
+    Halt, Run, World,
+    until::{Deadline, Probe, SECOND, or_later},
+};
 use crate::{
     clients::etcd::Change,
     value::member::{Id, KEEPS_UP, Member, Membership, Role, Status},
@@ -17,59 +20,48 @@ const LAG: u64 = 100;
 impl<W: World> Run<'_, W> {
     /// Adds a learner, unless it is already listed.
     pub(super) async fn add_learner(&mut self, name: &str, peer_url: &str) -> Result<(), Halt> {
-        let (began, mut refusals) = (self.world.now(), 0);
-        loop {
-            let membership = self.list().await?;
+        let mut refusals = 0;
+        let added = self.until(Deadline::Refusals, SECOND, async |run| {
+            let membership = run.list().await?;
             if membership.at(peer_url).is_some() {
-                return Ok(());
+                return Ok(Probe::Done(()));
             }
-            self.end_downgrade_to_oldest(&membership).await?;
-            let via = self.via().await?;
-            self.world.hold_lock().await?;
-            match self.world.change(via, &Change::AddLearner(peer_url.to_owned())).await {
-                Ok(()) => {}
-                // The next read of the member list decides.
-                Err(Failure::Unknown(reason) | Failure::NotNow(reason)) => {
-                    self.say(format!("etcd to add {name}: {reason}"));
-                    if self.passed(began, self.patience()) {
-                        return Err(Halt::because(format!("etcd could not add {name}: {reason}")));
-                    }
-                    refusals += 1;
-                    self.ask_another(&membership, None, refusals);
-                    self.pause(SECOND).await?;
-                }
-                Err(failure) => return Err(failure.into()),
-            }
-        }
+            run.end_downgrade_to_oldest(&membership).await?;
+            let via = run.via().await?;
+            // The next read of the member list decides.
+            let answer = run.world.change(via, &Change::AddLearner(peer_url.to_owned())).await;
+            let Err(reason) = or_later(answer)? else { return Ok(Probe::Again) };
+            run.say(format!("etcd to add {name}: {reason}"));
+            refusals += 1;
+            run.ask_another(&membership, None, refusals);
+            Ok(Probe::NotYet(reason))
+        });
+        added.await?.map_err(|reason| Halt::because(format!("etcd could not add {name}: {reason}")))
     }
 
     /// Promotes a learner once it has shown that it is connected: etcd itself would
     /// promote one that caught up and then died.
     pub(super) async fn promote(&mut self, ordinal: usize, name: &str, peer_url: &str) -> Result<(), Halt> {
-        let began = self.world.now();
-        loop {
-            let membership = self.list().await?;
+        let promoted = self.until(Deadline::Step, SECOND, async |run| {
+            let membership = run.list().await?;
             let Some(member) = membership.at(peer_url) else {
                 return Err(Halt::because(format!("etcd no longer lists {name}")));
             };
             if member.role == Role::Voter {
-                return Ok(());
+                return Ok(Probe::Done(()));
             }
-            self.caught_up(ordinal, name, &membership).await?;
-            match self.show_connected(ordinal, member).await? {
-                Some(reason) => self.say(format!("{name} to connect: {reason}")),
-                None => match self.promote_now(member.id, &membership).await? {
-                    Some(reason) => self.say(format!("etcd to promote {name}: {reason}")),
-                    None => continue,
+            run.caught_up(ordinal, name, &membership).await?;
+            match run.show_connected(ordinal, member).await? {
+                Some(reason) => run.say(format!("{name} to connect: {reason}")),
+                None => match run.promote_now(member.id, &membership).await? {
+                    Some(reason) => run.say(format!("etcd to promote {name}: {reason}")),
+                    None => return Ok(Probe::Again),
                 },
             }
-            if self.is_over(began) {
-                return Err(self
-                    .gave_up(ordinal, format!("could not confirm that {name} is connected and has caught up"))
-                    .await);
-            }
-            self.pause(SECOND).await?;
-        }
+            Ok(Probe::NotYet(format!("could not confirm that {name} is connected and has caught up")))
+        });
+        let Err(reason) = promoted.await? else { return Ok(()) };
+        Err(self.gave_up(ordinal, reason).await)
     }
 
     /// Requests the promotion. Returns the reason if etcd refuses it for now.
@@ -80,39 +72,27 @@ impl<W: World> Run<'_, W> {
         let voter = self.via().await?;
         let status = self.answer(voter).await?;
         let via = self.leader(membership, &status)?;
-        self.world.hold_lock().await?;
-        match self.world.change(via, &Change::Promote(id)).await {
-            Ok(()) => Ok(None),
-            Err(Failure::Unknown(reason) | Failure::NotNow(reason)) => Ok(Some(reason)),
-            Err(failure) => Err(failure.into()),
-        }
+        Ok(or_later(self.world.change(via, &Change::Promote(id)).await)?.err())
     }
 
     /// Waits until the learner has applied what the leader has.
     async fn caught_up(&mut self, ordinal: usize, name: &str, membership: &Membership) -> Result<(), Halt> {
-        let (mut best, mut grew) = (0, self.world.now());
-        loop {
-            let learner = self.answer(ordinal).await?;
-            let leader = self.answer(self.leader(membership, &learner)?).await?;
-            if learner.raft_applied_index >= leader.raft_index.saturating_sub(LAG) {
-                return Ok(());
+        let mut best = 0;
+        let caught_up = self.until(Deadline::After(STALL), SECOND, async |run| {
+            let learner = run.answer(ordinal).await?;
+            let leader = run.answer(run.leader(membership, &learner)?).await?;
+            let (applied, all) = (learner.raft_applied_index, leader.raft_index);
+            if applied >= all.saturating_sub(LAG) {
+                return Ok(Probe::Done(()));
             }
-            if learner.raft_applied_index > best {
-                (best, grew) = (learner.raft_applied_index, self.world.now());
-            } else if self.passed(grew, STALL) {
-                let reason = format!(
-                    "{name} has made no progress for {} s: entry {best} of {}",
-                    STALL.as_secs(),
-                    leader.raft_index
-                );
-                return Err(self.gave_up(ordinal, reason).await);
-            }
-            self.say(format!(
-                "{name} to catch up: entry {} of {}",
-                learner.raft_applied_index, leader.raft_index
-            ));
-            self.pause(SECOND).await?;
-        }
+            run.say(format!("{name} to catch up: entry {applied} of {all}"));
+            let has_grown = applied > best;
+            best = best.max(applied);
+            Ok(if has_grown { Probe::Progress(all) } else { Probe::NotYet(all) })
+        });
+        let Err(all) = caught_up.await? else { return Ok(()) };
+        let reason = format!("{name} has made no progress for {} s: entry {best} of {all}", STALL.as_secs());
+        Err(self.gave_up(ordinal, reason).await)
     }
 
     /// The leader that a member follows, or else the voter that answered last.
@@ -126,11 +106,8 @@ impl<W: World> Run<'_, W> {
     /// does not prove a connection. Returns the reason if it does not.
     async fn show_connected(&mut self, ordinal: usize, member: &Member) -> Result<Option<String>, Halt> {
         let via = self.via().await?;
-        self.world.hold_lock().await?;
-        match self.world.change(via, &Change::WriteEntry).await {
-            Ok(()) => {}
-            Err(Failure::Unknown(reason) | Failure::NotNow(reason)) => return Ok(Some(reason)),
-            Err(failure) => return Err(failure.into()),
+        if let Err(reason) = or_later(self.world.change(via, &Change::WriteEntry).await)? {
+            return Ok(Some(reason));
         }
         let index = match self.world.status(via).await {
             Ok(status) => status.raft_index,

@@ -1,6 +1,6 @@
 //! Adopts an object that another tool made.
 
-use super::{Halt, Run, World, act::SOON};
+use super::{Halt, Run, World, until::SOON};
 use crate::{
     plan::Expects,
     value::{
@@ -24,7 +24,6 @@ impl<W: World> Run<'_, W> {
                 return Err(Halt::because(format!("`{}` is gone", object.key)));
             };
             as_planned(object, &live, from)?;
-            run.world.hold_lock().await?;
             Ok(run.world.adopt(object, uid, live.resource_version()).await)
         })
         .await

@@ -34,7 +34,6 @@ impl<W: World> Run<'_, W> {
                 pod.name, hook.command
             )));
         };
-        self.world.hold_lock().await?;
         Ok(self.world.run_in(ordinal, &hook.container, needs.taken_away()).await?)
     }
 

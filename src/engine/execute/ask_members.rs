@@ -3,7 +3,10 @@
 
 use std::time::Duration;
 
-use super::{Failure, Halt, Run, World, wait::SECOND};
+use super::{
+    Failure, Halt, Run, World,
+    until::{Deadline, HALF_A_SECOND, Probe, SECOND, or_later},
+};
 use crate::{
     desired::ORDINALS,
     value::member::{KEEPS_UP, Membership, Role, Status},
@@ -12,25 +15,24 @@ use crate::{
 impl<W: World> Run<'_, W> {
     /// A member's status, once it answers.
     pub(super) async fn answer(&mut self, ordinal: usize) -> Result<Status, Halt> {
-        let began = self.world.now();
-        loop {
-            match self.world.status(ordinal).await {
-                Ok(status) => return Ok(status),
-                Err(Failure::NotNow(reason) | Failure::Unknown(reason)) => {
-                    let name = self.names.member(ordinal);
-                    self.say(format!("{name} to answer: {reason}"));
-                    if self.is_over(began) {
-                        return Err(self.gave_up(ordinal, format!("{name} does not answer: {reason}")).await);
-                    }
-                }
-                Err(failure) => return Err(failure.into()),
-            }
-            self.pause(Duration::from_millis(500)).await?;
+        let name = self.names.member(ordinal);
+        let answer = self.until(Deadline::Step, HALF_A_SECOND, async |run| {
+            Ok(or_later(run.world.status(ordinal).await)?.map_or_else(
+                |reason| {
+                    run.say(format!("{name} to answer: {reason}"));
+                    Probe::NotYet(reason)
+                },
+                Probe::Done,
+            ))
+        });
+        match answer.await? {
+            Ok(status) => Ok(status),
+            Err(reason) => Err(self.gave_up(ordinal, format!("{name} does not answer: {reason}")).await),
         }
     }
 
     /// A member's status once it has applied an entry, or its last status
-    /// if it took too long.
+    /// if it took too long. Voters are asked side by side, so this short wait is not one of the run.
     pub(super) async fn applying(&self, ordinal: usize, entry: u64) -> Result<Status, Failure> {
         let began = self.world.now();
         loop {
@@ -55,18 +57,16 @@ impl<W: World> Run<'_, W> {
 
     /// The member list, but not from a member that is about to be removed.
     pub(super) async fn list_but(&mut self, going: Option<usize>) -> Result<Membership, Halt> {
-        let began = self.world.now();
-        loop {
-            let reason = match self.try_list(going).await? {
-                Ok(membership) => return Ok(membership),
-                Err(reason) => reason,
-            };
-            self.say(format!("a voter to answer: {reason}"));
-            if self.is_over(began) {
-                return Err(Halt::because(format!("no voter answers, or there is no quorum: {reason}")));
+        let listed = self.until(Deadline::Step, SECOND, async |run| match run.try_list(going).await? {
+            Ok(membership) => Ok(Probe::Done(membership)),
+            Err(reason) => {
+                run.say(format!("a voter to answer: {reason}"));
+                Ok(Probe::NotYet(reason))
             }
-            self.pause(SECOND).await?;
-        }
+        });
+        listed
+            .await?
+            .map_err(|reason| Halt::because(format!("no voter answers, or there is no quorum: {reason}")))
     }
 
     /// Asks every member once. Returns the first one's reason if none has an answer.

@@ -1,6 +1,6 @@
 //! Changes etcd's own users and roles, and records which of them runs have created.
 
-use super::{Halt, Run, World, wait::SECOND};
+use super::{Halt, Run, World, until::SECOND};
 use crate::{
     value::access::{Change, SecretVersion},
     world::observed::journal::Made,
@@ -20,7 +20,6 @@ impl<W: World> Run<'_, W> {
         }
         self.repeated(SECOND, async |run| {
             let via = run.via().await?;
-            run.world.hold_lock().await?;
             Ok(run.world.change_auth(via, change, password).await)
         })
         .await?;

@@ -1,7 +1,7 @@
 //! Deletes pods, and claims with their data. Always by uid, so that what was recreated
 //! since is kept.
 
-use super::{Halt, Run, World, wait::SECOND};
+use super::{Halt, Run, World, until::SECOND};
 use crate::value::object::ObjectKey;
 
 impl<W: World> Run<'_, W> {
@@ -38,10 +38,6 @@ impl<W: World> Run<'_, W> {
 
     /// Deletes an object, and repeats that while the outcome is unknown.
     pub(super) async fn delete(&mut self, key: &ObjectKey, uid: &str) -> Result<(), Halt> {
-        self.repeated(SECOND, async |run| {
-            run.world.hold_lock().await?;
-            Ok(run.world.delete(key, uid).await)
-        })
-        .await
+        self.repeated(SECOND, async |run| Ok(run.world.delete(key, uid).await)).await
     }
 }

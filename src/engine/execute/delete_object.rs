@@ -1,6 +1,9 @@
 //! Deletes objects: they are read just before, deleted exactly as read, and waited for.
 
-use super::{Halt, Run, World, wait::SECOND};
+use super::{
+    Halt, Run, World,
+    until::{Probe, SECOND},
+};
 use crate::{
     plan::{set_by_others, stays_because, takes_claims_along},
     value::object::{Kind, Object, ObjectKey},
@@ -21,13 +24,14 @@ impl<W: World> Run<'_, W> {
                                                   data"
                 )));
             }
-            run.hold().await?;
             Ok(run.world.delete_as_read(&found).await)
         })
         .await?;
         // The lock is in the namespace: held until now, so that no other run takes it, and
         // deleted with it.
-        self.over |= key.kind == Kind::Namespace;
+        if key.kind == Kind::Namespace {
+            self.world.give_up_records();
+        }
         self.gone(key, uid).await?;
         self.journal.inventory.forget(key);
         Ok(())
@@ -35,17 +39,11 @@ impl<W: World> Run<'_, W> {
 
     /// Waits until a deleted object is gone, which finalizers can delay.
     pub(super) async fn gone(&mut self, key: &ObjectKey, uid: &str) -> Result<(), Halt> {
-        let began = self.world.now();
-        while let Some(found) = self.still_there(key, uid).await? {
-            let held = finalizers(&found);
-            self.say(format!("`{key}` to be deleted{held}"));
-            if self.is_over(began) {
-                let seconds = self.options.step_timeout.as_secs();
-                return Err(Halt::because(format!("waited {seconds} s for `{key}` to be deleted{held}")));
-            }
-            self.pause(SECOND).await?;
-        }
-        Ok(())
+        self.until_nothing_lacks(async |run| {
+            let Some(found) = run.still_there(key, uid).await? else { return Ok(Probe::Done(())) };
+            Ok(Probe::NotYet(format!("`{key}` to be deleted{}", finalizers(&found))))
+        })
+        .await
     }
 
     pub(super) async fn still_there(&mut self, key: &ObjectKey, uid: &str) -> Result<Option<Object>, Halt> {

@@ -1,7 +1,7 @@
 //! Changes the version whose format the data has: members do so by themselves once etcd lets
 //! the cluster be downgraded, or no longer does.
 
-use super::{Failure, Halt, Run, World, awaited::Missing, wait::SECOND};
+use super::{Failure, Halt, Run, World, awaited::Missing, until::SECOND};
 use crate::{
     clients::etcd::Change,
     desired::ORDINALS,
@@ -28,7 +28,6 @@ impl<W: World> Run<'_, W> {
             // One that is under way must end before another can begin.
             let next = if now.is_some() { None } else { to.map(str::to_owned) };
             let is_last = next.as_deref() == to;
-            run.world.hold_lock().await?;
             let changed = run.world.change(via, &Change::Downgrade(next)).await;
             Ok(changed.and_then(|()| {
                 let more = || Failure::NotNow("the earlier downgrade to end".to_owned());
@@ -50,7 +49,6 @@ impl<W: World> Run<'_, W> {
         }
         self.repeated(SECOND, async |run| {
             let via = run.via().await?;
-            run.world.hold_lock().await?;
             let is_none = |failure: &Failure| failure.to_string().contains("no inflight downgrade");
             let cancelled = run.world.change(via, &Change::Downgrade(None)).await;
             Ok(cancelled.or_else(|failure| if is_none(&failure) { Ok(()) } else { Err(failure) }))

@@ -1,6 +1,6 @@
 //! Ends a stack: deletes its last pods and its journal, releases what is kept.
 
-use super::{Halt, Run, World, wait::SECOND};
+use super::{Halt, Run, World, until::SECOND};
 use crate::{desired::STACK_LABEL, value::object::ObjectKey};
 
 impl<W: World> Run<'_, W> {
@@ -21,7 +21,6 @@ impl<W: World> Run<'_, W> {
     pub(super) async fn release(&mut self, key: &ObjectKey, uid: &str) -> Result<(), Halt> {
         self.repeated(SECOND, async |run| {
             let Some(found) = run.still_there(key, uid).await? else { return Ok(Ok(())) };
-            run.hold().await?;
             Ok(run.world.release(&found).await)
         })
         .await?;
@@ -31,8 +30,8 @@ impl<W: World> Run<'_, W> {
 
     /// Deletes the journal and the lock, so there is no lock to release afterwards.
     pub(super) async fn delete_records(&mut self) -> Result<(), Halt> {
-        self.hold().await?;
-        self.over = true;
+        self.world.hold_lock().await?;
+        self.world.give_up_records();
         for key in [self.names.journal(), self.names.lease()] {
             self.repeated(SECOND, async |run| {
                 let found = run.look(&key).await?;

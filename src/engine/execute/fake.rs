@@ -115,7 +115,7 @@ impl Fake {
         let (stop, mut quiet) = (Stop::default(), |_| {});
         let journal = self.state().journal.clone();
         let mut run = Run {
-            world: self,
+            world: super::Held::new(self),
             names: &self.names,
             options: &options,
             stop: &stop,
@@ -128,7 +128,6 @@ impl Fake {
             answered: None,
             left_alone: BTreeSet::new(),
             replaced: BTreeMap::new(),
-            over: false,
         };
         work(&mut run).now_or_never().expect("nothing here waits")
     }

@@ -4,7 +4,10 @@ use std::time::Duration;
 
 use futures::future::join_all;
 
-use super::{Failure, Halt, Run, World};
+use super::{
+    Failure, Halt, Run, World,
+    until::{Deadline, HALF_A_SECOND, Probe},
+};
 use crate::{
     value::member::{Alarm, Membership, Role, Status, committed},
     world::{
@@ -29,22 +32,19 @@ struct Objection {
 impl<W: World> Run<'_, W> {
     /// Returns once the voters are as healthy as the guard requires.
     pub(super) async fn healthy_enough(&mut self, guard: &Guard) -> Result<(), Halt> {
-        let began = self.world.now();
-        loop {
+        let healthy = self.until(Deadline::After(SETTLE), HALF_A_SECOND, async |run| {
             let objection = match guard {
-                Guard::MayRestart { ordinal, .. } => self.against_restart(guard, *ordinal).await?,
+                Guard::MayRestart { ordinal, .. } => run.against_restart(guard, *ordinal).await?,
                 _ => {
-                    let membership = self.list().await?;
-                    self.against(guard, &membership).await
+                    let membership = run.list().await?;
+                    run.against(guard, &membership).await
                 }
             };
-            let Some(Objection { wanted, reason, details }) = objection else { return Ok(()) };
-            self.say(wanted);
-            if self.passed(began, SETTLE) {
-                return Err(Halt::Stopped { reason, details });
-            }
-            self.pause(Duration::from_millis(500)).await?;
-        }
+            let Some(Objection { wanted, reason, details }) = objection else { return Ok(Probe::Done(())) };
+            run.say(wanted);
+            Ok(Probe::NotYet(Halt::Stopped { reason, details }))
+        });
+        healthy.await?
     }
 
     /// Asks every voter.

@@ -1,16 +1,14 @@
 //! Transfers leadership before a leader stops: otherwise the cluster is unavailable until
 //! the others have held an election.
 
-use std::time::Duration;
-
-use super::{Failure, Halt, Run, World};
+use super::{
+    Failure, Halt, Run, World,
+    until::{Deadline, Probe, SOON, or_later, waited},
+};
 use crate::{
     clients::etcd::Change,
     value::member::{Id, Member, Membership, Role, complaint},
 };
-
-/// The time between two checks of who leads.
-const LOOK: Duration = Duration::from_millis(300);
 
 /// The member that is about to stop.
 pub(super) struct Going<'a> {
@@ -25,26 +23,23 @@ pub(super) struct Going<'a> {
 impl<W: World> Run<'_, W> {
     /// Returns once a remaining voter reports a leader other than the member that stops.
     pub(super) async fn hand_over(&mut self, going: &Going<'_>, to: &[usize]) -> Result<(), Halt> {
-        let began = self.world.now();
-        loop {
-            let membership = self.list_but(going.ordinal).await?;
-            let leader = match self.answered {
-                Some(stays) => self.world.status(stays).await.map(|status| status.leader),
+        let moved = self.until(Deadline::Refusals, SOON, async |run| {
+            let membership = run.list_but(going.ordinal).await?;
+            let leader = match run.answered {
+                Some(stays) => run.world.status(stays).await.map(|status| status.leader),
                 None => Err(Failure::NotNow("no voter answers".to_owned())),
             };
             let reason = match leader {
-                Ok(leader) if leader == going.id => self.move_on(going, &membership, to).await?,
+                Ok(leader) if leader == going.id => run.move_on(going, &membership, to).await?,
                 Ok(Id(0)) => "the cluster has no leader".to_owned(),
-                Ok(_) => return Ok(()),
+                Ok(_) => return Ok(Probe::Done(())),
                 Err(failure) => failure.to_string(),
             };
             let wanted = format!("a member other than {} to become the leader: {reason}", going.name);
-            self.say(wanted.clone());
-            if self.passed(began, self.patience()) {
-                return Err(Halt::because(format!("waited {} s for {wanted}", self.patience().as_secs())));
-            }
-            self.pause(LOOK).await?;
-        }
+            run.say(wanted.clone());
+            Ok(Probe::NotYet(wanted))
+        });
+        moved.await?.map_err(|wanted| waited(self.patience(), &wanted))
     }
 
     /// Asks the leader to transfer leadership. Returns what to wait for then.
@@ -64,13 +59,11 @@ impl<W: World> Run<'_, W> {
         let Some((successor, id)) = self.successor(leader, going.id, membership, to).await else {
             return Ok("no other voter is healthy and has caught up".to_owned());
         };
-        self.world.hold_lock().await?;
-        match self.world.change(leader, &Change::MoveLeader(id)).await {
-            // The others learn of it in a moment.
-            Ok(()) => Ok(format!("leadership is being transferred to {}", self.names.member(successor))),
-            Err(Failure::NotNow(reason) | Failure::Unknown(reason)) => Ok(reason),
-            Err(failure) => Err(failure.into()),
-        }
+        let refused = or_later(self.world.change(leader, &Change::MoveLeader(id)).await)?.err();
+        // The others learn of it in a moment.
+        Ok(refused.unwrap_or_else(|| {
+            format!("leadership is being transferred to {}", self.names.member(successor))
+        }))
     }
 
     /// The first candidate that can lead immediately.

@@ -1,7 +1,7 @@
 //! Gives free space in the databases back: first the history is forgotten, then each member writes
 //! its database again.
 
-use super::{Halt, Run, World, wait::SECOND};
+use super::{Halt, Run, World, until::SECOND};
 use crate::clients::etcd::Change;
 
 impl<W: World> Run<'_, W> {
@@ -9,7 +9,6 @@ impl<W: World> Run<'_, W> {
     pub(super) async fn compact(&mut self) -> Result<(), Halt> {
         self.repeated(SECOND, async |run| {
             let via = run.via().await?;
-            run.world.hold_lock().await?;
             Ok(run.world.change(via, &Change::Compact).await)
         })
         .await?;
@@ -39,7 +38,6 @@ impl<W: World> Run<'_, W> {
         }
         self.repeated(SECOND, async |run| {
             run.say(format!("{name} to finish defragmenting"));
-            run.world.hold_lock().await?;
             Ok(run.world.change(ordinal, &Change::Defragment).await)
         })
         .await?;

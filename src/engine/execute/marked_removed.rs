@@ -6,7 +6,7 @@
 
 use std::collections::BTreeSet;
 
-use super::{Halt, Run, World, wait::SECOND};
+use super::{Halt, Run, World, until::SECOND};
 use crate::value::member::Id;
 
 impl<W: World> Run<'_, W> {

@@ -1,6 +1,6 @@
 //! Protects claims and pods from Argo CD, if their template is from an earlier release.
 
-use super::{Failure, Halt, Run, World, act::SOON};
+use super::{Failure, Halt, Run, World, until::SOON};
 use crate::{desired::missing_protection, value::object::ObjectKey};
 
 impl<W: World> Run<'_, W> {
@@ -30,7 +30,6 @@ impl<W: World> Run<'_, W> {
         if missing.is_empty() {
             return Ok(Ok(()));
         }
-        self.world.hold_lock().await?;
         Ok(self.world.annotate(key, live.uid().unwrap_or_default(), &missing).await)
     }
 }

@@ -1,6 +1,6 @@
 //! The bootstrap, recorded in the journal before and after.
 
-use super::{Halt, Run, World};
+use super::{Failure, Halt, Run, World};
 use crate::{
     clients::etcd::Change,
     plan::Wait,
@@ -52,9 +52,11 @@ impl<W: World> Run<'_, W> {
     async fn leave_alarm_behind(&mut self) -> Result<(), Halt> {
         let via = self.via().await?;
         self.lower_alarms("NOSPACE", Alarm::is_of_space).await?;
-        self.world.hold_lock().await?;
-        let _refused_if_full = self.world.change(via, &Change::WriteEntry).await;
-        Ok(())
+        match self.world.change(via, &Change::WriteEntry).await {
+            Err(lost @ Failure::LockLost(_)) => Err(lost.into()),
+            // It is refused if the database is full.
+            _ => Ok(()),
+        }
     }
 
     /// Ends the bootstrap for good. Waits until the first member leads, because a resumed

@@ -1,9 +1,7 @@
 //! What a run records in the journal: its start, members, each completed
 //! step, and its end.
 
-use std::time::Duration;
-
-use super::{Failure, Halt, Options, Run, World};
+use super::{Failure, Halt, Options, Run, World, until::SECOND};
 use crate::{
     desired::FOLDER,
     plan::{Etcd, Expects, Fill, Plan, action_hashes, not_ours, removed},
@@ -121,18 +119,17 @@ impl<W: World> Run<'_, W> {
 
     /// Writes the journal, and repeats that if the outcome is unknown.
     pub(super) async fn write_down(&mut self) -> Result<(), Halt> {
-        if self.over {
+        if !self.world.has_records() {
             return Ok(());
         }
-        let mut attempt = 0;
-        loop {
-            self.world.hold_lock().await?;
+        // Not a wait of the run: what was done is recorded even if the run is asked to stop at once.
+        for _ in 0..5 {
             match self.world.write_journal(&self.journal).await {
-                Err(Failure::Unknown(_)) if attempt < 5 => attempt += 1,
-                answer => return answer.map_err(Halt::from),
+                Err(Failure::Unknown(_)) => self.world.sleep(SECOND).await,
+                answer => return Ok(answer?),
             }
-            self.world.sleep(Duration::from_secs(1)).await;
         }
+        Ok(self.world.write_journal(&self.journal).await?)
     }
 }
 

@@ -3,7 +3,7 @@
 //! Its pods are kept. It is only deleted if it has the planned number of replicas: the
 //! new one gets the same number, and with fewer, a pod would be stopped.
 
-use super::{Halt, Run, World, act::SOON};
+use super::{Halt, Run, World, until::SOON};
 use crate::{
     desired::{ORDINALS, Window},
     value::{
@@ -31,7 +31,6 @@ impl<W: World> Run<'_, W> {
                 return Err(Halt::because(format!("`{key}` was recreated after the plan was made")));
             }
             let version = live.resource_version().unwrap_or_default().to_owned();
-            run.world.hold_lock().await?;
             Ok(run.world.orphan(key, uid, &version).await)
         })
         .await?;
@@ -66,7 +65,6 @@ impl<W: World> Run<'_, W> {
             if claim.requested.is_some_and(|requested| requested >= size) {
                 return Ok(Ok(()));
             }
-            run.world.hold_lock().await?;
             Ok(run.world.grow(&key, uid, &claim.version, size).await)
         })
         .await

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::{Halt, Run, World, act::SOON};
+use super::{Halt, Run, World, until::SOON};
 use crate::value::{
     field::{self, OURS, Owner},
     object::{Object, ObjectKey},
@@ -42,7 +42,6 @@ impl<W: World> Run<'_, W> {
                     return Err(Halt::because(format!("`{field}` of `{key}` is now also set by {manager}")));
                 }
             };
-            run.world.hold_lock().await?;
             let version = live.resource_version().unwrap_or_default();
             Ok(run.world.remove_at(key, uid, version, &pointer).await)
         })

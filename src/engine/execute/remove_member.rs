@@ -1,6 +1,10 @@
 //! Removes a member: first from etcd, then from the journal.
 
-use super::{Failure, Halt, Run, World, leadership::Going, wait::SECOND};
+use super::{
+    Failure, Halt, Run, World,
+    leadership::Going,
+    until::{Deadline, Probe, SECOND, or_later},
+};
 use crate::{
     clients::etcd::Change,
     value::member::{Alarm, Id, Member},
@@ -17,32 +21,31 @@ impl<W: World> Run<'_, W> {
         planned: Option<Id>,
         hand_over: &[usize],
     ) -> Result<(), Halt> {
-        let (mut refused, mut refusals) = (None, 0);
+        let mut refusals = 0;
         let ordinal = self.names.ordinal_of(peer_url);
-        loop {
-            let membership = self.list_but(ordinal).await?;
-            let Some(member) = membership.at(peer_url) else {
-                let recorded = self.journal.members.get(name).map(|recorded| recorded.id);
-                let gone = planned.or(recorded).filter(|id| membership.members.iter().all(|m| m.id != *id));
-                let Some(id) = gone else { return Ok(()) };
-                return self.lower_alarms(&format!("of member {id}"), |alarm| alarm.member_id == id).await;
-            };
+        let removed = self.until(Deadline::Refusals, SECOND, async |run| {
+            let membership = run.list_but(ordinal).await?;
+            let Some(member) = membership.at(peer_url) else { return Ok(Probe::Done(membership)) };
             is_planned(name, member, planned)?;
             let id = member.id;
             if !member.name.is_empty() {
-                self.remember_data(ordinal).await?;
+                run.remember_data(ordinal).await?;
             }
-            self.hand_over(&Going { ordinal, name, id }, hand_over).await?;
-            let Some(reason) = self.remove_now(id).await? else { continue };
-            self.say(format!("etcd to remove {name}: {reason}"));
-            let since = *refused.get_or_insert(self.world.now());
-            if self.passed(since, self.patience()) {
-                return Err(Halt::because(format!("etcd could not remove {name}: {reason}")));
-            }
+            run.hand_over(&Going { ordinal, name, id }, hand_over).await?;
+            let Some(reason) = run.remove_now(id).await? else { return Ok(Probe::Again) };
+            run.say(format!("etcd to remove {name}: {reason}"));
             refusals += 1;
-            self.ask_another(&membership, ordinal, refusals);
-            self.pause(SECOND).await?;
-        }
+            run.ask_another(&membership, ordinal, refusals);
+            // The time counts from the first refusal.
+            Ok(if refusals == 1 { Probe::Progress(reason) } else { Probe::NotYet(reason) })
+        });
+        let membership = removed
+            .await?
+            .map_err(|reason| Halt::because(format!("etcd could not remove {name}: {reason}")))?;
+        let recorded = self.journal.members.get(name).map(|recorded| recorded.id);
+        let gone = planned.or(recorded).filter(|id| membership.members.iter().all(|m| m.id != *id));
+        let Some(id) = gone else { return Ok(()) };
+        self.lower_alarms(&format!("of member {id}"), |alarm| alarm.member_id == id).await
     }
 
     /// Records that a claim will have data of a former member. Otherwise one that was restored
@@ -59,12 +62,7 @@ impl<W: World> Run<'_, W> {
     /// Requests the removal. Returns the reason if the list must be read again.
     async fn remove_now(&mut self, id: Id) -> Result<Option<String>, Halt> {
         let Some(stays) = self.answered else { return Ok(Some("no voter answers".to_owned())) };
-        self.world.hold_lock().await?;
-        match self.world.change(stays, &Change::Remove(id)).await {
-            Ok(()) => Ok(None),
-            Err(Failure::Unknown(reason) | Failure::NotNow(reason)) => Ok(Some(reason)),
-            Err(failure) => Err(failure.into()),
-        }
+        Ok(or_later(self.world.change(stays, &Change::Remove(id)).await)?.err())
     }
 
     /// Lets etcd accept writes again once its database has room, and checks that it does:
@@ -72,10 +70,7 @@ impl<W: World> Run<'_, W> {
     pub(super) async fn disarm(&mut self) -> Result<(), Halt> {
         let via = self.via().await?;
         self.lower_alarms("NOSPACE", Alarm::is_of_space).await?;
-        let written = self.repeated(SECOND, async |run| {
-            run.world.hold_lock().await?;
-            Ok(run.world.change(via, &Change::WriteEntry).await)
-        });
+        let written = self.repeated(SECOND, async |run| Ok(run.world.change(via, &Change::WriteEntry).await));
         written.await.map_err(|halt| match halt {
             Halt::Stopped { reason, details } => {
                 Halt::Stopped { reason: format!("etcd still refuses writes: {reason}"), details }
@@ -91,27 +86,25 @@ impl<W: World> Run<'_, W> {
         which: &str,
         is_one: impl Fn(&Alarm) -> bool,
     ) -> Result<(), Halt> {
-        let began = self.world.now();
-        loop {
-            let reason = match self.lower_now(&is_one).await {
-                Ok(()) => return Ok(()),
-                Err(Failure::Unknown(reason) | Failure::NotNow(reason)) => reason,
-                Err(failure) => return Err(failure.into()),
-            };
-            self.say(format!("etcd to clear alarms ({which}): {reason}"));
-            if self.passed(began, self.patience()) {
-                return Err(Halt::because(format!("alarms ({which}) cannot be cleared: {reason}")));
+        let mut is_retry = false;
+        let lowered = self.until(Deadline::Refusals, SECOND, async |run| {
+            if is_retry {
+                run.list().await?;
             }
-            self.pause(SECOND).await?;
-            self.list().await?;
-        }
+            is_retry = true;
+            let Err(reason) = or_later(run.lower_now(&is_one).await)? else { return Ok(Probe::Done(())) };
+            run.say(format!("etcd to clear alarms ({which}): {reason}"));
+            Ok(Probe::NotYet(reason))
+        });
+        lowered
+            .await?
+            .map_err(|reason| Halt::because(format!("alarms ({which}) cannot be cleared: {reason}")))
     }
 
     async fn lower_now(&mut self, is_one: impl Fn(&Alarm) -> bool) -> Result<(), Failure> {
         let stays = self.answered.ok_or_else(|| Failure::NotNow("no voter answers".to_owned()))?;
         let raised = self.world.alarms(stays).await?;
         for alarm in raised.iter().filter(|alarm| is_one(alarm)) {
-            self.world.hold_lock().await?;
             self.world.change(stays, &Change::Disarm(alarm.clone())).await?;
         }
         Ok(())

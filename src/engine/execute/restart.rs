@@ -3,7 +3,11 @@
 
 use serde_json::Value;
 
-use super::{Halt, Run, World, leadership::Going, wait::SECOND};
+use super::{
+    Halt, Run, World,
+    leadership::Going,
+    until::{Probe, SECOND},
+};
 use crate::{
     plan::{Guard, RestartReason},
     value::member::Role,
@@ -154,20 +158,11 @@ impl<W: World> Run<'_, W> {
 
     /// The current template, once the controller has observed the latest change.
     pub(super) async fn settled_template(&mut self) -> Result<Template, Halt> {
-        let began = self.world.now();
-        loop {
-            let template = self.template().await?;
-            if template.settled {
-                return Ok(template);
-            }
-            let reason = self.controller_to_see();
-            self.say(reason.clone());
-            if self.is_over(began) {
-                let seconds = self.options.step_timeout.as_secs();
-                return Err(Halt::because(format!("waited {seconds} s for {reason}")));
-            }
-            self.pause(SECOND).await?;
-        }
+        self.until_nothing_lacks(async |run| {
+            let template = run.template().await?;
+            Ok(if template.settled { Probe::Done(template) } else { Probe::NotYet(run.controller_to_see()) })
+        })
+        .await
     }
 
     pub(super) fn controller_to_see(&self) -> String {

@@ -3,7 +3,10 @@
 //! The snapshot is complete in its folder, and recorded in the journal, before any member looks
 //! there. Members look there once the bootstrap ConfigMap names the folder, which is one write.
 
-use super::{Failure, Halt, Run, World, act::SOON, wait::SECOND};
+use super::{
+    Failure, Halt, Run, World,
+    until::{Probe, SOON, or_later},
+};
 use crate::{
     desired::{ORDINALS, SNAPSHOT_LABEL, data_folder, for_snapshot, restored_folder, restorer},
     plan::{Action, Expects, Plan, SnapshotFile},
@@ -29,7 +32,6 @@ impl<W: World> Run<'_, W> {
             let live = run.expected(object, expects).await?;
             let uid = live.as_ref().and_then(Object::uid);
             let version = live.as_ref().and_then(Object::resource_version);
-            run.world.hold_lock().await?;
             Ok(run.world.apply(object, uid, version, take).await)
         })
         .await
@@ -94,7 +96,6 @@ impl<W: World> Run<'_, W> {
             if run.claim(0).await?.is_some() {
                 return Ok(Ok(()));
             }
-            run.world.hold_lock().await?;
             Ok(run.world.create(claim).await)
         })
         .await
@@ -102,53 +103,54 @@ impl<W: World> Run<'_, W> {
 
     /// Runs the pod to its end, and returns the folder that it restored into.
     async fn restore_with(&mut self, pod: &Object, file: &SnapshotFile) -> Result<String, Halt> {
-        let (began, mut sent) = (self.world.now(), None);
-        let name = pod.key.name.clone();
         // The stack file may have been corrected since an earlier run created it.
         if let Some(found) = self.look(&pod.key).await?
             && matches!(progress(&found), Progress::Waits(_))
         {
             self.end_pod(&pod.key, found.uid().unwrap_or_default()).await?;
         }
-        loop {
-            let Some(found) = self.look(&pod.key).await? else {
-                self.world.hold_lock().await?;
-                match self.world.create(pod).await {
-                    Ok(()) | Err(Failure::Unknown(_) | Failure::Stale(_)) => self.pause(SOON).await?,
-                    Err(failure) => return Err(failure.into()),
-                }
-                continue;
-            };
-            let uid = found.uid().unwrap_or_default().to_owned();
-            let is_leaving = found.body.pointer("/metadata/deletionTimestamp").is_some();
-            if is_leaving || found.label(SNAPSHOT_LABEL) != pod.label(SNAPSHOT_LABEL) {
-                self.end_pod(&pod.key, &uid).await?;
-                continue;
-            }
-            match progress(&found) {
-                Progress::Done => return Ok(restored_folder(&uid)),
+        let (name, mut is_sent) = (&pod.key.name, false);
+        self.until_nothing_lacks(async |run| {
+            let Some(found) = run.restoring_pod(pod).await? else { return Ok(Probe::Again) };
+            let uid = found.uid().unwrap_or_default();
+            Ok(match progress(&found) {
+                Progress::Done => Probe::Done(restored_folder(uid)),
                 Progress::Failed(why) => {
-                    self.end_pod(&pod.key, &uid).await?;
+                    run.end_pod(&pod.key, uid).await?;
                     return Err(Halt::because(format!("the snapshot could not be restored: {why}")));
                 }
-                Progress::Restores => self.say(format!("{name} to restore the snapshot")),
-                Progress::Waits(why) => self.say(format!("{name} to start{why}")),
+                Progress::Restores => Probe::NotYet(format!("{name} to restore the snapshot")),
+                Progress::Waits(why) => Probe::NotYet(format!("{name} to start{why}")),
                 Progress::Receives => {
-                    self.say(format!("{name} to receive the snapshot"));
-                    match self.world.send_snapshot(&pod.key, file).await {
-                        // Sending a large one may take all of the time.
-                        Ok(()) => sent = sent.or(Some(self.world.now())),
-                        Err(Failure::NotNow(_) | Failure::Unknown(_)) => {}
-                        Err(failure) => return Err(failure.into()),
-                    }
+                    let missing = format!("{name} to receive the snapshot");
+                    run.say(missing.clone());
+                    let is_first =
+                        or_later(run.world.send_snapshot(&pod.key, file).await)?.is_ok() && !is_sent;
+                    is_sent |= is_first;
+                    // Sending a large one may take all of the time.
+                    if is_first { Probe::Progress(missing) } else { Probe::NotYet(missing) }
                 }
-            }
-            if self.is_over(sent.unwrap_or(began)) {
-                let seconds = self.options.step_timeout.as_secs();
-                return Err(Halt::because(format!("waited {seconds} s for {}", self.said)));
-            }
-            self.pause(SECOND).await?;
+            })
+        })
+        .await
+    }
+
+    /// The live pod that restores this snapshot. If there is none yet, does the next thing for it.
+    async fn restoring_pod(&mut self, pod: &Object) -> Result<Option<Object>, Halt> {
+        let Some(found) = self.look(&pod.key).await? else {
+            return match self.world.create(pod).await {
+                Ok(()) | Err(Failure::Unknown(_) | Failure::Stale(_)) => {
+                    self.pause(SOON).await.map(|()| None)
+                }
+                Err(failure) => Err(failure.into()),
+            };
+        };
+        let is_leaving = found.body.pointer("/metadata/deletionTimestamp").is_some();
+        if is_leaving || found.label(SNAPSHOT_LABEL) != pod.label(SNAPSHOT_LABEL) {
+            self.end_pod(&pod.key, found.uid().unwrap_or_default()).await?;
+            return Ok(None);
         }
+        Ok(Some(found))
     }
 
     /// Deletes the pod, and waits until it is gone: until then it may use the volume.

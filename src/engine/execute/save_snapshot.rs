@@ -1,6 +1,9 @@
 //! Saves a snapshot before data is deleted.
 
-use super::{Failure, Halt, Run, World, wait::SECOND};
+use super::{
+    Halt, Run, World,
+    until::{Deadline, Probe, SECOND, or_later},
+};
 use crate::{
     backup::snapshot::Confirmed, report::Event, value::member::Id, world::observed::journal::Snapshot,
 };
@@ -28,7 +31,6 @@ impl<W: World> Run<'_, W> {
             }
             let name = self.names.member(*ordinal);
             self.say(format!("{name} to send a snapshot"));
-            self.world.hold_lock().await?;
             let applied = self.answer(*ordinal).await?.raft_applied_index;
             let saved = self.world.snapshot(*ordinal, Confirmed::No).await?;
             (self.events)(Event::StepSaved { number: self.number, path: saved.path.clone() });
@@ -43,23 +45,18 @@ impl<W: World> Run<'_, W> {
     }
 
     async fn save(&mut self) -> Result<Snapshot, Halt> {
-        let began = self.world.now();
-        loop {
+        let saved = self.until(Deadline::Refusals, SECOND, async |run| {
             let mut reason = "no voter is healthy".to_owned();
-            for via in self.followers_first().await? {
-                self.world.hold_lock().await?;
-                self.say(format!("{} to send a snapshot", self.names.member(via)));
-                match self.world.snapshot(via, Confirmed::ByQuorum).await {
-                    Ok(saved) => return Ok(saved),
-                    Err(Failure::NotNow(failed) | Failure::Unknown(failed)) => reason = failed,
-                    Err(failure) => return Err(failure.into()),
+            for via in run.followers_first().await? {
+                run.say(format!("{} to send a snapshot", run.names.member(via)));
+                match or_later(run.world.snapshot(via, Confirmed::ByQuorum).await)? {
+                    Ok(saved) => return Ok(Probe::Done(saved)),
+                    Err(failed) => reason = failed,
                 }
             }
-            if self.passed(began, self.patience()) {
-                return Err(Halt::because(format!("no snapshot could be saved: {reason}")));
-            }
-            self.pause(SECOND).await?;
-        }
+            Ok(Probe::NotYet(reason))
+        });
+        saved.await?.map_err(|reason| Halt::because(format!("no snapshot could be saved: {reason}")))
     }
 
     /// The healthy voters, the leader last because it has the most to do.

@@ -1,6 +1,6 @@
 //! Sets the URLs at which members reach each other.
 
-use super::{Halt, Run, World, wait::SECOND};
+use super::{Halt, Run, World, until::SECOND};
 use crate::{clients::etcd::Change, value::certificate::Side};
 
 impl<W: World> Run<'_, W> {
@@ -21,7 +21,6 @@ impl<W: World> Run<'_, W> {
             }
             let change = Change::SetPeerUrls(member.id, peer_urls.to_vec());
             let via = run.via().await?;
-            run.world.hold_lock().await?;
             Ok(run.world.change(via, &change).await)
         })
         .await

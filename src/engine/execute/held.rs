@@ -1,0 +1,88 @@
+//! The world as a run sees it: nothing is changed unless the run still holds the lock.
+
+use std::{cell::Cell, collections::BTreeMap, ops::Deref};
+
+use super::{Failure, World};
+use crate::{
+    backup::snapshot::Confirmed,
+    clients::etcd::Change,
+    plan::SnapshotFile,
+    value::{
+        access::{self, SecretVersion},
+        certificate::{Request, Writes},
+        object::{Object, ObjectKey},
+        quantity::Quantity,
+    },
+    world::observed::{Conflict, Journal, journal::Snapshot},
+};
+
+/// A world whose writes check the lock first. Reads go straight through.
+pub(super) struct Held<'a, W> {
+    world: &'a W,
+    is_deleted: Cell<bool>,
+}
+
+impl<W> Deref for Held<'_, W> {
+    type Target = W;
+
+    fn deref(&self) -> &W {
+        self.world
+    }
+}
+
+/// Hides each of these methods of [`World`] behind one that checks the lock. `tests/layers.rs`
+/// checks that no write is missing.
+macro_rules! under_the_lock {
+    ($(fn $name:ident($($argument:ident: $type:ty),*) -> $answer:ty;)*) => {$(
+        pub(super) async fn $name(&self, $($argument: $type),*) -> Result<$answer, Failure> {
+            self.hold_lock().await?;
+            self.world.$name($($argument),*).await
+        }
+    )*};
+}
+
+impl<'a, W: World> Held<'a, W> {
+    pub(super) fn new(world: &'a W) -> Self {
+        Held { world, is_deleted: Cell::new(false) }
+    }
+
+    /// Renews the lock if it is due, and fails if it was lost. Whatever takes long without writing
+    /// calls this too.
+    pub(super) async fn hold_lock(&self) -> Result<(), Failure> {
+        if self.has_records() { self.world.hold_lock().await } else { Ok(()) }
+    }
+
+    /// Notes that the run deletes its own lock and journal, so that neither is written again.
+    pub(super) fn give_up_records(&self) {
+        self.is_deleted.set(true);
+    }
+
+    /// Whether the lock and the journal still exist.
+    pub(super) fn has_records(&self) -> bool {
+        !self.is_deleted.get()
+    }
+
+    under_the_lock! {
+        fn create(object: &Object) -> ();
+        fn apply(object: &Object, uid: Option<&str>, version: Option<&str>, take: &[Conflict]) -> ();
+        fn adopt(object: &Object, uid: &str, version: Option<&str>) -> ();
+        fn remove_at(key: &ObjectKey, uid: &str, version: &str, pointer: &str) -> ();
+        fn delete(key: &ObjectKey, uid: &str) -> ();
+        fn set_aside(namespace: &str, release: &str) -> ();
+        fn run_in(ordinal: usize, container: &str, script: &str) -> ();
+        fn delete_as_read(object: &Object) -> ();
+        fn release(object: &Object) -> ();
+        fn orphan(key: &ObjectKey, uid: &str, version: &str) -> ();
+        fn grow(key: &ObjectKey, uid: &str, version: &str, size: Quantity) -> ();
+        fn annotate(key: &ObjectKey, uid: &str, annotations: &BTreeMap<String, String>) -> ();
+        fn issue(
+            object: &Object, request: &Request, authority: Option<&ObjectKey>, uid: Option<&str>,
+            writes: Writes, take: &[Conflict]
+        ) -> ();
+        fn change(via: usize, change: &Change) -> ();
+        fn change_auth(via: usize, change: &access::Change, password: Option<&SecretVersion>) -> ();
+        fn send_snapshot(pod: &ObjectKey, file: &SnapshotFile) -> ();
+        fn snapshot(via: usize, confirmed: Confirmed) -> Snapshot;
+        fn write_journal(journal: &Journal) -> ();
+    }
+}

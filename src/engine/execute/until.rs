@@ -1,0 +1,143 @@
+//! The one way in which a run waits: it looks again and again, holds the lock meanwhile, and stops
+//! at once if it is asked to.
+
+use std::time::Duration;
+
+use jiff::{SignedDuration, Timestamp};
+
+use super::{Failure, Halt, Run, World};
+
+/// How long to wait before checking again what changes slowly.
+pub(super) const SECOND: Duration = Duration::from_secs(1);
+/// How long to wait before checking again what a step is waiting for.
+pub(super) const HALF_A_SECOND: Duration = Duration::from_millis(500);
+/// How long to wait before a retry.
+pub(super) const SOON: Duration = Duration::from_millis(300);
+
+/// How long etcd may report a healthy cluster as unhealthy: it requires five seconds of
+/// connection to every peer after each start. (`server/etcdserver/server.go`,
+/// `isConnectedFullySince`)
+const HEALTH_INTERVAL: Duration = Duration::from_secs(60);
+/// How often a write is retried after the object has changed.
+const RETRIES: u32 = 8;
+
+/// When a wait ends without success.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Deadline {
+    /// After the time that the user allows a step.
+    Step,
+    /// After the time for which etcd may refuse a request that it will accept later.
+    Refusals,
+    /// After this long.
+    After(Duration),
+    /// After this many further looks.
+    Retries(u32),
+}
+
+/// What one look has found. `Why` explains a wait that has not ended.
+pub(super) enum Probe<T, Why> {
+    /// The wait is over.
+    Done(T),
+    /// Look again after a pause.
+    NotYet(Why),
+    /// The same, and the time until the deadline counts from now.
+    Progress(Why),
+    /// Something was changed: look again at once.
+    Again,
+}
+
+impl<W: World> Run<'_, W> {
+    /// Probes until that is done. Past the deadline, returns why the last probe was not.
+    pub(super) async fn until<T, Why>(
+        &mut self,
+        deadline: Deadline,
+        pause: Duration,
+        mut probe: impl AsyncFnMut(&mut Self) -> Result<Probe<T, Why>, Halt>,
+    ) -> Result<Result<T, Why>, Halt> {
+        let (mut began, mut retries) = (self.world.now(), 0);
+        loop {
+            let why = match probe(self).await? {
+                Probe::Done(found) => return Ok(Ok(found)),
+                Probe::Again => continue,
+                Probe::NotYet(why) => why,
+                Probe::Progress(why) => {
+                    began = self.world.now();
+                    why
+                }
+            };
+            let is_late = match deadline {
+                Deadline::Step => self.passed(began, self.options.step_timeout),
+                Deadline::Refusals => self.passed(began, self.patience()),
+                Deadline::After(time) => self.passed(began, time),
+                Deadline::Retries(most) => retries >= most,
+            };
+            if is_late {
+                return Ok(Err(why));
+            }
+            retries += 1;
+            self.pause(pause).await?;
+        }
+    }
+
+    /// Reports what is missing until nothing is, for as long as a step may take.
+    pub(super) async fn until_nothing_lacks<T>(
+        &mut self,
+        mut probe: impl AsyncFnMut(&mut Self) -> Result<Probe<T, String>, Halt>,
+    ) -> Result<T, Halt> {
+        let found = self.until(Deadline::Step, SECOND, async |run| {
+            let found = probe(run).await?;
+            if let Probe::NotYet(missing) | Probe::Progress(missing) = &found {
+                run.say(missing.clone());
+            }
+            Ok(found)
+        });
+        found.await?.map_err(|missing| waited(self.options.step_timeout, &missing))
+    }
+
+    /// Repeats a call until its outcome is known, reading the live state each time.
+    pub(super) async fn repeated<T>(
+        &mut self,
+        pause: Duration,
+        call: impl AsyncFn(&mut Self) -> Result<Result<T, Failure>, Halt>,
+    ) -> Result<T, Halt> {
+        let known = self.until(Deadline::Retries(RETRIES), pause, async |run| match call(run).await? {
+            Err(failure @ (Failure::Stale(_) | Failure::Unknown(_) | Failure::NotNow(_))) => {
+                Ok(Probe::NotYet(failure))
+            }
+            known => Ok(Probe::Done(known?)),
+        });
+        Ok(known.await??)
+    }
+
+    /// Sleeps between two checks. Ends the run if it was asked to stop immediately.
+    pub(super) async fn pause(&mut self, time: Duration) -> Result<(), Halt> {
+        self.unless_broken_off()?;
+        self.world.hold_lock().await?;
+        self.world.sleep(time).await;
+        self.unless_broken_off()
+    }
+
+    /// How long to repeat a request that etcd refuses for now.
+    pub(super) fn patience(&self) -> Duration {
+        HEALTH_INTERVAL.min(self.options.step_timeout)
+    }
+
+    /// Whether this much time has passed.
+    pub(super) fn passed(&self, began: Timestamp, time: Duration) -> bool {
+        self.world.now().duration_since(began)
+            >= SignedDuration::try_from(time).unwrap_or(SignedDuration::MAX)
+    }
+}
+
+/// Ends a run that has waited this long in vain.
+pub(super) fn waited(time: Duration, missing: &str) -> Halt {
+    Halt::because(format!("waited {} s for {missing}", time.as_secs()))
+}
+
+/// The answer, or the reason if asking again may help. Any other failure ends the run.
+pub(super) fn or_later<T>(answer: Result<T, Failure>) -> Result<Result<T, String>, Halt> {
+    match answer {
+        Err(Failure::Unknown(reason) | Failure::NotNow(reason)) => Ok(Err(reason)),
+        known => Ok(Ok(known?)),
+    }
+}
