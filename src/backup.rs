@@ -39,6 +39,7 @@ use crate::{
         rules::{
             memory,
             restorer::{Progress, progress},
+            snapshots,
         },
     },
 };
@@ -151,7 +152,7 @@ impl Source<'_> {
         let leader = roster.leader().map(|known| known.ordinal);
         let wrong = |known: &Known<'_>| roster.complaint(known);
         let mut healthy: Vec<&Known<'_>> = voters().filter(|known| wrong(known).is_none()).collect();
-        healthy.sort_by_key(|known| Some(known.ordinal) == leader);
+        snapshots::followers_first(&mut healthy, |known| Some(known.ordinal) == leader);
         let Some((known, pod)) = healthy.iter().find_map(|known| Some((*known, known.pod?))) else {
             let complaint = |known: &Known<'_>| Some(format!("{} {}", known.name, wrong(known)?));
             let complaints: Vec<String> = voters().filter_map(complaint).collect();

@@ -17,6 +17,7 @@ use crate::{
         certificate::Credentials,
         member::{Role, Status},
     },
+    world::rules::snapshots,
 };
 
 /// Members of a cluster, by their URLs.
@@ -50,12 +51,11 @@ impl Members<'_> {
                 Err(error) => complaints.push(format!("{name}: {error}")),
             }
         }
-        healthy.sort_by_key(|(_, _, status)| status.member_id == status.leader);
+        snapshots::followers_first(&mut healthy, |(_, _, status)| status.member_id == status.leader);
         if let Some((_, client, _)) = healthy.first() {
             let alarms = client.alarms().await.map_err(|error| Error::Nobody(error.to_string()))?;
             healthy.retain(|(name, _, status)| {
-                let corrupt =
-                    alarms.iter().any(|it| it.is_of_corruption() && it.member_id == status.member_id);
+                let corrupt = snapshots::is_corrupt(status, &alarms);
                 complaints
                     .extend(corrupt.then(|| format!("the data of {name} differs from that of the others")));
                 !corrupt

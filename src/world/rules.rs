@@ -5,3 +5,4 @@ pub mod claims;
 pub mod health;
 pub mod memory;
 pub mod restorer;
+pub(crate) mod snapshots;

@@ -5,7 +5,10 @@ use super::{
     until::{Deadline, Probe, SECOND, or_later},
 };
 use crate::{
-    backup::snapshot::Confirmed, report::Event, value::member::Id, world::observed::journal::Snapshot,
+    backup::snapshot::Confirmed,
+    report::Event,
+    value::member::Id,
+    world::{observed::journal::Snapshot, rules::snapshots},
 };
 
 impl<W: World> Run<'_, W> {
@@ -23,22 +26,20 @@ impl<W: World> Run<'_, W> {
     /// Saves what each of the last members has, and keeps the newest. They are not restarted
     /// before that: without a quorum, they would not answer again.
     pub(super) async fn save_survivors(&mut self, ordinals: &[usize]) -> Result<(), Halt> {
-        let mut newest: Option<(u64, Snapshot)> = None;
+        let mut all = Vec::new();
         for ordinal in ordinals {
             // Files are named by revision and second, and survivors tend to have the same revision.
-            if newest.is_some() {
+            if !all.is_empty() {
                 self.pause(SECOND).await?;
             }
             let name = self.names.member(*ordinal);
             self.say(format!("{name} to send a snapshot"));
-            let applied = self.answer(*ordinal).await?.raft_applied_index;
+            let status = self.answer(*ordinal).await?;
             let saved = self.world.snapshot(*ordinal, Confirmed::No).await?;
             (self.events)(Event::StepSaved { number: self.number, path: saved.path.clone() });
-            if newest.as_ref().is_none_or(|(other, _)| applied > *other) {
-                newest = Some((applied, saved));
-            }
+            all.push((status, saved));
         }
-        if let (Some(run), Some((_, saved))) = (&mut self.journal.run, newest) {
+        if let (Some(run), Some(saved)) = (&mut self.journal.run, snapshots::newest(all)) {
             run.snapshot = Some(saved);
         }
         self.write_down().await
@@ -59,23 +60,21 @@ impl<W: World> Run<'_, W> {
         saved.await?.map_err(|reason| Halt::because(format!("no snapshot could be saved: {reason}")))
     }
 
-    /// The healthy voters, the leader last because it has the most to do.
+    /// The healthy voters, in the order in which they are asked.
     async fn followers_first(&mut self) -> Result<Vec<usize>, Halt> {
         let membership = self.list().await?;
         let Some(via) = self.answered else { return Ok(Vec::new()) };
         let Ok(alarms) = self.world.alarms(via).await else { return Ok(Vec::new()) };
-        let is_corrupt = |id: Id| alarms.iter().any(|one| one.is_of_corruption() && one.member_id == id);
-        let (mut followers, mut leaders) = (Vec::new(), Vec::new());
+        let mut healthy = Vec::new();
         for ordinal in self.voters(&membership) {
             let Ok(status) = self.world.status(ordinal).await else { continue };
-            let stranger = status.cluster_id != membership.cluster_id;
-            if status.leader == Id(0) || stranger || is_corrupt(status.member_id) {
-                continue;
+            let is_ours = status.cluster_id == membership.cluster_id;
+            if status.leader != Id(0) && is_ours && !snapshots::is_corrupt(&status, &alarms) {
+                healthy.push((ordinal, status));
             }
-            if status.leader == status.member_id { leaders.push(ordinal) } else { followers.push(ordinal) }
         }
-        followers.extend(leaders);
-        Ok(followers)
+        snapshots::followers_first(&mut healthy, |(_, status)| status.leader == status.member_id);
+        Ok(healthy.into_iter().map(|(ordinal, _)| ordinal).collect())
     }
 }
 
