@@ -9,7 +9,7 @@ use crate::{
     value::{
         certificate::Side,
         member::{DataPlace, Member, same_address},
-        object::{Kind, ObjectKey},
+        object::{Kind, ObjectKey, Scope},
     },
 };
 
@@ -260,17 +260,7 @@ impl Names {
         match key.kind {
             Kind::Namespace => *key == self.namespace_key(),
             Kind::ConfigMap if *key == self.journal() => false,
-            Kind::Secret
-            | Kind::ConfigMap
-            | Kind::Service
-            | Kind::PodDisruptionBudget
-            | Kind::NetworkPolicy
-            | Kind::CronJob
-            | Kind::PodMonitor
-            | Kind::PrometheusRule
-            | Kind::StatefulSet => key.namespace.as_ref() == Some(&self.namespace),
-            Kind::PersistentVolumeClaim | Kind::Pod | Kind::Node | Kind::StorageClass | Kind::Lease => false,
-            Kind::User | Kind::Role => false,
+            kind => kind.scope() == Scope::Stack && key.namespace.as_ref() == Some(&self.namespace),
         }
     }
 

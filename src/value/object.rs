@@ -6,134 +6,15 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+mod kind;
+
+pub use kind::Kind;
+pub(crate) use kind::Scope;
+
 /// Whether an object with these labels has all those of a selector.
 pub fn selects(selector: &Value, labels: &BTreeMap<String, String>) -> bool {
     let has = |(name, value): (&String, &Value)| labels.get(name).is_some_and(|has| value == has.as_str());
     selector.as_object().is_some_and(|wanted| wanted.iter().all(has))
-}
-
-/// A kind of object that the tool reads or writes.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
-pub enum Kind {
-    /// `v1` Namespace.
-    Namespace,
-    /// `v1` Secret.
-    Secret,
-    /// `v1` ConfigMap.
-    ConfigMap,
-    /// `v1` Service.
-    Service,
-    /// `policy/v1` PodDisruptionBudget.
-    PodDisruptionBudget,
-    /// `networking.k8s.io/v1` NetworkPolicy.
-    NetworkPolicy,
-    /// `monitoring.coreos.com/v1` PodMonitor, of the Prometheus operator.
-    PodMonitor,
-    /// `monitoring.coreos.com/v1` PrometheusRule.
-    PrometheusRule,
-    /// `apps/v1` StatefulSet.
-    StatefulSet,
-    /// `batch/v1` CronJob.
-    CronJob,
-    /// `v1` PersistentVolumeClaim.
-    PersistentVolumeClaim,
-    /// `v1` Pod.
-    Pod,
-    /// `v1` Node.
-    Node,
-    /// `storage.k8s.io/v1` StorageClass.
-    StorageClass,
-    /// `coordination.k8s.io/v1` Lease.
-    Lease,
-    /// A user of etcd, which Kubernetes does not know.
-    User,
-    /// A role of etcd, which Kubernetes does not know.
-    Role,
-}
-
-impl Kind {
-    /// API group ("" for the core group) and version.
-    pub fn group_version(self) -> (&'static str, &'static str) {
-        match self {
-            Kind::PodDisruptionBudget => ("policy", "v1"),
-            Kind::NetworkPolicy => ("networking.k8s.io", "v1"),
-            Kind::PodMonitor | Kind::PrometheusRule => ("monitoring.coreos.com", "v1"),
-            Kind::StatefulSet => ("apps", "v1"),
-            Kind::CronJob => ("batch", "v1"),
-            Kind::StorageClass => ("storage.k8s.io", "v1"),
-            Kind::Lease => ("coordination.k8s.io", "v1"),
-            _ => ("", "v1"),
-        }
-    }
-
-    /// `apiVersion`, as written in an object.
-    pub fn api_version(self) -> String {
-        match self.group_version() {
-            ("", version) => version.to_owned(),
-            (group, version) => format!("{group}/{version}"),
-        }
-    }
-
-    /// The resource name in URLs and permissions.
-    pub fn plural(self) -> &'static str {
-        match self {
-            Kind::Namespace => "namespaces",
-            Kind::Secret => "secrets",
-            Kind::ConfigMap => "configmaps",
-            Kind::Service => "services",
-            Kind::PodDisruptionBudget => "poddisruptionbudgets",
-            Kind::NetworkPolicy => "networkpolicies",
-            Kind::PodMonitor => "podmonitors",
-            Kind::PrometheusRule => "prometheusrules",
-            Kind::StatefulSet => "statefulsets",
-            Kind::CronJob => "cronjobs",
-            Kind::PersistentVolumeClaim => "persistentvolumeclaims",
-            Kind::Pod => "pods",
-            Kind::Node => "nodes",
-            Kind::StorageClass => "storageclasses",
-            Kind::Lease => "leases",
-            Kind::User => "users",
-            Kind::Role => "roles",
-        }
-    }
-
-    /// Whether objects of this kind belong to a namespace.
-    pub fn namespaced(self) -> bool {
-        !matches!(self, Kind::Namespace | Kind::Node | Kind::StorageClass | Kind::User | Kind::Role)
-    }
-}
-
-impl FromStr for Kind {
-    type Err = ();
-
-    fn from_str(text: &str) -> Result<Self, ()> {
-        const ALL: [Kind; 17] = [
-            Kind::Namespace,
-            Kind::Secret,
-            Kind::ConfigMap,
-            Kind::Service,
-            Kind::PodDisruptionBudget,
-            Kind::NetworkPolicy,
-            Kind::PodMonitor,
-            Kind::PrometheusRule,
-            Kind::StatefulSet,
-            Kind::CronJob,
-            Kind::PersistentVolumeClaim,
-            Kind::Pod,
-            Kind::Node,
-            Kind::StorageClass,
-            Kind::Lease,
-            Kind::User,
-            Kind::Role,
-        ];
-        ALL.into_iter().find(|kind| kind.to_string().eq_ignore_ascii_case(text)).ok_or(())
-    }
-}
-
-impl fmt::Display for Kind {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        fmt::Debug::fmt(self, f)
-    }
 }
 
 /// An object's kind, namespace (none for cluster-wide kinds) and name, written as
@@ -174,7 +55,7 @@ pub struct Named {
 impl Named {
     /// Whether it is part of etcd, not of Kubernetes.
     pub fn is_of_etcd(&self) -> bool {
-        matches!(self.kind, Kind::User | Kind::Role)
+        self.kind.scope() == Scope::Etcd
     }
 
     /// Whether it names this object.
@@ -195,9 +76,9 @@ impl FromStr for Named {
     fn from_str(typed: &str) -> Result<Self, String> {
         let parts = typed.split_once('/').filter(|(_, name)| !name.is_empty());
         let (kind, name) = parts.ok_or("write it as `KIND/NAME`, such as `Service/orders`")?;
-        let kind = kind.parse().map_err(|()| format!("stacks have no objects of kind `{kind}`"))?;
+        let kind: Kind = kind.parse().map_err(|()| format!("stacks have no objects of kind `{kind}`"))?;
         // The plan shows objects with their namespace. etcd's users can have any name.
-        let in_namespace = name.rsplit_once('/').filter(|_| !matches!(kind, Kind::User | Kind::Role));
+        let in_namespace = name.rsplit_once('/').filter(|_| kind.scope() != Scope::Etcd);
         Ok(Named { kind, name: in_namespace.map_or(name, |(_, name)| name).to_owned() })
     }
 }

@@ -36,13 +36,8 @@ fn needed(desired: &Desired) -> Vec<Right> {
         need(kind, &["get", "create", "patch"], namespace);
     }
     need(Kind::ConfigMap, &["update"], namespace);
-    if desired.budget.is_some() {
-        need(Kind::PodDisruptionBudget, &["get", "create", "patch"], namespace);
-    }
-    if desired.network_policy.is_some() {
-        need(Kind::NetworkPolicy, &["get", "create", "patch"], namespace);
-    }
-    for object in desired.schedules.iter().chain(&desired.monitoring) {
+    let optional = desired.budget.iter().chain(&desired.network_policy);
+    for object in optional.chain(&desired.schedules).chain(&desired.monitoring) {
         need(object.key.kind, &["get", "create", "patch"], namespace);
     }
     need(Kind::PersistentVolumeClaim, &["get", "list", "create", "patch", "delete"], namespace);
