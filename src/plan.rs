@@ -68,6 +68,7 @@ pub use ending::end_of_stack::deletes;
 pub use make::plan;
 pub use model::blocked::{Blocked, Check, Contested, DATA_GONE, Fact, MISSING_RIGHTS, NO_QUORUM, Outcome};
 pub use model::change::{broken_at, differences, keys, stable};
+pub(crate) use model::code::Code;
 pub(crate) use model::facts::{recorded_cluster, running_quota};
 pub use model::intent::{Intent, Restore};
 pub use model::known_after_apply::unknown;

@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 
 use super::{
-    Action, Blocked, Check, MISSING_RIGHTS, Outcome, RestartReason,
+    Action, Blocked, Check, Code, Outcome, RestartReason,
     members::procedures::{Listed, Moved},
     model::{admission_help, blocked::NOBODY_ASKED, facts::namespace_goes, given::Given},
     objects::{
@@ -129,8 +129,8 @@ pub fn rights(rights: &[Right]) -> (Check, Option<Blocked>) {
     if missing.is_empty() {
         return (check("rights", Outcome::Pass, format!("{} permissions", rights.len())), None);
     }
-    let blocked = Blocked::new(
-        MISSING_RIGHTS,
+    let blocked = Blocked::because(
+        Code::MissingPermissions,
         format!(
             "{} of {} permissions {} missing: {}",
             missing.len(),
@@ -166,7 +166,7 @@ fn storage_class(given: Given<'_>) -> (Check, Option<Blocked>) {
     let names = all.iter().map(|class| format!("`{}`", class.name)).collect::<Vec<_>>().join(", ");
     let names = if names.is_empty() { "none".to_owned() } else { names };
     let stop = |reason: String, help: String| {
-        let blocked = Blocked::new("plan::storage_class", reason.clone(), help);
+        let blocked = Blocked::because(Code::StorageClass, reason.clone(), help);
         (check(NAME, Outcome::Fail, reason), Some(blocked))
     };
     let found = match given.desired.stack.storage.class.as_deref() {
@@ -292,7 +292,7 @@ fn stranded(given: Given<'_>, ordinal: usize) -> Option<(Check, Option<Blocked>)
                  member's data and lets it rejoin on another node"
             );
             let check = check("nodes", Outcome::Fail, format!("no node can run {member}"));
-            Some((check, Some(Blocked::new("plan::no_node", reason, help))))
+            Some((check, Some(Blocked::because(Code::NoNode, reason, help))))
         }
         Lookup::Found(_) | Lookup::Absent => None,
         Lookup::Failed(reason) => Some((check("volumes", Outcome::Unchecked, reason.clone()), None)),
@@ -303,7 +303,7 @@ fn no_node(whom: &str, reasons: &placement::Reasons, help: &str) -> (Check, Opti
     let why: Vec<String> = reasons.iter().map(|(why, nodes)| format!("{nodes} {why}")).collect();
     let reason = format!("no node could run {whom} again: {}", why.join("; "));
     let check = check("nodes", Outcome::Fail, format!("no node can run {whom}"));
-    (check, Some(Blocked::new("plan::no_node", reason, help)))
+    (check, Some(Blocked::because(Code::NoNode, reason, help)))
 }
 
 fn dry_run(name: &str, key: &ObjectKey, observed: &Observed, more: bool) -> (Check, Option<Blocked>) {
@@ -332,7 +332,7 @@ fn dry_run(name: &str, key: &ObjectKey, observed: &Observed, more: bool) -> (Che
             fine(format!("{} dry-run", key.kind))
         }
         Some(Proposal::Rejected { message, .. }) => {
-            let blocked = admission_help::refused(name, key, message);
+            let blocked = admission_help::refused(key, message);
             (check(name, Outcome::Fail, format!("{} refused", key.kind)), Some(blocked))
         }
         Some(Proposal::Conflict { .. } | Proposal::Exists) => {

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde_json::Value;
 
 use super::{
-    Blocked, Change, Confidence, IssueReason, Source, Verb,
+    Blocked, Change, Code, Confidence, IssueReason, Source, Verb,
     compare::template::Template,
     model::{
         defaults::Defaults,
@@ -154,14 +154,14 @@ impl Comparison {
         let key = &desired.namespace.key;
         match observed.live.objects.get(key) {
             Some(Lookup::Found(_)) if namespace_goes(desired, &observed.live) => self.stop(
-                "plan::namespace_terminating",
+                Code::NamespaceTerminating,
                 format!("`{key}` is being deleted"),
                 "wait until it is gone, then plan again; or choose another namespace",
             ),
             Some(Lookup::Found(_)) => self.unchanged.push(key.clone()),
             Some(Lookup::Failed(reason)) => self.unread.push(Unread::read(format!("`{key}`"), reason)),
             Some(Lookup::Absent) | None if !desired.stack.create_namespace => self.stop(
-                "plan::namespace_missing",
+                Code::NamespaceMissing,
                 format!("`{key}` does not exist, and `create_namespace` is false"),
                 "create it, or leave `create_namespace` out",
             ),
@@ -347,7 +347,7 @@ impl Comparison {
         let wanted = given.desired.stack.ports.peer;
         if let Some(port) = other_peer_port(given.desired, live, given.restore) {
             self.stop(
-                "plan::not_supported_yet",
+                Code::NotSupportedYet,
                 format!(
                     "`ports.peer` would change from {port} to {wanted}, which is not supported yet: the port \
                      is part of every member's address"
@@ -356,7 +356,7 @@ impl Comparison {
             );
         } else if let Some(url) = facts::recorded_urls(live, given.restore).find(moves) {
             self.stop(
-                "plan::immutable",
+                Code::Immutable,
                 format!("the members' addresses would change, but their data still has the old ones, such as {url}"),
                 "undo the change to `[inherited]`: its `peer_service` is part of every member's address",
             );
@@ -370,7 +370,7 @@ impl Comparison {
         let wanted = facts::data_folder(desired, &observed.live);
         if let Some(live) = live.filter(|live| founded && **live != wanted) {
             self.stop(
-                "plan::other_data_folder",
+                Code::OtherDataFolder,
                 format!(
                     "`inherited.data_dir` would change from `{live}` to `{wanted}`, where no member has data"
                 ),
@@ -395,8 +395,8 @@ impl Comparison {
         }
     }
 
-    fn stop(&mut self, code: &str, reason: String, help: &str) {
-        self.blocked.push(Blocked::new(code, reason, help));
+    fn stop(&mut self, code: Code, reason: String, help: &str) {
+        self.blocked.push(Blocked::because(code, reason, help));
     }
 }
 

@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use super::{
-    Action, Blocked, Cost, Intent, Plan, data::restore, model::facts::replicas,
+    Action, Blocked, Code, Cost, Intent, Plan, data::restore, model::facts::replicas,
     objects::settle::settle_with_new_defaults,
 };
 use crate::{
@@ -59,8 +59,8 @@ pub fn waiting(desired: &Desired) -> Option<String> {
 /// Members that always use the same folder would ignore the restored data.
 pub fn needed_for_restore(desired: &Desired) -> Option<Blocked> {
     desired.waiting.contains(&NewDefault::DataFolder).then(|| {
-        Blocked::new(
-            "plan::cannot_restore",
+        Blocked::because(
+            Code::CannotRestore,
             "the members' pod template is from an earlier release, and cannot use restored data".to_owned(),
             "first run `apply --restart`",
         )

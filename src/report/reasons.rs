@@ -1,12 +1,12 @@
 //! Why a plan is not applied, a line each.
 
 use super::unread::grouped;
-use crate::plan::{MISSING_RIGHTS, Plan};
+use crate::plan::{Code, Plan};
 
 /// What could not be read, grouped by cause. Missing permissions are listed
 /// already, and not repeated for each object.
 pub fn unread(plan: &Plan) -> Vec<String> {
-    let listed = plan.blocked.iter().any(|blocked| blocked.code == MISSING_RIGHTS);
+    let listed = plan.blocked.iter().any(|blocked| blocked.is(Code::MissingPermissions));
     grouped(plan.unread.iter().filter(|one| !(listed && one.is_forbidden())))
 }
 

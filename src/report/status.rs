@@ -8,10 +8,7 @@ use serde::Serialize;
 use super::{in_numbers, requested, short_name, unfinished::asked_for, unread::grouped};
 use crate::{
     desired::{Desired, desired},
-    plan::{
-        self, Against, DATA_GONE, Drift, MISSING_RIGHTS, NO_QUORUM, Plan, days_left, new_defaults,
-        recorded_cluster,
-    },
+    plan::{self, Against, Code, Drift, Plan, days_left, new_defaults, recorded_cluster},
     stack::parse_and_check,
     value::{
         certificate::{Handshake, Side},
@@ -257,8 +254,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
         unread,
     };
     // Members that run or sleep do not show that their claims are going.
-    let lost =
-        plan.blocked.iter().filter(|stop| [DATA_GONE, "plan::claim_lost"].contains(&stop.code.as_str()));
+    let lost = plan.blocked.iter().filter(|stop| stop.is(Code::DataGone) || stop.is(Code::ClaimLost));
     status.attention.extend(lost.filter(|_| state != State::Unhealthy).map(|stop| stop.reason.clone()));
     status.attention.extend(attention::attention(&status));
     let jobs = [("backup", desired.names.backup()), ("defragmentation", desired.names.defragment())];
@@ -398,14 +394,14 @@ fn notes(plan: &Plan, learner: bool, busy: Option<&str>) -> Vec<String> {
         (false, None) => None,
     };
     // Whoever was woken up needs to know what not to do now.
-    let safe = plan.blocked.iter().find(|blocked| [NO_QUORUM, DATA_GONE].contains(&blocked.code.as_str()));
+    let safe = plan.blocked.iter().find(|blocked| blocked.is(Code::NoQuorum) || blocked.is(Code::DataGone));
     note.into_iter().chain(safe.and_then(|blocked| blocked.help.clone())).collect()
 }
 
 /// `unfinished` says whether a run was interrupted; `busy`, whether one is in
 /// progress.
 fn next(plan: &Plan, state: State, unfinished: bool, busy: bool) -> Option<Next> {
-    let forbidden = plan.blocked.iter().any(|blocked| blocked.code == MISSING_RIGHTS);
+    let forbidden = plan.blocked.iter().any(|blocked| blocked.is(Code::MissingPermissions));
     match state {
         _ if busy => None,
         State::Absent | State::Unknown if forbidden => Some(Next::Rights),

@@ -13,7 +13,7 @@ use super::{
     style::{Style, bytes, count, plain, when},
 };
 use crate::{
-    plan::{self, Against, Check, Digest, Ending, Etcd, Outcome, Plan},
+    plan::{self, Against, Check, Code, Digest, Ending, Etcd, Outcome, Plan},
     report::{self, Permissions, Unfinished, in_numbers, needed, short_name, unread},
     value::{
         member::{Member, Role, quorum},
@@ -149,7 +149,7 @@ pub fn resumes(unfinished: &Unfinished) -> (&'static str, String) {
 /// Nothing is claimed about a namespace that could not be read.
 fn whether_new(plan: &Plan) -> &'static str {
     let made = plan.changes.iter().any(|change| change.key.kind == Kind::Namespace);
-    let missing = plan.blocked.iter().any(|blocked| blocked.code == "plan::namespace_missing");
+    let missing = plan.blocked.iter().any(|blocked| blocked.is(Code::NamespaceMissing));
     match plan.namespace_exists {
         true => "",
         false if made => " (new)",

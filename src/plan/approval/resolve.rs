@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::{
     desired::Desired,
     plan::{
-        Blocked, Intent,
+        Blocked, Code, Intent,
         data::{lost_in_pods, restore},
         ownership::{
             adopt, adopt_cluster,
@@ -117,8 +117,8 @@ pub fn every_pod(live: &Live) -> BTreeMap<String, String> {
 /// The object of this stack in which the named manager owns the field.
 fn takeable<'a>(desired: &Desired, observed: &'a Observed, one: &Owned) -> Result<&'a Object, Blocked> {
     let Some(object) = desired.objects().into_iter().find(|object| one.is_of(&object.key)) else {
-        return Err(Blocked::new(
-            "plan::no_such_object",
+        return Err(Blocked::because(
+            Code::NoSuchObject,
             format!("`{}/{}` is not part of this stack", one.kind, one.name),
             "the plan lists each field that someone else set",
         ));
@@ -136,8 +136,8 @@ fn takeable<'a>(desired: &Desired, observed: &'a Observed, one: &Owned) -> Resul
         [] => "nobody else sets it: leave `--take` out".to_owned(),
         others => format!("it is set by {}", others.join(", ")),
     };
-    Err(Blocked::new(
-        "plan::nothing_to_take",
+    Err(Blocked::because(
+        Code::NothingToTake,
         format!("`{}` of `{}` is not set by {}", one.field, object.key, one.manager),
         help,
     ))
@@ -157,8 +157,8 @@ fn replaced(desired: &Desired, roster: &Roster<'_>, name: &str) -> Result<Replac
     // A member that does not exist yet joins without being asked to.
     let is_there = |known: &&Known<'_>| known.name == name && Some(known.ordinal) <= highest;
     if highest.is_none() && roster.members().any(|known| known.name == name && known.record.is_some()) {
-        return Err(Blocked::new(
-            "plan::no_such_member",
+        return Err(Blocked::because(
+            Code::NoSuchMember,
             format!("{name} cannot be replaced while no member answers"),
             "first apply without `--replace`, to bring the other members back",
         ));
@@ -166,8 +166,8 @@ fn replaced(desired: &Desired, roster: &Roster<'_>, name: &str) -> Result<Replac
     let Some(known) = roster.members().find(is_there) else {
         let all = roster.members().take(desired.stack.members.into());
         let all: Vec<&str> = all.map(|known| known.name.as_str()).collect();
-        return Err(Blocked::new(
-            "plan::no_such_member",
+        return Err(Blocked::because(
+            Code::NoSuchMember,
             format!("there is no member `{name}` to replace"),
             match highest.is_some() && all.contains(&name) {
                 true => format!("leave out `--replace`: {name} will join as a new member anyway"),
@@ -188,7 +188,7 @@ fn replaced(desired: &Desired, roster: &Roster<'_>, name: &str) -> Result<Replac
 }
 
 fn stranger(desired: &Desired, roster: &Roster<'_>, id: Id) -> Result<(), Blocked> {
-    let refuse = |reason: String, help: &str| Err(Blocked::new("plan::no_such_member", reason, help));
+    let refuse = |reason: String, help: &str| Err(Blocked::because(Code::NoSuchMember, reason, help));
     let mut listed = roster.reading.into_iter().flat_map(|reading| &reading.membership.members);
     match listed.find(|member| member.id == id) {
         Some(member) if member.peer_urls.iter().all(|url| desired.names.ordinal_of(url).is_none()) => Ok(()),

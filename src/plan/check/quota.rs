@@ -12,7 +12,7 @@ use serde_json::Value;
 use crate::{
     desired::Desired,
     plan::{
-        Action, Blocked, Check, Outcome,
+        Action, Blocked, Check, Code, Outcome,
         members::procedures::Moved,
         model::given::Given,
         objects::dry_runs::{next_claim, next_pod},
@@ -134,8 +134,8 @@ impl<'a> Need<'a> {
             ),
         };
         let left = if left.is_positive() { left } else { Quantity::ZERO };
-        Blocked::new(
-            "plan::quota",
+        Blocked::because(
+            Code::Quota,
             format!("{who} {need} {}, but quota `{quota}` has only {left} of {hard} left", in_words(name)),
             "ask for a larger quota, or lower `[resources]`, `storage.size` or `members`",
         )

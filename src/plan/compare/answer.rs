@@ -4,7 +4,7 @@ use serde_json::Value;
 
 use super::Comparison;
 use crate::{
-    plan::{Confidence, model::given::Given, ownership::field_owner},
+    plan::{Code, Confidence, model::given::Given, ownership::field_owner},
     value::object::Object,
     world::observed::{Conflict, Proposal, Unread},
 };
@@ -55,6 +55,6 @@ impl Comparison {
         let help = "change the stack file so that the server accepts it, or use kubectl to undo what someone \
                     else set";
         let fields = if fields.is_empty() { String::new() } else { format!(" ({})", fields.join(", ")) };
-        self.stop("plan::refused", format!("the API server rejects `{key}`{fields}: {message}"), help);
+        self.stop(Code::Refused, format!("the API server rejects `{key}`{fields}: {message}"), help);
     }
 }

@@ -14,7 +14,7 @@ use super::Comparison;
 use crate::{
     desired::{Shows, accepted_clients},
     plan::{
-        Blocked,
+        Blocked, Code,
         model::{
             facts::{can_log_in, live_port},
             given::Given,
@@ -59,8 +59,8 @@ impl Comparison {
                 if given.desired.stack.version.is_on_the_way() { "upgrade to etcd 3.5. Then " } else { "" };
             return self.blocked.push(Blocked {
                 key: Some("tls.client".into()),
-                ..Blocked::new(
-                    "plan::clients_cut_off",
+                ..Blocked::because(
+                    Code::ClientsCutOff,
                     "`[tls.client]` would cut off every client: there is no way to connect both before and \
                      after the change"
                         .to_string(),
@@ -100,8 +100,8 @@ fn loses_authorities(Given { desired, observed, .. }: Given<'_>, loaded: &[Strin
     let lost = loaded.iter().find(|name| trusts.iter().all(|one| one.name != **name))?;
     desired.checks_certificates().then(|| Blocked {
         key: Some("tls.existing".into()),
-        ..Blocked::new(
-            "plan::clients_cut_off",
+        ..Blocked::because(
+            Code::ClientsCutOff,
             format!("the members accept client certificates from `{lost}`, but would not after the adoption"),
             "set `tls.existing.client_trust` to a ConfigMap or Secret whose `ca.crt` has that authority, and \
              the one that signed the members' certificate",
@@ -119,8 +119,8 @@ fn locks_us_out(given: Given<'_>) -> Option<Blocked> {
     };
     (stays_on && !can_log_in(given.desired)).then(|| Blocked {
         key: Some("tls.client".into()),
-        ..Blocked::new(
-            "plan::clients_cut_off",
+        ..Blocked::because(
+            Code::ClientsCutOff,
             "auth is enabled, so members that check no certificates would refuse this tool".to_owned(),
             format!("keep `tls.client.mode = \"mutual\"`, {help}"),
         )

@@ -5,7 +5,7 @@ use super::Comparison;
 use crate::{
     desired::ORDINALS,
     plan::{
-        Blocked,
+        Blocked, Code,
         model::given::Given,
         trust::certificates::{days_left, days_until, end},
     },
@@ -31,8 +31,8 @@ impl Comparison {
                 Ok(()) => {}
                 Err((why, help)) => self.blocked.push(Blocked {
                     key: Some("tls.existing".into()),
-                    ..Blocked::new(
-                        "plan::existing_certificate",
+                    ..Blocked::because(
+                        Code::ExistingCertificate,
                         format!("`{key}` cannot be used: {why}"),
                         help.unwrap_or_else(|| {
                             format!(

@@ -14,6 +14,7 @@ use super::Comparison;
 use crate::{
     desired::Desired,
     plan::{
+        Code,
         data::restore::{changes_version, old_version},
         model::{
             facts::{configured_version, reported_version},
@@ -32,7 +33,7 @@ impl Comparison {
         let usable = runs.usable();
         match untold(desired) {
             Some(what) if image_changes(desired, observed) => self.stop(
-                "plan::unknown_version",
+                Code::UnknownVersion,
                 format!(
                     "the members run etcd {runs}, but {what} does not say which version is in the new image"
                 ),
@@ -40,7 +41,7 @@ impl Comparison {
             ),
             // Otherwise the default version would be treated as the requested one.
             Some(what) if runs.minor != desired.stack.version.minor => self.stop(
-                "plan::unknown_version",
+                Code::UnknownVersion,
                 format!("the members run etcd {runs}, but {what} names no version and `cluster.version` is not set"),
                 &format!("set `cluster.version` to \"{usable}\""),
             ),
@@ -49,7 +50,7 @@ impl Comparison {
                 self.warnings.push(format!("the restored cluster will run etcd {}, not {runs}", desired.stack.version));
             }
             None if runs.minor != desired.stack.version.minor && is_newly_restored(given) => self.stop(
-                "plan::upgrade",
+                Code::Upgrade,
                 format!(
                     "etcd cannot change from {runs} to {} now: the members have already switched to the restored data",
                     desired.stack.version
@@ -64,7 +65,7 @@ impl Comparison {
             {
                 let flag = if old_version(given).is_some() { " with `--abandon`" } else { "" };
                 self.stop(
-                    "plan::upgrade",
+                    Code::Upgrade,
                     format!(
                         "etcd cannot change from {runs} to {} while no member is running",
                         desired.stack.version
@@ -73,7 +74,7 @@ impl Comparison {
                 );
             }
             None if runs.minor != desired.stack.version.minor && is_blind(given) => self.stop(
-                "plan::upgrade",
+                Code::Upgrade,
                 format!("etcd cannot change from {runs} to {} while no member answers", desired.stack.version),
                 &format!("first fix what `status` reports; if that takes an apply, keep `cluster.version` at \"{usable}\" for it"),
             ),
@@ -90,7 +91,7 @@ impl Comparison {
             let next = Version::newest(&format!("3.{between}"));
             let next = next.or_else(|| Version::ON_THE_WAY.into_iter().find(|one| one.minor == between));
             self.stop(
-                "plan::upgrade",
+                Code::Upgrade,
                 format!(
                     "the members run etcd {runs}, and {wanted} is more than one minor version away: etcd can \
                      only change by one at a time"

@@ -4,7 +4,11 @@
 //! further advice would do harm. So this is the only reason given. Without a journal, `compare` and
 //! `destroy` fall back on the StatefulSet and the bootstrap list.
 
-use crate::{desired::Desired, plan::Blocked, world::observed::Live};
+use crate::{
+    desired::Desired,
+    plan::{Blocked, Code},
+    world::observed::Live,
+};
 
 /// Why the stack file no longer points to the data that the journal records.
 pub fn moved(desired: &Desired, live: &Live) -> Option<Blocked> {
@@ -25,8 +29,8 @@ pub fn moved(desired: &Desired, live: &Live) -> Option<Blocked> {
     };
     Some(Blocked {
         key: Some(key.into()),
-        ..Blocked::new(
-            "plan::immutable",
+        ..Blocked::because(
+            Code::Immutable,
             format!("`{key}` cannot change: the members keep their data {place}"),
             format!("set `{key}` back to {old}. To move the data, restore a snapshot into a new stack"),
         )

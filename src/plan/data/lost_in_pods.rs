@@ -5,11 +5,8 @@
 
 use crate::{
     plan::{
-        Blocked,
-        model::{
-            blocked::{DATA_GONE, saves},
-            given::Given,
-        },
+        Blocked, Code,
+        model::{blocked::saves, given::Given},
     },
     value::{crash_log, member::quorum},
     world::{
@@ -78,8 +75,8 @@ pub fn beyond_repair(given: Given<'_>) -> Option<Blocked> {
                  over without data: `destroy --skip-snapshot`, then `apply`"
             .to_owned(),
     };
-    Some(Blocked::new(
-        DATA_GONE,
+    Some(Blocked::because(
+        Code::DataGone,
         format!(
             "{} of {all} members lost their data with their pods ({}); a quorum needs {needed} with data, so the \
              cluster cannot recover",

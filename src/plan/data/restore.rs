@@ -12,7 +12,7 @@
 use crate::{
     desired::{Desired, restorer},
     plan::{
-        Blocked, Intent, Restore,
+        Blocked, Code, Intent, Restore,
         model::{
             admission_help,
             facts::{can_log_in, data_folder, recorded_cluster},
@@ -93,7 +93,7 @@ pub fn resolve(
 
 /// Why the members, once they are stopped, could not continue with a snapshot.
 fn unusable(desired: &Desired, contents: Contents) -> Option<Blocked> {
-    let stop = |reason: String, help: String| Blocked::new("plan::cannot_restore", reason, help);
+    let stop = |reason: String, help: String| Blocked::because(Code::CannotRestore, reason, help);
     let runs = desired.stack.version;
     // Newer versions start anyway, and the restore then cancels the downgrade.
     if let Some(to) = contents.downgrade.filter(|to| runs.minor == 5 && *to != 5) {
@@ -128,8 +128,8 @@ fn no_room(roster: &Roster<'_>, bytes: u64) -> Option<Blocked> {
     let capacity = first.claim?.capacity?;
     let has = first.answer().map_or(0, |status| u64::try_from(status.db_size).unwrap_or(0));
     (Quantity::from_bytes(has.saturating_add(bytes)) > capacity).then(|| {
-        Blocked::new(
-            "plan::no_room",
+        Blocked::because(
+            Code::NoRoom,
             format!(
                 "the snapshot does not fit next to the data that {} has now: its volume has only {capacity}",
                 first.name
@@ -144,8 +144,8 @@ fn over_quota(desired: &Desired, bytes: u64) -> Option<Blocked> {
     let etcd = &desired.stack.etcd;
     let needs = bytes.saturating_add(etcd.max_request);
     (needs >= etcd.quota).then(|| {
-        Blocked::new(
-            "plan::no_room",
+        Blocked::because(
+            Code::NoRoom,
             format!(
                 "the restored data leaves no room for writes: `etcd.quota` is {}",
                 Quantity::from_bytes(etcd.quota)
@@ -212,7 +212,7 @@ pub fn cluster_id(live: &Live, restored: &Restored) -> Option<Id> {
 
 /// The folder with the data that the members had before the last restore.
 fn previous(desired: &Desired, live: &Live) -> Result<String, Blocked> {
-    let stop = |reason: String, help: &str| Err(Blocked::new("plan::nothing_to_restore", reason, help));
+    let stop = |reason: String, help: &str| Err(Blocked::because(Code::NothingToRestore, reason, help));
     let journal = live.journal.found();
     let begun = journal.and_then(Journal::unfinished).and_then(|run| pending(desired, live, &run.intended));
     if begun.is_some_and(|begun| !matches!(begun.source, Source::Folder(_))) {
@@ -364,8 +364,8 @@ pub fn dropped(intent: &Intent) -> Option<Blocked> {
     } = intent;
     let flags = [("--replace", !replace.is_empty()), ("--maintain", *maintain), ("--retire-ca", *retire)];
     let (flag, _) = flags.into_iter().find(|(_, is_given)| *is_given)?;
-    Some(Blocked::new(
-        "plan::cannot_restore",
+    Some(Blocked::because(
+        Code::CannotRestore,
         format!("`{flag}` cannot be combined with a restore"),
         format!("finish the restore first, then apply again with `{flag}`"),
     ))
@@ -374,7 +374,7 @@ pub fn dropped(intent: &Intent) -> Option<Blocked> {
 /// Why nothing can be restored now. `recreate` says whether the StatefulSet would have to be recreated.
 pub fn refused(given: Given<'_>, recreate: bool) -> Vec<Blocked> {
     let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
-    let stop = |reason: String, help: String| Blocked::new("plan::cannot_restore", reason, help);
+    let stop = |reason: String, help: String| Blocked::because(Code::CannotRestore, reason, help);
     let in_pods = desired.names.data_in_pods.then(|| {
         stop(
             "a snapshot cannot be restored here, because the members keep their data in their pods"
@@ -442,8 +442,8 @@ fn unplaced(given: Given<'_>) -> Option<Blocked> {
             "first get its pod running again, or delete its claim if the volume is gone for good".to_owned()
         }
     };
-    Some(Blocked::new(
-        "plan::cannot_restore",
+    Some(Blocked::because(
+        Code::CannotRestore,
         format!("{name} has no node, and the restore would wait for it"),
         help,
     ))
@@ -453,7 +453,7 @@ fn unplaced(given: Given<'_>) -> Option<Blocked> {
 fn pod_refused(given: Given<'_>) -> Option<Blocked> {
     let key = restorer(&given.desired.names);
     let Proposal::Rejected { message, .. } = given.observed.proposals.get(&key)? else { return None };
-    (!admission_help::is_of_a_quota(message)).then(|| admission_help::refused("pod", &key, message))
+    (!admission_help::is_of_a_quota(message)).then(|| admission_help::refused(&key, message))
 }
 
 /// Whether a claim has no data in the folder that members use, whatever else is on it: that

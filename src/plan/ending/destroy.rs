@@ -8,7 +8,7 @@
 use crate::{
     desired::{Desired, ORDINALS},
     plan::{
-        Blocked, Intent, Plan,
+        Blocked, Code, Intent, Plan,
         model::{facts, object_owner::stays},
         order::{
             self,
@@ -97,8 +97,8 @@ fn hidden_claims(desired: &Desired, observed: &Observed) -> Option<Blocked> {
         Some(claim) if claim != names.inherited.claim => "inherited.claim",
         _ => return None,
     };
-    Some(Blocked::new(
-        "plan::immutable",
+    Some(Blocked::because(
+        Code::Immutable,
         format!("`{key}` does not match where the members keep their data"),
         format!("put the old `{key}` back; if the cluster is being adopted, finish that first"),
     ))
@@ -108,8 +108,8 @@ fn hidden_claims(desired: &Desired, observed: &Observed) -> Option<Blocked> {
 fn goes_along(plan: &mut Plan, live: &Live) {
     let owned: Vec<&str> = live.neighbours.owned.iter().map(String::as_str).collect();
     if !owned.is_empty() {
-        plan.blocked.push(Blocked::new(
-            "plan::others_go_along",
+        plan.blocked.push(Blocked::because(
+            Code::OthersGoAlong,
             format!(
                 "Kubernetes would also delete objects that do not belong to this stack, because an object of \
                  this stack owns {}",
@@ -140,8 +140,8 @@ fn intended(plan: &mut Plan, desired: &Desired, live: &Live, intent: &Intent) ->
             Some((key, uid)) => drop(delete.record(&key, &uid)),
             // Already gone, perhaps deleted by an earlier run.
             None if may_be(desired, named) => {}
-            None => plan.blocked.push(Blocked::new(
-                "plan::no_such_object",
+            None => plan.blocked.push(Blocked::because(
+                Code::NoSuchObject,
                 format!("there is no `{named}` to delete"),
                 "`--delete` takes the names of claims, authority Secrets and the namespace as the plan shows \
                  them",
@@ -192,8 +192,8 @@ fn objects(plan: &mut Plan, desired: &Desired, live: &Live) -> Goes {
                 Some(why) => goes.unique.push((Target::of(object), why)),
                 None => goes.objects.push(Target::of(object)),
             },
-            Some(why) if *key == desired.names.stateful_set() => plan.blocked.push(Blocked::new(
-                "plan::foreign_object",
+            Some(why) if *key == desired.names.stateful_set() => plan.blocked.push(Blocked::because(
+                Code::ForeignObject,
                 format!("`{key}` cannot be deleted, because {why}"),
                 "its pods need objects that would be deleted; `apply` shows how to adopt it",
             )),

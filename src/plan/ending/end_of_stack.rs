@@ -10,7 +10,7 @@ use super::{destroy, release};
 use crate::{
     desired::Desired,
     plan::{
-        Action, Blocked, Intent, Plan, check, compare,
+        Action, Blocked, Code, Intent, Plan, check, compare,
         empty::empty,
         model::facts::{reported_version, running_version},
         ownership::inventory::{self, known, there},
@@ -72,10 +72,10 @@ fn idle(desired: &Desired, observed: &Observed) -> Plan {
 /// What an earlier run began, and the two ways forward.
 fn unfinished(plan: &Plan, run: &Run, begun: Ending) -> Blocked {
     let (code, command, what) = match begun {
-        Ending::Destroy => ("plan::unfinished_destroy", "destroy", "is being destroyed"),
-        Ending::Release => ("plan::unfinished_forget", "release", "is being released"),
+        Ending::Destroy => (Code::UnfinishedDestroy, "destroy", "is being destroyed"),
+        Ending::Release => (Code::UnfinishedRelease, "release", "is being released"),
     };
-    Blocked::new(
+    Blocked::because(
         code,
         format!(
             "stack `{}` {what}: the run started by {} stopped after {} of {} steps",

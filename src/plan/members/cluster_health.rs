@@ -6,7 +6,7 @@ use super::procedures::{Listed, Moved, Space, State};
 use crate::{
     desired::Desired,
     plan::{
-        Action, Blocked, Etcd, Guard,
+        Action, Blocked, Code, Etcd, Guard,
         model::{
             facts::{live_quota, running_quota},
             given::Given,
@@ -139,14 +139,14 @@ pub fn unhealthy(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
         } else {
             help
         };
-        Blocked { key: Some("etcd.quota".into()), ..Blocked::new("plan::quota_reached", reason, help) }
+        Blocked { key: Some("etcd.quota".into()), ..Blocked::because(Code::QuotaReached, reason, help) }
     });
     let raised = asked().find_map(|(health, guard)| raised(roster, &health.forbidding(guard)));
     let is_short = guarded.iter().any(|(state, _)| state.space != Space::Free && !state.sick.is_empty());
     let is_blocked = few.is_some() || full.is_some() || raised.is_some();
     if is_blocked && is_short && reading.alarms.iter().any(Alarm::is_of_space) {
-        return vec![Blocked::new(
-            "plan::alarm",
+        return vec![Blocked::because(
+            Code::Alarm,
             "the database is full and a member is unhealthy, and each blocks the repair of the other"
                 .to_owned(),
             "bring that member back; or make room by hand with `connect`: delete keys if needed, then run `etcdctl \
@@ -172,8 +172,8 @@ fn full_learner(roster: &Roster<'_>, moves: &[Moved]) -> Option<Blocked> {
     } else {
         ""
     };
-    Some(Blocked::new(
-        "plan::alarm",
+    Some(Blocked::because(
+        Code::Alarm,
         format!("the database became full while {name} was joining"),
         format!("use `--replace {name}`{room}: it then joins again once there is room"),
     ))
@@ -236,8 +236,8 @@ fn stranger_leads(roster: &Roster<'_>, one: &Moved) -> Option<Blocked> {
     let leader = roster.reading?.leader().filter(|id| roster.with_id(*id).is_none())?;
     let goes = |action: &Action| matches!(action, Action::RemoveMember { id: Some(id), .. } if *id == leader);
     one.step.actions.iter().any(goes).then(|| {
-        Blocked::new(
-            "plan::stranger_leads",
+        Blocked::because(
+            Code::UnknownMemberLeads,
             format!("member {leader} is the leader and does not belong to this stack"),
             "first transfer leadership to another member: run `etcdctl move-leader` against the leader's \
              endpoint",
@@ -266,8 +266,8 @@ fn too_few(Given { roster, intended, .. }: Given<'_>, few: &TooFew, health: &Hea
         // Their data is intact, and a replacement would not start either.
         false => format!("first fix what keeps these pods from running ({})", held_up.join("; ")),
     };
-    Blocked::new(
-        "plan::unhealthy",
+    Blocked::because(
+        Code::Unhealthy,
         format!("{few}: {}", health.complaints().join("; ")),
         format!("membership changes and restarts wait until every voter is healthy; {help}"),
     )
@@ -307,7 +307,7 @@ fn raised(roster: &Roster<'_>, alarms: &[&Alarm]) -> Option<Blocked> {
     let first = alarms.first()?;
     let all: Vec<String> = alarms.iter().map(|alarm| format!("{} on {}", alarm.name, whose(alarm))).collect();
     let reason = format!("active alarms: {}", all.join(", "));
-    Some(Blocked::new("plan::alarm", reason, cure(first, roster.with_id(first.member_id))))
+    Some(Blocked::because(Code::Alarm, reason, cure(first, roster.with_id(first.member_id))))
 }
 
 /// What clears the cause of an alarm.
@@ -337,8 +337,8 @@ fn skew(reading: &EtcdReading) -> Option<Blocked> {
     let is_on_the_way = |status: &Status| status.version.parse().is_ok_and(Version::is_on_the_way);
     let adopts = answers().any(|(_, status)| is_on_the_way(status));
     (minors.len() > 1 && !adopts).then(|| {
-        Blocked::new(
-            "plan::version_skew",
+        Blocked::because(
+            Code::VersionSkew,
             format!("the members run different minor versions of etcd: {}", all.join(", ")),
             "bring them to the same minor version first",
         )

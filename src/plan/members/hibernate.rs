@@ -4,7 +4,7 @@ use super::{peer_urls, procedures::State, upgrade};
 use crate::{
     desired::Window,
     plan::{
-        Blocked,
+        Blocked, Code,
         model::given::Given,
         trust::{access, rotation::Rotation},
     },
@@ -37,6 +37,6 @@ pub fn refused(given: Given<'_>, state: &State, access: &access::Changes) -> Opt
     let help = "first apply without `cluster.hibernate`, then set it again";
     Some(Blocked {
         key: Some("cluster.hibernate".into()),
-        ..Blocked::new("plan::hibernate", format!("the cluster cannot hibernate {when}"), help)
+        ..Blocked::because(Code::Hibernate, format!("the cluster cannot hibernate {when}"), help)
     })
 }

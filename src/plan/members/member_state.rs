@@ -13,14 +13,13 @@ use super::{
 use crate::{
     desired::Window,
     plan::{
-        Blocked, NO_QUORUM,
+        Blocked, Code,
         compare::{
             Comparison,
             template::{self, Template},
         },
         data::{lost_in_pods, restore},
         model::{
-            blocked::NOT_RUNNING,
             facts::{data_folder, other_peer_port, recorded_cluster, replicas},
             given::Given,
         },
@@ -119,8 +118,8 @@ fn restoring(
             let earlier = live.journal.found().and_then(|journal| journal.set_aside.get(folder));
             // An unfinished run may have asked for this long ago.
             if let Some(why) = earlier.and_then(|earlier| restore::cannot_return(desired, live, earlier)) {
-                return Err(vec![Blocked::new(
-                    "plan::nothing_to_restore",
+                return Err(vec![Blocked::because(
+                    Code::NothingToRestore,
                     why,
                     "`--abandon` keeps the current data",
                 )]);
@@ -131,8 +130,8 @@ fn restoring(
     };
     let to_rescue = restore::to_rescue(given, &restored.source, saved).map_err(|stop| vec![stop])?;
     if roster.serves_unseen() && !saved {
-        return Err(vec![Blocked::new(
-            "plan::no_snapshot",
+        return Err(vec![Blocked::because(
+            Code::NoSnapshot,
             "the members seem to be serving clients, but cannot be asked for a snapshot".to_owned(),
             "first fix what `status` reports, or continue without a snapshot of the current data: `--skip-snapshot`",
         )]);
@@ -151,7 +150,7 @@ fn restoring(
 
 /// Whether a reason means leaving members alone, but not objects.
 pub fn is_for_want_of_a_quorum(reason: &Blocked) -> bool {
-    [NO_QUORUM, NOT_RUNNING].contains(&reason.code.as_str())
+    reason.is(Code::NoQuorum) || reason.is(Code::NotRunning)
 }
 
 /// What the objects alone say.

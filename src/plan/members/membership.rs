@@ -8,7 +8,7 @@ use super::{
 };
 use crate::{
     plan::{
-        Action, BeforeAfter, Blocked, Change,
+        Action, BeforeAfter, Blocked, Change, Code,
         actions::Inputs,
         compare::{self, Comparison},
         data::{lost_in_pods, restore},
@@ -45,7 +45,7 @@ pub fn membership(
     if !emergency {
         // Whoever is told to give up on the last members must know why these cannot be asked.
         let gives_up = given.restore.is_some()
-            && state.as_ref().is_err_and(|all| all.iter().any(|stop| stop.code == crate::plan::DATA_GONE));
+            && state.as_ref().is_err_and(|all| all.iter().any(|stop| stop.is(Code::DataGone)));
         found.unread.extend(compare::silent_members(observed, gives_up || (founded && !found.cut_off)));
     }
     let moves = match &state {

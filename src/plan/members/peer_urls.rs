@@ -12,7 +12,8 @@
 use super::procedures::{Moved, leaves_no_restarts};
 use crate::{
     plan::{
-        Action, Blocked, Guard, Step, compare::Comparison, model::given::Given, ownership::adopt_cluster,
+        Action, Blocked, Code, Guard, Step, compare::Comparison, model::given::Given,
+        ownership::adopt_cluster,
     },
     value::{certificate::Side, member::Member},
     world::roster::Known,
@@ -176,6 +177,6 @@ fn prevented(given: Given<'_>, can_be_set: bool, begins_sick: bool, moves: &[Mov
     };
     Some(Blocked {
         key: Some("tls.peer".into()),
-        ..Blocked::new("plan::peer_tls", format!("`tls.peer.mode` cannot change now: {why}"), help)
+        ..Blocked::because(Code::PeerTls, format!("`tls.peer.mode` cannot change now: {why}"), help)
     })
 }

@@ -16,7 +16,7 @@ use std::collections::BTreeSet;
 use super::procedures::{Moved, State, leaves_no_restarts};
 use crate::{
     plan::{
-        Action, Blocked, Guard, Step, Wait,
+        Action, Blocked, Code, Guard, Step, Wait,
         compare::Comparison,
         model::{
             facts::{data_folder, running_version},
@@ -100,12 +100,11 @@ pub fn upgrade(given: Given<'_>, saved: bool, moves: &[Moved], found: &mut Compa
         return Upgrade { first: snapshot.into_iter().collect(), ..Upgrade::default() };
     }
     // Another reason would only say the same.
-    let is_said =
-        |stop: &Blocked| stop.code == "plan::unknown_version" || (begins && stop.code == "plan::upgrade");
+    let is_said = |stop: &Blocked| stop.is(Code::UnknownVersion) || (begins && stop.is(Code::Upgrade));
     if found.blocked.iter().any(is_said) {
         return Upgrade::default();
     }
-    let is_told = found.blocked.iter().any(|stop| stop.code == "plan::unhealthy");
+    let is_told = found.blocked.iter().any(|stop| stop.is(Code::Unhealthy));
     if begins && let Some(stop) = prevented(given, &now, moves, is_told) {
         found.blocked.push(stop);
         return Upgrade::default();
@@ -316,8 +315,8 @@ fn only_if_never_started(runs: Version, wanted: Version) -> String {
 fn no_way_back(runs: Version, wanted: Version) -> Blocked {
     Blocked {
         key: Some("cluster.version".into()),
-        ..Blocked::new(
-            "plan::upgrade",
+        ..Blocked::because(
+            Code::Upgrade,
             format!(
                 "etcd cannot be downgraded from {runs} to {wanted}: {} cannot read its data",
                 text(wanted)
@@ -355,8 +354,8 @@ fn loses_its_last_old_member(given: Given<'_>, moves: &[Moved]) -> Option<Blocke
     let or = if is_requested { "; or go back first, without replacing or removing that member" } else { "" };
     Some(Blocked {
         key: Some("cluster.version".into()),
-        ..Blocked::new(
-            "plan::upgrade",
+        ..Blocked::because(
+            Code::Upgrade,
             format!(
                 "etcd cannot go back to {wanted} now: {name} would leave the cluster, and the other members \
                  would then finish the upgrade to {}",
@@ -371,8 +370,8 @@ fn half_done(now: &Now, wanted: Version) -> Blocked {
     let minors: Vec<String> = now.minors.iter().map(|minor| format!("3.{minor}")).collect();
     Blocked {
         key: Some("cluster.version".into()),
-        ..Blocked::new(
-            "plan::upgrade",
+        ..Blocked::because(
+            Code::Upgrade,
             format!("etcd cannot change to {wanted} now: some members run {}", minors.join(" and others ")),
             "first set `cluster.version` to one of these and apply",
         )
@@ -386,8 +385,8 @@ fn prevented(given: Given<'_>, now: &Now, moves: &[Moved], is_told: bool) -> Opt
     let stop = |why: String, help: String| {
         Some(Blocked {
             key: Some("cluster.version".into()),
-            ..Blocked::new(
-                "plan::upgrade",
+            ..Blocked::because(
+                Code::Upgrade,
                 format!("etcd cannot change from {} to {wanted} now: {why}", now.oldest),
                 help,
             )

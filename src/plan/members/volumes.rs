@@ -13,7 +13,7 @@ use super::procedures::{Moved, State};
 use crate::{
     desired::Desired,
     plan::{
-        Action, Blocked, Change, FieldChange, Source, Verb, compare::Comparison, model::given::Given,
+        Action, Blocked, Change, Code, FieldChange, Source, Verb, compare::Comparison, model::given::Given,
         objects::immutable,
     },
     value::quantity::Quantity,
@@ -108,7 +108,7 @@ fn cannot_grow(desired: &Desired, size: Quantity, stuck: &[&(usize, &Claim)]) ->
     );
     let help = "set `allowVolumeExpansion` on the class, if its driver supports that; or restore the old \
                 size";
-    sized(Blocked::new("plan::volume_cannot_grow", reason, with_replace(desired, help, stuck)))
+    sized(Blocked::because(Code::VolumeCannotGrow, reason, with_replace(desired, help, stuck)))
 }
 
 fn cannot_shrink(desired: &Desired, size: Quantity, large: &[&(usize, &Claim)]) -> Blocked {
@@ -118,7 +118,7 @@ fn cannot_shrink(desired: &Desired, size: Quantity, large: &[&(usize, &Claim)]) 
     );
     let largest = large.iter().filter_map(|(_, claim)| claim.requested).max().unwrap_or(size);
     let help = with_replace(desired, &format!("set `storage.size` to \"{largest}\""), large);
-    sized(Blocked::new("plan::volume_cannot_shrink", reason, help))
+    sized(Blocked::because(Code::VolumeCannotShrink, reason, help))
 }
 
 /// Claims with their sizes: `claim data-orders-0 has 8Gi`.

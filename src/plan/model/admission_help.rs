@@ -1,11 +1,15 @@
 //! What helps when admission rejects a pod or a claim, judging by its message.
 
-use crate::{plan::Blocked, value::object::ObjectKey};
+use crate::{
+    plan::{Blocked, Code},
+    value::object::{Kind, ObjectKey},
+};
 
-/// Blocks a plan because of a rejection. `what` is `pod` or `claim`.
-pub fn refused(what: &str, key: &ObjectKey, message: &str) -> Blocked {
+/// Blocks a plan because a pod or a claim is rejected.
+pub fn refused(key: &ObjectKey, message: &str) -> Blocked {
     let reason = format!("the API server would reject `{key}`: {message}");
-    Blocked::new(&format!("plan::{what}_refused"), reason, help(message))
+    let code = if key.kind == Kind::Pod { Code::PodRefused } else { Code::ClaimRefused };
+    Blocked::because(code, reason, help(message))
 }
 
 /// Whether a quota is the reason.

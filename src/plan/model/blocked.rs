@@ -4,19 +4,17 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+use super::code::Code;
 use crate::value::object::ObjectKey;
 
 /// The code for a lost quorum.
-pub const NO_QUORUM: &str = "plan::no_quorum";
-
-/// The code for a recorded cluster without pods.
-pub const NOT_RUNNING: &str = "plan::not_running";
+pub const NO_QUORUM: &str = Code::NoQuorum.as_str();
 
 /// The code for a cluster whose members have lost their data.
-pub const DATA_GONE: &str = "plan::data_gone";
+pub const DATA_GONE: &str = Code::DataGone.as_str();
 
 /// The code for missing permissions.
-pub const MISSING_RIGHTS: &str = "plan::missing_rights";
+pub const MISSING_RIGHTS: &str = Code::MissingPermissions.as_str();
 
 /// Why a check could not be made.
 pub const NOBODY_ASKED: &str = "no API server was contacted";
@@ -78,6 +76,15 @@ impl Blocked {
     pub fn new(code: &str, reason: String, help: impl Into<String>) -> Self {
         let (code, help) = (code.to_owned(), Some(help.into()));
         Blocked { code, reason, facts: Vec::new(), help, key: None, contested: None }
+    }
+
+    /// The same with one of the planner's own codes.
+    pub(crate) fn because(code: Code, reason: String, help: impl Into<String>) -> Self {
+        Blocked::new(code.as_str(), reason, help)
+    }
+
+    pub(crate) fn is(&self, code: Code) -> bool {
+        self.code == code.as_str()
     }
 }
 

@@ -4,7 +4,7 @@ use serde_json::json;
 
 use crate::{
     desired::{self, CLUSTER_ID, Desired, Shows},
-    plan::Blocked,
+    plan::{Blocked, Code},
     value::{
         field::{self, Owner},
         member::{Id, Status},
@@ -41,8 +41,8 @@ pub fn recorded_cluster(desired: &Desired, live: &Live) -> Result<Option<Id>, Bl
         None => None,
         Some(Ok(id)) => Some(id),
         Some(Err(_)) => {
-            return Err(Blocked::new(
-                "plan::unreadable_cluster",
+            return Err(Blocked::because(
+                Code::UnreadableCluster,
                 format!(
                     "annotation `{CLUSTER_ID}` of `{}` is not a cluster ID",
                     desired.names.stateful_set()
@@ -59,8 +59,8 @@ pub fn recorded_cluster(desired: &Desired, live: &Live) -> Result<Option<Id>, Bl
     match ids.as_slice() {
         [] => Ok(None),
         [id] => Ok(Some(*id)),
-        [first, .., last] => Err(Blocked::new(
-            "plan::two_clusters",
+        [first, .., last] => Err(Blocked::because(
+            Code::TwoClusters,
             format!("two clusters are recorded for `{}`: {first} and {last}", desired.stack.name),
             "find out which one holds the data before doing anything else",
         )),

@@ -19,7 +19,7 @@ use serde_json::{Value, json};
 use crate::{
     desired::STACK_LABEL,
     plan::{
-        Blocked, Fact,
+        Blocked, Code, Fact,
         model::change::{self, Difference, Part},
     },
     value::{
@@ -267,8 +267,8 @@ pub fn refused(key: &ObjectKey, unchangeable: &[Unchangeable]) -> Option<Blocked
     };
     Some(Blocked {
         facts: vec![fact("you want", after), fact("now", before)],
-        ..Blocked::new(
-            "plan::immutable",
+        ..Blocked::because(
+            Code::Immutable,
             format!("`{path}` of `{key}` can never change: {why}"),
             "restore the old value, or create another stack and move the data",
         )

@@ -13,7 +13,7 @@ use super::{
 use crate::{
     desired::{Desired, SecretRequest},
     plan::{
-        Blocked, Change, FieldChange, IssueReason, Source, Verb,
+        Blocked, Change, Code, FieldChange, IssueReason, Source, Verb,
         model::{
             change,
             defaults::Defaults,
@@ -87,8 +87,8 @@ pub fn certificate(secret: &SecretRequest, unchangeable: &[Unchangeable]) -> Ver
     if secret.authority.is_some() {
         return Verdict::Issue(IssueReason::Broken(format!("its Secret cannot be changed in place: {what}")));
     }
-    Verdict::Stop(Blocked::new(
-        "plan::immutable",
+    Verdict::Stop(Blocked::because(
+        Code::Immutable,
         format!(
             "`{}` would have to be recreated, but it holds the private key of an authority: {what}",
             secret.object.key
@@ -107,15 +107,15 @@ pub fn refused(
 ) -> Vec<Blocked> {
     let (key, what) = (&found.key, immutable::briefly(unchangeable));
     let held = certificates::other_keys(key, live).map(|others| {
-        Blocked::new(
-            "plan::immutable",
+        Blocked::because(
+            Code::Immutable,
             format!("`{key}` would have to be recreated, but it also holds {others}"),
             "move everything that is not part of the certificate into another Secret, then plan again",
         )
     });
     let left = settle::left(desired, found).into_iter().map(|Owned { field, manager, .. }| {
-        Blocked::new(
-            "plan::tolerated_field",
+        Blocked::because(
+            Code::ToleratedField,
             format!("`{key}` would be recreated ({what}) without `{field}`, which is left to {manager}"),
             "for this apply only, put their value into the stack file and remove the field from \
              `[[ownership.tolerate]]`",

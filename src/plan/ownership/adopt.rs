@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use crate::{
     desired::{self, CLUSTER_ID, Desired, STACK_LABEL, Window},
     plan::{
-        Blocked, Fact, Intent,
+        Blocked, Code, Fact, Intent,
         model::object_owner,
         objects::{between_moves::settled, immutable},
         recorded_cluster,
@@ -63,8 +63,8 @@ fn with_typed(
     let mut blocked = Vec::new();
     for named in &intent.adopt {
         let Some(object) = desired.objects().into_iter().find(|object| named.is(&object.key)) else {
-            blocked.push(Blocked::new(
-                "plan::no_such_object",
+            blocked.push(Blocked::because(
+                Code::NoSuchObject,
                 format!("`{named}` is not part of this stack"),
                 "the plan lists each object that another tool made",
             ));
@@ -105,7 +105,7 @@ fn adoptable(desired: &Desired, live: &Live, object: &Object) -> Result<String, 
     let key = &object.key;
     let nothing = |why: &str| {
         let help = "leave `--adopt` out";
-        Err(Some(Blocked::new("plan::nothing_to_adopt", format!("`{key}` {why}"), help)))
+        Err(Some(Blocked::because(Code::NothingToAdopt, format!("`{key}` {why}"), help)))
     };
     if key.kind == Kind::Namespace {
         return nothing("is used as is, no matter who created it");
@@ -185,8 +185,8 @@ pub fn card(desired: &Desired, live: &Live, wanted: &Object, found: &Object, who
     };
     Blocked {
         facts: origin(found).into_iter().chain([way]).collect(),
-        ..Blocked::new(
-            "plan::foreign_object",
+        ..Blocked::because(
+            Code::ForeignObject,
             format!("`{key}` exists and does not belong to this stack: {whose}"),
             help,
         )

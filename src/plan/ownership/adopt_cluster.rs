@@ -18,7 +18,7 @@ use serde_json::Value;
 use crate::{
     desired::Desired,
     plan::{
-        Blocked,
+        Blocked, Code,
         model::{blocked::saves, given::Given, object_owner::others},
     },
     value::{
@@ -64,7 +64,7 @@ pub fn is_self_signed(set: &Object, live: &Live) -> bool {
 pub fn loses_data(live: &Live, set: &Object) -> Option<Blocked> {
     let Refusal { why, help } =
         running_options::misplaced_data(live, &live.as_started(set)).into_iter().next()?;
-    Some(Blocked::new("plan::adopt_cluster", format!("`{}` cannot be adopted: {why}", set.key), help))
+    Some(Blocked::because(Code::AdoptCluster, format!("`{}` cannot be adopted: {why}", set.key), help))
 }
 
 /// Whether that StatefulSet was deleted during the adoption, before any member used the stack's
@@ -120,8 +120,8 @@ pub fn has_no_volume(desired: &Desired, observed: &Observed, known: &Known<'_>) 
 pub fn half_adopted(desired: &Desired, live: &Live) -> Option<Blocked> {
     let is_adopted = !desired.names.inherited.is_nothing() && !desired.names.data_in_pods;
     let pod = live.pods.found()?.iter().find(|pod| is_adopted && pod.mounts_no_claim)?;
-    Some(Blocked::new(
-        "plan::adopt_cluster",
+    Some(Blocked::because(
+        Code::AdoptCluster,
         format!("{} has no volume yet, so its data would be deleted with its pod", pod.name),
         format!(
             "finish the adoption first. If that is not possible, run `etcdctl snapshot save` with `kubectl \
@@ -149,8 +149,8 @@ pub fn lost_with_pods(
         (None, Some(saved)) => format!("find the snapshot that the adoption saved as `{}`", saved.path),
         (None, None) => "find the newest snapshot".to_owned(),
     };
-    Some(Blocked::new(
-        "plan::adopt_cluster",
+    Some(Blocked::because(
+        Code::AdoptCluster,
         "the cluster has no quorum, and its members have no volumes yet".to_owned(),
         format!(
             "a member that still has its original pod can come back; one whose pod was deleted has lost its \
@@ -167,8 +167,8 @@ pub fn lost_with_pods(
 /// Another tool's StatefulSet was scaled down before it was replaced, and this tool cannot change it.
 pub fn too_few_replicas(desired: &Desired, replicas: usize) -> Blocked {
     let key = desired.names.stateful_set();
-    Blocked::new(
-        "plan::adopt_cluster",
+    Blocked::because(
+        Code::AdoptCluster,
         format!("`{key}` no longer runs every member, and it has not been adopted yet"),
         format!(
             "start the missing members, then plan again: `kubectl --namespace {} scale statefulset {} --replicas {replicas}`",

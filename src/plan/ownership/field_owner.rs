@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use crate::{
     desired::CERTIFICATE_KEYS,
-    plan::{Action, Blocked, Contested, Fact, Plan},
+    plan::{Action, Blocked, Code, Contested, Fact, Plan},
     value::{
         field::{self, Owned, Owner, Path},
         object::{Kind, NOT_SHOWN, Object, ObjectKey, words},
@@ -130,8 +130,8 @@ pub fn card(key: &ObjectKey, wanted: Option<&Object>, live: Option<&Object>, con
     Blocked {
         facts: facts.collect(),
         contested: Some(Box::new(contested)),
-        ..Blocked::new(
-            "plan::conflict",
+        ..Blocked::because(
+            Code::Conflict,
             format!("`{field}` of `{key}` was set by {manager}, and the plan would change it"),
             help,
         )

@@ -19,7 +19,7 @@ use serde_json::{Value, json};
 
 use crate::{
     desired::{CERTIFICATE_KEYS, Desired},
-    plan::{Blocked, Fact, questions},
+    plan::{Blocked, Code, Fact, questions},
     value::{
         canonical::sha256,
         field::{self, OURS, Owned, Owner, Path},
@@ -210,5 +210,5 @@ fn card(one: &Foreign) -> Option<Blocked> {
         Some(why) => format!("remove the field; it cannot be left to them: {why}"),
     };
     let reason = format!("`{field}` of `{key}` was set by {manager}, not by this stack");
-    Some(Blocked { facts: facts.collect(), ..Blocked::new("plan::dangerous_field", reason, help) })
+    Some(Blocked { facts: facts.collect(), ..Blocked::because(Code::DangerousField, reason, help) })
 }

@@ -2,7 +2,7 @@
 
 use crate::{
     desired::Desired,
-    plan::{Blocked, model::object_owner::others},
+    plan::{Blocked, Code, model::object_owner::others},
     value::object::{Kind, Object, ObjectKey},
     world::observed::{Inventory, Live, Lookup},
 };
@@ -65,8 +65,8 @@ pub fn foreign(desired: &Desired, live: &Live) -> Option<Blocked> {
     let first = keys.next()?;
     let (more, from) = (keys.count(), place(first).unwrap_or_default());
     let more = if more == 0 { String::new() } else { format!(" and {more} more from there") };
-    Some(Blocked::new(
-        "plan::foreign_journal",
+    Some(Blocked::because(
+        Code::ForeignJournal,
         format!("`{}` was copied from namespace `{from}`: it lists `{first}`{more}", names.journal()),
         format!(
             "to change what is in `{from}`, use its stack file. If this namespace is a copy, delete this \

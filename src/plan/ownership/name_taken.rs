@@ -9,7 +9,8 @@ use super::{adopt, adopt_cluster};
 use crate::{
     desired::Desired,
     plan::{
-        Blocked, Fact, Intent, model::object_owner::others, objects::dry_runs::next_pod, recorded_cluster,
+        Blocked, Code, Fact, Intent, model::object_owner::others, objects::dry_runs::next_pod,
+        recorded_cluster,
     },
     value::{
         object::{Object, ObjectKey},
@@ -40,8 +41,8 @@ fn cannot_resume(desired: &Desired, observed: &Observed, intent: &Intent) -> Opt
         return Some(stop);
     }
     if desired.names.peer_tls && adopt_cluster::is_self_signed(found, live) {
-        return Some(Blocked::new(
-            "plan::adopt_cluster",
+        return Some(Blocked::because(
+            Code::AdoptCluster,
             "the members use self-signed peer certificates, which a new pod would reject".to_owned(),
             "set `mode = \"off\"` under `[tls.peer]`, and remove it once the adoption has finished",
         ));
@@ -78,8 +79,8 @@ fn in_the_way(desired: &Desired, observed: &Observed, intent: &Intent) -> Option
     };
     Some(Blocked {
         facts,
-        ..Blocked::new(
-            "plan::foreign_cluster",
+        ..Blocked::because(
+            Code::ForeignCluster,
             format!("{what} that does not belong to this stack, and the stack needs the same names"),
             help,
         )

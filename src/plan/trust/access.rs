@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     desired::{Desired, enables_auth},
-    plan::{Action, Blocked, Cost, Intent, Step, Verb},
+    plan::{Action, Blocked, Code, Cost, Intent, Step, Verb},
     value::{
         access::{Access, Auth, Change, Keys, ROOT, SecretVersion, User},
         certificate::Side,
@@ -413,8 +413,8 @@ impl Changes {
         }
         self.blocked.push(Blocked {
             key: Some("auth.users".into()),
-            ..Blocked::new(
-                "plan::no_password",
+            ..Blocked::because(
+                Code::NoPassword,
                 format!("`Secret/{name}` {lacks}, but the user `{user}` needs a password from it"),
                 "store the password under `password` in that Secret, then plan again",
             )

@@ -15,7 +15,7 @@ use jiff::Timestamp;
 use super::rotation;
 use crate::{
     desired::{CERTIFICATE_KEYS, Desired, SecretRequest},
-    plan::{Blocked, IssueReason},
+    plan::{Blocked, Code, IssueReason},
     value::{
         certificate::{Authority, Facts, Request, Side, Usage},
         object::ObjectKey,
@@ -81,8 +81,8 @@ impl Judge<'_> {
         let refused = |why: &str| {
             Verdict::Stop(Blocked {
                 key: Some("tls.ca".into()),
-                ..Blocked::new(
-                    "plan::imported_authority",
+                ..Blocked::because(
+                    Code::ImportedAuthority,
                     format!("`{source}` cannot be the authority for clients: {why}"),
                     "`tls.crt` must hold a valid CA certificate, and `tls.key` its private key without a password",
                 )
@@ -300,8 +300,8 @@ fn other_names(wanted: &Request, has: &Facts) -> Option<String> {
 }
 
 fn lost_authority(secret: &SecretRequest) -> Blocked {
-    Blocked::new(
-        "plan::authority_lost",
+    Blocked::because(
+        Code::AuthorityLost,
         format!("`{}` is gone, but the cluster was bootstrapped with it", secret.object.key),
         "restore the Secret from a backup; a new authority would cut off every member and client. If another \
          program issued the certificates, put `[tls.existing]` back",
@@ -310,8 +310,8 @@ fn lost_authority(secret: &SecretRequest) -> Blocked {
 
 fn replaced_authority(leaf: &SecretRequest, authority: &SecretRequest) -> Blocked {
     let (leaf, authority) = (&leaf.object.key, &authority.object.key);
-    Blocked::new(
-        "plan::authority_replaced",
+    Blocked::because(
+        Code::AuthorityReplaced,
         format!("`{authority}` holds a different authority from the one that issued `{leaf}`"),
         format!(
             "restore the previous authority in `{authority}`: running members trust only that one, and \
@@ -322,8 +322,8 @@ fn replaced_authority(leaf: &SecretRequest, authority: &SecretRequest) -> Blocke
 }
 
 fn broken_authority(secret: &SecretRequest, why: &str) -> Blocked {
-    Blocked::new(
-        "plan::authority_broken",
+    Blocked::because(
+        Code::AuthorityBroken,
         format!("`{}` cannot sign certificates: {why}", secret.object.key),
         "restore the Secret from a backup",
     )

@@ -19,7 +19,7 @@ use std::collections::BTreeMap;
 
 use crate::{
     desired::{Desired, SecretRequest},
-    plan::{Blocked, Intent, IssueReason},
+    plan::{Blocked, Code, Intent, IssueReason},
     value::{
         certificate::{Authority, Facts, Request, Side},
         object::ObjectKey,
@@ -129,14 +129,14 @@ pub fn resolve(desired: &Desired, live: &Live, intent: &Intent, intended: &mut I
     for side in &intent.rotate {
         let key = names.authority(*side);
         match facts(live, &key) {
-            Some(_) if *side == Side::Client && names.imported().is_some() => blocked.push(Blocked::new(
-                "plan::no_authority",
+            Some(_) if *side == Side::Client && names.imported().is_some() => blocked.push(Blocked::because(
+                Code::NoAuthority,
                 format!("`{key}` is a copy of the authority that `[tls.ca]` names"),
                 "replace the authority there, and apply without `--rotate-ca client`",
             )),
             Some(facts) => drop(intended.rotate.entry(*side).or_insert_with(|| facts.key_sha256.clone())),
-            None => blocked.push(Blocked::new(
-                "plan::no_authority",
+            None => blocked.push(Blocked::because(
+                Code::NoAuthority,
                 format!("`{key}` holds no authority that could be replaced"),
                 "leave out `--rotate-ca`: before the first apply there is none, and with `[tls.existing]` another \
                  program keeps it",
@@ -151,15 +151,15 @@ pub fn resolve(desired: &Desired, live: &Live, intent: &Intent, intended: &mut I
         };
         match (present, next.filter(given)) {
             (Some(present), Some(_)) => intended.retire = Some(present.key_sha256.clone()),
-            _ if next.is_some() => blocked.push(Blocked::new(
-                "plan::clients_have_not_moved",
+            _ if next.is_some() => blocked.push(Blocked::because(
+                Code::ClientsHaveNotMoved,
                 "`--retire-ca client` would cut off clients: not all of them have a certificate \
                  from the new authority yet"
                     .to_owned(),
                 "apply the stack without it, restart the clients, and then retire the old authority",
             )),
-            _ => blocked.push(Blocked::new(
-                "plan::nothing_to_retire",
+            _ => blocked.push(Blocked::because(
+                Code::NothingToRetire,
                 "`--retire-ca client` has nothing to retire: there is only one client authority".to_owned(),
                 "leave it out; `--rotate-ca client` replaces the authority",
             )),

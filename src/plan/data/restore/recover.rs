@@ -6,7 +6,7 @@ use super::pending;
 use crate::{
     desired::Desired,
     plan::{
-        Blocked, DATA_GONE, NO_QUORUM,
+        Blocked, Code,
         model::{blocked::saves, given::Given},
     },
     value::{certificate::Side, crash_log, member::quorum},
@@ -21,7 +21,7 @@ use crate::{
 /// cannot, or need not.
 pub(super) fn survivors(given: Given<'_>) -> Result<BTreeSet<usize>, Blocked> {
     let Given { observed: Observed { live, .. }, roster, .. } = given;
-    let stop = |reason: String, help: String| Err(Blocked::new("plan::cannot_recover", reason, help));
+    let stop = |reason: String, help: String| Err(Blocked::because(Code::CannotRecover, reason, help));
     if roster.has_quorum() {
         let run = live.journal.found().and_then(Journal::unfinished);
         let help = match run.is_some_and(|run| run.intended.restore.is_some()) {
@@ -77,8 +77,8 @@ pub(super) fn survivors(given: Given<'_>) -> Result<BTreeSet<usize>, Blocked> {
     let answers: BTreeSet<usize> =
         left.iter().filter(|known| known.answer().is_some()).map(|known| known.ordinal).collect();
     match answers.is_empty() {
-        true => Err(Blocked::new(
-            DATA_GONE,
+        true => Err(Blocked::because(
+            Code::DataGone,
             match all {
                 1 => format!("{}, the only member, has lost its data", names(&lost)),
                 _ => format!(
@@ -162,14 +162,14 @@ pub fn way_out(given: Given<'_>) -> Option<Blocked> {
         return None;
     }
     match survivors(given) {
-        Err(stop) => Some(stop).filter(|stop| stop.code == DATA_GONE),
+        Err(stop) => Some(stop).filter(|stop| stop.is(Code::DataGone)),
         Ok(left) => {
             let live = &given.observed.live;
             let lost = given.roster.members().filter(|known| known.record.is_some() && is_lost(live, known));
             let lost: Vec<&str> = lost.map(|known| known.name.as_str()).collect();
             let left: Vec<String> = left.iter().map(|ordinal| names.member(*ordinal)).collect();
-            Some(Blocked::new(
-                NO_QUORUM,
+            Some(Blocked::because(
+                Code::NoQuorum,
                 format!(
                     "the cluster has no quorum, because {} {} data for good",
                     lost.join(", "),

@@ -7,7 +7,7 @@ use super::{pending, recover::survivors};
 use crate::{
     desired::Desired,
     plan::{
-        Blocked, DATA_GONE,
+        Blocked, Code,
         model::{facts::replicas, given::Given},
     },
     value::member::Role,
@@ -62,7 +62,7 @@ fn is_rescued(given: Given<'_>) -> bool {
             Ok(_) => {
                 roster.members().filter_map(Known::answer).all(|status| status.revision <= saved.revision)
             }
-            Err(stop) => stop.code == DATA_GONE,
+            Err(stop) => stop.is(Code::DataGone),
         }
 }
 

@@ -6,7 +6,7 @@ use super::recover::is_mostly_lost;
 use crate::{
     desired::Desired,
     plan::{
-        Blocked,
+        Blocked, Code,
         model::{
             facts::{configured_version, data_folder},
             given::Given,
@@ -129,7 +129,7 @@ pub(super) fn wrong_version(given: Given<'_>) -> Option<Blocked> {
         ),
         () => return None,
     };
-    Some(Blocked::new("plan::cannot_restore", reason, help))
+    Some(Blocked::because(Code::CannotRestore, reason, help))
 }
 
 /// Whether a plan without the restore could start the members on the previous version.

@@ -9,6 +9,7 @@
 use super::{
     Blocked, Claim, Desired, Goes, Live, Named, Plan, claim_key, holds_data_of, is_authority, left_claims,
 };
+use crate::plan::Code;
 use crate::value::object::Object;
 
 /// Where a StatefulSet says what happens to its claims.
@@ -38,8 +39,8 @@ fn policy(desired: &Desired, live: &Live, goes: &Goes) -> Option<Blocked> {
     let set = desired.names.stateful_set();
     let found = live.object(&set).filter(|_| goes.has(&set))?;
     takes_claims_along(found).then(|| {
-        Blocked::new(
-            "plan::claims_not_kept",
+        Blocked::because(
+            Code::ClaimsNotKept,
             format!("deleting `{set}` would delete its claims and their data (`spec.{POLICY}`)"),
             "run `apply`, which sets the policy back to `Retain` or says how to, then plan again",
         )
@@ -51,8 +52,8 @@ fn owned(desired: &Desired, goes: &Goes, kept: &[&Claim]) -> Option<Blocked> {
     let words = |claim: &&Claim| format!("{} belongs to {}", named(desired, claim), claim.owners.join(", "));
     let owned: Vec<String> = kept.iter().filter(tied).map(words).collect();
     (stops(desired, goes) && !owned.is_empty()).then(|| {
-        Blocked::new(
-            "plan::claims_not_kept",
+        Blocked::because(
+            Code::ClaimsNotKept,
             format!(
                 "deleting the owners of claims would delete the claims and their data: {}",
                 owned.join("; ")
@@ -74,8 +75,8 @@ fn going(desired: &Desired, goes: &Goes, kept: &[&Claim]) -> Option<Blocked> {
         _ => ("are", "their pods stop", "them", "their"),
     };
     (!held.is_empty()).then(|| {
-        Blocked::new(
-            "plan::claims_not_kept",
+        Blocked::because(
+            Code::ClaimsNotKept,
             format!("{} {are} marked for deletion, and will be gone once {pods_stop}", held.join(", ")),
             format!("name {them} with `--delete`, or save {their} data first"),
         )
@@ -96,8 +97,8 @@ fn authority(plan: &Plan, desired: &Desired, live: &Live, goes: &Goes, kept: &[&
     let keys = goes.applied().map(|target| &target.key).filter(|key| is_authority(desired, key));
     let keys: Vec<String> = keys.map(|key| format!("`{key}`")).collect();
     (!claims.is_empty() && !keys.is_empty()).then(|| {
-        Blocked::new(
-            "plan::authority_needed",
+        Blocked::because(
+            Code::AuthorityNeeded,
             format!("{} would be unusable without {}", claims.join(", "), keys.join(", ")),
             "name the claims with `--delete` as well, or leave the authority out of `--delete`",
         )

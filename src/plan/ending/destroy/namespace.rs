@@ -3,6 +3,7 @@
 
 use super::{Blocked, Desired, Goes, Kind, Live, Lookup, Named, Plan, Target, is_authority, kept, known};
 use crate::desired::{FIELD_MANAGER, MANAGED_BY};
+use crate::plan::Code;
 
 /// The namespace, if it is named. Whatever speaks against deleting it blocks the plan.
 pub fn namespace(plan: &mut Plan, desired: &Desired, live: &Live, goes: &Goes) -> Option<Target> {
@@ -13,10 +14,10 @@ pub fn namespace(plan: &mut Plan, desired: &Desired, live: &Live, goes: &Goes) -
     }
     let made = known(desired, live).uid(key).is_none_or(|uid| found.uid() == Some(uid));
     let mut stop =
-        |code: &str, reason: String, help: &str| plan.blocked.push(Blocked::new(code, reason, help));
+        |code: Code, reason: String, help: &str| plan.blocked.push(Blocked::because(code, reason, help));
     if !made || found.label(MANAGED_BY) != Some(FIELD_MANAGER) {
         let reason = format!("`{key}` existed before this stack, so it will not be deleted");
-        stop("plan::namespace_not_made", reason, "delete it with kubectl, or leave it out of `--delete`");
+        stop(Code::NamespaceNotMade, reason, "delete it with kubectl, or leave it out of `--delete`");
         return None;
     }
     let mut kept = kept(desired, live, goes);
@@ -24,7 +25,7 @@ pub fn namespace(plan: &mut Plan, desired: &Desired, live: &Live, goes: &Goes) -
     if !kept.is_empty() {
         let reason = format!("deleting `{key}` would also delete {}", kept.join(", "));
         stop(
-            "plan::namespace_not_empty",
+            Code::NamespaceNotEmpty,
             reason,
             "name these with `--delete` as well where possible, or leave the namespace out of `--delete`",
         );
@@ -32,7 +33,7 @@ pub fn namespace(plan: &mut Plan, desired: &Desired, live: &Live, goes: &Goes) -
     if let Some(others) = live.neighbours.in_words() {
         let reason = format!("`{key}` contains objects that do not belong to this stack: {others}");
         stop(
-            "plan::namespace_not_empty",
+            Code::NamespaceNotEmpty,
             reason,
             "leave it out of `--delete`, or delete those objects \
                                                    first",
@@ -41,7 +42,7 @@ pub fn namespace(plan: &mut Plan, desired: &Desired, live: &Live, goes: &Goes) -
     if let Some(unread) = live.neighbours.unread_in_words() {
         let reason = format!("cannot tell what else is in `{key}`: {unread} cannot be listed");
         stop(
-            "plan::namespace_not_read",
+            Code::NamespaceNotRead,
             reason,
             "ask for permission to list these, or leave the namespace out of `--delete`",
         );

@@ -6,7 +6,7 @@ use super::{
     recorded_cluster,
 };
 use crate::{
-    plan::{Blocked, model::blocked::saves},
+    plan::{Blocked, Code, model::blocked::saves},
     value::member::quorum,
     world::{
         observed::{
@@ -40,8 +40,8 @@ pub fn snapshot(
         // Members that answer now may not answer after a restart.
         Members::Read(reading) if !reading.linearizable => {
             let answers = reading.statuses.iter().find(|(_, status)| status.is_ok());
-            plan.blocked.push(Blocked::new(
-                "plan::no_snapshot",
+            plan.blocked.push(Blocked::because(
+                Code::NoSnapshot,
                 "no snapshot can be saved, because the members have no quorum: a member that stops now may \
                  never answer again"
                     .to_owned(),
@@ -125,8 +125,8 @@ fn without(
         (Ok(path), true) => plan.warnings.push(format!(
             "the data to be deleted was saved to `{path}` after all clients were disconnected"
         )),
-        (Err(way_out), true) => plan.blocked.push(Blocked::new(
-            "plan::no_snapshot",
+        (Err(way_out), true) => plan.blocked.push(Blocked::because(
+            Code::NoSnapshot,
             format!("no snapshot can be saved before the data is deleted: {why}"),
             first.map_or(way_out, |first| {
                 format!("{first}, or delete the data without a copy: `--skip-snapshot`")

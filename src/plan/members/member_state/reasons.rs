@@ -6,13 +6,10 @@ use super::{Listed, Replacing, State};
 use crate::{
     desired::{CLUSTER_ID, Desired, Window},
     plan::{
-        Blocked, NO_QUORUM,
+        Blocked, Code,
         data::restore,
         members::procedures::due_for_restart,
-        model::{
-            blocked::{NOT_RUNNING, saves},
-            given::Given,
-        },
+        model::{blocked::saves, given::Given},
         ownership::adopt_cluster,
     },
     value::{
@@ -29,8 +26,8 @@ use crate::{
 pub fn other_cluster(roster: &Roster<'_>, id: Id) -> Option<Blocked> {
     let serves = roster.reading?.membership.cluster_id;
     (serves != id).then(|| {
-        Blocked::new(
-            "plan::other_cluster",
+        Blocked::because(
+            Code::OtherCluster,
             format!("the pods belong to cluster {serves}, but the journal records cluster {id}"),
             "another cluster was bootstrapped in its place; do not write to it until you know where the \
              recorded cluster's data is",
@@ -62,8 +59,8 @@ pub fn nobody_to_come_back(given: Given<'_>, id: Id, state: &State) -> Option<Bl
             others.join(" ")
         ),
     };
-    Some(Blocked::new(
-        "plan::stateful_set_gone",
+    Some(Blocked::because(
+        Code::StatefulSetGone,
         format!(
             "`{}` is gone, none of its pods exist, and the journal records no members of cluster {id}; {} of {} \
              claims are marked as holding its data: {}",
@@ -84,8 +81,8 @@ pub fn not_running(desired: &Desired, state: &State, id: Id) -> Blocked {
          with data"
     };
     let name = &desired.names.stateful_set().name;
-    Blocked::new(
-        NOT_RUNNING,
+    Blocked::because(
+        Code::NotRunning,
         format!("cluster {id} is recorded, but none of the pods of `{name}` exist"),
         help,
     )
@@ -99,8 +96,8 @@ pub fn foreign_members(given: Given<'_>) -> Vec<Blocked> {
         .filter(|member| !intended.remove.contains(&member.id))
         .map(|member| {
             let urls = member.peer_urls.join(", ");
-            Blocked::new(
-                "plan::foreign_member",
+            Blocked::because(
+                Code::ForeignMember,
                 format!(
                     "etcd lists member {} `{}` at {urls}, which does not belong to this stack",
                     member.id, member.name
@@ -188,8 +185,8 @@ pub fn lost_claims(given: Given<'_>, state: &State) -> Vec<Blocked> {
     let lost = lost.filter_map(|(ordinal, (id, _))| {
         let what = lost_claim(given, ordinal, id)?;
         let (member, holder) = (names.member(ordinal), names.holder(ordinal));
-        Some(Blocked::new(
-            "plan::claim_lost",
+        Some(Blocked::because(
+            Code::ClaimLost,
             match are_all_recreated {
                 true => format!("{holder} {what}, so {member} may not have its latest data"),
                 false => format!("{holder} {what}, so {member} cannot restart with its data"),
@@ -239,8 +236,8 @@ pub fn refusing_in_pods(desired: &Desired, state: &State) -> Option<Blocked> {
         return None;
     }
     let names: Vec<String> = state.refusing.iter().map(|ordinal| desired.names.member(*ordinal)).collect();
-    Some(Blocked::new(
-        "plan::refusing",
+    Some(Blocked::because(
+        Code::Refusing,
         format!(
             "{} must restart to load the authorities in use, but members keep their data in their pods, and would lose it",
             names.join(", ")
@@ -273,7 +270,7 @@ pub fn lost_volumes(roster: &Roster<'_>, state: &State) -> Vec<Blocked> {
         // The status of a pod can still show a crash when its member already answers again.
         let known = roster.at(*ordinal).filter(|known| known.answer().is_none())?;
         let why = format!("{} is lost: {}", known.name, loss(known)?);
-        Some(Blocked::new("plan::member_lost", why, what_replaces(roster, state, &known.name)))
+        Some(Blocked::because(Code::MemberLost, why, what_replaces(roster, state, &known.name)))
     });
     lost.collect()
 }
@@ -295,8 +292,8 @@ fn gaps(desired: &Desired, state: &State) -> Vec<Blocked> {
         |ordinal: &usize| !state.members.contains_key(ordinal) && !state.replace.contains_key(ordinal);
     let gap = |ordinal: usize| {
         let member = desired.names.member(ordinal);
-        Blocked::new(
-            "plan::gap",
+        Blocked::because(
+            Code::Gap,
             format!(
                 "someone removed {member} from etcd's member list, and it cannot rejoin with its old data"
             ),
@@ -321,15 +318,15 @@ fn unstarted_voters(desired: &Desired, state: &State) -> Vec<Blocked> {
             ),
         };
         let reason = format!("etcd lists voter {member} at {url}, which has never started: someone added it");
-        Blocked::new("plan::unstarted_voter", reason, help)
+        Blocked::because(Code::UnstartedVoter, reason, help)
     };
     state.members.iter().filter(doubtful).map(voter).collect()
 }
 
 fn only_member(desired: &Desired, state: &State) -> Option<Blocked> {
     let ordinal = state.replace.keys().find(|ordinal| state.quorum && state.listed() == [**ordinal])?;
-    Some(Blocked::new(
-        "plan::only_member",
+    Some(Blocked::because(
+        Code::OnlyMember,
         format!("{} is the only member: there is no copy of its data", desired.names.member(*ordinal)),
         "add members first, then replace it; if its volume is lost, go back to a snapshot with `--restore SNAPSHOT`",
     ))
@@ -340,8 +337,8 @@ fn leaving_anyway(desired: &Desired, state: &State) -> Vec<Blocked> {
         state.quorum && **ordinal >= state.wanted && **replacing == Replacing::Listed
     };
     let blocked = |(ordinal, _): (&usize, &Replacing)| {
-        Blocked::new(
-            "plan::leaves_anyway",
+        Blocked::because(
+            Code::LeavesAnyway,
             format!(
                 "{} will be removed anyway: `members` is {}",
                 desired.names.member(*ordinal),
@@ -364,8 +361,8 @@ pub fn unfounded(given: Given<'_>) -> Vec<Blocked> {
     let first = names.claim(0).name;
     let seen = founding.and_then(|founding| founding.claim_uid.as_ref());
     if seen.is_some_and(|uid| !claims.iter().any(|claim| claim.name == first && claim.uid == *uid)) {
-        blocked.push(Blocked::new(
-            "plan::founding_claim",
+        blocked.push(Blocked::because(
+            Code::BootstrapClaim,
             format!(
                 "claim `{first}` is not the one that the bootstrap began with, and the original volume may \
                  have held the cluster's data"
@@ -389,8 +386,8 @@ pub fn unfounded(given: Given<'_>) -> Vec<Blocked> {
         match founding {
             Some(_) if claim.name == first => {}
             _ if restore::is_elsewhere(&observed.live, claim) => {}
-            _ => blocked.push(Blocked::new(
-                "plan::claim_exists",
+            _ => blocked.push(Blocked::because(
+                Code::ClaimExists,
                 format!(
                     "claim `{}` exists, but no cluster is recorded, so it is unclear whose data it holds",
                     claim.name
@@ -401,8 +398,8 @@ pub fn unfounded(given: Given<'_>) -> Vec<Blocked> {
     }
     let listed = roster.reading.map_or(0, |reading| reading.membership.members.len());
     if listed > 1 {
-        blocked.push(Blocked::new(
-            "plan::unrecorded_members",
+        blocked.push(Blocked::because(
+            Code::UnrecordedMembers,
             format!("etcd lists {listed} members, but no cluster is recorded"),
             format!("restore `{}` from a backup, or choose another stack name", names.journal()),
         ));
@@ -435,8 +432,8 @@ pub fn no_quorum(roster: &Roster<'_>, reading: &EtcdReading) -> Blocked {
         answer.join(" or "),
         answer.first().map(|name| saves(name)).unwrap_or_default(),
     );
-    Blocked::new(
-        NO_QUORUM,
+    Blocked::because(
+        Code::NoQuorum,
         format!(
             "the cluster has no quorum: {} of {voters} members {}, {} are needed; not answering: {}",
             answer.len(),

@@ -5,7 +5,7 @@ use serde_json::Value;
 use super::{INTO_A_NEW_STACK, folder_of, is_self_signed, running_options, theirs};
 use crate::{
     desired::Desired,
-    plan::{Blocked, Intent, model::object_owner, ownership::adopt},
+    plan::{Blocked, Code, Intent, model::object_owner, ownership::adopt},
     value::{
         access::Auth,
         certificate::Side,
@@ -30,7 +30,7 @@ pub fn refused(desired: &Desired, observed: &Observed, intent: &Intent) -> Optio
     let found = &*observed.live.as_started(found);
     let roster = Roster::of(&desired.names, observed);
     let stop = |why: String, help: &str| {
-        Blocked::new("plan::adopt_cluster", format!("`{}` cannot be adopted: {why}", found.key), help)
+        Blocked::because(Code::AdoptCluster, format!("`{}` cannot be adopted: {why}", found.key), help)
     };
     let unread = running_options::unread(desired, &observed.live, found);
     // Any other reason would be a guess.

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::Foreign;
 use crate::{
-    plan::{Blocked, model::removal::Removal},
+    plan::{Blocked, Code, model::removal::Removal},
     value::{
         field::{self, OURS, Owned, is_in},
         object::Object,
@@ -34,7 +34,7 @@ pub fn split(found: Vec<Foreign>, take: &BTreeSet<Owned>) -> (Vec<Removal>, Vec<
 pub fn may_go(found: &[Foreign], live: &Object, asked: &BTreeSet<Owned>, one: &Owned) -> Result<(), Blocked> {
     let refuse = |reason: &str, help: String| {
         let reason = format!("`{}` of `{}` {reason}", one.field, live.key);
-        Err(Blocked::new("plan::nothing_to_take", reason, help))
+        Err(Blocked::because(Code::NothingToTake, reason, help))
     };
     let is_whole = |whole: &&Foreign| whole.key == live.key && is_in(&one.field, &whole.field);
     let Some(whole) = found.iter().find(is_whole) else { return Ok(()) };

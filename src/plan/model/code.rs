@@ -1,0 +1,96 @@
+//! Why a plan can be blocked, as a type. Programs know the strings, so those never change.
+
+macro_rules! codes {
+    ($($code:ident: $text:literal,)*) => {
+        /// The kind of a reason.
+        #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+        pub enum Code {
+            $($code,)*
+        }
+
+        impl Code {
+            /// As JSON shows it.
+            pub const fn as_str(self) -> &'static str {
+                match self { $(Code::$code => $text,)* }
+            }
+        }
+    };
+}
+
+codes! {
+    AdoptCluster: "plan::adopt_cluster",
+    Alarm: "plan::alarm",
+    AuthorityBroken: "plan::authority_broken",
+    AuthorityLost: "plan::authority_lost",
+    AuthorityNeeded: "plan::authority_needed",
+    AuthorityReplaced: "plan::authority_replaced",
+    CannotRecover: "plan::cannot_recover",
+    CannotRestore: "plan::cannot_restore",
+    ClaimExists: "plan::claim_exists",
+    ClaimLost: "plan::claim_lost",
+    ClaimRefused: "plan::claim_refused",
+    ClaimsNotKept: "plan::claims_not_kept",
+    ClientsCutOff: "plan::clients_cut_off",
+    ClientsHaveNotMoved: "plan::clients_have_not_moved",
+    Conflict: "plan::conflict",
+    DangerousField: "plan::dangerous_field",
+    DataGone: "plan::data_gone",
+    ExistingCertificate: "plan::existing_certificate",
+    ForeignCluster: "plan::foreign_cluster",
+    ForeignJournal: "plan::foreign_journal",
+    ForeignMember: "plan::foreign_member",
+    ForeignObject: "plan::foreign_object",
+    BootstrapClaim: "plan::founding_claim",
+    Gap: "plan::gap",
+    Hibernate: "plan::hibernate",
+    Immutable: "plan::immutable",
+    ImportedAuthority: "plan::imported_authority",
+    LeavesAnyway: "plan::leaves_anyway",
+    MemberLost: "plan::member_lost",
+    MissingPermissions: "plan::missing_rights",
+    NamespaceMissing: "plan::namespace_missing",
+    NamespaceNotEmpty: "plan::namespace_not_empty",
+    NamespaceNotMade: "plan::namespace_not_made",
+    NamespaceNotRead: "plan::namespace_not_read",
+    NamespaceTerminating: "plan::namespace_terminating",
+    NoAuthority: "plan::no_authority",
+    NoNode: "plan::no_node",
+    NoPassword: "plan::no_password",
+    NoQuorum: "plan::no_quorum",
+    NoRoom: "plan::no_room",
+    NoSnapshot: "plan::no_snapshot",
+    NoSuchMember: "plan::no_such_member",
+    NoSuchObject: "plan::no_such_object",
+    NotRunning: "plan::not_running",
+    NotSupportedYet: "plan::not_supported_yet",
+    NothingToAdopt: "plan::nothing_to_adopt",
+    NothingToRestore: "plan::nothing_to_restore",
+    NothingToRetire: "plan::nothing_to_retire",
+    NothingToTake: "plan::nothing_to_take",
+    OnlyMember: "plan::only_member",
+    OtherCluster: "plan::other_cluster",
+    OtherDataFolder: "plan::other_data_folder",
+    OthersGoAlong: "plan::others_go_along",
+    PeerTls: "plan::peer_tls",
+    PodRefused: "plan::pod_refused",
+    Quota: "plan::quota",
+    QuotaReached: "plan::quota_reached",
+    Refused: "plan::refused",
+    Refusing: "plan::refusing",
+    StatefulSetGone: "plan::stateful_set_gone",
+    StorageClass: "plan::storage_class",
+    UnknownMemberLeads: "plan::stranger_leads",
+    ToleratedField: "plan::tolerated_field",
+    TwoClusters: "plan::two_clusters",
+    UnfinishedDestroy: "plan::unfinished_destroy",
+    UnfinishedRelease: "plan::unfinished_forget",
+    Unhealthy: "plan::unhealthy",
+    UnknownVersion: "plan::unknown_version",
+    UnreadableCluster: "plan::unreadable_cluster",
+    UnrecordedMembers: "plan::unrecorded_members",
+    UnstartedVoter: "plan::unstarted_voter",
+    Upgrade: "plan::upgrade",
+    VersionSkew: "plan::version_skew",
+    VolumeCannotGrow: "plan::volume_cannot_grow",
+    VolumeCannotShrink: "plan::volume_cannot_shrink",
+}
