@@ -74,6 +74,7 @@ pub use model::intent::{Intent, Restore};
 pub use model::known_after_apply::unknown;
 pub use model::needs::{Consent, Counts, Needs, needed};
 pub use model::object_owner::{set_by_others, stays_because};
+pub(crate) use model::operation::OPERATIONS;
 pub use model::source::{FieldChange, Source};
 pub use objects::as_applied::{as_applied, peers_are_as_mounted};
 pub use objects::dry_runs::{questions, restoring_pod};

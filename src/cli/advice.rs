@@ -9,6 +9,8 @@ use clap::{
     error::{ContextKind, ContextValue, ErrorKind},
 };
 
+use crate::plan::OPERATIONS;
+
 /// Puts advice into the error where there is any, instead of flags that are merely
 /// spelled alike.
 pub fn advise(error: &mut Error) {
@@ -145,8 +147,9 @@ fn instead(typed: &str) -> Option<&'static str> {
         "--target" | "--only" | "--exclude" | "--resource" => {
             "a plan always covers the whole stack, because members and objects depend on each other"
         }
-        "--replace" | "--restart" | "--rotate-ca" | "--retire-ca" | "--remove" | "--take" | "--adopt"
-        | "--allow-downtime" | "--maintain" | "--restore" | "--recover" | "--allow-rollback" => {
+        flag if ["--allow-downtime", "--allow-rollback"].contains(&flag)
+            || OPERATIONS.iter().any(|one| one.flag() == flag) =>
+        {
             "only `plan` and `apply` accept it"
         }
         "--skip-snapshot" | "--allow-data-loss" | "--allow-delete" => {

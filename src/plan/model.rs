@@ -11,5 +11,6 @@ pub mod intent;
 pub mod known_after_apply;
 pub mod needs;
 pub mod object_owner;
+pub mod operation;
 pub mod removal;
 pub mod source;

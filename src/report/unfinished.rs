@@ -5,10 +5,10 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    plan::{Plan, action_hashes, goes_on},
+    plan::{OPERATIONS, Plan, action_hashes, goes_on},
     world::observed::{
         Intended, LeaseHolder, Live,
-        journal::{Ending, Source, StepCount},
+        journal::{Ending, StepCount},
     },
 };
 
@@ -57,44 +57,11 @@ pub fn requested(asked: &[String]) -> String {
 
 /// The one-time operations, in words.
 pub fn asked_for(intended: &Intended) -> Vec<String> {
-    let Intended {
-        replace,
-        restart,
-        rotate,
-        retire,
-        remove,
-        take,
-        adopt,
-        end,
-        maintain,
-        restore,
-        delete: _,
-        maintained: _,
-    } = intended;
-    let names = |names: Vec<&str>| names.join(", ");
-    let mut all = Vec::new();
-    all.extend(end.map(|end| match end {
+    let end = intended.end.map(|end| match end {
         Ending::Destroy => "destroy the stack".to_owned(),
         Ending::Release => "release the stack".to_owned(),
-    }));
-    if !replace.is_empty() {
-        all.push(format!("replace {}", names(replace.keys().map(String::as_str).collect())));
-    }
-    if !restart.is_empty() {
-        all.push(format!("restart {}", names(restart.keys().map(String::as_str).collect())));
-    }
-    all.extend(rotate.keys().map(|side| format!("replace the {side} authority")));
-    all.extend(retire.iter().map(|_| "retire the old client authority".to_owned()));
-    all.extend(remove.iter().map(|id| format!("remove member {id}")));
-    all.extend(take.iter().map(|field| format!("take {} from {}", field.field, field.manager)));
-    all.extend(adopt.iter().map(|one| format!("adopt {}", one.object)));
-    all.extend(maintain.then(|| "compact and defragment the databases".to_owned()));
-    all.extend(restore.iter().map(|one| match &one.source {
-        Source::Snapshot { path, .. } => format!("restore {path}"),
-        Source::Folder(folder) => format!("use the data in folder {folder} again"),
-        Source::Survivors => "recover from the members that are left".to_owned(),
-    }));
-    all
+    });
+    end.into_iter().chain(OPERATIONS.iter().flat_map(|one| (one.describe)(intended))).collect()
 }
 
 /// The identity of a run for people: `ann@laptop/4711`, without the part that

@@ -53,7 +53,7 @@ struct One {
 pub async fn several(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let of_one = arguments.how.expect.as_ref().map(|_| "--expect");
     let of_one = of_one.or_else(|| arguments.record.as_ref().map(|_| "--record"));
-    if let Some(flag) = of_one.or_else(|| arguments.intents.of_one_stack()) {
+    if let Some(flag) = of_one.map(str::to_owned).or_else(|| arguments.intents.of_one_stack()) {
         let what = format!("{flag} is for a single stack, but you named several files or a folder");
         return Err(output.error(&what, Some("name only the file of that stack")));
     }

@@ -10,25 +10,16 @@ use clap::{
 use crate::{
     cli::snapshots,
     output::render,
-    plan::{Intent, Restore},
+    plan::{Intent, OPERATIONS, Restore},
     report::{Permissions, Which},
     value::{certificate::Side, field::Owned, member::Id, object::Named},
     world::observed::journal::Ending,
 };
 
 /// What cannot be combined with `--destroy`, `--release` or `--drift`.
-pub const OPERATIONS: [&str; 10] = [
-    "replace",
-    "restart",
-    "rotate_ca",
-    "retire_ca",
-    "remove",
-    "take",
-    "adopt",
-    "maintain",
-    "restore",
-    "recover",
-];
+pub fn operations() -> impl Iterator<Item = &'static str> {
+    OPERATIONS.iter().map(|one| one.name)
+}
 
 /// What a stack file cannot describe, because it happens once.
 #[derive(Clone, Debug, Default, Args)]
@@ -144,10 +135,10 @@ pub struct Deletion {
 #[command(next_help_heading = "Deleting or releasing a stack")]
 pub struct End {
     /// Show what `destroy` would do
-    #[arg(long, conflicts_with = "release", conflicts_with_all = OPERATIONS)]
+    #[arg(long, conflicts_with = "release", conflicts_with_all = operations())]
     pub destroy: bool,
     /// Show what `release` would do
-    #[arg(long, alias = "forget", conflicts_with_all = OPERATIONS, conflicts_with = "skip_snapshot")]
+    #[arg(long, alias = "forget", conflicts_with_all = operations(), conflicts_with = "skip_snapshot")]
     pub release: bool,
     /// With --destroy: also delete these claims, Secrets or the namespace
     #[arg(long, requires = "destroy", value_name = "KIND/NAME,...", value_delimiter = ',')]
@@ -205,21 +196,18 @@ impl Intents {
     }
 
     /// The first flag that only makes sense for a single stack.
-    pub fn of_one_stack(&self) -> Option<&'static str> {
+    pub fn of_one_stack(&self) -> Option<String> {
         let Deletion { allow_data_loss: claims, allow_delete } = &self.allowed.deletion;
         let table = [
-            ("--replace", !self.replace.is_empty()),
-            ("--remove", !self.remove.is_empty()),
-            ("--take", !self.take.is_empty()),
-            ("--adopt", !self.adopt.is_empty()),
-            ("--restore", self.restore.is_some()),
-            ("--recover", self.recover),
             ("--allow-data-loss CLAIM", claims.iter().any(|claim| claim != "all")),
             ("--allow-delete", !allow_delete.is_empty()),
             ("--destroy", self.end == Some(Ending::Destroy)),
             ("--release", self.end == Some(Ending::Release)),
         ];
-        table.iter().find(|(_, given)| *given).map(|(flag, _)| *flag)
+        let intent = self.intent();
+        let operation = OPERATIONS.iter().find(|one| one.is_for_one_stack && one.is_in(&intent));
+        let other = || table.iter().find(|(_, given)| *given).map(|(flag, _)| (*flag).to_owned());
+        operation.map(|one| one.flag()).or_else(other)
     }
 
     /// The flags that request the same again, to be copied. Without permissions:

@@ -7,7 +7,7 @@ use clap::{
     builder::{PathBufValueParser, TypedValueParser},
 };
 
-use super::{Against, End, Intents, intents::OPERATIONS};
+use super::{Against, End, Intents, intents::operations};
 
 #[derive(Debug, Args)]
 pub struct Plan {
@@ -30,7 +30,7 @@ pub struct Plan {
         long,
         alias = "refresh-only",
         conflicts_with_all = ["against", "detailed_exitcode", "destroy", "release", "delete"],
-        conflicts_with_all = OPERATIONS,
+        conflicts_with_all = operations(),
         conflicts_with_all = ["skip_snapshot", "abandon", "verify"],
         conflicts_with_all = ["allow_data_loss", "allow_delete", "allow_downtime", "allow_rollback"]
     )]

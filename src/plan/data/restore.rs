@@ -12,7 +12,7 @@
 use crate::{
     desired::{Desired, restorer},
     plan::{
-        Blocked, Code, Intent, Restore,
+        Blocked, Code, Intent, OPERATIONS, Restore,
         model::{
             admission_help,
             facts::{can_log_in, data_folder, recorded_cluster},
@@ -343,27 +343,7 @@ pub fn to_know(given: Given<'_>, saves: bool) -> Option<String> {
 
 /// Refuses a request that a restore would not carry out.
 pub fn dropped(intent: &Intent) -> Option<Blocked> {
-    let Intent {
-        replace,
-        maintain,
-        retire,
-        // A restore does these anyway: all members restart, and no unknown one is left.
-        restart: _,
-        remove: _,
-        // These are carried out with it.
-        rotate: _,
-        take: _,
-        adopt: _,
-        delete: _,
-        // These are not operations on members.
-        end: _,
-        restore: _,
-        skip_snapshot: _,
-        abandon: _,
-        verify: _,
-    } = intent;
-    let flags = [("--replace", !replace.is_empty()), ("--maintain", *maintain), ("--retire-ca", *retire)];
-    let (flag, _) = flags.into_iter().find(|(_, is_given)| *is_given)?;
+    let flag = OPERATIONS.iter().find(|one| one.waits_for_restore && one.is_in(intent))?.flag();
     Some(Blocked::because(
         Code::CannotRestore,
         format!("`{flag}` cannot be combined with a restore"),

@@ -1,6 +1,6 @@
 //! One-time operations, as they were requested: by name.
 
-use std::{cmp::Ordering, collections::BTreeSet};
+use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
@@ -12,7 +12,7 @@ use crate::{
         object::Named,
     },
     world::observed::{
-        Intended, Journal, Live,
+        Journal, Live,
         journal::{Ending, Run, Source},
     },
 };
@@ -79,52 +79,6 @@ impl Intent {
     pub fn goes_on_with<'a>(&self, live: &'a Live) -> Option<&'a Run> {
         live.journal.found().and_then(Journal::unfinished).filter(|_| !self.abandon)
     }
-
-    /// Whether this requests only operations that the run already has. With `--abandon` it must
-    /// request all of them, or some would be dropped.
-    pub fn repeats(&self, run: &Intended) -> bool {
-        /// Whether less was typed than the run has, or the same; `None` for anything else.
-        fn order<T: Ord>(typed: &BTreeSet<T>, run: impl IntoIterator<Item = T>) -> Option<Ordering> {
-            let run = run.into_iter().collect();
-            typed.is_subset(&run).then(|| typed.len().cmp(&run.len()))
-        }
-        // Whoever adds an operation decides here how it is compared.
-        let Intent {
-            replace,
-            restart,
-            rotate,
-            retire,
-            remove,
-            take,
-            adopt,
-            end,
-            delete,
-            maintain,
-            restore,
-            skip_snapshot: _,
-            abandon,
-            verify: _,
-        } = self;
-        let restore = match (restore, run.restore.as_ref().map(|restored| &restored.source)) {
-            (Some(typed), Some(source)) => typed.is(source).then_some(Ordering::Equal),
-            (typed, source) => Some(typed.is_some().cmp(&source.is_some())),
-        };
-        let operations = [
-            order(replace, run.replace.keys().cloned()),
-            order(rotate, run.rotate.keys().copied()),
-            order(remove, run.remove.iter().copied()),
-            order(take, run.take.iter().cloned()),
-            order(adopt, run.adopt.iter().map(|one| Named::from(&one.object))),
-            Some(restart.cmp(&!run.restart.is_empty())),
-            Some(retire.cmp(&run.retire.is_some())),
-            Some(maintain.cmp(&run.maintain)),
-            restore,
-        ];
-        let deletes_all = run.delete.keys().all(|key| delete.contains(&key.into()));
-        let ends_alike = !*abandon || (*end == run.end && deletes_all);
-        let is_allowed = |order: Ordering| if *abandon { order.is_eq() } else { order.is_le() };
-        ends_alike && operations.into_iter().all(|order| order.is_some_and(is_allowed))
-    }
 }
 
 impl Restore {
@@ -143,7 +97,7 @@ mod tests {
     use super::*;
     use crate::{
         value::object::{Kind, ObjectKey},
-        world::observed::journal::Restored,
+        world::observed::{Intended, journal::Restored},
     };
 
     #[test]

@@ -1,0 +1,201 @@
+//! The one-time operations, as one table: how each is typed, recorded and described.
+
+use std::collections::BTreeSet;
+
+use super::intent::{Intent, Restore};
+use crate::{
+    value::object::Named,
+    world::observed::{Intended, journal::Source},
+};
+
+/// Something that is requested by a flag, and happens once.
+pub struct Operation {
+    /// Its flag, as a field is named: `rotate_ca`.
+    pub name: &'static str,
+    /// Whether it names something that only one stack has.
+    pub is_for_one_stack: bool,
+    /// Whether it has to wait until a restore is over. A restore does the others too, or makes them
+    /// needless.
+    pub waits_for_restore: bool,
+    /// The value of each flag that requests it.
+    pub typed: fn(&Intent) -> Vec<Typed>,
+    /// What a run has recorded of it, as in [`Typed::identity`].
+    recorded: fn(&Intended) -> Vec<String>,
+    /// The same for people.
+    pub describe: fn(&Intended) -> Vec<String>,
+}
+
+/// One flag as it was typed.
+pub struct Typed {
+    /// Its value, if it takes one.
+    pub value: Option<String>,
+    /// What makes two requests the same.
+    identity: String,
+}
+
+/// In the order of `--help`.
+pub const OPERATIONS: &[Operation] = &[
+    Operation {
+        name: "replace",
+        is_for_one_stack: true,
+        waits_for_restore: true,
+        typed: |intent| values(&intent.replace),
+        recorded: |run| texts(run.replace.keys()),
+        describe: |run| listed("replace", texts(run.replace.keys())),
+    },
+    Operation {
+        name: "restart",
+        is_for_one_stack: false,
+        waits_for_restore: false,
+        typed: |intent| switch(intent.restart),
+        recorded: |run| when(!run.restart.is_empty(), ""),
+        describe: |run| listed("restart", texts(run.restart.keys())),
+    },
+    Operation {
+        name: "rotate_ca",
+        is_for_one_stack: false,
+        waits_for_restore: false,
+        typed: |intent| values(&intent.rotate),
+        recorded: |run| texts(run.rotate.keys()),
+        describe: |run| run.rotate.keys().map(|side| format!("replace the {side} authority")).collect(),
+    },
+    Operation {
+        name: "retire_ca",
+        is_for_one_stack: false,
+        waits_for_restore: true,
+        typed: |intent| values(when(intent.retire, "client")),
+        recorded: |run| when(run.retire.is_some(), "client"),
+        describe: |run| when(run.retire.is_some(), "retire the old client authority"),
+    },
+    Operation {
+        name: "remove",
+        is_for_one_stack: true,
+        waits_for_restore: false,
+        typed: |intent| values(&intent.remove),
+        recorded: |run| texts(&run.remove),
+        describe: |run| run.remove.iter().map(|id| format!("remove member {id}")).collect(),
+    },
+    Operation {
+        name: "take",
+        is_for_one_stack: true,
+        waits_for_restore: false,
+        typed: |intent| values(&intent.take),
+        recorded: |run| texts(&run.take),
+        describe: |run| {
+            run.take.iter().map(|one| format!("take {} from {}", one.field, one.manager)).collect()
+        },
+    },
+    Operation {
+        name: "adopt",
+        is_for_one_stack: true,
+        waits_for_restore: false,
+        typed: |intent| values(&intent.adopt),
+        recorded: |run| texts(run.adopt.iter().map(|one| Named::from(&one.object))),
+        describe: |run| run.adopt.iter().map(|one| format!("adopt {}", one.object)).collect(),
+    },
+    Operation {
+        name: "maintain",
+        is_for_one_stack: false,
+        waits_for_restore: true,
+        typed: |intent| switch(intent.maintain),
+        recorded: |run| when(run.maintain, ""),
+        describe: |run| when(run.maintain, "compact and defragment the databases"),
+    },
+    Operation {
+        name: "restore",
+        is_for_one_stack: true,
+        waits_for_restore: false,
+        typed: |intent| match &intent.restore {
+            // A snapshot is the same wherever its file is.
+            Some(Restore::Snapshot { path, sha256, .. }) => {
+                vec![Typed { value: Some(path.clone()), identity: sha256.clone() }]
+            }
+            other => values(when(*other == Some(Restore::Previous), "previous")),
+        },
+        recorded: |run| match source(run) {
+            Some(Source::Snapshot { sha256, .. }) => vec![sha256.clone()],
+            other => when(matches!(other, Some(Source::Folder(_))), "previous"),
+        },
+        describe: |run| match source(run) {
+            Some(Source::Snapshot { path, .. }) => vec![format!("restore {path}")],
+            Some(Source::Folder(folder)) => vec![format!("use the data in folder {folder} again")],
+            Some(Source::Survivors) | None => Vec::new(),
+        },
+    },
+    Operation {
+        name: "recover",
+        is_for_one_stack: true,
+        waits_for_restore: false,
+        typed: |intent| switch(intent.restore == Some(Restore::Survivors)),
+        recorded: |run| when(source(run) == Some(&Source::Survivors), ""),
+        describe: |run| {
+            when(source(run) == Some(&Source::Survivors), "recover from the members that are left")
+        },
+    },
+];
+
+impl Operation {
+    /// Its flag: `--rotate-ca`.
+    pub fn flag(&self) -> String {
+        format!("--{}", self.name.replace('_', "-"))
+    }
+
+    /// Whether it was typed.
+    pub fn is_in(&self, intent: &Intent) -> bool {
+        !(self.typed)(intent).is_empty()
+    }
+}
+
+impl Intent {
+    /// Whether this requests only operations that the run already has. With `--abandon` it must
+    /// request all of them, or some would be dropped.
+    pub fn repeats(&self, run: &Intended) -> bool {
+        let deletes_all = run.delete.keys().all(|key| self.delete.contains(&key.into()));
+        let ends_alike = !self.abandon || (self.end == run.end && deletes_all);
+        ends_alike
+            && OPERATIONS.iter().all(|one| {
+                let typed: BTreeSet<String> = (one.typed)(self).into_iter().map(|one| one.identity).collect();
+                let recorded: BTreeSet<String> = (one.recorded)(run).into_iter().collect();
+                if self.abandon { typed == recorded } else { typed.is_subset(&recorded) }
+            })
+    }
+}
+
+fn source(run: &Intended) -> Option<&Source> {
+    run.restore.as_ref().map(|restored| &restored.source)
+}
+
+fn texts(all: impl IntoIterator<Item: ToString>) -> Vec<String> {
+    all.into_iter().map(|one| one.to_string()).collect()
+}
+
+fn values(all: impl IntoIterator<Item: ToString>) -> Vec<Typed> {
+    texts(all).into_iter().map(|text| Typed { value: Some(text.clone()), identity: text }).collect()
+}
+
+fn switch(is_set: bool) -> Vec<Typed> {
+    when(is_set, "").into_iter().map(|identity| Typed { value: None, identity }).collect()
+}
+
+fn when(holds: bool, text: &str) -> Vec<String> {
+    texts(holds.then_some(text))
+}
+
+fn listed(verb: &str, names: Vec<String>) -> Vec<String> {
+    when(!names.is_empty(), &format!("{verb} {}", names.join(", ")))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_field_of_an_intent_is_an_operation_or_known_not_to_be_one() {
+        let others = ["end", "delete", "skip_snapshot", "abandon", "verify"];
+        let intent = serde_json::json!(Intent::default());
+        for field in intent.as_object().unwrap().keys() {
+            let has_row = OPERATIONS.iter().any(|one| one.name.trim_end_matches("_ca") == field);
+            assert!(has_row != others.contains(&field.as_str()), "{field}");
+        }
+    }
+}
