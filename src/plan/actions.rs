@@ -8,6 +8,7 @@ use serde_json::json;
 use super::{
     Action, Change, Expects, Fill, Guard, IssueReason, Verb,
     compare::Comparison,
+    data::snapshot::Snapshot,
     model::{facts::data_folder, given::Given, removal::Removal},
     objects::{
         between_moves::{in_folder, settled, with_cluster_id, with_token},
@@ -57,8 +58,8 @@ pub struct Inputs<'a> {
     pub roster: &'a Roster<'a>,
     /// The requested one-time operations.
     pub intended: &'a Intended,
-    /// Whether members and data may be deleted without another snapshot.
-    pub saved: bool,
+    /// The snapshot that comes before members or data are deleted.
+    pub snapshot: Snapshot,
     /// The data that members will have.
     pub restore: Option<&'a Restored>,
 }
@@ -86,7 +87,7 @@ impl<'a> Inputs<'a> {
             cluster_id: recorded,
             roster,
             intended,
-            saved: false,
+            snapshot: Snapshot::Owed,
             restore: given.restore,
         }
     }

@@ -17,7 +17,7 @@ pub fn refused(given: Given<'_>, state: &State, access: &access::Changes) -> Opt
     let has_learner = state.members.keys().any(|ordinal| state.learns(*ordinal));
     let is_joining = has_learner || state.window != Some(Window::Sealed) || !state.unrecorded.is_empty();
     let when = match () {
-        () if !state.hibernates || state.restore.is_some() => return None,
+        () if !state.hibernates => return None,
         () if !state.recorded => "before it has started",
         () if state.quorum && is_joining => "until every member has joined and is recorded in the journal",
         () if !state.replace.is_empty() || !state.strangers.is_empty() => {

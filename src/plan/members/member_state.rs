@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use super::{
     cluster_health, peer_urls,
-    procedures::{self, Data, Gone, Listed, Replacing, State, Volume},
+    procedures::{self, Gone, Listed, Replacing, State, Volume},
     unreachable, upgrade, volumes,
 };
 use crate::{
@@ -18,7 +18,7 @@ use crate::{
             Comparison,
             template::{self, Template},
         },
-        data::{lost_in_pods, restore},
+        data::{lost_in_pods, restore, snapshot::Snapshot},
         model::{
             facts::{data_folder, other_peer_port, recorded_cluster, replicas},
             given::Given,
@@ -34,10 +34,7 @@ use crate::{
         object::Object,
     },
     world::{
-        observed::{
-            Claim, Live, Lookup, Members, Observed, Pod,
-            journal::{Replaced, Restored, Source},
-        },
+        observed::{Claim, Live, Lookup, Members, Observed, Pod, journal::Replaced},
         roster::Known,
     },
 };
@@ -48,18 +45,15 @@ pub use reasons::to_replace;
 
 /// The state, or every reason why it cannot be determined. `Err` is empty if the members
 /// could not be read, which is reported elsewhere, or are cut off: then nothing is
-/// decided about them. `saved` says whether members and data may be deleted without
-/// another snapshot.
-pub fn state(given: Given<'_>, found: &Comparison, saved: bool) -> Result<State, Vec<Blocked>> {
+/// decided about them.
+pub fn state(given: Given<'_>, found: &Comparison, snapshot: Snapshot) -> Result<State, Vec<Blocked>> {
     let Given { desired, observed, roster, intended, now, .. } = given;
     let live = &observed.live;
     let recreate = found.recreated.contains_key(&desired.names.stateful_set());
-    if let Some(restored) = given.restore {
-        return restoring(given, restored, saved, recreate);
-    }
     let recorded = recorded_cluster(desired, live).map_err(|blocked| vec![blocked])?.or(given.recorded);
     let outlived = loaded_authorities::outlived(desired, observed, &intended.rotate, now);
     let rotations = rotation::rotations(desired, observed, &found.issues);
+    let saved = !snapshot.is_owed();
     let plain = State { wanted: desired.stack.members.into(), recreate, saved, rotations, ..objects(given) };
     let Some(id) = recorded else {
         let blocked = reasons::unfounded(given);
@@ -68,7 +62,7 @@ pub fn state(given: Given<'_>, found: &Comparison, saved: bool) -> Result<State,
         return if blocked.is_empty() { Ok(state) } else { Err(blocked) };
     };
     let cut_off = found.cut_off && outlived.refusing.is_empty() && !roster.has_quorum();
-    if cut_off || other_peer_port(desired, live, given.restore).is_some() {
+    if cut_off || other_peer_port(desired, live, None).is_some() {
         return Err(Vec::new());
     }
     let state = founded(given, &found.template, outlived, plain);
@@ -100,61 +94,13 @@ pub fn state(given: Given<'_>, found: &Comparison, saved: bool) -> Result<State,
     if blocked.is_empty() { Ok(state) } else { Err(blocked) }
 }
 
-/// Members that are to have other data: what they have now does not matter.
-fn restoring(
-    given: Given<'_>,
-    restored: &Restored,
-    saved: bool,
-    recreate: bool,
-) -> Result<State, Vec<Blocked>> {
-    let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
-    let blocked = restore::refused(given, recreate);
-    if !blocked.is_empty() {
-        return Err(blocked);
-    }
-    let data = match &restored.source {
-        Source::Snapshot { .. } | Source::Survivors => Data::Snapshot,
-        Source::Folder(folder) => {
-            let earlier = live.journal.found().and_then(|journal| journal.set_aside.get(folder));
-            // An unfinished run may have asked for this long ago.
-            if let Some(why) = earlier.and_then(|earlier| restore::cannot_return(desired, live, earlier)) {
-                return Err(vec![Blocked::because(
-                    Code::NothingToRestore,
-                    why,
-                    "`--abandon` keeps the current data",
-                )]);
-            }
-            let names = earlier.into_iter().flat_map(|earlier| earlier.members.keys());
-            Data::Earlier(names.filter_map(|name| desired.names.ordinal_named(name)).collect())
-        }
-    };
-    let to_rescue = restore::to_rescue(given, &restored.source, saved).map_err(|stop| vec![stop])?;
-    if roster.serves_unseen() && !saved {
-        return Err(vec![Blocked::because(
-            Code::NoSnapshot,
-            "the members seem to be serving clients, but cannot be asked for a snapshot".to_owned(),
-            "first fix what `status` reports, or continue without a snapshot of the current data: `--skip-snapshot`",
-        )]);
-    }
-    let claims = roster.members().filter(|known| known.claim.is_some());
-    Ok(State {
-        wanted: desired.stack.members.into(),
-        saved: saved || !roster.has_quorum(),
-        to_rescue,
-        has_no_volume: roster.at(0).is_some_and(restore::volume_is_gone),
-        restore: Some(data),
-        claims: claims.map(unused).collect(),
-        ..objects(given)
-    })
-}
-
 /// Whether a reason means leaving members alone, but not objects.
 pub fn is_for_want_of_a_quorum(reason: &Blocked) -> bool {
     reason.is(Code::NoQuorum) || reason.is(Code::NotRunning)
 }
 
 /// What the objects alone say.
-fn objects(given: Given<'_>) -> State {
+pub fn objects(given: Given<'_>) -> State {
     let Given { desired, observed, .. } = given;
     let names = &desired.names;
     let found = |key| observed.live.object(&key);
@@ -368,7 +314,7 @@ fn elsewhere(given: Given<'_>) -> impl Iterator<Item = (usize, Volume)> {
 }
 
 /// A claim that the next member can use as it is, unless its volume was deleted.
-fn unused(known: &Known<'_>) -> (usize, Volume) {
+pub fn unused(known: &Known<'_>) -> (usize, Volume) {
     (known.ordinal, if restore::volume_is_gone(known) { Volume::Old } else { Volume::Elsewhere })
 }
 

@@ -18,6 +18,7 @@ use crate::{
     plan::{
         Action, Blocked, Code, Guard, Step, Wait,
         compare::Comparison,
+        data::snapshot::Snapshot,
         model::{
             facts::{data_folder, running_version},
             given::Given,
@@ -80,7 +81,7 @@ pub fn is_downgrade(given: Given<'_>) -> bool {
 
 /// Plans the steps around the moves. What prevents them is added to the result of comparing
 /// objects.
-pub fn upgrade(given: Given<'_>, saved: bool, moves: &[Moved], found: &mut Comparison) -> Upgrade {
+pub fn upgrade(given: Given<'_>, snapshot: Snapshot, moves: &[Moved], found: &mut Comparison) -> Upgrade {
     let Some(now) = Now::of(given) else { return Upgrade::default() };
     let wanted = given.desired.stack.version;
     if let Some(stop) = out_of_reach(given, &now).or_else(|| loses_its_last_old_member(given, moves)) {
@@ -88,7 +89,7 @@ pub fn upgrade(given: Given<'_>, saved: bool, moves: &[Moved], found: &mut Compa
         return Upgrade::default();
     }
     let begins = now.begins(wanted);
-    let snapshot = (begins && !saved).then(Step::snapshot);
+    let snapshot = (begins && snapshot.is_owed()).then(Step::snapshot);
     if begins && wanted < now.oldest && !wanted.supported() && now.oldest.supported() {
         found.warnings.push(only_if_never_started(now.oldest, wanted));
     }
@@ -191,7 +192,7 @@ struct Now {
 }
 
 impl Now {
-    /// `None` if nobody answers, or if a restore replaces the data.
+    /// `None` if nobody answers, or if no cluster is recorded.
     fn of(given: Given<'_>) -> Option<Now> {
         let reading = given.roster.reading.filter(|_| given.founded)?;
         let statuses: Vec<&Status> = reading.statuses.values().flatten().collect();

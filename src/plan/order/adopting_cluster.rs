@@ -10,7 +10,7 @@ pub fn adopt_cluster(inputs: &Inputs<'_>) -> Vec<Step> {
     let release = live.former.found().and_then(|former| former.release.as_ref());
     let mut steps = Vec::new();
     if let Some((_, cluster_id)) = theirs.filter(|_| is_new).zip(*cluster_id) {
-        steps.extend((!inputs.saved).then(Step::snapshot));
+        steps.extend(inputs.snapshot.is_owed().then(Step::snapshot));
         steps.push(Step {
             before: vec![Guard::VotersHealthy],
             ..Step::new(

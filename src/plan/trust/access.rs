@@ -85,6 +85,11 @@ pub struct Changes {
     pub later: bool,
 }
 
+/// No changes yet: users and roles come with the data, and the next plan compares them.
+pub fn with_the_data(desired: &Desired, live: &Live) -> Changes {
+    Changes { later: is_managed(desired, live), ..Changes::default() }
+}
+
 /// Plans all changes. `founded` says whether there is a cluster already.
 pub fn changes(desired: &Desired, observed: &Observed, intent: &Intent, founded: bool) -> Changes {
     // A new cluster has none, whatever runs made of an earlier one.

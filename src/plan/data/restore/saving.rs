@@ -21,15 +21,14 @@ use crate::{
 };
 
 /// The members to save before a restore stops them. Without a quorum, none can speak for the others,
-/// and none would answer again after a restart. `saved` is true if a snapshot was already saved or is
-/// skipped; a recovery ignores it.
-pub fn to_rescue(given: Given<'_>, source: &Source, saved: bool) -> Result<BTreeSet<usize>, Blocked> {
+/// and none would answer again after a restart. A recovery saves them even if no snapshot is owed.
+pub fn to_rescue(given: Given<'_>, source: &Source, is_owed: bool) -> Result<BTreeSet<usize>, Blocked> {
     // A learner refuses to send a snapshot.
     let can_send = |known: &&Known<'_>| known.answer().is_some_and(|status| status.role == Role::Voter);
     match source {
         Source::Survivors if is_rescued(given) => Ok(BTreeSet::new()),
         Source::Survivors => survivors(given),
-        _ if saved || given.roster.has_quorum() => Ok(BTreeSet::new()),
+        _ if !is_owed || given.roster.has_quorum() => Ok(BTreeSet::new()),
         _ => Ok(given.roster.members().filter(can_send).map(|known| known.ordinal).collect()),
     }
 }

@@ -1,0 +1,43 @@
+//! Whether a plan owes a snapshot before it deletes members or data, and whether an earlier one
+//! still counts.
+
+use jiff::{SignedDuration, Timestamp};
+
+use super::restore;
+use crate::{
+    desired::Desired,
+    plan::Intent,
+    world::observed::{Live, journal::Run},
+};
+
+/// How long a run's snapshot is good for the run that resumes it.
+const GOOD_FOR: SignedDuration = SignedDuration::from_hours(24);
+
+/// The snapshot that comes before members or data are deleted.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Snapshot {
+    /// The plan has to save one.
+    Owed,
+    /// The interrupted run has saved it, or an earlier step of this plan does.
+    Saved,
+    /// The user wants none.
+    Skipped,
+}
+
+impl Snapshot {
+    pub fn is_owed(self) -> bool {
+        self == Snapshot::Owed
+    }
+
+    /// What is left for later steps, if an earlier one saves what is owed.
+    pub fn after(self, saves: bool) -> Snapshot {
+        if saves && self.is_owed() { Snapshot::Saved } else { self }
+    }
+}
+
+/// The interrupted run, if its snapshot is recent and this machine has the file.
+pub fn saved_by<'a>(desired: &Desired, live: &'a Live, intent: &Intent, now: Timestamp) -> Option<&'a Run> {
+    let run =
+        intent.goes_on_with(live).filter(|_| live.has_snapshot && !restore::saves_again(desired, live))?;
+    (now.duration_since(run.snapshot.as_ref()?.saved_at) < GOOD_FOR).then_some(run)
+}

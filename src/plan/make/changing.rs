@@ -1,0 +1,49 @@
+//! The plan for a cluster that is created, adopted or changed, and keeps its data.
+
+use super::request::{Parts, Request};
+use crate::plan::{
+    Plan,
+    actions::Inputs,
+    approval::resolve,
+    data::snapshot::Snapshot,
+    members::{budget, hibernate, member_state, membership, peer_urls, upgrade},
+    model::given::Given,
+    order::Around,
+    ownership::adopt_cluster,
+    recorded_cluster,
+    trust::access,
+};
+
+pub fn plan(mut request: Request<'_>, snapshot: Snapshot) -> Plan {
+    let Request { desired, observed, intent, .. } = request;
+    let live = &observed.live;
+    let recorded = recorded_cluster(desired, live).map(|recorded| {
+        recorded.or_else(|| adopt_cluster::cluster(desired, observed, &request.intended.adopt))
+    });
+    let founded = !matches!(recorded, Ok(None));
+    let access = match live.is_restored() && !founded {
+        true => access::with_the_data(desired, live),
+        false => access::changes(desired, observed, intent, founded),
+    };
+    if access.restarts {
+        request.intended.restart = resolve::every_pod(live);
+    }
+    let given = Given { founded, recorded: recorded.ok().flatten(), ..request.given() };
+    let mut found = request.compare(given);
+    found.blocked.extend(access.blocked.iter().cloned());
+    found.unread.extend(access.unread.iter().cloned());
+    found.warnings.extend(access.warnings.iter().cloned());
+    let foreign = request.foreign_fields(&mut found);
+    let inputs = Inputs { snapshot, ..Inputs::of(given, &found) };
+    // An adoption saves it first, then an upgrade, then the first move that deletes something.
+    let snapshot = snapshot.after(adopt_cluster::is_recorded_first(given));
+    let state = member_state::state(given, &found, snapshot.after(upgrade::is_saved_first(given)));
+    found.blocked.extend(state.iter().filter_map(|state| hibernate::refused(given, state, &access)));
+    let members = membership::membership(given, state, &inputs, &mut found);
+    let around = Around {
+        peer_urls: peer_urls::peer_urls(given, &members.moves, &mut found),
+        upgrade: upgrade::upgrade(given, snapshot, &members.moves, &mut found),
+        budget: budget::schedule(given, &members.moves, &mut found),
+    };
+    Parts { given, inputs, found, foreign, access, members, around }.into_plan().sealed(desired, observed)
+}

@@ -1,0 +1,146 @@
+//! What the paths of `make` share: how they begin, and how their parts become a plan.
+
+use jiff::Timestamp;
+
+use crate::{
+    desired::Desired,
+    plan::{
+        Blocked, Foreign, Intent, Plan,
+        actions::Inputs,
+        approval::resolve,
+        check,
+        compare::{self, Comparison},
+        data::restore,
+        empty::empty,
+        members::{membership::Moves, protect},
+        model::{given::Given, removal::Removal},
+        new_defaults,
+        objects::changes_by_moves,
+        order::{self, Around},
+        ownership::{adopt, foreign, inventory},
+        trust::access,
+    },
+    world::{
+        observed::{Intended, Observed, Unread},
+        roster::Roster,
+    },
+};
+
+/// What is there, and what was asked for, by identity.
+pub struct Request<'a> {
+    pub desired: &'a Desired,
+    pub observed: &'a Observed,
+    pub intent: &'a Intent,
+    pub roster: Roster<'a>,
+    pub intended: Intended,
+    /// Why some of the intent has no identity.
+    unresolved: Vec<Blocked>,
+    removals: Vec<Removal>,
+    /// The foreign fields that stay.
+    foreign: Vec<Foreign>,
+    now: Timestamp,
+}
+
+impl<'a> Request<'a> {
+    pub fn resolve(desired: &'a Desired, observed: &'a Observed, intent: &'a Intent, now: Timestamp) -> Self {
+        let roster = Roster::of(&desired.names, observed);
+        let foreign = foreign::foreign(desired, &observed.live);
+        let (intended, unresolved) = resolve::resolve(desired, observed, &roster, intent, &foreign);
+        let (removals, foreign) = foreign::split(foreign, &intended.take);
+        Request { desired, observed, intent, roster, intended, unresolved, removals, foreign, now }
+    }
+
+    /// What a plan is made from, as if no cluster were recorded.
+    pub fn given(&self) -> Given<'_> {
+        let Request { desired, observed, roster, intended, removals, now, .. } = self;
+        Given {
+            desired,
+            observed,
+            roster,
+            intended,
+            removals,
+            founded: false,
+            recorded: None,
+            restore: None,
+            now: *now,
+        }
+    }
+
+    /// Compares the objects.
+    pub fn compare(&self, given: Given<'_>) -> Comparison {
+        let mut found = compare::compare(given);
+        let stays_full = restore::stays_full(self.desired, &self.roster, self.intent);
+        found.warnings.extend(stays_full.filter(|_| self.unresolved.is_empty()));
+        found.blocked.extend(self.unresolved.iter().cloned());
+        found.unread.extend(Unread::of("the other tool's objects", &self.observed.live.former));
+        found
+    }
+
+    /// Reports foreign fields in this stack's objects, and objects of other stacks.
+    pub fn foreign_fields(&self, found: &mut Comparison) -> Vec<Foreign> {
+        let Request { desired, observed: Observed { live, .. }, intended, .. } = self;
+        let mut foreign = self.foreign.clone();
+        // An object that belongs to others, or is adopted, is reported as a whole.
+        foreign.retain(|one| !adopt::is_of_others(desired, live, &intended.adopt, &one.key));
+        foreign.iter_mut().for_each(|one| one.lost = found.recreated.contains_key(&one.key));
+        found.blocked.extend(inventory::foreign(desired, live));
+        found.warnings.extend(inventory::ignored(desired, live));
+        found.warnings.extend(live.unknown_kinds.iter().map(|kind| {
+        format!(
+            "Kubernetes does not know the kind {kind}: install the Prometheus operator, and apply again to \
+             create it"
+        )
+    }));
+        found.blocked.extend(foreign::dangerous(&foreign));
+        foreign
+    }
+}
+
+/// What a path has decided.
+pub struct Parts<'a> {
+    pub given: Given<'a>,
+    pub inputs: Inputs<'a>,
+    pub found: Comparison,
+    pub foreign: Vec<Foreign>,
+    pub access: access::Changes,
+    pub members: Moves,
+    pub around: Around,
+}
+
+impl Parts<'_> {
+    /// Orders the steps, and checks what they need. The plan has no digest yet.
+    pub fn into_plan(self) -> Plan {
+        let Parts { given, inputs, found, foreign, access, members, around } = self;
+        let Given { desired, observed, roster, intended, .. } = given;
+        let Moves { moves, voters, can_lose, complete } = members;
+        let steps = order::steps(&inputs, &access, around, &moves);
+        let Comparison { mut changes, mut unchanged, mut blocked, unread, mut warnings, .. } = found;
+        let is_idle = steps.is_empty() && changes.is_empty() && blocked.is_empty() && unread.is_empty();
+        let mut checks = Vec::new();
+        if !is_idle {
+            let failed;
+            (checks, failed) = check::checks(given, &moves, &inputs.recreated, &mut warnings);
+            blocked.extend(failed);
+        }
+        warnings.extend(protect::exposed_pods(&inputs));
+        warnings.extend(new_defaults::waiting(desired));
+        changes_by_moves::tell(desired, &observed.live, &steps, &mut changes, &mut unchanged);
+        Plan {
+            changes,
+            unchanged,
+            foreign,
+            access: access.shown,
+            steps,
+            blocked,
+            warnings,
+            checks,
+            intended: intended.clone(),
+            inventory: inventory::inventory(desired, &observed.live),
+            complete: complete && !access.later,
+            voters,
+            can_lose,
+            unread,
+            ..empty(desired, observed, roster)
+        }
+    }
+}

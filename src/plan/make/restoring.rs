@@ -1,0 +1,95 @@
+//! The plan for a cluster that continues with other data. What its members are like now hardly
+//! matters: nothing is upgraded, and no peer URL or user is changed.
+
+use super::request::{Parts, Request};
+use crate::{
+    plan::{
+        Blocked, Code, Plan,
+        actions::Inputs,
+        data::{restore, snapshot::Snapshot},
+        members::{
+            budget,
+            member_state::{objects, unused},
+            membership,
+            procedures::{Data, State},
+        },
+        model::given::Given,
+        new_defaults,
+        order::Around,
+        trust::access,
+    },
+    world::observed::{
+        Observed,
+        journal::{Restored, Source},
+    },
+};
+
+pub fn plan(request: &Request<'_>, restored: &Restored, snapshot: Snapshot) -> Plan {
+    let Request { desired, observed, intended, .. } = request;
+    let recorded = restore::cluster_id(&observed.live, restored);
+    let given = Given { recorded, restore: Some(restored), ..request.given() };
+    let mut found = request.compare(given);
+    found.blocked.extend(new_defaults::needed_for_restore(desired));
+    let foreign = request.foreign_fields(&mut found);
+    let inputs = Inputs { snapshot, ..Inputs::of(given, &found) };
+    let recreate = found.recreated.contains_key(&desired.names.stateful_set());
+    let state = state(given, restored, snapshot, recreate);
+    let members = membership::membership(given, state, &inputs, &mut found);
+    let budget = budget::schedule(given, &members.moves, &mut found);
+    let around = Around { peer_urls: Default::default(), upgrade: Default::default(), budget };
+    let access = access::with_the_data(desired, &observed.live);
+    let mut plan = Parts { given, inputs, found, foreign, access, members, around }.into_plan();
+    plan.saved = restore::already_saved(given).cloned();
+    // An authority is replaced by the next plan.
+    plan.complete &= intended.rotate.is_empty();
+    plan.sealed(desired, observed)
+}
+
+/// Members that are to have other data: what they have now does not matter.
+fn state(
+    given: Given<'_>,
+    restored: &Restored,
+    snapshot: Snapshot,
+    recreate: bool,
+) -> Result<State, Vec<Blocked>> {
+    let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
+    let blocked = restore::refused(given, recreate);
+    if !blocked.is_empty() {
+        return Err(blocked);
+    }
+    let data = match &restored.source {
+        Source::Snapshot { .. } | Source::Survivors => Data::Snapshot,
+        Source::Folder(folder) => {
+            let earlier = live.journal.found().and_then(|journal| journal.set_aside.get(folder));
+            // An unfinished run may have asked for this long ago.
+            if let Some(why) = earlier.and_then(|earlier| restore::cannot_return(desired, live, earlier)) {
+                return Err(vec![Blocked::because(
+                    Code::NothingToRestore,
+                    why,
+                    "`--abandon` keeps the current data",
+                )]);
+            }
+            let names = earlier.into_iter().flat_map(|earlier| earlier.members.keys());
+            Data::Earlier(names.filter_map(|name| desired.names.ordinal_named(name)).collect())
+        }
+    };
+    let to_rescue =
+        restore::to_rescue(given, &restored.source, snapshot.is_owed()).map_err(|stop| vec![stop])?;
+    if roster.serves_unseen() && snapshot.is_owed() {
+        return Err(vec![Blocked::because(
+            Code::NoSnapshot,
+            "the members seem to be serving clients, but cannot be asked for a snapshot".to_owned(),
+            "first fix what `status` reports, or continue without a snapshot of the current data: `--skip-snapshot`",
+        )]);
+    }
+    let claims = roster.members().filter(|known| known.claim.is_some());
+    Ok(State {
+        wanted: desired.stack.members.into(),
+        saved: !snapshot.is_owed() || !roster.has_quorum(),
+        to_rescue,
+        has_no_volume: roster.at(0).is_some_and(restore::volume_is_gone),
+        restore: Some(data),
+        claims: claims.map(unused).collect(),
+        ..objects(given)
+    })
+}
