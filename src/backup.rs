@@ -13,6 +13,7 @@ pub mod bucket;
 pub mod image;
 mod scheduled;
 pub mod snapshot;
+pub(crate) mod store;
 
 use std::{path::Path, time::Duration};
 

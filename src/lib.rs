@@ -11,8 +11,8 @@
 //! plan      desired, observed, intent, now -> Plan    cannot fail
 //! report    what a run did, what `status` shows       data
 //! clients   Kubernetes, etcd, certificates, files     each read up to its limit
-//! backup    snapshots, their proof, and the bucket    named only when verified
-//! engine    observe, apply, execute                   from the first read to the last step
+//! backup    snapshots, their proof, and their store   named only when verified
+//! engine    a handle on one Kubernetes cluster        plans and applies; never prints or asks
 //! output    &Plan -> file, terminal, JSON, Markdown, HTML
 //! review    comments and reviews on GitHub and GitLab
 //! cli       arguments, prompts, exit codes            the only one that prints

@@ -59,6 +59,8 @@ pub use crate::world::observed::journal::Ending;
 pub use crate::world::step::{
     Action, Cost, Expects, Fill, Guard, IssueReason, RestartReason, SnapshotFile, Step, Tally, Wait,
 };
+pub(crate) use approval::approved::carried_out;
+pub use approval::approved::{Approval, NotApproved, SavedApproval};
 pub use approval::basis::Basis;
 pub use approval::digest::{Digest, Part};
 pub use approval::same_action::{action_hashes, goes_on, is_left_of, not_ours, owes_snapshot, removed};

@@ -10,4 +10,5 @@ pub mod member;
 pub mod object;
 pub mod options;
 pub mod quantity;
+pub mod shell;
 pub mod version;

@@ -20,6 +20,7 @@ const VALUES: &[&str] = &[
     "object",
     "options",
     "quantity",
+    "shell",
     "version",
 ];
 
@@ -33,8 +34,8 @@ const GROUPS: &[(&str, &[&str])] = &[
     ("plan", &[]),
     ("report", &[]),
     ("clients", &["etcd", "input", "kubernetes", "pki", "tunnel"]),
-    ("backup", &["bucket", "image", "snapshot"]),
-    ("engine", &["apply", "execute", "observe"]),
+    ("backup", &["bucket", "image", "snapshot", "store"]),
+    ("engine", &["apply", "execute", "handle", "identity", "observe", "stack_file"]),
     ("output", &["plan_file", "render"]),
     ("review", &["comment", "forge"]),
     ("cli", &[]),
@@ -58,6 +59,7 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
     ("tunnel", &["kubernetes", "desired", "observed", "etcd", "pki"]),
     ("snapshot", &["etcd", "input"]),
     ("bucket", &["stack", "snapshot", "input"]),
+    ("store", &["stack", "snapshot", "bucket"]),
     ("image", &["desired"]),
     ("observe", &["stack", "desired", "observed", "plan", "kubernetes", "etcd", "tunnel", "snapshot"]),
     (
@@ -77,6 +79,24 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
         ],
     ),
     ("apply", &["execute", "observe", "plan", "report", "observed", "kubernetes"]),
+    ("identity", &["input"]),
+    ("stack_file", &["observe", "plan", "observed", "desired", "stack", "input"]),
+    (
+        "handle",
+        &[
+            "apply",
+            "execute",
+            "identity",
+            "observe",
+            "stack_file",
+            "snapshot",
+            "kubernetes",
+            "plan",
+            "report",
+            "observed",
+            "stack",
+        ],
+    ),
     ("backup", &["roster", "rules", "desired", "observed", "kubernetes", "etcd", "tunnel", "snapshot"]),
     ("plan_file", &["plan", "report", "observed"]),
     ("recording", &["observed"]),
@@ -97,6 +117,7 @@ const VALUES_NAMED_BY: &[(&str, &[&str])] = &[
     ("crash_log", &[]),
     ("canonical", &[]),
     ("limit", &[]),
+    ("shell", &[]),
     ("input", &["limit"]),
     ("field", &["object"]),
     ("stack", &["access", "canonical", "quantity", "version", "field", "object", "options", "limit"]),
@@ -230,7 +251,14 @@ fn every_module_has_a_row() {
     let declared = |file: &str| -> BTreeSet<String> {
         let text = fs::read_to_string(src().join(file).with_extension("rs")).expect("readable");
         text.lines()
-            .filter_map(|line| Some(line.strip_prefix("pub mod ")?.strip_suffix(';')?.to_owned()))
+            .filter_map(|line| {
+                Some(
+                    line.strip_prefix("pub mod ")
+                        .or(line.strip_prefix("pub(crate) mod "))?
+                        .strip_suffix(';')?
+                        .to_owned(),
+                )
+            })
             .collect()
     };
     assert_eq!(declared("lib"), GROUPS.iter().map(|row| row.0.to_owned()).collect());

@@ -1,31 +1,30 @@
 //! `apply`: plan, show, ask, lock, plan again, compare, carry out, check again.
 
 use super::{
-    approval::Approval,
+    approval::Approving,
     arguments::{Applies, Apply as Arguments, Global},
-    clock, consent,
+    consent,
     events::Events,
     exit::Exit,
-    identity,
     output::Output,
     plan, plan_file,
     progress::Progress,
     recording,
     signal::Signals,
-    snapshots,
-    stacks::{self, Loaded},
+    snapshots, stacks,
 };
 use crate::{
-    clients::kubernetes::{self, Cluster},
+    clients::kubernetes,
     engine::{
-        apply::{Locked, Refused, Runner},
-        execute::{Options, Stop},
+        apply::{Locked, Refused},
+        execute::Stop,
+        handle::{Handle, NotReady, Proposal, Ready, Settings},
         observe::Planned,
+        stack_file::StackFile,
     },
     output::render::{self, About, Detail, View},
-    plan::Intent,
-    report::{Outcome, Permissions, Report, reasons, unfinished},
-    world::observed::Journal,
+    plan::{Intent, Plan},
+    report::{Outcome, Report, reasons, unfinished},
 };
 
 mod several;
@@ -49,50 +48,29 @@ pub async fn applies(mut arguments: Applies, global: &Global, output: &Output) -
 /// Carries out the plan of one file.
 pub async fn apply(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let (loaded, saved) = plan_file::stack_or_plan(&arguments.file, output)?;
-    let approval = Approval { arguments, saved: saved.as_ref() };
-    approval.is_possible(output)?;
+    let approving = Approving { arguments, saved: saved.as_ref() };
+    let approval = approving.given(output)?;
     let events = Events::of(arguments, output);
-    events.line(&render::version_json(clock::now()));
+    events.line(&render::version_json(output.now()));
+    let (how, folder) = (&arguments.how, arguments.how.snapshot_dir.as_deref());
     let mut intent = saved.as_ref().map_or_else(|| arguments.intents.intent(), |made| made.intent.clone());
     if let Some(restore) = intent.restore.take() {
-        intent.restore =
-            Some(snapshots::fetched(restore, &loaded, arguments.how.snapshot_dir.as_deref(), output).await?);
+        intent.restore = Some(snapshots::fetched(restore, &loaded.checked.stack, folder, output).await?);
     }
-    let failed = |error: kubernetes::Error| events.failed(&error);
-    let cluster = loaded.connect(global).await.map_err(failed)?;
-    let mut planned = loaded.plan(&cluster, &intent).await.map_err(failed)?;
-    if let Some(what) = clock::is_wrong() {
-        return Err(events.stop(
-            "apply::clock",
-            &what,
-            Some("nothing was changed; correct the clock and try again"),
-        ));
-    }
-    if let Some(resumed) = approval.resumed(&planned, &intent).filter(|resumed| *resumed != intent) {
-        intent = resumed;
-        planned = loaded.plan(&cluster, &intent).await.map_err(failed)?;
-    }
-    snapshots::announce(&mut planned.plan, arguments.how.snapshot_dir.as_deref());
-    let digest = show(&planned, &intent, &loaded, approval, global, output)?;
-    let begun = planned.observed.live.journal.found().and_then(Journal::unfinished).is_some();
-    if planned.plan.is_empty() && intent.end.is_some() && !begun {
-        // The lock would make a Lease, and the journal a ConfigMap.
-        return Ok(Exit::Success);
-    }
-    if let Some(path) = snapshots::missing(&planned.plan) {
-        return Err(events.stop(
-            "apply::snapshot",
-            &format!("`{path}` is not on this machine, or has changed since the plan was made"),
-            Some(match approval.saved {
-                Some(_) => "nothing was changed; copy the snapshot there, or plan again on this machine",
-                None => "nothing was changed; add `--restore SNAPSHOT` with a copy of the snapshot",
-            }),
-        ));
-    }
-    let permissions = approval.permissions(&planned.plan, output)?;
-    let cluster = &cluster;
-    let applying = Applying { cluster, loaded: &loaded, arguments, global, intent, permissions, output };
-    let Ended { report, signal } = applying.run(planned, digest).await?;
+    let cluster = &global.cluster().await.map_err(|error| events.failed(&error))?;
+    let refuse = |why: NotReady| not_ready(&why, None, approving, output);
+    let mut proposal = cluster.propose(&loaded, intent, approval.as_ref()).await.map_err(refuse)?;
+    snapshots::announce(&mut proposal.planned.plan, folder);
+    show(&proposal, &loaded, approving, global, output)?;
+    let Some(ready) = proposal.ready().map_err(refuse)? else { return Ok(Exit::Success) };
+    let settings = Settings {
+        permissions: approving.permissions(&ready.planned().plan, output)?,
+        step_timeout: how.step_timeout,
+        lock_timeout: how.lock_timeout,
+        snapshots: snapshots::folder(folder),
+    };
+    let applying = Applying { cluster, loaded: &loaded, arguments, global, settings, output };
+    let Ended { report, signal } = applying.run(&ready).await?;
     if report.outcome == Outcome::Completed {
         recording::after_apply(&loaded, cluster, arguments.record.as_deref(), output).await;
     }
@@ -103,19 +81,17 @@ pub async fn apply(arguments: &Arguments, global: &Global, output: &Output) -> R
     })
 }
 
-/// Shows the plan and returns the approved digest. An error if that is of another
-/// plan, or if this one is blocked.
+/// Shows the plan. An error if another one was approved, or if this one is blocked.
 fn show(
-    planned: &Planned,
-    intent: &Intent,
-    loaded: &Loaded,
-    approval: Approval<'_>,
+    proposal: &Proposal<'_>,
+    loaded: &StackFile,
+    approving: Approving<'_>,
     global: &Global,
     output: &Output,
-) -> Result<String, Exit> {
-    let (plan, now, arguments) = (&planned.plan, clock::now(), approval.arguments);
-    let given = arguments.intents.permissions();
-    let permissions = if approval.asks() { consent::to_be_asked(&given) } else { given.clone() };
+) -> Result<(), Exit> {
+    let planned = &proposal.planned;
+    let (plan, now, arguments) = (&planned.plan, output.now(), approving.arguments);
+    let (given, permissions) = (arguments.intents.permissions(), approving.possible_permissions());
     let unfinished = unfinished(plan, &planned.observed.live, now);
     let about = About { file: &loaded.file, permissions: &permissions, unfinished: unfinished.as_ref() };
     let style = if arguments.how.json { output.progress } else { output.answer };
@@ -128,19 +104,34 @@ fn show(
     if output.answer(&text) == Exit::Error {
         return Err(Exit::Error);
     }
-    if !plan.unread.is_empty() {
-        return Err(Exit::Error);
-    }
-    approval.is_of_this_cluster(planned, output)?;
-    let digest = approval.digest(planned, intent, output)?;
-    if !plan.is_applicable() {
-        return Err(plan::exit(plan, &permissions, false));
-    }
+    proposal.digest().map_err(|why| not_ready(&why, Some(plan), approving, output))?;
     let refuse = |what: &str, help: Option<&str>| {
         Events::of(arguments, output).stop("apply::not_in_the_plan", what, help)
     };
-    consent::is_of_the_plan(&given, plan, &loaded.names(), unfinished.as_ref(), refuse)?;
-    Ok(digest)
+    consent::is_of_the_plan(&given, plan, &loaded.names(), unfinished.as_ref(), refuse)
+}
+
+/// Says why no run begins, unless the plan that was shown has said it.
+fn not_ready(why: &NotReady, shown: Option<&Plan>, approving: Approving<'_>, output: &Output) -> Exit {
+    let events = Events::of(approving.arguments, output);
+    match (why, shown) {
+        (NotReady::Cluster(error), _) => events.failed(error),
+        (NotReady::Clock(what), _) => {
+            events.stop("apply::clock", what, Some("nothing was changed; correct the clock and try again"))
+        }
+        (NotReady::NoSnapshot(_), _) => {
+            let help = match approving.saved {
+                Some(_) => "nothing was changed; copy the snapshot there, or plan again on this machine",
+                None => "nothing was changed; add `--restore SNAPSHOT` with a copy of the snapshot",
+            };
+            events.stop("apply::snapshot", &why.to_string(), Some(help))
+        }
+        (NotReady::NotApproved(why), Some(plan)) => approving.refuse(why, plan, output),
+        (NotReady::Unread | NotReady::Blocked, Some(plan)) => {
+            plan::exit(plan, &approving.possible_permissions(), false)
+        }
+        (_, None) => output.error(&why.to_string(), None),
+    }
 }
 
 /// Apply continues on its own, so the plan suggests no command.
@@ -150,12 +141,11 @@ fn view(about: About<'_>, verbose: u8) -> View<'_> {
 
 /// One apply after it was approved.
 struct Applying<'a> {
-    cluster: &'a Cluster,
-    loaded: &'a Loaded,
+    cluster: &'a Handle,
+    loaded: &'a StackFile,
     arguments: &'a Arguments,
     global: &'a Global,
-    intent: Intent,
-    permissions: Permissions,
+    settings: Settings,
     output: &'a Output,
 }
 
@@ -167,37 +157,18 @@ struct Ended {
 }
 
 impl Applying<'_> {
-    async fn run(&self, approved: Planned, digest: String) -> Result<Ended, Exit> {
-        let how = &self.arguments.how;
-        let who = identity::of_this_run();
-        let runner = Runner {
-            cluster: self.cluster,
-            plan: async |intent: &Intent| self.loaded.plan(self.cluster, intent).await,
-            intent: self.intent.clone(),
-            permissions: &self.permissions,
-            options: Options {
-                approved: digest,
-                steps_before: 0,
-                who: who.clone(),
-                tool_version: env!("CARGO_PKG_VERSION").to_owned(),
-                stack: self.loaded.text.clone(),
-                step_timeout: how.step_timeout,
-            },
-            lock_timeout: how.lock_timeout,
-            snapshots: snapshots::folder(how.snapshot_dir.as_deref()),
-            clock: clock::now,
-            is_dead: identity::is_dead,
-        };
+    async fn run(&self, ready: &Ready<'_>) -> Result<Ended, Exit> {
         let events = Events::of(self.arguments, self.output);
         let waits = |error: &kubernetes::Error| {
             self.output.say(&format!("Waiting: {error}"));
-            events.line(&render::lock_json(render::Lock::Waiting, &error.to_string(), clock::now()));
+            events.line(&render::lock_json(render::Lock::Waiting, &error.to_string(), self.output.now()));
         };
-        let locked = runner.begin(&approved, waits).await.map_err(|error| events.failed(&error))?;
+        let locked =
+            self.cluster.lock(ready, &self.settings, waits).await.map_err(|error| events.failed(&error))?;
         // Until here nothing is in progress, and a signal may end the process.
         let mut signals = Signals::listen();
-        events.line(&render::lock_json(render::Lock::Held, &who, clock::now()));
-        let ended = self.steps(&locked, &approved, &mut signals).await;
+        events.line(&render::lock_json(render::Lock::Held, self.cluster.who(), self.output.now()));
+        let ended = self.steps(&locked, ready.planned(), &mut signals).await;
         locked.unlock().await;
         ended
     }
@@ -240,7 +211,7 @@ impl Applying<'_> {
         };
         match ended {
             Ok(report) => {
-                progress.end(&report, &approved.plan, &self.loaded.target(self.global));
+                progress.end(&report, &approved.plan, &stacks::target(self.loaded, self.global));
                 Ok(Ended { report, signal: stopped_by })
             }
             Err(refused) => {
@@ -257,14 +228,17 @@ impl Applying<'_> {
             Refused::Cluster(error) => events.failed(error),
             Refused::Blocked(planned) => {
                 let plan = &planned.plan;
-                let about =
-                    About { file: &self.loaded.file, permissions: &self.permissions, unfinished: None };
+                let about = About {
+                    file: &self.loaded.file,
+                    permissions: &self.settings.permissions,
+                    unfinished: None,
+                };
                 let view = View { made_namespace: steps_before > 0, ..view(about, 0) };
                 self.output.say(&render::plan(plan, view, self.output.progress));
                 let what = format!("the plan can no longer be applied: {}", reasons(plan).join("; "));
                 events.stopped("apply::plan_changed", &what, None);
                 match steps_before {
-                    0 => plan::exit(plan, &self.permissions, false),
+                    0 => plan::exit(plan, &self.settings.permissions, false),
                     _ => Exit::Stopped,
                 }
             }
@@ -279,9 +253,11 @@ impl Applying<'_> {
                 events.stop("apply::prediction", differs, Some(help));
                 Exit::Mismatch
             }
-            Refused::NotAllowed(planned) => consent::is_given(&self.permissions, &planned.plan, self.output)
-                .err()
-                .unwrap_or(Exit::Blocked),
+            Refused::NotAllowed(planned) => {
+                consent::is_given(&self.settings.permissions, &planned.plan, self.output)
+                    .err()
+                    .unwrap_or(Exit::Blocked)
+            }
         }
     }
 }

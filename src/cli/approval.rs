@@ -1,17 +1,12 @@
-//! Whether a plan may be carried out: someone approved exactly this plan.
+//! How a plan is approved on the command line, and what is said if it is not.
 
 use std::io::{self, IsTerminal};
 
 use super::{arguments::Apply as Arguments, automated, consent, events::Events, exit::Exit, output::Output};
 use crate::{
-    engine::observe::Planned,
     output::{plan_file::Made, render},
-    plan::{Intent, Plan, Restore, is_left_of, not_ours},
+    plan::{Approval, NotApproved, Plan, SavedApproval},
     report::{Approved, Permissions, command, short_name},
-    world::observed::{
-        Lookup,
-        journal::{Run, Source},
-    },
 };
 
 /// The code for programs when nothing is done.
@@ -25,24 +20,33 @@ pub fn can_ask() -> bool {
 /// How a plan is approved: by a person who is asked, by its digest, or because it
 /// is a saved plan.
 #[derive(Clone, Copy, Debug)]
-pub struct Approval<'a> {
+pub struct Approving<'a> {
     /// What was typed.
     pub arguments: &'a Arguments,
     /// The saved plan that was named.
     pub saved: Option<&'a Made>,
 }
 
-impl Approval<'_> {
+impl Approving<'_> {
     /// Whether a person answers for this apply.
     pub fn asks(&self) -> bool {
         let how = &self.arguments.how;
         can_ask() && !how.auto_approve && how.expect.is_none() && self.saved.is_none()
     }
 
+    /// The approval that was given beforehand, if any.
+    pub fn given(&self, output: &Output) -> Result<Option<Approval>, Exit> {
+        self.is_possible(output)?;
+        let saved = self
+            .saved
+            .map(|made| SavedApproval { target: made.plan.target.clone(), last_run: made.last_run });
+        Ok(self.wanted(output)?.map(|digest| Approval { digest, saved }))
+    }
+
     /// Refuses early what can never be approved: without a terminal nobody can
     /// answer and a short digest is not enough, and a saved plan takes no operations.
-    pub fn is_possible(&self, output: &Output) -> Result<(), Exit> {
-        let Approval { arguments, saved } = self;
+    fn is_possible(&self, output: &Output) -> Result<(), Exit> {
+        let Approving { arguments, saved } = self;
         if let Some(expected) = &arguments.how.expect
             && !is_digest(expected)
         {
@@ -93,89 +97,38 @@ impl Approval<'_> {
         }
     }
 
-    /// A plan for another cluster is refused before it is compared in detail.
-    pub fn is_of_this_cluster(&self, planned: &Planned, output: &Output) -> Result<(), Exit> {
-        let Some(made) = self.saved else { return Ok(()) };
-        let (theirs, ours) = (&made.plan.target, &planned.plan.target);
-        match (&theirs.cluster_uid, &ours.cluster_uid) {
-            (Lookup::Found(one), Lookup::Found(other)) if one != other => {
-                let (context, here) = (&theirs.context, &ours.context);
+    /// Says why the approval does not cover a plan.
+    pub fn refuse(&self, why: &NotApproved, plan: &Plan, output: &Output) -> Exit {
+        let (what, help) = match why {
+            NotApproved::OtherCluster { approved, found } => {
+                let context = self.saved.map(|made| made.plan.target.context.as_str()).unwrap_or_default();
+                let here = &plan.target.context;
                 let what = format!(
-                    "the plan was made for another cluster: {one}, in context `{context}`, but context `{here}` is {other}"
+                    "the plan was made for another cluster: {approved}, in context `{context}`, but context `{here}` is {found}"
                 );
-                Err(self.refuse(&what, "choose the cluster with --context, or plan again", output))
+                (what, "choose the cluster with --context, or plan again")
             }
-            _ => Ok(()),
-        }
-    }
-
-    /// The intent that resumes an interrupted run of this very approval. The journal
-    /// holds its operations by the identity that each member had then; by name they
-    /// would now mean other members.
-    pub fn resumed(&self, planned: &Planned, intent: &Intent) -> Option<Intent> {
-        let run = planned.observed.live.journal.found()?.unfinished()?;
-        let typed = self.arguments.how.expect.as_deref().map(digits);
-        let saved = self.saved.and_then(|made| made.plan.digest.as_ref()).map(|digest| digest.0.clone());
-        let is_this = saved.or(typed).is_some_and(|wanted| run.digest.starts_with(&wanted));
-        if !is_this || !self.repeats(intent, run) {
-            return None;
-        }
-        let Intent { end, delete, skip_snapshot, verify, restore, .. } = intent.clone();
-        let restore = restore.filter(|typed| is_elsewhere(typed, run));
-        Some(Intent { end, delete, skip_snapshot, verify, restore, ..Intent::default() })
-    }
-
-    /// Whether the flags still match this run. A saved plan always does.
-    fn repeats(&self, typed: &Intent, run: &Run) -> bool {
-        self.saved.is_some() || typed.repeats(&run.intended)
-    }
-
-    /// Prints why nothing is done.
-    fn refuse(&self, what: &str, help: &str, output: &Output) -> Exit {
-        Events::of(self.arguments, output).stop(NOT_APPROVED, what, Some(help));
+            NotApproved::CarriedOut { who, at } => (
+                format!("this plan was already carried out by {} at {}", short_name(who), render::when(*at)),
+                "a saved plan can be applied only once: plan again",
+            ),
+            NotApproved::Added(fields) => (
+                format!("this was added after the approved run began: {}", fields.join("; ")),
+                "nothing else was changed. Review the plan above and approve it again",
+            ),
+            NotApproved::Changed => {
+                let wanted = self.wanted(output).ok().flatten().unwrap_or_default();
+                return self.mismatch(plan, &wanted, output);
+            }
+        };
+        Events::of(self.arguments, output).stop(NOT_APPROVED, &what, Some(help));
         Exit::Mismatch
     }
 
-    /// The approved digest: that of this plan, or of the run that this plan resumes.
-    pub fn digest(&self, planned: &Planned, intent: &Intent, output: &Output) -> Result<String, Exit> {
-        let plan = &planned.plan;
-        let now = plan.digest.as_ref().map(|digest| digest.0.clone()).unwrap_or_default();
-        let Some(wanted) = self.wanted(output)? else { return Ok(now) };
-        let journal = planned.observed.live.journal.found();
-        let used = self.saved.and_then(|made| made.used(journal?));
-        if let Some((who, at)) = used.filter(|_| !plan.is_empty()) {
-            let what =
-                format!("this plan was already carried out by {} at {}", short_name(who), render::when(at));
-            return Err(self.refuse(&what, "a saved plan can be applied only once: plan again", output));
-        }
-        if now.starts_with(&wanted) {
-            return Ok(now);
-        }
-        let run = journal.and_then(|journal| journal.run.as_ref());
-        let is_this = |run: &&Run| {
-            let unfinished = run.finished_at.is_none() || plan.is_empty();
-            // No operation may be added or given up after the approval.
-            let asked =
-                plan.intended.is_same(&run.intended) || (plan.is_empty() && self.repeats(intent, run));
-            unfinished
-                && asked
-                && run.digest.starts_with(&wanted)
-                && is_left_of(run, plan, self.skips_snapshot())
-        };
-        let Some(run) = run.filter(is_this) else { return Err(self.mismatch(plan, &wanted, output)) };
-        let new = not_ours(plan).into_iter().filter(|(hash, _)| !run.not_ours.contains(hash));
-        let new: Vec<String> = new.map(|(_, words)| words).collect();
-        if plan.is_empty() || new.is_empty() {
-            return Ok(run.digest.clone());
-        }
-        let what = format!("this was added after the approved run began: {}", new.join("; "));
-        let help = "nothing else was changed. Review the plan above and approve it again";
-        Err(self.refuse(&what, help, output))
-    }
-
-    fn skips_snapshot(&self) -> bool {
-        let saved = self.saved.is_some_and(|made| made.intent.skip_snapshot);
-        saved || self.arguments.intents.skip_snapshot
+    /// What was allowed by flags, and what a person can still be asked for.
+    pub fn possible_permissions(&self) -> Permissions {
+        let given = self.arguments.intents.permissions();
+        if self.asks() { consent::to_be_asked(&given) } else { given }
     }
 
     /// The digits that the plan's digest must begin with, if any.
@@ -234,14 +187,6 @@ impl Approval<'_> {
         output.say(&style.wrap("  help: ", 8, help));
         Events::of(self.arguments, output).stopped(NOT_APPROVED, &what, Some(help));
         Exit::Mismatch
-    }
-}
-
-/// Whether this is a snapshot in another place than the one that the run would read.
-fn is_elsewhere(typed: &Restore, run: &Run) -> bool {
-    match (typed, run.intended.restore.as_ref().map(|restored| &restored.source)) {
-        (Restore::Snapshot { path, .. }, Some(Source::Snapshot { path: recorded, .. })) => path != recorded,
-        _ => false,
     }
 }
 

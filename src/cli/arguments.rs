@@ -4,6 +4,12 @@ use std::path::PathBuf;
 
 use clap::{ArgAction, Args, Parser, Subcommand, ValueEnum};
 
+use super::connection::Connection;
+use crate::{
+    clients::kubernetes,
+    engine::{handle::Handle, stack_file::StackFile},
+};
+
 mod applying;
 mod backing_up;
 mod commenting;
@@ -13,6 +19,7 @@ mod inspecting;
 mod intents;
 mod planning;
 mod recording;
+mod restoring;
 
 pub use applying::{Applies, Apply, Destroy, Release, Unlock};
 pub use backing_up::{Backup, Backups, Drill, Folder, Image, OfMembers, Scheduled};
@@ -23,6 +30,7 @@ pub use inspecting::{Check, Document, History, Schema, Status};
 pub use intents::{End, Intents};
 pub use planning::{Format, Plan, Printed, Show};
 pub use recording::{Against, Record};
+pub use restoring::restored;
 
 const EXIT_CODES: &str = "\
 Exit codes:
@@ -81,6 +89,23 @@ pub struct Global {
     /// List items that are otherwise only counted; -vv also shows objects in full
     #[arg(short, long, global = true, action = ArgAction::Count)]
     pub verbose: u8,
+    /// The connection that these options describe.
+    #[arg(skip)]
+    pub connection: Connection,
+}
+
+impl Global {
+    /// The cluster that the options name.
+    pub async fn cluster(&self) -> Result<Handle, kubernetes::Error> {
+        let (context, kubeconfig) = (self.context.clone(), self.kubeconfig.clone());
+        self.connection.handle(&kubernetes::Connect { context, kubeconfig, heard: None }).await
+    }
+
+    /// The same, unless the stack is for another.
+    pub async fn cluster_for(&self, file: &StackFile) -> Result<Handle, kubernetes::Error> {
+        let cluster = self.cluster().await?;
+        cluster.is_for(&file.checked.stack).map(|()| cluster)
+    }
 }
 
 /// When to use colour.

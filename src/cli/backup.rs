@@ -1,41 +1,37 @@
 //! `backup` and `drill`: snapshots on request, and the proof that they can be restored.
 
-use std::{
-    collections::BTreeSet,
-    fs, io,
-    path::{Path, PathBuf},
-};
+use std::{collections::BTreeSet, path::Path};
 
 use jiff::Timestamp;
 use serde_json::json;
 
 use super::{
     arguments::{Backup, Drill, Folder, Global},
-    bucket, clock,
     exit::Exit,
     output::Output,
     signal::Signals,
-    snapshots::{all, bucket_of, required_folder},
-    stacks::{self, Loaded},
+    snapshots::{self, all, failed, required_folder},
+    stacks,
 };
 use crate::{
-    backup::{self, Copy, Source, snapshot},
-    clients::kubernetes::Cluster,
+    backup::{self, Copy, Source, snapshot, store::Location},
     desired::{Desired, desired, drill_pod},
+    engine::handle::Handle,
     engine::observe::look,
+    engine::stack_file::StackFile,
     output::render,
     plan::settle,
-    stack::Address,
     world::observed::{Members, Observed},
 };
 
 /// Saves a snapshot, and proves it.
 pub async fn backup(arguments: &Backup, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let loaded = stacks::load(&arguments.file, output)?;
-    let folder = required_folder(&arguments.folder, output)?;
+    let given = arguments.folder.snapshot_dir.as_deref();
+    let folder = required_folder(given, output)?;
     let (cluster, desired, observed) = looked(&loaded, global, output).await?;
     let source = source(&cluster, &desired);
-    let saved = source.save(&observed, &folder, clock::now()).await;
+    let saved = source.save(&observed, &folder, output.now()).await;
     let made = saved.map_err(|error| output.error(&error.to_string(), None))?;
     let saved = &made.saved;
     output.say(&format!("Saved a snapshot of {} ({})", made.member, render::size(saved.bytes)));
@@ -58,10 +54,9 @@ pub async fn backup(arguments: &Backup, global: &Global, output: &Output) -> Res
         }
         proven_at = Some(record(&saved.path, &saved.sha256, output)?);
     }
-    let path = match bucket_of(&loaded, &arguments.folder) {
-        Some(below) => moved(&saved.path, below, &loaded, output).await?.to_string(),
-        None => saved.path.display().to_string(),
-    };
+    let store = snapshots::store(&loaded.checked.stack, given, output)?;
+    let kept = store.keep(&saved.path, |text| output.say(text)).await;
+    let path = kept.map_err(|error| failed(&error, output))?.to_string();
     let revision = saved.revision;
     Ok(output.answer(&match arguments.how.json {
         true => {
@@ -73,22 +68,6 @@ pub async fn backup(arguments: &Backup, global: &Global, output: &Output) -> Res
     }))
 }
 
-/// Moves a snapshot from this machine into the bucket. If that fails, it stays where it is.
-async fn moved(file: &Path, below: &Address, loaded: &Loaded, output: &Output) -> Result<Address, Exit> {
-    let kept = bucket::open(below, &loaded.checked.stack, output)?.store(file, below).await;
-    let to = kept.map_err(|error| {
-        output.error(&error.to_string(), Some(&format!("the snapshot is still in `{}`", file.display())))
-    })?;
-    let deleted = fs::remove_file(file).and_then(|()| match fs::remove_file(snapshot::proof_of(file)) {
-        Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),
-        _ => Ok(()),
-    });
-    if let Err(error) = deleted {
-        output.say(&format!("`{}` is still here as well: {error}", file.display()));
-    }
-    Ok(to)
-}
-
 /// Proves an older snapshot.
 pub async fn drill(arguments: &Drill, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let loaded = stacks::load(&arguments.file, output)?;
@@ -97,15 +76,11 @@ pub async fn drill(arguments: &Drill, global: &Global, output: &Output) -> Resul
         None => newest(&loaded, &arguments.folder, output).await?,
     };
     // One in a bucket is copied here meanwhile.
-    let away = named.starts_with("s3://").then(|| named.parse::<Address>()).transpose();
-    let away = away.map_err(|error| output.error(&format!("`{named}` {error}"), None))?;
+    let location = Location::named(&named).map_err(|error| failed(&error, output))?;
     let folder = tempfile::tempdir().map_err(|error| output.error(&error.to_string(), None))?;
-    let path = match &away {
-        Some(address) => {
-            bucket::fetch(address, &loaded.checked.stack, folder.path().to_owned(), output).await?
-        }
-        None => PathBuf::from(&named),
-    };
+    let stack = &loaded.checked.stack;
+    let path = location.fetch(stack, folder.path(), |text| output.say(text)).await;
+    let path = path.map_err(|error| failed(&error, output))?;
     let sha256 = snapshot::sha256(&path).map_err(|error| {
         output.error(&error.to_string(), Some("`etcdctl-stack backups FILE` lists the others"))
     })?;
@@ -115,10 +90,7 @@ pub async fn drill(arguments: &Drill, global: &Global, output: &Output) -> Resul
     let drill = backup::Drill { path: &path, revision: None, time };
     let copy = proven(&source, drill, output).await?;
     let proven_at = record(&path, &sha256, output)?;
-    if let Some(address) = &away {
-        let proven = bucket::open(address, &loaded.checked.stack, output)?.store_proof(address, &path).await;
-        proven.map_err(|error| bucket::failed(&error, output))?;
-    }
+    location.keep_proof(stack, &path).await.map_err(|error| failed(&error, output))?;
     Ok(output.answer(&match arguments.how.json {
         true => {
             let value =
@@ -129,8 +101,8 @@ pub async fn drill(arguments: &Drill, global: &Global, output: &Output) -> Resul
     }))
 }
 
-async fn newest(loaded: &Loaded, given: &Folder, output: &Output) -> Result<String, Exit> {
-    let (all, place) = all(loaded, given, output).await?;
+async fn newest(loaded: &StackFile, given: &Folder, output: &Output) -> Result<String, Exit> {
+    let (all, place) = all(&loaded.checked.stack, given.snapshot_dir.as_deref(), output).await?;
     all.first().map(|one| one.path.display().to_string()).ok_or_else(|| {
         let what = format!("there is no snapshot of this stack in `{place}`");
         output.error(&what, Some("save one with `etcdctl-stack backup FILE`, or name a file"))
@@ -139,24 +111,24 @@ async fn newest(loaded: &Loaded, given: &Folder, output: &Output) -> Result<Stri
 
 /// The stack as it runs.
 async fn looked(
-    loaded: &Loaded,
+    loaded: &StackFile,
     global: &Global,
     output: &Output,
-) -> Result<(Cluster, Desired, Observed), Exit> {
-    let cluster = loaded.connect(global).await.map_err(|error| output.cluster_error(&error))?;
+) -> Result<(Handle, Desired, Observed), Exit> {
+    let cluster = global.cluster_for(loaded).await.map_err(|error| output.cluster_error(&error))?;
     let stack = &loaded.checked.stack;
     let observed = look(&cluster.reader(), stack).await.map_err(|error| output.cluster_error(&error))?;
     let desired = settle(&desired(stack), &observed.live);
     Ok((cluster, desired, observed))
 }
 
-fn source<'a>(cluster: &Cluster, desired: &'a Desired) -> Source<'a> {
+fn source<'a>(cluster: &Handle, desired: &'a Desired) -> Source<'a> {
     Source { reader: cluster.reader(), writer: cluster.writer(), desired }
 }
 
 /// Carries out a drill. A signal ends it, and its pod.
 async fn proven(source: &Source<'_>, drill: backup::Drill<'_>, output: &Output) -> Result<Copy, Exit> {
-    let run = format!("{:x}", clock::now().as_millisecond());
+    let run = format!("{:x}", output.now().as_millisecond());
     let pod = drill_pod(&source.desired.stack, &source.desired.names, &run);
     let mut signals = Signals::listen();
     let mut said = String::new();
@@ -179,7 +151,7 @@ async fn proven(source: &Source<'_>, drill: backup::Drill<'_>, output: &Output) 
 }
 
 fn record(path: &Path, sha256: &str, output: &Output) -> Result<Timestamp, Exit> {
-    let now = clock::now();
+    let now = output.now();
     let what = |error| format!("cannot write the proof next to `{}`: {error}", path.display());
     snapshot::record_proof(path, sha256, now).map(|()| now).map_err(|error| output.error(&what(error), None))
 }

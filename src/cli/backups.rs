@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use jiff::{SignedDuration, Timestamp};
 use serde_json::json;
 
-use super::{arguments::Backups, clock, exit::Exit, output::Output, snapshots, stacks};
+use super::{arguments::Backups, exit::Exit, output::Output, snapshots, stacks};
 use crate::{
     backup::snapshot::Kept,
     output::render::{Style, count, size, when},
@@ -14,8 +14,9 @@ use crate::{
 /// Lists the snapshots of a stack.
 pub async fn backups(arguments: &Backups, output: &Output) -> Result<Exit, Exit> {
     let loaded = stacks::load(&arguments.file, output)?;
-    let (all, place) = snapshots::all(&loaded, &arguments.folder, output).await?;
-    let now = clock::now();
+    let (all, place) =
+        snapshots::all(&loaded.checked.stack, arguments.folder.snapshot_dir.as_deref(), output).await?;
+    let now = output.now();
     let text = match arguments.json {
         true => format!("{:#}\n", json!(all)),
         false => listed(&all, &place, now, output.answer),

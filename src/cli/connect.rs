@@ -42,7 +42,7 @@ const DESTROYED: &str = "`destroy` has disconnected all clients";
 pub async fn connect(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let loaded = stacks::load(&arguments.file, output)?;
     let desired = desired(&loaded.checked.stack);
-    let cluster = loaded.connect(global).await.map_err(|error| output.cluster_error(&error))?;
+    let cluster = global.cluster_for(&loaded).await.map_err(|error| output.cluster_error(&error))?;
     let reader = cluster.reader();
     let secret = secret(arguments, &desired, output)?;
     let ordinals = ordinals(arguments, &desired, output)?;
@@ -63,7 +63,7 @@ pub async fn connect(arguments: &Arguments, global: &Global, output: &Output) ->
     };
     // Some commands of etcdctl would wait forever, and the others blame the TLS handshake.
     if pods.is_some_and(Vec::is_empty) {
-        let help = format!("`etcdctl-stack status {}` says why", loaded.target(global));
+        let help = format!("`etcdctl-stack status {}` says why", stacks::target(&loaded, global));
         return Err(output.error("cannot connect: the stack has no pods", Some(&help)));
     }
     if let Lookup::Found(pod) = reader.object(&desired.names.pod(ordinals[0])).await
@@ -165,7 +165,7 @@ async fn endpoints(
         let is_plain = live.map_or(!desired.uses_tls(), |live| live.plain.contains(&Side::Client));
         let scheme = if is_plain { "http" } else { "https" };
         let dial = while_open(reader, pod.clone(), dial(reader, pod, port));
-        let (member, output) = (names.member(ordinal), *output);
+        let (member, output) = (names.member(ordinal), output.clone());
         // The command reports the failure itself; only --verbose says why.
         let complain = move |error: &std::io::Error| {
             if verbose {

@@ -7,14 +7,15 @@ use serde_json::{Value, json};
 
 use super::{
     arguments::{Format, Global, Plan as Arguments},
-    clock,
+    connection::machine_time,
     exit::Exit,
     output::Output,
-    stacks::{self, Loaded},
+    stacks,
 };
 use crate::{
     clients::kubernetes,
     engine::observe::with_kept_defaults,
+    engine::stack_file::StackFile,
     output::render,
     plan::{self, Drift, Intent},
     report::{LastApply, last_apply},
@@ -67,7 +68,7 @@ async fn of(file: &Path, global: &Global, output: &Output) -> Result<Found, Valu
         json!([{ "severity": "error", "code": "plan::no_drift", "summary": reason, "detail": help }])
     };
     let failed = |error: kubernetes::Error| stopped(&error.to_string(), error.help());
-    let reader = loaded.connect(global).await.map_err(failed)?.reader();
+    let reader = global.cluster_for(&loaded).await.map_err(failed)?.reader();
     let journal = reader.journal(&loaded.names()).await.map_err(failed)?;
     let since = last_apply(&journal).map_err(|(reason, help)| stopped(&reason, Some(help)))?;
     if since.destroyed {
@@ -79,16 +80,16 @@ async fn of(file: &Path, global: &Global, output: &Output) -> Result<Found, Valu
     // The operations of an unfinished run do not matter here.
     let intent = Intent { abandon: true, ..Intent::default() };
     let planned =
-        with_kept_defaults(&reader, &applied.checked.stack, &intent, clock::now).await.map_err(failed)?;
+        with_kept_defaults(&reader, &applied.checked.stack, &intent, machine_time).await.map_err(failed)?;
     let drift = plan::drift(&planned.desired, &planned.observed, since.finished_at);
     Ok(Found { stack: loaded.names().stack, since, drift })
 }
 
 /// The stack as it was applied.
-fn applied(loaded: &Loaded, since: &LastApply) -> Result<Loaded, String> {
+fn applied(loaded: &StackFile, since: &LastApply) -> Result<StackFile, String> {
     let text = since.stack.clone();
     match parse_stored(&loaded.file, &text) {
-        Ok(checked) => Ok(Loaded { file: loaded.file.clone(), text, checked }),
+        Ok(checked) => Ok(StackFile { file: loaded.file.clone(), text, checked }),
         Err(findings) => {
             Err(format!("this version does not accept the stack file of the last apply: {findings}"))
         }

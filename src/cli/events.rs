@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use super::{arguments::Apply, clock, exit::Exit, output::Output};
+use super::{arguments::Apply, exit::Exit, output::Output};
 use crate::{clients::kubernetes, output::render};
 
 /// Where the lines go.
@@ -34,7 +34,7 @@ impl<'a> Events<'a> {
 
     /// The same for programs only, after people were told in more detail.
     pub fn stopped(&self, code: &str, what: &str, help: Option<&str>) {
-        self.line(&render::stopped_json(code, what, help, clock::now()));
+        self.line(&render::stopped_json(code, what, help, self.output.now()));
     }
 
     /// The same for an error of the API server, or of the connection to it.

@@ -4,7 +4,6 @@ use serde_json::json;
 
 use super::{
     arguments::{Global, History as Arguments},
-    clock,
     exit::Exit,
     output::Output,
     stacks,
@@ -20,7 +19,7 @@ use crate::{
 pub async fn history(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let loaded = stacks::load(&arguments.file, output)?;
     let failed = |error: kubernetes::Error| output.cluster_error(&error);
-    let reader = loaded.connect(global).await.map_err(failed)?.reader();
+    let reader = global.cluster_for(&loaded).await.map_err(failed)?.reader();
     let names = loaded.names();
     let (journal, lease) = futures::join!(reader.journal(&names), reader.lease(&names));
     let journal = match journal.map_err(failed)? {
@@ -29,7 +28,7 @@ pub async fn history(arguments: &Arguments, global: &Global, output: &Output) ->
         Lookup::Failed(reason) => return Err(output.error(&reason, None)),
     };
     // An expired lock is held by nobody. One that cannot be read counts as free.
-    let holder = lease.found().filter(|holder| holder.until > clock::now());
+    let holder = lease.found().filter(|holder| holder.until > output.now());
     let history = report::history(&names.stack, &names.namespace, &journal, holder);
     let text = match arguments.json {
         true => format!("{:#}\n", json!(history)),

@@ -11,7 +11,6 @@ use super::{
     arguments::{Global, Init},
     exit::Exit,
     output::Output,
-    stacks,
 };
 use crate::{
     clients::input,
@@ -92,7 +91,7 @@ pub async fn adopt_cluster(
     global: &Global,
     output: &Output,
 ) -> Result<Exit, Exit> {
-    let cluster = stacks::cluster(global).await.map_err(|error| output.cluster_error(&error))?;
+    let cluster = global.cluster().await.map_err(|error| output.cluster_error(&error))?;
     let reader = cluster.reader();
     let found = reader.their_cluster(from).await.map_err(|error| output.cluster_error(&error))?;
     let Some(found) = found else {

@@ -14,7 +14,7 @@ use crate::{
 };
 
 /// Where text goes, and how it may look there.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 pub struct Output {
     /// Standard output.
     pub answer: Style,
@@ -24,6 +24,7 @@ pub struct Output {
     pub live: bool,
     /// Whether standard output goes there too.
     pub redraws: bool,
+    clock: kubernetes::Clock,
 }
 
 impl Output {
@@ -37,15 +38,27 @@ impl Output {
         };
         let (stdout, stderr) = (io::stdout().is_terminal(), io::stderr().is_terminal());
         let live = stderr && !automated() && environment("TERM").is_none_or(|term| term != "dumb");
-        Output { answer: style(stdout), progress: style(stderr), live, redraws: stdout && live }
+        Output {
+            answer: style(stdout),
+            progress: style(stderr),
+            live,
+            redraws: stdout && live,
+            clock: global.connection.clock.clone(),
+        }
+    }
+
+    /// The time by which to date what is printed.
+    pub fn now(&self) -> jiff::Timestamp {
+        self.clock.now()
     }
 
     /// The same, for the width that the terminal has now.
-    pub fn resized(mut self) -> Self {
+    pub fn resized(&self) -> Self {
         let environment = |name: &str| std::env::var(name).ok();
-        self.answer.width = width(io::stdout().is_terminal(), environment);
-        self.progress.width = width(io::stderr().is_terminal(), environment);
-        self
+        let mut resized = self.clone();
+        resized.answer.width = width(io::stdout().is_terminal(), environment);
+        resized.progress.width = width(io::stderr().is_terminal(), environment);
+        resized
     }
 
     /// Replaces the live picture on standard error. Draw an empty one before printing anything else.

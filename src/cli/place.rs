@@ -10,7 +10,7 @@ use serde_json::Value;
 
 use super::{
     arguments::{On, Place as Arguments},
-    clock,
+    connection::machine_time,
     exit::Exit,
     output::Output,
 };
@@ -104,7 +104,7 @@ impl Place {
 
     /// Connects, for a request of any number.
     pub fn connect(&self, arguments: &Arguments) -> Result<Forge, Error> {
-        let patience = Patience::new(arguments.patience, || clock::now().as_second());
+        let patience = Patience::new(arguments.patience, || machine_time().as_second());
         let (token, number) = (self.token.as_ref(), self.number.unwrap_or_default());
         let at = (self.repository.as_str(), number);
         Ok(match self.on {

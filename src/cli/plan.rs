@@ -10,16 +10,16 @@ use serde_json::{Value, json};
 
 use super::{
     arguments::{Applies, Format, Global, Intents, Plan as Arguments},
-    clock, consent, document,
+    consent, document,
     exit::Exit,
     output::Output,
     plan_file::{self, Out},
-    recording, snapshots,
-    stacks::{self, Loaded},
+    recording, snapshots, stacks,
 };
 use crate::{
     clients::kubernetes,
     engine::observe::Planned,
+    engine::stack_file::StackFile,
     output::{
         plan_file::{Content, Made, Saved},
         render::{self, About, Detail, Hint, Style, View},
@@ -72,7 +72,7 @@ async fn single(file: &Path, asked: &Asked<'_>, output: &Output) -> Result<Exit,
     let text = match (asked.format, &made) {
         (Format::Json, _) => format!("{:#}\n", for_programs(&file, &made, asked)),
         (Format::Markdown, _) => document::markdown(&[asked.saved(&file, &made)]),
-        (Format::Html, _) => render::plans_html(&[asked.saved(&file, &made)], clock::now()),
+        (Format::Html, _) => render::plans_html(&[asked.saved(&file, &made)], output.now()),
         (Format::Text, Ok(made)) => asked.shown(&file, made, output.answer),
         (Format::Text, Err(_)) => String::new(),
     };
@@ -117,13 +117,17 @@ impl<'a> Asked<'a> {
         }
     }
 
+    fn now(&self) -> jiff::Timestamp {
+        self.global.connection.clock.now()
+    }
+
     /// The plan of a file, or why there is none, as it is saved.
     fn saved(&self, file: &str, made: &Result<PlanOfFile, Failed>) -> Saved {
         let content = match made {
             Ok(made) => Content::Plan(Box::new(made.to_save())),
             Err(failed) => Content::NoPlan(failed.diagnostics()),
         };
-        let (tool_version, made_at) = (env!("CARGO_PKG_VERSION").to_owned(), clock::now());
+        let (tool_version, made_at) = (env!("CARGO_PKG_VERSION").to_owned(), self.now());
         Saved { tool_version, made_at, file: file.to_owned(), content }
     }
 
@@ -147,7 +151,7 @@ impl<'a> Asked<'a> {
 
     /// A plan as a person reads it.
     fn shown(&self, file: &str, made: &PlanOfFile, style: Style) -> String {
-        let target = made.loaded.target(self.global);
+        let target = stacks::target(&made.loaded, self.global);
         let saved = self.out.as_ref().map(|out| self.saved_target(&out.of(file)));
         let whole_digest = !io::stdout().is_terminal();
         let asked = render::asked(&made.intent);
@@ -163,7 +167,7 @@ impl<'a> Asked<'a> {
 
 /// A file and its plan.
 struct PlanOfFile {
-    loaded: Loaded,
+    loaded: StackFile,
     /// What was requested once.
     intent: Intent,
     planned: Planned,
@@ -217,14 +221,14 @@ fn no_plan(reason: &str) -> Value {
 }
 
 async fn one(
-    opened: Result<Loaded, Vec<Value>>,
+    opened: Result<StackFile, Vec<Value>>,
     asked: &Asked<'_>,
     output: &Output,
 ) -> Result<PlanOfFile, Failed> {
     let loaded = opened.map_err(Failed::File)?;
     let mut intent = asked.intent.clone();
     if let Some(restore) = intent.restore.take() {
-        let fetched = snapshots::fetched(restore, &loaded, None, output).await;
+        let fetched = snapshots::fetched(restore, &loaded.checked.stack, None, output).await;
         let reason = "there is no snapshot to restore; see above";
         intent.restore = Some(fetched.map_err(|_| Failed::File(vec![no_plan(reason)]))?);
     }
@@ -232,12 +236,12 @@ async fn one(
         Some(path) => recording::plan(&loaded, path, &intent, output)
             .map_err(|reason| Failed::File(vec![no_plan(&reason)]))?,
         None => {
-            let cluster = loaded.connect(asked.global).await.map_err(Failed::Cluster)?;
-            loaded.plan(&cluster, &intent).await.map_err(Failed::Cluster)?
+            let cluster = asked.global.cluster_for(&loaded).await.map_err(Failed::Cluster)?;
+            cluster.plan(&loaded, &intent).await.map_err(Failed::Cluster)?
         }
     };
     snapshots::announce(&mut planned.plan, None);
-    let unfinished = unfinished(&planned.plan, &planned.observed.live, clock::now());
+    let unfinished = unfinished(&planned.plan, &planned.observed.live, output.now());
     Ok(PlanOfFile { loaded, intent, planned, unfinished })
 }
 
@@ -262,7 +266,7 @@ async fn many(files: Vec<PathBuf>, asked: &Asked<'_>, output: &Output) -> Result
         Format::Markdown | Format::Html => {
             let plans: Vec<Saved> = made.iter().map(|(file, made)| asked.saved(file, made)).collect();
             match asked.format {
-                Format::Html => render::plans_html(&plans, clock::now()),
+                Format::Html => render::plans_html(&plans, output.now()),
                 _ => document::markdown(&plans),
             }
         }
@@ -271,7 +275,7 @@ async fn many(files: Vec<PathBuf>, asked: &Asked<'_>, output: &Output) -> Result
     Ok(exit.worse(output.answer(&text)))
 }
 
-type Opened = Vec<(String, Result<Loaded, Vec<Value>>)>;
+type Opened = Vec<(String, Result<StackFile, Vec<Value>>)>;
 
 fn opened(files: Vec<PathBuf>, output: &Output) -> Opened {
     files.into_iter().map(|file| (file.display().to_string(), stacks::open(&file, output))).collect()
@@ -367,8 +371,8 @@ fn for_programs(file: &str, made: &Result<PlanOfFile, Failed>, asked: &Asked<'_>
         Ok(made) => made,
         Err(failed) => return render::json_without_plan(file, &failed.diagnostics()),
     };
-    let PlanOfFile { loaded: Loaded { text, checked, .. }, planned, .. } = made;
-    document::json(&planned.plan, asked.about(file, made), text, checked, clock::now())
+    let PlanOfFile { loaded: StackFile { text, checked, .. }, planned, .. } = made;
+    document::json(&planned.plan, asked.about(file, made), text, checked, asked.now())
 }
 
 fn people(made: &[(String, Result<PlanOfFile, Failed>)], asked: &Asked<'_>, style: Style) -> String {

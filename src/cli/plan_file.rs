@@ -14,6 +14,7 @@ use super::{
 };
 use crate::{
     clients::input,
+    engine::stack_file::StackFile,
     output::plan_file::{Made, Saved},
     stack::parse_and_check,
     value::limit,
@@ -112,7 +113,7 @@ fn parse(path: &Path, text: &str, output: &Output) -> Result<Saved, Exit> {
 
 /// Reads what `apply` is given: a stack file, or a saved plan with the stack
 /// file in it.
-pub fn stack_or_plan(path: &Path, output: &Output) -> Result<(stacks::Loaded, Option<Made>), Exit> {
+pub fn stack_or_plan(path: &Path, output: &Output) -> Result<(StackFile, Option<Made>), Exit> {
     let text = stacks::read(path, Wanted::Stack, output).map_err(|_| Exit::Error)?;
     if !Saved::looks_like_one(&text) {
         let file = path.display().to_string();
@@ -129,7 +130,7 @@ pub fn stack_or_plan(path: &Path, output: &Output) -> Result<(stacks::Loaded, Op
 }
 
 /// Points out that the stack file has been edited since: the approved version is applied.
-fn edited(loaded: &stacks::Loaded, output: &Output) {
+fn edited(loaded: &StackFile, output: &Output) {
     let now = input::peek(&loaded.file, limit::STACK_FILE);
     let means = |text: &str| parse_and_check(&loaded.file, text).ok().map(|checked| checked.stack);
     if now.is_some_and(|now| now != loaded.text && means(&now).as_ref() != Some(&loaded.checked.stack)) {

@@ -8,7 +8,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-use super::{clock::now, output::Output};
+use super::output::Output;
 use crate::{
     clients::kubernetes::Reader,
     desired::Desired,
@@ -56,7 +56,7 @@ impl Progress {
             (false, false) => Form::Lines,
         };
         let members = RefCell::new((Vec::new(), Instant::now()));
-        Progress { output: *output, form, step: RefCell::default(), members }
+        Progress { output: output.clone(), form, step: RefCell::default(), members }
     }
 
     /// Shows one event.
@@ -64,8 +64,9 @@ impl Progress {
         let elapsed = self.follow(event);
         match (self.form, event) {
             (Form::Json, _) => {
-                let _printed =
-                    self.output.answer(&format!("{}\n", render::event_json(event, elapsed, now())));
+                let _printed = self
+                    .output
+                    .answer(&format!("{}\n", render::event_json(event, elapsed, self.output.now())));
             }
             (Form::Live, Event::StepStart { .. } | Event::StepProgress { .. }) => self.draw(),
             (Form::Live | Form::Lines, _) => {
@@ -145,7 +146,7 @@ impl Progress {
     /// Shows the end.
     pub fn end(self, report: &Report, plan: &Plan, target: &str) {
         if self.form == Form::Json {
-            let lines = render::report_json(report, plan, now()).into_iter();
+            let lines = render::report_json(report, plan, self.output.now()).into_iter();
             let _printed = self.output.answer(&lines.map(|line| format!("{line}\n")).collect::<String>());
         } else {
             self.say(&render::report(report, plan.intended.end, target, self.output.resized().progress));

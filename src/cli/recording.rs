@@ -10,11 +10,13 @@ use super::{
     disk::{self, Readers},
     exit::Exit,
     output::Output,
-    stacks::{self, Loaded},
+    stacks,
 };
 use crate::{
-    clients::{input, kubernetes::Cluster},
+    clients::input,
+    engine::handle::Handle,
     engine::observe::{Planned, look},
+    engine::stack_file::StackFile,
     plan::{Against, Intent},
     value::limit,
     world::recording::Recording,
@@ -23,7 +25,7 @@ use crate::{
 /// Records the live state of one stack.
 pub async fn record(arguments: &Record, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let loaded = stacks::load(&arguments.file, output)?;
-    let cluster = loaded.connect(global).await.map_err(|error| output.cluster_error(&error))?;
+    let cluster = global.cluster_for(&loaded).await.map_err(|error| output.cluster_error(&error))?;
     let failed = |reason: String| output.error(&format!("nothing was recorded: {reason}"), None);
     let recording = taken(&loaded, &cluster).await.map_err(failed)?;
     let file = arguments.out.clone().unwrap_or_else(|| usual(&loaded));
@@ -37,7 +39,7 @@ pub async fn record(arguments: &Record, global: &Global, output: &Output) -> Res
 
 /// Records the result of an apply, in the requested file or in the default one if
 /// that exists. Never makes an apply fail.
-pub async fn after_apply(loaded: &Loaded, cluster: &Cluster, asked: Option<&Path>, output: &Output) {
+pub async fn after_apply(loaded: &StackFile, cluster: &Handle, asked: Option<&Path>, output: &Output) {
     let usual = usual(loaded);
     let file = match asked {
         Some(file) => file,
@@ -59,16 +61,16 @@ pub async fn after_apply(loaded: &Loaded, cluster: &Cluster, asked: Option<&Path
 }
 
 /// The default file for a stack, relative to the current folder.
-fn usual(loaded: &Loaded) -> PathBuf {
+fn usual(loaded: &StackFile) -> PathBuf {
     Path::new("state").join(file_name(loaded))
 }
 
-fn file_name(loaded: &Loaded) -> String {
+fn file_name(loaded: &StackFile) -> String {
     format!("{}.json", loaded.checked.stack.name)
 }
 
 /// The live state, or what could not be read of it.
-async fn taken(loaded: &Loaded, cluster: &Cluster) -> Result<Recording, String> {
+async fn taken(loaded: &StackFile, cluster: &Handle) -> Result<Recording, String> {
     let stack = &loaded.checked.stack;
     let found = look(&cluster.reader(), stack).await;
     let observed = found.map_err(|error| match error.help() {
@@ -117,17 +119,17 @@ fn is_of_the_same(one: &Recording, other: &Recording) -> bool {
 
 /// Plans a stack against a recording: a file, or the stack's file in a folder. If it
 /// cannot, prints and returns why.
-pub fn plan(loaded: &Loaded, path: &Path, intent: &Intent, output: &Output) -> Result<Planned, String> {
+pub fn plan(loaded: &StackFile, path: &Path, intent: &Intent, output: &Output) -> Result<Planned, String> {
     let file = if path.is_dir() { path.join(file_name(loaded)) } else { path.to_owned() };
     let recording = read(loaded, &file).map_err(|(reason, help)| {
         output.error(&reason, Some(&help));
         reason
     })?;
     let against = Against { file: file.display().to_string(), applied_at: recording.applied_at() };
-    Ok(loaded.plan_offline(recording.observed(), intent, against))
+    Ok(loaded.plan_offline(recording.observed(), intent, output.now(), against))
 }
 
-fn read(loaded: &Loaded, file: &Path) -> Result<Recording, (String, String)> {
+fn read(loaded: &StackFile, file: &Path) -> Result<Recording, (String, String)> {
     let shown = file.display();
     let write_it = || format!("create one with `etcdctl-stack record {}`", loaded.file);
     let text = input::text(file, limit::RECORDING).map_err(|error| match error.kind() {

@@ -13,7 +13,6 @@ use tokio::time::{Instant, sleep};
 
 use super::{
     arguments::{Color, Global, OfMembers, Scheduled},
-    clock,
     exit::Exit,
     output::Output,
     runtime,
@@ -36,7 +35,14 @@ const LONG: Duration = Duration::from_secs(15 * 60);
 
 /// Runs the container's part.
 pub fn main() -> ExitCode {
-    let global = Global { context: None, kubeconfig: None, color: Color::Never, no_color: true, verbose: 0 };
+    let global = Global {
+        context: None,
+        kubeconfig: None,
+        color: Color::Never,
+        no_color: true,
+        verbose: 0,
+        connection: Default::default(),
+    };
     let output = Output::new(&global);
     let part = match Scheduled::try_parse_from(std::env::args_os().skip(1)) {
         Ok(part) => part,
@@ -63,7 +69,7 @@ async fn save(of: &OfMembers, output: &Output) -> Result<Exit, Exit> {
     let credentials = credentials(of, output)?;
     let members = Members { urls: &of.endpoint, credentials: credentials.as_ref() };
     let place = Place { folder: Path::new(SHARED), namespace: &of.namespace, stack: &of.stack };
-    let made = members.save(place, clock::now()).await;
+    let made = members.save(place, output.now()).await;
     let made = made.map_err(|error| output.error(&error.to_string(), None))?;
     let written = fs::hard_link(&made.saved.path, Path::new(SHARED).join(SNAPSHOT));
     let written = written.and_then(|()| fs::write(file(), serde_json::to_vec(&made)?));
@@ -84,7 +90,7 @@ async fn store(of: &OfMembers, below: &Address, keep: Option<usize>, output: &Ou
     if let Some(difference) = made.differs_from(&copy) {
         return Err(failed(difference));
     }
-    let proven = snapshot::record_proof(&made.saved.path, &made.saved.sha256, clock::now());
+    let proven = snapshot::record_proof(&made.saved.path, &made.saved.sha256, output.now());
     proven.map_err(|error| failed(format!("cannot write to `{SHARED}`: {error}")))?;
     let authority = Path::new(BUCKET_SECRET).join("ca.crt");
     let bucket = Bucket::open(below, None, Some(&authority));

@@ -9,35 +9,18 @@ use std::{
 
 use miette::{GraphicalReportHandler, GraphicalTheme, Report};
 use serde_json::{Value, json};
-use tokio::sync::OnceCell;
 
-use super::{arguments::Global, clock, exit::Exit, output::Output};
+use super::{arguments::Global, exit::Exit, output::Output};
 use crate::{
-    clients::{
-        input,
-        kubernetes::{self, Cluster, Connect},
-    },
-    desired::Names,
-    engine::observe::{Planned, from_recording, observe},
+    clients::input,
+    engine::stack_file::{StackFile, is_stack_file},
     output::{
         plan_file::Saved,
         render::{self, Style},
     },
-    plan::{Against, Fact, Intent, Plan, renamed},
-    stack::{Checked, Finding, parse_and_check},
+    stack::{Finding, parse_and_check},
     value::limit,
-    world::observed::Observed,
 };
-
-/// A stack file that was read and found good.
-pub struct Loaded {
-    /// As it was named on the command line.
-    pub file: String,
-    /// Its text.
-    pub text: String,
-    /// What it says.
-    pub checked: Checked,
-}
 
 /// The files that were named, or else the stack file or folder with the default
 /// name.
@@ -100,10 +83,6 @@ pub fn files(named: &[PathBuf], output: &Output) -> Result<Vec<PathBuf>, Exit> {
     // its name.
     all.retain(|file| seen.insert(fs::canonicalize(file).unwrap_or_else(|_| file.clone())));
     Ok(all)
-}
-
-fn is_stack_file(path: &Path) -> bool {
-    path.extension().is_some_and(|extension| extension == "toml")
 }
 
 /// What a file is read for.
@@ -175,18 +154,18 @@ fn unreadable(error: &io::Error, wanted: Wanted) -> (String, Option<&'static str
 }
 
 /// Reads and checks a file; prints its findings.
-pub fn load(path: &Path, output: &Output) -> Result<Loaded, Exit> {
+pub fn load(path: &Path, output: &Output) -> Result<StackFile, Exit> {
     open(path, output).map_err(|_| Exit::Error)
 }
 
 /// The same. Returns the findings of a file that cannot be used, for programs.
-pub fn open(path: &Path, output: &Output) -> Result<Loaded, Vec<Value>> {
+pub fn open(path: &Path, output: &Output) -> Result<StackFile, Vec<Value>> {
     let text = read(path, Wanted::Stack, output).map_err(|finding| vec![finding])?;
     checked(path.display().to_string(), text, output)
 }
 
 /// Checks the text of a stack file.
-pub fn checked(file: String, text: String, output: &Output) -> Result<Loaded, Vec<Value>> {
+pub fn checked(file: String, text: String, output: &Output) -> Result<StackFile, Vec<Value>> {
     if Saved::looks_like_one(&text) {
         let what = format!("`{file}` is not a stack file: it is JSON");
         let help = "if it is a saved plan, use `etcdctl-stack show` or `etcdctl-stack apply`";
@@ -198,7 +177,7 @@ pub fn checked(file: String, text: String, output: &Output) -> Result<Loaded, Ve
             if !checked.warnings.is_empty() {
                 output.say(&diagnostics(&checked.warnings, output.progress));
             }
-            Ok(Loaded { file, text, checked })
+            Ok(StackFile { file, text, checked })
         }
         Err(findings) => {
             let shown = diagnostics(&findings.all, output.progress);
@@ -225,78 +204,7 @@ fn diagnostic(finding: &Finding, style: Style) -> String {
     }
 }
 
-/// The cluster that the flags name. All stacks of a command share the connection, or the failure:
-/// a credential plugin takes about a second, and may ask a person to log in.
-pub async fn cluster(global: &Global) -> Result<Cluster, kubernetes::Error> {
-    static CONNECTED: OnceCell<Result<Cluster, kubernetes::Error>> = OnceCell::const_new();
-    let (context, kubeconfig) = (global.context.clone(), global.kubeconfig.clone());
-    let options = Connect { context, kubeconfig, heard: Some(clock::follow) };
-    CONNECTED.get_or_init(|| Cluster::connect(&options)).await.clone()
-}
-
-impl Loaded {
-    /// The stack as it was named, for a command to copy.
-    pub fn target(&self, global: &Global) -> String {
-        render::target(&self.file, global.context.as_deref(), global.kubeconfig.as_deref())
-    }
-
-    /// Connects to the cluster that the flags name, unless the stack is for another.
-    pub async fn connect(&self, global: &Global) -> Result<Cluster, kubernetes::Error> {
-        let cluster = cluster(global).await?;
-        match &self.checked.stack.context {
-            Some(wanted) if wanted != cluster.context() && cluster.context() != "in-cluster" => {
-                Err(kubernetes::Error::Context(format!(
-                    "the stack file is for context `{wanted}`, but you are using `{}`",
-                    cluster.context()
-                )))
-            }
-            _ => Ok(cluster),
-        }
-    }
-
-    /// What the stack's objects are called.
-    pub fn names(&self) -> Names {
-        Names::of(&self.checked.stack)
-    }
-
-    /// Reads everything and makes the plan.
-    pub async fn plan(&self, cluster: &Cluster, intent: &Intent) -> Result<Planned, kubernetes::Error> {
-        let mut planned = observe(&cluster.reader(), &self.checked.stack, intent, clock::now).await?;
-        self.place(&mut planned.plan);
-        let Planned { plan, desired, observed } = &mut planned;
-        if plan.is_applicable() && intent.end.is_none() {
-            plan.warnings.extend(renamed(desired, &observed.live, |stack| self.has_beside(stack)));
-        }
-        planned.plan.warnings.extend(clock::is_wrong());
-        Ok(planned)
-    }
-
-    /// Whether another file in this folder describes this stack, in the same namespace.
-    fn has_beside(&self, stack: &str) -> bool {
-        let folder = Path::new(&self.file).parent().filter(|folder| *folder != Path::new(""));
-        let files = fs::read_dir(folder.unwrap_or(Path::new("."))).into_iter().flatten().flatten();
-        let stacks = files.map(|file| file.path()).filter(|path| is_stack_file(path));
-        let checked =
-            stacks.filter_map(|path| parse_and_check("", &input::peek(path, limit::STACK_FILE)?).ok());
-        let namespace = &self.checked.stack.namespace;
-        checked.map(|checked| checked.stack).any(|one| one.name == stack && one.namespace == *namespace)
-    }
-
-    /// Makes the plan from what was recorded, without a cluster.
-    pub fn plan_offline(&self, recorded: Observed, intent: &Intent, against: Against) -> Planned {
-        let mut planned = from_recording(&self.checked.stack, recorded, intent, clock::now(), against);
-        self.place(&mut planned.plan);
-        planned
-    }
-
-    /// Adds where the stack file sets the key that blocks the plan, and its name to commands.
-    fn place(&self, plan: &mut Plan) {
-        let file = format!(" {}", render::quoted(&self.file));
-        plan.warnings.iter_mut().for_each(|warning| *warning = warning.replace(" FILE", &file));
-        for blocked in &mut plan.blocked {
-            blocked.help = blocked.help.as_ref().map(|help| help.replace(" FILE", &file));
-            let place = blocked.key.as_ref().and_then(|key| self.checked.places.of(key));
-            blocked.facts.extend(place.map(|text| Fact { label: "set at".to_owned(), text }));
-        }
-    }
+/// The stack as it was named, for a command to copy.
+pub fn target(loaded: &StackFile, global: &Global) -> String {
+    render::target(&loaded.file, global.context.as_deref(), global.kubeconfig.as_deref())
 }

@@ -10,16 +10,17 @@ use serde_json::{Value, json};
 
 use super::{
     arguments::{Format, Global, Status as Arguments},
-    clock,
     exit::Exit,
     output::Output,
     recording,
     signal::Signals,
-    stacks::{self, Loaded},
+    stacks,
 };
 use crate::{
-    clients::kubernetes::{self, Cluster},
+    clients::kubernetes,
+    engine::handle::Handle,
     engine::observe::{Planned, for_status},
+    engine::stack_file::StackFile,
     output::render,
     plan::Intent,
     report::status::{self, ClusterStatus, State},
@@ -54,25 +55,25 @@ pub async fn status(arguments: &Arguments, global: &Global, output: &Output) -> 
 
 async fn one(file: &Path, arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let loaded = stacks::load(file, output)?;
-    let target = loaded.target(global);
+    let target = stacks::target(&loaded, global);
     if let Some(path) = &arguments.against.against {
         let planned = recording::plan(&loaded, path, &Intent::default(), output).map_err(|_| Exit::Error)?;
         return show(&planned, arguments, &target, output);
     }
-    let cluster = loaded.connect(global).await.map_err(|error| output.cluster_error(&error))?;
+    let cluster = global.cluster_for(&loaded).await.map_err(|error| output.cluster_error(&error))?;
     let mut signals = Signals::listen();
     let redraws = arguments.watch && output.redraws && arguments.printed.format() == Format::Text;
     let mut picture = String::new();
     let look = async {
         loop {
-            let (planned, output) = (read(&loaded, &cluster).await, output.resized());
+            let (planned, output) = (read(&loaded, &cluster).await, output.clone().resized());
             if redraws {
                 picture = match planned {
-                    Ok(planned) => render::status(&status_of(&planned), &target, output.answer),
+                    Ok(planned) => render::status(&status_of(&planned, &output), &target, output.answer),
                     Err(error) => output.error_text(&error.to_string(), error.help()) + "\n",
                 };
                 // An API server that hangs leaves the last picture on the screen.
-                picture.push_str(&format!("{:<14}{}\n", "checked at", clock::now().strftime("%H:%M:%S UTC")));
+                picture.push_str(&format!("{:<14}{}\n", "checked at", output.now().strftime("%H:%M:%S UTC")));
                 output.draw(&picture);
             } else {
                 let exit = match planned {
@@ -98,14 +99,14 @@ async fn one(file: &Path, arguments: &Arguments, global: &Global, output: &Outpu
     ended
 }
 
-async fn read(loaded: &Loaded, cluster: &Cluster) -> Result<Planned, kubernetes::Error> {
-    let mut planned = loaded.plan(cluster, &Intent::default()).await?;
+async fn read(loaded: &StackFile, cluster: &Handle) -> Result<Planned, kubernetes::Error> {
+    let mut planned = cluster.plan(loaded, &Intent::default()).await?;
     for_status(&cluster.reader(), &mut planned).await?;
     Ok(planned)
 }
 
-fn status_of(planned: &Planned) -> ClusterStatus {
-    status::of(&planned.plan, &planned.desired, &planned.observed, clock::now())
+fn status_of(planned: &Planned, output: &Output) -> ClusterStatus {
+    status::of(&planned.plan, &planned.desired, &planned.observed, output.now())
 }
 
 /// Asks all clusters, and shows a line for each.
@@ -117,8 +118,8 @@ async fn several(
 ) -> Result<Exit, Exit> {
     let ask = async |file: PathBuf| {
         let status = match stacks::load(&file, output) {
-            Ok(loaded) => match loaded.connect(global).await {
-                Ok(cluster) => read(&loaded, &cluster).await.map(|planned| status_of(&planned)),
+            Ok(loaded) => match global.cluster_for(&loaded).await {
+                Ok(cluster) => read(&loaded, &cluster).await.map(|planned| status_of(&planned, output)),
                 Err(error) => Err(error),
             }
             .map_err(|error| error.to_string()),
@@ -147,7 +148,7 @@ async fn several(
         };
         format!("{:#}\n", json!(all.iter().map(value).collect::<Vec<Value>>()))
     } else if arguments.printed.format() == Format::Html {
-        render::clusters_html(&rows(), clock::now())
+        render::clusters_html(&rows(), output.now())
     } else {
         render::statuses(&rows(), output.answer)
     };
@@ -165,9 +166,9 @@ fn exit(status: &ClusterStatus, arguments: &Arguments) -> Exit {
 
 /// Prints the status.
 fn show(planned: &Planned, arguments: &Arguments, target: &str, output: &Output) -> Result<Exit, Exit> {
-    let status = status_of(planned);
+    let status = status_of(planned, output);
     let text = if arguments.printed.format() == Format::Html {
-        render::clusters_html(&[(target, Ok(&status))], clock::now())
+        render::clusters_html(&[(target, Ok(&status))], output.now())
     } else if arguments.printed.format() == Format::Json {
         let value = json!(status);
         if arguments.watch { format!("{value}\n") } else { format!("{value:#}\n") }

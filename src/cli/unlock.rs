@@ -5,16 +5,17 @@ use std::time::Duration;
 use super::{
     approval,
     arguments::{Global, Unlock as Arguments},
-    clock, consent,
+    consent,
     exit::Exit,
-    identity::{self, Life},
     output::Output,
     stacks,
 };
 use crate::{
-    clients::kubernetes::{self, Cluster, Held},
+    clients::kubernetes::{self, Held},
     desired::Names,
     engine::execute::{LOCK_SECONDS, UNRENEWED_SECONDS},
+    engine::handle::Handle,
+    engine::identity::{self, Life},
     output::render::when,
 };
 
@@ -24,13 +25,13 @@ const NOTICE: u32 = UNRENEWED_SECONDS;
 /// Frees the lock of one file's stack.
 pub async fn unlock(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let loaded = stacks::load(&arguments.file, output)?;
-    let cluster = loaded.connect(global).await.map_err(|error| output.cluster_error(&error))?;
+    let cluster = global.cluster_for(&loaded).await.map_err(|error| output.cluster_error(&error))?;
     let names = loaded.names();
     // Fails for a stack of a newer version, before the user is asked anything.
     cluster.reader().journal(&names).await.map_err(|error| output.cluster_error(&error))?;
     let held = cluster.reader().held(&names).await.map_err(|error| output.cluster_error(&error))?;
     let Some(held) = held else { return Ok(output.answer("Nobody holds the lock.\n")) };
-    if held.until <= clock::now() {
+    if held.until <= output.now() {
         let text = format!("Nobody holds the lock: the lock of {} has expired.\n", held.identity);
         return Ok(output.answer(&text));
     }
@@ -100,7 +101,7 @@ fn confirmed(arguments: &Arguments, held: &Held, names: &Names, output: &Output)
 /// Takes the lock, holds it until a run that is still alive must have noticed, and
 /// frees it. If this is killed in the meantime, the lock expires.
 async fn free(
-    cluster: &Cluster,
+    cluster: &Handle,
     names: &Names,
     held: &Held,
     life: Life,
@@ -113,8 +114,8 @@ async fn free(
         )
     };
     let writer = cluster.writer();
-    let me = identity::beyond_this_run();
-    let lock = writer.break_lock(names, held, &me, clock::now(), NOTICE + 5).await.map_err(failed)?;
+    let me = identity::beyond_this_run(cluster.now());
+    let lock = writer.break_lock(names, held, &me, output.now(), NOTICE + 5).await.map_err(failed)?;
     if life != Life::Over {
         output.say(&format!("Waiting {NOTICE} s for that run to notice, if it is still alive."));
         tokio::time::sleep(Duration::from_secs(u64::from(NOTICE))).await;

@@ -9,6 +9,7 @@
 //! because a typed read would drop the fields that a newer server has.
 
 mod adopt;
+mod clock;
 mod connect;
 mod content;
 mod dry_run;
@@ -36,6 +37,7 @@ mod volumes;
 mod webhook;
 mod write;
 
+pub use clock::Clock;
 pub use connect::Connect;
 pub use error::Error;
 pub use journal::Version;
@@ -44,6 +46,7 @@ pub use request::Heard;
 pub use their_cluster::TheirCluster;
 pub use write::{Claimed, Expect};
 
+use jiff::Timestamp;
 use request::Http;
 
 /// A connection to one API server.
@@ -80,6 +83,12 @@ impl Cluster {
         Ok(Cluster { http, context })
     }
 
+    /// The same connection, whose answers correct this clock from now on.
+    pub(crate) fn correcting(mut self, clock: &Clock) -> Self {
+        self.http.clock = Some(clock.clone());
+        self
+    }
+
     /// The context's name; `in-cluster` for a service account.
     pub fn context(&self) -> &str {
         &self.context
@@ -93,5 +102,12 @@ impl Cluster {
     /// Returns a writer.
     pub fn writer(&self) -> Writer {
         Writer { http: self.http.clone(), watch: lease::Watch::default() }
+    }
+}
+
+impl Reader {
+    /// A time of this machine as the API server has it, if this connection corrects a clock.
+    pub(crate) fn corrected(&self, time: Timestamp) -> Timestamp {
+        self.http.clock.as_ref().map_or(time, |clock| time + clock.correction())
     }
 }

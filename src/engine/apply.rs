@@ -16,7 +16,7 @@ use jiff::Timestamp;
 use crate::{
     clients::kubernetes::{self, Cluster},
     engine::{
-        execute::{LiveWorld, Options, Stop, execute, finished},
+        execute::{LiveWorld, Options, Stop, World as _, execute, finished},
         observe::Planned,
     },
     plan::{Action, Intent, Plan},
@@ -184,7 +184,7 @@ where
         if !planned.plan.is_applicable() {
             return Err(Refused::Blocked(Box::new(planned)));
         }
-        let now = (self.runner.clock)();
+        let now = self.world.now();
         if !compare::is_same(approved, &planned, self.steps_before())
             && !compare::is_less(approved, &planned, now)
         {

@@ -67,7 +67,7 @@ pub async fn observe(
     let Some(desired) = kept.renewed(stack, intent) else { return Ok(kept) };
     let mut observed = kept.observed.clone();
     observed.proposals = further(reader, &desired, &mut observed.live, intent).await?;
-    let now = clock();
+    let now = reader.corrected(clock());
     let plan = plan(&desired, &observed, intent, now);
     let renewed = completed(reader, Planned { plan, desired, observed }, intent, now).await?;
     Ok(if new_defaults::choose(&mut kept.plan, &renewed.plan) { renewed } else { kept })
@@ -87,7 +87,7 @@ pub async fn with_kept_defaults(
     let wanted = desired(stack);
     // Not concurrent, so that all others reuse the connection that this one opens.
     let target = reader.target().await?;
-    let now = clock();
+    let now = reader.corrected(clock());
     let pods = reader.pods(&wanted.names).shared();
     let objects = async {
         let mut live = live(reader, stack, &wanted, target, pods.clone()).await?;

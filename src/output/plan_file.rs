@@ -159,13 +159,6 @@ impl Made {
     /// When this plan was carried out and by whom, if it was: it can be used only once.
     /// An interrupted run does not count, because it resumes.
     pub fn used<'a>(&self, journal: &'a Journal) -> Option<(&'a str, Timestamp)> {
-        let digest = &self.plan.digest.as_ref()?.0;
-        let last = journal.run.iter().map(|run| (&run.digest, &run.who, run.started_at, run.finished_at));
-        let before =
-            journal.history.iter().map(|run| (&run.digest, &run.who, run.started_at, run.finished_at));
-        let is_this = |(its, _, started, finished): &(&String, &String, Timestamp, Option<Timestamp>)| {
-            *its == digest && finished.is_some() && self.last_run.is_none_or(|last| *started > last)
-        };
-        last.chain(before).find(is_this).map(|(_, who, started, _)| (who.as_str(), started))
+        crate::plan::carried_out(&self.plan.digest.as_ref()?.0, self.last_run, journal)
     }
 }

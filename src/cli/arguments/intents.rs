@@ -7,8 +7,8 @@ use clap::{
     builder::{PossibleValuesParser, TypedValueParser},
 };
 
+use super::restoring;
 use crate::{
-    cli::snapshots,
     output::render,
     plan::{Intent, OPERATIONS, Restore},
     report::{Permissions, Which},
@@ -72,7 +72,7 @@ pub struct Intents {
     /// If there is no cluster yet, it is created with that data. Otherwise all members stop, and the
     /// cluster is unavailable until the first one has started again. What they have now stays on their
     /// volumes: `--restore previous` returns to it.
-    #[arg(long, value_name = "SNAPSHOT|latest|previous", value_parser = snapshots::restored)]
+    #[arg(long, value_name = "SNAPSHOT|latest|previous", value_parser = restoring::restored)]
     pub restore: Option<Restore>,
     /// Recover a cluster that has lost most of its members for good, from those that still answer
     ///

@@ -61,7 +61,7 @@ pub async fn connect(options: &Connect) -> Result<(Http, String), Error> {
         other => Error::Context(format!("context `{context}` cannot be used: {other}")),
     })?;
     let (client, upgrades) = (wrapped(client, token.clone()), wrapped(upgrades, token));
-    Ok((Http { client, upgrades, server, plugin, heard: options.heard }, context))
+    Ok((Http { client, upgrades, server, plugin, heard: options.heard, clock: None }, context))
 }
 
 /// Runs the credential plugin, if there is one. A certificate goes into the configuration.

@@ -376,7 +376,14 @@ mod tests {
             let client = kube::Client::new(service, "default");
             let server = "https://in-process.invalid/".to_owned();
             Writer {
-                http: Http { upgrades: client.clone(), client, server, plugin: None, heard: None },
+                http: Http {
+                    upgrades: client.clone(),
+                    client,
+                    server,
+                    plugin: None,
+                    heard: None,
+                    clock: None,
+                },
                 watch: Watch::default(),
             }
         }

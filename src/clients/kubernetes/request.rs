@@ -31,6 +31,8 @@ pub struct Http {
     pub(super) plugin: Option<String>,
     /// Called with the server's time.
     pub(super) heard: Option<Heard>,
+    /// Follows the server's time.
+    pub(super) clock: Option<super::Clock>,
 }
 
 /// Called with the date of each answer, and the time since the request.
@@ -82,8 +84,9 @@ impl Http {
             let asked = Instant::now();
             let response = self.client.send(request).await.map_err(|error| self.broken(&error))?;
             let (parts, body) = response.into_parts();
-            if let (Some(heard), Some(date)) = (self.heard, date(&parts.headers)) {
-                heard(date, asked.elapsed());
+            if let Some(date) = date(&parts.headers) {
+                self.heard.iter().for_each(|heard| heard(date, asked.elapsed()));
+                self.clock.iter().for_each(|clock| clock.follow(date, asked.elapsed()));
             }
             let bytes = input::body(body, limit::KUBERNETES_REPLY).await.map_err(|cut| match cut {
                 Cut::Exceeded(exceeded) => Failed {
@@ -246,6 +249,7 @@ mod tests {
                 server: "https://in-process.invalid/".to_owned(),
                 plugin: None,
                 heard: None,
+                clock: None,
             },
             asked,
         )

@@ -72,7 +72,7 @@ impl LiveWorld {
         is_dead: impl Fn(&str) -> bool,
         snapshots: Option<PathBuf>,
     ) -> Result<Self, kubernetes::Error> {
-        let now = clock();
+        let now = reader.corrected(clock());
         let lock = writer.lock(&names, identity, now, LOCK_SECONDS, is_dead).await?;
         Ok(LiveWorld {
             reader,
@@ -147,7 +147,7 @@ impl LiveWorld {
 
 impl World for LiveWorld {
     fn now(&self) -> Timestamp {
-        (self.clock)()
+        self.reader.corrected((self.clock)())
     }
 
     async fn sleep(&self, time: Duration) {

@@ -6,7 +6,10 @@ use std::path::Path;
 use anstyle::{AnsiColor, Style as Ansi};
 use jiff::Timestamp;
 
-pub use crate::value::quantity::count;
+pub use crate::value::{
+    quantity::count,
+    shell::{plain, quoted},
+};
 
 /// How text may look on its output.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -104,22 +107,6 @@ fn new_line(text: &mut String, indent: usize) -> usize {
     text.push('\n');
     text.push_str(&" ".repeat(indent));
     indent
-}
-
-/// Text whose control characters are written out: `\u{1b}`.
-pub fn plain(text: &str) -> String {
-    let shown = |c: char| if c.is_control() { c.escape_default().to_string() } else { c.to_string() };
-    text.chars().map(shown).collect()
-}
-
-/// A file name, quoted for a shell, in a command to copy.
-pub fn quoted(name: &str) -> String {
-    let bare = |c: char| c.is_alphanumeric() || "/._-+=:,@%".contains(c);
-    if !name.is_empty() && name.chars().all(bare) {
-        name.to_owned()
-    } else {
-        format!("'{}'", plain(name).replace('\'', r"'\''"))
-    }
 }
 
 /// A stack as the argument of a command to copy: its file and, if they were given,

@@ -6,27 +6,29 @@
 
 use std::fs;
 
-use super::{
-    clock,
-    process::{self, start_time},
-};
+use jiff::Timestamp;
+
 use crate::{clients::input, value::limit};
 
+mod process;
+
+use process::start_time;
+
 /// The identity of this process.
-pub fn of_this_run() -> String {
+pub fn of_this_run(now: Timestamp) -> String {
     let user = ["USER", "LOGNAME"].into_iter().find_map(|name| std::env::var(name).ok());
     let user = user.unwrap_or_else(|| "somebody".to_owned());
     let (host, pid) = (host(), std::process::id());
     match (start_time(pid), machine()) {
         (Some(start), Some(machine)) => format!("{user}@{host}/{pid}.{start}.{machine}"),
-        _ => format!("{user}@{host}/{pid}-{}", clock::now().as_millisecond()),
+        _ => format!("{user}@{host}/{pid}-{}", now.as_millisecond()),
     }
 }
 
 /// An identity that does not reveal whether this process has ended, so its lock is held until it
 /// expires.
-pub fn beyond_this_run() -> String {
-    format!("{}-unlock", of_this_run())
+pub fn beyond_this_run(now: Timestamp) -> String {
+    format!("{}-unlock", of_this_run(now))
 }
 
 /// What is known of a run by its identity.
@@ -87,7 +89,7 @@ mod tests {
 
     #[test]
     fn this_run_is_alive_and_one_whose_process_id_was_reused_is_dead() {
-        let me = of_this_run();
+        let me = of_this_run(Timestamp::UNIX_EPOCH);
         assert_eq!(life(&me), Life::Alive);
         let start = start_time(std::process::id()).unwrap();
         assert!(is_dead(&me.replace(&format!(".{start}."), ".1.")));
@@ -118,10 +120,14 @@ mod tests {
 
     #[test]
     fn nothing_is_known_about_runs_on_other_machines() {
-        let clone = of_this_run().replace('@', "@clone-of-");
-        for identity in
-            [&clone, &beyond_this_run(), "ci@runner/1.2.another", "ci@runner/12-1700000000000", "ci@runner"]
-        {
+        let clone = of_this_run(Timestamp::UNIX_EPOCH).replace('@', "@clone-of-");
+        for identity in [
+            &clone,
+            &beyond_this_run(Timestamp::UNIX_EPOCH),
+            "ci@runner/1.2.another",
+            "ci@runner/12-1700000000000",
+            "ci@runner",
+        ] {
             assert_eq!(life(identity), Life::Unknown);
         }
     }

@@ -1,0 +1,210 @@
+//! Where a stack's snapshots are kept: a folder on this machine, or a bucket.
+
+use std::{
+    fmt, fs, io,
+    path::{Path, PathBuf},
+};
+
+use thiserror::Error;
+
+use super::{
+    bucket::{self, Bucket},
+    snapshot::{self, Kept, Place},
+};
+use crate::stack::{Address, Stack};
+
+/// The snapshots of one stack.
+pub struct Store<'a> {
+    stack: &'a Stack,
+    place: Location,
+}
+
+/// A snapshot, or the folder that holds it.
+#[derive(Clone, Debug)]
+pub enum Location {
+    /// On this machine.
+    Local(PathBuf),
+    /// In a bucket.
+    Bucket(Address),
+}
+
+/// Why a store cannot be used.
+#[derive(Debug, Error)]
+pub enum Error {
+    #[error("`{0}` {1}")]
+    Address(String, String),
+    #[error("cannot read the folder `{}`: {error}", folder.display())]
+    Folder { folder: PathBuf, error: io::Error },
+    #[error("{0}")]
+    Bucket(#[from] bucket::Error),
+    #[error("{error}")]
+    NotStored { file: PathBuf, error: bucket::Error },
+}
+
+impl Error {
+    /// What to do about it.
+    pub fn help(&self) -> Option<String> {
+        match self {
+            Error::Bucket(bucket::Error::Settings(_) | bucket::Error::Refused { .. }) => Some(
+                "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or the other AWS variables for credentials"
+                    .to_owned(),
+            ),
+            Error::NotStored { file, .. } => Some(format!("the snapshot is still in `{}`", file.display())),
+            _ => None,
+        }
+    }
+}
+
+impl Location {
+    /// A path, or an address such as `s3://bucket/name`.
+    pub fn named(name: &str) -> Result<Self, Error> {
+        match name.starts_with("s3://") {
+            true => name.parse().map(Location::Bucket).map_err(|why| Error::Address(name.to_owned(), why)),
+            false => Ok(Location::Local(name.into())),
+        }
+    }
+
+    /// The snapshot as a file on this machine. One in a bucket is copied to the folder, unless it
+    /// is there.
+    pub async fn fetch(
+        &self,
+        stack: &Stack,
+        folder: &Path,
+        mut say: impl FnMut(&str),
+    ) -> Result<PathBuf, Error> {
+        match self {
+            Location::Local(path) => Ok(path.clone()),
+            Location::Bucket(address) => {
+                let bucket = open(address, stack)?;
+                say(&format!("… reading {address}"));
+                Ok(bucket.fetch(address, folder).await?)
+            }
+        }
+    }
+
+    /// Keeps the proof that is beside a fetched copy with the snapshot itself.
+    pub async fn keep_proof(&self, stack: &Stack, copy: &Path) -> Result<(), Error> {
+        match self {
+            Location::Local(_) => Ok(()),
+            Location::Bucket(address) => Ok(open(address, stack)?.store_proof(address, copy).await?),
+        }
+    }
+}
+
+impl fmt::Display for Location {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Location::Local(path) => path.display().fmt(f),
+            Location::Bucket(address) => address.fmt(f),
+        }
+    }
+}
+
+impl<'a> Store<'a> {
+    /// The store in this folder.
+    pub fn in_folder(stack: &'a Stack, folder: PathBuf) -> Self {
+        Store { stack, place: Location::Local(folder) }
+    }
+
+    /// The store in the bucket that the stack file names, if it names one.
+    pub fn in_bucket(stack: &'a Stack) -> Option<Self> {
+        Some(Store { stack, place: Location::Bucket(stack.backup.as_ref()?.bucket.clone()) })
+    }
+
+    /// Where it is.
+    pub fn place(&self) -> &Location {
+        &self.place
+    }
+
+    /// The snapshots, the newest first.
+    pub async fn list(&self) -> Result<Vec<Kept>, Error> {
+        let Stack { name, namespace, .. } = self.stack;
+        match &self.place {
+            Location::Local(folder) => snapshot::kept(Place { folder, namespace, stack: name })
+                .map_err(|error| Error::Folder { folder: folder.clone(), error }),
+            Location::Bucket(below) => Ok(open(below, self.stack)?.kept(below, namespace, name).await?),
+        }
+    }
+
+    /// Keeps a snapshot that was just saved on this machine: it moves into a bucket, with its
+    /// proof. If that fails, it stays where it is.
+    pub async fn keep(&self, file: &Path, mut say: impl FnMut(&str)) -> Result<Location, Error> {
+        let Location::Bucket(below) = &self.place else { return Ok(Location::Local(file.to_owned())) };
+        let stored = open(below, self.stack)?.store(file, below).await;
+        let stored = stored.map_err(|error| Error::NotStored { file: file.to_owned(), error })?;
+        let deleted = fs::remove_file(file).and_then(|()| match fs::remove_file(snapshot::proof_of(file)) {
+            Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),
+            _ => Ok(()),
+        });
+        if let Err(error) = deleted {
+            say(&format!("`{}` is still here as well: {error}", file.display()));
+        }
+        Ok(Location::Bucket(stored))
+    }
+}
+
+fn open(address: &Address, stack: &Stack) -> Result<Bucket, bucket::Error> {
+    Bucket::open(address, stack.backup.as_ref(), None)
+}
+
+/// The newest proven snapshot. Not if there are some of several clusters with this name: the newest
+/// may be of an empty one that took the place of the one that was lost.
+pub fn latest(all: &[Kept], place: &str) -> Result<String, String> {
+    let mut newer = all.iter().take_while(|one| one.proven_at.is_none());
+    if let Some(why) = newer.find_map(|one| one.unreadable.as_ref()) {
+        return Err(format!("cannot tell which proven snapshot is the latest: {why}"));
+    }
+    let mut newest: Vec<&Kept> = Vec::new();
+    for one in all.iter().filter(|one| one.proven_at.is_some()) {
+        // With a fixed `cluster.token` all have the same ID, but within one cluster revisions only grow.
+        if newest.iter().all(|newer| newer.cluster_id != one.cluster_id || newer.revision < one.revision) {
+            newest.push(one);
+        }
+    }
+    match newest.as_slice() {
+        [] => Err(format!("there is no proven snapshot of this stack in `{place}`")),
+        [one] => Ok(one.path.display().to_string()),
+        several => {
+            let names: Vec<String> = several.iter().map(|one| one.path.display().to_string()).collect();
+            Err(format!(
+                "there are snapshots of {} clusters; the newest of each: {}",
+                several.len(),
+                names.join(", ")
+            ))
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use jiff::Timestamp;
+
+    use super::*;
+
+    #[test]
+    fn the_latest_snapshot_is_only_one_if_all_are_of_one_cluster() {
+        let kept = |cluster_id: &str, name: &str, is_proven: bool| Kept {
+            unreadable: None,
+            path: name.into(),
+            saved_at: Timestamp::UNIX_EPOCH,
+            revision: 1,
+            cluster_id: cluster_id.to_owned(),
+            bytes: 1,
+            proven_at: is_proven.then_some(Timestamp::UNIX_EPOCH),
+        };
+        let mut all = vec![kept("a", "new", false), kept("a", "proven", true), kept("a", "old", true)];
+        assert_eq!(latest(&all, "here"), Ok("proven".to_owned()));
+        let before_the_loss = Kept { revision: 9000, ..kept("a", "full", true) };
+        assert!(
+            latest(&[kept("a", "empty", true), before_the_loss], "here")
+                .unwrap_err()
+                .ends_with("empty, full")
+        );
+        all.push(kept("b", "another", true));
+        let several = latest(&all, "here").unwrap_err();
+        assert!(several.contains("of 2 clusters") && several.ends_with("proven, another"), "{several}");
+        assert!(latest(&all[..1], "here").unwrap_err().contains("no proven snapshot"));
+        all[0].unreadable = Some("AccessDenied".to_owned());
+        assert!(latest(&all[..2], "here").unwrap_err().ends_with("AccessDenied"));
+    }
+}

@@ -1,0 +1,31 @@
+//! The value of `--restore`.
+
+use std::{fs, path};
+
+use crate::{backup::snapshot, plan::Restore, value::member::Contents};
+
+/// The data that `--restore` names. A file is read and verified at once, so that nothing begins
+/// with a damaged one.
+pub fn restored(typed: &str) -> Result<Restore, String> {
+    if typed == "previous" {
+        return Ok(Restore::Previous);
+    }
+    if typed == "latest" || typed.starts_with("s3://") {
+        // Not on this machine yet: it is fetched once the stack is known.
+        return Ok(Restore::Snapshot {
+            path: typed.to_owned(),
+            sha256: String::new(),
+            bytes: 0,
+            contents: Contents::default(),
+        });
+    }
+    let path = path::absolute(typed).map_err(|error| error.to_string())?;
+    let sha256 = snapshot::sha256(&path).map_err(|error| error.to_string())?;
+    let bytes = fs::metadata(&path).map_err(|error| error.to_string())?.len();
+    Ok(Restore::Snapshot {
+        path: path.display().to_string(),
+        sha256,
+        bytes,
+        contents: snapshot::contents(&path),
+    })
+}

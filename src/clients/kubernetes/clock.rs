@@ -1,0 +1,109 @@
+//! The current time: the API server's, once it has answered.
+//!
+//! Certificates, the lock and the journal are read by nodes and by other runs,
+//! so a wrong clock on this machine must not date them. Each answer of the API
+//! server carries its time, and this clock follows.
+
+use std::{
+    sync::{
+        Arc,
+        atomic::{AtomicI64, Ordering},
+    },
+    time::Duration,
+};
+
+use jiff::{SignedDuration, Timestamp};
+
+use crate::value::certificate::BACKDATED;
+
+/// This machine's clock, corrected by one API server. Clones share the correction.
+#[derive(Clone, Debug)]
+pub struct Clock {
+    machine: fn() -> Timestamp,
+    /// What is added to this machine's clock, in milliseconds.
+    correction: Arc<AtomicI64>,
+}
+
+impl Clock {
+    /// A clock that no server has corrected yet.
+    pub fn new(machine: fn() -> Timestamp) -> Self {
+        Clock { machine, correction: Arc::default() }
+    }
+
+    /// The time.
+    pub fn now(&self) -> Timestamp {
+        (self.machine)() + self.correction()
+    }
+
+    /// What is wrong with this machine's clock, with both times, if it differs so much
+    /// from the API server's that the correction is not enough: this tool and
+    /// `etcdctl` check the members' certificates by the clock of this machine.
+    pub fn is_wrong(&self) -> Option<String> {
+        let (says, is) = ((self.machine)(), self.now());
+        let shown = |time: Timestamp| time.strftime("%Y-%m-%d %H:%M:%S UTC").to_string();
+        (says.duration_since(is).abs() > BACKDATED).then(|| {
+            format!("this machine's clock says {}, but the API server's says {}", shown(says), shown(is))
+        })
+    }
+
+    /// This machine's own clock.
+    pub(crate) fn machine(&self) -> fn() -> Timestamp {
+        self.machine
+    }
+
+    /// Follows the date in a server's response, which took this long to arrive.
+    pub(super) fn follow(&self, date: Timestamp, took: Duration) {
+        let corrected = corrected(self.correction(), (self.machine)(), date, took);
+        self.correction.store(i64::try_from(corrected.as_millis()).unwrap_or_default(), Ordering::Relaxed);
+    }
+
+    pub(super) fn correction(&self) -> SignedDuration {
+        SignedDuration::from_millis(self.correction.load(Ordering::Relaxed))
+    }
+}
+
+/// The smallest change of the correction that agrees with a response. Its date was
+/// written between the request and now, and has no fraction of a second: a clock that
+/// is right is left alone, however slow the response was.
+fn corrected(before: SignedDuration, now: Timestamp, date: Timestamp, took: Duration) -> SignedDuration {
+    let least = date.duration_since(now);
+    let took = SignedDuration::try_from(took).unwrap_or_default();
+    before.clamp(least, least + took + SignedDuration::from_secs(1))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const DATE: Timestamp = Timestamp::constant(1_800_000_000, 0);
+
+    /// The correction after an answer that took three seconds, to a machine
+    /// whose clock is so far ahead of the date in it.
+    fn after(before: i64, ahead: i64) -> i64 {
+        let now = DATE + SignedDuration::from_millis(ahead);
+        corrected(SignedDuration::from_millis(before), now, DATE, Duration::from_secs(3)).as_millis() as i64
+    }
+
+    #[test]
+    fn a_clock_that_can_be_right_is_left_alone() {
+        assert_eq!([after(0, 0), after(0, 999), after(0, 4000)], [0; 3]);
+        assert_eq!(after(-7_200_000, 7_201_000), -7_200_000);
+    }
+
+    #[test]
+    fn each_server_corrects_only_its_own_clock() {
+        let (one, other) = (Clock::new(|| DATE), Clock::new(|| DATE));
+        let later = DATE + SignedDuration::from_hours(2);
+        one.clone().follow(later, Duration::ZERO);
+        assert_eq!([one.now(), other.now()], [later, DATE]);
+        assert!(one.is_wrong().is_some() && other.is_wrong().is_none());
+    }
+
+    #[test]
+    fn a_clock_that_is_wrong_follows_the_server() {
+        assert_eq!(after(0, 7_200_000), -7_196_000);
+        assert_eq!(after(0, -7_200_000), 7_200_000);
+        // Someone corrects the clock in the middle of a run.
+        assert_eq!(after(-7_200_000, 0), 0);
+    }
+}

@@ -1,0 +1,273 @@
+//! One Kubernetes cluster: its connection, its clock, and who works on it.
+//!
+//! ```text
+//! Handle::propose    the plan, or the rest of the run that an approval began
+//! Proposal::ready    the checks before a run
+//! Handle::apply      lock, plan again, compare, carry out, unlock
+//! ```
+//!
+//! Handles share nothing, and one handle serves any number of stacks at once. Its futures are not
+//! `Send`: spawn a run with `tokio::task::spawn_local`.
+
+use std::{
+    path::{Path, PathBuf},
+    time::Duration,
+};
+
+use jiff::Timestamp;
+
+use super::{
+    apply::{Locked, Refused, Runner},
+    execute::{Options, Stop},
+    identity,
+    observe::{Planned, observe},
+    stack_file::StackFile,
+};
+use crate::{
+    backup::snapshot,
+    clients::kubernetes::{Clock, Cluster, Connect, Error, Reader, Writer},
+    plan::{Action, Approval, Intent, NotApproved, Plan, SnapshotFile},
+    report::{Event, Permissions, Report},
+    stack::Stack,
+    world::observed::Journal,
+};
+
+/// Plans and applies stacks in one Kubernetes cluster. Cheap to clone.
+#[derive(Clone)]
+pub struct Handle {
+    cluster: Cluster,
+    clock: Clock,
+    who: String,
+}
+
+/// A plan that is meant to be applied.
+pub struct Proposal<'a> {
+    /// The plan, and what it is based on.
+    pub planned: Planned,
+    file: &'a StackFile,
+    intent: Intent,
+    approval: Option<&'a Approval>,
+}
+
+/// A proposal that has passed the checks before a run.
+pub struct Ready<'a> {
+    proposal: Proposal<'a>,
+    digest: String,
+}
+
+/// How a plan is applied.
+#[derive(Clone, Debug)]
+pub struct Settings {
+    /// What the plan may cost.
+    pub permissions: Permissions,
+    /// How long one wait may take.
+    pub step_timeout: Duration,
+    /// How long to wait for another run.
+    pub lock_timeout: Duration,
+    /// The folder for snapshots.
+    pub snapshots: Option<PathBuf>,
+}
+
+/// Why a run cannot begin. Nothing was changed.
+#[derive(Debug, thiserror::Error)]
+#[non_exhaustive]
+pub enum NotReady {
+    /// The API server cannot be asked.
+    #[error("{0}")]
+    Cluster(#[from] Error),
+    /// This machine's clock is too far off.
+    #[error("{0}")]
+    Clock(String),
+    /// The plan says what could not be read.
+    #[error("not everything could be read")]
+    Unread,
+    /// The approval is for something else.
+    #[error("the approval does not cover this plan")]
+    NotApproved(NotApproved),
+    /// The plan says why.
+    #[error("the plan is blocked")]
+    Blocked,
+    /// The snapshot to restore is not at this path.
+    #[error("`{0}` is not on this machine, or has changed since the plan was made")]
+    NoSnapshot(String),
+}
+
+impl Handle {
+    /// Connects as kubectl would. From now on the API server corrects the clock.
+    ///
+    /// # Errors
+    ///
+    /// Those of [`Cluster::connect`].
+    pub async fn connect(options: &Connect, clock: Clock) -> Result<Self, Error> {
+        let cluster = Cluster::connect(options).await?.correcting(&clock);
+        Ok(Handle { cluster, who: identity::of_this_run(clock.now()), clock })
+    }
+
+    /// The API server's time, once it has answered.
+    pub fn now(&self) -> Timestamp {
+        self.clock.now()
+    }
+
+    /// The name under which runs hold locks.
+    pub fn who(&self) -> &str {
+        &self.who
+    }
+
+    /// Returns a reader.
+    pub fn reader(&self) -> Reader {
+        self.cluster.reader()
+    }
+
+    /// Returns a writer.
+    pub fn writer(&self) -> Writer {
+        self.cluster.writer()
+    }
+
+    /// Fails if the stack is for another context.
+    pub(crate) fn is_for(&self, stack: &Stack) -> Result<(), Error> {
+        let context = self.cluster.context();
+        match &stack.context {
+            Some(wanted) if wanted != context && context != "in-cluster" => Err(Error::Context(format!(
+                "the stack file is for context `{wanted}`, but you are using `{context}`"
+            ))),
+            _ => Ok(()),
+        }
+    }
+
+    /// Reads everything and makes the plan.
+    ///
+    /// # Errors
+    ///
+    /// If the stack is for another context, or the API server cannot be asked at all.
+    pub async fn plan(&self, file: &StackFile, intent: &Intent) -> Result<Planned, Error> {
+        self.is_for(&file.checked.stack)?;
+        let mut planned = observe(&self.reader(), &file.checked.stack, intent, self.clock.machine()).await?;
+        file.complete(&mut planned, intent);
+        planned.plan.warnings.extend(self.clock.is_wrong());
+        Ok(planned)
+    }
+
+    /// Makes the plan to apply. Without an approval, whoever applies it approves it.
+    ///
+    /// # Errors
+    ///
+    /// [`NotReady::Cluster`] or [`NotReady::Clock`].
+    pub async fn propose<'a>(
+        &self,
+        file: &'a StackFile,
+        mut intent: Intent,
+        approval: Option<&'a Approval>,
+    ) -> Result<Proposal<'a>, NotReady> {
+        let mut planned = self.plan(file, &intent).await?;
+        if let Some(what) = self.clock.is_wrong() {
+            return Err(NotReady::Clock(what));
+        }
+        let resumed = approval.and_then(|approval| approval.resumed(&planned.observed.live, &intent));
+        if let Some(resumed) = resumed.filter(|resumed| *resumed != intent) {
+            intent = resumed;
+            planned = self.plan(file, &intent).await?;
+        }
+        Ok(Proposal { planned, file, intent, approval })
+    }
+
+    /// Carries out a plan.
+    ///
+    /// # Errors
+    ///
+    /// If none of the steps was carried out. How far a run got is in its report.
+    pub async fn apply(
+        &self,
+        ready: &Ready<'_>,
+        settings: &Settings,
+        stop: &Stop,
+        events: &mut dyn FnMut(Event),
+    ) -> Result<Report, Refused> {
+        let locked = self.lock(ready, settings, |_| {}).await.map_err(Refused::Cluster)?;
+        let ended = locked.run(ready.planned(), stop, events).await;
+        locked.unlock().await;
+        ended
+    }
+
+    /// The first part of [`Handle::apply`], for a caller that reports on the lock.
+    pub(crate) async fn lock<'a>(
+        &'a self,
+        ready: &'a Ready<'a>,
+        settings: &'a Settings,
+        waits_for: impl FnMut(&Error),
+    ) -> Result<Locked<'a, impl AsyncFn(&Intent) -> Result<Planned, Error>>, Error> {
+        let Proposal { planned, file, intent, .. } = &ready.proposal;
+        let runner = Runner {
+            cluster: &self.cluster,
+            plan: async move |intent: &Intent| self.plan(file, intent).await,
+            intent: intent.clone(),
+            permissions: &settings.permissions,
+            options: Options {
+                approved: ready.digest.clone(),
+                steps_before: 0,
+                who: self.who.clone(),
+                tool_version: env!("CARGO_PKG_VERSION").to_owned(),
+                stack: file.text.clone(),
+                step_timeout: settings.step_timeout,
+            },
+            lock_timeout: settings.lock_timeout,
+            snapshots: settings.snapshots.clone(),
+            clock: self.clock.machine(),
+            is_dead: identity::is_dead,
+        };
+        runner.begin(planned, waits_for).await
+    }
+}
+
+impl<'a> Proposal<'a> {
+    /// The digest that a run records, if the plan is approved and can be applied.
+    pub(crate) fn digest(&self) -> Result<String, NotReady> {
+        let Planned { plan, observed, .. } = &self.planned;
+        if !plan.unread.is_empty() {
+            return Err(NotReady::Unread);
+        }
+        let digest = match self.approval {
+            Some(approval) => {
+                approval.covers(plan, &observed.live, &self.intent).map_err(NotReady::NotApproved)?
+            }
+            None => plan.digest.as_ref().map(|digest| digest.0.clone()).unwrap_or_default(),
+        };
+        if plan.is_applicable() { Ok(digest) } else { Err(NotReady::Blocked) }
+    }
+
+    /// Checks what can be checked without the lock. `None` for a stack that has ended already: a
+    /// run would create its lock and its journal again.
+    ///
+    /// # Errors
+    ///
+    /// If the plan cannot be applied, or is not the approved one.
+    pub fn ready(self) -> Result<Option<Ready<'a>>, NotReady> {
+        let digest = self.digest()?;
+        let Planned { plan, observed, .. } = &self.planned;
+        let is_begun = observed.live.journal.found().and_then(Journal::unfinished).is_some();
+        if plan.is_empty() && self.intent.end.is_some() && !is_begun {
+            return Ok(None);
+        }
+        match missing_snapshot(plan) {
+            Some(path) => Err(NotReady::NoSnapshot(path.to_owned())),
+            None => Ok(Some(Ready { proposal: self, digest })),
+        }
+    }
+}
+
+impl Ready<'_> {
+    /// The plan, and what it is based on.
+    pub fn planned(&self) -> &Planned {
+        &self.proposal.planned
+    }
+}
+
+/// The first snapshot that a plan restores, and that this machine does not have. All members
+/// would stop for nothing.
+fn missing_snapshot(plan: &Plan) -> Option<&str> {
+    let restored = plan.steps.iter().flat_map(|step| &step.actions).filter_map(|action| match action {
+        Action::Restore { snapshot, .. } => snapshot.as_ref(),
+        _ => None,
+    });
+    let is_missing = |file: &&SnapshotFile| !snapshot::is_there(Path::new(&file.path), &file.sha256);
+    restored.into_iter().find(is_missing).map(|file| file.path.as_str())
+}
