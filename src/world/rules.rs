@@ -3,6 +3,8 @@
 
 pub mod claims;
 pub mod health;
+pub(crate) mod leftovers;
 pub mod memory;
 pub mod restorer;
 pub(crate) mod snapshots;
+pub(crate) mod stop_hooks;

@@ -5,7 +5,7 @@ use serde_json::json;
 use super::{Halt, Run, World};
 use crate::{
     value::{member::Id, object::Object},
-    world::observed::Pod,
+    world::rules::stop_hooks::{Armed, armed_now},
 };
 
 impl<W: World> Run<'_, W> {
@@ -25,16 +25,17 @@ impl<W: World> Run<'_, W> {
     /// Makes the stop hook of this pod fail, if it has one, so that its member stays in the
     /// cluster. A container that has restarted since has its files back.
     pub(super) async fn disarm_stop_hook(&mut self, ordinal: usize) -> Result<(), Halt> {
-        let is_running = |pod: &Pod| !pod.terminating && pod.phase == "Running" && pod.trouble.is_none();
-        let Some(pod) = self.pod(ordinal).await?.filter(is_running) else { return Ok(()) };
-        let Some(hook) = pod.stop_hook else { return Ok(()) };
-        let Some(needs) = hook.needs else {
-            return Err(Halt::because(format!(
-                "`{}` runs `{}` before it stops, which may take its member out of the cluster",
-                pod.name, hook.command
-            )));
-        };
-        Ok(self.world.run_in(ordinal, &hook.container, needs.taken_away()).await?)
+        let Some(pod) = self.pod(ordinal).await? else { return Ok(()) };
+        match armed_now(&pod) {
+            None => Ok(()),
+            Some(Armed::Disarm { container, script }) => {
+                Ok(self.world.run_in(ordinal, container, script).await?)
+            }
+            Some(Armed::Unknown { command }) => Err(Halt::because(format!(
+                "`{}` runs `{command}` before it stops, which may take its member out of the cluster",
+                pod.name
+            ))),
+        }
     }
 
     /// Creates a pod that the StatefulSet's controller does not create.

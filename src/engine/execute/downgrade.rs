@@ -10,6 +10,7 @@ use crate::{
         member::{Membership, Status},
         version::minor_of,
     },
+    world::rules::leftovers::hides_downgrade,
 };
 
 impl<W: World> Run<'_, W> {
@@ -37,13 +38,10 @@ impl<W: World> Run<'_, W> {
         .await
     }
 
-    /// Cancels a downgrade to 3.5 that came with a snapshot, or that was only waiting for a member
-    /// that has since been removed. In the second case, etcd would end the downgrade itself a few
-    /// seconds later, but a member added before then cannot start, which stalls the downgrade again.
-    /// 3.5 does not report whether a downgrade is in progress.
+    /// Cancels a downgrade that no voter would report: see [`hides_downgrade`].
     pub(super) async fn end_downgrade_to_oldest(&mut self, membership: &Membership) -> Result<(), Halt> {
         for ordinal in self.voters(membership) {
-            if minor_of(&self.answer(ordinal).await?.version) != "3.5" {
+            if !hides_downgrade(&self.answer(ordinal).await?) {
                 return Ok(());
             }
         }

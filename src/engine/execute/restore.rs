@@ -9,11 +9,14 @@ use super::{
 };
 use crate::{
     desired::{ORDINALS, SNAPSHOT_LABEL, data_folder, for_snapshot, restored_folder, restorer},
-    plan::{Action, Expects, Plan, SnapshotFile},
+    plan::{Expects, Plan, SnapshotFile},
     value::object::{Object, ObjectKey},
     world::{
         observed::{Conflict, SetAside, journal::Founding},
-        rules::restorer::{Progress, progress},
+        rules::{
+            leftovers::abandons_restore,
+            restorer::{Progress, progress},
+        },
     },
 };
 
@@ -39,10 +42,7 @@ impl<W: World> Run<'_, W> {
 
     /// Deletes the pod of a restore that was given up, which would keep the first member's volume.
     pub(super) async fn end_former_restore(&mut self, plan: &Plan) -> Result<(), Halt> {
-        let restores = |action: &Action| matches!(action, Action::Restore { .. });
-        let goes_on = plan.steps.iter().flat_map(|step| &step.actions).any(restores);
-        let was_begun = self.journal.unfinished().is_some_and(|run| run.intended.restore.is_some());
-        if was_begun && !goes_on { self.end_restorer().await } else { Ok(()) }
+        if abandons_restore(&self.journal, &plan.steps) { self.end_restorer().await } else { Ok(()) }
     }
 
     async fn end_restorer(&mut self) -> Result<(), Halt> {

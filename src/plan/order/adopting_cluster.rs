@@ -1,7 +1,10 @@
 //! Adopts a cluster that another tool runs, before anything about it changes.
 
 use super::Inputs;
-use crate::plan::{Action, Guard, Step, ownership::adopt_cluster};
+use crate::{
+    plan::{Action, Guard, Step, ownership::adopt_cluster},
+    world::rules::stop_hooks,
+};
 
 pub fn adopt_cluster(inputs: &Inputs<'_>) -> Vec<Step> {
     let Inputs { desired, live, intended, cluster_id, .. } = inputs;
@@ -32,7 +35,7 @@ pub fn adopt_cluster(inputs: &Inputs<'_>) -> Vec<Step> {
 
 /// The pods of another tool that still run.
 fn disarm(inputs: &Inputs<'_>) -> Option<Step> {
-    let armed = inputs.roster.members().filter(|known| known.pod.is_some_and(|pod| pod.stop_hook.is_some()));
+    let armed = inputs.roster.members().filter(|known| known.pod.and_then(stop_hooks::armed).is_some());
     let armed: Vec<(usize, String)> = armed.map(|known| (known.ordinal, known.name.clone())).collect();
     let names: Vec<&str> = armed.iter().map(|(_, name)| name.as_str()).collect();
     let title = format!(

@@ -18,6 +18,7 @@ use crate::{
     world::{
         observed::{Former, Live, Lookup, Members, Observed},
         roster::{Known, Roster},
+        rules::stop_hooks::{Armed, armed},
     },
 };
 
@@ -215,11 +216,11 @@ fn against_members(
     why.extend(complaints.chain(unknown).chain(alarms).map(|why| (why, AGAIN.to_owned())));
     let pods = roster.members().filter_map(|known| known.pod);
     why.extend(pods.filter_map(|pod| {
-        let hook = pod.stop_hook.as_ref().filter(|hook| hook.needs.is_none())?;
+        let Armed::Unknown { command } = armed(pod)? else { return None };
         Some((
             format!(
-                "{} runs `{}` before it stops, and that may remove its member from the cluster",
-                pod.name, hook.command
+                "{} runs `{command}` before it stops, and that may remove its member from the cluster",
+                pod.name
             ),
             "use its old tool to restart the pods without that `preStop` hook".to_owned(),
         ))
