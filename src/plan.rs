@@ -261,7 +261,13 @@ pub struct Etcd {
 impl Plan {
     /// Whether the plan depends on which volumes exist.
     pub fn binds_volumes(&self) -> bool {
-        self.checks.iter().any(|check| check.name == "volumes")
+        self.checks.iter().any(|check| check.name == Check::VOLUMES)
+    }
+
+    /// Whether it is blocked because the namespace has no service account, as a new one has for a
+    /// moment.
+    pub(crate) fn lacks_service_account(&self) -> bool {
+        self.blocked.iter().any(|blocked| model::admission_help::is_missing_service_account(&blocked.reason))
     }
 
     /// Whether the digest, if there is one, matches the basis.

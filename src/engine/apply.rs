@@ -170,12 +170,7 @@ where
         let mut attempt = 0;
         let planned = loop {
             let planned = (self.runner.plan)(&self.runner.intent).await.map_err(Refused::Cluster)?;
-            // A new namespace has no service account for a moment, and pods
-            // are refused without one.
-            let unborn =
-                |reason: &str| reason.contains("serviceaccount") || reason.contains("service account");
-            let waits = planned.plan.blocked.iter().any(|blocked| unborn(&blocked.reason));
-            if !waits || attempt == 20 {
+            if !planned.plan.lacks_service_account() || attempt == 20 {
                 break planned;
             }
             attempt += 1;

@@ -81,7 +81,7 @@ pub fn checks(
     if !namespace_goes(desired, &observed.live) {
         let (pod, claim) = (next_pod(desired, &observed.live), next_claim(desired, &observed.live));
         let more = creating || claim.is_some();
-        for (name, object) in [("pod", pod), ("claim", claim)] {
+        for (name, object) in Check::DRY_RUNS.into_iter().zip([pod, claim]) {
             if let Some(object) = object {
                 add(dry_run(name, &object.key, observed, more));
             }
@@ -219,7 +219,7 @@ fn nodes(given: Given<'_>) -> Check {
 
 /// Counts volumes, if none are provisioned on demand.
 fn volumes(given: Given<'_>) -> Option<Check> {
-    const NAME: &str = "volumes";
+    const NAME: &str = Check::VOLUMES;
     let Given { desired, observed, .. } = given;
     let all = match &observed.live.volumes {
         Lookup::Found(all) if placement::are_limited(all) => all,
@@ -295,7 +295,7 @@ fn stranded(given: Given<'_>, ordinal: usize) -> Option<(Check, Option<Blocked>)
             Some((check, Some(Blocked::because(Code::NoNode, reason, help))))
         }
         Lookup::Found(_) | Lookup::Absent => None,
-        Lookup::Failed(reason) => Some((check("volumes", Outcome::Unchecked, reason.clone()), None)),
+        Lookup::Failed(reason) => Some((check(Check::VOLUMES, Outcome::Unchecked, reason.clone()), None)),
     }
 }
 

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::unfinished::asked_for;
 use crate::{
-    plan::{Change, Digest, FieldChange, Foreign, Part, Plan, Verb},
+    plan::{Change, Check, Digest, FieldChange, Foreign, Part, Plan, Verb},
     value::{
         member::{Member, Role},
         object::ObjectKey,
@@ -233,7 +233,7 @@ fn checks(approved: &Plan, now: &Plan) -> Vec<Differing> {
         let check = plan.checks.iter().find(|check| check.name == name);
         check.map_or_else(|| "not checked".to_owned(), |check| check.detail.clone())
     };
-    ["pod", "claim"]
+    Check::DRY_RUNS
         .into_iter()
         .filter_map(|name| line(format!("dry run of a {name}"), shown(approved, name), shown(now, name)))
         .collect()

@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 
 use crate::{
     desired::Desired,
-    plan::{Action, Foreign, Plan, action_hashes, model::change},
+    plan::{Action, Check, Foreign, Plan, action_hashes, model::change},
     value::{canonical::sha256, object::ObjectKey},
     world::observed::{Claim, Intended, Live, Lookup, Members, Observed, Proposal},
 };
@@ -144,7 +144,7 @@ fn cluster(observed: &Observed) -> Value {
 /// What admission says about the first pod and claim, as shown. The bodies are left out:
 /// no one sees them, and webhooks write into pods as they please.
 fn dry_runs(plan: &Plan) -> Vec<Value> {
-    let shown = plan.checks.iter().filter(|check| ["pod", "claim"].contains(&check.name.as_str()));
+    let shown = plan.checks.iter().filter(|check| Check::DRY_RUNS.contains(&check.name.as_str()));
     shown.map(|check| json!([check.name, check.outcome, check.detail])).collect()
 }
 

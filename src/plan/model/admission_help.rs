@@ -17,6 +17,11 @@ pub fn is_of_a_quota(message: &str) -> bool {
     message.contains("exceeded quota: ")
 }
 
+/// Whether a missing service account is the reason.
+pub fn is_missing_service_account(message: &str) -> bool {
+    message.contains("serviceaccount") || message.contains("service account")
+}
+
 /// What to do about it.
 fn help(message: &str) -> &'static str {
     let says = |words: &str| message.contains(words);

@@ -104,6 +104,13 @@ pub struct Check {
     pub detail: String,
 }
 
+impl Check {
+    /// The name of the check that counts volumes.
+    pub(crate) const VOLUMES: &str = "volumes";
+    /// The names of the checks of admission: for the next pod, and for the next claim.
+    pub(crate) const DRY_RUNS: [&str; 2] = ["pod", "claim"];
+}
+
 /// The result of a check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
