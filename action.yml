@@ -40,7 +40,7 @@ runs:
         version=$(sed -n 's/^version = "\(.*\)"/\1/p' "$GITHUB_ACTION_PATH/Cargo.toml")
         export RELEASE="${RELEASE:-https://github.com/$REPOSITORY/releases/download/v$version}"
         export PREFIX="$RUNNER_TEMP/etcdctl-stack"
-        PATH="$PREFIX/bin:$PATH" sh "$GITHUB_ACTION_PATH/release/install.sh"
+        PATH="$PREFIX/bin:$PATH" sh "$GITHUB_ACTION_PATH/tools/release/install.sh"
         echo "$PREFIX/bin" >> "$GITHUB_PATH"
 
     - name: Plan

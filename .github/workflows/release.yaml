@@ -41,7 +41,7 @@ jobs:
           TARGETS: ${{ matrix.targets }}
         run: |
           read -ra targets <<< "$TARGETS"
-          release/build "${targets[@]}"
+          tools/release/build "${targets[@]}"
       - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         with:
           name: ${{ matrix.runner }}
@@ -66,7 +66,7 @@ jobs:
           path: dist
           merge-multiple: true
       - name: Add the installer, manifests and checksums
-        run: release/manifests dist "$GITHUB_REPOSITORY" "$GITHUB_SHA" > "$RUNNER_TEMP/notes.md"
+        run: tools/release/manifests dist "$GITHUB_REPOSITORY" "$GITHUB_SHA" > "$RUNNER_TEMP/notes.md"
       - uses: actions/attest-build-provenance@a2bbfa25375fe432b6a289bc6b6cd05ecd0c4c32 # v4.1.0
         with:
           subject-checksums: dist/SHA256SUMS

@@ -7,8 +7,8 @@ use serde_json::{Value, json};
 
 use crate::{plans::ABOUT, worlds};
 
-const DELETIONS: &str = include_str!("../../policies/deletions.rego");
-const MEMBERS: &str = include_str!("../../policies/members.rego");
+const DELETIONS: &str = include_str!("../../deploy/policies/deletions.rego");
+const MEMBERS: &str = include_str!("../../deploy/policies/members.rego");
 
 /// What a policy says against a plan; an error where it does not run.
 fn denied(policy: &str, plan: &Value) -> Result<Vec<String>, String> {

@@ -1,4 +1,4 @@
-//! `release/`: a release is put together from the binary of the tests, and installed from a folder.
+//! `tools/release/`: a release is put together from the binary of the tests, and installed from a folder.
 
 use std::{
     fs,
@@ -32,9 +32,9 @@ fn released() -> tempfile::TempDir {
         for target in {x86_64,aarch64}-{unknown-linux-musl,apple-darwin}; do
           printf '#!/bin/sh\n# %s\nexec "$TOOL" "$@"\n' "$target" > program
           chmod +x program
-          "$PROJECT/release/pack" "dist/etcdctl-stack-$target.tar.gz" ./program
+          "$PROJECT/tools/release/pack" "dist/etcdctl-stack-$target.tar.gz" ./program
         done
-        "$PROJECT/release/manifests" dist Acme/stack "$COMMIT" > notes.md"#;
+        "$PROJECT/tools/release/manifests" dist Acme/stack "$COMMIT" > notes.md"#;
     succeeds(folder.path(), script);
     folder
 }

@@ -2,7 +2,7 @@
 # member, and images from registries that are not listed below.
 #
 #   etcdctl-stack plan orders.toml --json > plan.json
-#   conftest test --policy policies plan.json
+#   conftest test --policy deploy/policies plan.json
 package main
 
 import rego.v1

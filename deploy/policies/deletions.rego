@@ -1,7 +1,7 @@
 # Denies every plan that deletes or recreates an object, or deletes data.
 #
 #   etcdctl-stack plan orders.toml --json > plan.json
-#   conftest test --policy policies plan.json
+#   conftest test --policy deploy/policies plan.json
 package main
 
 import rego.v1
