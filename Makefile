@@ -7,7 +7,7 @@ export CARGO_TARGET_DIR ?= $(CACHE)/target
 
 BINARY = $(CARGO_TARGET_DIR)/debug/etcdctl-stack
 
-.PHONY: help named try build programs release demo demo-clean test test-all soak bench pictures texts lint cluster-up cluster-down
+.PHONY: help named try build programs release demo demo-clean test test-rest test-all soak bench pictures texts lint cluster-up cluster-down
 
 help:
 	@echo 'make try           plan a recorded stack: needs Rust, and no cluster'
@@ -15,7 +15,8 @@ help:
 	@echo '                   with KUBECONFIG=FILE on your own cluster, with STACK=FILE your own stack'
 	@echo 'make demo-clean    remove what the demo made'
 	@echo 'make test          the tests that prove what the README promises'
-	@echo 'make test-all      every test: also upgrades, backups, older charts, broken nodes'
+	@echo 'make test-rest     the other tests: upgrades, backups, older charts, broken nodes'
+	@echo 'make test-all      both'
 	@echo 'make soak          long tests: kills at every step, a full database, Argo CD, earlier releases'
 	@echo 'make bench         time plan against kubectl diff; measure the overhead of apply, and the memory of etcd'
 	@echo 'make pictures      regenerate docs/pictures; needs Chromium'
@@ -60,6 +61,9 @@ demo-clean: named
 
 test: named
 	tests/run
+
+test-rest: named
+	tests/run rest
 
 test-all: named
 	tests/run all

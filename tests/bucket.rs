@@ -97,7 +97,7 @@ fn large(folder: &Path) -> std::path::PathBuf {
 }
 
 #[tokio::test]
-#[ignore = "needs an S3 server: make test"]
+#[ignore = "needs an S3 server: make test-all"]
 async fn a_snapshot_goes_into_a_bucket_and_comes_back() {
     let (server, home) = (server().await, tempfile::tempdir().expect("a folder"));
     let (bucket, file, to) = (bucket(server.port, SECRET), large(home.path()), below().below("large.db"));
@@ -117,7 +117,7 @@ async fn a_snapshot_goes_into_a_bucket_and_comes_back() {
 }
 
 #[tokio::test]
-#[ignore = "needs an S3 server: make test"]
+#[ignore = "needs an S3 server: make test-all"]
 async fn a_wrong_secret_is_told_without_what_was_signed() {
     let server = server().await;
     let error = bucket(server.port, "wrong").list(&below()).await.expect_err("it is refused").to_string();
@@ -126,7 +126,7 @@ async fn a_wrong_secret_is_told_without_what_was_signed() {
 
 /// The connection ends after two parts, and nobody answers again.
 #[tokio::test]
-#[ignore = "needs an S3 server: make test"]
+#[ignore = "needs an S3 server: make test-all"]
 async fn a_server_that_dies_between_two_parts_leaves_no_object() {
     let (server, home) = (server().await, tempfile::tempdir().expect("a folder"));
     let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.expect("a port");
@@ -160,7 +160,7 @@ async fn a_server_that_dies_between_two_parts_leaves_no_object() {
 }
 
 #[tokio::test]
-#[ignore = "needs an S3 server: make test"]
+#[ignore = "needs an S3 server: make test-all"]
 async fn a_bucket_that_does_not_exist_is_named() {
     let server = server().await;
     fs::remove_dir(server.folder.path().join("data/backups")).expect("an empty bucket");
@@ -169,7 +169,7 @@ async fn a_bucket_that_does_not_exist_is_named() {
 }
 
 #[tokio::test]
-#[ignore = "needs an S3 server: make test"]
+#[ignore = "needs an S3 server: make test-all"]
 async fn a_proof_that_cannot_be_read_is_not_taken_for_a_missing_one() {
     let server = server().await;
     let file = server.folder.path().join("data/backups/etcd/ns_orders-7f3a-2-20261225T094733Z.db");

@@ -167,7 +167,7 @@ fn what_was_approved_is_what_happens_or_nothing_does_and_both_are_shown() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn a_saved_plan_is_for_one_use() {
     let place = founded("once", 1);
     let path = place.file.with_file_name("restart.json").to_string_lossy().into_owned();
@@ -189,7 +189,7 @@ fn a_saved_plan_is_for_one_use() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn a_policy_that_changes_objects_since_the_approval_stops_it() {
     let place = founded("policy", 1);
     let approved = place.approved("a");
@@ -210,7 +210,7 @@ fn a_policy_that_changes_objects_since_the_approval_stops_it() {
 /// What was asked for is meant of the members that were there: the one that
 /// has joined since is not replaced again.
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn a_saved_plan_goes_on_after_it_broke_off_and_replaces_nobody_twice() {
     let place = founded("goeson", 3);
     let path = place.file.with_file_name("replace.json").to_string_lossy().into_owned();

@@ -90,7 +90,7 @@ fn a_plan_writes_nothing_and_a_second_apply_only_lease_and_journal() {
 /// A plan skips its dry-runs if everything is as it was applied. The server's defaults must not
 /// prevent that, and an entry that has left the stack file must.
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn a_plan_sends_no_dry_run_until_something_is_removed_from_the_stack_file() {
     let removable = [
         "enable-pprof = \"true\"\n",

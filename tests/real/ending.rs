@@ -67,7 +67,7 @@ fn beside(place: &Place, name: &str) -> Place {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn a_stack_goes_and_what_others_have_beside_it_is_untouched() {
     let user = "[[tls.users]]\nname = \"app\"\nsecret = \"ends-app\"\n";
     let place = Place::new("ends", &format!("[cluster]\nmembers = 3\n{user}"));
@@ -161,7 +161,7 @@ fn saved_revision(ran: &Ended) -> i64 {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn a_destroy_that_was_killed_goes_on_and_no_apply_comes_between() {
     let place = Place::new("killed", "[cluster]\nmembers = 1\n");
     place.tool("apply", &["--auto-approve"]).expect(0);
@@ -189,7 +189,7 @@ fn a_destroy_that_was_killed_goes_on_and_no_apply_comes_between() {
 /// The same file brings it back: the members start with their own volumes, and
 /// clients that trust the old authority trust the new certificates.
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn a_destroyed_stack_comes_back_with_its_data() {
     let place = Place::new("back", "[cluster]\nmembers = 3\n");
     place.tool("apply", &["--auto-approve"]).expect(0);
@@ -211,7 +211,7 @@ fn a_destroyed_stack_comes_back_with_its_data() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn a_stack_is_handed_over_while_it_serves() {
     let place = Place::new("handed", "[cluster]\nmembers = 1\n");
     place.tool("apply", &["--auto-approve"]).expect(0);
@@ -233,7 +233,7 @@ fn a_stack_is_handed_over_while_it_serves() {
 
 /// Nobody is asked for the loss of data that a plan says it keeps.
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn volumes_that_somebody_ties_to_the_stateful_set_stop_a_destroy() {
     let place = Place::new("tied", "[cluster]\nmembers = 1\n");
     place.tool("apply", &["--auto-approve"]).expect(0);

@@ -115,7 +115,7 @@ fn what_others_set_is_named_and_taken_back_field_by_field() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn what_the_stack_file_leaves_to_others_stays_as_they_want_it() {
     let place = founded("left", 1);
     edits(&place, "pdb", "left", &json!({ "spec": { "minAvailable": 0 } }));
@@ -147,7 +147,7 @@ fn what_the_stack_file_leaves_to_others_stays_as_they_want_it() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test"]
+#[ignore = "needs a real Kubernetes: make test-all"]
 fn drift_tells_who_changed_what_since_the_last_apply() {
     let place = Place::new("drift", &members(1));
     says(&place.tool("plan", &["--drift"]).expect(1), &["there is no journal"]);

@@ -1,0 +1,16 @@
+//! `docs/promises.md`: `make test` picks tests by the names on that page, and would pass without a
+//! test that was renamed.
+
+use crate::read;
+
+#[test]
+fn every_test_that_the_page_names_exists() {
+    let page = read("docs/promises.md");
+    let links = page.split("[`").filter_map(|link| link.split_once("`](../tests/"));
+    let tests: Vec<_> = links.filter(|(name, _)| !name.contains(['.', '/'])).collect();
+    assert!(tests.len() > 20, "{tests:?}");
+    for (name, rest) in tests {
+        let file = format!("tests/{}", rest.split(')').next().expect("a path"));
+        assert!(read(&file).contains(&format!("fn {name}(")), "`{name}` is not in {file}");
+    }
+}
