@@ -18,6 +18,7 @@ mod clusters;
 mod dying_server;
 mod earlier;
 mod ending;
+mod engine;
 mod examples;
 mod existing;
 mod foreign;
