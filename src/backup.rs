@@ -2,9 +2,9 @@
 //! prove much, because etcd verifies what it restores, not what it saves.
 //!
 //! ```text
-//! by hand     cli/backup.rs, then this file, then bucket/snapshots.rs
-//! scheduled   desired/jobs/backup.rs makes the CronJob; its pod runs cli/scheduled.rs, then
-//!             backup/scheduled.rs, then bucket/snapshots.rs
+//! by hand     cli/commands/backup.rs, then this file, then backup/store.rs
+//! scheduled   desired/jobs/backup.rs makes the CronJob; its pod runs cli/commands/scheduled.rs,
+//!             then backup/scheduled.rs, then backup/bucket/snapshots.rs
 //! ```
 //!
 //! Nothing here changes the cluster.

@@ -1,52 +1,32 @@
-//! Arguments, dispatch, exit codes: one command a file.
-//!
-//! This is the only module that reads the clock and stack files, and that prints. `clap`
-//! is used only here, `tempfile` here and in `snapshot`.
+//! The command line: arguments, dispatch, exit codes. It is the only module that prints or asks.
 
 use std::{future::Future, io, process::ExitCode};
 
 use clap::{CommandFactory, Parser};
 
-mod advice;
-mod apply;
 mod approval;
-mod approved;
 mod arguments;
-mod backup;
-mod backups;
-mod check;
-mod comment;
-mod connect;
+mod commands;
 mod connection;
-mod consent;
-mod disk;
 mod document;
-mod drift;
-mod events;
 mod exit;
-mod history;
-mod image;
-mod init;
-mod output;
-mod place;
-mod plan;
-mod plan_file;
+mod files;
 mod process;
-mod progress;
-mod recording;
-mod scheduled;
-mod show;
-mod signal;
-mod snapshots;
-mod stacks;
-mod status;
-mod unlock;
+mod pull_request;
+mod terminal;
 
 use crate::{clients::input, desired::SCHEDULED, value::limit};
-use advice::{advise, with_one_dash};
-use arguments::{Arguments, Attached, Command};
+use arguments::{
+    Arguments, Attached, Command,
+    advice::{advise, with_one_dash},
+};
+use commands::{
+    apply, approved, backup, backups, check, comment, connect, history, image, init, plan, scheduled, show,
+    status, unlock,
+};
 use exit::Exit;
-use output::Output;
+use files::recording;
+use terminal::output::Output;
 
 /// Runs the command line, and returns its exit code.
 pub fn main() -> ExitCode {

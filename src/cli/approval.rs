@@ -2,7 +2,12 @@
 
 use std::io::{self, IsTerminal};
 
-use super::{arguments::Apply as Arguments, automated, consent, events::Events, exit::Exit, output::Output};
+use super::{
+    arguments::Apply as Arguments,
+    automated,
+    exit::Exit,
+    terminal::{consent, events::Events, output::Output},
+};
 use crate::{
     output::{plan_file::Made, render},
     plan::{Approval, NotApproved, Plan, SavedApproval},

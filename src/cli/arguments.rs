@@ -10,6 +10,7 @@ use crate::{
     engine::{handle::Handle, stack_file::StackFile},
 };
 
+pub mod advice;
 mod applying;
 mod backing_up;
 mod commenting;

@@ -240,8 +240,8 @@ const UNLIMITED: [&str; 16] = [
 
 /// Where they are safe. `input` itself is the place for them.
 const SAFE: [(&str, &str, &str); 4] = [
-    ("src/cli/image.rs", "fs::read)", "the running program"),
-    ("src/cli/apply/several.rs", "BufReader", "the output of this same program, line by line"),
+    ("src/cli/commands/image.rs", "fs::read)", "the running program"),
+    ("src/cli/commands/apply/several.rs", "BufReader", "the output of this same program, line by line"),
     ("src/clients/kubernetes/connect/kubeconfig.rs", "read_from(", "after `input::screen`"),
     ("src/backup/bucket.rs", ".bytes().await", "limited in `bucket::replies`"),
 ];

@@ -1,0 +1,18 @@
+//! The commands, a file each.
+
+pub mod apply;
+pub mod approved;
+pub mod backup;
+pub mod backups;
+pub mod check;
+pub mod comment;
+pub mod connect;
+pub mod drift;
+pub mod history;
+pub mod image;
+pub mod init;
+pub mod plan;
+pub mod scheduled;
+pub mod show;
+pub mod status;
+pub mod unlock;

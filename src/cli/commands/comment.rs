@@ -1,0 +1,236 @@
+//! `comment`: saved plans as comments on a pull request.
+
+use std::io;
+
+use jiff::Timestamp;
+
+use crate::{
+    cli::{
+        arguments::{Comment as Arguments, When},
+        exit::Exit,
+        files::plan_file,
+        pull_request::{Place, failed, variable},
+        terminal::output::Output,
+    },
+    clients::input,
+    output::{plan_file::Saved, render::Limit},
+    review::{
+        comment::{Body, Followed, Marker, Missing, Part, Run, State, body},
+        forge::{Error, Forge},
+    },
+    value::limit,
+};
+
+mod follow;
+mod outputs;
+mod write;
+
+use write::Wanted;
+
+/// Writes plans into comments.
+pub async fn comment(arguments: &Arguments, output: &Output) -> Result<Exit, Exit> {
+    let plans = plan_file::plans(&arguments.plans, output)?;
+    let place = Place::find(&arguments.place, output)?;
+    let task = Task { arguments, plans, run: run(arguments, &place), output };
+    task.check()?;
+    let follows = arguments.events.as_ref().is_some_and(|file| file.as_os_str() == "-");
+    let state = match &arguments.outdated {
+        Some(reason) => State::Outdated(reason.clone()),
+        None if follows || arguments.events.is_none() => State::Planned,
+        None => task.read_events()?,
+    };
+    let mut forge = place.connect(&arguments.place).map_err(|error| failed(&error, output))?;
+    if arguments.dry_run {
+        return task.print(&place, &forge, &state);
+    }
+    if !place.has_token() {
+        return if place.is_read_only {
+            task.without_comment(&state)
+        } else {
+            Err(place.without_token(output))
+        };
+    }
+    place.resolve(&mut forge, output).await?;
+    let written = match follows {
+        true => follow::follow(&task, &forge).await,
+        false => task.write(&forge, &state).await.map(|url| (url, state.clone())),
+    };
+    match written {
+        Ok((url, state)) => {
+            if arguments.summary {
+                task.summary(&state);
+            }
+            task.outputs(url.as_deref());
+            Ok(Exit::Success)
+        }
+        Err(error) if is_read_only(&error, &place, &forge).await => task.without_comment(&state),
+        Err(error) => Err(failed(&error, output)),
+    }
+}
+
+/// The maximum length of a comment.
+fn limit(forge: &Forge) -> Limit {
+    match forge {
+        Forge::GitHub(_) => Limit::GITHUB,
+        Forge::GitLab(_) => Limit::GITLAB,
+    }
+}
+
+/// Whether a refusal is by design: runs for forks have a read-only token.
+/// <https://docs.github.com/en/actions/reference/workflows-and-actions/events-that-trigger-workflows#pull_request>
+async fn is_read_only(error: &Error, place: &Place, forge: &Forge) -> bool {
+    let is_refused = matches!(error, Error::Forbidden { .. });
+    is_refused && (place.is_read_only || forge.request().await.is_ok_and(|request| request.is_fork))
+}
+
+/// The run that writes, according to the flags and the CI job.
+fn run(arguments: &Arguments, place: &Place) -> Run {
+    Run {
+        head: arguments.head.clone().or_else(|| place.head.clone()),
+        base: arguments.base.clone().or_else(|| place.base.clone()),
+        url: arguments.run_url.clone().or_else(|| place.run_url.clone()),
+        artifact: arguments.artifact_url.clone(),
+        started_at: Timestamp::UNIX_EPOCH,
+        attempt: place.attempt,
+    }
+}
+
+/// What to write, whatever happens to the plans in the meantime.
+struct Task<'a> {
+    arguments: &'a Arguments,
+    plans: Vec<Saved>,
+    run: Run,
+    output: &'a Output,
+}
+
+impl Task<'_> {
+    /// Every comment needs its own name, and events belong to a single plan.
+    fn check(&self) -> Result<(), Exit> {
+        let [first, rest @ ..] = self.plans.as_slice() else {
+            return Err(self.output.error("there are no plans", None));
+        };
+        if self.arguments.events.is_some() && !rest.is_empty() {
+            let help = "name only the plan that is being applied";
+            return Err(self
+                .output
+                .error("--events is for a single plan, but you named several", Some(help)));
+        }
+        let files: Vec<&str> = std::iter::once(first).chain(rest).map(|plan| plan.file.as_str()).collect();
+        let twice = files.iter().enumerate().find(|(index, file)| files[..*index].contains(file));
+        match (twice, &self.arguments.combine) {
+            (Some((_, file)), None) => {
+                let what = format!("two of these plans are for `{file}`, but each comment is about one plan");
+                Err(self.output.error(&what, Some("pass --combine, or name only one of them")))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// All events of a file.
+    fn read_events(&self) -> Result<State, Exit> {
+        let path = self.arguments.events.clone().unwrap_or_default();
+        let failed =
+            |error: io::Error| self.output.error(&format!("cannot read `{}`: {error}", path.display()), None);
+        let file = std::fs::File::open(&path).map_err(failed)?;
+        let mut followed = Followed::default();
+        for line in input::lines(file, limit::EVENTS) {
+            followed.line(&line.map_err(failed)?);
+        }
+        Ok(followed.end())
+    }
+
+    /// The comments: one for each plan, or one for all.
+    fn wanted(&self, state: &State, limit: Limit) -> Vec<Wanted> {
+        let parts = self.parts(state);
+        match &self.arguments.combine {
+            Some(name) => self.one(&parts, name, limit).into_iter().collect(),
+            None => {
+                let one = |part: &Part<'_>| self.one(std::slice::from_ref(part), &part.saved.file, limit);
+                parts.iter().filter_map(one).collect()
+            }
+        }
+    }
+
+    fn parts<'a>(&'a self, state: &'a State) -> Vec<Part<'a>> {
+        self.plans.iter().map(|saved| Part { saved, state }).collect()
+    }
+
+    fn body(&self, parts: &[Part<'_>], name: &str, limit: Limit) -> Body {
+        let started_at = parts.iter().map(|part| part.saved.made_at).min().unwrap_or_default();
+        body(parts, &Run { started_at, ..self.run.clone() }, name, limit)
+    }
+
+    fn one(&self, parts: &[Part<'_>], name: &str, limit: Limit) -> Option<Wanted> {
+        let Body { text, .. } = self.body(parts, name, limit);
+        let marker = Marker::read(&text)?;
+        let says = parts.iter().any(|part| match part.state {
+            State::Planned => part.saved.made().is_none_or(|made| !made.plan.is_empty()),
+            State::Outdated(_) => false,
+            State::Applying { .. } | State::Applied { .. } | State::Failed { .. } => true,
+        });
+        let missing = match self.arguments.when {
+            When::Changes if !says => Missing::Leave,
+            When::Changes | When::Always => Missing::Create,
+        };
+        Some(Wanted { marker, text, missing })
+    }
+
+    /// Writes all; the page of the comment where it is one.
+    async fn write(&self, forge: &Forge, state: &State) -> Result<Option<String>, Error> {
+        let me = forge.me().await?;
+        write::write(forge, &me, &self.wanted(state, limit(forge)), self.output).await
+    }
+
+    /// What would be sent, as `METHOD URL` and a line of JSON.
+    fn print(&self, place: &Place, forge: &Forge, state: &State) -> Result<Exit, Exit> {
+        if place.number.is_none() {
+            let help = "pass its number with --number; --dry-run does not look it up";
+            return Err(self.output.error("cannot tell which pull request this is", Some(help)));
+        }
+        let mut text = String::new();
+        for wanted in self.wanted(state, limit(forge)) {
+            let sent = forge.would_create(&wanted.text);
+            let body = sent.body.map(|body| body.to_string()).unwrap_or_default();
+            text.push_str(&format!("{} {}\n{body}\n", sent.method, sent.url));
+        }
+        self.output.say(
+            "If the comment already exists, it would be updated instead. --dry-run does not check that.",
+        );
+        Ok(self.output.answer(&text))
+    }
+
+    /// For a read-only token: the text goes where the job is allowed to write.
+    fn without_comment(&self, state: &State) -> Result<Exit, Exit> {
+        let is_written = self.summary(state);
+        self.outputs(None);
+        let place = if is_written { "the job summary" } else { "standard output" };
+        let why = "the token of this run is read-only, as on a pull request from a fork";
+        let notice = format!("no comment was written: {why}. The plan is in {place} instead");
+        let prefix = if variable("GITHUB_ACTIONS").is_some() { "::notice::" } else { "" };
+        self.output.say(&format!("{prefix}{notice}"));
+        if is_written { Ok(Exit::Success) } else { Ok(self.output.answer(&self.text(state, Limit::NONE))) }
+    }
+
+    /// All plans in one text, without a marker.
+    fn text(&self, state: &State, limit: Limit) -> String {
+        let Body { text, .. } = self.body(&self.parts(state), "", limit);
+        text.split_once('\n').map(|(_, rest)| rest.to_owned()).unwrap_or_default()
+    }
+
+    /// Whether the summary was written.
+    fn summary(&self, state: &State) -> bool {
+        let Some(path) = variable("GITHUB_STEP_SUMMARY") else { return false };
+        let written = outputs::summary(path.as_ref(), |limit| self.text(state, limit));
+        if let Err(error) = &written {
+            self.output.say(&format!("cannot write the job summary: {error}"));
+        }
+        written.is_ok()
+    }
+
+    fn outputs(&self, url: Option<&str>) {
+        let Some(path) = variable("GITHUB_OUTPUT") else { return };
+        if let Err(error) = outputs::outputs(path.as_ref(), &self.plans, url) {
+            self.output.say(&format!("cannot write the outputs of the step: {error}"));
+        }
+    }
+}

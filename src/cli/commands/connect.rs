@@ -1,0 +1,177 @@
+//! `connect`: a command with endpoints and credentials of all members set.
+//!
+//! A local port listens for each member that the stack wants; every
+//! connection to it is a new port-forward, so pods may restart and members may
+//! come and go while the command runs.
+
+use std::sync::Arc;
+
+use futures::FutureExt;
+
+mod attached;
+mod child;
+mod credentials;
+mod forward;
+
+pub use attached::{ATTACHED, become_command};
+use attached::{attached, not_run};
+use credentials::Files;
+use forward::forward;
+
+use crate::{
+    cli::{
+        arguments::{Connect as Arguments, Global},
+        exit::Exit,
+        files::stacks,
+        terminal::{output::Output, signal::Signals},
+    },
+    clients::{
+        etcd::Dial,
+        kubernetes::Reader,
+        tunnel::{client_port, dial},
+    },
+    desired::{Desired, desired, is_without_clients},
+    value::{certificate::Side, object::ObjectKey},
+    world::observed::Lookup,
+};
+
+const DESTROYED: &str = "`destroy` has disconnected all clients";
+
+/// Runs the command, and ends as it ends.
+pub async fn connect(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
+    let loaded = stacks::load(&arguments.file, output)?;
+    let desired = desired(&loaded.checked.stack);
+    let cluster = global.cluster_for(&loaded).await.map_err(|error| output.cluster_error(&error))?;
+    let reader = cluster.reader();
+    let secret = secret(arguments, &desired, output)?;
+    let ordinals = ordinals(arguments, &desired, output)?;
+    let pods = reader.pods(&desired.names).await.ok();
+    let pods = pods.as_ref().and_then(Lookup::found);
+    let is_plain = pods.is_some_and(|pods| pods.iter().any(|pod| pod.plain.contains(&Side::Client)));
+    let credentials = match reader.credentials_in(&desired.names, &secret).await {
+        Lookup::Found(credentials) => Some(credentials),
+        // Early in an adoption, no certificate has been issued yet.
+        Lookup::Absent if is_plain && arguments.user.is_none() => None,
+        Lookup::Absent => {
+            return Err(output.error(
+                &format!("`{secret}` does not exist"),
+                Some("apply the stack first: it issues the certificate"),
+            ));
+        }
+        Lookup::Failed(reason) => return Err(output.error(&reason, None)),
+    };
+    // Some commands of etcdctl would wait forever, and the others blame the TLS handshake.
+    if pods.is_some_and(Vec::is_empty) {
+        let help = format!("`etcdctl-stack status {}` says why", stacks::target(&loaded, global));
+        return Err(output.error("cannot connect: the stack has no pods", Some(&help)));
+    }
+    if let Lookup::Found(pod) = reader.object(&desired.names.pod(ordinals[0])).await
+        && is_without_clients(&pod)
+    {
+        let help = format!(
+            "to let them connect again, run `etcdctl-stack apply {} --abandon`",
+            arguments.file.display()
+        );
+        return Err(output.error(DESTROYED, Some(&help)));
+    }
+    // From here on a signal ends the command, and the files are removed after it.
+    let mut signals = Signals::listen();
+    let failed = |error: std::io::Error| output.error(&format!("cannot prepare the command: {error}"), None);
+    let verbose = global.verbose > 0;
+    let endpoints = endpoints(&reader, &desired, &ordinals, verbose, output).await.map_err(failed)?;
+    let files = credentials.as_ref().map(Files::new).transpose().map_err(failed)?;
+    let mut environment = vec![("ETCDCTL_ENDPOINTS", endpoints.into())];
+    environment.extend(files.iter().flat_map(Files::environment));
+    let command = attached(&arguments.command, output);
+    let ended = child::run(&command, environment, async || signals.next().await).await;
+    let exit = ended.map_or_else(|error| not_run(&arguments.command[0], &error, output), Exit::Command);
+    files.map_or(Ok(()), Files::close).map_err(|error| {
+        let what = format!("cannot remove the credentials: {error}");
+        output.error(&what, Some("delete the folder by hand"))
+    })?;
+    Ok(exit)
+}
+
+fn secret(arguments: &Arguments, desired: &Desired, output: &Output) -> Result<ObjectKey, Exit> {
+    let Some(name) = &arguments.user else { return Ok(desired.names.operator_secret()) };
+    let users = &desired.stack.tls.users;
+    match users.iter().find(|user| user.name == *name) {
+        Some(user) => Ok(desired.names.user_secret(user)),
+        None => {
+            let known: Vec<String> = users.iter().map(|user| format!("`{}`", user.name)).collect();
+            let known = if known.is_empty() {
+                "it has no users".to_owned()
+            } else {
+                format!("its users are {}", known.join(", "))
+            };
+            Err(output.error(
+                &format!("the stack file has no user `{name}`; {known}"),
+                Some("add it to [[tls.users]] and run `apply`"),
+            ))
+        }
+    }
+}
+
+/// The snapshot that `destroy` saves must be complete, so once it has disconnected
+/// the clients, nothing may be written through here either.
+fn while_open(reader: &Reader, pod: ObjectKey, dial: Dial) -> Dial {
+    let reader = reader.clone();
+    Arc::new(move || {
+        let (reader, pod, stream) = (reader.clone(), pod.clone(), dial());
+        async move {
+            match reader.object(&pod).await {
+                Lookup::Found(found) if is_without_clients(&found) => Err(std::io::Error::other(DESTROYED)),
+                _ => stream.await,
+            }
+        }
+        .boxed()
+    })
+}
+
+fn ordinals(arguments: &Arguments, desired: &Desired, output: &Output) -> Result<Vec<usize>, Exit> {
+    let all = 0..usize::from(desired.stack.members);
+    let Some(name) = &arguments.member else { return Ok(all.collect()) };
+    match desired.names.ordinal_named(name) {
+        Some(ordinal) => Ok(vec![ordinal]),
+        None => {
+            let names: Vec<String> =
+                all.map(|ordinal| format!("`{}`", desired.names.member(ordinal))).collect();
+            let help = format!("its members are {}", names.join(", "));
+            Err(output.error(&format!("the stack has no member `{name}`"), Some(&help)))
+        }
+    }
+}
+
+/// Listens on a port for each of these members, and returns the endpoints.
+async fn endpoints(
+    reader: &Reader,
+    desired: &Desired,
+    ordinals: &[usize],
+    verbose: bool,
+    output: &Output,
+) -> std::io::Result<String> {
+    let names = &desired.names;
+    let mut endpoints = Vec::new();
+    for ordinal in ordinals.iter().copied() {
+        let pod = names.pod(ordinal);
+        let live = reader.pod(names, ordinal).await;
+        if live.is_absent() {
+            output.say(&format!("{} has no pod, so its endpoint does not answer", names.member(ordinal)));
+        }
+        let live = live.found();
+        let port = live.map_or(names.ports.client, |live| client_port(names, live));
+        // Before the pod exists, the stack file says how it will start.
+        let is_plain = live.map_or(!desired.uses_tls(), |live| live.plain.contains(&Side::Client));
+        let scheme = if is_plain { "http" } else { "https" };
+        let dial = while_open(reader, pod.clone(), dial(reader, pod, port));
+        let (member, output) = (names.member(ordinal), output.clone());
+        // The command reports the failure itself; only --verbose says why.
+        let complain = move |error: &std::io::Error| {
+            if verbose {
+                output.say(&format!("cannot reach {member}: {error}"));
+            }
+        };
+        endpoints.push(format!("{scheme}://{}", forward(dial, Arc::new(complain)).await?));
+    }
+    Ok(endpoints.join(","))
+}

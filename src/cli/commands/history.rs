@@ -1,0 +1,38 @@
+//! `history`: past applies, from the journal.
+
+use serde_json::json;
+
+use crate::{
+    cli::{
+        arguments::{Global, History as Arguments},
+        exit::Exit,
+        files::stacks,
+        terminal::output::Output,
+    },
+    clients::kubernetes,
+    output::render,
+    report,
+    world::observed::{Journal, Lookup},
+};
+
+/// Shows the runs in the journal of one stack.
+pub async fn history(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
+    let loaded = stacks::load(&arguments.file, output)?;
+    let failed = |error: kubernetes::Error| output.cluster_error(&error);
+    let reader = global.cluster_for(&loaded).await.map_err(failed)?.reader();
+    let names = loaded.names();
+    let (journal, lease) = futures::join!(reader.journal(&names), reader.lease(&names));
+    let journal = match journal.map_err(failed)? {
+        Lookup::Found((journal, _)) => journal,
+        Lookup::Absent => Journal::default(),
+        Lookup::Failed(reason) => return Err(output.error(&reason, None)),
+    };
+    // An expired lock is held by nobody. One that cannot be read counts as free.
+    let holder = lease.found().filter(|holder| holder.until > output.now());
+    let history = report::history(&names.stack, &names.namespace, &journal, holder);
+    let text = match arguments.json {
+        true => format!("{:#}\n", json!(history)),
+        false => render::history(&history, output.answer),
+    };
+    Ok(output.answer(&text))
+}

@@ -1,0 +1,180 @@
+//! `init`: a stack file to start from, one that adopts a running cluster, or one with the values
+//! of a Helm chart.
+
+use std::{
+    fs,
+    io::{self, Write},
+    path::Path,
+};
+
+use crate::{
+    cli::{
+        arguments::{Global, Init},
+        exit::Exit,
+        terminal::output::Output,
+    },
+    clients::input,
+    engine::observe,
+    stack::{self, CHARTS, Chart, Finding, StackNames, parse_and_check},
+    value::{
+        limit,
+        object::{Kind, ObjectKey},
+    },
+};
+
+/// The running cluster to describe, if one is named. With a chart, `--from` is a file.
+pub fn running_cluster(arguments: &Init, output: &Output) -> Result<Option<ObjectKey>, Exit> {
+    let Init { name, namespace, from, chart, .. } = arguments;
+    let (what, help) = match (from, chart) {
+        (None, None) | (Some(_), Some(_)) => return Ok(None),
+        (None, Some(_)) => {
+            ("--chart needs the values of the chart".to_owned(), "add `--from values.yaml`".to_owned())
+        }
+        (Some(_), None) if name.is_some() || namespace.is_some() => (
+            "a running cluster keeps its name and its namespace".to_owned(),
+            "remove --name and --namespace".to_owned(),
+        ),
+        (Some(from), None) => match stateful_set(from) {
+            Some(key) => return Ok(Some(key)),
+            None => (
+                format!("`{from}` is not the NAMESPACE/NAME of a StatefulSet"),
+                format!(
+                    "for the values of a Helm chart, add --chart with one of: {}",
+                    CHARTS.map(|chart| chart.name).join(", ")
+                ),
+            ),
+        },
+    };
+    Err(output.error(&what, Some(&help)))
+}
+
+/// Creates a stack file; never overwrites an existing one.
+pub fn init(arguments: &Init, output: &Output) -> Result<Exit, Exit> {
+    if let (Some(from), Some(chart)) = (&arguments.from, &arguments.chart) {
+        let chart = CHARTS.into_iter().find(|known| known.name == chart).expect("one of the possible values");
+        let text = with_values(arguments, from, chart, output)?;
+        return write(&arguments.file, &text, "", output);
+    }
+    let text = starter(arguments).map_err(|reason| {
+        let help = "choose other names with --name and --namespace";
+        output.error(&format!("cannot create a stack file: {reason}"), Some(help))
+    })?;
+    write(&arguments.file, &text, "", output)
+}
+
+/// A stack file with the values of a chart.
+fn with_values(arguments: &Init, from: &str, chart: &Chart, output: &Output) -> Result<String, Exit> {
+    let read =
+        if from == "-" { input::all(io::stdin(), limit::VALUES) } else { input::file(from, limit::VALUES) };
+    let yaml = read.and_then(input::decode).map_err(|error| {
+        let error = match error.kind() {
+            io::ErrorKind::NotFound => "it does not exist".to_owned(),
+            io::ErrorKind::IsADirectory => "it is a folder".to_owned(),
+            _ => error.to_string(),
+        };
+        let help = "write the values to a file: `helm get values RELEASE > values.yaml`";
+        output.error(&format!("cannot read `{from}`: {error}"), Some(help))
+    })?;
+    let names = StackNames {
+        name: arguments.name.clone(),
+        namespace: arguments.namespace.clone(),
+        default_name: default_name(&arguments.file),
+    };
+    stack::from_values(chart, &yaml, names)
+        .map_err(|(reason, help)| output.error(&format!("cannot use `{from}`: {reason}"), Some(help)))
+}
+
+/// The same for a cluster that another tool runs.
+pub async fn adopt_cluster(
+    arguments: &Init,
+    from: &ObjectKey,
+    global: &Global,
+    output: &Output,
+) -> Result<Exit, Exit> {
+    let cluster = global.cluster().await.map_err(|error| output.cluster_error(&error))?;
+    let reader = cluster.reader();
+    let found = reader.their_cluster(from).await.map_err(|error| output.cluster_error(&error))?;
+    let Some(found) = found else {
+        return Err(output.error(
+            &format!("`{from}` does not exist"),
+            Some("name the StatefulSet of the cluster: `kubectl get statefulsets -A` lists all of them"),
+        ));
+    };
+    let text = observe::stack_file_of(&reader, found)
+        .await
+        .map_err(|reason| output.error(&format!("`{from}` cannot be adopted: {reason}"), None))?;
+    write(&arguments.file, &text, &format!(" --adopt {}/{}", from.kind, from.name), output)
+}
+
+fn write(path: &Path, text: &str, flags: &str, output: &Output) -> Result<Exit, Exit> {
+    if to_stdout(path) {
+        return Ok(output.answer(text));
+    }
+    let written = fs::OpenOptions::new().write(true).create_new(true).open(path);
+    match written.and_then(|mut file| file.write_all(text.as_bytes())) {
+        Ok(()) => {
+            let file = path.display();
+            let end = if text.contains("\n# Not carried over:\n") {
+                ", including what could not be carried over"
+            } else {
+                ""
+            };
+            Ok(output.answer(&format!(
+                "Created `{file}`. Review it{end}, then run: etcdctl-stack plan {file}{flags}\n"
+            )))
+        }
+        Err(error) if error.kind() == std::io::ErrorKind::AlreadyExists => Err(output.error(
+            &format!("`{}` already exists", path.display()),
+            Some("choose another file name; the existing file was left alone"),
+        )),
+        Err(error) => Err(output.error(&format!("cannot write `{}`: {error}", path.display()), None)),
+    }
+}
+
+fn to_stdout(path: &Path) -> bool {
+    path == Path::new("-")
+}
+
+/// What is wrong with the names. A default namespace is derived from the name, so
+/// it is only wrong if the name is.
+fn why(findings: &[Finding], name: &str, namespace_given: bool) -> String {
+    let meant = |finding: &&Finding| namespace_given || finding.key != "stack.namespace";
+    let one = |finding: &Finding| match finding.key.as_str() {
+        "stack.name" => format!("{name:?} is not a valid stack name: {}", finding.label),
+        _ => format!("{finding}: {}", finding.label),
+    };
+    let about_names: Vec<String> = findings.iter().filter(meant).map(one).collect();
+    about_names.join("; ")
+}
+
+/// A stack file with the requested names, or what is wrong with them.
+fn starter(arguments: &Init) -> Result<String, String> {
+    let Init { file, name, namespace, from: _, chart: _ } = arguments;
+    let name = name.clone().unwrap_or_else(|| default_name(file));
+    let mut text = stack::starter(&name);
+    if let Some(namespace) = namespace {
+        let default = format!("namespace = \"etcd-{name}\"");
+        text = text.replacen(&default, &format!("namespace = {namespace:?}"), 1);
+    }
+    match parse_and_check("the new file", &text) {
+        Ok(_) => Ok(text),
+        Err(findings) => Err(why(&findings.all, &name, namespace.is_some())),
+    }
+}
+
+/// The name of a stack whose file has this name.
+fn default_name(file: &Path) -> String {
+    let stem = file.file_stem().filter(|_| !to_stdout(file));
+    stem.map_or_else(|| "orders".to_owned(), |stem| stem.to_string_lossy().into_owned())
+}
+
+/// The StatefulSet that `NAMESPACE/NAME` names. The path of a file may look like that, too.
+fn stateful_set(typed: &str) -> Option<ObjectKey> {
+    let is_file = [".yaml", ".yml"].iter().any(|ending| typed.ends_with(ending));
+    match typed.split('/').collect::<Vec<_>>().as_slice() {
+        [namespace, name] if !namespace.is_empty() && !name.is_empty() && !is_file => {
+            Some(ObjectKey::new(Kind::StatefulSet, namespace, name))
+        }
+        _ => None,
+    }
+}

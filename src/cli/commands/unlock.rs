@@ -1,0 +1,126 @@
+//! `unlock`: show who holds the lock, ask, take it from them, give it back.
+
+use std::time::Duration;
+
+use crate::{
+    cli::{
+        approval,
+        arguments::{Global, Unlock as Arguments},
+        exit::Exit,
+        files::stacks,
+        terminal::{consent, output::Output},
+    },
+    clients::kubernetes::{self, Held},
+    desired::Names,
+    engine::{
+        execute::{LOCK_SECONDS, UNRENEWED_SECONDS},
+        handle::Handle,
+        identity::{self, Life},
+    },
+    output::render::when,
+};
+
+/// Seconds until a run that is still alive notices that its lock was taken.
+const NOTICE: u32 = UNRENEWED_SECONDS;
+
+/// Frees the lock of one file's stack.
+pub async fn unlock(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
+    let loaded = stacks::load(&arguments.file, output)?;
+    let cluster = global.cluster_for(&loaded).await.map_err(|error| output.cluster_error(&error))?;
+    let names = loaded.names();
+    // Fails for a stack of a newer version, before the user is asked anything.
+    cluster.reader().journal(&names).await.map_err(|error| output.cluster_error(&error))?;
+    let held = cluster.reader().held(&names).await.map_err(|error| output.cluster_error(&error))?;
+    let Some(held) = held else { return Ok(output.answer("Nobody holds the lock.\n")) };
+    if held.until <= output.now() {
+        let text = format!("Nobody holds the lock: the lock of {} has expired.\n", held.identity);
+        return Ok(output.answer(&text));
+    }
+    let life = identity::life(&held.identity);
+    output.answer_on(&told(&held, life, output))?;
+    confirmed(arguments, &held, &names, output)?;
+    free(&cluster, &names, &held, life, output).await
+}
+
+/// Who holds the lock, and what happens if it is taken away.
+fn told(held: &Held, life: Life, output: &Output) -> String {
+    let Held { identity, since, .. } = held;
+    let since = since.map(|since| format!(", which took it at {}", when(since))).unwrap_or_default();
+    let known = match life {
+        Life::Over => "That run is dead: its process on this machine has ended.".to_owned(),
+        Life::Alive => "That run is alive: its process is running on this machine.".to_owned(),
+        Life::Unknown => format!(
+            "It is not known whether that run is still alive. If it is dead, run `apply` instead: it takes over a \
+             lock that has not been renewed for {LOCK_SECONDS} s."
+        ),
+    };
+    let breaks = match life {
+        Life::Over => String::new(),
+        Life::Alive | Life::Unknown => format!(
+            "If you take the lock away from a run that is alive, it stops within {NOTICE} s, possibly in the middle of \
+             a step. No other run can start before that, and the next apply resumes."
+        ),
+    };
+    let style = output.answer;
+    let lines =
+        [style.wrap("The lock is held by ", 2, &format!("{identity}{since}.")), style.wrap("", 0, &known)];
+    let breaks = (!breaks.is_empty()).then(|| style.wrap("", 0, &breaks));
+    lines.into_iter().chain(breaks).map(|line| format!("{line}\n")).collect()
+}
+
+fn confirmed(arguments: &Arguments, held: &Held, names: &Names, output: &Output) -> Result<(), Exit> {
+    let Held { identity, .. } = held;
+    match &arguments.force_unlock_of {
+        Some(named) if named == identity => Ok(()),
+        Some(named) => {
+            let what = format!("the lock is held by {identity}, not by {named}");
+            output.error(
+                &what,
+                Some(
+                    "nothing was changed; pass the run that holds the lock, exactly as \
+                                      shown",
+                ),
+            );
+            Err(Exit::Locked)
+        }
+        None if approval::can_ask() => {
+            let stack = &names.stack;
+            let question = format!("Type the stack's name, `{stack}`, to take the lock away from that run:");
+            if consent::says(&question, stack, output) {
+                return Ok(());
+            }
+            output.say("Nothing was changed.");
+            Err(Exit::Error)
+        }
+        None => {
+            let help = "pass --force-unlock-of with the run that holds the lock, exactly as shown above";
+            Err(output.error("unlock asks for confirmation, but there is no terminal to ask on", Some(help)))
+        }
+    }
+}
+
+/// Takes the lock, holds it until a run that is still alive must have noticed, and
+/// frees it. If this is killed in the meantime, the lock expires.
+async fn free(
+    cluster: &Handle,
+    names: &Names,
+    held: &Held,
+    life: Life,
+    output: &Output,
+) -> Result<Exit, Exit> {
+    let failed = |error: kubernetes::Error| {
+        output.error(
+            &error.to_string(),
+            error.help().or(Some("run `unlock` again to see who holds the lock now")),
+        )
+    };
+    let writer = cluster.writer();
+    let me = identity::beyond_this_run(cluster.now());
+    let lock = writer.break_lock(names, held, &me, output.now(), NOTICE + 5).await.map_err(failed)?;
+    if life != Life::Over {
+        output.say(&format!("Waiting {NOTICE} s for that run to notice, if it is still alive."));
+        tokio::time::sleep(Duration::from_secs(u64::from(NOTICE))).await;
+    }
+    writer.unlock(lock).await.map_err(failed)?;
+    Ok(output.answer("The lock is free.\n"))
+}

@@ -1,0 +1,7 @@
+//! The files that commands read and write.
+
+pub mod disk;
+pub mod plan_file;
+pub mod recording;
+pub mod snapshots;
+pub mod stacks;

@@ -1,0 +1,158 @@
+//! Recordings on disk: written by `record` and after an apply, read by `--against`.
+
+use std::{
+    io::ErrorKind,
+    path::{Path, PathBuf},
+};
+
+use super::{
+    disk::{self, Readers},
+    stacks,
+};
+use crate::{
+    cli::{
+        arguments::{Global, Record},
+        exit::Exit,
+        terminal::output::Output,
+    },
+    clients::input,
+    engine::{
+        handle::Handle,
+        observe::{Planned, look},
+        stack_file::StackFile,
+    },
+    plan::{Against, Intent},
+    value::limit,
+    world::recording::Recording,
+};
+
+/// Records the live state of one stack.
+pub async fn record(arguments: &Record, global: &Global, output: &Output) -> Result<Exit, Exit> {
+    let loaded = stacks::load(&arguments.file, output)?;
+    let cluster = global.cluster_for(&loaded).await.map_err(|error| output.cluster_error(&error))?;
+    let failed = |reason: String| output.error(&format!("nothing was recorded: {reason}"), None);
+    let recording = taken(&loaded, &cluster).await.map_err(failed)?;
+    let file = arguments.out.clone().unwrap_or_else(|| usual(&loaded));
+    if file == Path::new("-") {
+        return Ok(output.answer(&recording.text()));
+    }
+    let what = written(&recording, &file).map_err(|(reason, help)| output.error(&reason, Some(&help)))?;
+    output.say(&what);
+    Ok(Exit::Success)
+}
+
+/// Records the result of an apply, in the requested file or in the default one if
+/// that exists. Never makes an apply fail.
+pub async fn after_apply(loaded: &StackFile, cluster: &Handle, asked: Option<&Path>, output: &Output) {
+    let usual = usual(loaded);
+    let file = match asked {
+        Some(file) => file,
+        None if usual.exists() => &usual,
+        None => return,
+    };
+    let what = match taken(loaded, cluster).await {
+        // For example, the same stack on another cluster.
+        Ok(recording) if asked.is_none() && is_of_another(file, &recording) => {
+            Ok(format!("Not recorded: {} belongs to another cluster or namespace.", file.display()))
+        }
+        Ok(recording) => written(&recording, file).map_err(|(reason, help)| format!("{reason}; {help}")),
+        Err(reason) => Err(format!("`{}` was not updated: {reason}", file.display())),
+    };
+    match what {
+        Ok(what) => output.say(&what),
+        Err(reason) => output.say(&output.progress.wrap("warning: ", 2, &reason)),
+    }
+}
+
+/// The default file for a stack, relative to the current folder.
+fn usual(loaded: &StackFile) -> PathBuf {
+    Path::new("state").join(file_name(loaded))
+}
+
+fn file_name(loaded: &StackFile) -> String {
+    format!("{}.json", loaded.checked.stack.name)
+}
+
+/// The live state, or what could not be read of it.
+async fn taken(loaded: &StackFile, cluster: &Handle) -> Result<Recording, String> {
+    let stack = &loaded.checked.stack;
+    let found = look(&cluster.reader(), stack).await;
+    let observed = found.map_err(|error| match error.help() {
+        Some(help) => format!("{error}; {help}"),
+        None => error.to_string(),
+    })?;
+    Recording::of(&stack.name, &stack.namespace, &observed).map_err(|unread| unread.join("; "))
+}
+
+/// Writes a recording over an older one of the same stack and cluster, and over
+/// nothing else. Says what it did, or why it did not and what to do.
+fn written(recording: &Recording, file: &Path) -> Result<String, (String, String)> {
+    let shown = file.display();
+    let text = recording.text();
+    let kept = |why: &str, help: &str| Err((format!("`{shown}` was not written: {why}"), help.to_owned()));
+    match input::text(file, limit::RECORDING) {
+        Ok(before) if before == text => return Ok(format!("Recorded: {shown} has not changed.")),
+        Ok(before) => match Recording::read(&before) {
+            Ok(before) if is_of_the_same(&before, recording) => {}
+            Ok(before) => {
+                let why =
+                    format!("it is a recording of stack `{}` in another namespace or cluster", before.stack);
+                return kept(&why, "choose another file name, or delete this file");
+            }
+            Err(_) if before.trim().is_empty() => {}
+            Err(why) => return kept(&why.to_string(), "choose another file name, or delete this file"),
+        },
+        Err(error) if error.kind() == ErrorKind::NotFound => {}
+        Err(error) => return kept(&error.to_string(), "choose another file name"),
+    }
+    match disk::make_folder(file).and_then(|()| disk::write(file, &text, Readers::All)) {
+        Ok(()) => Ok(format!("Recorded: {shown}.")),
+        Err(error) => kept(&error.to_string(), "choose another file name"),
+    }
+}
+
+fn is_of_another(file: &Path, recording: &Recording) -> bool {
+    let before = input::peek(file, limit::RECORDING).and_then(|text| Recording::read(&text).ok());
+    before.is_some_and(|before| !is_of_the_same(&before, recording))
+}
+
+fn is_of_the_same(one: &Recording, other: &Recording) -> bool {
+    let same = |one: &Recording| (one.stack.clone(), one.namespace.clone(), one.cluster_uid.clone());
+    same(one) == same(other)
+}
+
+/// Plans a stack against a recording: a file, or the stack's file in a folder. If it
+/// cannot, prints and returns why.
+pub fn plan(loaded: &StackFile, path: &Path, intent: &Intent, output: &Output) -> Result<Planned, String> {
+    let file = if path.is_dir() { path.join(file_name(loaded)) } else { path.to_owned() };
+    let recording = read(loaded, &file).map_err(|(reason, help)| {
+        output.error(&reason, Some(&help));
+        reason
+    })?;
+    let against = Against { file: file.display().to_string(), applied_at: recording.applied_at() };
+    Ok(loaded.plan_offline(recording.observed(), intent, output.now(), against))
+}
+
+fn read(loaded: &StackFile, file: &Path) -> Result<Recording, (String, String)> {
+    let shown = file.display();
+    let write_it = || format!("create one with `etcdctl-stack record {}`", loaded.file);
+    let text = input::text(file, limit::RECORDING).map_err(|error| match error.kind() {
+        ErrorKind::NotFound => (format!("there is no recording `{shown}`"), write_it()),
+        _ => (format!("cannot read `{shown}`: {error}"), write_it()),
+    })?;
+    let unusable =
+        |why: String, help: &str| (format!("cannot plan against `{shown}`: {why}"), help.to_owned());
+    let recording = Recording::read(&text).map_err(|why| unusable(why.to_string(), why.help()))?;
+    let stack = &loaded.checked.stack;
+    if (&recording.stack, &recording.namespace) != (&stack.name, &stack.namespace) {
+        let why = format!(
+            "it is a recording of stack `{}` in namespace `{}`, but `{}` describes stack `{}` in namespace `{}`",
+            recording.stack, recording.namespace, loaded.file, stack.name, stack.namespace
+        );
+        return Err(unusable(
+            why,
+            "name the recording of this stack, or create one with `etcdctl-stack record FILE`",
+        ));
+    }
+    Ok(recording)
+}

@@ -1,0 +1,157 @@
+//! Where snapshots are saved, and what a reviewer should know about that folder.
+
+use std::{
+    env,
+    ffi::OsString,
+    path::{Path, PathBuf},
+};
+
+use crate::{
+    backup::{
+        snapshot::Kept,
+        store::{self, Location, Store},
+    },
+    cli::{arguments::restored, exit::Exit, terminal::output::Output},
+    plan::{Plan, Restore, Step},
+    stack::Stack,
+};
+
+/// The variable that names the folder for a whole pipeline.
+pub const VARIABLE: &str = "ESTACK_SNAPSHOT_DIR";
+
+/// What `--restore` takes for the newest proven snapshot.
+const LATEST: &str = "latest";
+
+/// The folder that was given, by flag or variable, or else the default one.
+pub fn folder(given: Option<&Path>) -> Option<PathBuf> {
+    given.map(Path::to_owned).or_else(chosen).or_else(default_folder)
+}
+
+fn chosen() -> Option<PathBuf> {
+    env::var_os(VARIABLE).filter(|folder| !folder.is_empty()).map(PathBuf::from)
+}
+
+/// Adds to a plan where its snapshot will be saved, and whether that folder is kept.
+pub fn announce(plan: &mut Plan, given: Option<&Path>) {
+    if !plan.steps.iter().any(Step::saves_snapshot) {
+        return;
+    }
+    let Some(folder) = folder(given) else { return };
+    let was_chosen = given.is_some() || chosen().is_some();
+    let fate = fate(&folder, &env::temp_dir(), crate::cli::automated() && !was_chosen);
+    let folder = folder.display();
+    plan.warnings.push(match fate {
+        None => format!("the snapshot will be saved to `{folder}` on the machine that applies this plan"),
+        Some(fate) => format!(
+            "the snapshot will be saved to `{folder}`, {fate}: choose a folder that is kept, with `--snapshot-dir` or \
+             {VARIABLE}"
+        ),
+    });
+}
+
+/// Finds the newest proven snapshot, and copies one that is in a bucket to the folder for
+/// snapshots, where a later run finds it.
+pub async fn fetched(
+    typed: Restore,
+    stack: &Stack,
+    folder: Option<&Path>,
+    output: &Output,
+) -> Result<Restore, Exit> {
+    let mut name = match &typed {
+        Restore::Snapshot { path, sha256, .. } if sha256.is_empty() => path.clone(),
+        _ => return Ok(typed),
+    };
+    if name == LATEST {
+        // With a bucket, the folder is only where the copy goes.
+        let (all, place) = all(stack, folder.filter(|_| stack.backup.is_none()), output).await?;
+        name = store::latest(&all, &place).map_err(|what| {
+            output.error(&what, Some("`etcdctl-stack backups FILE` lists them all: name the one to restore"))
+        })?;
+    }
+    let location = Location::named(&name).map_err(|error| failed(&error, output))?;
+    let folder = required_folder(folder, output)?;
+    let copy = location.fetch(stack, &folder, |text| output.say(text)).await;
+    let copy = copy.map_err(|error| failed(&error, output))?;
+    restored(&copy.display().to_string()).map_err(|error| output.error(&error, None))
+}
+
+/// Why a folder will not be kept.
+fn fate(folder: &Path, temporary: &Path, of_a_runner: bool) -> Option<&'static str> {
+    match folder.starts_with(temporary) {
+        true => Some("a temporary folder"),
+        false => of_a_runner.then_some("which is deleted together with this CI runner"),
+    }
+}
+
+/// The folder below the user's state: `$XDG_STATE_HOME`, else `~/.local/state`.
+/// None where there is no home.
+fn default_folder() -> Option<PathBuf> {
+    below(env::var_os("XDG_STATE_HOME"), env::home_dir())
+}
+
+/// A relative path counts as none, and so does an empty one.
+/// <https://specifications.freedesktop.org/basedir-spec/latest/>
+fn below(state: Option<OsString>, home: Option<PathBuf>) -> Option<PathBuf> {
+    let absolute = |path: &PathBuf| path.is_absolute();
+    let state = state.map(PathBuf::from).filter(absolute);
+    let state = state.or_else(|| Some(home.filter(absolute)?.join(".local/state")))?;
+    Some(state.join("etcdctl-stack/snapshots"))
+}
+
+/// The folder that was typed, or else the stack file's bucket, or else the usual folder.
+pub fn store<'a>(stack: &'a Stack, given: Option<&Path>, output: &Output) -> Result<Store<'a>, Exit> {
+    match Store::in_bucket(stack).filter(|_| given.is_none()) {
+        Some(store) => Ok(store),
+        None => Ok(Store::in_folder(stack, required_folder(given, output)?)),
+    }
+}
+
+/// The snapshots of a stack, the newest first, and where they are.
+pub async fn all(stack: &Stack, given: Option<&Path>, output: &Output) -> Result<(Vec<Kept>, String), Exit> {
+    let store = store(stack, given, output)?;
+    Ok((store.list().await.map_err(|error| failed(&error, output))?, store.place().to_string()))
+}
+
+/// Says why a store cannot be used.
+pub fn failed(error: &store::Error, output: &Output) -> Exit {
+    output.error(&error.to_string(), error.help().as_deref())
+}
+
+/// The folder for snapshots.
+pub fn required_folder(given: Option<&Path>, output: &Output) -> Result<PathBuf, Exit> {
+    let help = "choose one with --snapshot-dir";
+    folder(given).ok_or_else(|| output.error("there is no home directory to save snapshots in", Some(help)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_folder_that_is_not_kept_is_pointed_out() {
+        let fate = |folder: &str, of_a_runner| fate(Path::new(folder), Path::new("/tmp"), of_a_runner);
+        let runner = Some("which is deleted together with this CI runner");
+        assert_eq!([fate("/root/state", true), fate("/backups", false)], [runner, None]);
+        assert_eq!([fate("/tmp/x", true), fate("/tmp/x", false)], [Some("a temporary folder"); 2]);
+    }
+
+    #[test]
+    fn a_relative_state_folder_is_ignored() {
+        let folder = |state: Option<&str>, home: Option<&str>| {
+            let folder = below(state.map(OsString::from), home.map(PathBuf::from));
+            folder.map(|folder| folder.display().to_string())
+        };
+        let home = Some("/home/ann/.local/state/etcdctl-stack/snapshots".to_owned());
+        let table = [
+            (folder(Some("/state"), Some("/home/ann")), Some("/state/etcdctl-stack/snapshots".to_owned())),
+            (folder(None, Some("/home/ann")), home.clone()),
+            (folder(Some(""), Some("/home/ann")), home.clone()),
+            (folder(Some("state"), Some("/home/ann")), home),
+            (folder(None, None), None),
+            (folder(Some("state"), Some("")), None),
+        ];
+        for (is, wanted) in table {
+            assert_eq!(is, wanted);
+        }
+    }
+}

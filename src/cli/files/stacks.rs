@@ -1,0 +1,210 @@
+//! Stack files on disk.
+
+use std::{
+    collections::BTreeSet,
+    fs,
+    io::{self, ErrorKind},
+    path::{Path, PathBuf},
+};
+
+use miette::{GraphicalReportHandler, GraphicalTheme, Report};
+use serde_json::{Value, json};
+
+use crate::{
+    cli::{arguments::Global, exit::Exit, terminal::output::Output},
+    clients::input,
+    engine::stack_file::{StackFile, is_stack_file},
+    output::{
+        plan_file::Saved,
+        render::{self, Style},
+    },
+    stack::{Finding, parse_and_check},
+    value::limit,
+};
+
+/// The files that were named, or else the stack file or folder with the default
+/// name.
+pub fn named(named: Vec<PathBuf>, output: &Output) -> Result<Vec<PathBuf>, Exit> {
+    if !named.is_empty() {
+        return Ok(named);
+    }
+    let here: Vec<&str> =
+        ["stack.toml", "stacks"].into_iter().filter(|name| Path::new(name).exists()).collect();
+    match here.as_slice() {
+        [name] => {
+            output.say(&format!("Using {name}."));
+            Ok(vec![PathBuf::from(name)])
+        }
+        [] => {
+            let help = "name a stack file, or create stack.toml with `etcdctl-stack init`";
+            Err(output
+                .error("no stack file was named, and this folder has no stack.toml or stacks/", Some(help)))
+        }
+        _ => Err(output.error("this folder has both `stack.toml` and `stacks/`", Some("name one of them"))),
+    }
+}
+
+/// Whether a folder holds stack files.
+pub fn has_stacks(folder: &Path) -> bool {
+    let files = fs::read_dir(folder).into_iter().flatten().flatten();
+    files.into_iter().any(|file| is_stack_file(&file.path()))
+}
+
+/// The files that were named, and those in the folders that were named, each
+/// once.
+pub fn files(named: &[PathBuf], output: &Output) -> Result<Vec<PathBuf>, Exit> {
+    let mut all = Vec::new();
+    for path in named {
+        if !path.is_dir() {
+            all.push(path.clone());
+            continue;
+        }
+        let unreadable = |error: std::io::Error| {
+            output.error(&format!("cannot read folder `{}`: {error}", path.display()), None)
+        };
+        let mut found = Vec::new();
+        for entry in fs::read_dir(path).map_err(unreadable)? {
+            let file = entry.map_err(unreadable)?.path();
+            if is_stack_file(&file) {
+                found.push(file);
+            }
+        }
+        if found.is_empty() {
+            let help = "the name of a stack file ends in `.toml`";
+            return Err(
+                output.error(&format!("folder `{}` contains no stack files", path.display()), Some(help))
+            );
+        }
+        found.sort();
+        all.extend(found);
+    }
+    let mut seen = BTreeSet::new();
+    // `one.toml` and `./one.toml` are one file. One that does not exist has only
+    // its name.
+    all.retain(|file| seen.insert(fs::canonicalize(file).unwrap_or_else(|_| file.clone())));
+    Ok(all)
+}
+
+/// What a file is read for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Wanted {
+    /// A stack file.
+    Stack,
+    /// A saved plan.
+    Plan,
+}
+
+/// Reads the text of a file. If it cannot, prints why, and returns that in the
+/// shape of a finding.
+pub fn read(path: &Path, wanted: Wanted, output: &Output) -> Result<String, Value> {
+    // `apply` takes a saved plan in the place of a stack file.
+    let limit = |start: &[u8]| {
+        let start = String::from_utf8_lossy(start);
+        let is_plan = wanted == Wanted::Plan || Saved::looks_like_one(start.trim_start_matches('\u{feff}'));
+        if is_plan { limit::SAVED_PLAN } else { limit::STACK_FILE }
+    };
+    let (what, help) = match input::text_by_start(path, limit) {
+        Ok(text) => return Ok(text),
+        Err(error) => unreadable(&error, wanted),
+    };
+    let what = format!("cannot read `{}`: {what}", path.display());
+    output.error(&what, help);
+    Err(unusable(&path.display().to_string(), what, help.unwrap_or_default()))
+}
+
+/// A finding about a file that has no text to point at.
+fn unusable(file: &str, what: String, help: &str) -> Value {
+    json!({
+        "code": "stack::unreadable",
+        "severity": "error",
+        "summary": what,
+        "detail": help,
+        "file": file,
+        "range": null,
+        "snippet": null,
+    })
+}
+
+/// Why a file has no text, and what to do.
+fn unreadable(error: &io::Error, wanted: Wanted) -> (String, Option<&'static str>) {
+    let help = |stack: &'static str, plan: &'static str| match wanted {
+        Wanted::Stack => Some(stack),
+        Wanted::Plan => Some(plan),
+    };
+    let create = "create one with `etcdctl-stack plan FILE --out PLAN`";
+    match error.kind() {
+        ErrorKind::InvalidData => (error.to_string(), help("save the stack file as UTF-8 text", create)),
+        ErrorKind::FileTooLarge => {
+            let shorten =
+                "check that this is the right file; the journal in the cluster cannot hold a longer one";
+            (error.to_string(), help(shorten, "check that this is the right file"))
+        }
+        ErrorKind::NotFound => {
+            ("it does not exist".to_owned(), help("create one with `etcdctl-stack init FILE`", create))
+        }
+        ErrorKind::IsADirectory => {
+            let many = "name one stack file; only `plan`, `apply`, `status` and `check` accept folders";
+            (
+                "it is a folder".to_owned(),
+                help(many, "name one saved plan; only `apply` and `comment` accept folders"),
+            )
+        }
+        _ => (error.to_string(), None),
+    }
+}
+
+/// Reads and checks a file; prints its findings.
+pub fn load(path: &Path, output: &Output) -> Result<StackFile, Exit> {
+    open(path, output).map_err(|_| Exit::Error)
+}
+
+/// The same. Returns the findings of a file that cannot be used, for programs.
+pub fn open(path: &Path, output: &Output) -> Result<StackFile, Vec<Value>> {
+    let text = read(path, Wanted::Stack, output).map_err(|finding| vec![finding])?;
+    checked(path.display().to_string(), text, output)
+}
+
+/// Checks the text of a stack file.
+pub fn checked(file: String, text: String, output: &Output) -> Result<StackFile, Vec<Value>> {
+    if Saved::looks_like_one(&text) {
+        let what = format!("`{file}` is not a stack file: it is JSON");
+        let help = "if it is a saved plan, use `etcdctl-stack show` or `etcdctl-stack apply`";
+        output.error(&what, Some(help));
+        return Err(vec![unusable(&file, what, help)]);
+    }
+    match parse_and_check(&file, &text) {
+        Ok(checked) => {
+            if !checked.warnings.is_empty() {
+                output.say(&diagnostics(&checked.warnings, output.progress));
+            }
+            Ok(StackFile { file, text, checked })
+        }
+        Err(findings) => {
+            let shown = diagnostics(&findings.all, output.progress);
+            output.say(&format!("{shown}{file}: {findings}. Nothing was changed."));
+            Err(findings.all.iter().map(|finding| json!(finding)).collect())
+        }
+    }
+}
+
+/// Findings with the lines that they are about. In one piece, so that findings in
+/// files that are read in parallel do not mix.
+pub fn diagnostics(findings: &[Finding], style: Style) -> String {
+    findings.iter().map(|finding| diagnostic(finding, style)).collect()
+}
+
+fn diagnostic(finding: &Finding, style: Style) -> String {
+    let theme = if style.color { GraphicalTheme::unicode() } else { GraphicalTheme::unicode_nocolor() };
+    let handler = GraphicalReportHandler::new_themed(theme).with_width(style.width).with_links(false);
+    let report = Report::new(finding.clone());
+    let mut text = String::new();
+    match handler.render_report(&mut text, report.as_ref()) {
+        Ok(()) => text,
+        Err(_) => format!("{finding}\n"),
+    }
+}
+
+/// The stack as it was named, for a command to copy.
+pub fn target(loaded: &StackFile, global: &Global) -> String {
+    render::target(&loaded.file, global.context.as_deref(), global.kubeconfig.as_deref())
+}

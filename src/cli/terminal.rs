@@ -1,0 +1,7 @@
+//! What is printed, what is asked, and the signals that a terminal sends.
+
+pub mod consent;
+pub mod events;
+pub mod output;
+pub mod progress;
+pub mod signal;

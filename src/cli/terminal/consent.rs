@@ -1,0 +1,350 @@
+//! Permission to delete data, and to make the cluster unavailable.
+
+use std::io;
+
+use super::output::Output;
+use crate::{
+    cli::exit::Exit,
+    clients::input,
+    desired::{Names, ORDINALS},
+    plan::{Needs, Plan},
+    report::{Permissions, Unfinished, Which, needed},
+    value::{limit, object::Named},
+    world::observed::journal::Ending,
+};
+
+/// Refuses permission to delete something that the plan does not delete: whoever
+/// gave it expects a different plan. If an apply resumes, the earlier run had the
+/// same permission and may have deleted it already.
+pub fn is_of_the_plan(
+    permissions: &Permissions,
+    plan: &Plan,
+    names: &Names,
+    unfinished: Option<&Unfinished>,
+    refuse: impl FnOnce(&str, Option<&str>) -> Exit,
+) -> Result<(), Exit> {
+    match beside(permissions, plan, names, unfinished) {
+        None => Ok(()),
+        Some((what, help)) => Err(refuse(&what, Some(&help))),
+    }
+}
+
+/// What is wrong with a permission, and what to do.
+fn beside(
+    permissions: &Permissions,
+    plan: &Plan,
+    names: &Names,
+    unfinished: Option<&Unfinished>,
+) -> Option<(String, String)> {
+    if plan.is_empty() || !plan.is_applicable() {
+        return None;
+    }
+    let was_done = |claim: &String| {
+        unfinished.is_some() && (0..ORDINALS).any(|ordinal| names.claim(ordinal).name == *claim)
+    };
+    let (claims, objects) = permissions.beside_the_plan(plan);
+    let claims: Vec<String> = claims.into_iter().filter(|claim| !was_done(claim)).collect();
+    let objects = if unfinished.is_some() { Vec::new() } else { objects };
+    if !claims.is_empty() {
+        let what = format!("--allow-data-loss names {}, which the plan does not delete", claims.join(", "));
+        let help = match needed(plan).data_loss.as_slice() {
+            [] => "leave it out: the plan deletes no data".to_owned(),
+            claims => format!("the plan deletes the data of {}", claims.join(", ")),
+        };
+        return Some((what, help));
+    }
+    (!objects.is_empty()).then(|| {
+        let what = format!("--allow-delete names {}, which the plan does not delete", listed(&objects));
+        let help = match needed(plan).delete.as_slice() {
+            [] => "leave it out: the plan deletes nothing that needs it".to_owned(),
+            objects => format!("the plan deletes {}", listed(objects)),
+        };
+        (what, help)
+    })
+}
+
+fn listed(objects: &[Named]) -> String {
+    objects.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ")
+}
+
+/// Permissions that need not be given in advance, because the person at this
+/// terminal will be asked: those to delete something permanently.
+pub fn to_be_asked(permissions: &Permissions) -> Permissions {
+    Permissions { data_loss: Which::All, delete: Which::All, rollback: true, ..permissions.clone() }
+}
+
+/// Refuses what is not permitted, and names the flags that permit it.
+pub fn is_given(permissions: &Permissions, plan: &Plan, output: &Output) -> Result<(), Exit> {
+    let missing = permissions.missing(plan).flags();
+    if missing.is_empty() {
+        return Ok(());
+    }
+    let advice = format!("To allow it, add {}", missing.join(" "));
+    output.say(&output.progress.wrap(&output.progress.bad("Nothing was changed. "), 2, &advice));
+    Err(Exit::Blocked)
+}
+
+/// Asks whether to carry out the plan. To delete something permanently without a
+/// permission, or to delete the whole stack, only the stack's name counts as yes.
+pub fn asked(permissions: &Permissions, plan: &Plan, output: &Output) -> Result<(), Exit> {
+    let missing = permissions.missing(plan);
+    let data =
+        (!missing.data_loss.is_empty()).then(|| format!("the data of {}", missing.data_loss.join(", ")));
+    let objects = (!missing.delete.is_empty()).then(|| listed(&missing.delete));
+    let goes: Vec<String> = data.into_iter().chain(objects).collect();
+    let (question, yes) = if let Some(end) = plan.intended.end {
+        (ending(end, &goes, &plan.stack), plan.stack.as_str())
+    } else if goes.is_empty() && missing.rollback {
+        (rolling_back(plan), plan.stack.as_str())
+    } else if goes.is_empty() {
+        (format!("Apply this plan?{} Only `yes` will be accepted:", restarting(plan)), "yes")
+    } else {
+        (deleting(&goes, plan), plan.stack.as_str())
+    };
+    if says(&question, yes, output) {
+        return Ok(());
+    }
+    output.say("Nothing was changed.");
+    Err(Exit::Error)
+}
+
+/// The question for a plan after which clients see older data.
+fn rolling_back(plan: &Plan) -> String {
+    let stack = &plan.stack;
+    format!(
+        "Clients may see older data: recent writes may be missing. What the members have now stays on their volumes.{} Type the stack's name, `{stack}`, to \
+         confirm:",
+        restarting(plan)
+    )
+}
+
+/// The question for a plan that permanently deletes something.
+fn deleting(goes: &[String], plan: &Plan) -> String {
+    let (goes, stack) = (goes.join(", and "), &plan.stack);
+    let older =
+        if plan.needs().rollback { " Clients may see older data: recent writes may be missing." } else { "" };
+    format!(
+        "This permanently deletes {goes}.{older}{} Type the stack's name, `{stack}`, to confirm:",
+        restarting(plan)
+    )
+}
+
+/// Which members a plan restarts, as a sentence; empty if there are none.
+fn restarting(plan: &Plan) -> String {
+    let down = match plan.needs().downtime.len() {
+        0 => "",
+        1 => ", and the cluster is unavailable during the restart",
+        _ => ", and the cluster is unavailable while they restart",
+    };
+    match plan.restarts().as_slice() {
+        [] => plan.pause().map(|when| format!(" The cluster is unavailable {when}.")).unwrap_or_default(),
+        members => format!(" This plan restarts {}{down}.", members.join(", ")),
+    }
+}
+
+/// The question for several plans that are applied together.
+pub fn of_several(plans: &[&Plan]) -> String {
+    let needs: Vec<Needs> = plans.iter().map(|plan| plan.needs()).collect();
+    let data: Vec<String> = needs.iter().flat_map(|needs| needs.data_loss.clone()).collect();
+    let objects: Vec<Named> = needs.iter().flat_map(|needs| needs.delete.clone()).collect();
+    let restarted: Vec<&str> = plans.iter().flat_map(|plan| plan.restarts()).collect();
+    let down = plans.iter().zip(&needs).filter(|(_, needs)| !needs.downtime.is_empty());
+    let down: Vec<&str> = down.map(|(plan, _)| plan.stack.as_str()).collect();
+    let older = plans.iter().zip(&needs).filter(|(_, needs)| needs.rollback);
+    let older: Vec<&str> = older.map(|(plan, _)| plan.stack.as_str()).collect();
+    let costs = [
+        ("They permanently delete the data of", data.join(", ")),
+        ("They permanently delete", listed(&objects)),
+        ("They restart", restarted.join(", ")),
+        ("Clients of these stacks may see older data:", older.join(", ")),
+        ("These stacks will be unavailable:", down.join(", ")),
+    ];
+    let costs = costs.iter().filter(|(_, names)| !names.is_empty());
+    let costs: String = costs.map(|(what, names)| format!(" {what} {names}.")).collect();
+    let stacks: Vec<&str> = plans.iter().map(|plan| plan.stack.as_str()).collect();
+    format!("Apply the plans of {}?{costs} Only `yes` will be accepted:", stacks.join(", "))
+}
+
+/// The question for a plan that deletes or releases a stack.
+fn ending(end: Ending, goes: &[String], stack: &str) -> String {
+    let what = match (end, goes) {
+        (Ending::Destroy, []) => format!("This deletes stack `{stack}`: its cluster becomes unavailable."),
+        (Ending::Destroy, goes) => {
+            let goes = goes.join(", and ");
+            format!(
+                "This deletes stack `{stack}`, makes its cluster unavailable, and permanently deletes {goes}."
+            )
+        }
+        (Ending::Release, _) => {
+            format!(
+                "This releases stack `{stack}`: nothing restarts and no data is deleted, but etcdctl-stack no longer \
+                 manages it."
+            )
+        }
+    };
+    format!("{what} Type the stack's name, `{stack}`, to confirm:")
+}
+
+/// Whether a person at the terminal answers with exactly this.
+pub fn says(question: &str, yes: &str, output: &Output) -> bool {
+    output.say(&format!("\n{}", output.progress.wrap("", 0, question)));
+    match input::line(io::stdin().lock(), limit::ANSWER) {
+        Ok(answer) => answer.is_some_and(|answer| answer.trim() == yes),
+        Err(error) => {
+            output.error(&format!("cannot read the answer: {error}"), None);
+            false
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeMap;
+
+    use jiff::Timestamp;
+
+    use super::*;
+    use crate::{
+        desired::desired,
+        plan::{Cost, Intent, Step, plan},
+        stack::parse_and_check,
+        world::observed::{Live, Lookup, Members, Observed, Target, journal::StepCount},
+    };
+
+    fn names() -> Names {
+        let text = "[stack]\nname = \"orders\"\nnamespace = \"etcd-orders\"\n";
+        Names::of(&parse_and_check("orders.toml", text).unwrap().stack)
+    }
+
+    /// A plan that deletes the data of one claim, and nothing else.
+    fn deletes(claim: &str) -> Plan {
+        let text = "[stack]\nname = \"orders\"\nnamespace = \"etcd-orders\"\n";
+        let desired = desired(&parse_and_check("orders.toml", text).unwrap().stack);
+        let live = Live {
+            target: Target { context: "here".into(), cluster_uid: Lookup::Absent },
+            kubernetes: None,
+            objects: BTreeMap::new(),
+            secrets: BTreeMap::new(),
+            passwords: BTreeMap::new(),
+            pods: Lookup::Absent,
+            revisions: Lookup::Absent,
+            claims: Lookup::Absent,
+            storage_classes: Lookup::Absent,
+            nodes: Lookup::Absent,
+            volumes: Lookup::Absent,
+            quotas: Lookup::Absent,
+            rights: Vec::new(),
+            journal: Lookup::Absent,
+            lease: Lookup::Absent,
+            has_snapshot: false,
+            former: Lookup::Absent,
+            unknown_kinds: Default::default(),
+            neighbours: Default::default(),
+        };
+        let (proposals, handshakes) = Default::default();
+        let observed = Observed { live, proposals, members: Members::NotRunning, handshakes };
+        let step = Step {
+            title: "delete it".into(),
+            actions: Vec::new(),
+            before: Vec::new(),
+            after: Vec::new(),
+            tally: None,
+            costs: vec![Cost::DataLoss { claim: claim.into() }],
+        };
+        let made = plan(&desired, &observed, &Intent::default(), Timestamp::UNIX_EPOCH);
+        Plan { steps: vec![step], blocked: Vec::new(), unread: Vec::new(), changes: Vec::new(), ..made }
+    }
+
+    fn allow(claims: &[&str]) -> Permissions {
+        let claims = claims.iter().map(|claim| (*claim).to_owned()).collect();
+        Permissions { data_loss: Which::These(claims), ..Permissions::default() }
+    }
+
+    #[test]
+    fn permission_for_a_claim_that_is_kept_is_refused() {
+        let plan = deletes("data-orders-4");
+        let wrong = |claims: &[&str]| beside(&allow(claims), &plan, &names(), None);
+        assert_eq!(wrong(&["data-orders-4"]), None);
+        let (what, help) = wrong(&["data-orders-4", "data-orders-3"]).unwrap();
+        assert_eq!(what, "--allow-data-loss names data-orders-3, which the plan does not delete");
+        assert_eq!(help, "the plan deletes the data of data-orders-4");
+        let nothing = Plan { steps: Vec::new(), ..plan.clone() };
+        assert_eq!(beside(&allow(&["data-orders-3"]), &nothing, &names(), None), None);
+    }
+
+    #[test]
+    fn permission_may_name_a_claim_that_an_unfinished_apply_has_deleted() {
+        let unfinished = Unfinished {
+            who: "ann@laptop/1".into(),
+            started_at: Timestamp::UNIX_EPOCH,
+            digest: String::new(),
+            steps: StepCount::default(),
+            asked_for: Vec::new(),
+            holds_lock: false,
+        };
+        let plan = deletes("data-orders-3");
+        let wrong = |claims: &[&str]| beside(&allow(claims), &plan, &names(), Some(&unfinished)).is_some();
+        assert_eq!([wrong(&["data-orders-4", "data-orders-3"]), wrong(&["data-others-4"])], [false, true]);
+    }
+
+    #[test]
+    fn the_question_about_a_stack_names_everything_that_is_deleted() {
+        let asked = |end, goes: &[&str]| {
+            let goes: Vec<String> = goes.iter().map(|one| (*one).to_owned()).collect();
+            ending(end, &goes, "orders")
+        };
+        assert_eq!(
+            asked(Ending::Destroy, &["the data of data-orders-0", "Secret/orders-peer-ca"]),
+            "This deletes stack `orders`, makes its cluster unavailable, and permanently deletes the data of \
+             data-orders-0, and Secret/orders-peer-ca. Type the stack's name, `orders`, to confirm:"
+        );
+        assert_eq!(
+            asked(Ending::Destroy, &[]),
+            "This deletes stack `orders`: its cluster becomes unavailable. Type the stack's name, `orders`, to confirm:"
+        );
+        assert!(
+            asked(Ending::Release, &[])
+                .starts_with("This releases stack `orders`: nothing restarts and no data is deleted")
+        );
+    }
+
+    #[test]
+    fn the_question_about_a_plan_names_what_it_restarts_and_deletes() {
+        let plan = deletes("data-orders-4");
+        assert_eq!(restarting(&plan), "");
+        let costs = |costs: Vec<Cost>| {
+            let step = Step { costs, ..plan.steps[0].clone() };
+            Plan { steps: vec![step], ..plan.clone() }
+        };
+        let member = |ordinal: usize| format!("orders-{ordinal}");
+        let restarts = costs(vec![Cost::Restart { member: member(1) }, Cost::Restart { member: member(0) }]);
+        assert_eq!(restarting(&restarts), " This plan restarts orders-1, orders-0.");
+        let down = costs(vec![Cost::Downtime { member: member(0) }]);
+        assert_eq!(
+            deleting(&["the data of data-orders-4".to_owned()], &down),
+            "This permanently deletes the data of data-orders-4. This plan restarts orders-0, and the cluster is unavailable \
+             during the restart. Type the stack's name, `orders`, to confirm:"
+        );
+    }
+
+    #[test]
+    fn the_question_about_several_plans_adds_up_what_they_cost() {
+        let deletes = deletes("data-orders-4");
+        let down = vec![Cost::Downtime { member: "users-0".into() }];
+        let step = Step { costs: down, ..deletes.steps[0].clone() };
+        let down = Plan { stack: "users".into(), steps: vec![step], ..deletes.clone() };
+        assert_eq!(
+            of_several(&[&deletes, &down]),
+            "Apply the plans of orders, users? They permanently delete the data of data-orders-4. They restart users-0. \
+             These stacks will be unavailable: users. Only `yes` will be accepted:"
+        );
+    }
+
+    #[test]
+    fn what_a_person_will_be_asked_needs_no_permission_before() {
+        let asked = to_be_asked(&Permissions::default());
+        let expected =
+            Permissions { data_loss: Which::All, delete: Which::All, downtime: false, rollback: true };
+        assert_eq!(asked, expected);
+    }
+}
