@@ -3,6 +3,8 @@
 //! Nothing in this crate uses them. An old name inside a module that still exists has to be
 //! declared there. `tests/releases/` checks every one.
 
+mod methods;
+
 use crate::plan::Ending;
 #[doc(hidden)]
 pub use crate::{

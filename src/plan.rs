@@ -63,7 +63,7 @@ pub(crate) use approval::approved::carried_out;
 pub use approval::approved::{Approval, NotApproved, SavedApproval};
 pub use approval::basis::Basis;
 pub use approval::digest::{Digest, Part};
-pub use approval::same_action::{action_hashes, goes_on, is_left_of, not_ours, owes_snapshot, removed};
+pub use approval::same_action::{action_hashes, is_left_of, not_ours, owes_snapshot, removed, resumes};
 pub use compare::predict::predict;
 pub use ending::destroy::takes_claims_along;
 pub use ending::end_of_stack::deletes;
@@ -281,4 +281,10 @@ impl Plan {
         self.digest = self.unread.is_empty().then(|| Digest::of(&self.basis));
         self
     }
+}
+
+/// The old name of [`resumes`].
+#[deprecated(note = "use `resumes`")]
+pub fn goes_on(approved: &[String], left: &[String]) -> bool {
+    resumes(approved, left)
 }

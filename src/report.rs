@@ -20,8 +20,8 @@ mod unfinished;
 mod unread;
 
 pub use crate::plan::{Consent, needed};
-pub use action::in_words;
-pub use consent::{Permissions, Which};
+pub use action::describe;
+pub use consent::{Allowances, Which};
 pub use history::{Ended, Entry, History, history};
 pub use mismatch::{Approved, Differing};
 pub use reasons::{reasons, unread};
@@ -124,7 +124,7 @@ pub fn command(end: Option<Ending>) -> &'static str {
 
 /// What `history` says of a run. `made_namespace` says whether that came before this plan, and `had`
 /// is the version of etcd before it.
-pub fn of_a_run(plan: &Plan, made_namespace: bool, had: Option<&str>) -> String {
+pub fn run_summary(plan: &Plan, made_namespace: bool, had: Option<&str>) -> String {
     let first = if made_namespace { "created the namespace; " } else { "" };
     let had = had.filter(|had| *had != plan.version);
     let version = had.map(|had| format!(", etcd {had} -> {}", plan.version)).unwrap_or_default();
@@ -151,4 +151,20 @@ fn with_steps(plan: &Plan, steps: usize) -> String {
     format!(
         "{create} to create, {change} to change, {recreate}{delete} to delete, {release}{access}{steps}{voters}"
     )
+}
+
+/// The old name of [`Allowances`].
+#[deprecated(note = "use `Allowances`")]
+pub type Permissions = Allowances;
+
+/// The old name of [`describe`].
+#[deprecated(note = "use `describe`")]
+pub fn in_words(action: &crate::plan::Action) -> String {
+    describe(action)
+}
+
+/// The old name of [`run_summary`].
+#[deprecated(note = "use `run_summary`")]
+pub fn of_a_run(plan: &Plan, made_namespace: bool, had: Option<&str>) -> String {
+    run_summary(plan, made_namespace, had)
 }

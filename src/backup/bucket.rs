@@ -105,8 +105,8 @@ impl Bucket {
         for path in ca.into_iter().filter(|path| path.exists()) {
             let pem = input::file(path, limit::CREDENTIAL)
                 .map_err(|reason| Error::File { path: path.to_owned(), reason })?;
-            let authorities =
-                Certificate::from_pem_bundle(&pem).map_err(|error| Error::Settings(told(&error)))?;
+            let authorities = Certificate::from_pem_bundle(&pem)
+                .map_err(|error| Error::Settings(server_message(&error)))?;
             options = authorities.into_iter().fold(options, ClientOptions::with_root_certificate);
         }
         let known = variables.into_iter().filter(|(name, _)| name.starts_with("AWS_"));
@@ -115,7 +115,7 @@ impl Bucket {
             AmazonS3Builder::new().with_client_options(options).with_http_connector(replies::Connector);
         let builder = known.fold(builder, |builder, (key, value)| builder.with_config(key, value));
         let builder = builder.with_bucket_name(&address.bucket).with_retry(retry);
-        let store = builder.build().map_err(|error| Error::Settings(told(&error)))?;
+        let store = builder.build().map_err(|error| Error::Settings(server_message(&error)))?;
         Ok(Bucket { store })
     }
 
@@ -217,11 +217,11 @@ impl Bucket {
 }
 
 fn refused(what: String, error: &object_store::Error) -> Error {
-    Error::Refused { what, reason: told(error) }
+    Error::Refused { what, reason: server_message(error) }
 }
 
 /// The server's code and message. The rest of its answer holds the string that was signed.
-fn told(error: &(dyn std::error::Error + 'static)) -> String {
+fn server_message(error: &(dyn std::error::Error + 'static)) -> String {
     let mut innermost = error;
     while let Some(source) = innermost.source() {
         innermost = source;

@@ -11,7 +11,7 @@ use super::{
 use crate::{
     output::{plan_file::Made, render},
     plan::{Approval, NotApproved, Plan, SavedApproval},
-    report::{Approved, Permissions, command, short_name},
+    report::{Allowances, Approved, command, short_name},
 };
 
 /// The code for programs when nothing is done.
@@ -60,7 +60,7 @@ impl Approving<'_> {
             return Err(output.error(&what, Some(help)));
         }
         match &arguments.how.expect {
-            _ if can_ask() => self.is_of_a_saved_plan(output),
+            _ if can_ask() => self.check_flags_for_saved_plan(output),
             Some(expected) if digits(expected).len() < 32 => {
                 let what =
                     format!("--expect {expected} is too short: without a terminal, 32 digits are needed");
@@ -76,12 +76,12 @@ impl Approving<'_> {
                 );
                 Err(output.error(&what, Some(help)))
             }
-            _ => self.is_of_a_saved_plan(output),
+            _ => self.check_flags_for_saved_plan(output),
         }
     }
 
     /// A saved plan contains its operations; only permissions are given on top.
-    fn is_of_a_saved_plan(&self, output: &Output) -> Result<(), Exit> {
+    fn check_flags_for_saved_plan(&self, output: &Output) -> Result<(), Exit> {
         if self.saved.is_none() {
             return Ok(());
         }
@@ -131,9 +131,9 @@ impl Approving<'_> {
     }
 
     /// What was allowed by flags, and what a person can still be asked for.
-    pub fn possible_permissions(&self) -> Permissions {
-        let given = self.arguments.intents.permissions();
-        if self.asks() { consent::to_be_asked(&given) } else { given }
+    pub fn possible_allowances(&self) -> Allowances {
+        let given = self.arguments.intents.allowances();
+        if self.asks() { consent::left_to_prompt(&given) } else { given }
     }
 
     /// The digits that the plan's digest must begin with, if any.
@@ -165,15 +165,15 @@ impl Approving<'_> {
     }
 
     /// What was allowed: by flags, or by a person who is asked now.
-    pub fn permissions(&self, plan: &Plan, output: &Output) -> Result<Permissions, Exit> {
-        let permissions = self.arguments.intents.permissions();
+    pub fn allowances(&self, plan: &Plan, output: &Output) -> Result<Allowances, Exit> {
+        let allowances = self.arguments.intents.allowances();
         if plan.is_empty() || !self.asks() {
-            consent::is_given(&permissions, plan, output)?;
-            return Ok(permissions);
+            consent::is_given(&allowances, plan, output)?;
+            return Ok(allowances);
         }
-        let to_be_asked = consent::to_be_asked(&permissions);
+        let to_be_asked = consent::left_to_prompt(&allowances);
         consent::is_given(&to_be_asked, plan, output)?;
-        consent::asked(&permissions, plan, output)?;
+        consent::asked(&allowances, plan, output)?;
         Ok(to_be_asked)
     }
 

@@ -18,7 +18,7 @@ pub fn send(id: u32, number: u8) {
 const BY_KEYS: [u8; 2] = [2, 3];
 
 /// Passes a signal on to a process that we started, unless it has already received it.
-pub fn pass_on(id: u32, number: u8) {
+pub fn forward_signal(id: u32, number: u8) {
     if !(BY_KEYS.contains(&number) && in_foreground()) {
         send(id, number);
     }

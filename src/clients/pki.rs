@@ -134,7 +134,7 @@ pub fn certify(request: &Request, signer: Signer, now: Timestamp) -> Result<Opti
 fn bundled(pair: Pair, next: Option<Pair>, known: String, now: Timestamp) -> Result<Credentials, Error> {
     let Pair { certificate_pem, key_pem } = pair;
     let all = Credentials { ca_pem: known, certificate_pem, key_pem, next };
-    Ok(Credentials { ca_pem: trusted(&all, now)? + &renew::above(&all)?, ..all })
+    Ok(Credentials { ca_pem: trusted(&all, now)? + &renew::related_authorities(&all)?, ..all })
 }
 
 /// A new authority, or the one to copy with those above it.
@@ -144,7 +144,7 @@ fn created(request: &Request, copied: Option<Credentials>, now: Timestamp) -> Re
     let one = Pair { certificate_pem: renew::first(&certificate_pem)?, key_pem };
     // Fails if it cannot sign.
     issuer(&one)?;
-    Ok((one, renew::above(&copied)?))
+    Ok((one, renew::related_authorities(&copied)?))
 }
 
 /// A leaf, and the authorities to trust. Members only trust the one that signs clients'
@@ -157,7 +157,7 @@ fn signed(
 ) -> Result<Credentials, Error> {
     let mut trusted = trusted(authority, now)?;
     if request.usage == Usage::Client {
-        trusted.push_str(&renew::above(authority)?);
+        trusted.push_str(&renew::related_authorities(authority)?);
     }
     let mut leaf = leaf(request, signer, now)?;
     // Clients that only trust the root need what leads there.

@@ -92,7 +92,7 @@ pub async fn said(
         Side::Client => client_port(names, pod),
         Side::Peer => names.ports.peer,
     };
-    etcd::hello(&dial(reader, key, port), credentials).await.ok().map(|hello| in_words(&hello))
+    etcd::hello(&dial(reader, key, port), credentials).await.ok().map(|hello| describe(&hello))
 }
 
 /// A process of etcd, and the certificate that was presented to it: the pod's UID, its
@@ -123,9 +123,9 @@ pub async fn said_to_peers(
 
 /// What a member said when this client connected to it.
 pub fn heard(client: &etcd::Client) -> Handshake {
-    in_words(&client.hello())
+    describe(&client.hello())
 }
 
-fn in_words(Hello { presents, accepts, refused }: &Hello) -> Handshake {
+fn describe(Hello { presents, accepts, refused }: &Hello) -> Handshake {
     pki::handshake(presents.as_deref(), accepts.as_deref(), *refused)
 }

@@ -214,7 +214,7 @@ pub fn certificate(name: &str, secret: &str, provided: Option<&Provided>) -> Val
 
 fn place(spec: &mut Value, stack: &Stack, names: &Names) {
     let placement = &stack.placement;
-    let affinity = placement.affinity.clone().or_else(|| one_a_node(placement.nodes, names));
+    let affinity = placement.affinity.clone().or_else(|| one_per_node(placement.nodes, names));
     if let Some(affinity) = affinity {
         spec["affinity"] = affinity;
     }
@@ -225,7 +225,7 @@ fn place(spec: &mut Value, stack: &Stack, names: &Names) {
     }
 }
 
-fn one_a_node(spread: Spread, names: &Names) -> Option<Value> {
+fn one_per_node(spread: Spread, names: &Names) -> Option<Value> {
     let term = json!({
         "topologyKey": "kubernetes.io/hostname",
         "labelSelector": { "matchLabels": names.selector() },

@@ -20,7 +20,7 @@ use crate::{
         observe::Planned,
     },
     plan::{Action, Intent, Plan},
-    report::{Event, Outcome, Permissions, Report, reasons},
+    report::{Allowances, Event, Outcome, Report, reasons},
 };
 
 mod compare;
@@ -39,7 +39,7 @@ pub struct Runner<'a, P> {
     /// The one-time operations that were requested.
     pub intent: Intent,
     /// The permissions that the user gave.
-    pub permissions: &'a Permissions,
+    pub permissions: &'a Allowances,
     /// Who runs this, and how long a step may take.
     pub options: Options,
     /// How long to wait for another run.
@@ -68,7 +68,7 @@ pub enum Refused {
     Changed,
     /// The API server would not store an object as predicted: which, and where.
     Prediction(String),
-    /// The plan needs a permission that was not given.
+    /// The plan needs an allowance that was not given.
     NotAllowed(Box<Planned>),
 }
 
@@ -205,7 +205,7 @@ where
             }
             Ok(left) => {
                 let help = left.blocked.iter().filter_map(|blocked| blocked.help.clone()).collect();
-                return report.outcome = not_done(report.done + 1, told(&left), help);
+                return report.outcome = not_done(report.done + 1, describe_leftovers(&left), help);
             }
             Err(reason) => return report.outcome = not_done(report.done + 1, reason, Vec::new()),
         }
@@ -243,7 +243,7 @@ fn not_done(number: usize, reason: String, details: Vec<String>) -> Outcome {
 }
 
 /// What is in a plan that should be empty.
-fn told(plan: &Plan) -> String {
+fn describe_leftovers(plan: &Plan) -> String {
     let (finds, left) = match plan.is_applicable() {
         true => ("still has steps", plan.steps.iter().map(|step| step.title.clone()).collect()),
         false => ("is blocked", reasons(plan)),

@@ -23,7 +23,7 @@ use std::{
 use crate::{
     desired::Names,
     plan::{Guard, Plan, Step},
-    report::{Event, Outcome, Report, in_words},
+    report::{Event, Outcome, Report, describe},
     world::observed::Journal,
 };
 
@@ -106,7 +106,7 @@ impl Stop {
         self.0.load(Ordering::SeqCst) > 0
     }
 
-    fn at_once(&self) -> bool {
+    fn is_immediate(&self) -> bool {
         self.0.load(Ordering::SeqCst) > 1
     }
 }
@@ -195,7 +195,7 @@ pub async fn execute<W: World>(
     let outcome = match ended {
         Ok(()) => Outcome::Completed,
         Err(Halt::Interrupted) => Outcome::Interrupted,
-        Err(Halt::BrokenOff) => run.broken_off(before + done + 1, plan.steps.get(done)),
+        Err(Halt::BrokenOff) => run.aborted(before + done + 1, plan.steps.get(done)),
         Err(Halt::LockLost(reason)) => Outcome::LockLost(reason),
         Err(Halt::Stopped { reason, mut details }) => {
             details.extend(run.killed_for_memory(began).await);
@@ -239,13 +239,13 @@ impl<W: World> Run<'_, W> {
             self.guard(guard).await?;
         }
         for action in &step.actions {
-            self.unless_broken_off()?;
+            self.fail_if_aborted()?;
             self.world.hold_lock().await?;
             self.announce(action).await?;
             self.act(action).await?;
             self.acted += 1;
         }
-        self.write_what_was_made(step).await?;
+        self.record_created_objects(step).await?;
         for wait in &step.after {
             self.wait(wait).await?;
         }
@@ -260,13 +260,13 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    fn unless_broken_off(&self) -> Result<(), Halt> {
-        if self.stop.at_once() { Err(Halt::BrokenOff) } else { Ok(()) }
+    fn fail_if_aborted(&self) -> Result<(), Halt> {
+        if self.stop.is_immediate() { Err(Halt::BrokenOff) } else { Ok(()) }
     }
 
     /// What was done of the step that was interrupted, and what was not.
-    fn broken_off(&self, number: usize, step: Option<&Step>) -> Outcome {
-        let words: Vec<String> = step.into_iter().flat_map(|step| &step.actions).map(in_words).collect();
+    fn aborted(&self, number: usize, step: Option<&Step>) -> Outcome {
+        let words: Vec<String> = step.into_iter().flat_map(|step| &step.actions).map(describe).collect();
         let (acted, not_acted) = words.split_at(self.acted.min(words.len()));
         Outcome::BrokenOff {
             number,

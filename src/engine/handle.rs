@@ -27,7 +27,7 @@ use crate::{
     backup::snapshot,
     clients::kubernetes::{Clock, Cluster, Connect, Error, Reader, Writer},
     plan::{Action, Approval, Intent, NotApproved, Plan, SnapshotFile},
-    report::{Event, Permissions, Report},
+    report::{Allowances, Event, Report},
     stack::Stack,
     world::observed::Journal,
 };
@@ -59,7 +59,7 @@ pub struct Ready<'a> {
 #[derive(Clone, Debug)]
 pub struct Settings {
     /// What the plan may cost.
-    pub permissions: Permissions,
+    pub allowances: Allowances,
     /// How long one wait may take.
     pub step_timeout: Duration,
     /// How long to wait for another run.
@@ -200,7 +200,7 @@ impl Handle {
             cluster: &self.cluster,
             plan: async move |intent: &Intent| self.plan(file, intent).await,
             intent: intent.clone(),
-            permissions: &settings.permissions,
+            permissions: &settings.allowances,
             options: Options {
                 approved: ready.digest.clone(),
                 steps_before: 0,

@@ -27,13 +27,13 @@ pub fn of_this_run(now: Timestamp) -> String {
 
 /// An identity that does not reveal whether this process has ended, so its lock is held until it
 /// expires.
-pub fn beyond_this_run(now: Timestamp) -> String {
+pub fn outliving_this_run(now: Timestamp) -> String {
     format!("{}-unlock", of_this_run(now))
 }
 
 /// What is known of a run by its identity.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Life {
+pub enum Liveness {
     /// Its process is running on this machine.
     Alive,
     /// It ran on this machine and has ended.
@@ -44,17 +44,17 @@ pub enum Life {
 
 /// Whether a holder of the lock is known to have ended.
 pub fn is_dead(identity: &str) -> bool {
-    life(identity) == Life::Over
+    liveness(identity) == Liveness::Over
 }
 
 /// What is known of a holder of the lock.
-pub fn life(identity: &str) -> Life {
-    life_by(identity, start_time).unwrap_or(Life::Unknown)
+pub fn liveness(identity: &str) -> Liveness {
+    liveness_by(identity, start_time).unwrap_or(Liveness::Unknown)
 }
 
 /// The same, with what tells when a process started. `/proc` may hide those of
 /// other users (`hidepid`), so that it says nothing is not enough.
-fn life_by(identity: &str, start_time: impl Fn(u32) -> Option<String>) -> Option<Life> {
+fn liveness_by(identity: &str, start_time: impl Fn(u32) -> Option<String>) -> Option<Liveness> {
     let (who, run) = identity.rsplit_once('/')?;
     let parts: Vec<&str> = run.splitn(3, '.').collect();
     let [pid, start, on] = parts.as_slice() else { return None };
@@ -64,9 +64,9 @@ fn life_by(identity: &str, start_time: impl Fn(u32) -> Option<String>) -> Option
         return None;
     }
     match start_time(pid) {
-        Some(found) if found == *start && process::runs(pid) => Some(Life::Alive),
-        Some(_) => Some(Life::Over),
-        None => (!process::runs(pid)).then_some(Life::Over),
+        Some(found) if found == *start && process::runs(pid) => Some(Liveness::Alive),
+        Some(_) => Some(Liveness::Over),
+        None => (!process::runs(pid)).then_some(Liveness::Over),
     }
 }
 
@@ -90,7 +90,7 @@ mod tests {
     #[test]
     fn this_run_is_alive_and_one_whose_process_id_was_reused_is_dead() {
         let me = of_this_run(Timestamp::UNIX_EPOCH);
-        assert_eq!(life(&me), Life::Alive);
+        assert_eq!(liveness(&me), Liveness::Alive);
         let start = start_time(std::process::id()).unwrap();
         assert!(is_dead(&me.replace(&format!(".{start}."), ".1.")));
     }
@@ -100,8 +100,11 @@ mod tests {
         let machine = machine().unwrap();
         let mut child = std::process::Command::new("true").spawn().unwrap();
         child.wait().unwrap();
-        let life = |pid: u32| life_by(&format!("root@{}/{pid}.1.{machine}", host()), |_| None);
-        assert_eq!([life(1), life(std::process::id()), life(child.id())], [None, None, Some(Life::Over)]);
+        let liveness = |pid: u32| liveness_by(&format!("root@{}/{pid}.1.{machine}", host()), |_| None);
+        assert_eq!(
+            [liveness(1), liveness(std::process::id()), liveness(child.id())],
+            [None, None, Some(Liveness::Over)]
+        );
     }
 
     #[test]
@@ -109,12 +112,12 @@ mod tests {
         let mut child = std::process::Command::new("sleep").arg("60").spawn().unwrap();
         let start = start_time(child.id()).unwrap();
         let run = format!("root@{}/{}.{start}.{}", host(), child.id(), machine().unwrap());
-        assert_eq!(life(&run), Life::Alive);
+        assert_eq!(liveness(&run), Liveness::Alive);
         child.kill().unwrap();
-        while life(&run) == Life::Alive {
+        while liveness(&run) == Liveness::Alive {
             std::thread::yield_now();
         }
-        assert_eq!(life(&run), Life::Over);
+        assert_eq!(liveness(&run), Liveness::Over);
         child.wait().unwrap();
     }
 
@@ -123,12 +126,12 @@ mod tests {
         let clone = of_this_run(Timestamp::UNIX_EPOCH).replace('@', "@clone-of-");
         for identity in [
             &clone,
-            &beyond_this_run(Timestamp::UNIX_EPOCH),
+            &outliving_this_run(Timestamp::UNIX_EPOCH),
             "ci@runner/1.2.another",
             "ci@runner/12-1700000000000",
             "ci@runner",
         ] {
-            assert_eq!(life(identity), Life::Unknown);
+            assert_eq!(liveness(identity), Liveness::Unknown);
         }
     }
 }

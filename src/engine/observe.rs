@@ -31,7 +31,7 @@ use crate::{
     },
 };
 
-use members::{by_clients, by_peers, note, read_auth};
+use members::{ask_as_client, ask_as_peer, note, read_auth};
 pub use their_cluster::stack_file_of;
 
 /// A plan, and what it is based on.
@@ -66,7 +66,7 @@ pub async fn observe(
     let mut kept = with_kept_defaults(reader, stack, intent, clock).await?;
     let Some(desired) = kept.renewed(stack, intent) else { return Ok(kept) };
     let mut observed = kept.observed.clone();
-    observed.proposals = further(reader, &desired, &mut observed.live, intent).await?;
+    observed.proposals = read_dependencies(reader, &desired, &mut observed.live, intent).await?;
     let now = reader.corrected(clock());
     let plan = plan(&desired, &observed, intent, now);
     let renewed = completed(reader, Planned { plan, desired, observed }, intent, now).await?;
@@ -101,18 +101,18 @@ pub async fn with_kept_defaults(
         let is_known = known.is_some();
         let asks_peers = !is_known || !peers_are_as_mounted(&desired, &live);
         let pods = live.pods.clone();
-        let peers = OptionFuture::from(asks_peers.then(|| by_peers(reader, &wanted.names, &pods)));
+        let peers = OptionFuture::from(asks_peers.then(|| ask_as_peer(reader, &wanted.names, &pods)));
         let proposals = async {
             match known {
                 Some(known) => Ok(known),
-                None => further(reader, &desired, &mut live, intent).await,
+                None => read_dependencies(reader, &desired, &mut live, intent).await,
             }
         };
         let (proposals, peers) = join(proposals, peers).await;
         Ok((desired, live, proposals?, is_known, peers))
     };
     let (objects, (mut members, said, clients)) =
-        join(objects, by_clients(reader, &wanted, pods.clone())).await;
+        join(objects, ask_as_client(reader, &wanted, pods.clone())).await;
     let (desired, live, proposals, is_known, peers) = objects?;
     read_auth(&mut members, &clients, stack, &live).await;
     let mut observed = Observed { live, proposals, members, handshakes: Handshakes::new() };
@@ -123,7 +123,7 @@ pub async fn with_kept_defaults(
         && made.unread.is_empty()
         && made.warnings == new_defaults::waiting(&desired).as_slice();
     if is_known && !only_waits {
-        observed.proposals = further(reader, &desired, &mut observed.live, intent).await?;
+        observed.proposals = read_dependencies(reader, &desired, &mut observed.live, intent).await?;
         ask_peers(reader, &desired, &mut observed).await;
         made = plan(&desired, &observed, intent, now);
     }
@@ -144,7 +144,7 @@ async fn completed(
     }
     let kinds = deletes(&made);
     if !kinds.is_empty() {
-        let rights = reader.rights_to_delete(&desired.names, &kinds).await?;
+        let rights = reader.permissions_to_delete(&desired.names, &kinds).await?;
         observed.live.rights.extend(rights);
         made = plan(&desired, &observed, intent, now);
     }
@@ -168,12 +168,12 @@ pub async fn for_status(reader: &Reader, planned: &mut Planned) -> Result<(), ku
 /// Checks TLS on each member's peer port, unless that was already done.
 async fn ask_peers(reader: &Reader, desired: &Desired, observed: &mut Observed) {
     if !observed.handshakes.values().any(|said| said.contains_key(&Side::Peer)) {
-        note(&mut observed.handshakes, by_peers(reader, &desired.names, &observed.live.pods).await);
+        note(&mut observed.handshakes, ask_as_peer(reader, &desired.names, &observed.live.pods).await);
     }
 }
 
 /// Reads what a change depends on, and does a dry-run for each object.
-async fn further(
+async fn read_dependencies(
     reader: &Reader,
     desired: &Desired,
     live: &mut Live,
@@ -193,7 +193,7 @@ async fn further(
     proposals.extend(adopted);
     read?;
     if !live.former.is_absent() {
-        live.rights.extend(reader.rights_to_adopt(&desired.names).await?);
+        live.rights.extend(reader.permissions_to_adopt(&desired.names).await?);
     }
     Ok(proposals)
 }
@@ -208,7 +208,7 @@ pub async fn look(reader: &Reader, stack: &Stack) -> Result<Observed, kubernetes
     let target = reader.target().await?;
     let pods = reader.pods(&wanted.names).shared();
     let live = live(reader, stack, &wanted, target, pods.clone());
-    let (live, (mut members, said, clients)) = join(live, by_clients(reader, &wanted, pods)).await;
+    let (live, (mut members, said, clients)) = join(live, ask_as_client(reader, &wanted, pods)).await;
     let mut live = live?;
     read_auth(&mut members, &clients, stack, &live).await;
     reader.surroundings(&wanted, &mut live).await?;
@@ -228,7 +228,7 @@ pub async fn glance(reader: &Reader, desired: &Desired) -> Result<Observed, kube
     let target = reader.target().await?;
     let pods = reader.pods(&desired.names).shared();
     let (live, (members, ..)) =
-        join(reader.live(desired, target, pods.clone()), by_clients(reader, desired, pods)).await;
+        join(reader.live(desired, target, pods.clone()), ask_as_client(reader, desired, pods)).await;
     Ok(Observed { live: live?, proposals: BTreeMap::new(), members, handshakes: Handshakes::new() })
 }
 

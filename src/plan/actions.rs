@@ -114,7 +114,7 @@ pub fn expects(inputs: &Inputs<'_>, key: &ObjectKey) -> Expects {
 }
 
 /// The object as it is between moves.
-pub fn as_it_is(inputs: &Inputs<'_>, object: &Object) -> Object {
+pub fn as_between_moves(inputs: &Inputs<'_>, object: &Object) -> Object {
     settled(inputs.desired, inputs.live, object)
 }
 
@@ -177,7 +177,7 @@ pub fn bare_claim(inputs: &Inputs<'_>, ordinal: usize) -> Object {
 }
 
 /// What others set is lost with the object, but no more than the plan showed.
-pub fn set_by_these(inputs: &Inputs<'_>, key: &ObjectKey) -> Guard {
+pub fn same_managers_guard(inputs: &Inputs<'_>, key: &ObjectKey) -> Guard {
     let live = inputs.live.object(key);
     let these = live.map(|live| takeover::others(&live.body)).unwrap_or_default();
     Guard::SetByThese { key: key.clone(), these }

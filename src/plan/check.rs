@@ -19,7 +19,7 @@ use crate::{
     desired::ORDINALS,
     value::{object::ObjectKey, quantity::count},
     world::{
-        observed::{Lookup, Observed, Proposal, Right},
+        observed::{Lookup, Observed, Permission, Proposal},
         roster::Known,
     },
 };
@@ -55,7 +55,7 @@ pub fn checks(
         checks.push(check);
         blocked.extend(stop);
     };
-    add(rights(&observed.live.rights));
+    add(permissions(&observed.live.rights));
     let recreating = recreated.contains_key(&desired.names.stateful_set());
     if desired.claim.is_some() && (creating || growing || recreating) {
         add(storage_class(given));
@@ -70,10 +70,10 @@ pub fn checks(
         add((check, None));
     }
     if !restarted.is_empty() {
-        nowhere(given).into_iter().for_each(&mut add);
+        no_node_accepts(given).into_iter().for_each(&mut add);
     }
     for ordinal in restarted {
-        stranded(given, ordinal).into_iter().for_each(&mut add);
+        volume_out_of_place(given, ordinal).into_iter().for_each(&mut add);
     }
     for ordinal in replaced {
         add(room_for(given, ordinal, replicas_at_join(moves, ordinal)));
@@ -88,7 +88,7 @@ pub fn checks(
         }
     }
     if let Some((check, stops)) = quota::quotas(given, moves) {
-        blocked.retain(|stop| stops.is_empty() || !admission_help::is_of_a_quota(&stop.reason));
+        blocked.retain(|stop| stops.is_empty() || !admission_help::is_quota_exceeded(&stop.reason));
         checks.push(check);
         blocked.extend(stops);
     }
@@ -121,11 +121,12 @@ fn check(name: &str, outcome: Outcome, detail: String) -> Check {
     Check { name: name.to_owned(), outcome, detail }
 }
 
-pub fn rights(rights: &[Right]) -> (Check, Option<Blocked>) {
+pub fn permissions(rights: &[Permission]) -> (Check, Option<Blocked>) {
     if rights.is_empty() {
         return (check("rights", Outcome::Unchecked, NOBODY_ASKED.to_owned()), None);
     }
-    let missing: Vec<String> = rights.iter().filter(|right| !right.allowed).map(print_right).collect();
+    let missing: Vec<String> =
+        rights.iter().filter(|right| !right.allowed).map(describe_permission).collect();
     if missing.is_empty() {
         return (check("rights", Outcome::Pass, format!("{} permissions", rights.len())), None);
     }
@@ -144,8 +145,8 @@ pub fn rights(rights: &[Right]) -> (Check, Option<Blocked>) {
 }
 
 /// A permission as a person reads it: `patch statefulsets.apps in etcd-orders`.
-fn print_right(right: &Right) -> String {
-    let Right { verb, group, resource, namespace, allowed: _ } = right;
+fn describe_permission(right: &Permission) -> String {
+    let Permission { verb, group, resource, namespace, allowed: _ } = right;
     let group = if group.is_empty() { String::new() } else { format!(".{group}") };
     let place = namespace.as_ref().map(|namespace| format!(" in {namespace}")).unwrap_or_default();
     format!("{verb} {resource}{group}{place}")
@@ -268,7 +269,7 @@ fn room_for(given: Given<'_>, ordinal: usize, replicas: usize) -> (Check, Option
 }
 
 /// No node accepts pods as specified: a member that restarts would stay down.
-fn nowhere(given: Given<'_>) -> Option<(Check, Option<Blocked>)> {
+fn no_node_accepts(given: Given<'_>) -> Option<(Check, Option<Blocked>)> {
     let mut reasons = placement::Reasons::new();
     for node in given.observed.live.nodes.found()? {
         *reasons.entry(placement::closed(given.desired, node)?).or_default() += 1;
@@ -279,7 +280,7 @@ fn nowhere(given: Given<'_>) -> Option<(Check, Option<Blocked>)> {
 
 /// A restarted member goes where its volume is, which may be a place that the stack no
 /// longer wants.
-fn stranded(given: Given<'_>, ordinal: usize) -> Option<(Check, Option<Blocked>)> {
+fn volume_out_of_place(given: Given<'_>, ordinal: usize) -> Option<(Check, Option<Blocked>)> {
     let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
     let Known { name: member, node: Some(node), .. } = roster.at(ordinal)? else { return None };
     let why = placement::closed(desired, node)?;
@@ -328,7 +329,7 @@ fn dry_run(name: &str, key: &ObjectKey, observed: &Observed, more: bool) -> (Che
             (check(name, Outcome::Unchecked, format!("{} could not be checked", key.kind)), None)
         }
         // Pods that restart free their own share of the quota.
-        Some(Proposal::Rejected { message, .. }) if !more && admission_help::is_of_a_quota(message) => {
+        Some(Proposal::Rejected { message, .. }) if !more && admission_help::is_quota_exceeded(message) => {
             fine(format!("{} dry-run", key.kind))
         }
         Some(Proposal::Rejected { message, .. }) => {

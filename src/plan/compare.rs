@@ -88,7 +88,7 @@ pub fn compare(given: Given<'_>) -> Comparison {
     let runs = observed.members != Members::NotRunning && theirs.is_none();
     result.cut_off = runs && result.issues.iter().any(|(key, reason)| cuts_off(desired, key, reason));
     result.unread.extend(unread(observed));
-    result.unread.extend(unasked(given));
+    result.unread.extend(missing_dry_runs(given));
     result.left_over(given);
     result.no_object(desired);
     result.version(given);
@@ -139,7 +139,7 @@ pub fn silent_members(observed: &Observed, should_answer: bool) -> Option<Unread
 }
 
 /// The next pod and claim, if it is unknown what admission says about them.
-fn unasked(given: Given<'_>) -> impl Iterator<Item = Unread> {
+fn missing_dry_runs(given: Given<'_>) -> impl Iterator<Item = Unread> {
     let Given { desired, observed, .. } = given;
     let next = next_pod(desired, &observed.live).into_iter().chain(next_claim(desired, &observed.live));
     next.map(|object| object.key).filter_map(|key| match observed.proposals.get(&key)? {
@@ -188,14 +188,20 @@ impl Comparison {
         if let (Some(found), None) = (found, adopted)
             && let Some(whose) = others(found, &desired.stack.name)
         {
-            return self.blocked.push(adopt::card(desired, &observed.live, object, found, &whose));
+            return self.blocked.push(adopt::foreign_object_reason(
+                desired,
+                &observed.live,
+                object,
+                found,
+                &whose,
+            ));
         }
         self.ours(given, object, found, adopted);
     }
 
     /// Compares an object that is this stack's, or becomes so.
     fn ours(&mut self, given: Given<'_>, object: &Object, found: Option<&Object>, adopted: Option<&Object>) {
-        let Given { desired, observed, founded, .. } = given;
+        let Given { desired, observed, bootstrapped, .. } = given;
         let secret = desired.secrets.iter().find(|secret| secret.object.key == object.key);
         let mut unchangeable = found.map(|found| immutable::unchangeable(object, found)).unwrap_or_default();
         if let Some(blocked) = immutable::refused(&object.key, &unchangeable) {
@@ -213,7 +219,7 @@ impl Comparison {
             }
             // A recreated or adopted object has no other owner by then.
             Some(found) if issue.is_some() && adopted.is_none() => {
-                field_owner::certificates_of_others(&given.intended.take, object, found)
+                field_owner::foreign_certificates(&given.intended.take, object, found)
             }
             _ => Vec::new(),
         };
@@ -247,7 +253,7 @@ impl Comparison {
         if one.verb == Verb::Update && one.fields.is_empty() && issue.is_none() {
             return self.unchanged.push(object.key.clone());
         }
-        if founded && object.key == desired.names.stateful_set() && one.verb == Verb::Create {
+        if bootstrapped && object.key == desired.names.stateful_set() && one.verb == Verb::Create {
             one.notes = vec!["for the recorded members; their data and any running pods are kept".to_owned()];
         }
         if let Some(found) = found.filter(|_| object.key.kind == Kind::StatefulSet) {
@@ -266,17 +272,17 @@ impl Comparison {
         found: Option<&Object>,
         unchangeable: &[Unchangeable],
     ) -> Verdict {
-        let Given { desired, observed, founded, now, .. } = given;
+        let Given { desired, observed, bootstrapped, now, .. } = given;
         // A founder that has started depends on the authorities it found.
         let founding = observed.live.journal.found().and_then(|journal| journal.founding.as_ref());
         // The members of another tool use none of ours.
         let theirs = adopt_cluster::theirs(desired, &observed.live, &given.intended.adopt);
-        let has_run = founded || given.restore.is_some_and(|one| one.instead_of.is_some());
+        let has_run = bootstrapped || given.restore.is_some_and(|one| one.instead_of.is_some());
         let held = has_run && theirs.is_none() && !adopt_cluster::was_deleted_early(desired, &observed.live)
             || founding.is_some_and(|founding| founding.claim_uid.is_some());
         let frozen = found.and_then(immutable::frozen);
         let judge =
-            Judge { desired, live: &observed.live, rotate: &given.intended.rotate, founded: held, now };
+            Judge { desired, live: &observed.live, rotate: &given.intended.rotate, bootstrapped: held, now };
         let verdict = match judge.judge(secret) {
             Verdict::Good if !unchangeable.is_empty() => recreate::certificate(secret, unchangeable),
             // An authority's key exists nowhere else.
@@ -365,10 +371,10 @@ impl Comparison {
 
     /// Members look for their data there when they start.
     fn data_folder(&mut self, given: Given<'_>) {
-        let Given { desired, observed, founded, .. } = given;
+        let Given { desired, observed, bootstrapped, .. } = given;
         let live = observed.live.object(&desired.names.bootstrap()).and_then(data_folder);
         let wanted = facts::data_folder(desired, &observed.live);
-        if let Some(live) = live.filter(|live| founded && **live != wanted) {
+        if let Some(live) = live.filter(|live| bootstrapped && **live != wanted) {
             self.stop(
                 Code::OtherDataFolder,
                 format!(
@@ -381,10 +387,10 @@ impl Comparison {
 
     /// The token only matters when the cluster is bootstrapped.
     fn token(&mut self, given: Given<'_>) {
-        let Given { desired, observed, founded, .. } = given;
+        let Given { desired, observed, bootstrapped, .. } = given;
         let live = observed.live.object(&desired.names.bootstrap()).and_then(token);
         if let (Some(wanted), Some(live)) = (&desired.stack.token, live)
-            && founded
+            && bootstrapped
             && wanted != live
         {
             self.warnings.push(

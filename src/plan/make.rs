@@ -10,8 +10,8 @@ use super::{
         snapshot::{self, Snapshot},
     },
     ending::end_of_stack,
-    goes_on,
     ownership::name_taken,
+    resumes,
 };
 use crate::{
     desired::Desired,
@@ -61,7 +61,7 @@ fn plan_for_intent(desired: &Desired, observed: &Observed, intent: &Intent, now:
     }
     // A snapshot is good for what is left of the run that saved it, and for nothing more.
     let rest = snapshot::saved_by(desired, live, intent, now).and_then(|run| {
-        Some(with(Snapshot::Saved)).filter(|plan| goes_on(&run.actions, &action_hashes(&plan.steps)))
+        Some(with(Snapshot::Saved)).filter(|plan| resumes(&run.actions, &action_hashes(&plan.steps)))
     });
     rest.unwrap_or_else(|| with(Snapshot::Owed))
 }

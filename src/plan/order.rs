@@ -14,7 +14,7 @@ use std::collections::BTreeMap;
 
 use super::{
     Action, Expects, IssueReason, Step,
-    actions::{Inputs, apply, as_it_is, issue, set_by_these},
+    actions::{Inputs, apply, as_between_moves, issue, same_managers_guard},
     members::{
         budget::Schedule,
         peer_urls::PeerUrls,
@@ -43,7 +43,7 @@ mod removing_fields;
 
 /// What must be done before members change, and after.
 #[derive(Debug)]
-pub struct Around {
+pub struct StepsAround {
     /// About their addresses.
     pub peer_urls: PeerUrls,
     /// About their version.
@@ -53,8 +53,8 @@ pub struct Around {
 }
 
 /// Every step, in order.
-pub fn steps(inputs: &Inputs<'_>, access: &Changes, around: Around, moves: &[Moved]) -> Vec<Step> {
-    let Around { peer_urls, upgrade, budget } = around;
+pub fn steps(inputs: &Inputs<'_>, access: &Changes, around: StepsAround, moves: &[Moved]) -> Vec<Step> {
+    let StepsAround { peer_urls, upgrade, budget } = around;
     let mut steps = Vec::new();
     steps.extend(namespace(inputs));
     steps.extend(protect::claims(inputs));
@@ -123,14 +123,14 @@ fn certificates(inputs: &Inputs<'_>) -> Option<Step> {
             secret.request.subject.clone_from(name);
         }
         let issue = issue(inputs, &secret, reason, writes);
-        Some(recreating::take_away(inputs, key).into_iter().chain([issue]))
+        Some(recreating::delete_action(inputs, key).into_iter().chain([issue]))
     };
     let actions: Vec<Action> = inputs.desired.secrets.iter().filter_map(issued).flatten().collect();
     let recreated = inputs.desired.secrets.iter().map(|secret| &secret.object.key);
     let recreated =
         recreated.filter(|key| inputs.issues.contains_key(key) && inputs.recreated.contains_key(key));
     (!inputs.issues.is_empty()).then(|| Step {
-        before: recreated.map(|key| set_by_these(inputs, key)).collect(),
+        before: recreated.map(|key| same_managers_guard(inputs, key)).collect(),
         ..Step::new(title_of_certificates(inputs), actions)
     })
 }
@@ -187,7 +187,7 @@ fn objects(inputs: &Inputs<'_>, budget: &Schedule) -> Option<Step> {
     };
     let action = |object: &Object| match object.key == names.budget() {
         true => budget.first(inputs),
-        false => is_due(&object.key).then(|| apply(inputs, &as_it_is(inputs, object), Vec::new())),
+        false => is_due(&object.key).then(|| apply(inputs, &as_between_moves(inputs, object), Vec::new())),
     };
     let actions: Vec<Action> = inputs.desired.objects().into_iter().filter_map(action).collect();
     let keys: Vec<String> = actions.iter().filter_map(applied).map(ToString::to_string).collect();
@@ -229,7 +229,7 @@ fn membership(inputs: &Inputs<'_>, gives: &[Step], budget: &Schedule, moves: &[M
         serve(&mut steps, &first.before);
     }
     for (index, one) in moves.iter().enumerate() {
-        steps.extend(budget.around(inputs, index, one.step.clone()));
+        steps.extend(budget.with_budget_steps(inputs, index, one.step.clone()));
         serve(&mut steps, &one.after);
     }
     // There are no moves, because nothing is left or nothing is known about members.

@@ -3,7 +3,7 @@
 use crate::{plan::Action, value::quantity::count};
 
 /// What it does, imperative.
-pub fn in_words(action: &Action) -> String {
+pub fn describe(action: &Action) -> String {
     match action {
         Action::CreateNamespace { object } => format!("create {}", object.key),
         Action::Issue { object, .. } => format!("issue the certificate in {}", object.key),

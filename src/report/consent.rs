@@ -1,6 +1,6 @@
-//! What was permitted, and what a plan needs in addition.
+//! What the `--allow` flags allow, and what a plan needs in addition.
 //!
-//! Permissions are not part of the digest of a plan: they say what may be done,
+//! Allowances are not part of the digest of a plan: they say what may be done,
 //! not what is done.
 
 use std::collections::BTreeSet;
@@ -10,9 +10,9 @@ use crate::{
     value::object::Named,
 };
 
-/// What was permitted.
+/// What the user allows a run to do.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Permissions {
+pub struct Allowances {
     /// The claims whose data may be deleted.
     pub data_loss: Which<String>,
     /// Other objects that may be deleted and cannot be created again.
@@ -47,7 +47,7 @@ impl<T: Ord + Clone> Which<T> {
     }
 
     /// The named ones that are not among these.
-    fn beside(&self, deleted: &BTreeSet<T>) -> Vec<T> {
+    fn not_among(&self, deleted: &BTreeSet<T>) -> Vec<T> {
         match self {
             Which::These(named) => named.difference(deleted).cloned().collect(),
             Which::All => Vec::new(),
@@ -55,8 +55,8 @@ impl<T: Ord + Clone> Which<T> {
     }
 }
 
-impl Permissions {
-    /// What a plan needs and was not permitted.
+impl Allowances {
+    /// What a plan needs and was not allowed.
     pub fn missing(&self, plan: &Plan) -> Consent {
         let mut missing = needed(plan);
         missing.data_loss.retain(|claim| !self.data_loss.allows(claim));
@@ -71,6 +71,6 @@ impl Permissions {
     /// Claims and other objects that were named, but that the plan does not delete.
     pub fn beside_the_plan(&self, plan: &Plan) -> (Vec<String>, Vec<Named>) {
         let needs = plan.needs();
-        (self.data_loss.beside(&needs.data_loss), self.delete.beside(&needs.delete))
+        (self.data_loss.not_among(&needs.data_loss), self.delete.not_among(&needs.delete))
     }
 }

@@ -133,7 +133,7 @@ fn object(key: &ObjectKey, approved: &Plan, now: &Plan) -> Vec<Differing> {
     let (old, new) = (fields(&before), fields(&after));
     let paths: BTreeSet<&str> = old.iter().chain(&new).map(|field| field.path.as_str()).collect();
     let of = |fields: &[FieldChange], path: &str| {
-        fields.iter().find(|field| field.path == path).map_or_else(|| "no change".to_owned(), in_words)
+        fields.iter().find(|field| field.path == path).map_or_else(|| "no change".to_owned(), describe)
     };
     found.extend(
         paths.into_iter().filter_map(|path| line(format!("{key} {path}"), of(&old, path), of(&new, path))),
@@ -171,7 +171,7 @@ fn what(plan: &Plan, key: &ObjectKey, change: Option<&Change>) -> &'static str {
     }
 }
 
-fn in_words(FieldChange { before, after, .. }: &FieldChange) -> String {
+fn describe(FieldChange { before, after, .. }: &FieldChange) -> String {
     match (before, after) {
         (None, Some(after)) => format!("+ {after}"),
         (Some(before), None) => format!("- {before}"),

@@ -265,7 +265,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
 
 impl ClusterStatus {
     /// A sentence for each kind of alarm, with the members that raised it.
-    pub fn alarms_in_words(&self) -> Vec<String> {
+    pub fn describe_alarms(&self) -> Vec<String> {
         let mut kinds: BTreeMap<&str, (&Alarm, Vec<String>)> = BTreeMap::new();
         for alarm in &self.alarms {
             let member = self.members.iter().find(|member| member.id == Some(alarm.member_id));

@@ -5,7 +5,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    plan::{OPERATIONS, Plan, action_hashes, goes_on},
+    plan::{OPERATIONS, Plan, action_hashes, resumes},
     world::observed::{
         Intended, LeaseHolder, Live,
         journal::{Ending, StepCount},
@@ -36,7 +36,7 @@ pub fn unfinished(plan: &Plan, live: &Live, now: Timestamp) -> Option<Unfinished
     // Abandoning a restore starts the members, as the restore itself would, so the steps alone cannot
     // tell them apart.
     let abandons = run.intended.restore.is_some() && plan.intended.restore.is_none();
-    if abandons || !goes_on(&run.actions, &action_hashes(&plan.steps)) {
+    if abandons || !resumes(&run.actions, &action_hashes(&plan.steps)) {
         return None;
     }
     let holds = |holder: &&LeaseHolder| holder.until > now && holder.identity == run.who;

@@ -26,7 +26,7 @@ pub fn grouped<'a>(unread: impl IntoIterator<Item = &'a Unread>) -> Vec<String> 
             groups.push(one);
         }
     }
-    groups.into_iter().map(Group::told).collect()
+    groups.into_iter().map(Group::message).collect()
 }
 
 impl Group {
@@ -63,7 +63,7 @@ impl Group {
         }
     }
 
-    fn told(self) -> String {
+    fn message(self) -> String {
         match self {
             Group::Forbidden { reads: 1, first, .. } => first,
             Group::Forbidden { user, place, rights, reads, .. } => {
@@ -73,7 +73,7 @@ impl Group {
                 )
             }
             Group::Other { subjects, tried, reason, .. } => {
-                format!("{}{}{reason}", named(&subjects), tried.in_words())
+                format!("{}{}{reason}", named(&subjects), tried.describe())
             }
         }
     }

@@ -14,7 +14,7 @@ use super::{
     schema::{SCHEMA, resolve},
 };
 
-pub use settings::{Options, further, of_etcd};
+pub use settings::{Options, etcd_rows, other_options};
 
 /// A key and its value in TOML.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -77,7 +77,7 @@ impl Draft {
                 Some((table, place, format!("{name}: {}", reason(error))))
             });
             let Some((table, place, why)) = wrong else {
-                return Err(errors().next().map(|error| self.blamed(error)).unwrap_or_default());
+                return Err(errors().next().map(|error| self.error_with_source(error)).unwrap_or_default());
             };
             self.tables[table].1.remove(place);
             self.left.push(why);
@@ -85,7 +85,7 @@ impl Draft {
     }
 
     /// What is wrong, and where the value comes from.
-    fn blamed(&self, error: &Finding) -> String {
+    fn error_with_source(&self, error: &Finding) -> String {
         let row = self.place(&error.key).map(|(table, place)| &self.tables[table].1[place]);
         let from = row.map(|row| row.from.as_str()).filter(|from| !from.is_empty());
         from.map(|from| format!("{from}: ")).unwrap_or_default() + &reason(error)

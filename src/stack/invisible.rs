@@ -6,7 +6,7 @@ use std::{fmt, ops::Range};
 
 /// A character that is not what it seems.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Odd {
+pub(super) struct OddCharacter {
     /// Its first byte in the text.
     pub at: usize,
     pub character: char,
@@ -15,7 +15,7 @@ pub(super) struct Odd {
     plain: Option<char>,
 }
 
-impl Odd {
+impl OddCharacter {
     /// Recognizes a character at this byte.
     pub fn of((at, character): (usize, char)) -> Option<Self> {
         let (name, plain) = match character {
@@ -39,7 +39,7 @@ impl Odd {
             other if other.is_control() => ("a control character", None),
             _ => return None,
         };
-        Some(Odd { at, character, name, plain })
+        Some(OddCharacter { at, character, name, plain })
     }
 
     /// Its bytes, in a text that has `before` bytes more at its start.
@@ -63,23 +63,23 @@ impl Odd {
 }
 
 /// `a no-break space (U+00A0)`.
-impl fmt::Display for Odd {
+impl fmt::Display for OddCharacter {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} (U+{:04X})", self.name, u32::from(self.character))
     }
 }
 
 /// Returns all of them in a text.
-pub(super) fn all(text: &str) -> impl Iterator<Item = Odd> {
-    text.char_indices().filter_map(Odd::of)
+pub(super) fn all(text: &str) -> impl Iterator<Item = OddCharacter> {
+    text.char_indices().filter_map(OddCharacter::of)
 }
 
 /// Returns the first one that breaks a line of TOML or YAML. Comments and strings can have any,
 /// except for control characters and a quote that was meant to end the string.
-pub(super) fn in_syntax(line: &str) -> Option<Odd> {
+pub(super) fn in_syntax(line: &str) -> Option<OddCharacter> {
     let (mut quote, mut is_escaped, mut closing) = (None, false, None);
     for (at, character) in line.char_indices() {
-        let odd = Odd::of((at, character));
+        let odd = OddCharacter::of((at, character));
         match (quote, character) {
             (None, '#') => break,
             (None, '"' | '\'') => (quote, closing) = (Some(character), None),
@@ -95,7 +95,7 @@ pub(super) fn in_syntax(line: &str) -> Option<Odd> {
 
 /// Returns a text as it looks.
 pub(super) fn plain(text: &str) -> String {
-    text.char_indices().filter_map(|one| Odd::of(one).map_or(Some(one.1), |odd| odd.plain)).collect()
+    text.char_indices().filter_map(|one| OddCharacter::of(one).map_or(Some(one.1), |odd| odd.plain)).collect()
 }
 
 /// Whether a line begins or ends a block of code in Markdown.

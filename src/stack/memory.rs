@@ -31,7 +31,7 @@ pub(super) fn needed(quota: u64, in_memory: Quantity) -> Quantity {
 }
 
 /// The same, rounded up to whole gibibytes.
-pub(super) fn ample(quota: u64, in_memory: Quantity) -> Quantity {
+pub(super) fn rounded_up_limit(quota: u64, in_memory: Quantity) -> Quantity {
     let gibibytes = needed(quota, Quantity::ZERO).bytes().div_ceil(1 << 30);
     Quantity::from_bytes(gibibytes.saturating_mul(1 << 30)) + in_memory
 }

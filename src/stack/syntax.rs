@@ -4,7 +4,7 @@
 
 use std::net::IpAddr;
 
-use super::invisible::Odd;
+use super::invisible::OddCharacter;
 
 /// A DNS label, RFC 1123: most names of Kubernetes.
 pub(super) fn dns_label(text: &str, longest: usize) -> Result<(), String> {
@@ -194,7 +194,7 @@ fn only(text: &str, what: &str, allowed: impl Fn(char) -> bool) -> Result<(), St
 
 /// Names a character that is not allowed.
 pub(super) fn not_allowed(c: char) -> String {
-    match Odd::of((0, c)) {
+    match OddCharacter::of((0, c)) {
         _ if c == ' ' => "spaces are not allowed".to_owned(),
         Some(odd) => format!("{odd} is not allowed"),
         None => format!("`{}` is not allowed", c.escape_debug()),

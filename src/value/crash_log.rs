@@ -118,7 +118,7 @@ pub fn meaning(words: &str) -> Option<&'static str> {
 
 /// Returns the most informative line; of JSON, its message and error.
 pub fn said(words: &str) -> String {
-    let lines: Vec<&str> = words.lines().map(str::trim).filter(|line| tells(line)).collect();
+    let lines: Vec<&str> = words.lines().map(str::trim).filter(|line| is_informative(line)).collect();
     let last = |levels: &[&str]| lines.iter().rev().find_map(|line| entry(line, levels));
     let text = last(&["fatal", "panic"])
         .or_else(|| panicked(&lines))
@@ -142,7 +142,7 @@ fn row(words: &str) -> Option<&'static Row> {
 }
 
 /// Whether a line is informative: every member warns about its ports at startup.
-fn tells(line: &str) -> bool {
+fn is_informative(line: &str) -> bool {
     !line.is_empty() && !line.contains("Running http and grpc server on single port")
 }
 

@@ -65,7 +65,7 @@ pub struct Owner {
 
 impl Owner {
     /// The manager and when it last wrote, for a person.
-    pub fn in_words(&self) -> String {
+    pub fn describe(&self) -> String {
         who(&self.manager, self.subresource.as_deref(), self.time.as_deref())
     }
 
@@ -220,7 +220,7 @@ impl Path {
             let token = match part {
                 Part::Field(name) => token(name),
                 Part::Place(index) => index.to_string(),
-                _ => value.as_array()?.iter().position(|item| part.is_of(item))?.to_string(),
+                _ => value.as_array()?.iter().position(|item| part.identifies_item(item))?.to_string(),
             };
             value = part.of(value)?;
             pointer = format!("{pointer}/{token}");
@@ -234,7 +234,7 @@ impl Path {
         let rest = Path(rest.to_vec());
         let position = |items: &[Value]| match first {
             Part::Place(index) => Some(*index).filter(|index| *index < items.len()),
-            _ => items.iter().position(|item| first.is_of(item)),
+            _ => items.iter().position(|item| first.identifies_item(item)),
         };
         let child = match body {
             Value::Object(fields) => match first {
@@ -274,13 +274,15 @@ impl Part {
     fn of<'a>(&self, value: &'a Value) -> Option<&'a Value> {
         match self {
             Part::Field(name) => value.get(name),
-            Part::Item(_) | Part::Member(_) => value.as_array()?.iter().find(|item| self.is_of(item)),
+            Part::Item(_) | Part::Member(_) => {
+                value.as_array()?.iter().find(|item| self.identifies_item(item))
+            }
             Part::Place(index) => value.get(index),
         }
     }
 
     /// Whether this part identifies a list item.
-    fn is_of(&self, item: &Value) -> bool {
+    fn identifies_item(&self, item: &Value) -> bool {
         match self {
             Part::Item(keys) => keys.iter().all(|(key, value)| match item.get(key) {
                 Some(has) => is_written(has, value),

@@ -267,7 +267,7 @@ impl Alarm {
     }
 
     /// The alarm, its member, and what it means if that is known.
-    pub fn in_words(&self) -> String {
+    pub fn describe(&self) -> String {
         self.on(&format!("member {}", self.member_id))
     }
 

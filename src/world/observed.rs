@@ -20,6 +20,7 @@ use crate::value::{
     version::Version,
 };
 
+mod dormant;
 mod event;
 mod former;
 mod inventory;
@@ -27,7 +28,6 @@ pub mod journal;
 mod neighbours;
 mod placing;
 mod quota;
-mod set_aside;
 mod stop_hook;
 mod trouble;
 mod unread;
@@ -35,7 +35,7 @@ mod unread;
 pub use event::Event;
 pub use former::{Former, HelmRelease};
 pub use inventory::Inventory;
-pub use journal::SetAside;
+pub use journal::DormantCluster;
 pub use journal::{Intended, Journal};
 pub use neighbours::Neighbours;
 pub use placing::{Node, Traits, Volume};
@@ -123,7 +123,7 @@ pub struct Live {
     /// The quotas of the namespace, if we are allowed to list them.
     pub quotas: Lookup<Vec<Quota>>,
     /// Every permission that was checked, and whether we have it.
-    pub rights: Vec<Right>,
+    pub rights: Vec<Permission>,
     /// What earlier runs recorded.
     pub journal: Lookup<Journal>,
     /// Whether this machine has the complete snapshot that the last run saved.
@@ -337,7 +337,7 @@ pub struct StorageClass {
 
 /// A permission that was checked, and the answer.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub struct Right {
+pub struct Permission {
     /// `get`, `patch`, ...
     pub verb: String,
     /// API group; empty for the core group.
@@ -498,3 +498,11 @@ impl Observed {
 /// What the ports of running members say in TLS handshakes, by pod name. Those that did
 /// not answer are left out.
 pub type Handshakes = BTreeMap<String, BTreeMap<Side, Handshake>>;
+
+/// The old name of [`Permission`].
+#[deprecated(note = "use `Permission`")]
+pub type Right = Permission;
+
+/// The old name of [`DormantCluster`].
+#[deprecated(note = "use `DormantCluster`")]
+pub type SetAside = DormantCluster;

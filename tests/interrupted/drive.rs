@@ -3,7 +3,7 @@
 use etcdctl_stack::{
     desired::{Desired, desired},
     observed::Intended,
-    plan::{Intent, Plan, action_hashes, goes_on},
+    plan::{Intent, Plan, action_hashes, resumes},
     report::{Outcome, Report},
     stack::parse_and_check,
 };
@@ -153,7 +153,7 @@ impl Goal {
     fn is_approved(&self, plan: &Plan, world: &Simulator) -> Result<(), String> {
         let journal = world.read().journal.clone();
         let Some(run) = journal.as_ref().and_then(|journal| journal.unfinished()) else { return Ok(()) };
-        if self.undisturbed && !goes_on(&run.actions, &action_hashes(&plan.steps)) {
+        if self.undisturbed && !resumes(&run.actions, &action_hashes(&plan.steps)) {
             return Err(format!("the approval does not hold for the rest: {:?}", titles(plan)));
         }
         Ok(())

@@ -4,7 +4,7 @@ use etcdctl_stack::{
     desired::{MANAGED_BY, STACK_LABEL},
     object::Kind,
     observed::journal::Ending,
-    plan::{Intent, action_hashes, goes_on},
+    plan::{Intent, action_hashes, resumes},
     report::{Outcome, Report},
 };
 
@@ -42,7 +42,7 @@ pub fn ended(world: &Simulator, intent: &Intent) -> Result<(), String> {
         }
         if let Some(run) = journal.as_ref().and_then(|journal| journal.unfinished())
             && run.intended.end == intent.end
-            && !goes_on(&run.actions, &action_hashes(&plan.steps))
+            && !resumes(&run.actions, &action_hashes(&plan.steps))
         {
             return Err(format!("the approval does not hold for the rest: {:?}", titles(&plan)));
         }

@@ -8,8 +8,8 @@ use etcdctl_stack::{
     member::{Id, Member, Membership, Role, Status},
     object::Object,
     observed::{
-        Claim, EtcdReading, Handshakes, Journal, Live, Lookup, Members, Needs, Node, Observed, Pod, Proposal,
-        Revision, Right, StopHook, StorageClass, Target, Traits, Trouble,
+        Claim, EtcdReading, Handshakes, Journal, Live, Lookup, Members, Needs, Node, Observed, Permission,
+        Pod, Proposal, Revision, StopHook, StorageClass, Target, Traits, Trouble,
     },
     plan::{Intent, Plan, adoptions, plan, questions},
 };
@@ -67,7 +67,7 @@ impl Simulator {
             expandable: true,
             binding_mode: "Immediate".into(),
         };
-        let right = Right {
+        let right = Permission {
             verb: "patch".into(),
             group: "apps".into(),
             resource: "statefulsets".into(),

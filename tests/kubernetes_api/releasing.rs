@@ -110,7 +110,7 @@ async fn other_objects_in_a_namespace_are_found() {
     let objects = desired.objects().into_iter().map(|object| object.key.clone());
     let ours: Vec<ObjectKey> = objects.chain([desired.names.claim(0)]).collect();
     let none = reader.neighbours(&desired.names, &ours).await.unwrap();
-    assert_eq!((none.in_words(), none.unread_in_words()), (None, None));
+    assert_eq!((none.describe(), none.describe_unread()), (None, None));
 
     writer.apply(&space.config("red"), &Expect::Absent).await.unwrap();
     space.kubectl(&["create", "deployment", "web", "--image=localhost/pause:1", "--replicas=0"]);
@@ -119,17 +119,17 @@ async fn other_objects_in_a_namespace_are_found() {
     theirs.body["metadata"]["labels"] = json!({ STACK_LABEL: "payments" });
     writer.create(&theirs).await.unwrap();
     let some = reader.neighbours(&desired.names, &ours).await.unwrap();
-    assert_eq!(some.in_words().as_deref(), Some("1 ConfigMap, 1 Deployment.apps, 1 Secret"));
+    assert_eq!(some.describe().as_deref(), Some("1 ConfigMap, 1 Deployment.apps, 1 Secret"));
     // A copied label does not make an object part of the stack.
     space.kubectl(&["label", "secret", "payments-server", "--overwrite", &format!("{STACK_LABEL}=orders")]);
     let some = reader.neighbours(&desired.names, &ours).await.unwrap();
-    assert_eq!(some.in_words().as_deref(), Some("1 ConfigMap, 1 Deployment.apps, 1 Secret"));
+    assert_eq!(some.describe().as_deref(), Some("1 ConfigMap, 1 Deployment.apps, 1 Secret"));
 
     let nobody = space.nobody().await;
     let blind = nobody.reader().neighbours(&desired.names, &ours).await.unwrap();
-    let unread = blind.unread_in_words().unwrap();
+    let unread = blind.describe_unread().unwrap();
     assert!(unread.contains("Secret") && unread.contains("Deployment.apps"), "{unread}");
-    assert_eq!(blind.in_words(), None);
+    assert_eq!(blind.describe(), None);
 }
 
 /// A custom kind for one test, in one version. It is deleted when dropped.

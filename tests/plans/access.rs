@@ -8,7 +8,7 @@ use etcdctl_stack::{
     certificate::Side,
     object::{Kind, Named},
     observed::{
-        Lookup, Members, Password, SetAside,
+        DormantCluster, Lookup, Members, Password,
         journal::{Made, Run},
     },
     plan::{AccessChange, Action, Cost, Plan, Subject, Verb, drift},
@@ -232,7 +232,7 @@ fn a_restore_leaves_no_user_with_a_password_from_the_snapshot() {
     let mut world = after(ORDERS);
     let journal = world.journal();
     journal.auth.had_password.insert("app".into());
-    journal.set_aside.insert("new".into(), SetAside { is_new: true, ..SetAside::default() });
+    journal.set_aside.insert("new".into(), DormantCluster { is_new: true, ..DormantCluster::default() });
     let mut restored = journal.clone();
     restored.use_folder("new");
     (journal.auth, journal.set_aside) = (restored.auth, BTreeMap::new());

@@ -9,7 +9,7 @@ use etcdctl_stack::{
         Intended, Lookup,
         journal::{Adopted, Run, StepCount},
     },
-    plan::{Action, Plan, Verb, action_hashes, adoptions, goes_on},
+    plan::{Action, Plan, Verb, action_hashes, adoptions, resumes},
 };
 use serde_json::{Value, json};
 
@@ -137,7 +137,7 @@ fn a_run_that_goes_on_adopts_without_a_flag_and_no_other_object_of_that_name() {
             )
         ]
     );
-    assert!(goes_on(&action_hashes(&first.steps), &action_hashes(&plan.steps)));
+    assert!(resumes(&action_hashes(&first.steps), &action_hashes(&plan.steps)));
     // Killed before the end.
     let mut done = world.desired.budget.clone().expect("a budget");
     done.body["metadata"]["managedFields"] = json!([all]);

@@ -6,7 +6,7 @@ use etcdctl_stack::{
     certificate::{Authority, Refused, Side},
     desired::{Names, SecretRequest},
     object::ObjectKey,
-    observed::{Claim, Conflict, Journal, Lookup, Members, SecretFacts, Unread, journal::Founding},
+    observed::{Claim, Conflict, Journal, Lookup, Members, SecretFacts, Unread, journal::BootstrapRecord},
     plan::{Action, IssueReason, Plan},
     report::status::{self, ClusterStatus},
 };
@@ -540,7 +540,8 @@ fn before_the_founding_an_authority_that_begins_in_the_future_is_renewed() {
     world.live.pods = Lookup::Found(vec![pod(&desired, 0)]);
     world.handshakes = handshakes(&desired, 1);
     world.live.claims = Lookup::Found(vec![Claim { cluster_id: None, ..claim(&desired, 0) }]);
-    let founding = Founding { started_at: days(0), claim_uid: Some(claim(&desired, 0).uid), snapshot: None };
+    let founding =
+        BootstrapRecord { started_at: days(0), claim_uid: Some(claim(&desired, 0).uid), snapshot: None };
     world.live.journal = Lookup::Found(Journal { founding: Some(founding), ..Journal::default() });
     world.members = Members::Failed("certificate not valid yet".into());
     let plan = world.plan();

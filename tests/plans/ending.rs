@@ -6,7 +6,7 @@ use etcdctl_stack::{
     object::{Kind, Named, ObjectKey},
     observed::{
         Inventory, Journal, Lookup, Members, Neighbours,
-        journal::{Ending, Founding, Intended, Run, Snapshot, StepCount},
+        journal::{BootstrapRecord, Ending, Intended, Run, Snapshot, StepCount},
     },
     plan::{Action, Cost, Guard, Intent, Plan, Verb, Wait, action_hashes},
 };
@@ -413,7 +413,7 @@ fn a_cluster_that_nobody_has_recorded_is_saved_too() {
     let set = world.desired.names.stateful_set();
     let claim_uid = Some(world.claims()[0].uid.clone());
     *world.journal() = Journal {
-        founding: Some(Founding { started_at: NOW, claim_uid, snapshot: None }),
+        founding: Some(BootstrapRecord { started_at: NOW, claim_uid, snapshot: None }),
         ..Journal::default()
     };
     world.body(&set)["metadata"]["annotations"] = json!({});
@@ -455,7 +455,7 @@ fn a_run_that_broke_off_goes_on_without_its_flags() {
     let plan = world.plan();
     assert!(plan.is_applicable(), "{:?}", plan.blocked);
     assert_eq!(titles(&plan), titles(&whole)[4..]);
-    assert!(etcdctl_stack::plan::goes_on(&action_hashes(&whole.steps), &action_hashes(&plan.steps)));
+    assert!(etcdctl_stack::plan::resumes(&action_hashes(&whole.steps), &action_hashes(&plan.steps)));
     // A recreated claim is a different one.
     world.claims()[1].uid = "new".into();
     assert!(!world.plan().needs().data_loss.contains("data-orders-1"));

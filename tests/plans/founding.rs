@@ -1,7 +1,7 @@
 //! Before anything is recorded: how a cluster is bootstrapped, and what must not exist.
 
 use etcdctl_stack::{
-    observed::{Claim, Journal, Lookup, Members, Proposal, Right, Unread, journal::Founding},
+    observed::{Claim, Journal, Lookup, Members, Permission, Proposal, Unread, journal::BootstrapRecord},
     plan::{Intent, plan},
 };
 use jiff::Timestamp;
@@ -61,7 +61,8 @@ fn unmarked(ordinal: usize) -> Claim {
 /// A bootstrap that was interrupted before the cluster ID was recorded.
 fn founding(claim_uid: Option<&str>) -> World {
     let mut world = World::with_namespace();
-    let founding = Founding { started_at: NOW, claim_uid: claim_uid.map(str::to_owned), snapshot: None };
+    let founding =
+        BootstrapRecord { started_at: NOW, claim_uid: claim_uid.map(str::to_owned), snapshot: None };
     world.live.journal = Lookup::Found(Journal { founding: Some(founding), ..Journal::default() });
     world
 }
@@ -158,7 +159,7 @@ fn an_object_of_another_tool_is_not_touched() {
 #[test]
 fn every_missing_right_is_named_at_once() {
     let mut world = World::with_namespace();
-    let denied = |verb: &str, resource: &str| Right {
+    let denied = |verb: &str, resource: &str| Permission {
         verb: verb.into(),
         group: String::new(),
         resource: resource.into(),

@@ -6,7 +6,7 @@ use etcdctl_stack::{
         Lookup,
         journal::{Intended, Replaced, Run, Snapshot, StepCount},
     },
-    plan::{Action, Cost, Guard, Plan, Tally, Wait, action_hashes, goes_on, is_left_of, removed},
+    plan::{Action, Cost, Guard, Plan, Tally, Wait, action_hashes, is_left_of, removed, resumes},
 };
 use serde_json::json;
 
@@ -405,7 +405,7 @@ fn an_approval_holds_for_the_members_that_it_named_and_for_no_other() {
     // Someone has replaced it by hand in the meantime.
     world.listed()[4].id = Id(0xff);
     let again = world.plan();
-    assert!(goes_on(&approved.actions, &action_hashes(&again.steps)));
+    assert!(resumes(&approved.actions, &action_hashes(&again.steps)));
     assert!(!is_left_of(&approved, &again, false));
 }
 

@@ -6,7 +6,7 @@ use etcdctl_stack::{
     observed::{Lookup, Members},
     plan::Plan,
     render::{self, About, Detail, Style, View},
-    report::Permissions,
+    report::Allowances,
 };
 
 use crate::worlds::{NOW, World, codes, reasons, stack, titles};
@@ -119,7 +119,7 @@ fn what_needs_running_members_is_not_combined_with_hibernating() {
 
 /// The line that says what a plan costs.
 fn costs(plan: &Plan) -> String {
-    let about = About { file: "orders.toml", permissions: &Permissions::default(), unfinished: None };
+    let about = About { file: "orders.toml", permissions: &Allowances::default(), unfinished: None };
     let view = View { about, detail: Detail::asked(0), made_namespace: false, hint: None };
     let text = render::plan(plan, view, Style { color: false, width: 200 });
     text.lines().skip_while(|line| !line.starts_with("Plan:")).nth(1).expect("a summary").to_owned()

@@ -3,7 +3,7 @@
 use etcdctl_stack::{
     desired::{MANAGED_BY, STACK_LABEL},
     object::{Kind, ObjectKey},
-    observed::{Lookup, Proposal, Right},
+    observed::{Lookup, Permission, Proposal},
     plan::settle,
 };
 use serde_json::{Value, json};
@@ -96,7 +96,7 @@ fn a_certificate_is_not_issued_into_a_secret_that_is_not_the_stacks() {
 #[test]
 fn a_right_that_is_missing_stops_whatever_changes_a_founded_cluster() {
     let mut world = World::founded();
-    world.live.rights.push(Right {
+    world.live.rights.push(Permission {
         verb: "get".into(),
         group: String::new(),
         resource: "nodes".into(),

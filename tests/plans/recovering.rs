@@ -8,7 +8,7 @@ use etcdctl_stack::{
         journal::{Restored, Run, Snapshot, Source},
     },
     plan::{Plan, Restore, action_hashes, is_left_of},
-    report::of_a_run,
+    report::run_summary,
 };
 
 use crate::{
@@ -256,7 +256,7 @@ fn the_history_names_a_recovery_and_a_new_version() {
     let mut world = World::founded();
     losing(&mut world, &[0, 1]);
     world.intent.restore = Some(Restore::Survivors);
-    let line = of_a_run(&world.plan(), false, Some("3.6.1"));
+    let line = run_summary(&world.plan(), false, Some("3.6.1"));
     assert!(line.contains(", etcd 3.6.1 -> 3.6.") && line.contains("; requested: recover"), "{line}");
 }
 

@@ -3,7 +3,7 @@
 use etcdctl_stack::{
     plan::{Change, Confidence, Digest, Plan, Verb},
     render::{self, About, Hint},
-    report::{Permissions, in_numbers},
+    report::{Allowances, in_numbers},
 };
 use jiff::Timestamp;
 use serde_json::{Value, json};
@@ -69,7 +69,7 @@ fn a_window_that_a_stopped_run_left_open_is_closed() {
 #[test]
 fn programs_count_what_people_do() {
     let plan = World::wanting("[cluster]\nmembers = 5\n").plan();
-    let permissions = Permissions::default();
+    let permissions = Allowances::default();
     let about = About { file: "orders.toml", permissions: &permissions, unfinished: None };
     let json = render::json(&plan, about);
     assert_eq!((&json["summary"]["update"], &json["summary"]["predicted"]), (&json!(3), &json!(2)));
@@ -88,7 +88,7 @@ fn a_smaller_stack_is_shown_as_in_the_readme() {
     world.live.target.context = "prod-eu".into();
     world.reading().statuses.values_mut().flatten().for_each(|status| status.db_size = 1_288_490_189);
     world.live.rights = vec![world.live.rights[0].clone(); 30];
-    let permissions = Permissions::default();
+    let permissions = Allowances::default();
     let about = About { file: "orders.toml", permissions: &permissions, unfinished: None };
     let plan = Plan { digest: Some(Digest("7f3a91c2".repeat(8))), ..world.plan() };
     let hint = Hint::File { whole_digest: false, target: "orders.toml", asked: &[] };

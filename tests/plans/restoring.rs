@@ -4,8 +4,8 @@ use etcdctl_stack::{
     desired::{drill_pod, restore_pod, restorer},
     member::{Id, Role},
     observed::{
-        Intended, Lookup, Members, Proposal, SetAside,
-        journal::{Founding, Restored, Source},
+        DormantCluster, Intended, Lookup, Members, Proposal,
+        journal::{BootstrapRecord, Restored, Source},
     },
     plan::{Action, Plan, Restore},
 };
@@ -28,18 +28,18 @@ pub fn snapshot() -> Option<Restore> {
 pub fn restored() -> World {
     let mut world = World::founded();
     let journal = world.journal();
-    let earlier = SetAside {
+    let earlier = DormantCluster {
         is_new: false,
         founding: journal.founding.clone(),
         cluster_id: Some(Id(0xa1)),
         members: journal.members.clone(),
-        ..SetAside::default()
+        ..DormantCluster::default()
     };
     journal.folder = Some("data-1".into());
     journal.before = Some("data".into());
     journal.set_aside.insert("data".into(), earlier);
     let claim_uid = journal.founding.as_ref().and_then(|founding| founding.claim_uid.clone());
-    journal.founding = Some(Founding { started_at: NOW, claim_uid, snapshot: Some("5a".into()) });
+    journal.founding = Some(BootstrapRecord { started_at: NOW, claim_uid, snapshot: Some("5a".into()) });
     let bootstrap = world.desired.names.bootstrap();
     world.body(&bootstrap)["data"]["data-folder"] = "data-1".into();
     world
@@ -167,7 +167,7 @@ fn members_that_were_replaced_since_have_nothing_to_return_to() {
 
 #[test]
 fn data_of_another_version_or_of_other_addresses_is_not_returned_to() {
-    let refused = |change: &dyn Fn(&mut SetAside)| {
+    let refused = |change: &dyn Fn(&mut DormantCluster)| {
         let mut world = restored();
         world.intent.restore = Some(Restore::Previous);
         change(world.journal().set_aside.get_mut("data").expect("it is there"));

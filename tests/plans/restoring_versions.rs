@@ -3,7 +3,7 @@
 use etcdctl_stack::{
     member::Contents,
     observed::{
-        Intended, Members, SetAside,
+        DormantCluster, Intended, Members,
         journal::{Restored, Source},
     },
     plan::Restore,
@@ -72,7 +72,7 @@ fn data_that_a_restore_sets_aside_keeps_the_version_that_wrote_it() {
         let journal = world.journal();
         (journal.run, journal.version) = (Some(run), Some("3.5.35".into()));
         journal.folder = Some("default.etcd".into());
-        journal.set_aside.insert("new".into(), SetAside { is_new: true, ..SetAside::default() });
+        journal.set_aside.insert("new".into(), DormantCluster { is_new: true, ..DormantCluster::default() });
         journal.use_folder("new");
         assert_eq!(journal.set_aside["default.etcd"].version.as_deref(), Some(runs));
         assert_eq!(journal.from_version, None);
@@ -250,7 +250,7 @@ fn the_minor_version_cannot_change_while_a_restore_is_finishing() {
         let mut world = adopted(runs, wanted);
         let journal = world.journal();
         journal.folder = Some("default.etcd".into());
-        journal.set_aside.insert("new".into(), SetAside { is_new: true, ..SetAside::default() });
+        journal.set_aside.insert("new".into(), DormantCluster { is_new: true, ..DormantCluster::default() });
         journal.use_folder("new");
         let plan = world.plan();
         let is_it = |(_, reason): &(&str, &str)| reason.ends_with("switched to the restored data");

@@ -6,7 +6,7 @@ use etcdctl_stack::{
     plan::{self, Intent, Plan},
     plan_file::{Content, Made, Saved},
     render::{self, About, Detail, Hint, Limit, Links, Style, Told, View},
-    report::Permissions,
+    report::Allowances,
 };
 use jiff::Timestamp;
 use serde_json::{Value, json};
@@ -21,7 +21,7 @@ use crate::{
 /// name other objects.
 #[track_caller]
 pub fn valid(plan: &Plan) {
-    let permissions = Permissions::default();
+    let permissions = Allowances::default();
     let about = About { file: "orders.toml", permissions: &permissions, unfinished: None };
     let json = render::json(plan, about);
     valid::plan(&json);

@@ -11,9 +11,9 @@ use etcdctl_stack::{
     member::{Id, Member, Membership, Role, Status},
     object::{Kind, Object, ObjectKey},
     observed::{
-        Claim, EtcdReading, Handshakes, Journal, Live, Lookup, Members, Node, Observed, Pod, Proposal, Right,
-        SecretFacts, StorageClass, Target, Traits,
-        journal::{Founding, Made, RecordedMember},
+        Claim, EtcdReading, Handshakes, Journal, Live, Lookup, Members, Node, Observed, Permission, Pod,
+        Proposal, SecretFacts, StorageClass, Target, Traits,
+        journal::{BootstrapRecord, Made, RecordedMember},
     },
     plan::{Action, Intent, Plan, Step, adoptions, plan, questions, settle},
     stack::parse_and_check,
@@ -260,7 +260,7 @@ fn lay_over(live: &mut Value, wanted: &Value) {
 /// A cluster without any objects of the stack.
 pub fn empty(desired: &Desired) -> Observed {
     let objects = desired.objects().into_iter().map(|object| (object.key.clone(), Lookup::Absent)).collect();
-    let right = Right {
+    let right = Permission {
         verb: "patch".into(),
         group: "apps".into(),
         resource: "statefulsets".into(),
@@ -438,7 +438,7 @@ fn journal(desired: &Desired, members: usize) -> Journal {
         from_version: None,
         run: None,
         history: Vec::new(),
-        founding: Some(Founding {
+        founding: Some(BootstrapRecord {
             started_at: days(-100),
             claim_uid: Some(claim(desired, 0).uid),
             snapshot: None,

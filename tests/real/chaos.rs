@@ -7,7 +7,7 @@
 //! other test may run beside them.
 
 pub mod amid;
-mod hands;
+mod manual_edits;
 pub mod nodes;
 mod volumes;
 

@@ -10,7 +10,7 @@ use etcdctl_stack::{
         stack_file::StackFile,
     },
     plan::{Approval, Intent},
-    report::{Event, Outcome, Permissions},
+    report::{Allowances, Event, Outcome},
     stack::parse_and_check,
 };
 use jiff::Timestamp;
@@ -39,7 +39,7 @@ async fn create(file: StackFile, steps: Rc<RefCell<Vec<String>>>) {
     let proposal = handle.propose(&file, intent.clone(), Some(&approval)).await.expect("a plan");
     let ready = proposal.ready().expect("an approved plan").expect("something to do");
     let settings = Settings {
-        permissions: Permissions::default(),
+        allowances: Allowances::default(),
         step_timeout: Duration::from_secs(300),
         lock_timeout: Duration::ZERO,
         snapshots: None,
@@ -49,7 +49,9 @@ async fn create(file: StackFile, steps: Rc<RefCell<Vec<String>>>) {
             steps.borrow_mut().push(file.checked.stack.name.clone());
         }
     };
-    let report = handle.apply(&ready, &settings, &Stop::default(), &mut note).await.expect("a run");
+    let Ok(report) = handle.apply(&ready, &settings, &Stop::default(), &mut note).await else {
+        panic!("refused")
+    };
     assert_eq!(report.outcome, Outcome::Completed);
     assert!(handle.plan(&file, &intent).await.expect("a plan").plan.is_empty());
 }

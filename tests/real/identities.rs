@@ -94,7 +94,7 @@ pub struct Permission {
 
 impl Permission {
     /// As a plan names it: `patch statefulsets.apps`.
-    pub fn in_words(&self) -> String {
+    pub fn describe(&self) -> String {
         let group = if self.group.is_empty() { String::new() } else { format!(".{}", self.group) };
         format!("{} {}{group}", self.verb, self.resource)
     }

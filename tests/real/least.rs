@@ -68,7 +68,7 @@ impl<'a> Trial<'a> {
     /// Whether a run says that it lacks this permission, or what it cannot say
     /// without.
     fn lost(&self, permission: &Permission) -> bool {
-        let words = permission.in_words();
+        let words = permission.describe();
         match words.as_str() {
             "list resourcequotas" => self.new_says("not allowed to list quotas"),
             "list nodes" => self.new_says("not allowed to list nodes"),

@@ -97,7 +97,7 @@ impl Shared {
         format!("{}/hot/{writer}", self.prefix)
     }
 
-    fn goes_on(&self) -> bool {
+    fn resumes(&self) -> bool {
         !self.ended.load(Ordering::Relaxed)
     }
 }
@@ -246,13 +246,13 @@ fn first(lines: &[String]) -> String {
 }
 
 async fn look_for_members(shared: Arc<Shared>) {
-    shared.members.keep_looking(|| shared.goes_on()).await;
+    shared.members.keep_looking(|| shared.resumes()).await;
 }
 
 async fn write(shared: Arc<Shared>, writer: usize) {
     let mut caller = Caller::new(shared.members.clone(), writer);
     let mut number = 0;
-    while shared.goes_on() {
+    while shared.resumes() {
         let began = Instant::now();
         let is_hot = number % 4 == 0;
         // Another try has another number: another key, or a newer value.
@@ -263,7 +263,7 @@ async fn write(shared: Arc<Shared>, writer: usize) {
                 shared.record().wrote(began.elapsed());
                 break;
             }
-            if !shared.goes_on() {
+            if !shared.resumes() {
                 break;
             }
             // A full database refuses at once, for minutes.
@@ -305,7 +305,7 @@ fn surely_not_done(error: &Error) -> bool {
 async fn read(shared: Arc<Shared>, reader: usize) {
     let mut caller = Caller::new(shared.members.clone(), WRITERS + reader);
     let mut turn = reader;
-    while shared.goes_on() {
+    while shared.resumes() {
         turn += 1;
         let writer = turn % WRITERS;
         let Some(client) = caller.client().await else { continue };

@@ -8,6 +8,7 @@
 mod access;
 mod admission;
 mod adopting;
+mod advice;
 mod approved;
 mod argo_cd;
 mod audit;
@@ -33,10 +34,10 @@ mod least;
 mod load;
 mod locks;
 mod looking;
+mod maintenance;
 mod membership;
 mod memory;
 mod monitoring;
-mod nights;
 mod old_clusters;
 mod owners;
 mod put_back;
@@ -49,7 +50,6 @@ mod scheduled;
 mod several;
 mod terminal;
 mod tls;
-mod told;
 mod upgrading;
 #[path = "../schema/valid.rs"]
 mod valid;

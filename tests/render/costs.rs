@@ -9,7 +9,7 @@ use etcdctl_stack::{
     },
     plan::{Cost, Plan, action_hashes},
     render::{self, About, Style, View},
-    report::{Permissions, Unfinished, Which, unfinished},
+    report::{Allowances, Unfinished, Which, unfinished},
 };
 use jiff::{SignedDuration, Timestamp};
 use serde_json::json;
@@ -26,9 +26,9 @@ fn plan(plan: &Plan, style: Style) -> String {
     render::plan(plan, VIEW, style)
 }
 
-fn allowed(claims: &[&str], downtime: bool) -> Permissions {
+fn allowed(claims: &[&str], downtime: bool) -> Allowances {
     let claims: BTreeSet<String> = claims.iter().map(|claim| (*claim).to_owned()).collect();
-    Permissions { data_loss: Which::These(claims), downtime, ..Permissions::default() }
+    Allowances { data_loss: Which::These(claims), downtime, ..Allowances::default() }
 }
 
 #[test]
@@ -219,7 +219,7 @@ Steps
 
 #[test]
 fn what_is_allowed_is_no_longer_listed_as_needed() {
-    let needs = |world: &Plan, permissions: &Permissions| {
+    let needs = |world: &Plan, permissions: &Allowances| {
         let view = View { about: About { permissions, ..ABOUT }, ..VIEW };
         let text = render::plan(world, view, WIDE);
         text.lines().filter(|line| line.starts_with("Needs")).map(str::to_owned).collect::<Vec<_>>()
@@ -229,7 +229,7 @@ fn what_is_allowed_is_no_longer_listed_as_needed() {
         needs(&shrink, &allowed(&["data-orders-4"], true)),
         ["Needs: --allow-data-loss data-orders-3"]
     );
-    let all = Permissions { data_loss: Which::All, ..Permissions::default() };
+    let all = Allowances { data_loss: Which::All, ..Allowances::default() };
     assert_eq!(needs(&shrink, &all), [""; 0]);
     assert_eq!(needs(&worlds::restart_alone(), &all), ["Needs: --allow-downtime"]);
     let other = allowed(&["data-orders-4", "data-orders-7"], false);
@@ -427,6 +427,6 @@ fn of_several_plans_one_that_needs_a_permission_is_blocked() {
 1 stack: 1 blocked
 "#,
     );
-    let all = Permissions { data_loss: Which::All, ..Permissions::default() };
+    let all = Allowances { data_loss: Which::All, ..Allowances::default() };
     assert!(render::summary(&plans, &all, WIDE).ends_with("1 stack: 1 with deletions\n"));
 }

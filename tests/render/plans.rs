@@ -6,13 +6,13 @@ use etcdctl_stack::{
     object::Kind,
     plan::Plan,
     render::{self, About, Detail, Hint, Style, View},
-    report::{Permissions, Which},
+    report::{Allowances, Which},
 };
 
 use crate::{NARROW, WIDE, fits, shows, worlds};
 
 const HINT: Hint<'_> = Hint::File { whole_digest: false, target: "orders.toml", asked: &[] };
-pub static NOTHING: Permissions = Permissions {
+pub static NOTHING: Allowances = Allowances {
     data_loss: Which::These(BTreeSet::new()),
     delete: Which::These(BTreeSet::new()),
     downtime: false,

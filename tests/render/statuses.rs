@@ -6,7 +6,8 @@ use etcdctl_stack::{
     desired::{CLUSTER_ID, Desired, desired},
     member::{Alarm, Id, Member, Membership, Role, Status},
     observed::{
-        EtcdReading, LeaseHolder, Live, Lookup, Members, Observed, Pod, Right, Target, Trouble, each_once,
+        EtcdReading, LeaseHolder, Live, Lookup, Members, Observed, Permission, Pod, Target, Trouble,
+        each_once,
         journal::{Ending, Journal, Run},
     },
     plan::{Intent, plan},
@@ -256,7 +257,7 @@ fn without_permissions_there_is_one_reason_and_what_to_ask_for() {
     }
     observed.live.pods = Lookup::Failed(forbidden("list", "pods", ""));
     observed.members = Members::Failed(forbidden("list", "pods", ""));
-    observed.live.rights = vec![Right {
+    observed.live.rights = vec![Permission {
         verb: "get".into(),
         group: String::new(),
         resource: "secrets".into(),

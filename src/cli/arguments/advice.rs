@@ -107,13 +107,13 @@ fn command(error: &Error) -> String {
 /// The same flag means something else to each command.
 fn in_command(command: &str, typed: &str) -> Option<&'static str> {
     match (command, typed) {
-        ("plan" | "apply", _) => instead(typed),
+        ("plan" | "apply", _) => alternative(typed),
         ("unlock", "--force" | "--yes" | "-y") => Some("`--force-unlock-of HOLDER` does not ask"),
         ("destroy" | "release", "--force" | "--yes" | "-y") => Some("`--auto-approve` does not ask"),
         ("destroy", "--dry-run") => Some("`plan FILE --destroy` shows what it would do"),
         ("release", "--dry-run") => Some("`plan FILE --release` shows what it would do"),
         ("backup", "--out" | "--output" | "-o") => Some("`--snapshot-dir` says where the snapshot is saved"),
-        ("status" | "history" | "backups" | "check" | "show", "--output" | "-o") => instead("--output"),
+        ("status" | "history" | "backups" | "check" | "show", "--output" | "-o") => alternative("--output"),
         ("init", "--values" | "-f") => {
             Some("`init FILE --from VALUES --chart CHART` reads the values of a chart")
         }
@@ -122,14 +122,14 @@ fn in_command(command: &str, typed: &str) -> Option<&'static str> {
             _,
             "--output" | "--out" | "-o" | "--force" | "--yes" | "-y" | "--dry-run" | "--check" | "--prune",
         ) => None,
-        _ => instead(typed),
+        _ => alternative(typed),
     }
 }
 
 const NO_STATE: &str =
     "there is no state file: every plan reads the cluster; to plan without a cluster, see `record --help`";
 
-fn instead(typed: &str) -> Option<&'static str> {
+fn alternative(typed: &str) -> Option<&'static str> {
     Some(match typed {
         "--out" | "-o" => "`plan FILE --out PLAN` saves a plan, and `apply PLAN` carries it out",
         "--yes" | "-y" => "`apply FILE --auto-approve` does not ask",

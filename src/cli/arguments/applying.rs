@@ -26,7 +26,7 @@ pub struct Applies {
     #[arg(long, env = "ESTACK_PARALLELISM", default_value_t = 4, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
     pub parallelism: u16,
     #[command(flatten)]
-    pub how: How,
+    pub how: RunFlags,
     /// Record the live state in this file afterwards, as `record --out` does
     ///
     /// Defaults to `state/NAME.json` if that file exists. Cannot print to standard output.
@@ -57,14 +57,14 @@ impl Applies {
 pub struct Apply {
     /// The stack file, or a saved plan.
     pub file: PathBuf,
-    pub how: How,
+    pub how: RunFlags,
     pub record: Option<PathBuf>,
     pub intents: Intents,
 }
 
 /// How a plan is approved and carried out.
 #[derive(Clone, Debug, Args)]
-pub struct How {
+pub struct RunFlags {
     /// Do not ask for approval
     #[arg(long)]
     pub auto_approve: bool,
@@ -98,7 +98,7 @@ pub struct Destroy {
     #[arg(value_name = "FILE")]
     pub file: PathBuf,
     #[command(flatten)]
-    pub how: How,
+    pub how: RunFlags,
     /// Also delete these claims, Secrets or the namespace, which are kept otherwise
     ///
     /// Each one needs permission as well: --allow-data-loss for a claim, --allow-delete for
@@ -121,7 +121,7 @@ pub struct Release {
     #[arg(value_name = "FILE")]
     pub file: PathBuf,
     #[command(flatten)]
-    pub how: How,
+    pub how: RunFlags,
     /// Do not resume an unfinished run; drop its one-time operations
     #[arg(long)]
     pub abandon: bool,

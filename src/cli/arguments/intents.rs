@@ -11,7 +11,7 @@ use super::restoring;
 use crate::{
     output::render,
     plan::{Intent, OPERATIONS, Restore},
-    report::{Permissions, Which},
+    report::{Allowances, Which},
     value::{certificate::Side, field::Owned, member::Id, object::Named},
     world::observed::journal::Ending,
 };
@@ -184,7 +184,7 @@ impl Intents {
     }
 
     /// The permissions that were given.
-    pub fn permissions(&self) -> Permissions {
+    pub fn allowances(&self) -> Allowances {
         let Allowed { deletion, allow_downtime, allow_rollback } = &self.allowed;
         let Deletion { allow_data_loss: claims, allow_delete } = deletion;
         let data_loss = match claims.iter().any(|claim| claim == "all") {
@@ -192,11 +192,11 @@ impl Intents {
             false => Which::These(claims.iter().cloned().collect::<BTreeSet<String>>()),
         };
         let delete = Which::These(allow_delete.iter().cloned().collect());
-        Permissions { data_loss, delete, downtime: *allow_downtime, rollback: *allow_rollback }
+        Allowances { data_loss, delete, downtime: *allow_downtime, rollback: *allow_rollback }
     }
 
     /// The first flag that only makes sense for a single stack.
-    pub fn of_one_stack(&self) -> Option<String> {
+    pub fn single_stack_flag(&self) -> Option<String> {
         let Deletion { allow_data_loss: claims, allow_delete } = &self.allowed.deletion;
         let table = [
             ("--allow-data-loss CLAIM", claims.iter().any(|claim| claim != "all")),
@@ -277,7 +277,7 @@ mod tests {
             let deletion = Deletion { allow_data_loss, ..Deletion::default() };
             let allowed = Allowed { deletion, ..Allowed::default() };
             let intents = Intents { allowed, ..Intents::default() };
-            (intents.permissions().data_loss, intents.of_one_stack().is_some())
+            (intents.allowances().data_loss, intents.single_stack_flag().is_some())
         };
         assert_eq!(typed(&["data-a", "all"]), (Which::All, true));
         assert_eq!(typed(&["all"]), (Which::All, false));

@@ -59,7 +59,7 @@ pub async fn apply(arguments: &Arguments, global: &Global, output: &Output) -> R
     show(&proposal, &loaded, approving, global, output)?;
     let Some(ready) = proposal.ready().map_err(refuse)? else { return Ok(Exit::Success) };
     let settings = Settings {
-        permissions: approving.permissions(&ready.planned().plan, output)?,
+        allowances: approving.allowances(&ready.planned().plan, output)?,
         step_timeout: how.step_timeout,
         lock_timeout: how.lock_timeout,
         snapshots: snapshots::folder(folder),
@@ -86,9 +86,9 @@ fn show(
 ) -> Result<(), Exit> {
     let planned = &proposal.planned;
     let (plan, now, arguments) = (&planned.plan, output.now(), approving.arguments);
-    let (given, permissions) = (arguments.intents.permissions(), approving.possible_permissions());
+    let (given, allowances) = (arguments.intents.allowances(), approving.possible_allowances());
     let unfinished = unfinished(plan, &planned.observed.live, now);
-    let about = About { file: &loaded.file, permissions: &permissions, unfinished: unfinished.as_ref() };
+    let about = About { file: &loaded.file, permissions: &allowances, unfinished: unfinished.as_ref() };
     let style = if arguments.how.json { output.progress } else { output.answer };
     let mut text = render::plan(plan, view(about, global.verbose), style);
     if arguments.how.json {
@@ -103,7 +103,7 @@ fn show(
     let refuse = |what: &str, help: Option<&str>| {
         Events::of(arguments, output).stop("apply::not_in_the_plan", what, help)
     };
-    consent::is_of_the_plan(&given, plan, &loaded.names(), unfinished.as_ref(), refuse)
+    consent::check_named_deletions(&given, plan, &loaded.names(), unfinished.as_ref(), refuse)
 }
 
 /// Says why no run begins, unless the plan that was shown has said it.
@@ -123,7 +123,7 @@ fn not_ready(why: &NotReady, shown: Option<&Plan>, approving: Approving<'_>, out
         }
         (NotReady::NotApproved(why), Some(plan)) => approving.refuse(why, plan, output),
         (NotReady::Unread | NotReady::Blocked, Some(plan)) => {
-            plan::exit(plan, &approving.possible_permissions(), false)
+            plan::exit(plan, &approving.possible_allowances(), false)
         }
         (_, None) => output.error(&why.to_string(), None),
     }
@@ -225,7 +225,7 @@ impl Applying<'_> {
                 let plan = &planned.plan;
                 let about = About {
                     file: &self.loaded.file,
-                    permissions: &self.settings.permissions,
+                    permissions: &self.settings.allowances,
                     unfinished: None,
                 };
                 let view = View { made_namespace: steps_before > 0, ..view(about, 0) };
@@ -233,7 +233,7 @@ impl Applying<'_> {
                 let what = format!("the plan can no longer be applied: {}", reasons(plan).join("; "));
                 events.stopped("apply::plan_changed", &what, None);
                 match steps_before {
-                    0 => plan::exit(plan, &self.settings.permissions, false),
+                    0 => plan::exit(plan, &self.settings.allowances, false),
                     _ => Exit::Stopped,
                 }
             }
@@ -249,7 +249,7 @@ impl Applying<'_> {
                 Exit::Mismatch
             }
             Refused::NotAllowed(planned) => {
-                consent::is_given(&self.settings.permissions, &planned.plan, self.output)
+                consent::is_given(&self.settings.allowances, &planned.plan, self.output)
                     .err()
                     .unwrap_or(Exit::Blocked)
             }

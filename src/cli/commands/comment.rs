@@ -143,9 +143,11 @@ impl Task<'_> {
     fn wanted(&self, state: &State, limit: Limit) -> Vec<Wanted> {
         let parts = self.parts(state);
         match &self.arguments.combine {
-            Some(name) => self.one(&parts, name, limit).into_iter().collect(),
+            Some(name) => self.wanted_comment(&parts, name, limit).into_iter().collect(),
             None => {
-                let one = |part: &Part<'_>| self.one(std::slice::from_ref(part), &part.saved.file, limit);
+                let one = |part: &Part<'_>| {
+                    self.wanted_comment(std::slice::from_ref(part), &part.saved.file, limit)
+                };
                 parts.iter().filter_map(one).collect()
             }
         }
@@ -160,7 +162,7 @@ impl Task<'_> {
         body(parts, &Run { started_at, ..self.run.clone() }, name, limit)
     }
 
-    fn one(&self, parts: &[Part<'_>], name: &str, limit: Limit) -> Option<Wanted> {
+    fn wanted_comment(&self, parts: &[Part<'_>], name: &str, limit: Limit) -> Option<Wanted> {
         let Body { text, .. } = self.body(parts, name, limit);
         let marker = Marker::read(&text)?;
         let says = parts.iter().any(|part| match part.state {

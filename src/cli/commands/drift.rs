@@ -41,7 +41,7 @@ pub async fn drift(
     all.sort_by(|a, b| a.0.cmp(&b.0));
     let exit = all.iter().map(|(_, found)| ended(found)).fold(Exit::Success, Exit::worse);
     let text = if arguments.printed.format() == Format::Json {
-        let mut values: Vec<Value> = all.iter().map(for_programs).collect();
+        let mut values: Vec<Value> = all.iter().map(as_json).collect();
         let value = if as_list { json!(values) } else { values.pop().unwrap_or_default() };
         format!("{value:#}\n")
     } else {
@@ -104,7 +104,7 @@ fn ended(found: &Result<Found, Value>) -> Exit {
     }
 }
 
-fn for_programs((file, found): &(String, Result<Found, Value>)) -> Value {
+fn as_json((file, found): &(String, Result<Found, Value>)) -> Value {
     match found {
         Ok(Found { stack, since, drift }) => render::drift_json(file, stack, since, drift),
         Err(findings) => render::json_without_drift(file, findings.as_array().map_or(&[], Vec::as_slice)),

@@ -26,7 +26,7 @@ use crate::{
         render::{self, About, Detail, Hint, Style, View},
     },
     plan::{Intent, Plan},
-    report::{Permissions, Unfinished, unfinished},
+    report::{Allowances, Unfinished, unfinished},
     stack::Stack,
 };
 
@@ -56,7 +56,7 @@ pub async fn plan(arguments: &Arguments, global: &Global, output: &Output) -> Re
     if is_one {
         return single(&files[0], &asked, output).await;
     }
-    if let Some(flag) = intents.of_one_stack() {
+    if let Some(flag) = intents.single_stack_flag() {
         let what = format!("{flag} is for a single stack, but you named several files or a folder");
         return Err(output.error(&what, Some("name only the file of that stack")));
     }
@@ -64,14 +64,14 @@ pub async fn plan(arguments: &Arguments, global: &Global, output: &Output) -> Re
 }
 
 async fn single(file: &Path, asked: &Asked<'_>, output: &Output) -> Result<Exit, Exit> {
-    let made = one(stacks::open(file, output), asked, output).await;
+    let made = plan_one(stacks::open(file, output), asked, output).await;
     if let Err(Failed::Cluster(error)) = &made {
         output.cluster_error(error);
     }
     let file = file.display().to_string();
     asked.save(&file, &made, output)?;
     let text = match (asked.format, &made) {
-        (Format::Json, _) => format!("{:#}\n", for_programs(&file, &made, asked)),
+        (Format::Json, _) => format!("{:#}\n", as_json(&file, &made, asked)),
         (Format::Markdown, _) => document::markdown(&[asked.saved(&file, &made)]),
         (Format::Html, _) => render::plans_html(&[asked.saved(&file, &made)], output.now()),
         (Format::Text, Ok(made)) => asked.shown(&file, made, output.answer),
@@ -80,9 +80,9 @@ async fn single(file: &Path, asked: &Asked<'_>, output: &Output) -> Result<Exit,
     let printed = output.answer(&text);
     let exit = ended(&made, asked);
     let PlanOfFile { loaded, planned, unfinished, .. } = made.map_err(|_| Exit::Error)?;
-    let (plan, permissions) = (&planned.plan, &asked.permissions);
+    let (plan, allowances) = (&planned.plan, &asked.allowances);
     let refuse = |what: &str, help: Option<&str>| output.error(what, help);
-    consent::is_of_the_plan(permissions, plan, &loaded.names(), unfinished.as_ref(), refuse)?;
+    consent::check_named_deletions(allowances, plan, &loaded.names(), unfinished.as_ref(), refuse)?;
     Ok(exit.worse(printed))
 }
 
@@ -95,7 +95,7 @@ struct Asked<'a> {
     parallelism: u16,
     detailed: bool,
     intent: Intent,
-    permissions: Permissions,
+    allowances: Allowances,
     /// Where plans are saved.
     out: Option<Out>,
     /// Whether a reader is told what to type next.
@@ -112,7 +112,7 @@ impl<'a> Asked<'a> {
             parallelism,
             detailed: false,
             intent: intents.intent(),
-            permissions: intents.permissions(),
+            allowances: intents.allowances(),
             out: None,
             hints: false,
         }
@@ -147,7 +147,7 @@ impl<'a> Asked<'a> {
     }
 
     fn about<'b>(&'b self, file: &'b str, made: &'b PlanOfFile) -> About<'b> {
-        About { file, permissions: &self.permissions, unfinished: made.unfinished.as_ref() }
+        About { file, permissions: &self.allowances, unfinished: made.unfinished.as_ref() }
     }
 
     /// A plan as a person reads it.
@@ -221,7 +221,7 @@ fn no_plan(reason: &str) -> Value {
     json!({ "severity": "error", "code": "plan::no_plan", "summary": reason, "detail": null })
 }
 
-async fn one(
+async fn plan_one(
     opened: Result<StackFile, Vec<Value>>,
     asked: &Asked<'_>,
     output: &Output,
@@ -261,7 +261,7 @@ async fn many(files: Vec<PathBuf>, asked: &Asked<'_>, output: &Output) -> Result
     }
     let text = match asked.format {
         Format::Json => {
-            let plans: Vec<Value> = made.iter().map(|(file, made)| for_programs(file, made, asked)).collect();
+            let plans: Vec<Value> = made.iter().map(|(file, made)| as_json(file, made, asked)).collect();
             format!("{:#}\n", json!(plans))
         }
         Format::Markdown | Format::Html => {
@@ -271,7 +271,7 @@ async fn many(files: Vec<PathBuf>, asked: &Asked<'_>, output: &Output) -> Result
                 _ => document::markdown(&plans),
             }
         }
-        Format::Text => people(&made, asked, output.answer),
+        Format::Text => as_text(&made, asked, output.answer),
     };
     Ok(exit.worse(output.answer(&text)))
 }
@@ -290,7 +290,7 @@ async fn each(
 ) -> Vec<(String, Result<PlanOfFile, Failed>)> {
     let mut made: Vec<(String, Result<PlanOfFile, Failed>)> = stream::iter(opened)
         .map(|(file, loaded)| async move {
-            let made = one(loaded, asked, output).await;
+            let made = plan_one(loaded, asked, output).await;
             if let Err(Failed::Cluster(error)) = &made {
                 output.error(&format!("{file}: {error}"), error.help());
             }
@@ -305,7 +305,7 @@ async fn each(
 
 /// Plans several stacks that are to be applied together, and shows the plans.
 /// Returns those that leave `apply` something to do, and `None` for a file without one.
-pub async fn of_all(
+pub async fn plan_together(
     files: Vec<PathBuf>,
     arguments: &Applies,
     global: &Global,
@@ -321,9 +321,9 @@ pub async fn of_all(
     let made = each(opened, &asked, output).await;
     if arguments.how.json {
         // Each run prints its own plan for programs.
-        output.say(&people(&made, &asked, output.progress));
+        output.say(&as_text(&made, &asked, output.progress));
     } else {
-        output.answer_on(&people(&made, &asked, output.answer))?;
+        output.answer_on(&as_text(&made, &asked, output.answer))?;
     }
     let is_done = |made: &PlanOfFile| made.planned.plan.is_applicable() && !made.has_work();
     let left = made.into_iter().filter(|(_, made)| !made.as_ref().is_ok_and(is_done));
@@ -361,13 +361,13 @@ fn not_asked(what: &str, opened: &Opened, format: Format, output: &Output) -> Ex
 
 fn ended(made: &Result<PlanOfFile, Failed>, asked: &Asked<'_>) -> Exit {
     match made {
-        Ok(made) => exit(&made.planned.plan, &asked.permissions, asked.detailed && made.has_work()),
+        Ok(made) => exit(&made.planned.plan, &asked.allowances, asked.detailed && made.has_work()),
         Err(_) => Exit::Error,
     }
 }
 
 /// The plan as JSON, with the warnings of its file, or why there is none.
-fn for_programs(file: &str, made: &Result<PlanOfFile, Failed>, asked: &Asked<'_>) -> Value {
+fn as_json(file: &str, made: &Result<PlanOfFile, Failed>, asked: &Asked<'_>) -> Value {
     let made = match made {
         Ok(made) => made,
         Err(failed) => return render::json_without_plan(file, &failed.diagnostics()),
@@ -376,7 +376,7 @@ fn for_programs(file: &str, made: &Result<PlanOfFile, Failed>, asked: &Asked<'_>
     document::json(&planned.plan, asked.about(file, made), text, checked, asked.now())
 }
 
-fn people(made: &[(String, Result<PlanOfFile, Failed>)], asked: &Asked<'_>, style: Style) -> String {
+fn as_text(made: &[(String, Result<PlanOfFile, Failed>)], asked: &Asked<'_>, style: Style) -> String {
     let plans = made.iter().filter_map(|(file, made)| Some((file, made.as_ref().ok()?)));
     let mut text: String =
         plans.map(|(file, made)| format!("{}\n", asked.shown(file, made, style))).collect();
@@ -386,7 +386,7 @@ fn people(made: &[(String, Result<PlanOfFile, Failed>)], asked: &Asked<'_>, styl
             (file.as_str(), made.as_ref().map(|made| &made.planned.plan).map_err(Failed::reason))
         })
         .collect();
-    text.push_str(&render::summary(&rows, &asked.permissions, style));
+    text.push_str(&render::summary(&rows, &asked.allowances, style));
     text
 }
 
@@ -397,10 +397,10 @@ pub fn has_work(plan: &Plan, unfinished: Option<&Unfinished>) -> bool {
 }
 
 /// The exit code for a plan. `changes` is whether there are any to report with it.
-pub fn exit(plan: &Plan, permissions: &Permissions, changes: bool) -> Exit {
+pub fn exit(plan: &Plan, allowances: &Allowances, changes: bool) -> Exit {
     if !plan.unread.is_empty() {
         Exit::Error
-    } else if !plan.blocked.is_empty() || !permissions.missing(plan).is_empty() {
+    } else if !plan.blocked.is_empty() || !allowances.missing(plan).is_empty() {
         Exit::Blocked
     } else if changes {
         Exit::Changes

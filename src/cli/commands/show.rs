@@ -14,7 +14,7 @@ use crate::{
         plan_file::{Content, Made, Saved},
         render::{self, About, Detail, Hint, View},
     },
-    report::Permissions,
+    report::Allowances,
     stack::parse_stored,
 };
 
@@ -22,7 +22,7 @@ use crate::{
 pub fn show(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let saved = plan_file::read(&arguments.plan, output)?;
     let text = match arguments.printed.format() {
-        Format::Json => format!("{:#}\n", for_programs(&saved)),
+        Format::Json => format!("{:#}\n", as_json(&saved)),
         Format::Markdown => document::markdown(&[saved]),
         Format::Html => {
             let made_at = saved.made_at;
@@ -32,20 +32,20 @@ pub fn show(arguments: &Arguments, global: &Global, output: &Output) -> Result<E
             let file = arguments.plan.display().to_string();
             let Global { context, kubeconfig, verbose, .. } = global;
             let target = render::target(&file, context.as_deref(), kubeconfig.as_deref());
-            for_people(&saved, &target, *verbose, output)
+            as_text(&saved, &target, *verbose, output)
         }
     };
     Ok(output.answer(&text))
 }
 
-fn for_people(saved: &Saved, target: &str, verbose: u8, output: &Output) -> String {
+fn as_text(saved: &Saved, target: &str, verbose: u8, output: &Output) -> String {
     let style = output.answer;
     let Saved { tool_version, made_at, file, content } = saved;
-    let (made_at, permissions) = (render::when(*made_at), Permissions::default());
+    let (made_at, allowances) = (render::when(*made_at), Allowances::default());
     match content {
         Content::Plan(made) => {
             let line = format!("Planned from {file} at {made_at} by etcdctl-stack {tool_version}.");
-            let about = About { file, permissions: &permissions, unfinished: made.unfinished.as_ref() };
+            let about = About { file, permissions: &allowances, unfinished: made.unfinished.as_ref() };
             let hint = (!crate::cli::automated()).then_some(Hint::Saved { target });
             let view = View { about, detail: Detail::asked(verbose), made_namespace: false, hint };
             format!("{}\n\n{}", style.wrap("", 0, &line), render::plan(&made.plan, view, style))
@@ -62,16 +62,16 @@ fn for_people(saved: &Saved, target: &str, verbose: u8, output: &Output) -> Stri
 }
 
 /// The same as `plan --json` printed, without the permissions that were given.
-fn for_programs(saved: &Saved) -> Value {
+fn as_json(saved: &Saved) -> Value {
     match &saved.content {
-        Content::Plan(made) => of_plan(saved, made),
+        Content::Plan(made) => plan_json(saved, made),
         Content::NoPlan(diagnostics) => render::json_without_plan(&saved.file, diagnostics),
     }
 }
 
-fn of_plan(saved: &Saved, made: &Made) -> Value {
-    let permissions = Permissions::default();
-    let about = About { file: &saved.file, permissions: &permissions, unfinished: made.unfinished.as_ref() };
+fn plan_json(saved: &Saved, made: &Made) -> Value {
+    let allowances = Allowances::default();
+    let about = About { file: &saved.file, permissions: &allowances, unfinished: made.unfinished.as_ref() };
     match parse_stored(&saved.file, &made.stack) {
         Ok(checked) => document::json(&made.plan, about, &made.stack, &checked, saved.made_at),
         Err(_) => render::json(&made.plan, about),

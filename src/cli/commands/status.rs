@@ -43,7 +43,7 @@ pub async fn status(arguments: &Arguments, global: &Global, output: &Output) -> 
         );
     }
     match files.as_slice() {
-        [file] if files == named => one(file, arguments, global, output).await,
+        [file] if files == named => status_of_one(file, arguments, global, output).await,
         _ if arguments.watch || arguments.against.against.is_some() => {
             let what =
                 "--watch and --against are for a single stack, but you named several files or a folder";
@@ -53,7 +53,12 @@ pub async fn status(arguments: &Arguments, global: &Global, output: &Output) -> 
     }
 }
 
-async fn one(file: &Path, arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
+async fn status_of_one(
+    file: &Path,
+    arguments: &Arguments,
+    global: &Global,
+    output: &Output,
+) -> Result<Exit, Exit> {
     let loaded = stacks::load(file, output)?;
     let target = stacks::target(&loaded, global);
     if let Some(path) = &arguments.against.against {

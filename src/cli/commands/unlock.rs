@@ -15,7 +15,7 @@ use crate::{
     engine::{
         execute::{LOCK_SECONDS, UNRENEWED_SECONDS},
         handle::Handle,
-        identity::{self, Life},
+        identity::{self, Liveness},
     },
     output::render::when,
 };
@@ -36,27 +36,27 @@ pub async fn unlock(arguments: &Arguments, global: &Global, output: &Output) -> 
         let text = format!("Nobody holds the lock: the lock of {} has expired.\n", held.identity);
         return Ok(output.answer(&text));
     }
-    let life = identity::life(&held.identity);
-    output.answer_on(&told(&held, life, output))?;
+    let life = identity::liveness(&held.identity);
+    output.answer_on(&describe_lock(&held, life, output))?;
     confirmed(arguments, &held, &names, output)?;
     free(&cluster, &names, &held, life, output).await
 }
 
 /// Who holds the lock, and what happens if it is taken away.
-fn told(held: &Held, life: Life, output: &Output) -> String {
+fn describe_lock(held: &Held, life: Liveness, output: &Output) -> String {
     let Held { identity, since, .. } = held;
     let since = since.map(|since| format!(", which took it at {}", when(since))).unwrap_or_default();
     let known = match life {
-        Life::Over => "That run is dead: its process on this machine has ended.".to_owned(),
-        Life::Alive => "That run is alive: its process is running on this machine.".to_owned(),
-        Life::Unknown => format!(
+        Liveness::Over => "That run is dead: its process on this machine has ended.".to_owned(),
+        Liveness::Alive => "That run is alive: its process is running on this machine.".to_owned(),
+        Liveness::Unknown => format!(
             "It is not known whether that run is still alive. If it is dead, run `apply` instead: it takes over a \
              lock that has not been renewed for {LOCK_SECONDS} s."
         ),
     };
     let breaks = match life {
-        Life::Over => String::new(),
-        Life::Alive | Life::Unknown => format!(
+        Liveness::Over => String::new(),
+        Liveness::Alive | Liveness::Unknown => format!(
             "If you take the lock away from a run that is alive, it stops within {NOTICE} s, possibly in the middle of \
              a step. No other run can start before that, and the next apply resumes."
         ),
@@ -105,7 +105,7 @@ async fn free(
     cluster: &Handle,
     names: &Names,
     held: &Held,
-    life: Life,
+    life: Liveness,
     output: &Output,
 ) -> Result<Exit, Exit> {
     let failed = |error: kubernetes::Error| {
@@ -115,9 +115,9 @@ async fn free(
         )
     };
     let writer = cluster.writer();
-    let me = identity::beyond_this_run(cluster.now());
+    let me = identity::outliving_this_run(cluster.now());
     let lock = writer.break_lock(names, held, &me, output.now(), NOTICE + 5).await.map_err(failed)?;
-    if life != Life::Over {
+    if life != Liveness::Over {
         output.say(&format!("Waiting {NOTICE} s for that run to notice, if it is still alive."));
         tokio::time::sleep(Duration::from_secs(u64::from(NOTICE))).await;
     }

@@ -52,7 +52,7 @@ pub async fn after_apply(loaded: &StackFile, cluster: &Handle, asked: Option<&Pa
     };
     let what = match taken(loaded, cluster).await {
         // For example, the same stack on another cluster.
-        Ok(recording) if asked.is_none() && is_of_another(file, &recording) => {
+        Ok(recording) if asked.is_none() && is_of_another_stack(file, &recording) => {
             Ok(format!("Not recorded: {} belongs to another cluster or namespace.", file.display()))
         }
         Ok(recording) => written(&recording, file).map_err(|(reason, help)| format!("{reason}; {help}")),
@@ -93,7 +93,7 @@ fn written(recording: &Recording, file: &Path) -> Result<String, (String, String
     match input::text(file, limit::RECORDING) {
         Ok(before) if before == text => return Ok(format!("Recorded: {shown} has not changed.")),
         Ok(before) => match Recording::read(&before) {
-            Ok(before) if is_of_the_same(&before, recording) => {}
+            Ok(before) if is_of_the_same_stack(&before, recording) => {}
             Ok(before) => {
                 let why =
                     format!("it is a recording of stack `{}` in another namespace or cluster", before.stack);
@@ -111,12 +111,12 @@ fn written(recording: &Recording, file: &Path) -> Result<String, (String, String
     }
 }
 
-fn is_of_another(file: &Path, recording: &Recording) -> bool {
+fn is_of_another_stack(file: &Path, recording: &Recording) -> bool {
     let before = input::peek(file, limit::RECORDING).and_then(|text| Recording::read(&text).ok());
-    before.is_some_and(|before| !is_of_the_same(&before, recording))
+    before.is_some_and(|before| !is_of_the_same_stack(&before, recording))
 }
 
-fn is_of_the_same(one: &Recording, other: &Recording) -> bool {
+fn is_of_the_same_stack(one: &Recording, other: &Recording) -> bool {
     let same = |one: &Recording| (one.stack.clone(), one.namespace.clone(), one.cluster_uid.clone());
     same(one) == same(other)
 }

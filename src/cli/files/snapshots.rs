@@ -38,7 +38,7 @@ pub fn announce(plan: &mut Plan, given: Option<&Path>) {
     }
     let Some(folder) = folder(given) else { return };
     let was_chosen = given.is_some() || chosen().is_some();
-    let fate = fate(&folder, &env::temp_dir(), crate::cli::automated() && !was_chosen);
+    let fate = why_not_kept(&folder, &env::temp_dir(), crate::cli::automated() && !was_chosen);
     let folder = folder.display();
     plan.warnings.push(match fate {
         None => format!("the snapshot will be saved to `{folder}` on the machine that applies this plan"),
@@ -76,7 +76,7 @@ pub async fn fetched(
 }
 
 /// Why a folder will not be kept.
-fn fate(folder: &Path, temporary: &Path, of_a_runner: bool) -> Option<&'static str> {
+fn why_not_kept(folder: &Path, temporary: &Path, of_a_runner: bool) -> Option<&'static str> {
     match folder.starts_with(temporary) {
         true => Some("a temporary folder"),
         false => of_a_runner.then_some("which is deleted together with this CI runner"),
@@ -129,10 +129,14 @@ mod tests {
 
     #[test]
     fn a_folder_that_is_not_kept_is_pointed_out() {
-        let fate = |folder: &str, of_a_runner| fate(Path::new(folder), Path::new("/tmp"), of_a_runner);
+        let why_not_kept =
+            |folder: &str, of_a_runner| why_not_kept(Path::new(folder), Path::new("/tmp"), of_a_runner);
         let runner = Some("which is deleted together with this CI runner");
-        assert_eq!([fate("/root/state", true), fate("/backups", false)], [runner, None]);
-        assert_eq!([fate("/tmp/x", true), fate("/tmp/x", false)], [Some("a temporary folder"); 2]);
+        assert_eq!([why_not_kept("/root/state", true), why_not_kept("/backups", false)], [runner, None]);
+        assert_eq!(
+            [why_not_kept("/tmp/x", true), why_not_kept("/tmp/x", false)],
+            [Some("a temporary folder"); 2]
+        );
     }
 
     #[test]

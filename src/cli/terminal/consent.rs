@@ -8,7 +8,7 @@ use crate::{
     clients::input,
     desired::{Names, ORDINALS},
     plan::{Needs, Plan},
-    report::{Permissions, Unfinished, Which, needed},
+    report::{Allowances, Unfinished, Which, needed},
     value::{limit, object::Named},
     world::observed::journal::Ending,
 };
@@ -16,22 +16,22 @@ use crate::{
 /// Refuses permission to delete something that the plan does not delete: whoever
 /// gave it expects a different plan. If an apply resumes, the earlier run had the
 /// same permission and may have deleted it already.
-pub fn is_of_the_plan(
-    permissions: &Permissions,
+pub fn check_named_deletions(
+    allowances: &Allowances,
     plan: &Plan,
     names: &Names,
     unfinished: Option<&Unfinished>,
     refuse: impl FnOnce(&str, Option<&str>) -> Exit,
 ) -> Result<(), Exit> {
-    match beside(permissions, plan, names, unfinished) {
+    match explain_unneeded(allowances, plan, names, unfinished) {
         None => Ok(()),
         Some((what, help)) => Err(refuse(&what, Some(&help))),
     }
 }
 
 /// What is wrong with a permission, and what to do.
-fn beside(
-    permissions: &Permissions,
+fn explain_unneeded(
+    allowances: &Allowances,
     plan: &Plan,
     names: &Names,
     unfinished: Option<&Unfinished>,
@@ -42,7 +42,7 @@ fn beside(
     let was_done = |claim: &String| {
         unfinished.is_some() && (0..ORDINALS).any(|ordinal| names.claim(ordinal).name == *claim)
     };
-    let (claims, objects) = permissions.beside_the_plan(plan);
+    let (claims, objects) = allowances.beside_the_plan(plan);
     let claims: Vec<String> = claims.into_iter().filter(|claim| !was_done(claim)).collect();
     let objects = if unfinished.is_some() { Vec::new() } else { objects };
     if !claims.is_empty() {
@@ -69,13 +69,13 @@ fn listed(objects: &[Named]) -> String {
 
 /// Permissions that need not be given in advance, because the person at this
 /// terminal will be asked: those to delete something permanently.
-pub fn to_be_asked(permissions: &Permissions) -> Permissions {
-    Permissions { data_loss: Which::All, delete: Which::All, rollback: true, ..permissions.clone() }
+pub fn left_to_prompt(allowances: &Allowances) -> Allowances {
+    Allowances { data_loss: Which::All, delete: Which::All, rollback: true, ..allowances.clone() }
 }
 
 /// Refuses what is not permitted, and names the flags that permit it.
-pub fn is_given(permissions: &Permissions, plan: &Plan, output: &Output) -> Result<(), Exit> {
-    let missing = permissions.missing(plan).flags();
+pub fn is_given(allowances: &Allowances, plan: &Plan, output: &Output) -> Result<(), Exit> {
+    let missing = allowances.missing(plan).flags();
     if missing.is_empty() {
         return Ok(());
     }
@@ -86,8 +86,8 @@ pub fn is_given(permissions: &Permissions, plan: &Plan, output: &Output) -> Resu
 
 /// Asks whether to carry out the plan. To delete something permanently without a
 /// permission, or to delete the whole stack, only the stack's name counts as yes.
-pub fn asked(permissions: &Permissions, plan: &Plan, output: &Output) -> Result<(), Exit> {
-    let missing = permissions.missing(plan);
+pub fn asked(allowances: &Allowances, plan: &Plan, output: &Output) -> Result<(), Exit> {
+    let missing = allowances.missing(plan);
     let data =
         (!missing.data_loss.is_empty()).then(|| format!("the data of {}", missing.data_loss.join(", ")));
     let objects = (!missing.delete.is_empty()).then(|| listed(&missing.delete));
@@ -143,7 +143,7 @@ fn restarting(plan: &Plan) -> String {
 }
 
 /// The question for several plans that are applied together.
-pub fn of_several(plans: &[&Plan]) -> String {
+pub fn question_for_several(plans: &[&Plan]) -> String {
     let needs: Vec<Needs> = plans.iter().map(|plan| plan.needs()).collect();
     let data: Vec<String> = needs.iter().flat_map(|needs| needs.data_loss.clone()).collect();
     let objects: Vec<Named> = needs.iter().flat_map(|needs| needs.delete.clone()).collect();
@@ -255,21 +255,21 @@ mod tests {
         Plan { steps: vec![step], blocked: Vec::new(), unread: Vec::new(), changes: Vec::new(), ..made }
     }
 
-    fn allow(claims: &[&str]) -> Permissions {
+    fn allow(claims: &[&str]) -> Allowances {
         let claims = claims.iter().map(|claim| (*claim).to_owned()).collect();
-        Permissions { data_loss: Which::These(claims), ..Permissions::default() }
+        Allowances { data_loss: Which::These(claims), ..Allowances::default() }
     }
 
     #[test]
     fn permission_for_a_claim_that_is_kept_is_refused() {
         let plan = deletes("data-orders-4");
-        let wrong = |claims: &[&str]| beside(&allow(claims), &plan, &names(), None);
+        let wrong = |claims: &[&str]| explain_unneeded(&allow(claims), &plan, &names(), None);
         assert_eq!(wrong(&["data-orders-4"]), None);
         let (what, help) = wrong(&["data-orders-4", "data-orders-3"]).unwrap();
         assert_eq!(what, "--allow-data-loss names data-orders-3, which the plan does not delete");
         assert_eq!(help, "the plan deletes the data of data-orders-4");
         let nothing = Plan { steps: Vec::new(), ..plan.clone() };
-        assert_eq!(beside(&allow(&["data-orders-3"]), &nothing, &names(), None), None);
+        assert_eq!(explain_unneeded(&allow(&["data-orders-3"]), &nothing, &names(), None), None);
     }
 
     #[test]
@@ -283,7 +283,8 @@ mod tests {
             holds_lock: false,
         };
         let plan = deletes("data-orders-3");
-        let wrong = |claims: &[&str]| beside(&allow(claims), &plan, &names(), Some(&unfinished)).is_some();
+        let wrong =
+            |claims: &[&str]| explain_unneeded(&allow(claims), &plan, &names(), Some(&unfinished)).is_some();
         assert_eq!([wrong(&["data-orders-4", "data-orders-3"]), wrong(&["data-others-4"])], [false, true]);
     }
 
@@ -334,7 +335,7 @@ mod tests {
         let step = Step { costs: down, ..deletes.steps[0].clone() };
         let down = Plan { stack: "users".into(), steps: vec![step], ..deletes.clone() };
         assert_eq!(
-            of_several(&[&deletes, &down]),
+            question_for_several(&[&deletes, &down]),
             "Apply the plans of orders, users? They permanently delete the data of data-orders-4. They restart users-0. \
              These stacks will be unavailable: users. Only `yes` will be accepted:"
         );
@@ -342,9 +343,9 @@ mod tests {
 
     #[test]
     fn what_a_person_will_be_asked_needs_no_permission_before() {
-        let asked = to_be_asked(&Permissions::default());
+        let asked = left_to_prompt(&Allowances::default());
         let expected =
-            Permissions { data_loss: Which::All, delete: Which::All, downtime: false, rollback: true };
+            Allowances { data_loss: Which::All, delete: Which::All, downtime: false, rollback: true };
         assert_eq!(asked, expected);
     }
 }

@@ -51,7 +51,7 @@ impl Client {
         if role == ROOT {
             return Ok((role, allows));
         }
-        for permission in self.permissions(&role).await? {
+        for permission in self.allowances(&role).await? {
             let access = access(&permission);
             let keys = Keys { start: permission.key, end: permission.range_end };
             allows.entry(keys).and_modify(|has: &mut Access| *has = has.with(access)).or_insert(access);
@@ -59,7 +59,7 @@ impl Client {
         Ok((role, allows))
     }
 
-    async fn permissions(&self, role: &str) -> Result<Vec<proto::Permission>, Error> {
+    async fn allowances(&self, role: &str) -> Result<Vec<proto::Permission>, Error> {
         let call = async |channel, request| AuthClient::new(channel).role_get(request).await;
         let message = proto::AuthRoleGetRequest { role: role.to_owned() };
         Ok(self.ask(READ_DEADLINE, message, call).await?.perm)
@@ -138,7 +138,7 @@ impl Client {
     /// Gives a role exactly this access. etcd replaces the first entry that starts at the same
     /// key if it is for the same range, and otherwise adds one, which takes nothing away.
     async fn grant(&self, role: &str, keys: &Keys, wanted: Access) -> Result<(), Error> {
-        let all = self.permissions(role).await?;
+        let all = self.allowances(role).await?;
         let is_same = |one: &&proto::Permission| one.key == keys.start && one.range_end == keys.end;
         let first = all.iter().find(|one| one.key == keys.start);
         let replaced = usize::from(first.as_ref().is_some_and(is_same));

@@ -224,14 +224,14 @@ fn without_answer(cause: &(dyn error::Error + 'static)) -> Error {
         return Error::Unreachable(format!("no connection within {} s{AS_MUTE}", CONNECT_TIMEOUT.as_secs()));
     }
     if text.contains("received fatal alert") {
-        return Error::Refused(in_words(&text));
+        return Error::Refused(describe(&text));
     }
     if chain.iter().any(|cause| cause.is::<TimeoutExpired>()) {
         return Error::Ambiguous(NO_ANSWER.to_owned());
     }
     match chain.iter().any(|cause| cause.is::<ConnectError>()) {
         true if chain.iter().any(|cause| is_broken(*cause)) => Error::Unreachable(broken(&text)),
-        true => Error::Refused(in_words(&text)),
+        true => Error::Refused(describe(&text)),
         false => Error::Ambiguous(broken(&text)),
     }
 }
@@ -260,7 +260,7 @@ fn broken(text: &str) -> String {
 }
 
 /// What a TLS error means, followed by the library's own wording.
-fn in_words(text: &str) -> String {
+fn describe(text: &str) -> String {
     let meaning = [
         ("UnknownIssuer", "the member's certificate was signed by another authority"),
         // Another authority with the same name.

@@ -53,7 +53,7 @@ impl Login {
             return Ok(Some(token.clone()));
         }
         let token = match self.authenticate(channel).await {
-            Err(Error::RpcNotSupportedForLearner) => self.at_a_voter().await?,
+            Err(Error::RpcNotSupportedForLearner) => self.log_in_at_a_voter().await?,
             answer => answer?,
         };
         *known = token.clone().map(|token| (token, Instant::now()));
@@ -62,7 +62,7 @@ impl Login {
 
     /// `others` covers every possible ordinal, and most have no pod, so the only error worth reporting
     /// is a refusal.
-    async fn at_a_voter(&self) -> Result<Option<Token>, Error> {
+    async fn log_in_at_a_voter(&self) -> Result<Option<Token>, Error> {
         let mut answers: FuturesUnordered<_> =
             self.others.iter().map(|other| self.authenticate(other.clone())).collect();
         while let Some(answer) = answers.next().await {

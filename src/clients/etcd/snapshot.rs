@@ -45,7 +45,7 @@ async fn open(member: &Client) -> Result<Answers, Error> {
     let whole = CONNECT_TIMEOUT + SILENCE;
     match tokio::time::timeout(whole, client.snapshot(request)).await {
         Ok(Ok(answer)) => Ok(answer.into_inner().boxed()),
-        Ok(Err(status)) => Err(broken_off(0, Error::from(status))),
+        Ok(Err(status)) => Err(interrupted(0, Error::from(status))),
         Err(_) => Err(silent(0, whole)),
     }
 }
@@ -73,7 +73,7 @@ impl Progress {
         match tokio::time::timeout(self.silence, self.bytes()).await {
             Ok(Ok(None)) => self.must_be_whole().map(|()| None),
             Ok(Ok(piece)) => Ok(piece),
-            Ok(Err(status)) => Err(broken_off(self.received, Error::from(status))),
+            Ok(Err(status)) => Err(interrupted(self.received, Error::from(status))),
             Err(_) => Err(silent(self.received, self.silence)),
         }
     }
@@ -110,7 +110,7 @@ fn silent(received: u64, silence: Duration) -> Error {
 }
 
 /// Reading changes nothing, so its outcome cannot be unknown.
-fn broken_off(received: u64, error: Error) -> Error {
+fn interrupted(received: u64, error: Error) -> Error {
     match error {
         Error::Ambiguous(reason) => Error::BrokenOff { received, reason },
         other => other,

@@ -135,7 +135,7 @@ fn refusal(error: &io::Error) -> Option<Refused> {
 pub(super) struct Tls {
     connector: TlsConnector,
     name: ServerName<'static>,
-    ear: Arc<Ear>,
+    ear: Arc<HandshakeRecorder>,
 }
 
 impl fmt::Debug for Tls {
@@ -160,7 +160,12 @@ impl Tls {
         let provider = Arc::new(ring::default_provider());
         let own = own.map(Arc::new);
         let verifier = ca_pem.map(|pem| verifier(pem, &provider)).transpose()?;
-        let ear = Arc::new(Ear { own, verifier, provider: provider.clone(), heard: Mutex::default() });
+        let ear = Arc::new(HandshakeRecorder {
+            own,
+            verifier,
+            provider: provider.clone(),
+            heard: Mutex::default(),
+        });
         let mut config = ClientConfig::builder_with_provider(provider)
             .with_safe_default_protocol_versions()
             .map_err(unusable)?
@@ -174,7 +179,7 @@ impl Tls {
 
     /// Makes the handshake.
     pub async fn connect(&self, stream: Box<dyn Stream>) -> io::Result<TlsStream<Box<dyn Stream>>> {
-        self.ear.hears(|hello| *hello = Hello::default());
+        self.ear.record(|hello| *hello = Hello::default());
         self.connector.connect(self.name.clone(), stream).await
     }
 
@@ -213,22 +218,22 @@ fn unusable(error: impl fmt::Display) -> Error {
 
 /// Listens to a handshake.
 #[derive(Debug)]
-struct Ear {
+struct HandshakeRecorder {
     own: Option<Arc<CertifiedKey>>,
     verifier: Option<Arc<WebPkiServerVerifier>>,
     provider: Arc<CryptoProvider>,
     heard: Mutex<Hello>,
 }
 
-impl Ear {
-    fn hears(&self, what: impl FnOnce(&mut Hello)) {
+impl HandshakeRecorder {
+    fn record(&self, what: impl FnOnce(&mut Hello)) {
         what(&mut self.heard.lock().unwrap_or_else(PoisonError::into_inner));
     }
 }
 
-impl ResolvesClientCert for Ear {
+impl ResolvesClientCert for HandshakeRecorder {
     fn resolve(&self, authorities: &[&[u8]], _: &[SignatureScheme]) -> Option<Arc<CertifiedKey>> {
-        self.hears(|hello| hello.accepts = Some(authorities.iter().map(|name| name.to_vec()).collect()));
+        self.record(|hello| hello.accepts = Some(authorities.iter().map(|name| name.to_vec()).collect()));
         self.own.clone()
     }
 
@@ -237,7 +242,7 @@ impl ResolvesClientCert for Ear {
     }
 }
 
-impl ServerCertVerifier for Ear {
+impl ServerCertVerifier for HandshakeRecorder {
     fn verify_server_cert(
         &self,
         certificate: &CertificateDer<'_>,
@@ -246,7 +251,7 @@ impl ServerCertVerifier for Ear {
         ocsp: &[u8],
         now: UnixTime,
     ) -> Result<ServerCertVerified, rustls::Error> {
-        self.hears(|hello| hello.presents = Some(certificate.to_vec()));
+        self.record(|hello| hello.presents = Some(certificate.to_vec()));
         match &self.verifier {
             Some(verifier) => verifier.verify_server_cert(certificate, intermediates, name, ocsp, now),
             None => Ok(ServerCertVerified::assertion()),

@@ -122,7 +122,7 @@ async fn configuration(options: &Connect) -> Result<(Config, String), Error> {
     let mut config = config.map_err(|error| {
         Error::Context(format!("context `{context}` cannot be used: {}", kubeconfig::reason(&error)))
     })?;
-    config.proxy_url = configured.or_else(|| proxy::of_the_environment(&config.cluster_url));
+    config.proxy_url = configured.or_else(|| proxy::proxy_from_environment(&config.cluster_url));
     Ok((config, context))
 }
 

@@ -176,7 +176,7 @@ impl Error {
 
 /// Reads a `Status` object.
 /// <https://kubernetes.io/docs/reference/using-api/api-concepts/#errors>
-pub fn of_status(code: u16, body: &Value) -> Error {
+pub fn from_status(code: u16, body: &Value) -> Error {
     let message = message(body);
     let causes: &[Value] = body["details"]["causes"].as_array().map_or(&[], Vec::as_slice);
     let has = |reason: &str| causes.iter().any(|cause| cause["reason"] == reason);
@@ -185,7 +185,7 @@ pub fn of_status(code: u16, body: &Value) -> Error {
         400 | 500 if webhook::is_silent(&message) => Error::Webhook(message),
         401 => Error::Unauthorized,
         403 if has("NamespaceTerminating") => Error::NamespaceTerminating(message),
-        403 if body["kind"] == "Status" && !is_about_rights(&message) => {
+        403 if body["kind"] == "Status" && !is_missing_permission(&message) => {
             Error::Invalid { message, fields: fields() }
         }
         403 => Error::Forbidden(message),
@@ -223,7 +223,7 @@ pub fn words(body: &mut Value) -> Option<&mut String> {
 /// A missing permission reads `pods is forbidden: User "x" cannot list resource`;
 /// quotas, Pod Security, policies and webhooks answer 403 with other messages
 /// (`k8s.io/apiserver/pkg/endpoints/handlers/responsewriters/errors.go`).
-fn is_about_rights(message: &str) -> bool {
+fn is_missing_permission(message: &str) -> bool {
     message.contains("forbidden: User \"")
 }
 
@@ -257,7 +257,7 @@ mod tests {
     use super::*;
 
     fn status(code: u16, message: &str, causes: Value) -> Error {
-        of_status(code, &json!({ "kind": "Status", "message": message, "details": { "causes": causes } }))
+        from_status(code, &json!({ "kind": "Status", "message": message, "details": { "causes": causes } }))
     }
 
     #[test]
@@ -290,8 +290,8 @@ mod tests {
     #[test]
     fn what_answers_in_the_servers_place_is_quoted() {
         let proxy = json!("<h1>access denied by proxy</h1>\n");
-        assert_eq!(of_status(403, &proxy), Error::Forbidden("<h1>access denied by proxy</h1>".to_owned()));
-        assert_eq!(of_status(502, &json!("")), Error::Server("502: no reason given".to_owned()));
+        assert_eq!(from_status(403, &proxy), Error::Forbidden("<h1>access denied by proxy</h1>".to_owned()));
+        assert_eq!(from_status(502, &json!("")), Error::Server("502: no reason given".to_owned()));
     }
 
     #[test]

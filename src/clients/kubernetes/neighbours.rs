@@ -156,7 +156,7 @@ fn neighbours_among(all: &[(&str, Value)], ours: &Ours<'_>) -> Neighbours {
     let here: BTreeSet<&str> = all.iter().map(|(_, item)| text(item, "uid")).collect();
     let of_stack = all.iter().filter(|(kind, item)| ours.has(kind, item));
     let of_stack: BTreeSet<&str> = of_stack.map(|(_, item)| text(item, "uid")).collect();
-    for (kind, item) in all.iter().filter(|(kind, item)| is_of_others(kind, item, ours, &here)) {
+    for (kind, item) in all.iter().filter(|(kind, item)| is_foreign(kind, item, ours, &here)) {
         let name = text(item, "name").to_owned();
         if owners(item).iter().any(|owner| owner["uid"].as_str().is_some_and(|uid| of_stack.contains(uid))) {
             neighbours.owned.insert(format!("{kind}/{name}"));
@@ -173,7 +173,7 @@ fn owners(item: &Value) -> &[Value] {
 /// An object that a controller derived from one that is `here` is left out,
 /// because its owner is listed. If the owner is outside the namespace, the
 /// derived object is all that can be seen of it.
-fn is_of_others(kind: &str, item: &Value, ours: &Ours<'_>, here: &BTreeSet<&str>) -> bool {
+fn is_foreign(kind: &str, item: &Value, ours: &Ours<'_>, here: &BTreeSet<&str>) -> bool {
     // Kubernetes creates these in every namespace, and recreates them.
     let everywhere = [("ConfigMap", "kube-root-ca.crt"), ("ServiceAccount", "default")];
     let is_here = |owner: &Value| owner["uid"].as_str().is_some_and(|uid| here.contains(uid));
@@ -194,7 +194,7 @@ mod tests {
         let ours = Ours::of(&names, mine.iter());
         let others = |kind: &str, name: &str| {
             let metadata = json!({ "name": name, "labels": { STACK_LABEL: "orders" } });
-            is_of_others(kind, &json!({ "metadata": metadata }), &ours, &BTreeSet::new())
+            is_foreign(kind, &json!({ "metadata": metadata }), &ours, &BTreeSet::new())
         };
         let theirs = [
             ("Secret", "orders-server-copy"),

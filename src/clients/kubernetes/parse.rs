@@ -84,7 +84,7 @@ fn owners(value: &Value) -> &[Value] {
     value.pointer("/metadata/ownerReferences").and_then(Value::as_array).map_or(&[], Vec::as_slice)
 }
 
-fn in_words(owner: &Value) -> String {
+fn describe(owner: &Value) -> String {
     let part = |field: &str| text(owner, field).unwrap_or_default();
     format!("{}/{}", part("/kind"), part("/name"))
 }
@@ -234,7 +234,7 @@ pub fn claim(value: &Value) -> Claim {
         cluster_id: annotation(CLUSTER_ID).and_then(|id| id.parse().ok()),
         folder: annotation(FOLDER).map(str::to_owned),
         terminating: value.pointer("/metadata/deletionTimestamp").is_some(),
-        owners: owners(value).iter().map(in_words).collect(),
+        owners: owners(value).iter().map(describe).collect(),
         class: text(value, "/spec/storageClassName"),
         requested: amount(value, "/spec/resources/requests/storage"),
         capacity: amount(value, "/status/capacity/storage"),

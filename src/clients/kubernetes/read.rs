@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use futures::future::join_all;
 use serde_json::Value;
 
-use super::{Error, Reader, content::Content, parse, path, quoted, request::Answer, rights, secret};
+use super::{Error, Reader, content::Content, parse, path, permissions, quoted, request::Answer, secret};
 use crate::{
     desired::{Desired, Names, STACK_LABEL},
     value::{
@@ -14,8 +14,8 @@ use crate::{
         object::{Kind, Object, ObjectKey},
     },
     world::observed::{
-        Claim, Event, Journal, Live, Lookup, Neighbours, Node, Password, Pod, Revision, Right, SecretFacts,
-        Target,
+        Claim, Event, Journal, Live, Lookup, Neighbours, Node, Password, Permission, Pod, Revision,
+        SecretFacts, Target,
     },
 };
 
@@ -176,13 +176,14 @@ impl Reader {
             self.nodes(),
             self.quotas(&desired.names.namespace),
             self.minor_version(),
-            rights::rights(&self.http, desired),
+            permissions::check(&self.http, desired),
         );
         let namespace = live.objects.get(&desired.namespace.key);
         let namespace_exists = namespace.is_some_and(|found| found.found().is_some());
         // Permission to create a namespace is only needed if it does not exist.
-        let is_needed =
-            |right: &Right| !(namespace_exists && right.verb == "create" && right.resource == "namespaces");
+        let is_needed = |right: &Permission| {
+            !(namespace_exists && right.verb == "create" && right.resource == "namespaces")
+        };
         live.rights = rights?.into_iter().filter(is_needed).collect();
         live.kubernetes = kubernetes;
         live.revisions = revisions?;
@@ -257,7 +258,7 @@ impl Reader {
         let path = format!("/api/v1/namespaces/{namespace}/events?fieldSelector=involvedObject.uid%3D{uid}");
         let Ok(answer) = self.http.get(&path).await else { return Vec::new() };
         let mut events = answer.body["items"].as_array().cloned().unwrap_or_default();
-        events.retain(tells_trouble);
+        events.retain(reports_trouble);
         // The list is sorted by name, which only says when an event first
         // happened.
         events.sort_by(|one, other| last_seen(other).cmp(last_seen(one)));
@@ -374,7 +375,7 @@ fn facts(key: &ObjectKey, found: &Result<Option<Value>, Error>) -> Option<(Objec
 }
 
 /// Warnings, and why a claim has no volume, which Kubernetes reports as normal.
-fn tells_trouble(event: &Value) -> bool {
+fn reports_trouble(event: &Value) -> bool {
     event["type"] == "Warning"
         || event["reason"] == "FailedBinding"
         || event["reason"] == "ExternalProvisioning"

@@ -107,7 +107,7 @@ impl Http {
                 *words = shown(words);
             }
             Err(Failed {
-                error: error::of_status(code, &body),
+                error: error::from_status(code, &body),
                 retry_after: Some(retry_after(&parts.headers)),
             })
         };

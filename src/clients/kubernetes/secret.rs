@@ -61,7 +61,7 @@ pub fn facts(body: &Value) -> SecretFacts {
         keys: values.keys().cloned().collect(),
         // One that is imported need not name itself.
         trusts: match &certificate {
-            Some(Ok(facts)) if facts.usage == Usage::Authority => itself(&values, trusts),
+            Some(Ok(facts)) if facts.usage == Usage::Authority => trusted_by(&values, trusts),
             _ => trusts,
         },
         certificate,
@@ -70,7 +70,7 @@ pub fn facts(body: &Value) -> SecretFacts {
 }
 
 /// What an authority trusts, itself first.
-fn itself(values: &BTreeMap<String, Vec<u8>>, trusts: Vec<Authority>) -> Vec<Authority> {
+fn trusted_by(values: &BTreeMap<String, Vec<u8>>, trusts: Vec<Authority>) -> Vec<Authority> {
     let own = values.get("tls.crt").and_then(|pem| pki::authorities(pem).into_iter().next());
     let others = trusts.into_iter().filter(|one| own.as_ref() != Some(one)).collect::<Vec<_>>();
     own.into_iter().chain(others).collect()

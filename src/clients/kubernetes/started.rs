@@ -98,7 +98,7 @@ impl Reader {
 
     async fn ask_member(&self, member: &Member<'_>) -> Result<Started, Unseen> {
         let (sources, seen) =
-            tokio::join!(self.sources(member, sources::of_variables(member)), self.process(member));
+            tokio::join!(self.sources(member, sources::variable_sources(member)), self.process(member));
         let (process, shell) = match seen {
             Ok((process, shell)) => (process, Ok(shell)),
             Err(reason) => match self.logged(member).await {
@@ -154,7 +154,7 @@ impl Reader {
         shell: Result<Shell<'_>, String>,
     ) -> Result<(BTreeMap<String, String>, bool), Unseen> {
         let unasked = |reason: String| member.unasked("a configuration file".to_owned(), reason);
-        let places = sources::of_file(member, path);
+        let places = sources::file_sources(member, path);
         let is_secret = places.iter().any(|(object, _)| object.kind == Kind::Secret);
         let sources = self.sources(member, places.iter().map(|(object, _)| object.clone())).await;
         let text = match (sources.file(&places)?, shell) {

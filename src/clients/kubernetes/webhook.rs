@@ -36,7 +36,7 @@ impl Reader {
         let configured = self.configured_webhooks().await;
         for reason in &mut failed {
             let owner = name(reason).and_then(|name| configured.get(name));
-            **reason = in_words(reason, owner.map(String::as_str));
+            **reason = describe(reason, owner.map(String::as_str));
         }
     }
 
@@ -57,7 +57,7 @@ impl Reader {
     }
 }
 
-fn in_words(reason: &str, owner: Option<&str>) -> String {
+fn describe(reason: &str, owner: Option<&str>) -> String {
     let owner = owner.map(|owner| format!(" of `{owner}`")).unwrap_or_default();
     let webhook = name(reason).map(|name| format!("webhook `{name}`{owner}"));
     let webhook = webhook.unwrap_or_else(|| "a webhook".to_owned());
@@ -80,13 +80,13 @@ mod tests {
         assert!(
             is_silent(dead) && is_silent(old) && !is_silent("admission webhook \"x\" denied the request: no")
         );
-        let words = in_words(dead, Some("ValidatingWebhookConfiguration/guard"));
+        let words = describe(dead, Some("ValidatingWebhookConfiguration/guard"));
         assert!(
             words.starts_with(
                 "webhook `guard.example.test` of `ValidatingWebhookConfiguration/guard` does not answer"
             ),
             "{words}"
         );
-        assert!(in_words(old, None).starts_with("webhook `old.example.test` does not support dry runs"));
+        assert!(describe(old, None).starts_with("webhook `old.example.test` does not support dry runs"));
     }
 }

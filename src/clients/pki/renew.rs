@@ -99,7 +99,7 @@ pub(super) fn first(pem: &str) -> Result<String, Error> {
 }
 
 /// The authorities above one and the next one, as far as they are stored with them.
-pub(super) fn above(authority: &Credentials) -> Result<String, Error> {
+pub(super) fn related_authorities(authority: &Credentials) -> Result<String, Error> {
     let next = authority.next.iter().map(|next| &next.certificate_pem);
     let (mut keys, mut issuers) = (Vec::new(), Vec::new());
     for pem in next.chain([&authority.certificate_pem]) {

@@ -6,7 +6,7 @@ use jiff::Timestamp;
 
 use crate::{
     engine::observe::Planned,
-    plan::{action_hashes, broken_at, goes_on, not_ours, removed},
+    plan::{action_hashes, broken_at, not_ours, removed, resumes},
     report::unfinished,
     value::member::Id,
     world::observed::Proposal,
@@ -23,11 +23,11 @@ pub fn is_same(approved: &Planned, now: &Planned, steps_before: usize) -> bool {
 /// Whether a plan is part of the approved one, which resumes an interrupted run:
 /// what that run began may have taken effect in the meantime.
 pub fn is_less(approved: &Planned, now: &Planned, time: Timestamp) -> bool {
-    let resumes = unfinished(&approved.plan, &approved.observed.live, time).is_some();
+    let is_interrupted = unfinished(&approved.plan, &approved.observed.live, time).is_some();
     let known: BTreeSet<Id> = removed(&approved.plan.steps).collect();
     let shown = not_ours(&approved.plan);
-    resumes
-        && goes_on(&action_hashes(&approved.plan.steps), &action_hashes(&now.plan.steps))
+    is_interrupted
+        && resumes(&action_hashes(&approved.plan.steps), &action_hashes(&now.plan.steps))
         && removed(&now.plan.steps).all(|id| known.contains(&id))
         && not_ours(&now.plan).keys().all(|field| shown.contains_key(field))
 }

@@ -37,7 +37,7 @@ impl<W: World> Run<'_, W> {
             Action::AdoptCluster { cluster_id } => self.adopt_cluster(*cluster_id).await,
             Action::SetAside { namespace, release } => Ok(self.world.set_aside(namespace, release).await?),
             Action::DisarmStopHook { ordinal, name: _ } => self.disarm_stop_hook(*ordinal).await,
-            Action::BeginFounding => self.begin_founding().await,
+            Action::BeginFounding => self.begin_bootstrap().await,
             Action::RecordCluster => self.record_cluster().await,
             Action::AddLearner { ordinal: _, name, peer_url } => self.add_learner(name, peer_url).await,
             Action::Promote { ordinal, name, peer_url } => self.promote(*ordinal, name, peer_url).await,
@@ -52,7 +52,7 @@ impl<W: World> Run<'_, W> {
             Action::ForgetMember { name } => self.forget_member(name).await,
             Action::DeleteClaim { ordinal, claim: _, uid } => self.delete_claim(*ordinal, uid).await,
             Action::Delete { key, uid } | Action::DeleteNamespace { key, uid } => {
-                self.take_away(key, uid).await
+                self.delete_if_ours(key, uid).await
             }
             Action::StopMembers { object, expects, take } => self.stop_members(object, expects, take).await,
             Action::Restore { snapshot, claim, pod } => self.restore(snapshot.as_ref(), claim, pod).await,

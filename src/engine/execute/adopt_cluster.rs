@@ -19,7 +19,7 @@ impl<W: World> Run<'_, W> {
             )));
         }
         self.journal.cluster_id = Some(cluster_id);
-        self.write_down().await
+        self.write_journal().await
     }
 
     /// Makes the stop hook of this pod fail, if it has one, so that its member stays in the

@@ -75,7 +75,7 @@ impl<W: World> Run<'_, W> {
         going: Option<usize>,
     ) -> Result<Result<Membership, String>, Halt> {
         let mut reason = None;
-        for ordinal in self.in_turn().into_iter().filter(|ordinal| Some(*ordinal) != going) {
+        for ordinal in self.asking_order().into_iter().filter(|ordinal| Some(*ordinal) != going) {
             self.world.hold_lock().await?;
             match self.list_of(ordinal).await? {
                 Ok(membership) => {
@@ -92,7 +92,7 @@ impl<W: World> Run<'_, W> {
     }
 
     /// The member that answered last, then those in the journal, then all others.
-    fn in_turn(&self) -> Vec<usize> {
+    fn asking_order(&self) -> Vec<usize> {
         let recorded = self.journal.members.keys().filter_map(|name| self.names.ordinal_named(name));
         let mut all: Vec<usize> = Vec::new();
         for ordinal in self.answered.into_iter().chain(recorded).chain(0..ORDINALS) {

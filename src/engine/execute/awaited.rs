@@ -15,16 +15,18 @@ impl<W: World> Run<'_, W> {
     /// What is still missing before a wait is over.
     pub(super) async fn lacks(&mut self, wait: &Wait) -> Result<Missing, Halt> {
         let (ordinal, missing) = match wait {
-            Wait::Founded { ordinal } => (*ordinal, self.not_founded(*ordinal).await?),
+            Wait::Founded { ordinal } => (*ordinal, self.why_not_bootstrapped(*ordinal).await?),
             Wait::Joined { ordinal, peer_url } => (*ordinal, self.not_joined(*ordinal, peer_url).await?),
             Wait::Voting { ordinal, peer_url } => (*ordinal, self.not_voting(*ordinal, peer_url).await?),
             Wait::Gone { ordinal } => (*ordinal, self.pod(*ordinal).await?.map(|pod| leaving(&pod))),
             Wait::ClaimGone { ordinal, uid } => (*ordinal, self.claim_stays(*ordinal, uid).await?),
-            Wait::Emptied { ordinal, claim_uid } => (*ordinal, self.not_emptied(*ordinal, claim_uid).await?),
+            Wait::Emptied { ordinal, claim_uid } => {
+                (*ordinal, self.why_not_emptied(*ordinal, claim_uid).await?)
+            }
             Wait::Restarted { ordinal, peer_url, pod_uid } => {
                 (*ordinal, self.not_restarted(*ordinal, peer_url, pod_uid).await?)
             }
-            Wait::Back { ordinals } => return self.not_back(ordinals).await,
+            Wait::Back { ordinals } => return self.first_voter_not_back(ordinals).await,
             Wait::Adopted { replicas } => return self.not_adopted(*replicas).await,
             Wait::Presents { side, authority } => return self.not_presented(*side, authority).await,
             Wait::DataOf { minor, settled } => return self.data_not_of(minor, *settled).await,
@@ -34,7 +36,7 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Clients can only connect once the pod is Ready.
-    async fn not_founded(&mut self, ordinal: usize) -> Result<Option<String>, Halt> {
+    async fn why_not_bootstrapped(&mut self, ordinal: usize) -> Result<Option<String>, Halt> {
         let name = self.names.member(ordinal);
         let mut status = match self.world.status(ordinal).await {
             Ok(status) => status,
@@ -118,7 +120,7 @@ impl<W: World> Run<'_, W> {
         Ok(claim.map(|_| format!("{} to be deleted", self.names.holder(ordinal))))
     }
 
-    async fn not_emptied(&mut self, ordinal: usize, claim_uid: &str) -> Result<Option<String>, Halt> {
+    async fn why_not_emptied(&mut self, ordinal: usize, claim_uid: &str) -> Result<Option<String>, Halt> {
         let holder = self.names.holder(ordinal);
         Ok(match self.claim(ordinal).await? {
             Some(claim) if claim.uid != claim_uid && !claim.terminating => None,
@@ -160,7 +162,7 @@ impl<W: World> Run<'_, W> {
             Ok(membership) => membership,
             Err(reason) => return Ok(Some(format!("a voter to answer: {reason}"))),
         };
-        let lacks = self.not_level(ordinal, peer_url, &membership).await?;
+        let lacks = self.why_not_caught_up(ordinal, peer_url, &membership).await?;
         let lacks = lacks.or_else(|| (!pod.ready).then(|| format!("{name} to be Ready")));
         if lacks.is_none() {
             self.replaced.insert(pod_uid.to_owned(), pod.uid);
@@ -170,7 +172,7 @@ impl<W: World> Run<'_, W> {
 
     /// What a restarted member still lacks. If its ID is not the listed one,
     /// its data has changed.
-    async fn not_level(
+    async fn why_not_caught_up(
         &mut self,
         ordinal: usize,
         peer_url: &str,
@@ -207,7 +209,7 @@ impl<W: World> Run<'_, W> {
 
     /// The first voter that is not back, or does not follow the same leader as the
     /// others. Checks all members while the list cannot be read.
-    async fn not_back(&mut self, ordinals: &[usize]) -> Result<Missing, Halt> {
+    async fn first_voter_not_back(&mut self, ordinals: &[usize]) -> Result<Missing, Halt> {
         let listed = self.try_list(None).await?.ok().map(|membership| self.voters(&membership));
         let mut leader = None;
         // A learner is never Ready, and an unlisted member does not serve.

@@ -48,6 +48,6 @@ impl<W: World> Run<'_, W> {
             | Change::GiveRole { .. }
             | Change::TakeRole { .. } => {}
         }
-        if self.journal.auth == before { Ok(()) } else { self.write_down().await }
+        if self.journal.auth == before { Ok(()) } else { self.write_journal().await }
     }
 }

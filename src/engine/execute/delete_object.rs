@@ -12,7 +12,7 @@ use crate::{
 impl<W: World> Run<'_, W> {
     /// Deletes the object with this uid, if it still belongs to this stack, and returns
     /// once it is gone. An object that was recreated since is kept.
-    pub(super) async fn take_away(&mut self, key: &ObjectKey, uid: &str) -> Result<(), Halt> {
+    pub(super) async fn delete_if_ours(&mut self, key: &ObjectKey, uid: &str) -> Result<(), Halt> {
         self.repeated(SECOND, async |run| {
             let Some(found) = run.still_there(key, uid).await? else { return Ok(Ok(())) };
             if let Some(why) = stays_because(&found, &run.names.stack) {
@@ -51,7 +51,7 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Fails if another manager has set a field, because someone may rely on the object.
-    pub(super) async fn set_by_nobody_else(&mut self, key: &ObjectKey) -> Result<(), Halt> {
+    pub(super) async fn require_no_other_manager(&mut self, key: &ObjectKey) -> Result<(), Halt> {
         let others = self.look(key).await?.map(|found| set_by_others(&found)).unwrap_or_default();
         match others.as_slice() {
             [] => Ok(()),

@@ -16,11 +16,11 @@ use crate::{
 
 impl<W: World> Run<'_, W> {
     /// A pod's state, to end a line with.
-    pub(super) async fn pod_in_words(&mut self, ordinal: usize) -> String {
-        format!(" ({})", self.pod_in_short(ordinal).await)
+    pub(super) async fn describe_pod(&mut self, ordinal: usize) -> String {
+        format!(" ({})", self.summarize_pod(ordinal).await)
     }
 
-    async fn pod_in_short(&self, ordinal: usize) -> String {
+    async fn summarize_pod(&self, ordinal: usize) -> String {
         let pod = match self.world.pod(ordinal).await {
             Lookup::Found(pod) => pod,
             Lookup::Absent => {
@@ -37,9 +37,9 @@ impl<W: World> Run<'_, W> {
             Some(trouble) if is_unbound(trouble) => {
                 let mut events = self.world.events(ordinal).await.into_iter();
                 let of_claim = events.find(|event| event.claim.is_some());
-                of_claim.map_or_else(|| trouble.in_words(), |event| event.to_string())
+                of_claim.map_or_else(|| trouble.describe(), |event| event.to_string())
             }
-            Some(trouble) => trouble.in_words(),
+            Some(trouble) => trouble.describe(),
             None if pod.phase == "Pending" => {
                 let events = self.world.events(ordinal).await;
                 let why = events.into_iter().find(|event| adds(event, &pod));
@@ -75,10 +75,10 @@ impl<W: World> Run<'_, W> {
             Lookup::Failed(reason) => details.push(format!("pod {name} cannot be read: {reason}")),
         }
         if let Lookup::Found(claim) = self.world.claim(ordinal).await {
-            details.extend(claim_in_words(&claim));
+            details.extend(describe_claim(&claim));
         }
         details.extend(events.into_iter().take(3).map(|event| format!("event: {event}")));
-        details.extend(self.members_in_words().await);
+        details.extend(self.describe_members().await);
         Halt::Stopped { reason, details }
     }
 
@@ -103,7 +103,7 @@ impl<W: World> Run<'_, W> {
     }
 
     /// The state of the cluster, in a line.
-    async fn members_in_words(&mut self) -> Option<String> {
+    async fn describe_members(&mut self) -> Option<String> {
         let mut membership = None;
         for ordinal in 0..self.journal.members.len().max(1) {
             if membership.is_none() {
@@ -166,7 +166,7 @@ fn described(pod: &Pod) -> Vec<String> {
 }
 
 /// What is wrong with a claim. A pending one has events that say so.
-fn claim_in_words(claim: &Claim) -> Option<String> {
+fn describe_claim(claim: &Claim) -> Option<String> {
     if claim.terminating {
         return Some(format!("claim {} is being deleted", claim.name));
     }
@@ -316,13 +316,13 @@ mod tests {
             prunable: false,
             folder: None,
         };
-        assert_eq!(claim_in_words(&claim("Bound", false)), None);
+        assert_eq!(describe_claim(&claim("Bound", false)), None);
         assert_eq!(
-            claim_in_words(&claim("Lost", false)).as_deref(),
+            describe_claim(&claim("Lost", false)).as_deref(),
             Some("claim data-orders-0 is Lost: its volume is gone")
         );
         assert_eq!(
-            claim_in_words(&claim("Bound", true)).as_deref(),
+            describe_claim(&claim("Bound", true)).as_deref(),
             Some("claim data-orders-0 is being deleted")
         );
     }

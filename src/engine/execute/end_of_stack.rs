@@ -46,14 +46,14 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Fails if the namespace contains anything else, even if it came after the plan.
-    pub(super) async fn nothing_of_others(&mut self) -> Result<(), Halt> {
+    pub(super) async fn require_no_foreign_objects(&mut self) -> Result<(), Halt> {
         let key = self.names.namespace_key();
         let what = format!("the contents of `{key}`");
         let found = self.patiently(&what, async |world| world.neighbours().await).await?.unwrap_or_default();
         let unread = found
-            .unread_in_words()
+            .describe_unread()
             .map(|kinds| format!("it is unclear what else is in it: {kinds} cannot be listed"));
-        match found.in_words().map(|others| format!("it holds {others}")).or(unread) {
+        match found.describe().map(|others| format!("it holds {others}")).or(unread) {
             None => Ok(()),
             Some(why) => Err(Halt::because(format!("`{key}` cannot be deleted, because {why}"))),
         }

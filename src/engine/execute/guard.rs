@@ -15,14 +15,14 @@ impl<W: World> Run<'_, W> {
     /// Returns once the guard holds.
     pub(super) async fn guard(&mut self, guard: &Guard) -> Result<(), Halt> {
         match guard {
-            Guard::NeverFounded => self.never_founded().await,
+            Guard::NeverFounded => self.require_never_bootstrapped().await,
             Guard::Replicas { one_of } => self.replicas(one_of).await,
             Guard::Listed { peer_url } => match self.list().await?.at(peer_url) {
                 Some(_) => Ok(()),
                 None => Err(Halt::because(format!("etcd no longer lists {peer_url}"))),
             },
             Guard::ClaimAbsent { ordinal } => self.claim_absent(*ordinal).await,
-            Guard::SameFoundingClaim => self.see_founding_claim().await,
+            Guard::SameFoundingClaim => self.record_bootstrap_claim().await,
             Guard::VotersHealthy
             | Guard::Removable { .. }
             | Guard::MayPause { .. }
@@ -35,13 +35,13 @@ impl<W: World> Run<'_, W> {
                     Err(Halt::because(format!("etcd lists member {} at {peer_url} again", member.id)))
                 }
             },
-            Guard::ClaimIsNot { ordinal, uid } => self.claim_is_not(*ordinal, uid).await,
+            Guard::ClaimIsNot { ordinal, uid } => self.require_other_claim(*ordinal, uid).await,
             Guard::ClaimsStay { ordinals } => self.claims_stay(ordinals).await,
             Guard::SameData => self.same_data().await,
             Guard::NobodyMarkedRemoved => self.nobody_marked_removed().await,
-            Guard::NothingOfOthers => self.nothing_of_others().await,
-            Guard::SetByNobodyElse { key } => self.set_by_nobody_else(key).await,
-            Guard::SetByThese { key, these } => self.set_by_these(key, these).await,
+            Guard::NothingOfOthers => self.require_no_foreign_objects().await,
+            Guard::SetByNobodyElse { key } => self.require_no_other_manager(key).await,
+            Guard::SetByThese { key, these } => self.require_same_managers(key, these).await,
             Guard::RecordedClaims { ordinals } => self.recorded_claims(ordinals).await,
             Guard::Sealed => self.is_sealed().await,
             Guard::FirstListed { members } => self.first_listed(*members).await,
@@ -66,11 +66,11 @@ impl<W: World> Run<'_, W> {
         self.look(&self.names.stateful_set()).await
     }
 
-    async fn never_founded(&mut self) -> Result<(), Halt> {
+    async fn require_never_bootstrapped(&mut self) -> Result<(), Halt> {
         let annotation =
             self.stateful_set().await?.and_then(|object| object.annotation(CLUSTER_ID).map(str::to_owned));
-        // The StatefulSet still names a cluster that was set aside.
-        let annotation = annotation.filter(|id| !id.parse().is_ok_and(|id| self.journal.has_set_aside(id)));
+        // The StatefulSet still names a dormant cluster.
+        let annotation = annotation.filter(|id| !id.parse().is_ok_and(|id| self.journal.is_dormant(id)));
         let recorded = self.journal.cluster_id.map(|id| id.to_string()).or(annotation);
         match recorded {
             Some(id) => Err(Halt::because(format!(
@@ -104,7 +104,7 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    async fn claim_is_not(&mut self, ordinal: usize, uid: &str) -> Result<(), Halt> {
+    async fn require_other_claim(&mut self, ordinal: usize, uid: &str) -> Result<(), Halt> {
         match self.claim(ordinal).await? {
             Some(claim) if claim.uid == uid => Err(Halt::because(format!(
                 "{} still belongs to the removed member, but a joining member needs an empty volume",
@@ -116,7 +116,7 @@ impl<W: World> Run<'_, W> {
 
     async fn recorded_claims(&mut self, ordinals: &[usize]) -> Result<(), Halt> {
         for ordinal in ordinals {
-            if let Some(doubt) = self.against_claim(*ordinal).await? {
+            if let Some(doubt) = self.doubt_about_claim(*ordinal).await? {
                 let (holder, name) = (self.names.holder(*ordinal), self.names.member(*ordinal));
                 return Err(Halt::because(format!(
                     "{holder} {doubt}: {name} would come back without its data"
@@ -146,7 +146,7 @@ impl<W: World> Run<'_, W> {
     /// Why a claim is not accepted as the one with the member's data. One that was
     /// recreated around the same volume is accepted: if the volume is empty after all,
     /// the member cannot start, because the bootstrap list does not let it in.
-    pub(super) async fn against_claim(&mut self, ordinal: usize) -> Result<Option<Doubt>, Halt> {
+    pub(super) async fn doubt_about_claim(&mut self, ordinal: usize) -> Result<Option<Doubt>, Halt> {
         let claim = self.claim(ordinal).await?;
         let recorded = self.journal.members.get(&self.names.member(ordinal));
         let doubt = doubt(claim.as_ref(), recorded, self.journal.cluster_id);

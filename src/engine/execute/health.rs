@@ -34,7 +34,7 @@ impl<W: World> Run<'_, W> {
     pub(super) async fn healthy_enough(&mut self, guard: &Guard) -> Result<(), Halt> {
         let healthy = self.until(Deadline::After(SETTLE), HALF_A_SECOND, async |run| {
             let objection = match guard {
-                Guard::MayRestart { ordinal, .. } => run.against_restart(guard, *ordinal).await?,
+                Guard::MayRestart { ordinal, .. } => run.objection_to_restart(guard, *ordinal).await?,
                 _ => {
                     let membership = run.list().await?;
                     run.against(guard, &membership).await
@@ -54,7 +54,7 @@ impl<W: World> Run<'_, W> {
         let health = self.health(membership, alarms.unwrap_or_default()).await;
         let target = health.target(guard);
         let concerns = target.is_some() || *guard == Guard::VotersHealthy;
-        let alarm = health.forbidding(guard).first().map(|alarm| alarm.in_words());
+        let alarm = health.forbidding(guard).first().map(|alarm| alarm.describe());
         let alarm = alarm.or(unread.filter(|_| concerns));
         let few = health.too_few(guard);
         let reason = few.as_ref().map(ToString::to_string).or_else(|| alarm.clone())?;
@@ -69,24 +69,28 @@ impl<W: World> Run<'_, W> {
         Some(Objection { wanted, reason, details })
     }
 
-    async fn against_restart(&mut self, guard: &Guard, ordinal: usize) -> Result<Option<Objection>, Halt> {
+    async fn objection_to_restart(
+        &mut self,
+        guard: &Guard,
+        ordinal: usize,
+    ) -> Result<Option<Objection>, Halt> {
         let Some(pod) = self.pod(ordinal).await? else { return Ok(None) };
         match self.try_list(None).await? {
             Ok(membership) => Ok(self.against(guard, &membership).await),
             Err(unlisted) => {
                 let answers = self.world.status(ordinal).await.is_ok();
-                Ok(self.against_restart_alone(&pod, answers, unlisted).await)
+                Ok(self.objection_without_list(&pod, answers, unlisted).await)
             }
         }
     }
 
     /// No voter returns a member list, so there may be no quorum.
-    async fn against_restart_alone(&self, pod: &Pod, answers: bool, unlisted: String) -> Option<Objection> {
+    async fn objection_without_list(&self, pod: &Pod, answers: bool, unlisted: String) -> Option<Objection> {
         let node = match &pod.node {
             Some(node) => Some(self.world.node(node).await),
             None => None,
         };
-        let objection = against_restart_alone(pod, answers, node.as_ref())?;
+        let objection = objection_without_list(pod, answers, node.as_ref())?;
         let reason = format!("{objection}, and no voter returned the member list: {unlisted}");
         Some(Objection { wanted: format!("a voter to answer: {unlisted}"), reason, details: Vec::new() })
     }
@@ -164,7 +168,7 @@ impl<W: World> Run<'_, W> {
 /// restart, so its data could no longer be saved. A member on a node that is cut off from
 /// us may still serve its peers. Without a node, nothing runs. (`server/embed/serve.go`
 /// waits for `ReadyNotify`)
-fn against_restart_alone(pod: &Pod, answers: bool, node: Option<&Lookup<Node>>) -> Option<String> {
+fn objection_without_list(pod: &Pod, answers: bool, node: Option<&Lookup<Node>>) -> Option<String> {
     let name = &pod.name;
     if pod.ready || answers {
         return Some(format!(

@@ -11,7 +11,7 @@ use crate::{
 };
 
 /// The member that is about to stop.
-pub(super) struct Going<'a> {
+pub(super) struct Stopping<'a> {
     /// Its ordinal; `None` for an unknown member.
     pub ordinal: Option<usize>,
     /// Its name.
@@ -22,7 +22,11 @@ pub(super) struct Going<'a> {
 
 impl<W: World> Run<'_, W> {
     /// Returns once a remaining voter reports a leader other than the member that stops.
-    pub(super) async fn hand_over(&mut self, going: &Going<'_>, to: &[usize]) -> Result<(), Halt> {
+    pub(super) async fn transfer_leadership(
+        &mut self,
+        going: &Stopping<'_>,
+        to: &[usize],
+    ) -> Result<(), Halt> {
         let moved = self.until(Deadline::Refusals, SOON, async |run| {
             let membership = run.list_but(going.ordinal).await?;
             let leader = match run.answered {
@@ -30,7 +34,7 @@ impl<W: World> Run<'_, W> {
                 None => Err(Failure::NotNow("no voter answers".to_owned())),
             };
             let reason = match leader {
-                Ok(leader) if leader == going.id => run.move_on(going, &membership, to).await?,
+                Ok(leader) if leader == going.id => run.request_transfer(going, &membership, to).await?,
                 Ok(Id(0)) => "the cluster has no leader".to_owned(),
                 Ok(_) => return Ok(Probe::Done(())),
                 Err(failure) => failure.to_string(),
@@ -43,9 +47,9 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Asks the leader to transfer leadership. Returns what to wait for then.
-    async fn move_on(
+    async fn request_transfer(
         &mut self,
-        going: &Going<'_>,
+        going: &Stopping<'_>,
         membership: &Membership,
         to: &[usize],
     ) -> Result<String, Halt> {

@@ -123,7 +123,10 @@ impl LiveWorld {
     }
 
     /// Does something that takes long while holding the lock.
-    async fn while_held<T>(&self, work: impl Future<Output = Result<T, Failure>>) -> Result<T, Failure> {
+    async fn while_holding_lock<T>(
+        &self,
+        work: impl Future<Output = Result<T, Failure>>,
+    ) -> Result<T, Failure> {
         let hold = async {
             loop {
                 tokio::time::sleep(Duration::from_secs(2)).await;
@@ -350,7 +353,8 @@ impl World for LiveWorld {
     }
 
     async fn change(&self, via: usize, change: &Change) -> Result<(), Failure> {
-        let changed = self.while_held(self.ask(via, async |member| member.change(change).await)).await?;
+        let changed =
+            self.while_holding_lock(self.ask(via, async |member| member.change(change).await)).await?;
         changed.map_err(|error| match (change, error) {
             (Change::AddLearner(_), error @ (etcd::Error::PeerUrlExists | etcd::Error::MemberExists))
             | (Change::Remove(_), error @ etcd::Error::MemberNotFound)
@@ -395,8 +399,10 @@ impl World for LiveWorld {
 
     async fn send_snapshot(&self, pod: &ObjectKey, file: &SnapshotFile) -> Result<(), Failure> {
         let dial = tunnel::dial(&self.reader, pod.clone(), RECEIVER);
-        self.while_held(async { Ok(snapshot::send(&dial, Path::new(&file.path), Some(&file.sha256)).await?) })
-            .await
+        self.while_holding_lock(async {
+            Ok(snapshot::send(&dial, Path::new(&file.path), Some(&file.sha256)).await?)
+        })
+        .await
     }
 
     async fn journal(&self) -> Result<Journal, Failure> {

@@ -20,7 +20,7 @@ impl<W: World> Run<'_, W> {
         if let Some(run) = &mut self.journal.run {
             run.intended.maintained.get_or_insert_default().extend(member.map(str::to_owned));
         }
-        self.write_down().await
+        self.write_journal().await
     }
 
     /// Lets one member write its database again, once it does not lead.

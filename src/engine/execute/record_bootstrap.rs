@@ -5,22 +5,22 @@ use crate::{
     clients::etcd::Change,
     plan::Wait,
     value::member::Alarm,
-    world::observed::journal::{Founding, Made},
+    world::observed::journal::{BootstrapRecord, Made},
 };
 
 impl<W: World> Run<'_, W> {
     /// From now on, the first member's volume may hold the cluster's data.
-    pub(super) async fn begin_founding(&mut self) -> Result<(), Halt> {
+    pub(super) async fn begin_bootstrap(&mut self) -> Result<(), Halt> {
         let started_at = self.world.now();
-        self.journal.founding.get_or_insert(Founding { started_at, claim_uid: None, snapshot: None });
+        self.journal.founding.get_or_insert(BootstrapRecord { started_at, claim_uid: None, snapshot: None });
         // A new cluster has no users.
         self.journal.auth = Made::default();
-        self.write_down().await
+        self.write_journal().await
     }
 
     /// Records the first member's claim as soon as it exists. From then on it must stay
     /// the same: a recreated claim has an empty volume.
-    pub(super) async fn see_founding_claim(&mut self) -> Result<(), Halt> {
+    pub(super) async fn record_bootstrap_claim(&mut self) -> Result<(), Halt> {
         // A pod without a claim has nothing that a later one could miss.
         if self.names.data_in_pods {
             return Ok(());
@@ -40,7 +40,7 @@ impl<W: World> Run<'_, W> {
             (Some(claim), None) => {
                 if let Some(founding) = &mut self.journal.founding {
                     founding.claim_uid = Some(claim.uid);
-                    self.write_down().await?;
+                    self.write_journal().await?;
                 }
                 Ok(())
             }
@@ -63,7 +63,7 @@ impl<W: World> Run<'_, W> {
     /// run may find it in its first election.
     pub(super) async fn record_cluster(&mut self) -> Result<(), Halt> {
         self.wait(&Wait::Founded { ordinal: 0 }).await?;
-        self.see_founding_claim().await?;
+        self.record_bootstrap_claim().await?;
         let status = self.answer(0).await?;
         if status.repeats_alarms() {
             self.leave_alarm_behind().await?;
@@ -77,7 +77,7 @@ impl<W: World> Run<'_, W> {
             Some(_) => Ok(()),
             None => {
                 self.journal.cluster_id = Some(status.cluster_id);
-                self.write_down().await
+                self.write_journal().await
             }
         }
     }

@@ -10,9 +10,10 @@ use crate::{
 impl<W: World> Run<'_, W> {
     /// Records the objects that a step created or recreated, before waiting for anything:
     /// by the next run, the stack file may no longer name them.
-    pub(super) async fn write_what_was_made(&mut self, step: &Step) -> Result<(), Halt> {
+    pub(super) async fn record_created_objects(&mut self, step: &Step) -> Result<(), Halt> {
         let mut news = false;
-        let made: Vec<&ObjectKey> = step.actions.iter().filter_map(|action| self.made(action)).collect();
+        let made: Vec<&ObjectKey> =
+            step.actions.iter().filter_map(|action| self.created_object(action)).collect();
         for key in made {
             let found = self.look(key).await?;
             let is_ours = |found: &Object| match key.kind {
@@ -23,23 +24,23 @@ impl<W: World> Run<'_, W> {
                 news |= self.journal.inventory.record(key, uid);
             }
         }
-        if news { self.write_down().await } else { Ok(()) }
+        if news { self.write_journal().await } else { Ok(()) }
     }
 
     /// Records that an object is about to be recreated after this run deleted it: the
     /// journal only has its old uid, which would not identify the new one.
     pub(super) async fn announce(&mut self, action: &Action) -> Result<(), Halt> {
-        match self.made(action) {
+        match self.created_object(action) {
             Some(key) if !self.journal.inventory.has(key) => {
                 self.journal.inventory.announce(key);
-                self.write_down().await
+                self.write_journal().await
             }
             _ => Ok(()),
         }
     }
 
     /// The object that an action creates if it does not exist, or adopts. Claims are not among them.
-    fn made<'a>(&self, action: &'a Action) -> Option<&'a ObjectKey> {
+    fn created_object<'a>(&self, action: &'a Action) -> Option<&'a ObjectKey> {
         match action {
             Action::CreateNamespace { object }
             | Action::Apply { object, .. }

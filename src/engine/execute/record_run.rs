@@ -37,16 +37,16 @@ impl<W: World> Run<'_, W> {
             finished_at: None,
             earliest_start: None,
             intended: plan.intended.clone(),
-            summary: crate::report::of_a_run(plan, *steps_before > 0, self.journal.version.as_deref()),
+            summary: crate::report::run_summary(plan, *steps_before > 0, self.journal.version.as_deref()),
             steps: StepCount { all: steps_before + plan.steps.len(), done: *steps_before },
             snapshot: plan.saved.clone(),
             stack: stack.clone(),
         };
-        take_over(&mut self.journal, run);
+        make_current(&mut self.journal, run);
         self.journal.inventory = plan.inventory.clone();
         self.journal.from_version = from_version(&self.journal, plan.etcd.as_ref());
         self.journal.version = Some(plan.version.clone());
-        self.write_down().await
+        self.write_journal().await
     }
 
     /// Records that one more step is done.
@@ -55,7 +55,7 @@ impl<W: World> Run<'_, W> {
         if let Some(run) = &mut self.journal.run {
             run.steps.done = number;
         }
-        self.write_down().await
+        self.write_journal().await
     }
 
     /// Records the end of the run, unless it leaves work for the next one, which must
@@ -72,7 +72,7 @@ impl<W: World> Run<'_, W> {
         if let Some(run) = &mut self.journal.run {
             run.finished_at = Some(now);
         }
-        self.write_down().await
+        self.write_journal().await
     }
 
     /// Records a member, if its own status and the member list agree on its ID.
@@ -99,14 +99,14 @@ impl<W: World> Run<'_, W> {
         };
         // Once other members are recorded, 0 may have been replaced.
         let alone = self.journal.members.keys().all(|other| other == name);
-        let founded_on = self.journal.founding.as_ref().and_then(|founding| founding.claim_uid.as_ref());
-        if ordinal == 0 && alone && founded_on.is_some_and(|uid| *uid != found.uid) {
+        let bootstrapped_on = self.journal.founding.as_ref().and_then(|founding| founding.claim_uid.as_ref());
+        if ordinal == 0 && alone && bootstrapped_on.is_some_and(|uid| *uid != found.uid) {
             return Err(Halt::because(format!("claim `{}` was recreated after the bootstrap", found.name)));
         }
         let recorded =
             RecordedMember { peer_url: peer_url.to_owned(), id: listed.id, claim_uid: found.uid.clone() };
         self.journal.members.insert(name.to_owned(), recorded);
-        self.write_down().await?;
+        self.write_journal().await?;
         let Some(mut claim) = claim.cloned() else { return Ok(()) };
         if found.prunable {
             self.protect_claim(ordinal).await?;
@@ -118,7 +118,7 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Writes the journal, and repeats that if the outcome is unknown.
-    pub(super) async fn write_down(&mut self) -> Result<(), Halt> {
+    pub(super) async fn write_journal(&mut self) -> Result<(), Halt> {
         if !self.world.has_records() {
             return Ok(());
         }
@@ -153,15 +153,15 @@ fn from_version(journal: &Journal, etcd: Option<&Etcd>) -> Option<String> {
 /// Makes this the current run. If it resumes one with the same approval, it keeps what
 /// was approved, and the snapshot, so that the planner knows about it. When a stack is
 /// destroyed, the planner has already chosen the snapshot.
-fn take_over(journal: &mut Journal, mut run: journal::Run) {
+fn make_current(journal: &mut Journal, mut run: journal::Run) {
     run.earliest_start = journal.unfinished().map(journal::Run::changing_since);
     if let Some(last) = journal.run.take() {
-        let goes_on = last.finished_at.is_none() && last.digest == run.digest;
-        if goes_on && run.intended.end != Some(Ending::Destroy) {
+        let resumes = last.finished_at.is_none() && last.digest == run.digest;
+        if resumes && run.intended.end != Some(Ending::Destroy) {
             run.snapshot.clone_from(&last.snapshot);
         }
         // The plan for the rest may not contain everything that was approved.
-        if goes_on {
+        if resumes {
             run.actions.clone_from(&last.actions);
             run.removed.clone_from(&last.removed);
             run.not_ours.clone_from(&last.not_ours);
@@ -246,7 +246,7 @@ mod tests {
             (journal::Run { finished_at, ..before.clone() }, "a", None),
         ] {
             let mut journal = Journal { run: Some(last), ..Journal::default() };
-            take_over(&mut journal, run(next, 3));
+            make_current(&mut journal, run(next, 3));
             assert_eq!(journal.run.as_ref().unwrap().snapshot, expected);
             assert_eq!(journal.history[0].snapshot, saved());
         }
@@ -296,7 +296,7 @@ mod tests {
             journal::Run { actions: vec!["a".into(), "b".into()], removed: [Id(4)].into(), ..run("a", 1) };
         for (digest, kept) in [("a", true), ("b", false)] {
             let mut journal = Journal { run: Some(before.clone()), ..Journal::default() };
-            take_over(&mut journal, journal::Run { actions: vec!["b".into()], ..run(digest, 3) });
+            make_current(&mut journal, journal::Run { actions: vec!["b".into()], ..run(digest, 3) });
             let run = journal.run.unwrap();
             assert_eq!((run.actions.len() == 2, run.removed.contains(&Id(4))), (kept, kept));
         }
@@ -308,7 +308,7 @@ mod tests {
         let last = journal::Run { snapshot: saved(), intended, ..run("a", 1) };
         for named in [None, saved()] {
             let mut journal = Journal { run: Some(last.clone()), ..Journal::default() };
-            take_over(&mut journal, journal::Run { snapshot: named.clone(), ..last.clone() });
+            make_current(&mut journal, journal::Run { snapshot: named.clone(), ..last.clone() });
             assert_eq!(journal.run.unwrap().snapshot, named);
         }
     }
@@ -328,7 +328,7 @@ mod tests {
         let steps = StepCount::default();
         let idle = journal::Run { steps, finished_at: Some(Timestamp::constant(2, 0)), ..run("a", 1) };
         let mut journal = Journal { run: Some(idle), ..Journal::default() };
-        take_over(&mut journal, run("b", 3));
+        make_current(&mut journal, run("b", 3));
         assert_eq!(journal.history, []);
     }
 
@@ -336,7 +336,7 @@ mod tests {
     fn the_last_thirty_runs_are_kept_the_newest_first() {
         let mut journal = Journal::default();
         for seconds in 0..40 {
-            take_over(&mut journal, run("a", seconds));
+            make_current(&mut journal, run("a", seconds));
         }
         let began: Vec<i64> = journal.history.iter().map(|past| past.started_at.as_second()).collect();
         assert_eq!(began, (9..39).rev().collect::<Vec<_>>());

@@ -40,7 +40,11 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Fails if others have set more fields since the plan, which would be lost unseen.
-    pub(super) async fn set_by_these(&mut self, key: &ObjectKey, these: &[Predecessor]) -> Result<(), Halt> {
+    pub(super) async fn require_same_managers(
+        &mut self,
+        key: &ObjectKey,
+        these: &[Predecessor],
+    ) -> Result<(), Halt> {
         let now = self.look(key).await?.map(|live| takeover::others(&live.body)).unwrap_or_default();
         match now.iter().find(|one| !these.iter().any(|planned| planned.covers(one))) {
             None => Ok(()),
@@ -100,7 +104,7 @@ impl<W: World> Run<'_, W> {
 
     /// Fails if the pod of a listed member would be stopped as soon as the StatefulSet is
     /// created, because its ordinal is too high for this many replicas.
-    pub(super) async fn nobody_is_above(&mut self, replicas: usize) -> Result<(), Halt> {
+    pub(super) async fn require_no_member_above(&mut self, replicas: usize) -> Result<(), Halt> {
         let mut above = Vec::new();
         for ordinal in replicas..ORDINALS {
             if self.pod(ordinal).await?.is_some_and(|pod| !pod.terminating) {

@@ -2,7 +2,7 @@
 
 use super::{
     Failure, Halt, Run, World,
-    leadership::Going,
+    leadership::Stopping,
     until::{Deadline, Probe, SECOND, or_later},
 };
 use crate::{
@@ -31,7 +31,7 @@ impl<W: World> Run<'_, W> {
             if !member.name.is_empty() {
                 run.remember_data(ordinal).await?;
             }
-            run.hand_over(&Going { ordinal, name, id }, hand_over).await?;
+            run.transfer_leadership(&Stopping { ordinal, name, id }, hand_over).await?;
             let Some(reason) = run.remove_now(id).await? else { return Ok(Probe::Again) };
             run.say(format!("etcd to remove {name}: {reason}"));
             refusals += 1;
@@ -54,7 +54,7 @@ impl<W: World> Run<'_, W> {
         let Some(ordinal) = ordinal.filter(|_| self.journal.is_restored()) else { return Ok(()) };
         let claim = self.claim(ordinal).await?;
         match claim.is_some_and(|claim| self.journal.left.insert(claim.uid)) {
-            true => self.write_down().await,
+            true => self.write_journal().await,
             false => Ok(()),
         }
     }
@@ -113,7 +113,7 @@ impl<W: World> Run<'_, W> {
     /// Deletes a removed member's entry from the journal.
     pub(super) async fn forget_member(&mut self, name: &str) -> Result<(), Halt> {
         self.journal.members.remove(name);
-        self.write_down().await
+        self.write_journal().await
     }
 }
 

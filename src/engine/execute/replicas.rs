@@ -27,17 +27,17 @@ impl<W: World> Run<'_, W> {
         if let (None, Some(wanted)) = (live, replicas(body))
             && self.journal.cluster_id.is_some()
         {
-            self.nobody_is_above(wanted).await?;
+            self.require_no_member_above(wanted).await?;
         }
         let has = live.and_then(replicas).unwrap_or(0);
         match replicas(body) {
-            Some(wanted) if wanted < has => self.may_go(wanted, has).await,
-            Some(wanted) if wanted > has => self.may_come(has, wanted).await,
+            Some(wanted) if wanted < has => self.check_scale_down(wanted, has).await,
+            Some(wanted) if wanted > has => self.check_scale_up(has, wanted).await,
             _ => Ok(()),
         }
     }
 
-    async fn may_go(&mut self, wanted: usize, has: usize) -> Result<(), Halt> {
+    async fn check_scale_down(&mut self, wanted: usize, has: usize) -> Result<(), Halt> {
         let membership = self.list().await?;
         let listed = |ordinal: &usize| membership.at(&self.names.peer_url(*ordinal)).is_some();
         match (wanted..has).find(listed) {
@@ -54,7 +54,7 @@ impl<W: World> Run<'_, W> {
     /// The member list decides. Without the missing pods, there may be no quorum to
     /// confirm it. Then the journal decides, or the list that a recorded voter has
     /// applied: a pod whose member was removed since cannot rejoin anyway.
-    async fn may_come(&mut self, has: usize, wanted: usize) -> Result<(), Halt> {
+    async fn check_scale_up(&mut self, has: usize, wanted: usize) -> Result<(), Halt> {
         if (has, wanted) == (0, 1) && self.journal.cluster_id.is_none() {
             return Ok(());
         }
@@ -99,7 +99,7 @@ impl<W: World> Run<'_, W> {
     async fn are_recorded(&mut self, ordinals: Range<usize>) -> Result<bool, Halt> {
         for ordinal in ordinals {
             let is_member = self.journal.members.contains_key(&self.names.member(ordinal));
-            match self.against_claim(ordinal).await? {
+            match self.doubt_about_claim(ordinal).await? {
                 None => {}
                 Some(Doubt::Absent) if is_member => {}
                 Some(_) => return Ok(false),

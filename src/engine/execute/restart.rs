@@ -5,7 +5,7 @@ use serde_json::Value;
 
 use super::{
     Halt, Run, World,
-    leadership::Going,
+    leadership::Stopping,
     until::{Probe, SECOND},
 };
 use crate::{
@@ -119,7 +119,7 @@ impl<W: World> Run<'_, W> {
                 "{name} keeps its data in its pod, so a restart would delete that data"
             )));
         }
-        match self.against_claim(ordinal).await? {
+        match self.doubt_about_claim(ordinal).await? {
             None | Some(Doubt::Unrecorded) => Ok(()),
             Some(doubt) => Err(Halt::because(format!(
                 "claim `{claim}` {doubt}: restarting `{name}` could lose its data; `--replace {name}` \
@@ -142,8 +142,8 @@ impl<W: World> Run<'_, W> {
         for _ in 0..5 {
             match self.world.status(ordinal).await {
                 Ok(status) if status.leader == status.member_id && status.role == Role::Voter => {
-                    let going = Going { ordinal: Some(ordinal), name, id: status.member_id };
-                    return self.hand_over(&going, to).await;
+                    let going = Stopping { ordinal: Some(ordinal), name, id: status.member_id };
+                    return self.transfer_leadership(&going, to).await;
                 }
                 Err(failure) if pod.ready => self.say(format!(
                     "{name} to report whether it is the leader: \
@@ -186,7 +186,7 @@ impl<W: World> Run<'_, W> {
     /// Deletes the pod of a member that we wait for, if it does not run and is from an
     /// older template. With an image that cannot be pulled, or a node that does not
     /// exist, it would never start, and nothing else recreates it.
-    pub(super) async fn take_up_template(&mut self, ordinal: usize) -> Result<(), Halt> {
+    pub(super) async fn delete_outdated_pod(&mut self, ordinal: usize) -> Result<(), Halt> {
         let Some(pod) = self.pod(ordinal).await? else { return Ok(()) };
         let is_pending = pod.phase == "Pending" && !pod.terminating;
         if is_pending || has_ended(&pod) {
@@ -304,7 +304,7 @@ mod tests {
             });
             let changed = Pod { phase: phase.into(), revision: Some(revision.into()), ..pod(trouble) };
             fake.state().pods.insert(1, changed);
-            fake.run(async |run| run.take_up_template(1).await).unwrap();
+            fake.run(async |run| run.delete_outdated_pod(1).await).unwrap();
             !fake.state().log.is_empty()
         };
         assert!(goes("Pending", Some("ImagePullBackOff"), "old"));

@@ -12,7 +12,7 @@ use crate::{
     plan::{Expects, Plan, SnapshotFile},
     value::object::{Object, ObjectKey},
     world::{
-        observed::{Conflict, SetAside, journal::Founding},
+        observed::{Conflict, DormantCluster, journal::BootstrapRecord},
         rules::{
             leftovers::abandons_restore,
             restorer::{Progress, progress},
@@ -81,7 +81,7 @@ impl<W: World> Run<'_, W> {
     /// The folder with this snapshot that no member has used yet, on the volume that is there.
     async fn restored(&mut self, sha256: &str) -> Result<Option<String>, Halt> {
         let Some(claim) = self.claim(0).await? else { return Ok(None) };
-        let is_it = |(_, one): &(&String, &SetAside)| {
+        let is_it = |(_, one): &(&String, &DormantCluster)| {
             let founding = one.founding.as_ref().filter(|_| one.is_new);
             founding.is_some_and(|founding| {
                 founding.snapshot.as_deref() == Some(sha256)
@@ -163,8 +163,8 @@ impl<W: World> Run<'_, W> {
         let claim = self.claim(0).await?;
         let claim_uid = claim.as_ref().map(|claim| claim.uid.clone());
         let founding =
-            Founding { started_at: self.world.now(), claim_uid, snapshot: Some(sha256.to_owned()) };
-        let restored = SetAside { is_new: true, founding: Some(founding), ..SetAside::default() };
+            BootstrapRecord { started_at: self.world.now(), claim_uid, snapshot: Some(sha256.to_owned()) };
+        let restored = DormantCluster { is_new: true, founding: Some(founding), ..DormantCluster::default() };
         // The folder that it replaces must be known to return to it. A stack that was destroyed has
         // no bootstrap list, but may have its claims.
         let live = self.look(&self.names.bootstrap()).await?;
@@ -173,7 +173,7 @@ impl<W: World> Run<'_, W> {
         self.journal.folder = self.journal.folder.take().or(in_use.map(str::to_owned));
         self.journal.set_aside.retain(|_, one| !one.is_new);
         self.journal.set_aside.insert(folder, restored);
-        self.write_down().await
+        self.write_journal().await
     }
 
     /// The folder that members are to use: a new one with a snapshot, or the one that they use.

@@ -20,7 +20,7 @@ impl<W: World> Run<'_, W> {
         if let Some(run) = &mut self.journal.run {
             run.snapshot = Some(saved);
         }
-        self.write_down().await
+        self.write_journal().await
     }
 
     /// Saves what each of the last members has, and keeps the newest. They are not restarted
@@ -42,7 +42,7 @@ impl<W: World> Run<'_, W> {
         if let (Some(run), Some(saved)) = (&mut self.journal.run, snapshots::newest(all)) {
             run.snapshot = Some(saved);
         }
-        self.write_down().await
+        self.write_journal().await
     }
 
     async fn save(&mut self) -> Result<Snapshot, Halt> {

@@ -9,7 +9,7 @@ impl<W: World> Run<'_, W> {
         // First, because no later run would notice that it is missing. etcd lists this URL already.
         if let ([only], Some(recorded)) = (peer_urls, self.journal.members.get_mut(name)) {
             recorded.peer_url.clone_from(only);
-            self.write_down().await?;
+            self.write_journal().await?;
         }
         self.repeated(SECOND, async |run| {
             let membership = run.list().await?;

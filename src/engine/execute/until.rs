@@ -111,10 +111,10 @@ impl<W: World> Run<'_, W> {
 
     /// Sleeps between two checks. Ends the run if it was asked to stop immediately.
     pub(super) async fn pause(&mut self, time: Duration) -> Result<(), Halt> {
-        self.unless_broken_off()?;
+        self.fail_if_aborted()?;
         self.world.hold_lock().await?;
         self.world.sleep(time).await;
-        self.unless_broken_off()
+        self.fail_if_aborted()
     }
 
     /// How long to repeat a request that etcd refuses for now.

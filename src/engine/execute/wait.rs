@@ -11,13 +11,13 @@ impl<W: World> Run<'_, W> {
     pub(super) async fn wait(&mut self, wait: &Wait) -> Result<(), Halt> {
         let holds = self.until(Deadline::Step, HALF_A_SECOND, async |run| {
             if let Wait::Founded { .. } = wait {
-                run.see_founding_claim().await?;
+                run.record_bootstrap_claim().await?;
             }
             let Some((ordinal, missing)) = run.lacks(wait).await? else { return Ok(Probe::Done(())) };
             if let Wait::Founded { .. } | Wait::Joined { .. } = wait {
-                run.take_up_template(ordinal).await?;
+                run.delete_outdated_pod(ordinal).await?;
             }
-            let pod = run.pod_in_words(ordinal).await;
+            let pod = run.describe_pod(ordinal).await;
             run.say(format!("{missing}{pod}"));
             Ok(Probe::NotYet((ordinal, missing)))
         });

@@ -74,7 +74,7 @@ pub fn note(handshakes: &mut Handshakes, said: Said) {
 }
 
 /// Asks every pod concurrently which authorities it has loaded for other members.
-pub async fn by_peers(reader: &Reader, names: &Names, pods: &Lookup<Vec<Pod>>) -> Said {
+pub async fn ask_as_peer(reader: &Reader, names: &Names, pods: &Lookup<Vec<Pod>>) -> Said {
     let Some(pods) = pods.found().filter(|pods| !pods.is_empty()) else { return Said::new() };
     let credentials = reader.credentials_in(names, &names.peer_secret()).await;
     let asked = pods.iter().map(async |pod| {
@@ -86,7 +86,7 @@ pub async fn by_peers(reader: &Reader, names: &Names, pods: &Lookup<Vec<Pod>>) -
 
 /// Asks every pod concurrently as a client: its status, its member list, and which authorities it
 /// has loaded. Also returns who can be asked further questions.
-pub async fn by_clients(
+pub async fn ask_as_client(
     reader: &Reader,
     desired: &Desired,
     pods: impl Future<Output = Result<Lookup<Vec<Pod>>, kubernetes::Error>>,
@@ -210,8 +210,8 @@ async fn ask(ordinal: usize, client: &Result<etcd::Client, etcd::Error>) -> Answ
         (Err(_), Err(error)) => Err(error),
         (Ok(_), Err(_)) => client.members(false).await.map(|membership| (membership, false)),
     };
-    let in_words = |error: etcd::Error| error.to_string();
-    Answer { ordinal, status: status.map_err(in_words), list: list.map_err(in_words) }
+    let describe = |error: etcd::Error| error.to_string();
+    Answer { ordinal, status: status.map_err(describe), list: list.map_err(describe) }
 }
 
 /// The alarms that are raised. Every member repeats them in its status, and asking for

@@ -56,7 +56,7 @@ pub fn deleted(plan: &Plan) -> Vec<Deleted> {
     let claims = needed(plan).data_loss.into_iter();
     claims
         .map(|claim| Deleted {
-            recreated: plan.steps.iter().any(|step| empties(step, &claim)),
+            recreated: plan.steps.iter().any(|step| empties_a_member(step, &claim)),
             key: ObjectKey::new(kind(plan, &claim), &plan.namespace, &claim),
         })
         .collect()
@@ -69,7 +69,7 @@ fn kind(plan: &Plan, name: &str) -> Kind {
     if is_pod { Kind::Pod } else { Kind::PersistentVolumeClaim }
 }
 
-fn empties(step: &Step, claim: &str) -> bool {
+fn empties_a_member(step: &Step, claim: &str) -> bool {
     step.costs.contains(&Cost::DataLoss { claim: claim.to_owned() })
         && step.actions.iter().any(|action| matches!(action, Action::Empty { .. }))
 }
@@ -95,7 +95,9 @@ pub fn in_total(plan: &Plan) -> String {
             .pause()
             .map_or("No restart.".to_owned(), |when| format!("The cluster is unavailable {when}.")),
         1 => format!("Restarts 1 member{}.", while_down("it restarts")),
-        all if at_once(plan) => format!("Restarts {all} members{}.", while_down("they restart")),
+        all if restarts_several_at_once(plan) => {
+            format!("Restarts {all} members{}.", while_down("they restart"))
+        }
         all => format!("Restarts {all} members, one by one{}.", while_down("each restarts")),
     };
     let data = match plan.needs().data_loss.len() {
@@ -110,7 +112,7 @@ pub fn in_total(plan: &Plan) -> String {
 }
 
 /// Whether any step restarts more than one member.
-fn at_once(plan: &Plan) -> bool {
+fn restarts_several_at_once(plan: &Plan) -> bool {
     let one = |cost: &&Cost| matches!(cost, Cost::Restart { .. } | Cost::Downtime { .. });
     plan.steps.iter().any(|step| step.costs.iter().filter(one).count() > 1)
 }

@@ -6,7 +6,7 @@ use super::{
     cost::{Deleted, badge, deleted},
     detail::Detail,
     field::{fields, whole},
-    new_object::{Fact, around_members, describe},
+    new_object::{Fact, describe, facts_for_existing_members},
     style::{Style, count, padded, visible},
 };
 use crate::{
@@ -105,13 +105,17 @@ fn object(change: &Change, badge: &str, column: Option<usize>, detail: Detail, s
         Some(column) => format!("  {symbol} {}  {sure}", padded(&key.to_string(), column)),
         None => format!("  {symbol} {key}\n      {sure}"),
     };
-    text.push_str(&beside(&text, badge, style));
+    text.push_str(&with_badge(&text, badge, style));
     text.push('\n');
     let described = match verb {
         // With a note it is created again, around members that already exist.
-        Verb::Create if key.kind == Kind::StatefulSet && !notes.is_empty() => around_members(after, detail),
+        Verb::Create if key.kind == Kind::StatefulSet && !notes.is_empty() => {
+            facts_for_existing_members(after, detail)
+        }
         // It replaces the one of another tool.
-        Verb::Adopt if key.kind == Kind::StatefulSet && fields.is_empty() => around_members(after, detail),
+        Verb::Adopt if key.kind == Kind::StatefulSet && fields.is_empty() => {
+            facts_for_existing_members(after, detail)
+        }
         Verb::Create => describe(key.kind, after, detail),
         Verb::Update | Verb::Recreate | Verb::Adopt | Verb::Delete | Verb::Release => Vec::new(),
     };
@@ -134,7 +138,7 @@ fn is_alike(one: &Change, next: &Change) -> bool {
 }
 
 /// A badge behind the last line, or below it where it does not fit.
-fn beside(text: &str, badge: &str, style: Style) -> String {
+fn with_badge(text: &str, badge: &str, style: Style) -> String {
     let last = text.lines().last().map_or(0, visible);
     match visible(badge) {
         0 => String::new(),

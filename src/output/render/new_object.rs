@@ -133,7 +133,7 @@ fn reach(pod: &Value) -> Vec<Fact> {
 }
 
 /// The facts about a StatefulSet whose members exist already.
-pub fn around_members(body: &Value, detail: Detail) -> Vec<Fact> {
+pub fn facts_for_existing_members(body: &Value, detail: Detail) -> Vec<Fact> {
     stateful_set(body, detail).into_iter().filter(|fact| fact.name != "replicas").collect()
 }
 

@@ -14,7 +14,7 @@ use super::{
 };
 use crate::{
     plan::{self, Against, Check, Code, Digest, Ending, Etcd, Outcome, Plan},
-    report::{self, Permissions, Unfinished, in_numbers, needed, short_name, unread},
+    report::{self, Allowances, Unfinished, in_numbers, needed, short_name, unread},
     value::{
         member::{Member, Role, quorum},
         object::Kind,
@@ -30,7 +30,7 @@ pub struct About<'a> {
     /// The stack file, as it was named on the command line.
     pub file: &'a str,
     /// What was allowed.
-    pub permissions: &'a Permissions,
+    pub permissions: &'a Allowances,
     /// The run that the plan resumes.
     pub unfinished: Option<&'a Unfinished>,
 }
@@ -110,7 +110,7 @@ fn header(plan: &Plan, view: View<'_>, style: Style) -> String {
     let mut parts = vec![
         style.bold(&plan.stack),
         plan.against.as_ref().map_or_else(|| format!("context {}", plain(&plan.target.context)), recording),
-        format!("namespace {}{}", plan.namespace, whether_new(plan)),
+        format!("namespace {}{}", plan.namespace, new_marker(plan)),
     ];
     parts.extend(
         plan.intended
@@ -147,7 +147,7 @@ pub fn resumes(unfinished: &Unfinished) -> (&'static str, String) {
 }
 
 /// Nothing is claimed about a namespace that could not be read.
-fn whether_new(plan: &Plan) -> &'static str {
+fn new_marker(plan: &Plan) -> &'static str {
     let made = plan.changes.iter().any(|change| change.key.kind == Kind::Namespace);
     let missing = plan.blocked.iter().any(|blocked| blocked.is(Code::NamespaceMissing));
     match plan.namespace_exists {

@@ -60,7 +60,7 @@ pub fn statuses(all: &[(&str, Result<&ClusterStatus, String>)], style: Style) ->
         };
         let mut parts = vec![health(status.state, style)];
         parts.extend(status.voters_up.map(|up| count(up, "healthy voter")));
-        parts.extend(spare(status, style));
+        parts.extend(tolerated_failures(status, style));
         let version = status.members.iter().find_map(|member| member.version.as_deref());
         parts.extend(version.map(|version| format!("etcd {}", plain(version))));
         let _infallible = writeln!(text, "{name}  {}", style.join(widest + 2, &parts));
@@ -81,12 +81,12 @@ fn header(status: &ClusterStatus, style: Style) -> Vec<String> {
     parts.extend(status.against.as_ref().map(recording));
     parts.extend(status.cluster_id.map(|id| format!("cluster {id}")));
     parts.push(health);
-    parts.extend(spare(status, style));
+    parts.extend(tolerated_failures(status, style));
     parts
 }
 
 /// How many more voters can fail, if etcd lists any.
-pub(super) fn spare(status: &ClusterStatus, style: Style) -> Option<String> {
+pub(super) fn tolerated_failures(status: &ClusterStatus, style: Style) -> Option<String> {
     let quorum = status.quorum?;
     Some(match status.voters_up?.checked_sub(quorum) {
         None if status.has_quorum != Some(true) => style.bad("no quorum"),
@@ -110,7 +110,7 @@ fn wrong(status: &ClusterStatus, style: Style) -> String {
     for problem in &status.problems {
         line(&bad, 2, problem);
     }
-    for alarm in status.alarms_in_words() {
+    for alarm in status.describe_alarms() {
         line(&bad, 2, &alarm);
     }
     for note in status.notes.iter().chain(&status.attention) {

@@ -8,14 +8,14 @@ use super::{
 };
 use crate::{
     plan::Plan,
-    report::{Permissions, in_numbers, reasons},
+    report::{Allowances, in_numbers, reasons},
 };
 
 /// A line for each file, and one that counts. A file without a plan comes with
 /// the reason.
-pub fn summary(plans: &[(&str, Result<&Plan, String>)], permissions: &Permissions, style: Style) -> String {
+pub fn summary(plans: &[(&str, Result<&Plan, String>)], allowances: &Allowances, style: Style) -> String {
     let row = |(file, plan): &(&'_ str, Result<&Plan, String>)| {
-        (danger(plan, permissions), (*file).to_owned(), line(plan, permissions))
+        (danger(plan, allowances), (*file).to_owned(), line(plan, allowances))
     };
     let mut rows: Vec<(Danger, String, String)> = plans.iter().map(row).collect();
     rows.sort();
@@ -36,12 +36,12 @@ pub fn summary(plans: &[(&str, Result<&Plan, String>)], permissions: &Permission
     text
 }
 
-fn danger(plan: &Result<&Plan, String>, permissions: &Permissions) -> Danger {
+fn danger(plan: &Result<&Plan, String>, allowances: &Allowances) -> Danger {
     match plan {
         Err(_) => Danger::Error,
         Ok(plan) => match Danger::of(plan) {
             Danger::Error => Danger::Error,
-            _ if !permissions.missing(plan).is_empty() => Danger::Blocked,
+            _ if !allowances.missing(plan).is_empty() => Danger::Blocked,
             danger => danger,
         },
     }
@@ -57,14 +57,14 @@ fn symbol(danger: Danger, style: Style) -> String {
     }
 }
 
-fn line(plan: &Result<&Plan, String>, permissions: &Permissions) -> String {
+fn line(plan: &Result<&Plan, String>, allowances: &Allowances) -> String {
     let plan = match plan {
         Err(reason) => return format!("error: {reason}"),
         Ok(plan) => plan,
     };
     let reasons = reasons(plan);
     let what = if plan.unread.is_empty() { "blocked" } else { "error" };
-    let missing = permissions.missing(plan).flags();
+    let missing = allowances.missing(plan).flags();
     match reasons.as_slice() {
         [] if plan.is_empty() => "no changes".to_owned(),
         [] if !missing.is_empty() => format!("needs {}: {}", missing.join(" "), in_numbers(plan)),

@@ -38,7 +38,7 @@ pub fn resolve(
     intent: &Intent,
     foreign: &[Foreign],
 ) -> (Intended, Vec<Blocked>) {
-    let begun = intent.goes_on_with(&observed.live);
+    let begun = intent.unfinished_run(&observed.live);
     let mut intended = begun.map(|run| run.intended.clone()).unwrap_or_default();
     let mut blocked = Vec::new();
     for name in &intent.replace {
@@ -72,7 +72,7 @@ pub fn resolve(
         intended.restart = every_pod;
     }
     for id in intent.remove.difference(&intended.remove.clone()) {
-        match stranger(desired, roster, *id) {
+        match check_unknown_member(desired, roster, *id) {
             Ok(()) => drop(intended.remove.insert(*id)),
             Err(stop) => blocked.push(stop),
         }
@@ -81,7 +81,7 @@ pub fn resolve(
     let asked: BTreeSet<Owned> = intended.take.iter().chain(&intent.take).chain(standing).cloned().collect();
     let may_take = |one: &Owned| {
         let live = takeable(desired, observed, one)?;
-        foreign::may_go(foreign, live, &asked, one)
+        foreign::check_removal(foreign, live, &asked, one)
     };
     for one in intent.take.difference(&intended.take.clone()) {
         match may_take(one) {
@@ -187,7 +187,7 @@ fn replaced(desired: &Desired, roster: &Roster<'_>, name: &str) -> Result<Replac
     })
 }
 
-fn stranger(desired: &Desired, roster: &Roster<'_>, id: Id) -> Result<(), Blocked> {
+fn check_unknown_member(desired: &Desired, roster: &Roster<'_>, id: Id) -> Result<(), Blocked> {
     let refuse = |reason: String, help: &str| Err(Blocked::because(Code::NoSuchMember, reason, help));
     let mut listed = roster.reading.into_iter().flat_map(|reading| &reading.membership.members);
     match listed.find(|member| member.id == id) {

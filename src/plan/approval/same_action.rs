@@ -29,7 +29,7 @@ pub fn action_hashes(steps: &[Step]) -> Vec<String> {
 /// Whether these actions are among the approved ones, in the same order: the rest of an
 /// interrupted run, and nothing more. Some in between may already be done. Restarts may
 /// come in any order, and so may the budget, which follows the voters that are left.
-pub fn goes_on(approved: &[String], left: &[String]) -> bool {
+pub fn resumes(approved: &[String], left: &[String]) -> bool {
     let snapshot = action_hash(&Action::Snapshot);
     let mut ahead = approved.iter().filter(|hash| !is_restart(hash));
     left.iter().all(|hash| match hash {
@@ -46,7 +46,7 @@ pub fn goes_on(approved: &[String], left: &[String]) -> bool {
 pub fn is_left_of(run: &Run, plan: &Plan, skips_snapshot: bool) -> bool {
     let cannot_save = plan.intended.restore.is_some() && !plan.steps.iter().any(Step::saves_snapshot);
     !(owes_snapshot(run) && (skips_snapshot || cannot_save))
-        && goes_on(&run.actions, &action_hashes(&plan.steps))
+        && resumes(&run.actions, &action_hashes(&plan.steps))
         && removed(&plan.steps).all(|id| run.removed.contains(&id))
 }
 
@@ -261,7 +261,7 @@ mod tests {
         let all = |names: &[&str]| names.iter().map(|name| (*name).to_owned()).collect::<Vec<_>>();
         let snapshot = action_hash(&Action::Snapshot);
         let approved = [all(&["a", "b", "c"]), vec![restart("0"), restart("1")]].concat();
-        let holds = |left: Vec<String>| goes_on(&approved, &left);
+        let holds = |left: Vec<String>| resumes(&approved, &left);
         assert!(holds(Vec::new()) && holds(all(&["c"])) && holds(all(&["a", "c"])));
         assert!(holds(vec![snapshot, "b".into(), restart("1")]));
         assert!(holds(vec![restart("1"), restart("0")]));

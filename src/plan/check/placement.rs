@@ -45,7 +45,7 @@ pub fn room<'a>(
     let mut reasons = Reasons::new();
     for node in nodes {
         let why = closed(desired, node)
-            .or_else(|| too_near(desired, node, &taken))
+            .or_else(|| violates_anti_affinity(desired, node, &taken))
             .or_else(|| too_many(desired, node, nodes, &taken))
             .or_else(|| no_volume(desired, live, node, is_free));
         match why {
@@ -113,7 +113,7 @@ fn selects_node(selector: &Value, node: &Node) -> bool {
 }
 
 /// Required anti-affinity between members: one per node, or what the stack file says.
-fn too_near(desired: &Desired, node: &Node, taken: &[&Node]) -> Option<&'static str> {
+fn violates_anti_affinity(desired: &Desired, node: &Node, taken: &[&Node]) -> Option<&'static str> {
     let spec = &desired.pod.body["spec"];
     let terms = &spec["affinity"]["podAntiAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"];
     let near = |term: &Value| {

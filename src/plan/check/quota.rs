@@ -41,7 +41,7 @@ pub fn quotas(given: Given<'_>, moves: &[Moved]) -> Option<(Check, Vec<Blocked>)
         Lookup::Found(all) if all.is_empty() => return None,
         Lookup::Found(all) => all,
     };
-    let blocked: Vec<Blocked> = all.iter().flat_map(|quota| need.beyond(quota)).collect();
+    let blocked: Vec<Blocked> = all.iter().flat_map(|quota| need.exceeded_resources(quota)).collect();
     let names: Vec<String> = all.iter().map(|quota| format!("`{}`", quota.name)).collect();
     let what = if names.len() == 1 { "quota" } else { "quotas" };
     let outcome = if blocked.is_empty() { Outcome::Pass } else { Outcome::Fail };
@@ -110,13 +110,13 @@ impl<'a> Need<'a> {
     }
 
     /// Each resource that the quota has too little of.
-    fn beyond(&self, quota: &Quota) -> Vec<Blocked> {
+    fn exceeded_resources(&self, quota: &Quota) -> Vec<Blocked> {
         let counts = quota.scopes.iter().all(|scope| self.is_counted(scope));
         let hard = quota.hard.iter().filter(|_| counts);
         hard.filter_map(|(name, hard)| {
             let used = quota.used.get(name).copied().unwrap_or(Quantity::ZERO);
             let left = *hard - used;
-            let need = self.of_resource(name, quota.scopes.is_empty())?;
+            let need = self.needed_amount(name, quota.scopes.is_empty())?;
             (need.is_positive() && need > left).then(|| self.too_little(&quota.name, name, need, left, *hard))
         })
         .collect()
@@ -136,14 +136,14 @@ impl<'a> Need<'a> {
         let left = if left.is_positive() { left } else { Quantity::ZERO };
         Blocked::because(
             Code::Quota,
-            format!("{who} {need} {}, but quota `{quota}` has only {left} of {hard} left", in_words(name)),
+            format!("{who} {need} {}, but quota `{quota}` has only {left} of {hard} left", describe(name)),
             "ask for a larger quota, or lower `[resources]`, `storage.size` or `members`",
         )
     }
 
     /// How much more is needed of a resource that a quota calls `name`; `None` if members
     /// do not use it.
-    fn of_resource(&self, name: &str, with_claims: bool) -> Option<Quantity> {
+    fn needed_amount(&self, name: &str, with_claims: bool) -> Option<Quantity> {
         let count = |number: usize| Quantity::milli(1000) * number;
         let claims = self.members - self.claims.min(self.members);
         let storage = || amount(self.claim.pointer("/spec/resources/requests/storage")) * claims;
@@ -175,8 +175,8 @@ impl<'a> Need<'a> {
 
     /// What all pods need in the end, without what the existing ones already have.
     fn compute(&self, kind: &str, name: &str) -> Quantity {
-        let each = of_pod(self.pod, kind, name);
-        let now = self.other.map_or(Quantity::ZERO, |template| of_pod(template, kind, name));
+        let each = pod_request(self.pod, kind, name);
+        let now = self.other.map_or(Quantity::ZERO, |template| pod_request(template, kind, name));
         // What admission added to the new pod, it has also added to the existing ones.
         let now = if self.same(kind, name) { each } else { now };
         each * self.members - now * self.pods
@@ -185,16 +185,16 @@ impl<'a> Need<'a> {
     /// Whether the existing pods ask for the same as new ones. If neither template asks
     /// for any, admission has added it to all of them.
     fn same(&self, kind: &str, name: &str) -> bool {
-        let now = self.other.map(|template| of_pod(template, kind, name));
-        let is_added = !of_pod(self.wanted, kind, name).is_positive();
-        now.is_none_or(|now| now == of_pod(self.pod, kind, name) || is_added && !now.is_positive())
+        let now = self.other.map(|template| pod_request(template, kind, name));
+        let is_added = !pod_request(self.wanted, kind, name).is_positive();
+        now.is_none_or(|now| now == pod_request(self.pod, kind, name) || is_added && !now.is_positive())
     }
 
     /// Whether a quota with this scope counts the members' pods.
     fn is_counted(&self, Scope { name, operator, values }: &Scope) -> bool {
-        let best_effort = ["requests", "limits"]
-            .iter()
-            .all(|kind| ["cpu", "memory"].iter().all(|name| !of_pod(self.pod, kind, name).is_positive()));
+        let best_effort = ["requests", "limits"].iter().all(|kind| {
+            ["cpu", "memory"].iter().all(|name| !pod_request(self.pod, kind, name).is_positive())
+        });
         let class = self.pod["spec"]["priorityClassName"].as_str();
         let listed = class.is_some_and(|class| values.iter().any(|value| value == class));
         match (name.as_str(), operator.as_str()) {
@@ -243,7 +243,7 @@ fn amount(value: Option<&Value>) -> Quantity {
 }
 
 /// What all containers of a pod request. A limit alone is a request as well.
-fn of_pod(pod: &Value, kind: &str, name: &str) -> Quantity {
+fn pod_request(pod: &Value, kind: &str, name: &str) -> Quantity {
     let containers = pod.pointer("/spec/containers").and_then(Value::as_array);
     let of = |container: &Value| {
         let resources = &container["resources"];
@@ -254,7 +254,7 @@ fn of_pod(pod: &Value, kind: &str, name: &str) -> Quantity {
 }
 
 /// `cpu` for `requests.cpu`, as people say it.
-fn in_words(name: &str) -> String {
+fn describe(name: &str) -> String {
     match name {
         "requests.cpu" => "cpu".to_owned(),
         "requests.memory" => "memory".to_owned(),

@@ -27,7 +27,7 @@ impl Comparison {
             let is = |mounted: ObjectKey| mounted == key;
             let sides: Vec<Side> = Side::BOTH.into_iter().filter(|side| is(names.mounted(*side))).collect();
             let [ca, certificate, private] = &provided.keys;
-            match self.certificate_of_others(given, &key, &sides) {
+            match self.foreign_certificate(given, &key, &sides) {
                 Ok(()) => {}
                 Err((why, help)) => self.blocked.push(Blocked {
                     key: Some("tls.existing".into()),
@@ -46,7 +46,7 @@ impl Comparison {
         }
     }
 
-    fn certificate_of_others(
+    fn foreign_certificate(
         &mut self,
         given: Given<'_>,
         key: &ObjectKey,

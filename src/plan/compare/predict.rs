@@ -42,7 +42,7 @@ pub fn predict(desired: &Desired, live: &Live, intent: &Intent) -> BTreeMap<Obje
         .into_iter()
         .filter_map(|sent| Some((sent.key.clone(), apply(&sent, found(&sent)?, defaults))));
     let adopted = adoptions(desired, live, intent).into_iter().filter_map(|sent| {
-        let given = handed_over(&sent, found(&sent)?);
+        let given = after_adoption(&sent, found(&sent)?);
         Some((sent.key.clone(), apply(&sent, &given, defaults)))
     });
     applied.chain(adopted).collect()
@@ -53,11 +53,11 @@ fn apply(sent: &Object, live: &Object, defaults: Defaults) -> Proposal {
     let owners = field::owners(&live.body);
     let (ours, others): (Vec<&Owner>, Vec<&Owner>) = owners.iter().partition(|owner| owner.is_us());
     let merge = Merge { kind: sent.key.kind, defaults };
-    let mut body = merge.lay(&sent.body, &live.body);
+    let mut body = merge.merge_into(&sent.body, &live.body);
     let mut gone: Vec<&Path> = ours.iter().flat_map(|owner| &owner.fields).collect();
     // A list item is removed as a whole before its fields are looked for.
-    gone.retain(|path| path.get(&sent.body).is_none() && !is_of(&others, path));
-    gone.iter().for_each(|path| merge.take_out(path, &mut body));
+    gone.retain(|path| path.get(&sent.body).is_none() && !is_foreign(&others, path));
+    gone.iter().for_each(|path| merge.remove_unset_field(path, &mut body));
     let conflicts = conflicts(&others, &live.body, &body);
     // Without the managers that a real answer names, every difference is the stack's.
     if let Some(metadata) = body.get_mut("metadata").and_then(Value::as_object_mut) {
@@ -72,7 +72,7 @@ fn apply(sent: &Object, live: &Object, defaults: Defaults) -> Proposal {
 }
 
 /// Whether someone else owns a field, or a part of it.
-fn is_of(others: &[&Owner], field: &Path) -> bool {
+fn is_foreign(others: &[&Owner], field: &Path) -> bool {
     others.iter().flat_map(|owner| &owner.fields).any(|path| path.is_within(field))
 }
 
@@ -94,7 +94,7 @@ fn conflicts(others: &[&Owner], live: &Value, after: &Value) -> Vec<Conflict> {
 }
 
 /// The object once its makers have handed it over to us.
-fn handed_over(sent: &Object, live: &Object) -> Object {
+fn after_adoption(sent: &Object, live: &Object) -> Object {
     let predecessors = takeover::predecessors(&live.body, &sent.body);
     let mut given = live.clone();
     given.body["metadata"]["managedFields"] = takeover::handed_over(&live.body, &predecessors);

@@ -78,14 +78,14 @@ fn without(removals: &[Removal], live: &Object, mut stored: Value) -> Option<Val
         let mut paths = owners.iter().flat_map(|owner| &owner.fields);
         let path = paths.find(|path| path.is_shown_as(&removal.field))?;
         let pointer = path.pointer(&stored)?;
-        take_out(&mut stored, &pointer)?;
+        remove_patched(&mut stored, &pointer)?;
     }
     stored.pointer_mut("/spec/template").map(Value::take)
 }
 
 /// Removes what a JSON patch removes, and the list or table around it if the API server
 /// omits that once it is empty. An empty object stays.
-fn take_out(body: &mut Value, pointer: &str) -> Option<()> {
+fn remove_patched(body: &mut Value, pointer: &str) -> Option<()> {
     let (parent, name) = pointer.rsplit_once('/')?;
     let around = body.pointer_mut(parent)?;
     match around {
@@ -103,7 +103,7 @@ fn take_out(body: &mut Value, pointer: &str) -> Option<()> {
         Value::Array(items) => items.is_empty(),
         _ => false,
     };
-    if is_left_out { take_out(body, parent) } else { Some(()) }
+    if is_left_out { remove_patched(body, parent) } else { Some(()) }
 }
 
 #[cfg(test)]
@@ -111,7 +111,7 @@ mod tests {
     use super::*;
 
     fn left(mut body: Value, pointer: &str) -> Value {
-        take_out(&mut body, pointer).unwrap();
+        remove_patched(&mut body, pointer).unwrap();
         body
     }
 
@@ -125,6 +125,6 @@ mod tests {
         let context = json!({ "spec": { "securityContext": { "fsGroup": 1 } } });
         let empty = json!({ "spec": { "securityContext": {} } });
         assert_eq!(left(context, "/spec/securityContext/fsGroup"), empty);
-        assert_eq!(take_out(&mut json!({ "env": [] }), "/env/0"), None);
+        assert_eq!(remove_patched(&mut json!({ "env": [] }), "/env/0"), None);
     }
 }

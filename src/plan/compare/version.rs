@@ -31,7 +31,7 @@ impl Comparison {
         let runs = reported_version(observed).or_else(|| old_version(given));
         let Some(runs) = runs.or_else(|| configured_version(desired, &observed.live)) else { return };
         let usable = runs.usable();
-        match untold(desired) {
+        match image_without_version(desired) {
             Some(what) if image_changes(desired, observed) => self.stop(
                 Code::UnknownVersion,
                 format!(
@@ -59,7 +59,7 @@ impl Comparison {
                     "first finish the restore: set `cluster.version` to \"{usable}\", undo any change to `[image]` since the restore began, and apply"
                 ),
             ),
-            None if given.founded
+            None if given.bootstrapped
                 && observed.members == Members::NotRunning
                 && runs.minor != desired.stack.version.minor =>
             {
@@ -117,7 +117,7 @@ impl Comparison {
 /// Whether a restore has switched folders, but has not recorded the new cluster yet.
 fn is_newly_restored(given: Given<'_>) -> bool {
     let journal = given.observed.live.journal.found();
-    !given.founded
+    !given.bootstrapped
         && journal.is_some_and(|journal| journal.cluster_id.is_none() && journal.previous().is_some())
 }
 
@@ -139,7 +139,7 @@ fn kept_upgrade(Given { desired, observed, restore, .. }: Given<'_>) -> Option<S
 
 /// Whether a change of version would begin without its checks and its snapshot. Taking back
 /// one that has brought every member down needs neither.
-fn is_blind(Given { desired, observed, roster, founded, .. }: Given<'_>) -> bool {
+fn is_blind(Given { desired, observed, roster, bootstrapped, .. }: Given<'_>) -> bool {
     let fails_since = |start| {
         let mut pods = roster.members().filter_map(|known| known.pod);
         pods.any(|pod| pod.trouble.is_some() || pod.created > Some(start))
@@ -149,11 +149,11 @@ fn is_blind(Given { desired, observed, roster, founded, .. }: Given<'_>) -> bool
         journal.unfinished().is_some_and(|run| fails_since(run.changing_since()))
             || applied.is_some_and(|one| one.minor == desired.stack.version.minor)
     });
-    founded && roster.reading.is_none() && (roster.serves_unseen() || !takes_back)
+    bootstrapped && roster.reading.is_none() && (roster.serves_unseen() || !takes_back)
 }
 
 /// What names the image, if the stack file does not say which etcd version is in it.
-fn untold(desired: &Desired) -> Option<String> {
+fn image_without_version(desired: &Desired) -> Option<String> {
     let image = &desired.stack.image;
     let is_told =
         desired.stack.version_pinned || (image.digest.is_none() && Version::of_tag(&image.tag).is_some());

@@ -42,10 +42,10 @@ fn has_data(known: &Known<'_>) -> bool {
 }
 
 /// What to know before such a cluster exists.
-pub fn to_know(given: Given<'_>) -> Option<String> {
+pub fn warning(given: Given<'_>) -> Option<String> {
     let members = usize::from(given.desired.stack.members);
     let fatal = members - quorum(members) + 1;
-    (given.desired.names.data_in_pods && !given.founded).then(|| {
+    (given.desired.names.data_in_pods && !given.bootstrapped).then(|| {
         format!(
             "members keep their data in their pods: one that loses its pod gets the data back from the others \
              with the next `apply`, and if {fatal} of {members} are lost before that, all data is lost"

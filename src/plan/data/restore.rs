@@ -27,7 +27,7 @@ use crate::{
     },
     world::{
         observed::{
-            Claim, Intended, Journal, Live, Observed, Proposal, SetAside,
+            Claim, DormantCluster, Intended, Journal, Live, Observed, Proposal,
             journal::{Restored, Source},
         },
         roster::{Known, Roster},
@@ -39,7 +39,7 @@ mod saving;
 mod version;
 
 use recover::{is_lost, is_mostly_lost, survivors};
-pub use recover::{volume_is_gone, way_out};
+pub use recover::{recovery_advice, volume_is_gone};
 pub use saving::{already_saved, saves_again, to_rescue};
 pub use version::{changes_version, old_version};
 use version::{needs_etcdutl, version_for_data, wrong_version};
@@ -51,12 +51,12 @@ pub fn resolve(
     roster: &Roster<'_>,
     intent: &Intent,
 ) -> (Option<Restored>, Vec<Blocked>) {
-    let begun = intent.goes_on_with(live).and_then(|run| run.intended.restore.clone());
+    let begun = intent.unfinished_run(live).and_then(|run| run.intended.restore.clone());
     let returns = begun.as_ref().is_some_and(|begun| matches!(begun.source, Source::Folder(_)));
     let mut blocked = Vec::new();
     let source = match &intent.restore {
         None => {
-            let left = intent.goes_on_with(live).and_then(|run| pending(desired, live, &run.intended));
+            let left = intent.unfinished_run(live).and_then(|run| pending(desired, live, &run.intended));
             if let Some(Restored { source: Source::Snapshot { contents, .. }, .. }) = left {
                 blocked.extend(unusable(desired, *contents));
             }
@@ -179,7 +179,7 @@ pub fn stays_full(desired: &Desired, roster: &Roster<'_>, intent: &Intent) -> Op
 pub fn unmeasured(given: Given<'_>) -> Option<String> {
     needs_etcdutl(given).then_some(())?;
     let claim = given.roster.at(0)?.claim?;
-    let is_on_it = |one: &SetAside| one.members.values().any(|member| member.claim_uid == claim.uid);
+    let is_on_it = |one: &DormantCluster| one.members.values().any(|member| member.claim_uid == claim.uid);
     given.observed.live.journal.found()?.set_aside.values().any(is_on_it).then(|| {
         format!(
             "claim `{}` still holds data from before an earlier restore, whose size is not known: check that \
@@ -240,7 +240,7 @@ fn previous(desired: &Desired, live: &Live) -> Result<String, Blocked> {
 }
 
 /// Why members cannot start with what they had.
-pub fn cannot_return(desired: &Desired, live: &Live, previous: &SetAside) -> Option<String> {
+pub fn cannot_return(desired: &Desired, live: &Live, previous: &DormantCluster) -> Option<String> {
     let is_there = |uid: &String| {
         live.claims.found().into_iter().flatten().any(|claim| claim.uid == *uid && claim.phase != "Lost")
     };
@@ -280,7 +280,7 @@ pub fn cannot_return(desired: &Desired, live: &Live, previous: &SetAside) -> Opt
 }
 
 /// What to know before it begins. `saves` says whether the plan saves a snapshot.
-pub fn to_know(given: Given<'_>, saves: bool) -> Option<String> {
+pub fn warning(given: Given<'_>, saves: bool) -> Option<String> {
     let (live, roster, restored) = (&given.observed.live, given.roster, given.restore?);
     let folder = restored.instead_of.as_ref()?;
     let journal = live.journal.found()?;
@@ -433,7 +433,7 @@ fn unplaced(given: Given<'_>) -> Option<Blocked> {
 fn pod_refused(given: Given<'_>) -> Option<Blocked> {
     let key = restorer(&given.desired.names);
     let Proposal::Rejected { message, .. } = given.observed.proposals.get(&key)? else { return None };
-    (!admission_help::is_of_a_quota(message)).then(|| admission_help::refused(&key, message))
+    (!admission_help::is_quota_exceeded(message)).then(|| admission_help::refused(&key, message))
 }
 
 /// Whether a claim has no data in the folder that members use, whatever else is on it: that

@@ -38,6 +38,6 @@ impl Snapshot {
 /// The interrupted run, if its snapshot is recent and this machine has the file.
 pub fn saved_by<'a>(desired: &Desired, live: &'a Live, intent: &Intent, now: Timestamp) -> Option<&'a Run> {
     let run =
-        intent.goes_on_with(live).filter(|_| live.has_snapshot && !restore::saves_again(desired, live))?;
+        intent.unfinished_run(live).filter(|_| live.has_snapshot && !restore::saves_again(desired, live))?;
     (now.duration_since(run.snapshot.as_ref()?.saved_at) < GOOD_FOR).then_some(run)
 }

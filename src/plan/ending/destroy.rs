@@ -9,10 +9,10 @@ use crate::{
     desired::{Desired, ORDINALS},
     plan::{
         Blocked, Code, Intent, Plan,
-        model::{facts, object_owner::stays},
+        model::{facts, object_owner::why_not_ours},
         order::{
             self,
-            end_of_stack::{Goes, Target},
+            end_of_stack::{Deletions, Target},
         },
         ownership::{inventory::known, prune::delete},
         recorded_cluster,
@@ -54,7 +54,7 @@ pub fn destroy(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: 
     if let Some(stop) = hidden_claims(desired, observed).filter(|_| plan.recorded.is_some()) {
         return plan.blocked.push(stop);
     }
-    let mut goes = Goes { claims: claims(plan, desired, live), ..objects(plan, desired, live) };
+    let mut goes = Deletions { claims: claims(plan, desired, live), ..objects(plan, desired, live) };
     goes.namespace = namespace::namespace(plan, desired, live, &goes);
     goes.pods = pods(desired, live, &goes);
     if let Some(stop) =
@@ -66,7 +66,7 @@ pub fn destroy(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: 
     goes.stay = keeping::keep(plan, desired, live, &goes);
     goes.snapshot = snapshot::snapshot(plan, desired, observed, intent, &goes);
     plan.saved = snapshot::complete(desired, live).cloned();
-    goes_along(plan, live);
+    deleted_with_owner(plan, live);
     // Disconnecting clients restarts members, with which this data would go.
     if goes.snapshot && goes.data_in_pods {
         plan.warnings.push(
@@ -78,7 +78,7 @@ pub fn destroy(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: 
     let kept = kept(desired, live, &goes);
     let records = live.journal.found().is_some() || live.lease.found().is_some();
     goes.records = records && goes.namespace.is_none() && left_claims(live, &goes).next().is_none();
-    say_what_stays(plan, desired, observed, &goes, &kept);
+    warn_of_what_stays(plan, desired, observed, &goes, &kept);
     let found = |target: &Target| live.object(&target.key);
     let gone = goes.applied().chain(&goes.namespace).filter_map(found);
     plan.changes = gone.map(|object| delete(object, "")).collect();
@@ -105,7 +105,7 @@ fn hidden_claims(desired: &Desired, observed: &Observed) -> Option<Blocked> {
 }
 
 /// Objects of others that Kubernetes would delete together with their owner.
-fn goes_along(plan: &mut Plan, live: &Live) {
+fn deleted_with_owner(plan: &mut Plan, live: &Live) {
     let owned: Vec<&str> = live.neighbours.owned.iter().map(String::as_str).collect();
     if !owned.is_empty() {
         plan.blocked.push(Blocked::because(
@@ -121,7 +121,7 @@ fn goes_along(plan: &mut Plan, live: &Live) {
 }
 
 /// The members' pods, unless their StatefulSet stays.
-fn pods(desired: &Desired, live: &Live, goes: &Goes) -> Vec<usize> {
+fn pods(desired: &Desired, live: &Live, goes: &Deletions) -> Vec<usize> {
     let set = desired.names.stateful_set();
     if live.objects.get(&set).is_some_and(|found| !found.is_absent()) && !goes.has(&set) {
         return Vec::new();
@@ -133,7 +133,7 @@ fn pods(desired: &Desired, live: &Live, goes: &Goes) -> Vec<usize> {
 /// What was requested by name, as the identity that has the name now, and what an
 /// interrupted run was asked to delete.
 fn intended(plan: &mut Plan, desired: &Desired, live: &Live, intent: &Intent) -> Intended {
-    let begun = intent.goes_on_with(live).filter(|run| run.intended.end == Some(Ending::Destroy));
+    let begun = intent.unfinished_run(live).filter(|run| run.intended.end == Some(Ending::Destroy));
     let mut delete = begun.map(|run| run.intended.delete.clone()).unwrap_or_default();
     for named in &intent.delete {
         match identity(desired, live, named) {
@@ -178,8 +178,8 @@ fn is_authority(desired: &Desired, key: &ObjectKey) -> bool {
 
 /// The objects that runs created, except the namespace. Anything that is not certainly
 /// theirs stays.
-fn objects(plan: &mut Plan, desired: &Desired, live: &Live) -> Goes {
-    let mut goes = Goes::default();
+fn objects(plan: &mut Plan, desired: &Desired, live: &Live) -> Deletions {
+    let mut goes = Deletions::default();
     let found = live.objects.values().filter_map(Lookup::found);
     for object in found.filter(|object| object.key.kind != Kind::Namespace) {
         let key = &object.key;
@@ -187,8 +187,8 @@ fn objects(plan: &mut Plan, desired: &Desired, live: &Live) -> Goes {
         if is_authority(desired, key) && !named {
             continue;
         }
-        match stays(object, &known(desired, live), desired.has(key), &desired.stack.name) {
-            None => match recreated::not_again(desired, live, object) {
+        match why_not_ours(object, &known(desired, live), desired.has(key), &desired.stack.name) {
+            None => match recreated::unrecoverable_part(desired, live, object) {
                 Some(why) => goes.unique.push((Target::of(object), why)),
                 None => goes.objects.push(Target::of(object)),
             },
@@ -229,18 +229,18 @@ fn holds_data_of(plan: &Plan, live: &Live, claim: &Claim) -> bool {
     member || founder == Some(&claim.uid) || (plan.recorded.is_some() && claim.cluster_id == plan.recorded)
 }
 
-fn left_claims<'a>(live: &'a Live, goes: &'a Goes) -> impl Iterator<Item = &'a Claim> {
+fn left_claims<'a>(live: &'a Live, goes: &'a Deletions) -> impl Iterator<Item = &'a Claim> {
     let all = live.claims.found().into_iter().flatten();
     all.filter(|claim| !goes.claims.iter().any(|(target, _)| target.uid == claim.uid))
 }
 
 /// Whether some claims are deleted and others stay.
-fn some_claims_go(live: &Live, goes: &Goes) -> bool {
+fn some_claims_go(live: &Live, goes: &Deletions) -> bool {
     !goes.claims.is_empty() && left_claims(live, goes).next().is_some()
 }
 
 /// What stays of the stack, as `--delete` would name it.
-fn kept(desired: &Desired, live: &Live, goes: &Goes) -> Vec<String> {
+fn kept(desired: &Desired, live: &Live, goes: &Deletions) -> Vec<String> {
     let claims = left_claims(live, goes).map(|claim| Named::from(&claim_key(desired, claim)).to_string());
     let authorities = desired.secrets.iter().map(|secret| &secret.object.key).filter(|key| {
         let there = live.object(key).is_some();
@@ -249,7 +249,13 @@ fn kept(desired: &Desired, live: &Live, goes: &Goes) -> Vec<String> {
     claims.chain(authorities.map(|key| Named::from(key).to_string())).collect()
 }
 
-fn say_what_stays(plan: &mut Plan, desired: &Desired, observed: &Observed, goes: &Goes, kept: &[String]) {
+fn warn_of_what_stays(
+    plan: &mut Plan,
+    desired: &Desired,
+    observed: &Observed,
+    goes: &Deletions,
+    kept: &[String],
+) {
     let live = &observed.live;
     if !kept.is_empty() {
         let apply = match some_claims_go(live, goes) {
@@ -264,13 +270,13 @@ fn say_what_stays(plan: &mut Plan, desired: &Desired, observed: &Observed, goes:
             kept.join(", ")
         ));
     }
-    if let Some(others) = live.neighbours.in_words() {
+    if let Some(others) = live.neighbours.describe() {
         plan.warnings.push(format!(
             "left alone in `{}`, because they do not belong to this stack: {others}",
             desired.namespace.key
         ));
     }
-    if let Some(unread) = live.neighbours.unread_in_words() {
+    if let Some(unread) = live.neighbours.describe_unread() {
         plan.warnings
             .push(format!("there may be more in `{}`: {unread} cannot be listed", desired.namespace.key));
     }

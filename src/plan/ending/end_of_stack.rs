@@ -13,7 +13,7 @@ use crate::{
         Action, Blocked, Code, Intent, Plan, check, compare,
         empty::empty,
         model::facts::{reported_version, running_version},
-        ownership::inventory::{self, known, there},
+        ownership::inventory::{self, known, still_existing},
     },
     value::object::Kind,
     world::{
@@ -28,7 +28,7 @@ use crate::{
 /// The plan that ends a stack, if that was requested, or the one that says that an
 /// earlier run began to.
 pub fn ending(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Plan> {
-    let begun = intent.goes_on_with(&observed.live).and_then(|run| Some((run, run.intended.end?)));
+    let begun = intent.unfinished_run(&observed.live).and_then(|run| Some((run, run.intended.end?)));
     let mut plan = idle(desired, observed);
     match (begun, intent.end) {
         (None, None) => return None,
@@ -54,7 +54,7 @@ pub fn blocked(desired: &Desired, observed: &Observed, intent: &Intent, stops: V
 /// A plan that does nothing.
 fn idle(desired: &Desired, observed: &Observed) -> Plan {
     let live = &observed.live;
-    let (check, missing) = check::rights(&live.rights);
+    let (check, missing) = check::permissions(&live.rights);
     let unread = live.objects.iter().filter_map(|(key, found)| Unread::of(format!("`{key}`"), found));
     let version = reported_version(observed).or_else(|| running_version(desired, live));
     Plan {
@@ -63,7 +63,7 @@ fn idle(desired: &Desired, observed: &Observed) -> Plan {
         blocked: missing.into_iter().chain(inventory::foreign(desired, live)).collect(),
         warnings: inventory::ignored(desired, live).into_iter().collect(),
         checks: vec![check],
-        inventory: there(&known(desired, live), live),
+        inventory: still_existing(&known(desired, live), live),
         unread: unread.chain(compare::unread(observed)).collect(),
         ..empty(desired, observed, &Roster::of(&desired.names, observed))
     }

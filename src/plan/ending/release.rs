@@ -8,7 +8,7 @@ use crate::{
     desired::Desired,
     plan::{
         Change, Plan, Verb,
-        model::object_owner::stays,
+        model::object_owner::why_not_ours,
         order::{self, end_of_stack::Target},
         ownership::inventory::known,
     },
@@ -26,7 +26,7 @@ pub fn release(plan: &mut Plan, desired: &Desired, observed: &Observed) {
     let mut targets = Vec::new();
     let found = live.objects.values().filter_map(Lookup::found);
     for object in found.filter(|object| object.key.kind != Kind::Namespace) {
-        match stays(object, &known(desired, live), desired.has(&object.key), &desired.stack.name) {
+        match why_not_ours(object, &known(desired, live), desired.has(&object.key), &desired.stack.name) {
             None => targets.push(Target::of(object)),
             // It was already released, or no run ever created it.
             Some(_) if !known(desired, live).has(&object.key) => {}

@@ -8,7 +8,7 @@ use crate::plan::{
     data::snapshot::Snapshot,
     members::{budget, hibernate, member_state, membership, peer_urls, upgrade},
     model::given::Given,
-    order::Around,
+    order::StepsAround,
     ownership::adopt_cluster,
     recorded_cluster,
     trust::access,
@@ -20,15 +20,15 @@ pub fn plan(mut request: Request<'_>, snapshot: Snapshot) -> Plan {
     let recorded = recorded_cluster(desired, live).map(|recorded| {
         recorded.or_else(|| adopt_cluster::cluster(desired, observed, &request.intended.adopt))
     });
-    let founded = !matches!(recorded, Ok(None));
-    let access = match live.is_restored() && !founded {
-        true => access::with_the_data(desired, live),
-        false => access::changes(desired, observed, intent, founded),
+    let bootstrapped = !matches!(recorded, Ok(None));
+    let access = match live.is_restored() && !bootstrapped {
+        true => access::deferred_to_next_plan(desired, live),
+        false => access::changes(desired, observed, intent, bootstrapped),
     };
     if access.restarts {
         request.intended.restart = resolve::every_pod(live);
     }
-    let given = Given { founded, recorded: recorded.ok().flatten(), ..request.given() };
+    let given = Given { bootstrapped, recorded: recorded.ok().flatten(), ..request.given() };
     let mut found = request.compare(given);
     found.blocked.extend(access.blocked.iter().cloned());
     found.unread.extend(access.unread.iter().cloned());
@@ -40,7 +40,7 @@ pub fn plan(mut request: Request<'_>, snapshot: Snapshot) -> Plan {
     let state = member_state::state(given, &found, snapshot.after(upgrade::is_saved_first(given)));
     found.blocked.extend(state.iter().filter_map(|state| hibernate::refused(given, state, &access)));
     let members = membership::membership(given, state, &inputs, &mut found);
-    let around = Around {
+    let around = StepsAround {
         peer_urls: peer_urls::peer_urls(given, &members.moves, &mut found),
         upgrade: upgrade::upgrade(given, snapshot, &members.moves, &mut found),
         budget: budget::schedule(given, &members.moves, &mut found),

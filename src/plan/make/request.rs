@@ -16,7 +16,7 @@ use crate::{
         model::{given::Given, removal::Removal},
         new_defaults,
         objects::changes_by_moves,
-        order::{self, Around},
+        order::{self, StepsAround},
         ownership::{adopt, foreign, inventory},
         trust::access,
     },
@@ -59,7 +59,7 @@ impl<'a> Request<'a> {
             roster,
             intended,
             removals,
-            founded: false,
+            bootstrapped: false,
             recorded: None,
             restore: None,
             now: *now,
@@ -104,7 +104,7 @@ pub struct Parts<'a> {
     pub foreign: Vec<Foreign>,
     pub access: access::Changes,
     pub members: Moves,
-    pub around: Around,
+    pub around: StepsAround,
 }
 
 impl Parts<'_> {
@@ -124,7 +124,7 @@ impl Parts<'_> {
         }
         warnings.extend(protect::exposed_pods(&inputs));
         warnings.extend(new_defaults::waiting(desired));
-        changes_by_moves::tell(desired, &observed.live, &steps, &mut changes, &mut unchanged);
+        changes_by_moves::add_to_plan(desired, &observed.live, &steps, &mut changes, &mut unchanged);
         Plan {
             changes,
             unchanged,

@@ -15,7 +15,7 @@ use crate::{
         },
         model::given::Given,
         new_defaults,
-        order::Around,
+        order::StepsAround,
         trust::access,
     },
     world::observed::{
@@ -36,8 +36,8 @@ pub fn plan(request: &Request<'_>, restored: &Restored, snapshot: Snapshot) -> P
     let state = state(given, restored, snapshot, recreate);
     let members = membership::membership(given, state, &inputs, &mut found);
     let budget = budget::schedule(given, &members.moves, &mut found);
-    let around = Around { peer_urls: Default::default(), upgrade: Default::default(), budget };
-    let access = access::with_the_data(desired, &observed.live);
+    let around = StepsAround { peer_urls: Default::default(), upgrade: Default::default(), budget };
+    let access = access::deferred_to_next_plan(desired, &observed.live);
     let mut plan = Parts { given, inputs, found, foreign, access, members, around }.into_plan();
     plan.saved = restore::already_saved(given).cloned();
     // An authority is replaced by the next plan.

@@ -81,7 +81,7 @@ impl Schedule {
     }
 
     /// The step of a move with what the budget needs of it, and the step that follows it, if any.
-    pub fn around(&self, inputs: &Inputs<'_>, index: usize, mut step: Step) -> Vec<Step> {
+    pub fn with_budget_steps(&self, inputs: &Inputs<'_>, index: usize, mut step: Step) -> Vec<Step> {
         let due =
             |entry: Option<(usize, usize)>| entry.filter(|(at, _)| *at == index).map(|(_, value)| value);
         step.actions.splice(0..0, due(self.raise).and_then(|value| set_to(inputs, value)));

@@ -120,7 +120,7 @@ pub fn unhealthy(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
         .filter(|(state, guard)| needs_health(state, guard))
         .collect();
     let asked = || guarded.iter().map(|(state, guard)| (health(given, state), *guard));
-    let leads = moves.iter().find_map(|one| stranger_leads(roster, one));
+    let leads = moves.iter().find_map(|one| unknown_member_leads(roster, one));
     let few = asked().find_map(|(health, guard)| {
         // The alarm is reported below, with its cure.
         let has_only_alarm = |voter: &Voter| voter.complaint.as_deref().is_none_or(|what| what == CORRUPT);
@@ -211,7 +211,7 @@ fn health(given: Given<'_>, state: &State) -> Health {
             is_done_without: state.behind.contains(ordinal),
         }
     });
-    let votes = |member: &&Member| state.strangers.get(&member.id) == Some(&Role::Voter);
+    let votes = |member: &&Member| state.unknown_members.get(&member.id) == Some(&Role::Voter);
     let others = roster.unknown().filter(votes).map(|member| Voter {
         name: format!("member {}", member.id),
         id: member.id,
@@ -232,7 +232,7 @@ fn health(given: Given<'_>, state: &State) -> Health {
 }
 
 /// An unknown member that leads does not hand over leadership by itself.
-fn stranger_leads(roster: &Roster<'_>, one: &Moved) -> Option<Blocked> {
+fn unknown_member_leads(roster: &Roster<'_>, one: &Moved) -> Option<Blocked> {
     let leader = roster.reading?.leader().filter(|id| roster.with_id(*id).is_none())?;
     let goes = |action: &Action| matches!(action, Action::RemoveMember { id: Some(id), .. } if *id == leader);
     one.step.actions.iter().any(goes).then(|| {
@@ -249,7 +249,7 @@ fn too_few(Given { roster, intended, .. }: Given<'_>, few: &TooFew, health: &Hea
     let sick = || health.voters.iter().filter(|voter| voter.complaint.is_some());
     let pods = || sick().filter_map(|voter| roster.at(voter.ordinal?)?.pod);
     let held_up: Vec<String> = pods()
-        .filter_map(|pod| Some(format!("{}: {}", pod.name, pod.trouble.as_ref()?.in_words())))
+        .filter_map(|pod| Some(format!("{}: {}", pod.name, pod.trouble.as_ref()?.describe())))
         .collect();
     let help = match held_up.is_empty() {
         _ if intended.maintain && (held_up.is_empty() || !intended.replace.is_empty()) => {
@@ -280,7 +280,7 @@ pub fn warnings(given: Given<'_>, state: &State) -> Vec<String> {
     let say = |known: &Known<'_>| {
         let (name, what) = (&known.name, roster.complaint(known)?);
         Some(match known.pod.and_then(|pod| pod.trouble.as_ref()) {
-            Some(trouble) => format!("{name} {what}: its pod is not running ({})", trouble.in_words()),
+            Some(trouble) => format!("{name} {what}: its pod is not running ({})", trouble.describe()),
             None if what == CORRUPT => {
                 format!("{name} {what}; `--replace {name}` rebuilds it from the other members")
             }
@@ -307,13 +307,13 @@ fn raised(roster: &Roster<'_>, alarms: &[&Alarm]) -> Option<Blocked> {
     let first = alarms.first()?;
     let all: Vec<String> = alarms.iter().map(|alarm| format!("{} on {}", alarm.name, whose(alarm))).collect();
     let reason = format!("active alarms: {}", all.join(", "));
-    Some(Blocked::because(Code::Alarm, reason, cure(first, roster.with_id(first.member_id))))
+    Some(Blocked::because(Code::Alarm, reason, remedy(first, roster.with_id(first.member_id))))
 }
 
 /// What clears the cause of an alarm.
 /// <https://etcd.io/docs/v3.6/op-guide/maintenance/>
 /// <https://etcd.io/docs/v3.6/op-guide/data_corruption/>
-fn cure(alarm: &Alarm, whose: Option<&Known<'_>>) -> String {
+fn remedy(alarm: &Alarm, whose: Option<&Known<'_>>) -> String {
     if alarm.is_of_space() {
         "clear the alarm with `etcdctl alarm disarm`, then plan again; if the members still run with a \
          smaller quota, first stop all clients that write, or the alarm will return"
@@ -352,13 +352,13 @@ pub fn sick(roster: &Roster<'_>, members: &BTreeMap<usize, Listed>) -> (BTreeSet
     // Without a member list, none counts as healthy.
     let is_sick = |known: &&Known<'_>| roster.reading.is_none() || roster.complaint(known).is_some();
     let sick: Vec<&Known<'_>> = roster.members().filter(votes).filter(is_sick).collect();
-    let is_silent = |known: &&&Known<'_>| known.answer().is_none() && !serves_perhaps(known);
+    let is_silent = |known: &&&Known<'_>| known.answer().is_none() && !may_be_serving(known);
     let silent = sick.iter().filter(is_silent).map(|known| known.ordinal).collect();
     (sick.iter().map(|known| known.ordinal).collect(), silent)
 }
 
 /// Voters that do not keep up with the leader.
-pub fn behind(roster: &Roster<'_>) -> BTreeSet<usize> {
+pub fn lagging_voters(roster: &Roster<'_>) -> BTreeSet<usize> {
     let lags = |known: &&Known<'_>| {
         let answer = roster.reading.zip(known.answer());
         answer.is_some_and(|(reading, status)| reading.membership.lags(status, reading.due))
@@ -376,7 +376,7 @@ pub fn corrupt(roster: &Roster<'_>) -> BTreeSet<usize> {
 
 /// Whether a member that cannot be asked from here may still serve: its pod is Ready, or
 /// on a node that is unknown or not Ready.
-fn serves_perhaps(known: &Known<'_>) -> bool {
+fn may_be_serving(known: &Known<'_>) -> bool {
     let is_cut_off = |pod: &Pod| pod.node.is_some() && !known.node.is_some_and(|node| node.ready);
     known.pod.is_some_and(|pod| pod.ready || is_cut_off(pod))
 }

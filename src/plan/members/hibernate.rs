@@ -20,7 +20,7 @@ pub fn refused(given: Given<'_>, state: &State, access: &access::Changes) -> Opt
         () if !state.hibernates => return None,
         () if !state.recorded => "before it has started",
         () if state.quorum && is_joining => "until every member has joined and is recorded in the journal",
-        () if !state.replace.is_empty() || !state.strangers.is_empty() => {
+        () if !state.replace.is_empty() || !state.unknown_members.is_empty() => {
             "while a member is being replaced or removed"
         }
         () if upgrade::is_under_way(given) => "while etcd changes to another minor version",

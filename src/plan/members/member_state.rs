@@ -56,7 +56,7 @@ pub fn state(given: Given<'_>, found: &Comparison, snapshot: Snapshot) -> Result
     let saved = !snapshot.is_owed();
     let plain = State { wanted: desired.stack.members.into(), recreate, saved, rotations, ..objects(given) };
     let Some(id) = recorded else {
-        let blocked = reasons::unfounded(given);
+        let blocked = reasons::against_bootstrap(given);
         // A founder that refuses every connection never shows that it leads.
         let state = State { refusing: outlived.refusing, ..plain };
         return if blocked.is_empty() { Ok(state) } else { Err(blocked) };
@@ -65,12 +65,12 @@ pub fn state(given: Given<'_>, found: &Comparison, snapshot: Snapshot) -> Result
     if cut_off || other_peer_port(desired, live, None).is_some() {
         return Err(Vec::new());
     }
-    let state = founded(given, &found.template, outlived, plain);
+    let state = bootstrapped_state(given, &found.template, outlived, plain);
     let mut blocked = Vec::new();
     blocked.extend(reasons::other_cluster(roster, id));
     blocked.extend(lost_in_pods::beyond_repair(given));
-    blocked.extend(restore::way_out(given));
-    blocked.extend(reasons::nobody_to_come_back(given, id, &state));
+    blocked.extend(restore::recovery_advice(given));
+    blocked.extend(reasons::unknown_member_count(given, id, &state));
     blocked.extend(reasons::refusing_in_pods(desired, &state));
     if !blocked.is_empty() {
         return Err(blocked);
@@ -110,14 +110,14 @@ pub fn objects(given: Given<'_>) -> State {
         delete_claims: desired.deletes_claims(),
         in_pods: names.data_in_pods,
         has_data: observed.live.is_restored(),
-        claims: elsewhere(given).collect(),
+        claims: claims_with_dormant_data(given).collect(),
         has_pods: given.roster.members().any(|known| known.pod.is_some()),
         hibernates: desired.stack.hibernate,
         ..State::default()
     }
 }
 
-fn founded(given: Given<'_>, template: &Template, outlived: Outlived, plain: State) -> State {
+fn bootstrapped_state(given: Given<'_>, template: &Template, outlived: Outlived, plain: State) -> State {
     let roster = given.roster;
     let quorum = roster.has_quorum();
     let ids = listed(given);
@@ -139,10 +139,10 @@ fn founded(given: Given<'_>, template: &Template, outlived: Outlived, plain: Sta
     let state = State {
         recorded: true,
         quorum,
-        strangers: strangers(given),
+        unknown_members: unknown_member_roles(given),
         crashing: roster.members().filter(crashes).map(|known| known.ordinal).collect(),
-        unreachable: unreachable::since_their_change(given),
-        behind: cluster_health::behind(roster),
+        unreachable: unreachable::silent_since_restart(given),
+        behind: cluster_health::lagging_voters(roster),
         corrupt: cluster_health::corrupt(roster),
         leader: roster.leader().map(|known| known.ordinal),
         unrecorded: unrecorded(given, &ids),
@@ -209,7 +209,7 @@ fn listed(given: Given<'_>) -> BTreeMap<usize, (Id, Listed)> {
     let Given { observed, roster, .. } = given;
     let by_claims = known_by_claims(given);
     let listed = |known: &Known<'_>| match &observed.members {
-        Members::Read(_) => known.listed.map(|member| (member.id, how_far(member))),
+        Members::Read(_) => known.listed.map(|member| (member.id, listed_state(member))),
         Members::NotRunning if !by_claims.is_empty() => {
             by_claims.contains(&known.ordinal).then_some((NOT_KNOWN, Listed::Voter))
         }
@@ -241,7 +241,7 @@ fn known_by_claims(given: Given<'_>) -> BTreeSet<usize> {
 }
 
 /// Says that the members are known by their claims, if nothing else records them.
-pub fn told_by_claims(given: Given<'_>) -> Option<String> {
+pub fn known_by_claims_warning(given: Given<'_>) -> Option<String> {
     let Given { observed, roster, .. } = given;
     let ordinals = known_by_claims(given);
     let known = roster.members().filter(|known| ordinals.contains(&known.ordinal));
@@ -255,7 +255,7 @@ pub fn told_by_claims(given: Given<'_>) -> Option<String> {
     })
 }
 
-fn how_far(member: &Member) -> Listed {
+fn listed_state(member: &Member) -> Listed {
     match (member.role, member.name.is_empty()) {
         (Role::Voter, true) => Listed::Unstarted,
         (Role::Voter, false) => Listed::Voter,
@@ -264,7 +264,7 @@ fn how_far(member: &Member) -> Listed {
     }
 }
 
-fn strangers(given: Given<'_>) -> BTreeMap<Id, Role> {
+fn unknown_member_roles(given: Given<'_>) -> BTreeMap<Id, Role> {
     let asked = given.roster.unknown().filter(|member| given.intended.remove.contains(&member.id));
     asked.map(|member| (member.id, member.role)).collect()
 }
@@ -305,8 +305,8 @@ fn unrecorded(given: Given<'_>, ids: &BTreeMap<usize, (Id, Listed)>) -> BTreeSet
     roster.members().filter(missing).map(|known| known.ordinal).collect()
 }
 
-/// Claims with data of clusters that were set aside, and no other.
-fn elsewhere(given: Given<'_>) -> impl Iterator<Item = (usize, Volume)> {
+/// Claims with data of dormant clusters, and no other.
+fn claims_with_dormant_data(given: Given<'_>) -> impl Iterator<Item = (usize, Volume)> {
     let Given { observed: Observed { live, .. }, roster, .. } = given;
     let is_elsewhere =
         |known: &&Known<'_>| known.claim.is_some_and(|claim| restore::is_elsewhere(live, claim));
@@ -348,7 +348,8 @@ fn claims(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> BTreeMap<usize
         let uid = roster.at(ordinal).and_then(|known| known.claim).map(|claim| &claim.uid);
         intended.replace.values().any(|old| old.claim_uid.as_ref() == uid)
     };
-    let elsewhere = elsewhere(given).filter(|(ordinal, _)| !started(ordinal) && !is_replaced(*ordinal));
+    let elsewhere =
+        claims_with_dormant_data(given).filter(|(ordinal, _)| !started(ordinal) && !is_replaced(*ordinal));
     let all = roster.members().filter_map(|known| Some((known.ordinal, what(known)?)));
     all.chain(elsewhere).collect()
 }

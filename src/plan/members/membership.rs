@@ -39,14 +39,14 @@ pub fn membership(
     inputs: &Inputs<'_>,
     found: &mut Comparison,
 ) -> Moves {
-    let Given { desired, observed, roster, founded, .. } = given;
+    let Given { desired, observed, roster, bootstrapped, .. } = given;
     // Pods are brought back without asking any member.
     let emergency = state.as_ref().is_ok_and(|state| state.recorded && !state.quorum);
     if !emergency {
         // Whoever is told to give up on the last members must know why these cannot be asked.
         let gives_up = given.restore.is_some()
             && state.as_ref().is_err_and(|all| all.iter().any(|stop| stop.is(Code::DataGone)));
-        found.unread.extend(compare::silent_members(observed, gives_up || (founded && !found.cut_off)));
+        found.unread.extend(compare::silent_members(observed, gives_up || (bootstrapped && !found.cut_off)));
     }
     let moves = match &state {
         Ok(state) if found.unread.is_empty() && !facts::namespace_goes(desired, &observed.live) => {
@@ -61,14 +61,14 @@ pub fn membership(
                 .to_owned(),
         );
     }
-    found.warnings.extend(state.iter().filter_map(|_| member_state::told_by_claims(given)));
+    found.warnings.extend(state.iter().filter_map(|_| member_state::known_by_claims_warning(given)));
     found.warnings.extend(adopt_cluster::dropped(given));
     found.warnings.extend(adopt_cluster::unchecked_folder(given));
-    found.warnings.extend(lost_in_pods::to_know(given));
+    found.warnings.extend(lost_in_pods::warning(given));
     found.warnings.extend(restore::unmeasured(given));
     found.warnings.extend(unreachable::to_revert(given, &state));
     let saves = state.as_ref().is_ok_and(|state| !state.saved || !state.to_rescue.is_empty());
-    found.warnings.extend(restore::to_know(given, saves));
+    found.warnings.extend(restore::warning(given, saves));
     match &state {
         Ok(state) if moves.is_empty() => found.warnings.extend(cluster_health::warnings(given, state)),
         _ => found.warnings.extend(volumes::left_behind(desired, &moves)),
@@ -87,7 +87,7 @@ pub fn membership(
     }
     let state_now = state.as_ref().ok();
     if let Some(state) = state_now {
-        volumes::tell(given, state, found);
+        volumes::add_to_plan(given, state, found);
         found.warnings.extend(member_state::to_replace(given, state));
         found.warnings.extend(unreachable::learner(given, state));
     }
@@ -109,7 +109,7 @@ pub fn membership(
     }
     // Scaling up by hand settles who owns the replicas, too.
     let too_few = needs_our_stateful_set(given, &moves);
-    found.blocked.extend(too_few.map_or_else(|| fields_of_others(given, &moves), |stop| vec![stop]));
+    found.blocked.extend(too_few.map_or_else(|| shared_fields(given, &moves), |stop| vec![stop]));
     let voters = BeforeAfter { before, after: moves.last().map_or(before, |last| last.after.voters()) };
     if voters.after < voters.before && (1..3).contains(&voters.after) {
         let copy = if voters.after == 1 { ", and one member has the only copy of the data" } else { "" };
@@ -142,7 +142,7 @@ fn needs_our_stateful_set(given: Given<'_>, moves: &[Moved]) -> Option<Blocked> 
 
 /// Fields that the moves change and that others own too: without force, an apply would be
 /// rejected in the middle of the run.
-fn fields_of_others(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
+fn shared_fields(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
     let contested = |wanted: &Object, live: &Object, fields: &[Path]| {
         field_owner::contested(&given.intended.take, wanted, live, fields)
     };

@@ -31,7 +31,7 @@ pub struct PeerUrls {
 /// Plans them around the moves. What prevents them is added to the result of comparing
 /// objects.
 pub fn peer_urls(given: Given<'_>, moves: &[Moved], found: &mut Comparison) -> PeerUrls {
-    let Given { desired, roster, founded, .. } = given;
+    let Given { desired, roster, bootstrapped, .. } = given;
     let names = &desired.names;
     let tls = names.peer_tls;
     let is_confirmed = roster.has_quorum();
@@ -46,7 +46,7 @@ pub fn peer_urls(given: Given<'_>, moves: &[Moved], found: &mut Comparison) -> P
     };
     let is_sick = moves.first().is_some_and(|one| !one.before.sick.is_empty());
     if !is_switched(given) {
-        let step = alone().filter(|_| founded && is_confirmed);
+        let step = alone().filter(|_| bootstrapped && is_confirmed);
         // It needs every voter, so a restart that may heal one comes first.
         return match is_sick && !changes_members(moves) {
             true => PeerUrls { first: None, last: step },
@@ -142,9 +142,11 @@ fn changes_members(moves: &[Moved]) -> bool {
 /// Why TLS between members cannot be switched now. `begins_sick` says whether members have yet to be
 /// listed at both URLs, and one of them is unhealthy.
 fn prevented(given: Given<'_>, can_be_set: bool, begins_sick: bool, moves: &[Moved]) -> Option<Blocked> {
-    let (founded, names) = (given.founded, &given.desired.names);
+    let (bootstrapped, names) = (given.bootstrapped, &given.desired.names);
     let (why, help) = match () {
-        () if !founded => ("the cluster is not bootstrapped yet", "first apply the stack with the old mode"),
+        () if !bootstrapped => {
+            ("the cluster is not bootstrapped yet", "first apply the stack with the old mode")
+        }
         () if !can_be_set => (
             "the members have no quorum, so their peer URLs cannot be changed",
             if names.peer_tls {

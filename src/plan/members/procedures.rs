@@ -74,10 +74,12 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
         return restore::sleep(state);
     }
     if let Some(gone) = &state.gone {
-        return Some(recreate::make_again(state, gone));
+        return Some(recreate::recreate_move(state, gone));
     }
     let first = || {
-        recreate::bring_back(state).or_else(|| resize::for_the_dead(state)).or_else(|| restart::revive(state))
+        recreate::raise_replicas(state)
+            .or_else(|| resize::for_crashing_member(state))
+            .or_else(|| restart::revive(state))
     };
     let seal = || (state.window != Some(Window::Sealed)).then(grow::seal);
     if !state.quorum {
@@ -89,13 +91,13 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
     first()
         .or_else(|| maintain::next(state))
         .or_else(|| disarm::next(state))
-        .or_else(|| recreate::for_the_missing(state))
-        .or_else(|| recreate::for_the_dead(state))
+        .or_else(|| recreate::before_rejoining(state))
+        .or_else(|| recreate::before_replacing(state))
         .or_else(|| replace::dead(state))
         .or_else(|| grow::join(state))
         .or_else(seal)
         .or_else(|| grow::record(state))
-        .or_else(|| shrink::to_make_room(state))
+        .or_else(|| shrink::before_a_replacement(state))
         .or_else(|| may_join(replace::rejoin(state)))
         .or_else(|| restart::resizing(state))
         .or_else(|| resize::next(state))

@@ -13,7 +13,7 @@ use crate::{
 };
 
 /// Members that are Ready, but have not answered since they got another pod template.
-pub fn since_their_change(given: Given<'_>) -> BTreeSet<usize> {
+pub fn silent_since_restart(given: Given<'_>) -> BTreeSet<usize> {
     let answers = |known: &&Known<'_>| known.answer().is_some();
     let answering: Vec<&Pod> = given.roster.members().filter(answers).filter_map(|known| known.pod).collect();
     let since = given.observed.live.journal.found().and_then(Journal::unfinished).map(Run::changing_since);
@@ -45,7 +45,7 @@ pub fn to_revert(given: Given<'_>, state: &Result<State, Vec<Blocked>>) -> Optio
         // An empty list means that nothing else blocks the plan, and no restart is planned.
         Err(reasons) => reasons.is_empty(),
     };
-    let name = given.desired.names.member(since_their_change(given).into_iter().find(stays)?);
+    let name = given.desired.names.member(silent_since_restart(given).into_iter().find(stays)?);
     Some(format!(
         "{name} has not answered since its pod changed. If a change to the stack file caused that, revert it \
          and apply"

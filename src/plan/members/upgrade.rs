@@ -84,7 +84,7 @@ pub fn is_downgrade(given: Given<'_>) -> bool {
 pub fn upgrade(given: Given<'_>, snapshot: Snapshot, moves: &[Moved], found: &mut Comparison) -> Upgrade {
     let Some(now) = Now::of(given) else { return Upgrade::default() };
     let wanted = given.desired.stack.version;
-    if let Some(stop) = out_of_reach(given, &now).or_else(|| loses_its_last_old_member(given, moves)) {
+    if let Some(stop) = unreachable_version(given, &now).or_else(|| loses_its_last_old_member(given, moves)) {
         found.blocked.push(stop);
         return Upgrade::default();
     }
@@ -115,7 +115,7 @@ pub fn upgrade(given: Given<'_>, snapshot: Snapshot, moves: &[Moved], found: &mu
         found.warnings.push(keys_of_v2(given));
     }
     // Until the template has changed, only the downgrade tells a later run that this is no upgrade.
-    let second = now.turns_back(wanted).then(stay);
+    let second = now.abandons_downgrade(wanted).then(cancel_downgrade);
     let mut first: Vec<Step> = snapshot.into_iter().collect();
     if second.is_none() {
         first.extend(format_steps(&now, wanted, preparation));
@@ -141,15 +141,15 @@ fn preparation(given: Given<'_>, now: &Now) -> Option<Preparation> {
 fn format_steps(now: &Now, wanted: Version, preparation: Option<Preparation>) -> Vec<Step> {
     let is_other_downgrade = now.downgrade.as_deref().is_some_and(|to| to != text(wanted));
     match now.is_up(wanted) {
-        true if now.is_deadlocked(wanted) => vec![stay()],
-        true if is_other_downgrade && preparation != Some(Preparation::FlushLogs) => vec![stay()],
+        true if now.is_deadlocked(wanted) => vec![cancel_downgrade()],
+        true if is_other_downgrade && preparation != Some(Preparation::FlushLogs) => vec![cancel_downgrade()],
         // etcd 3.5 would accept the request, and no member would start again.
         false if !wanted.supported() => Vec::new(),
         // With all members up, etcd is about to change the format.
         false if now.begins(wanted) && now.is_early(wanted) && !now.is_anybody_silent => {
-            vec![settle(now.oldest, true), give_way(wanted)]
+            vec![settle(now.oldest, true), lower_data_format(wanted)]
         }
-        false if !now.has_format_of(wanted) => vec![give_way(wanted)],
+        false if !now.has_format_of(wanted) => vec![lower_data_format(wanted)],
         _ => Vec::new(),
     }
 }
@@ -194,7 +194,7 @@ struct Now {
 impl Now {
     /// `None` if nobody answers, or if no cluster is recorded.
     fn of(given: Given<'_>) -> Option<Now> {
-        let reading = given.roster.reading.filter(|_| given.founded)?;
+        let reading = given.roster.reading.filter(|_| given.bootstrapped)?;
         let statuses: Vec<&Status> = reading.statuses.values().flatten().collect();
         let versions = reading.versions();
         let oldest = *versions.first()?;
@@ -235,7 +235,7 @@ impl Now {
 
     /// Whether a new change of version begins.
     fn begins(&self, wanted: Version) -> bool {
-        self.is_unasked(wanted) && !self.turns_back(wanted)
+        self.is_unasked(wanted) && !self.abandons_downgrade(wanted)
     }
 
     /// Whether no member has been asked to change yet.
@@ -247,7 +247,7 @@ impl Now {
     }
 
     /// Whether a downgrade is given up whose last member did not start.
-    fn turns_back(&self, wanted: Version) -> bool {
+    fn abandons_downgrade(&self, wanted: Version) -> bool {
         let is_stuck = self.is_anybody_silent && self.downgrade == Some(text(self.oldest));
         is_stuck && wanted > self.oldest && self.is_unasked(wanted)
     }
@@ -290,7 +290,7 @@ fn keys_of_v2(Given { desired, observed, intended, .. }: Given<'_>) -> String {
 }
 
 /// Why the members cannot get to the wanted version from those that they run.
-fn out_of_reach(given: Given<'_>, now: &Now) -> Option<Blocked> {
+fn unreachable_version(given: Given<'_>, now: &Now) -> Option<Blocked> {
     let wanted = given.desired.stack.version;
     if now.minors.len() > 1 && !now.minors.contains(&wanted.minor) {
         return Some(half_done(now, wanted));
@@ -432,12 +432,12 @@ fn prevented(given: Given<'_>, now: &Now, moves: &[Moved], is_told: bool) -> Opt
 
 /// Cancels a downgrade that is no longer wanted, or that cannot finish. That only needs a quorum:
 /// the cause may be a member that does not start.
-fn stay() -> Step {
+fn cancel_downgrade() -> Step {
     Step::new("cancel the unfinished downgrade", vec![Action::Downgrade { to: None }])
 }
 
 /// An older version only starts on data that has its format.
-fn give_way(wanted: Version) -> Step {
+fn lower_data_format(wanted: Version) -> Step {
     let minor = text(wanted);
     Step {
         before: vec![Guard::VotersHealthy],

@@ -146,14 +146,14 @@ fn sized(blocked: Blocked) -> Blocked {
 }
 
 /// Adds the claims that grow, and warns about those that differ from the file.
-pub fn tell(given: Given<'_>, state: &State, found: &mut Comparison) {
+pub fn add_to_plan(given: Given<'_>, state: &State, found: &mut Comparison) {
     found.changes.extend(growing(given, &state.small));
-    found.warnings.extend(unlike_the_file(given, state));
+    found.warnings.extend(lasting_differences(given, state));
 }
 
 /// What stays as it is although the file says otherwise. Every plan says so, for as long
 /// as it is true.
-fn unlike_the_file(given: Given<'_>, state: &State) -> Vec<String> {
+fn lasting_differences(given: Given<'_>, state: &State) -> Vec<String> {
     let Given { desired, observed: Observed { live, .. }, .. } = given;
     let storage = &desired.stack.storage;
     let replace = |ordinal: usize| {

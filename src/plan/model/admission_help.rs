@@ -13,7 +13,7 @@ pub fn refused(key: &ObjectKey, message: &str) -> Blocked {
 }
 
 /// Whether a quota is the reason.
-pub fn is_of_a_quota(message: &str) -> bool {
+pub fn is_quota_exceeded(message: &str) -> bool {
     message.contains("exceeded quota: ")
 }
 
@@ -29,7 +29,7 @@ fn help(message: &str) -> &'static str {
         return "the namespace enforces a Pod Security standard (`pod-security.kubernetes.io/enforce`): \
                 change the fields named in the message under `[pod]`, or ask for a less strict standard";
     }
-    if is_of_a_quota(message) {
+    if is_quota_exceeded(message) {
         return "ask for a larger quota, or lower `[resources]`, `storage.size` or `members`";
     }
     if says("failed quota: ") && says("must specify") {

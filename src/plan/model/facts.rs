@@ -34,7 +34,7 @@ pub fn data_folder(desired: &Desired, live: &Live) -> String {
 /// annotation and the claims: one is enough, and two different ones block the plan. Those that
 /// were set aside do not count.
 pub fn recorded_cluster(desired: &Desired, live: &Live) -> Result<Option<Id>, Blocked> {
-    let is_old = |id: &Id| live.journal.found().is_some_and(|journal| journal.has_set_aside(*id));
+    let is_old = |id: &Id| live.journal.found().is_some_and(|journal| journal.is_dormant(*id));
     let journal = live.journal.found().and_then(|journal| journal.cluster_id);
     let stateful_set = live.object(&desired.names.stateful_set());
     let annotation = match stateful_set.and_then(|object| object.annotation(CLUSTER_ID)).map(str::parse) {
@@ -125,13 +125,13 @@ pub fn reported_version(observed: &Observed) -> Option<Version> {
 /// newest version that pods run; without any, the one in the journal.
 pub fn running_version(desired: &Desired, live: &Live) -> Option<Version> {
     let Some(stateful_set) = live.object(&desired.names.stateful_set()) else {
-        return of_the_pods(live).or_else(|| recorded_version(live));
+        return version_of_pods(live).or_else(|| recorded_version(live));
     };
     let owners = field::owners(&stateful_set.body);
     let sets = |owner: &&Owner| owner.fields.iter().any(|path| path.is_shown_as(IMAGE));
     let (ours, others): (Vec<_>, Vec<_>) = owners.iter().filter(sets).partition(|owner| owner.is_us());
     if ours.is_empty() && !others.is_empty() {
-        return of_the_pods(live);
+        return version_of_pods(live);
     }
     let container = stateful_set.etcd()?;
     Version::of_image(container.get("image")?.as_str()?)
@@ -147,7 +147,7 @@ fn recorded_version(live: &Live) -> Option<Version> {
     live.journal.found().filter(|journal| journal.cluster_id.is_some())?.version.as_deref()?.parse().ok()
 }
 
-fn of_the_pods(live: &Live) -> Option<Version> {
+fn version_of_pods(live: &Live) -> Option<Version> {
     let pods = live.pods.found().into_iter().flatten();
     pods.filter_map(|pod| Version::of_image(pod.image.as_deref()?)).max()
 }

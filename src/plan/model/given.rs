@@ -26,7 +26,7 @@ pub struct Given<'a> {
     /// Foreign fields to remove.
     pub removals: &'a [Removal],
     /// Whether a cluster is recorded.
-    pub founded: bool,
+    pub bootstrapped: bool,
     /// Its ID, if that is clear.
     pub recorded: Option<Id>,
     /// Other data that the cluster is to continue with.

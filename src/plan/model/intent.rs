@@ -76,7 +76,7 @@ pub enum Restore {
 
 impl Intent {
     /// The interrupted run that this resumes, unless it is given up.
-    pub fn goes_on_with<'a>(&self, live: &'a Live) -> Option<&'a Run> {
+    pub fn unfinished_run<'a>(&self, live: &'a Live) -> Option<&'a Run> {
         live.journal.found().and_then(Journal::unfinished).filter(|_| !self.abandon)
     }
 }

@@ -16,7 +16,7 @@ pub fn unknown(plan: &Plan, key: &ObjectKey) -> Value {
         match action {
             Action::Issue { object, .. } if object.key == *key => unknown["data"] = json!(true),
             Action::Apply { object, fill, .. } if object.key == *key => {
-                fill.iter().for_each(|fill| hole(&mut unknown, *fill, plan.recorded.is_some()));
+                fill.iter().for_each(|fill| mark_unknown(&mut unknown, *fill, plan.recorded.is_some()));
             }
             _ => {}
         }
@@ -24,11 +24,11 @@ pub fn unknown(plan: &Plan, key: &ObjectKey) -> Value {
     unknown
 }
 
-fn hole(unknown: &mut Value, fill: Fill, is_founded: bool) {
+fn mark_unknown(unknown: &mut Value, fill: Fill, is_bootstrapped: bool) {
     match fill {
         Fill::NewToken => unknown["data"]["initial-cluster-token"] = json!(true),
         Fill::DataFolder => unknown["data"]["data-folder"] = json!(true),
-        Fill::ClusterId if !is_founded => {
+        Fill::ClusterId if !is_bootstrapped => {
             unknown["metadata"] = json!({ "annotations": { CLUSTER_ID: true } });
         }
         Fill::ClusterId | Fill::LiveToken => {}

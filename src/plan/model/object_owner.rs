@@ -29,7 +29,7 @@ pub fn others(found: &Object, stack: &str) -> Option<String> {
 
 /// Why an object does not count as created by a run. If nothing is recorded, the labels
 /// are enough for one that the stack file names.
-pub fn stays(object: &Object, known: &Inventory, named: bool, stack: &str) -> Option<String> {
+pub fn why_not_ours(object: &Object, known: &Inventory, named: bool, stack: &str) -> Option<String> {
     match known.uid(&object.key) {
         Some(uid) if object.uid() != Some(uid) => Some("someone recreated it".to_owned()),
         None if !named => Some("an apply created it, but was killed before it could record that".to_owned()),

@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use jiff::Timestamp;
 use serde_json::Value;
 
-use super::{dry_runs::questions, same_value::stays};
+use super::{dry_runs::questions, same_value::is_still_wanted};
 use crate::{
     desired::Desired,
     value::{
@@ -62,7 +62,7 @@ fn is_as_applied(wanted: &Object, live: &Object, applied: &Owner) -> bool {
     let data = Path::of(&["data"]);
     let is_sent = |path: &&Path| wanted.key.kind != Kind::Secret || !path.is_within(&data);
     let owned = applied.leaves().filter(is_sent);
-    let owned = owned.map(|path| path.pointer(&wanted.body).filter(|_| stays(path, wanted, live)));
+    let owned = owned.map(|path| path.pointer(&wanted.body).filter(|_| is_still_wanted(path, wanted, live)));
     let Some(owned) = owned.collect::<Option<BTreeSet<String>>>() else { return false };
     let mut leaves = Vec::new();
     collect(&wanted.body, String::new(), &mut leaves);

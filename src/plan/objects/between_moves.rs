@@ -21,7 +21,7 @@ pub fn settled(desired: &Desired, live: &Live, object: &Object) -> Object {
         let replicas = found.and_then(Object::replicas);
         let sized = replicas.map_or_else(|| object.clone(), |replicas| with_replicas(object, replicas));
         let recorded = recorded_cluster(desired, live).ok().flatten();
-        let until_then = found.and_then(|found| set_aside(live, found));
+        let until_then = found.and_then(|found| dormant_cluster_id(live, found));
         return with_cluster_id(sized, until_then.or(recorded));
     }
     if object.key == names.bootstrap() {
@@ -32,11 +32,11 @@ pub fn settled(desired: &Desired, live: &Live, object: &Object) -> Object {
     object.clone()
 }
 
-/// The ID of a cluster that was set aside, which a StatefulSet has until members start with
+/// The ID of a dormant cluster, which a StatefulSet has until members start with
 /// other data.
-fn set_aside(live: &Live, stateful_set: &Object) -> Option<Id> {
+fn dormant_cluster_id(live: &Live, stateful_set: &Object) -> Option<Id> {
     let id = stateful_set.annotation(CLUSTER_ID)?.parse().ok()?;
-    live.journal.found()?.has_set_aside(id).then_some(id)
+    live.journal.found()?.is_dormant(id).then_some(id)
 }
 
 /// The StatefulSet with the ID of the cluster that runs in it.

@@ -31,7 +31,7 @@ use crate::{
 };
 
 /// Adds what the steps change, and removes it from what stays unchanged.
-pub fn tell(
+pub fn add_to_plan(
     desired: &Desired,
     live: &Live,
     steps: &[Step],
@@ -46,14 +46,14 @@ pub fn tell(
         };
         if let Some(note) = issued_by_moves(desired, steps, key).filter(|_| unchanged.contains(key)) {
             let notes = vec![note];
-            changes.push(Change { notes, ..as_it_is(found) });
+            changes.push(Change { notes, ..without_changes(found) });
             unchanged.retain(|one| one != key);
             continue;
         }
         let asked = settled(desired, live, wanted);
         let Some(sent) = Sent::of(steps, &asked) else { continue };
         let planned = changes.iter().position(|change| change.key == *key);
-        let one = planned.map_or_else(|| as_it_is(found), |index| changes.remove(index));
+        let one = planned.map_or_else(|| without_changes(found), |index| changes.remove(index));
         changes.push(sent.added_to(one, found, defaults));
         unchanged.retain(|one| one != key);
     }
@@ -74,7 +74,7 @@ fn issued_by_moves(desired: &Desired, steps: &[Step], key: &ObjectKey) -> Option
     })
 }
 
-fn as_it_is(found: &Object) -> Change {
+fn without_changes(found: &Object) -> Change {
     let (before, after) = (Some(found.body.clone()), found.body.clone());
     Change { confidence: Confidence::Verified, before, after, ..Change::new(&found.key, Verb::Update) }
 }
@@ -128,13 +128,13 @@ impl<'a> Sent<'a> {
         fields.extend(moved.map(|field| FieldChange { source: Source::Stack, ..field }));
         fields.sort_by(|a, b| a.path.cmp(&b.path));
         let mut notes = one.notes;
-        notes.extend((fields.is_empty() || is_budget).then(|| in_between(one.key.kind).to_owned()));
+        notes.extend((fields.is_empty() || is_budget).then(|| hidden_change_note(one.key.kind).to_owned()));
         Change { after, wanted: body.clone(), fields, notes, confidence, ..one }
     }
 }
 
 /// What to say about changes that the fields do not show.
-fn in_between(kind: Kind) -> &'static str {
+fn hidden_change_note(kind: Kind) -> &'static str {
     match kind {
         Kind::ConfigMap => "lets one member join at a time, and is sealed again after each",
         Kind::PodDisruptionBudget => "allows fewer evictions until members have left",

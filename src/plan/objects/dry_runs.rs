@@ -5,7 +5,7 @@
 
 use std::ops::Range;
 
-use super::{between_moves::settled, immutable, same_value::stays};
+use super::{between_moves::settled, immutable, same_value::is_still_wanted};
 use crate::{
     desired::{self, Desired},
     plan::{
@@ -97,5 +97,5 @@ fn has_another_template(desired: &Desired, set: &Object) -> bool {
     let mut ours = owners.iter().filter(|owner| owner.is_us()).flat_map(Owner::leaves);
     // Something is added or changed, or something is removed.
     change::broken_at(&template(wanted), &template(set)).is_some()
-        || ours.any(|path| path.is_within(&within) && !stays(path, wanted, set))
+        || ours.any(|path| path.is_within(&within) && !is_still_wanted(path, wanted, set))
 }

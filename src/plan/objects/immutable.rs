@@ -71,7 +71,7 @@ const OF_A_STATEFUL_SET: [(&str, WayOut); 4] = [
 pub fn unchangeable(wanted: &Object, live: &Object) -> Vec<Unchangeable> {
     match wanted.key.kind {
         Kind::StatefulSet => {
-            OF_A_STATEFUL_SET.iter().flat_map(|row| of_a_stateful_set(wanted, live, *row)).collect()
+            OF_A_STATEFUL_SET.iter().flat_map(|row| stateful_set_fields(wanted, live, *row)).collect()
         }
         Kind::Service => headless(wanted, live).into_iter().collect(),
         Kind::Secret => {
@@ -98,7 +98,7 @@ pub fn is_replaced(wanted: &Object, live: &Object) -> bool {
     is_theirs && !unchangeable(wanted, live).is_empty()
 }
 
-fn of_a_stateful_set(wanted: &Object, live: &Object, (field, way): (&str, WayOut)) -> Vec<Unchangeable> {
+fn stateful_set_fields(wanted: &Object, live: &Object, (field, way): (&str, WayOut)) -> Vec<Unchangeable> {
     // The pods of another tool are read by the new selector.
     let way = if field == "selector" && live.label(STACK_LABEL).is_none() { WayOut::AroundPods } else { way };
     let part =
@@ -240,14 +240,14 @@ fn claim_as_wanted(stored: &mut Value, wanted: &Value) {
     {
         spec.remove("storageClassName");
     }
-    lay_over(stored, wanted);
+    overlay(stored, wanted);
 }
 
-fn lay_over(stored: &mut Value, wanted: &Value) {
+fn overlay(stored: &mut Value, wanted: &Value) {
     match (stored, wanted) {
         (Value::Object(stored), Value::Object(wanted)) => {
             for (field, wanted) in wanted {
-                lay_over(stored.entry(field.clone()).or_insert(Value::Null), wanted);
+                overlay(stored.entry(field.clone()).or_insert(Value::Null), wanted);
             }
         }
         (stored, wanted) => *stored = wanted.clone(),
@@ -276,7 +276,7 @@ pub fn refused(key: &ObjectKey, unchangeable: &[Unchangeable]) -> Option<Blocked
 }
 
 /// What changes, for the title of a step: `storage size 8Gi -> 16Gi`.
-pub fn briefly(unchangeable: &[Unchangeable]) -> String {
+pub fn summary(unchangeable: &[Unchangeable]) -> String {
     let text = |value: &Option<Value>| value.as_ref().map_or_else(|| "none".to_owned(), words);
     let one = |one: &Unchangeable| {
         let name = named(&one.path);
@@ -330,7 +330,7 @@ mod tests {
         assert_eq!(with_kept(&same, &stateful_set("8Gi", json!({ "status": { "phase": "Pending" } }))), same);
         let grown = stateful_set("16Gi", json!({}));
         let found = unchangeable(&grown, &live);
-        assert_eq!(briefly(&found), "storage size 8Gi -> 16Gi");
+        assert_eq!(summary(&found), "storage size 8Gi -> 16Gi");
         assert_eq!(found[0].way, WayOut::AroundPods);
         assert_eq!(
             with_kept(&grown, &live).body["spec"]["volumeClaimTemplates"],
@@ -343,7 +343,7 @@ mod tests {
         let wanted = stateful_set("8Gi", json!({}));
         let mut live = wanted.clone();
         live.body["spec"]["volumeClaimTemplates"][0]["spec"]["storageClassName"] = json!("fast");
-        assert_eq!(briefly(&unchangeable(&wanted, &live)), "storage class fast -> none");
+        assert_eq!(summary(&unchangeable(&wanted, &live)), "storage class fast -> none");
     }
 
     #[test]
@@ -368,15 +368,15 @@ mod tests {
             (service(json!({ "clusterIP": "None" })), service(json!({ "clusterIP": "10.0.0.1" })));
         let wanted = service(json!({ "type": "ClusterIP" }));
         assert_eq!(unchangeable(&wanted, &plain), Vec::new());
-        assert_eq!(briefly(&unchangeable(&wanted, &headless)), "clusterIP None -> none");
-        assert_eq!(briefly(&unchangeable(&headless, &plain)), "clusterIP 10.0.0.1 -> None");
+        assert_eq!(summary(&unchangeable(&wanted, &headless)), "clusterIP None -> none");
+        assert_eq!(summary(&unchangeable(&headless, &plain)), "clusterIP 10.0.0.1 -> None");
     }
 
     #[test]
     fn a_secret_keeps_its_type() {
         let secret = |kind: &str| object(Kind::Secret, json!({ "type": kind }));
         assert_eq!(
-            briefly(&unchangeable(&secret("Opaque"), &secret("kubernetes.io/tls"))),
+            summary(&unchangeable(&secret("Opaque"), &secret("kubernetes.io/tls"))),
             "type kubernetes.io/tls -> Opaque"
         );
         assert_eq!(unchangeable(&secret("Opaque"), &secret("Opaque")), Vec::new());

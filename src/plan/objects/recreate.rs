@@ -51,7 +51,7 @@ pub fn change(
     let (after, fields) = match around_pods {
         // Field by field, nothing would be the same.
         true if is_replaced => (wanted.body.clone(), Vec::new()),
-        true => around(wanted, live, stored, defaults),
+        true => adopting_stateful_set(wanted, live, stored, defaults),
         false => (wanted.body.clone(), unchangeable.iter().map(field).collect()),
     };
     let one = Change {
@@ -63,13 +63,18 @@ pub fn change(
         ..Change::new(&wanted.key, Verb::Recreate)
     };
     let in_place = around_pods && !is_replaced && !change::differences(&live.body, stored).is_empty();
-    (one, Recreated { what: immutable::briefly(unchangeable), in_place })
+    (one, Recreated { what: immutable::summary(unchangeable), in_place })
 }
 
 /// The StatefulSet that adopts the pods, and how it differs from this one.
-fn around(wanted: &Object, live: &Object, stored: &Value, defaults: Defaults) -> (Value, Vec<FieldChange>) {
+fn adopting_stateful_set(
+    wanted: &Object,
+    live: &Object,
+    stored: &Value,
+    defaults: Defaults,
+) -> (Value, Vec<FieldChange>) {
     let mut after = immutable::without_kept(stored, wanted);
-    lose_what_others_set(&mut after, live);
+    drop_foreign_fields(&mut after, live);
     let (kind, before, sent) = (wanted.key.kind, &live.body, &wanted.body);
     let fields = source::differences(&Sides { kind, before, after: &after, sent, defaults });
     (after, fields)
@@ -83,7 +88,7 @@ fn field(one: &Unchangeable) -> FieldChange {
 /// What to do about a certificate whose Secret must be recreated. An authority's key
 /// exists nowhere else.
 pub fn certificate(secret: &SecretRequest, unchangeable: &[Unchangeable]) -> Verdict {
-    let what = immutable::briefly(unchangeable);
+    let what = immutable::summary(unchangeable);
     if secret.authority.is_some() {
         return Verdict::Issue(IssueReason::Broken(format!("its Secret cannot be changed in place: {what}")));
     }
@@ -105,7 +110,7 @@ pub fn refused(
     found: &Object,
     unchangeable: &[Unchangeable],
 ) -> Vec<Blocked> {
-    let (key, what) = (&found.key, immutable::briefly(unchangeable));
+    let (key, what) = (&found.key, immutable::summary(unchangeable));
     let held = certificates::other_keys(key, live).map(|others| {
         Blocked::because(
             Code::Immutable,
@@ -140,7 +145,7 @@ fn meaning(wanted: &Object) -> String {
 }
 
 /// Removes from the new object what only others set on the old one.
-fn lose_what_others_set(after: &mut Value, live: &Object) {
+fn drop_foreign_fields(after: &mut Value, live: &Object) {
     let owners = field::owners(&live.body);
     let (ours, others): (Vec<_>, Vec<_>) = owners.iter().partition(|owner| owner.is_us());
     let is_ours = |path: &field::Path| ours.iter().any(|owner| owner.fields.contains(path));

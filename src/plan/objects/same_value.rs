@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use crate::value::{field::Path, object::Object};
 
 /// Whether the field is still wanted, with the value that it has.
-pub fn stays(path: &Path, wanted: &Object, live: &Object) -> bool {
+pub fn is_still_wanted(path: &Path, wanted: &Object, live: &Object) -> bool {
     let name = path.words().pop().unwrap_or_default();
     path.get(&wanted.body)
         .zip(path.get(&live.body))

@@ -1,6 +1,6 @@
 //! Adopts objects that others made, each in a step before the one that applies it.
 
-use super::{Inputs, as_it_is, sealed};
+use super::{Inputs, as_between_moves, sealed};
 use crate::{
     plan::{Action, Step, ownership::adopt},
     value::object::{Object, ObjectKey},
@@ -14,14 +14,14 @@ pub fn adoptions(inputs: &Inputs<'_>) -> Vec<Step> {
 /// Whether an object of others stays as it is for now: the client Service, until no
 /// client can write to a cluster that could be bootstrapped again.
 pub fn waits(inputs: &Inputs<'_>, key: &ObjectKey) -> bool {
-    let founded = inputs.cluster_id.is_some() && sealed(inputs);
-    *key == inputs.desired.names.client_service() && inputs.adopting.contains_key(key) && !founded
+    let bootstrapped = inputs.cluster_id.is_some() && sealed(inputs);
+    *key == inputs.desired.names.client_service() && inputs.adopting.contains_key(key) && !bootstrapped
 }
 
 pub fn adoption(inputs: &Inputs<'_>, object: &Object) -> Option<Step> {
     let key = &object.key;
     let from = inputs.adopting.get(key).filter(|_| !inputs.recreated.contains_key(key))?;
     let uid = inputs.live.object(key)?.uid()?.to_owned();
-    let action = Action::Adopt { object: as_it_is(inputs, object), uid, from: from.clone() };
+    let action = Action::Adopt { object: as_between_moves(inputs, object), uid, from: from.clone() };
     Some(Step::new(format!("adopt {key} from {}", adopt::makers(from)), vec![action]))
 }

@@ -4,7 +4,7 @@
 //! anything they use is deleted. What holds data is deleted after that; the journal lists
 //! it for as long as it exists.
 
-use super::pruning::for_good;
+use super::pruning::permanent_cost;
 use crate::{
     desired::Desired,
     plan::{Action, Cost, Expects, Guard, Step, Wait},
@@ -33,7 +33,7 @@ impl Target {
 
 /// What is deleted with a stack, and what stays.
 #[derive(Clone, Debug, Default)]
-pub struct Goes {
+pub struct Deletions {
     /// Objects that runs applied, and that a run can apply again.
     pub objects: Vec<Target>,
     /// Secrets that cannot be created again as they are, and why.
@@ -69,7 +69,7 @@ pub struct Disconnect {
     pub back: Vec<usize>,
 }
 
-impl Goes {
+impl Deletions {
     /// All the objects to delete that runs applied.
     pub fn applied(&self) -> impl Iterator<Item = &Target> {
         self.objects.iter().chain(self.unique.iter().map(|(target, _)| target))
@@ -87,7 +87,7 @@ impl Goes {
 }
 
 /// The steps that delete a stack.
-pub fn destroy(desired: &Desired, goes: &Goes) -> Vec<Step> {
+pub fn destroy(desired: &Desired, goes: &Deletions) -> Vec<Step> {
     let names = &desired.names;
     let one = |key: &ObjectKey| goes.objects.iter().find(|target| target.key == *key);
     let mut steps = Vec::new();
@@ -111,9 +111,9 @@ pub fn destroy(desired: &Desired, goes: &Goes) -> Vec<Step> {
         secrets.into_iter().partition(|target| authorities.contains(&target.key));
     steps.extend(together(&others, ""));
     steps.extend(together(&leaves, ": `apply` can issue their certificates again"));
-    steps.extend(goes.unique.iter().map(|(target, why)| never_again(target, why)));
+    steps.extend(goes.unique.iter().map(|(target, why)| final_step(target, why)));
     let trust = "no new member or client will trust the certificates it signed";
-    steps.extend(authorities.into_iter().map(|target| never_again(target, trust)));
+    steps.extend(authorities.into_iter().map(|target| final_step(target, trust)));
     steps.extend(goes.claims.iter().map(|(target, why)| claim(target, why)));
     steps.extend(goes.namespace.as_ref().map(namespace));
     if goes.records {
@@ -126,7 +126,7 @@ pub fn destroy(desired: &Desired, goes: &Goes) -> Vec<Step> {
 }
 
 /// Members restart together, because there is no one left to serve.
-fn disconnect(desired: &Desired, goes: &Goes, how: &Disconnect) -> Step {
+fn disconnect(desired: &Desired, goes: &Deletions, how: &Disconnect) -> Step {
     let Disconnect { stateful_set, uid, all, back } = how;
     let together = if goes.pods.len() > 1 { " together" } else { "" };
     let title = format!(
@@ -148,7 +148,7 @@ fn members(desired: &Desired, ordinals: &[usize]) -> String {
 }
 
 /// Stops all members at once: members that are being deleted need no quorum.
-fn stop(desired: &Desired, goes: &Goes, stateful_set: Option<&Target>) -> Option<Step> {
+fn stop(desired: &Desired, goes: &Deletions, stateful_set: Option<&Target>) -> Option<Step> {
     if stateful_set.is_none() && goes.pods.is_empty() {
         return None;
     }
@@ -183,10 +183,10 @@ fn together(targets: &[&Target], why: &str) -> Option<Step> {
     (!targets.is_empty()).then(|| Step::new(format!("delete {}{why}", keys.join(", ")), actions))
 }
 
-fn never_again(target: &Target, why: &str) -> Step {
+fn final_step(target: &Target, why: &str) -> Step {
     let Target { key, uid: _ } = target;
     Step {
-        costs: for_good(key).into_iter().collect(),
+        costs: permanent_cost(key).into_iter().collect(),
         ..Step::new(format!("delete {key}: {why}"), vec![target.delete()])
     }
 }

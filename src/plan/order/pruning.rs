@@ -10,19 +10,19 @@ use crate::{
 pub fn prune(inputs: &Inputs<'_>) -> Vec<Step> {
     let is_budget = |key: &ObjectKey| key.kind == Kind::PodDisruptionBudget;
     let (budgets, others): (Vec<_>, Vec<_>) = inputs.pruned.iter().partition(|(key, _)| is_budget(key));
-    others.into_iter().chain(budgets).map(|(key, uid)| one(key, uid)).collect()
+    others.into_iter().chain(budgets).map(|(key, uid)| delete_step(key, uid)).collect()
 }
 
-fn one(key: &ObjectKey, uid: &str) -> Step {
+fn delete_step(key: &ObjectKey, uid: &str) -> Step {
     let action = Action::Delete { key: key.clone(), uid: uid.to_owned() };
     Step {
         before: vec![Guard::SetByNobodyElse { key: key.clone() }],
-        costs: for_good(key).into_iter().collect(),
+        costs: permanent_cost(key).into_iter().collect(),
         ..Step::new(format!("delete {key}: it is no longer in the stack file"), vec![action])
     }
 }
 
 /// What no later run can create again as it was.
-pub fn for_good(key: &ObjectKey) -> Option<Cost> {
+pub fn permanent_cost(key: &ObjectKey) -> Option<Cost> {
     (key.kind == Kind::Secret).then(|| Cost::Deletion { object: Named::from(key) })
 }

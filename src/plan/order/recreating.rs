@@ -5,7 +5,7 @@ use super::Inputs;
 use crate::{
     plan::{
         Action, Step,
-        actions::{apply, set_by_these, uid},
+        actions::{apply, same_managers_guard, uid},
     },
     value::object::{Object, ObjectKey},
 };
@@ -17,15 +17,15 @@ pub fn peer_service(inputs: &Inputs<'_>) -> Option<Step> {
 
 pub fn service(inputs: &Inputs<'_>, service: &Object) -> Option<Step> {
     let what = &inputs.recreated.get(&service.key)?.what;
-    let actions = take_away(inputs, &service.key).into_iter().chain([apply(inputs, service, Vec::new())]);
+    let actions = delete_action(inputs, &service.key).into_iter().chain([apply(inputs, service, Vec::new())]);
     Some(Step {
-        before: vec![set_by_these(inputs, &service.key)],
+        before: vec![same_managers_guard(inputs, &service.key)],
         ..Step::new(format!("recreate {}: {what}", service.key), actions.collect())
     })
 }
 
 /// Deletes an object that is recreated.
-pub fn take_away(inputs: &Inputs<'_>, key: &ObjectKey) -> Option<Action> {
+pub fn delete_action(inputs: &Inputs<'_>, key: &ObjectKey) -> Option<Action> {
     inputs.recreated.get(key)?;
     Some(Action::Delete { key: key.clone(), uid: uid(inputs, key) })
 }

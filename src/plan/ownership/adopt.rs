@@ -43,7 +43,7 @@ pub fn requested(desired: &Desired, live: &Live, intent: &Intent) -> BTreeSet<Ad
 }
 
 fn unfinished(live: &Live, intent: &Intent) -> BTreeSet<Adopted> {
-    intent.goes_on_with(live).map(|run| run.intended.adopt.clone()).unwrap_or_default()
+    intent.unfinished_run(live).map(|run| run.intended.adopt.clone()).unwrap_or_default()
 }
 
 /// Adds the objects requested by name to those of an unfinished run, and says why some
@@ -79,13 +79,13 @@ fn with_typed(
             Err(stop) => blocked.extend(stop),
         }
     }
-    adopt.extend(along_with_members(desired, live, &adopt));
+    adopt.extend(adopted_with_members(desired, live, &adopt));
     (adopt, blocked)
 }
 
 /// Whoever adopts the members of another tool's cluster also adopts how clients and
 /// members find them.
-fn along_with_members(desired: &Desired, live: &Live, adopt: &BTreeSet<Adopted>) -> Vec<Adopted> {
+fn adopted_with_members(desired: &Desired, live: &Live, adopt: &BTreeSet<Adopted>) -> Vec<Adopted> {
     let members = desired.names.stateful_set();
     if desired.names.inherited.is_nothing() || !adopt.iter().any(|one| one.object == members) {
         return Vec::new();
@@ -172,7 +172,13 @@ pub fn makers(predecessors: &[Predecessor]) -> String {
 }
 
 /// Why a foreign object blocks the plan: who made it, and the way out.
-pub fn card(desired: &Desired, live: &Live, wanted: &Object, found: &Object, whose: &str) -> Blocked {
+pub fn foreign_object_reason(
+    desired: &Desired,
+    live: &Live,
+    wanted: &Object,
+    found: &Object,
+    whose: &str,
+) -> Blocked {
     let key = &wanted.key;
     let refusal = refusal(desired, live, wanted, found);
     let help = match refusal {
@@ -195,14 +201,14 @@ pub fn card(desired: &Desired, live: &Live, wanted: &Object, found: &Object, who
 
 /// Who made an object, and what may apply it again.
 pub fn origin(found: &Object) -> Vec<Fact> {
-    made_by(found).into_iter().chain(release(found)).collect()
+    creator_fact(found).into_iter().chain(release(found)).collect()
 }
 
 fn fact(label: &str, text: String) -> Fact {
     Fact { label: label.to_owned(), text }
 }
 
-fn made_by(found: &Object) -> Option<Fact> {
+fn creator_fact(found: &Object) -> Option<Fact> {
     let owners = field::owners(&found.body).into_iter().filter(|owner| owner.subresource.is_none());
     let words = |owner: Owner| {
         let time = owner.time.map(|time| format!(", {time}")).unwrap_or_default();
@@ -236,15 +242,15 @@ fn refusal(desired: &Desired, live: &Live, wanted: &Object, found: &Object) -> O
         return Some("it is being deleted".to_owned());
     }
     match found.key.kind {
-        Kind::Secret => of_a_secret(live, wanted, found),
-        Kind::Service => of_a_service(wanted, found),
-        Kind::ConfigMap => of_the_window(desired, live, found),
-        Kind::StatefulSet => of_the_members(desired, live, wanted, found),
+        Kind::Secret => against_secret(live, wanted, found),
+        Kind::Service => against_service(wanted, found),
+        Kind::ConfigMap => against_bootstrap_list(desired, live, found),
+        Kind::StatefulSet => against_members(desired, live, wanted, found),
         _ => None,
     }
 }
 
-fn of_a_secret(live: &Live, wanted: &Object, found: &Object) -> Option<String> {
+fn against_secret(live: &Live, wanted: &Object, found: &Object) -> Option<String> {
     if let Some(others) = certificates::other_keys(&found.key, live) {
         return Some(format!(
             "it also holds {others}, which would be deleted when the next certificate is \
@@ -260,7 +266,7 @@ fn of_a_secret(live: &Live, wanted: &Object, found: &Object) -> Option<String> {
     fixed.then(|| "it is `immutable`, so its certificate could not be renewed".to_owned())
 }
 
-fn of_a_service(wanted: &Object, found: &Object) -> Option<String> {
+fn against_service(wanted: &Object, found: &Object) -> Option<String> {
     let headless = |object: &Object| object.body.pointer("/spec/clusterIP").is_some_and(|ip| ip == "None");
     match (headless(wanted), headless(found)) {
         (true, false) => Some("it has an address (`spec.clusterIP`), which cannot be removed".to_owned()),
@@ -272,7 +278,7 @@ fn of_a_service(wanted: &Object, found: &Object) -> Option<String> {
 }
 
 /// A list that is not sealed, or not ours, would let a member start without data.
-fn of_the_window(desired: &Desired, live: &Live, found: &Object) -> Option<String> {
+fn against_bootstrap_list(desired: &Desired, live: &Live, found: &Object) -> Option<String> {
     if !matches!(recorded_cluster(desired, live), Ok(Some(_))) {
         return Some("no cluster is recorded here, so it cannot be this stack's bootstrap list".to_owned());
     }
@@ -283,7 +289,7 @@ fn of_the_window(desired: &Desired, live: &Live, found: &Object) -> Option<Strin
 
 /// Members are adopted only if their cluster is recorded, or if the stack file
 /// says what another tool has called everything.
-fn of_the_members(desired: &Desired, live: &Live, wanted: &Object, found: &Object) -> Option<String> {
+fn against_members(desired: &Desired, live: &Live, wanted: &Object, found: &Object) -> Option<String> {
     if !desired.names.inherited.is_nothing() {
         return None;
     }

@@ -62,7 +62,7 @@ pub const REPLICAS: &str = "spec.replicas";
 
 /// Parts of a certificate that others set and that a new one would replace. A dry-run
 /// cannot tell, because it sends the live values.
-pub fn certificates_of_others(take: &BTreeSet<Owned>, object: &Object, live: &Object) -> Vec<Blocked> {
+pub fn foreign_certificates(take: &BTreeSet<Owned>, object: &Object, live: &Object) -> Vec<Blocked> {
     contested(take, object, live, &CERTIFICATE_KEYS.map(|key| Path::of(&["data", key])))
 }
 
@@ -73,20 +73,25 @@ pub fn contested(take: &BTreeSet<Owned>, wanted: &Object, live: &Object, fields:
         owners.map(move |owner| Conflict { field: field.to_string(), manager: owner.manager })
     });
     let not_taken = conflicts.filter(|conflict| !is_taken(take, &wanted.key, conflict));
-    not_taken.map(|conflict| card(&wanted.key, Some(wanted), Some(live), &conflict)).collect()
+    not_taken.map(|conflict| conflict_reason(&wanted.key, Some(wanted), Some(live), &conflict)).collect()
 }
 
 /// Describes a field that someone else owns: both values, who set it and when, what it
 /// means for the members, and the ways out.
-pub fn card(key: &ObjectKey, wanted: Option<&Object>, live: Option<&Object>, conflict: &Conflict) -> Blocked {
+pub fn conflict_reason(
+    key: &ObjectKey,
+    wanted: Option<&Object>,
+    live: Option<&Object>,
+    conflict: &Conflict,
+) -> Blocked {
     let Conflict { field, manager } = conflict;
     let owners = live.map(|live| field::owners(&live.body)).unwrap_or_default();
     let shown = |path: &&Path| path.is_shown_as(field);
     let found = owners.iter().filter(|owner| owner.manager == *manager);
     let found = found.into_iter().find_map(|owner| Some((owner, owner.fields.iter().find(shown)?)));
     let part = |object: Option<&Object>| found?.1.get(&object?.body).cloned();
-    let value = |object: Option<&Object>| Some(in_words(&part(object)?, field));
-    let set_by = found.map_or_else(|| manager.clone(), |(owner, _)| owner.in_words());
+    let value = |object: Option<&Object>| Some(describe(&part(object)?, field));
+    let set_by = found.map_or_else(|| manager.clone(), |(owner, _)| owner.describe());
     let take =
         Owned { kind: key.kind, name: key.name.clone(), field: field.clone(), manager: manager.clone() };
     let facts = [
@@ -143,7 +148,7 @@ fn is_hidden(field: &str) -> bool {
     field.contains(".env[")
 }
 
-fn in_words(value: &Value, field: &str) -> String {
+fn describe(value: &Value, field: &str) -> String {
     if is_hidden(field) { NOT_SHOWN.to_owned() } else { words(value) }
 }
 

@@ -31,7 +31,7 @@ use crate::{
 mod danger;
 mod removal;
 
-pub use removal::{may_go, split};
+pub use removal::{check_removal, split};
 
 /// A field that another manager set and the stack does not.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -84,12 +84,13 @@ impl Foreign {
 pub fn foreign(desired: &Desired, live: &Live) -> Vec<Foreign> {
     let sent = questions(desired, live);
     let objects = sent.iter().filter_map(|object| Some((object, live.object(&object.key)?)));
-    let mut all: Vec<Foreign> = objects.flat_map(|(sent, live)| of_object(desired, sent, live)).collect();
+    let mut all: Vec<Foreign> =
+        objects.flat_map(|(sent, live)| foreign_fields_of(desired, sent, live)).collect();
     all.sort_by(|a, b| (&a.key, &a.field, &a.manager).cmp(&(&b.key, &b.field, &b.manager)));
     all
 }
 
-fn of_object(desired: &Desired, sent: &Object, live: &Object) -> Vec<Foreign> {
+fn foreign_fields_of(desired: &Desired, sent: &Object, live: &Object) -> Vec<Foreign> {
     let owners = field::owners(&live.body);
     let (ours, others): (Vec<&Owner>, Vec<&Owner>) = owners.iter().partition(|owner| owner.manager == OURS);
     let ours = Ours::of(&ours);
@@ -187,10 +188,10 @@ fn described(desired: &Desired, path: &Path, owner: &Owner, live: &Object) -> Fo
 /// The fields that block the plan: what they are, who set them, what they mean, and the
 /// ways out.
 pub fn dangerous(all: &[Foreign]) -> Vec<Blocked> {
-    all.iter().filter(|one| one.blocks()).filter_map(card).collect()
+    all.iter().filter(|one| one.blocks()).filter_map(blocking_reason).collect()
 }
 
-fn card(one: &Foreign) -> Option<Blocked> {
+fn blocking_reason(one: &Foreign) -> Option<Blocked> {
     let Foreign { key, field, manager, time, value, removable, danger, .. } = one;
     let owned = one.owned();
     let now = value.as_ref().map_or_else(|| NOT_SHOWN.to_owned(), object::words);

@@ -20,14 +20,14 @@ pub fn inventory(desired: &Desired, live: &Live) -> Inventory {
         Some(Lookup::Failed(_)) => Some((key.clone(), known.uid(key).map(str::to_owned))),
         Some(Lookup::Absent) | None => Some((key.clone(), None)),
     };
-    let left = there(&known, live);
+    let left = still_existing(&known, live);
     let left = left.keys().filter(|key| !wanted.contains(key));
     let left = left.map(|key| (key.clone(), known.uid(key).map(str::to_owned)));
     wanted.iter().filter_map(|key| ours(key)).chain(left).collect()
 }
 
 /// What was recorded and still exists, as far as is known.
-pub fn there(known: &Inventory, live: &Live) -> Inventory {
+pub fn still_existing(known: &Inventory, live: &Live) -> Inventory {
     let left = known.keys().filter(|key| is_there(known, live, key));
     left.map(|key| (key.clone(), known.uid(key).map(str::to_owned))).collect()
 }

@@ -27,7 +27,8 @@ use crate::{
 pub fn occupied(desired: &Desired, observed: &Observed, intent: &Intent) -> Vec<Blocked> {
     let is_new = adopt_cluster::is_new(desired, &observed.live);
     let refused = adopt_cluster::refused(desired, observed, intent).filter(|_| is_new);
-    let other = || in_the_way(desired, observed, intent).or_else(|| cannot_resume(desired, observed, intent));
+    let other =
+        || blocking_object(desired, observed, intent).or_else(|| cannot_resume(desired, observed, intent));
     refused.unwrap_or_else(|| other().into_iter().collect())
 }
 
@@ -56,7 +57,7 @@ fn cannot_resume(desired: &Desired, observed: &Observed, intent: &Intent) -> Opt
         .or((found.replicas()? < members).then(|| adopt_cluster::too_few_replicas(desired, members)))
 }
 
-fn in_the_way(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Blocked> {
+fn blocking_object(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Blocked> {
     let live = &observed.live;
     // Releasing what is not this stack's changes nothing.
     if intent.end == Some(Ending::Release) || !matches!(recorded_cluster(desired, live), Ok(None)) {

@@ -8,7 +8,7 @@ use crate::{
     desired::Desired,
     plan::{
         Change, Confidence, Verb,
-        model::object_owner::{set_by_others, stays},
+        model::object_owner::{set_by_others, why_not_ours},
     },
     value::object::{Object, ObjectKey},
     world::observed::Live,
@@ -30,7 +30,7 @@ pub fn left_over<'a>(desired: &Desired, live: &'a Live) -> Vec<LeftOver<'a>> {
     let found = found.filter_map(|(_, found)| found.found());
     found
         .map(|object| {
-            let why = stays(object, &known, false, &desired.stack.name).or_else(|| in_use(object));
+            let why = why_not_ours(object, &known, false, &desired.stack.name).or_else(|| in_use(object));
             let uid = object.uid().unwrap_or_default().to_owned();
             LeftOver { object, goes: why.map_or(Ok(uid), Err) }
         })

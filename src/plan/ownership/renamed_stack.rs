@@ -14,7 +14,7 @@ pub fn renamed(desired: &Desired, live: &Live, is_described: impl Fn(&str) -> bo
     let is_new = live.objects.get(&names.stateful_set()).is_some_and(Lookup::is_absent)
         && live.claims.found().is_some_and(Vec::is_empty);
     let others = live.neighbours.stacks.iter().filter(|(stack, _)| is_new && !is_described(stack));
-    let others: Vec<String> = others.map(|(stack, claims)| in_words(stack, *claims)).collect();
+    let others: Vec<String> = others.map(|(stack, claims)| describe(stack, *claims)).collect();
     (!others.is_empty()).then(|| {
         format!(
             "`{}` is a new stack, but namespace `{}` holds the data of {}, which no stack file in this \
@@ -27,6 +27,6 @@ pub fn renamed(desired: &Desired, live: &Live, is_described: impl Fn(&str) -> bo
     })
 }
 
-fn in_words(stack: &str, claims: usize) -> String {
+fn describe(stack: &str, claims: usize) -> String {
     format!("stack `{stack}` ({})", count(claims, "claim"))
 }

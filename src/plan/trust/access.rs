@@ -86,21 +86,21 @@ pub struct Changes {
 }
 
 /// No changes yet: users and roles come with the data, and the next plan compares them.
-pub fn with_the_data(desired: &Desired, live: &Live) -> Changes {
+pub fn deferred_to_next_plan(desired: &Desired, live: &Live) -> Changes {
     Changes { later: is_managed(desired, live), ..Changes::default() }
 }
 
 /// Plans all changes. `founded` says whether there is a cluster already.
-pub fn changes(desired: &Desired, observed: &Observed, intent: &Intent, founded: bool) -> Changes {
+pub fn changes(desired: &Desired, observed: &Observed, intent: &Intent, bootstrapped: bool) -> Changes {
     // A new cluster has none, whatever runs made of an earlier one.
-    let journal = observed.live.journal.found().filter(|_| founded);
+    let journal = observed.live.journal.found().filter(|_| bootstrapped);
     let made = journal.map(|journal| journal.auth.clone()).unwrap_or_default();
     let mut changes = Changes::default();
     if desired.stack.auth.is_none() && made.is_nothing() {
         return changes;
     }
     let enables = desired.stack.auth.as_ref().is_some_and(|auth| auth.enabled);
-    match there(desired, observed, founded) {
+    match live_auth(desired, observed, bootstrapped) {
         Ok(Some(there)) if enables && !there.enabled && !ask_for_certificates(observed) => {
             changes.later = true;
         }
@@ -121,7 +121,9 @@ pub fn changes(desired: &Desired, observed: &Observed, intent: &Intent, founded:
                                `apply --restart` afterwards";
                 changes.warnings.push(warning.to_owned());
             }
-            changes.warnings.extend(planted(&wanted, &there, &made).filter(|_| enable.is_some() && serves));
+            changes
+                .warnings
+                .extend(tampering_warning(&wanted, &there, &made).filter(|_| enable.is_some() && serves));
             changes.steps(parts, enable);
         }
         Ok(None) => changes.later = true,
@@ -142,7 +144,7 @@ pub fn had_auth(journal: &Journal) -> bool {
 }
 
 /// Warns that users which runs have created may not be as they were left.
-fn planted(wanted: &Auth, there: &Auth, made: &Made) -> Option<String> {
+fn tampering_warning(wanted: &Auth, there: &Auth, made: &Made) -> Option<String> {
     let kept =
         wanted.users.keys().filter(|name| there.users.contains_key(*name) && made.users.contains_key(*name));
     let names: Vec<String> = kept.map(|name| format!("`{name}`")).collect();
@@ -157,7 +159,7 @@ fn planted(wanted: &Auth, there: &Auth, made: &Made) -> Option<String> {
 
 /// Users and roles as they are; `None` if etcd cannot be asked yet: no member runs, there is
 /// no quorum, or the operator's certificate is for another user until this plan renews it.
-fn there(desired: &Desired, observed: &Observed, founded: bool) -> Result<Option<Auth>, Unread> {
+fn live_auth(desired: &Desired, observed: &Observed, bootstrapped: bool) -> Result<Option<Auth>, Unread> {
     let operator = observed.live.secrets.get(&desired.names.operator_secret());
     let certificate = operator.and_then(|facts| facts.certificate.as_ref());
     let is_root = !matches!(certificate, Some(Ok(facts)) if facts.subject != ROOT);
@@ -170,7 +172,7 @@ fn there(desired: &Desired, observed: &Observed, founded: bool) -> Result<Option
         Members::Read(EtcdReading { auth: Lookup::Absent, linearizable: true, .. }) => {
             Ok(Some(Auth::default()))
         }
-        _ => Ok((!founded).then(Auth::default)),
+        _ => Ok((!bootstrapped).then(Auth::default)),
     }
 }
 

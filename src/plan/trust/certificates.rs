@@ -44,7 +44,7 @@ pub struct Judge<'a> {
     /// The keys of authorities to replace.
     pub rotate: &'a BTreeMap<Side, String>,
     /// Whether members have started with the authorities.
-    pub founded: bool,
+    pub bootstrapped: bool,
     /// The current time.
     pub now: Timestamp,
 }
@@ -52,30 +52,30 @@ pub struct Judge<'a> {
 impl Judge<'_> {
     /// Judges one certificate.
     pub fn judge(self, secret: &SecretRequest) -> Verdict {
-        let Judge { desired, live, founded, .. } = self;
+        let Judge { desired, live, bootstrapped, .. } = self;
         if let Some(source) = &secret.copy_of {
-            return self.of_a_copy(secret, source);
+            return self.judge_copy(secret, source);
         }
         let authority = secret.authority.as_ref();
         let authority = authority.and_then(|key| desired.secrets.iter().find(|one| one.object.key == *key));
         match (live.objects.get(&secret.object.key), authority) {
-            (Some(Lookup::Absent) | None, None) if founded => Verdict::Stop(lost_authority(secret)),
+            (Some(Lookup::Absent) | None, None) if bootstrapped => Verdict::Stop(lost_authority(secret)),
             (Some(Lookup::Absent) | None, _) => Verdict::Issue(IssueReason::Missing),
             (Some(Lookup::Failed(_)), _) => Verdict::Good,
             // A run was interrupted between creating the Secret and filling it.
-            (Some(Lookup::Found(_)), None) if !founded && holds_nothing(&secret.object.key, live) => {
+            (Some(Lookup::Found(_)), None) if !bootstrapped && holds_nothing(&secret.object.key, live) => {
                 Verdict::Issue(IssueReason::Missing)
             }
             (Some(Lookup::Found(_)), None) => match certificate(secret, live) {
-                Ok(certificate) => self.of_an_authority(secret, certificate),
+                Ok(certificate) => self.judge_authority(secret, certificate),
                 Err(why) => Verdict::Stop(broken_authority(secret, &why)),
             },
-            (Some(Lookup::Found(_)), Some(authority)) => self.of_a_leaf(secret, authority),
+            (Some(Lookup::Found(_)), Some(authority)) => self.judge_leaf(secret, authority),
         }
     }
 
     /// Judges an authority that is a copy of the one in another Secret.
-    fn of_a_copy(self, secret: &SecretRequest, source: &ObjectKey) -> Verdict {
+    fn judge_copy(self, secret: &SecretRequest, source: &ObjectKey) -> Verdict {
         let live = self.live;
         let ours = certificate(secret, live).ok();
         let refused = |why: &str| {
@@ -125,7 +125,7 @@ impl Judge<'_> {
         }
     }
 
-    fn of_an_authority(self, secret: &SecretRequest, certificate: &Facts) -> Verdict {
+    fn judge_authority(self, secret: &SecretRequest, certificate: &Facts) -> Verdict {
         let left = days_left(certificate, self.now);
         let is_due = || rotation::is_due(self.live, self.rotate, &secret.object.key);
         match certificate {
@@ -142,8 +142,8 @@ impl Judge<'_> {
         }
     }
 
-    fn of_a_leaf(self, secret: &SecretRequest, authority: &SecretRequest) -> Verdict {
-        let Judge { desired, live, founded, now, .. } = self;
+    fn judge_leaf(self, secret: &SecretRequest, authority: &SecretRequest) -> Verdict {
+        let Judge { desired, live, bootstrapped, now, .. } = self;
         let signer = self.judge(authority);
         // Signed by the previous authority, it would not match the other leaves.
         if signer == Verdict::Issue(IssueReason::Missing) {
@@ -155,7 +155,7 @@ impl Judge<'_> {
         let is_known = signs.is_some_and(|signs| trusts.iter().any(|one| one.key_sha256 == signs.key_sha256));
         let is_copied_over =
             authority.copy_of.is_some() && trusts.first().is_some_and(|old| old.not_after < now);
-        if is_another && !is_known && founded && !is_copied_over {
+        if is_another && !is_known && bootstrapped && !is_copied_over {
             return Verdict::Stop(replaced_authority(secret, authority));
         }
         let certificate = match certificate(secret, live) {

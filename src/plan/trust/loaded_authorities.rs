@@ -41,7 +41,7 @@ pub fn outlived(
 ) -> Outlived {
     let before = SignedDuration::from_hours(24 * i64::from(desired.stack.tls.renew_before_days));
     let mut all = Outlived::default();
-    let judge = Judge { desired, live: &observed.live, rotate, founded: true, now };
+    let judge = Judge { desired, live: &observed.live, rotate, bootstrapped: true, now };
     for side in Side::BOTH {
         let Some(mounted) = Mounted::of(judge, observed, side) else { continue };
         for (member, said) in &observed.handshakes {

@@ -134,7 +134,7 @@ fn stopped(pod: &Pod, node: Option<&Node>, comes_back: bool) -> Option<String> {
         Some(trouble) if trouble.reason == "Completed" => {
             Some("has exited and is being restarted".to_owned())
         }
-        Some(trouble) => Some(format!("is not running: {}", trouble.in_words())),
+        Some(trouble) => Some(format!("is not running: {}", trouble.describe())),
         None if pod.phase == "Pending" => Some("is starting".to_owned()),
         None => None,
     }

@@ -53,10 +53,10 @@ pub fn body(parts: &[Part<'_>], run: &Run, name: &str, limit: Limit) -> Body {
 
 /// The stacks by which the comment is found again, the most dangerous first.
 fn mentioned(told: &[Told<'_>]) -> Vec<Mentioned> {
-    by_danger(told).iter().map(of_one).collect()
+    by_danger(told).iter().map(mention_one).collect()
 }
 
-fn of_one(told: &Told<'_>) -> Mentioned {
+fn mention_one(told: &Told<'_>) -> Mentioned {
     let Saved { file, content, .. } = told.saved;
     let file = file.clone();
     let Content::Plan(made) = content else {

@@ -14,30 +14,30 @@ use serde_json::{Value, json};
 
 use super::{
     Error, Patience, Sent, Token,
-    http::{Again, Http, PAGE, Purpose, segment},
+    http::{Http, PAGE, Purpose, Retry, segment},
 };
 use crate::review::comment::{Marker, Note, Request, Review, Verdict};
 
 const READ: Purpose = Purpose {
     what: "read the comments of the pull request",
     right: "`pull-requests: read`",
-    again: Again::Safe,
+    again: Retry::Safe,
 };
 const LOOK: Purpose =
-    Purpose { what: "read the pull request", right: "`pull-requests: read`", again: Again::Safe };
+    Purpose { what: "read the pull request", right: "`pull-requests: read`", again: Retry::Safe };
 const CREATE: Purpose = Purpose {
     what: "comment on the pull request",
     right: "`pull-requests: write` (under `permissions` of the job)",
-    again: Again::Unsafe,
+    again: Retry::Unsafe,
 };
-const UPDATE: Purpose = Purpose { what: "edit the comment", again: Again::Safe, ..CREATE };
-const HIDE: Purpose = Purpose { what: "hide the comment", again: Again::Safe, ..CREATE };
+const UPDATE: Purpose = Purpose { what: "edit the comment", again: Retry::Safe, ..CREATE };
+const HIDE: Purpose = Purpose { what: "hide the comment", again: Retry::Safe, ..CREATE };
 const LEVEL: Purpose =
-    Purpose { what: "read the permissions of a reviewer", right: "`metadata: read`", again: Again::Safe };
+    Purpose { what: "read the permissions of a reviewer", right: "`metadata: read`", again: Retry::Safe };
 const COMMIT: Purpose = Purpose {
     what: "read the pull requests of the commit",
     right: "`pull-requests: read` and `contents: read`",
-    again: Again::Safe,
+    again: Retry::Safe,
 };
 
 /// A pull request on GitHub.

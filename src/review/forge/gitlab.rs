@@ -11,7 +11,7 @@ use serde_json::json;
 
 use super::{
     Error, Patience, Sent, Token,
-    http::{Again, Answer, Http, Purpose, segment},
+    http::{Answer, Http, Purpose, Retry, segment},
 };
 use crate::review::comment::{Marker, Note, Request, Review, Verdict};
 
@@ -20,10 +20,10 @@ const DEVELOPER: u64 = 30;
 
 const SCOPE: &str = "scope `api` and the role Reporter (CI_JOB_TOKEN cannot write comments)";
 const READ: Purpose =
-    Purpose { what: "read the comments of the merge request", right: SCOPE, again: Again::Safe };
-const LOOK: Purpose = Purpose { what: "read the merge request", right: SCOPE, again: Again::Safe };
-const CREATE: Purpose = Purpose { what: "comment on the merge request", right: SCOPE, again: Again::Unsafe };
-const UPDATE: Purpose = Purpose { what: "edit the comment", right: SCOPE, again: Again::Safe };
+    Purpose { what: "read the comments of the merge request", right: SCOPE, again: Retry::Safe };
+const LOOK: Purpose = Purpose { what: "read the merge request", right: SCOPE, again: Retry::Safe };
+const CREATE: Purpose = Purpose { what: "comment on the merge request", right: SCOPE, again: Retry::Unsafe };
+const UPDATE: Purpose = Purpose { what: "edit the comment", right: SCOPE, again: Retry::Safe };
 
 /// What replaces a comment that is no longer needed.
 const OUTDATED: &str = "*Outdated: another comment on this merge request has the plan.*";
@@ -157,7 +157,7 @@ impl GitLab {
 
     pub(super) async fn create(&self, body: &str) -> Result<Note, Error> {
         let answer = self.http.send(&self.creation(body), CREATE).await?;
-        self.made(answer).await
+        self.with_url(answer).await
     }
 
     /// <https://docs.gitlab.com/api/notes/#modify-existing-merge-request-note>
@@ -165,11 +165,11 @@ impl GitLab {
         let url = format!("{}/{id}", self.notes_url());
         let sent = Sent { method: "PUT", url, body: Some(json!({ "body": body })) };
         let answer = self.http.send(&sent, UPDATE).await?;
-        self.made(answer).await
+        self.with_url(answer).await
     }
 
     /// A note that was written, with its URL, which only the request provides.
-    async fn made(&self, answer: Answer) -> Result<Note, Error> {
+    async fn with_url(&self, answer: Answer) -> Result<Note, Error> {
         let mut note = self.note(self.http.shaped(answer.body)?);
         let page = self.page().await.ok().filter(|page| !page.is_empty());
         note.url = page.map(|page| format!("{page}#note_{}", note.id));

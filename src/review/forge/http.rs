@@ -128,7 +128,7 @@ pub struct Sent {
 
 /// Whether a request may be sent again if it is unknown whether it was processed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Again {
+pub(super) enum Retry {
     /// Doing it twice is the same as doing it once.
     Safe,
     /// Doing it twice creates two.
@@ -140,7 +140,7 @@ pub(super) enum Again {
 pub(super) struct Purpose {
     pub(super) what: &'static str,
     pub(super) right: &'static str,
-    pub(super) again: Again,
+    pub(super) again: Retry,
 }
 
 /// A successful response.
@@ -179,7 +179,7 @@ impl Http {
             .connect_timeout(Duration::from_secs(10))
             .timeout(DEADLINE)
             .build()
-            .map_err(|error| unusable(said(&error)))?;
+            .map_err(|error| unusable(innermost_cause(&error)))?;
         Ok(Http { client, server, patience })
     }
 
@@ -196,7 +196,7 @@ impl Http {
                     (error, Duration::from_secs(seconds).max(pause(tries)))
                 }
                 Err(Failure::Passing(error)) => {
-                    if error.is_lost() && purpose.again == Again::Unsafe {
+                    if error.is_lost() && purpose.again == Retry::Unsafe {
                         return Err(error);
                     }
                     (error, pause(tries))
@@ -234,7 +234,7 @@ impl Http {
 
     /// The error of the connection, without the URL, which says nothing new.
     fn failed(&self, error: &reqwest::Error) -> Failure {
-        let (server, reason) = (self.server.clone(), said(error));
+        let (server, reason) = (self.server.clone(), innermost_cause(error));
         Failure::Passing(match error.is_connect() {
             true => Error::Unreachable { server, reason },
             false => Error::Lost { server, reason },
@@ -367,7 +367,7 @@ fn plain(url: &str) -> &str {
 }
 
 /// The innermost cause of an error: it says the most.
-fn said(error: &reqwest::Error) -> String {
+fn innermost_cause(error: &reqwest::Error) -> String {
     if error.is_timeout() {
         return format!("no answer within {} s", DEADLINE.as_secs());
     }

@@ -108,7 +108,7 @@ pub(super) fn arguments(f: &mut Finder, version: Version, texts: &Texts) {
             )
             .label("not allowed in a flag");
         } else {
-            passable(f, &key, &format!("--{name}={value}"));
+            check_execve_limits(f, &key, &format!("--{name}={value}"));
         }
     }
     if let Some(gates) = texts.get("feature-gates") {
@@ -120,7 +120,7 @@ pub(super) fn arguments(f: &mut Finder, version: Version, texts: &Texts) {
 pub(super) fn variables(f: &mut Finder, version: Version, texts: &Texts, arguments: &Texts) {
     for (name, value) in texts {
         let key = join("etcd.extra_env", name);
-        passable(f, &key, &format!("{name}={value}"));
+        check_execve_limits(f, &key, &format!("{name}={value}"));
         if let Err(reason) = syntax::variable(name) {
             f.key_error("stack::bad_text", &key, format!("`{name}` is not a valid variable name"))
                 .label(reason);
@@ -150,7 +150,7 @@ pub(super) fn variables(f: &mut Finder, version: Version, texts: &Texts, argumen
 }
 
 /// Reports an argument or variable with which Linux would not start a program (`execve(2)`).
-fn passable(f: &mut Finder, key: &str, whole: &str) {
+fn check_execve_limits(f: &mut Finder, key: &str, whole: &str) {
     const MOST: usize = (128 << 10) - 1;
     if whole.len() > MOST {
         let message = format!("`{key}` has {} bytes with its name, but the limit is {MOST}", whole.len());

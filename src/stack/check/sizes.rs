@@ -37,7 +37,7 @@ pub(super) fn storage(section: StorageSection, f: &mut Finder) -> Storage {
         text(f, "storage.class", class, "a valid StorageClass name", syntax::dns_subdomain);
     }
     if kind != StorageKind::Volume {
-        about_claims(f);
+        check_claim_keys(f);
     }
     Storage {
         kind,
@@ -50,7 +50,7 @@ pub(super) fn storage(section: StorageSection, f: &mut Finder) -> Storage {
 }
 
 /// What is in a pod has no claim.
-fn about_claims(f: &mut Finder) {
+fn check_claim_keys(f: &mut Finder) {
     let keys = ["class", "access_mode", "on_scale_down", "on_destroy"].map(|key| format!("storage.{key}"));
     for key in keys.iter().filter(|key| f.given(key)).collect::<Vec<_>>() {
         f.key_error("stack::contradiction", key, format!("`{key}` needs `storage.kind = \"volume\"`"))
@@ -104,7 +104,7 @@ pub(super) fn resources(
     // default request never more than the limit.
     let former =
         (Quantity::mebi(2048) + in_memory).max(requests.get("memory").copied().unwrap_or(Quantity::ZERO));
-    limits.entry("memory".to_owned()).or_insert(memory::ample(quota, in_memory).max(former));
+    limits.entry("memory".to_owned()).or_insert(memory::rounded_up_limit(quota, in_memory).max(former));
     for (name, usual) in [("cpu", Quantity::milli(250)), ("memory", Quantity::mebi(512) + in_memory)] {
         let most = limits.get(name).copied().unwrap_or(usual);
         requests.entry(name.to_owned()).or_insert(usual.min(most));
@@ -117,7 +117,7 @@ pub(super) fn resources(
 
 /// Reports a memory limit that members would exceed before their database is full.
 fn memory_limit(f: &mut Finder, limit: Quantity, in_memory: Quantity, quota: u64) {
-    let (key, ample) = ("resources.limits.memory", memory::ample(quota, in_memory));
+    let (key, ample) = ("resources.limits.memory", memory::rounded_up_limit(quota, in_memory));
     if limit <= in_memory {
         f.error(
             "stack::contradiction",

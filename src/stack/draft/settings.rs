@@ -12,7 +12,7 @@ use crate::value::{
 pub type Options = BTreeMap<String, (String, String)>;
 
 /// Takes the options that have keys of their own in `[etcd]`.
-pub fn of_etcd(options: &mut Options) -> Vec<Row> {
+pub fn etcd_rows(options: &mut Options) -> Vec<Row> {
     let mode = options.get("auto-compaction-mode").map_or("", |(mode, _)| mode);
     let (by_revision, is_known) = (mode == "revision", ["", "periodic", "revision"].contains(&mode));
     // With an unknown mode, the retention could mean either. Both are then listed as left out.
@@ -51,7 +51,7 @@ fn retention(value: String, by_revision: bool) -> String {
 }
 
 /// The other options, by the names that they have in this version, and why some have no place.
-pub fn further(options: Options, version: Version) -> (Vec<Row>, Vec<String>) {
+pub fn other_options(options: Options, version: Version) -> (Vec<Row>, Vec<String>) {
     let (mut rows, mut left) = (Vec::new(), Vec::new());
     for (name, (value, from)) in options {
         let key = match flag_known(version, &name) {

@@ -14,7 +14,7 @@ mod left_out;
 mod tls;
 
 use crate::{
-    stack::draft::{Draft, Options, Row, further, inline, of_etcd, quoted, row},
+    stack::draft::{Draft, Options, Row, etcd_rows, inline, other_options, quoted, row},
     value::{
         object::{MANAGED_BY, NOT_SHOWN, Object},
         options::{LIMITS_ON_ACCESS, OF_GO, all_options, data_folder, option, port_of, variable},
@@ -68,9 +68,9 @@ pub fn from_cluster(theirs: &Theirs) -> Result<String, String> {
     if theirs.version.minor < 4 {
         options.entry("enable-v2".into()).or_insert_with(|| ("true".into(), "--enable-v2".into()));
     }
-    draft.add("etcd", of_etcd(&mut options));
+    draft.add("etcd", etcd_rows(&mut options));
     options.extend(unknown);
-    let (mut extra, left) = further(options, version);
+    let (mut extra, left) = other_options(options, version);
     draft.add("pod", files::volumes(etcd, &body["spec"]["template"], &mut extra));
     let as_before = |extra: Row| row(extra.key, extra.value, "as before");
     draft.add("etcd.extra_args", extra.into_iter().map(as_before));
@@ -82,7 +82,7 @@ pub fn from_cluster(theirs: &Theirs) -> Result<String, String> {
         left,
         secret,
         unseen,
-        left_out::of_the_pod(&body["spec"]["template"]["spec"]),
+        left_out::pod_settings(&body["spec"]["template"]["spec"]),
     ]
     .concat();
     draft.finish(|table, row| match (table, row.key.as_str()) {
@@ -137,7 +137,7 @@ fn draft(theirs: &Theirs, etcd: &Value, version: Version) -> Draft {
         draft.add(name, rows);
     }
     draft.add("placement", placement(theirs, pod));
-    draft.add("pod", of_the_pod(theirs, pod));
+    draft.add("pod", pod_rows(theirs, pod));
     draft.add("pod", files::owner(etcd, pod));
     draft.add("inherited", inherited(theirs, etcd));
     draft
@@ -246,7 +246,7 @@ fn placement(theirs: &Theirs, pod: &Value) -> Vec<Row> {
     rows
 }
 
-fn of_the_pod(theirs: &Theirs, pod: &Value) -> Vec<Row> {
+fn pod_rows(theirs: &Theirs, pod: &Value) -> Vec<Row> {
     let table = |field: &str, goes: &dyn Fn(&str) -> bool| {
         let all = pod["metadata"][field].as_object().cloned().unwrap_or_default();
         let kept: serde_json::Map<String, Value> = all.into_iter().filter(|(name, _)| !goes(name)).collect();

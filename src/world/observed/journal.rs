@@ -40,7 +40,7 @@ pub struct Journal {
     #[serde(default)]
     pub history: Vec<PastRun>,
     /// The bootstrap, recorded just before its first effect.
-    pub founding: Option<Founding>,
+    pub founding: Option<BootstrapRecord>,
     /// The cluster ID, recorded as soon as the first member serves clients.
     pub cluster_id: Option<Id>,
     /// The etcd version that the members were last meant to run, in case the
@@ -73,20 +73,20 @@ pub struct Journal {
     /// only if it began with a snapshot: then other claims may have no data of it.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub left: BTreeSet<String>,
-    /// Clusters whose data is in other folders, by folder.
+    /// The dormant clusters, whose data is in other folders, by folder.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub set_aside: BTreeMap<String, SetAside>,
+    pub set_aside: BTreeMap<String, DormantCluster>,
 }
 
 /// A recorded cluster that the members do not use.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct SetAside {
+pub struct DormantCluster {
     /// Whether a snapshot was restored into its folder that no member has used yet.
     #[serde(default)]
     pub is_new: bool,
     /// How it began.
-    pub founding: Option<Founding>,
+    pub founding: Option<BootstrapRecord>,
     /// Its ID.
     pub cluster_id: Option<Id>,
     /// Its members, by name.
@@ -380,7 +380,7 @@ pub struct PastRun {
 /// The bootstrap of the cluster, recorded before the first pod can start.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Founding {
+pub struct BootstrapRecord {
     /// When it started.
     pub started_at: Timestamp,
     /// The UID of the first member's claim, once it was seen. A different UID
@@ -402,3 +402,11 @@ pub struct RecordedMember {
     /// The UID of its claim.
     pub claim_uid: String,
 }
+
+/// The old name of [`BootstrapRecord`].
+#[deprecated(note = "use `BootstrapRecord`")]
+pub type Founding = BootstrapRecord;
+
+/// The old name of [`DormantCluster`].
+#[deprecated(note = "use `DormantCluster`")]
+pub type SetAside = DormantCluster;

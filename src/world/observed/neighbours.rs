@@ -25,14 +25,14 @@ pub struct Neighbours {
 impl Neighbours {
     /// The number of objects of each kind, for a person; `None` if there are
     /// none.
-    pub fn in_words(&self) -> Option<String> {
+    pub fn describe(&self) -> Option<String> {
         let counts = self.objects.iter().map(|(kind, names)| format!("{} {kind}", names.len()));
         let counts: Vec<String> = counts.collect();
         (!counts.is_empty()).then(|| counts.join(", "))
     }
 
     /// What could not be listed, for a person.
-    pub fn unread_in_words(&self) -> Option<String> {
+    pub fn describe_unread(&self) -> Option<String> {
         let kinds: Vec<&str> = self.unread.iter().map(String::as_str).collect();
         (!kinds.is_empty()).then(|| kinds.join(", "))
     }

@@ -51,7 +51,7 @@ impl Trouble {
 
     /// A one-line summary. For a process that keeps crashing, it does not change
     /// between restarts.
-    pub fn in_words(&self) -> String {
+    pub fn describe(&self) -> String {
         let told = self.meaning().map(str::to_owned).or_else(|| self.said());
         match (self.exit_code, told) {
             (Some(code), Some(told)) => format!("exit code {code}: {told}"),
@@ -110,7 +110,7 @@ mod tests {
             (trouble("ImagePullBackOff", &again), "registry.k8s.io/etcd:v3.6.99 cannot be pulled: not found"),
             (trouble("ImagePullBackOff", "Back-off pulling image \"etcd:1\""), "etcd:1 cannot be pulled"),
         ] {
-            assert_eq!(trouble.in_words(), wanted);
+            assert_eq!(trouble.describe(), wanted);
         }
     }
 
@@ -122,18 +122,18 @@ mod tests {
             ..trouble(reason, message)
         };
         let between = died("CrashLoopBackOff", "back-off 10s restarting failed container=etcd");
-        assert_eq!(between.in_words(), died("Error", "exit code 2").in_words());
-        assert_eq!(between.in_words(), "exit code 2: its volume has lost entries that the cluster relies on");
+        assert_eq!(between.describe(), died("Error", "exit code 2").describe());
+        assert_eq!(between.describe(), "exit code 2: its volume has lost entries that the cluster relies on");
         let killed = Trouble { exit_code: Some(137), ..trouble("OOMKilled", "back-off 10s") };
-        assert_eq!(killed.in_words(), "exit code 137: it needs more memory than `resources.limits` allows");
+        assert_eq!(killed.describe(), "exit code 137: it needs more memory than `resources.limits` allows");
         let silent = Trouble { exit_code: Some(137), ..trouble("Error", "exit code 137") };
-        assert_eq!(silent.in_words(), "Error, exit code 137");
+        assert_eq!(silent.describe(), "Error, exit code 137");
     }
 
     #[test]
     fn a_crash_loop_with_exit_code_0_is_explained() {
         let ended = |reason: &str| Trouble { exit_code: Some(0), ..trouble(reason, "") };
-        assert!(ended("CrashLoopBackOff").in_words().contains("consider it removed"));
+        assert!(ended("CrashLoopBackOff").describe().contains("consider it removed"));
         // Every pod that is deleted ends like this.
         assert_eq!(ended("Completed").meaning(), None);
     }

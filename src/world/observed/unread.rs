@@ -64,13 +64,13 @@ impl Unread {
 
 impl fmt::Display for Unread {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}{}{}", self.what, self.tried.in_words(), self.reason)
+        write!(f, "{}{}{}", self.what, self.tried.describe(), self.reason)
     }
 }
 
 impl Tried {
     /// What stands between what it is about and the reason.
-    pub fn in_words(self) -> &'static str {
+    pub fn describe(self) -> &'static str {
         match self {
             Tried::Read => " cannot be read: ",
             Tried::Check => " cannot be checked: ",

@@ -9,8 +9,10 @@ use serde::{Deserialize, Serialize};
 use crate::{
     value::member::{DataPlace, Id},
     world::observed::{
-        Intended, Inventory, Journal, SetAside,
-        journal::{Ending, Founding, Made, RecordedMember, Restored, Run, Snapshot, Source, StepCount},
+        DormantCluster, Intended, Inventory, Journal,
+        journal::{
+            BootstrapRecord, Ending, Made, RecordedMember, Restored, Run, Snapshot, Source, StepCount,
+        },
     },
 };
 
@@ -22,7 +24,7 @@ pub struct Past {
     finished: Option<Finished>,
     /// The last run, if it left something to do.
     unfinished: Option<Run>,
-    founding: Option<Founding>,
+    founding: Option<BootstrapRecord>,
     cluster_id: Option<Id>,
     version: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -40,7 +42,7 @@ pub struct Past {
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     left: BTreeSet<String>,
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    set_aside: BTreeMap<String, SetAside>,
+    set_aside: BTreeMap<String, DormantCluster>,
 }
 
 /// A run that left nothing to do.

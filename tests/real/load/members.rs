@@ -84,8 +84,8 @@ impl Members {
     }
 
     /// Lists the pods again and again.
-    pub async fn keep_looking(&self, goes_on: impl Fn() -> bool) {
-        while goes_on() {
+    pub async fn keep_looking(&self, resumes: impl Fn() -> bool) {
+        while resumes() {
             self.look().await;
             tokio::time::sleep(LOOK).await;
         }

@@ -39,7 +39,7 @@ use crate::{
 };
 
 /// One that is to be applied.
-struct One {
+struct PendingApply {
     /// The stack file, or the saved plan.
     file: PathBuf,
     /// What its lines begin with.
@@ -52,15 +52,15 @@ struct One {
 pub async fn several(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let of_one = arguments.how.expect.as_ref().map(|_| "--expect");
     let of_one = of_one.or_else(|| arguments.record.as_ref().map(|_| "--record"));
-    if let Some(flag) = of_one.map(str::to_owned).or_else(|| arguments.intents.of_one_stack()) {
+    if let Some(flag) = of_one.map(str::to_owned).or_else(|| arguments.intents.single_stack_flag()) {
         let what = format!("{flag} is for a single stack, but you named several files or a folder");
         return Err(output.error(&what, Some("name only the file of that stack")));
     }
     let (saved, files): (Vec<PathBuf>, Vec<PathBuf>) =
         files(&arguments.files, output)?.into_iter().partition(|file| is_saved_plan(file));
     let name = |file: &Path| file.file_stem().unwrap_or_default().to_string_lossy().into_owned();
-    let saved = saved.into_iter().map(|file| One { name: name(&file), digest: None, file });
-    let mut saved: Vec<One> = saved.collect();
+    let saved = saved.into_iter().map(|file| PendingApply { name: name(&file), digest: None, file });
+    let mut saved: Vec<PendingApply> = saved.collect();
     let (mut next, mut worst) = (files, Exit::Success);
     loop {
         let Round { mut approved, later, left_out } = plan_and_ask(next, arguments, global, output).await?;
@@ -78,7 +78,7 @@ pub async fn several(arguments: &Arguments, global: &Global, output: &Output) ->
 /// The result of planning some stacks and asking about them.
 struct Round {
     /// Those whose plans are approved.
-    approved: Vec<One>,
+    approved: Vec<PendingApply>,
     /// Those whose namespace is created by one of the approved. The API server can
     /// only check them once it exists.
     later: Vec<PathBuf>,
@@ -100,10 +100,10 @@ async fn plan_and_ask(
         let help = "pass --auto-approve, or apply plans that `plan --out` saved";
         return Err(output.error("apply asks for approval, but there is no terminal to ask on", Some(help)));
     }
-    let plans = plan::of_all(files, arguments, global, output).await?;
-    let permissions = arguments.intents.permissions();
+    let plans = plan::plan_together(files, arguments, global, output).await?;
+    let allowances = arguments.intents.allowances();
     let ends =
-        |plan: &Option<Plan>| plan.as_ref().map_or(Exit::Error, |plan| plan::exit(plan, &permissions, false));
+        |plan: &Option<Plan>| plan.as_ref().map_or(Exit::Error, |plan| plan::exit(plan, &allowances, false));
     let left_out = plans.iter().map(|(_, plan)| ends(plan)).fold(Exit::Success, Exit::worse);
     let ready = plans
         .into_iter()
@@ -122,13 +122,13 @@ async fn plan_and_ask(
     }
     if !ready.is_empty() && !arguments.how.auto_approve {
         let plans: Vec<&Plan> = ready.iter().map(|(_, plan)| plan).collect();
-        let question = consent::of_several(&plans);
+        let question = consent::question_for_several(&plans);
         if !consent::says(&question, "yes", output) {
             output.say("None of these stacks was changed.");
             return Err(Exit::Error);
         }
     }
-    let one = |(file, plan): (PathBuf, Plan)| One {
+    let one = |(file, plan): (PathBuf, Plan)| PendingApply {
         file,
         name: plan.stack,
         digest: plan.digest.map(|digest| digest.0),
@@ -159,7 +159,12 @@ fn is_saved_plan(file: &Path) -> bool {
 
 /// Runs an apply for each, a few at a time. After a signal no new one starts, and
 /// each that is running stops in its own way.
-async fn carry_out(all: Vec<One>, arguments: &Arguments, global: &Global, output: &Output) -> Vec<Exit> {
+async fn carry_out(
+    all: Vec<PendingApply>,
+    arguments: &Arguments,
+    global: &Global,
+    output: &Output,
+) -> Vec<Exit> {
     let width = all.iter().map(|one| one.name.chars().count()).max().unwrap_or(0);
     let (signalled, heard) = watch::channel(None);
     let runs = stream::iter(all).map(|one| {
@@ -183,13 +188,13 @@ async fn carry_out(all: Vec<One>, arguments: &Arguments, global: &Global, output
         }
     };
     for (file, exit) in ended.iter().filter(|(_, exit)| *exit != Exit::Success) {
-        output.say(&output.progress.wrap("", 2, &format!("{}: {}", file.display(), in_words(*exit))));
+        output.say(&output.progress.wrap("", 2, &format!("{}: {}", file.display(), describe(*exit))));
     }
     ended.into_iter().map(|(_, exit)| exit).collect()
 }
 
 /// How an unfinished apply ended, and what to do.
-fn in_words(exit: Exit) -> &'static str {
+fn describe(exit: Exit) -> &'static str {
     match exit.code() {
         4 => {
             "nothing was changed, because the plan has changed since it was shown; run `plan` to see the \
@@ -203,7 +208,12 @@ fn in_words(exit: Exit) -> &'static str {
 }
 
 /// Another process of this program, for one stack and exactly this plan.
-fn command(one: &One, arguments: &Arguments, global: &Global, output: &Output) -> io::Result<Command> {
+fn command(
+    one: &PendingApply,
+    arguments: &Arguments,
+    global: &Global,
+    output: &Output,
+) -> io::Result<Command> {
     let program = process::this_program().map_or_else(std::env::current_exe, Ok)?;
     let Arguments { how, intents, .. } = arguments;
     let color = if output.progress.color { "always" } else { "never" };
@@ -256,7 +266,7 @@ async fn apply(
         loop {
             tokio::select! {
                 status = child.wait() => return status,
-                Ok(()) = signalled.changed() => pass_on(&child, *signalled.borrow()),
+                Ok(()) = signalled.changed() => forward_signal(&child, *signalled.borrow()),
             }
         }
     };
@@ -273,9 +283,9 @@ async fn lines(from: Option<impl AsyncRead + Unpin>, mut tell: impl FnMut(String
     }
 }
 
-fn pass_on(child: &Child, number: Option<u8>) {
+fn forward_signal(child: &Child, number: Option<u8>) {
     if let (Some(id), Some(number)) = (child.id(), number) {
-        process::pass_on(id, number);
+        process::forward_signal(id, number);
     }
 }
 
@@ -307,7 +317,7 @@ mod tests {
             "client",
         ]);
         let arguments::Command::Apply(applies) = &all.command else { panic!("it is apply") };
-        let one = One { file: "a.toml".into(), name: "a".into(), digest: Some("a".repeat(64)) };
+        let one = PendingApply { file: "a.toml".into(), name: "a".into(), digest: Some("a".repeat(64)) };
         let child = command(&one, applies, &all.global, &Output::new(&all.global)).expect("this program");
         let typed = [child.as_std().get_program()].into_iter().chain(child.as_std().get_args());
         arguments::Arguments::try_parse_from(typed).expect("a good command line");

@@ -15,7 +15,7 @@ use crate::{
     cli::{commands::plan, exit::Exit},
     output::{plan_file::Saved, render::Limit},
     plan::{Counts, Plan},
-    report::Permissions,
+    report::Allowances,
 };
 
 /// Appends a text to the summary, cut to the space that is left.
@@ -61,7 +61,7 @@ fn exit(plans: &[Saved]) -> Exit {
     let one = |saved: &Saved| match saved.made() {
         Some(made) => plan::exit(
             &made.plan,
-            &Permissions::default(),
+            &Allowances::default(),
             plan::has_work(&made.plan, made.unfinished.as_ref()),
         ),
         None => Exit::Error,

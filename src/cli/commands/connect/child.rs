@@ -22,7 +22,7 @@ pub async fn run(
     loop {
         tokio::select! {
             status = child.wait() => return Ok(code(status?)),
-            number = signals() => pass_on(&child, number),
+            number = signals() => forward_signal(&child, number),
         }
     }
 }
@@ -44,9 +44,9 @@ fn command(
 }
 
 /// Passes a signal on, unless the command has ended.
-fn pass_on(child: &Child, number: u8) {
+fn forward_signal(child: &Child, number: u8) {
     if let Some(id) = child.id() {
-        process::pass_on(id, number);
+        process::forward_signal(id, number);
     }
 }
 

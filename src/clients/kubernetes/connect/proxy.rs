@@ -15,7 +15,7 @@ pub fn configured(kubeconfig: &Kubeconfig, context: &str) -> Option<Uri> {
 }
 
 /// The proxy that the environment names for a server.
-pub fn of_the_environment(server: &Uri) -> Option<Uri> {
+pub fn proxy_from_environment(server: &Uri) -> Option<Uri> {
     let set = |names: [&str; 2]| names.into_iter().flat_map(std::env::var).find(|value| !value.is_empty());
     let exempt = set(["NO_PROXY", "no_proxy"]).unwrap_or_default();
     set(["HTTPS_PROXY", "https_proxy"]).filter(|_| !is_direct(server, &exempt))?.parse().ok()

@@ -14,7 +14,7 @@ pub fn options(text: &str) -> Option<BTreeMap<String, String>> {
     for (key, value) in file.as_object().into_iter().flatten() {
         match (key.strip_suffix("-transport-security"), value.as_object()) {
             (Some(side), Some(table)) => {
-                options.extend(table.iter().map(|(key, value)| (of_tls(side, key), as_flag(key, value))));
+                options.extend(table.iter().map(|(key, value)| (tls_flag(side, key), as_flag(key, value))));
             }
             _ => drop(options.insert(key.clone(), as_flag(key, value))),
         }
@@ -24,7 +24,7 @@ pub fn options(text: &str) -> Option<BTreeMap<String, String>> {
 }
 
 /// The flag for a key of `client-transport-security` or `peer-transport-security`.
-fn of_tls(side: &str, key: &str) -> String {
+fn tls_flag(side: &str, key: &str) -> String {
     match side {
         _ if key.starts_with("allowed-") => format!("{side}-cert-{key}"),
         "client" => key.to_owned(),

@@ -33,25 +33,25 @@ struct Variable {
 }
 
 /// The objects that a member's variables come from.
-pub fn of_variables<'a>(member: &'a Member<'_>) -> impl Iterator<Item = ObjectKey> + 'a {
-    let whole = items(&member.etcd["envFrom"]).filter_map(|one| of_all_keys(member, one));
-    whole.chain(items(&member.etcd["env"]).filter_map(|one| Some(of_one_key(member, one)?.0)))
+pub fn variable_sources<'a>(member: &'a Member<'_>) -> impl Iterator<Item = ObjectKey> + 'a {
+    let whole = items(&member.etcd["envFrom"]).filter_map(|one| env_from_source(member, one));
+    whole.chain(items(&member.etcd["env"]).filter_map(|one| Some(env_source(member, one)?.0)))
 }
 
 /// The object that an entry of `envFrom` names.
-fn of_all_keys(member: &Member<'_>, entry: &Value) -> Option<ObjectKey> {
+fn env_from_source(member: &Member<'_>, entry: &Value) -> Option<ObjectKey> {
     named(member, &entry["configMapRef"], &entry["secretRef"]).map(|(object, _)| object)
 }
 
 /// The object that an entry of `env` names, and the key in it.
-fn of_one_key<'a>(member: &Member<'_>, entry: &'a Value) -> Option<(ObjectKey, &'a str)> {
+fn env_source<'a>(member: &Member<'_>, entry: &'a Value) -> Option<(ObjectKey, &'a str)> {
     let from = &entry["valueFrom"];
     let (object, reference) = named(member, &from["configMapKeyRef"], &from["secretKeyRef"])?;
     Some((object, reference["key"].as_str()?))
 }
 
 /// The objects and keys that may hold a file; several if its volume is projected.
-pub fn of_file(member: &Member<'_>, path: &str) -> Vec<(ObjectKey, String)> {
+pub fn file_sources(member: &Member<'_>, path: &str) -> Vec<(ObjectKey, String)> {
     let below = |mount: &Value| {
         let rest = path.strip_prefix(mount["mountPath"].as_str()?.trim_end_matches('/'))?;
         (rest.is_empty() || rest.starts_with('/')).then_some(rest)
@@ -92,10 +92,10 @@ impl Sources<'_> {
         if !runs_etcd_directly(etcd) {
             return Err("a start script".to_owned());
         }
-        let whole = items(&etcd["envFrom"]).filter_map(|one| of_all_keys(self.member, one));
+        let whole = items(&etcd["envFrom"]).filter_map(|one| env_from_source(self.member, one));
         let mut whole = whole.filter(|object| !self.is_frozen(object));
         let single = items(&etcd["env"]).filter(|one| may_set_an_option(etcd, one));
-        let mut single = single.filter_map(|one| of_one_key(self.member, one));
+        let mut single = single.filter_map(|one| env_source(self.member, one));
         let changed =
             || single.find(|(object, key)| !self.is_unchanged(object, key)).map(|(object, _)| object);
         if let Some(object) = whole.next().or_else(changed) {
@@ -110,7 +110,7 @@ impl Sources<'_> {
     /// The values that Secrets give its variables, today and when it started. Otherwise a Secret that
     /// may have set any variable, and why it cannot be read.
     pub fn secrets(&self, process: &Process) -> Result<Vec<String>, (String, String)> {
-        let whole = items(&self.member.etcd["envFrom"]).filter_map(|one| of_all_keys(self.member, one));
+        let whole = items(&self.member.etcd["envFrom"]).filter_map(|one| env_from_source(self.member, one));
         for object in whole.filter(|object| object.kind == Kind::Secret) {
             if let Some(Err(reason)) = self.objects.get(&object) {
                 return Err((
@@ -154,7 +154,7 @@ impl Sources<'_> {
         let Member { etcd, pod, .. } = self.member;
         let mut all = BTreeMap::new();
         for entry in items(&etcd["envFrom"]) {
-            let Some(object) = of_all_keys(self.member, entry) else { continue };
+            let Some(object) = env_from_source(self.member, entry) else { continue };
             let (prefix, is_secret) =
                 (entry["prefix"].as_str().unwrap_or_default(), object.kind == Kind::Secret);
             let variable =
@@ -162,7 +162,7 @@ impl Sources<'_> {
             all.extend(self.data(&object).into_iter().map(variable));
         }
         for entry in items(&etcd["env"]) {
-            let from = of_one_key(self.member, entry);
+            let from = env_source(self.member, entry);
             let value = match (&from, entry["valueFrom"]["fieldRef"]["fieldPath"].as_str()) {
                 (Some((object, key)), _) => self.data(object).remove(*key),
                 (None, Some(field)) => {

@@ -1,6 +1,6 @@
 use serde_json::json;
 
-use super::{sources::of_file, *};
+use super::{sources::file_sources, *};
 
 const BEFORE: &str = "2026-01-01T10:00:00Z";
 const AFTER: &str = "2026-01-01T12:00:00Z";
@@ -151,7 +151,9 @@ fn a_file_is_found_in_its_volume_unless_it_has_changed() {
         let mut pod = pod(json!({ "volumeMounts": [{ "name": "other", "mountPath": "/etc" }, mount] }));
         pod["spec"]["volumes"] = json!([volume]);
         let config = object(Kind::ConfigMap, "config", time, &[("etcd.yaml", "first"), ("other", "second")]);
-        with_sources(&pod, &[config], |sources| sources.file(&of_file(sources.member, "/etc/kv/etcd.yaml")))
+        with_sources(&pod, &[config], |sources| {
+            sources.file(&file_sources(sources.member, "/etc/kv/etcd.yaml"))
+        })
     };
     let folder = json!({ "name": "v", "mountPath": "/etc/kv/" });
     let single = json!({ "name": "v", "mountPath": "/etc/kv/etcd.yaml", "subPath": "other" });

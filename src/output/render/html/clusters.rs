@@ -11,7 +11,7 @@ use super::{
 use crate::{
     output::render::{
         size,
-        status::{Fact, TITLES, cells, facts, health, next_command, spare},
+        status::{Fact, TITLES, cells, facts, health, next_command, tolerated_failures},
         style::{Style, count},
         when,
     },
@@ -43,7 +43,7 @@ pub fn clusters(all: &[Row<'_>], made_at: Timestamp) -> String {
             }) }
             (fleet(&sorted))
         }
-        @for (index, row) in sorted.iter().enumerate() { (one(index, row, all.len() == 1)) }
+        @for (index, row) in sorted.iter().enumerate() { (cluster_section(index, row, all.len() == 1)) }
     };
     page(&title, made_at, &content)
 }
@@ -119,7 +119,7 @@ fn fullest(members: &[MemberStatus]) -> Markup {
     html! { (gauge(percent, &format!("{percent}% of the quota"))) " " (words) }
 }
 
-fn one(index: usize, row: &Row<'_>, is_alone: bool) -> Markup {
+fn cluster_section(index: usize, row: &Row<'_>, is_alone: bool) -> Markup {
     let (file, status) = row;
     let status = match status {
         Ok(status) => status,
@@ -135,13 +135,13 @@ fn one(index: usize, row: &Row<'_>, is_alone: bool) -> Markup {
         .iter()
         .filter_map(|member| Some(format!("{} {}", member.name, member.problem.as_ref()?)))
         .chain(status.problems.iter().cloned())
-        .chain(status.alarms_in_words())
+        .chain(status.describe_alarms())
         .chain(status.unread.iter().cloned())
         .collect();
     let mind: Vec<String> = status.notes.iter().chain(&status.attention).cloned().collect();
     let about: Vec<String> = [Some(format!("namespace {}", status.namespace))]
         .into_iter()
-        .chain([status.cluster_id.map(|id| format!("cluster {id}")), spare(status, PLAIN)])
+        .chain([status.cluster_id.map(|id| format!("cluster {id}")), tolerated_failures(status, PLAIN)])
         .flatten()
         .collect();
     let heading = html! { (status.stack) " " (badge(tone(row), &health(status.state, PLAIN))) };

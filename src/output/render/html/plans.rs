@@ -10,7 +10,7 @@ use crate::{
         render::{
             access::sign,
             cost::{badge as cost_of, deleted, in_total},
-            foreign::{fate, stays},
+            foreign::{not_blocking, owner_and_outcome},
             markdown::changed_lines,
             plan::THEN,
             steps::{lowest, remarks},
@@ -29,7 +29,7 @@ pub fn plans(all: &[Saved], made_at: Timestamp) -> String {
     };
     let content = html! {
         @if all.len() > 1 { h1 { (count(all.len(), "plan")) } (overview(all)) }
-        @for (index, saved) in all.iter().enumerate() { (one(index, saved, all.len() == 1)) }
+        @for (index, saved) in all.iter().enumerate() { (file_section(index, saved, all.len() == 1)) }
     };
     page(&title, made_at, &content)
 }
@@ -53,7 +53,7 @@ fn overview(all: &[Saved]) -> Markup {
     } }
 }
 
-fn one(index: usize, saved: &Saved, is_alone: bool) -> Markup {
+fn file_section(index: usize, saved: &Saved, is_alone: bool) -> Markup {
     let (tone, word) = tone(saved);
     let heading = html! { (saved.name()) " " (badge(tone, word)) };
     html! { section id={ "p" (index) } {
@@ -64,12 +64,12 @@ fn one(index: usize, saved: &Saved, is_alone: bool) -> Markup {
                     findings.iter().filter_map(|one| one["summary"].as_str().map(str::to_owned)).collect();
                 (notes(Tone::Bad, &why))
             }
-            Content::Plan(made) => (of_plan(&made.plan, is_alone))
+            Content::Plan(made) => (plan_section(&made.plan, is_alone))
         }
     } }
 }
 
-fn of_plan(plan: &Plan, is_alone: bool) -> Markup {
+fn plan_section(plan: &Plan, is_alone: bool) -> Markup {
     let part = |title: &str| html! { @if is_alone { h2 { (title) } } @else { h3 { (title) } } };
     let stops: Vec<String> = plan
         .blocked
@@ -104,9 +104,9 @@ fn of_plan(plan: &Plan, is_alone: bool) -> Markup {
                 li { (sign(one.verb)) " " code { (one.of) } " " (one.detail.join(", ")) }
             } }
         }
-        @if stays(plan).next().is_some() {
+        @if not_blocking(plan).next().is_some() {
             (part("Not managed by this stack"))
-            ul.plain { @for one in stays(plan) { li { (one.key) " " code { (one.field) } ": " (fate(one)) } } }
+            ul.plain { @for one in not_blocking(plan) { li { (one.key) " " code { (one.field) } ": " (owner_and_outcome(one)) } } }
         }
         @if !plan.steps.is_empty() { (part("Steps")) (steps(plan)) }
         @if !plan.changes.is_empty() {

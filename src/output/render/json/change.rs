@@ -144,7 +144,7 @@ pub fn changes(plan: &Plan, deleted: &[Deleted]) -> Vec<ResourceChange> {
     let changed = plan.changes.iter().map(|one| changed(plan, one));
     let gone = deleted.iter().map(|one| gone(plan, one));
     let unchanged = plan.unchanged.iter().map(|key| match super::stepwise::last_sent(plan, key) {
-        Some(object) if plan.basis.semantics <= FIRST_RELEASE => by_steps(plan, object),
+        Some(object) if plan.basis.semantics <= FIRST_RELEASE => changed_by_steps(plan, object),
         _ => resource(plan, key, nothing(key, NO_OP)),
     });
     changed.chain(gone).chain(unchanged).collect()
@@ -155,7 +155,7 @@ const FIRST_RELEASE: u32 = 4;
 
 /// An object that steps change, although the plan lists it as unchanged: the first release saved
 /// its plans that way.
-fn by_steps(plan: &Plan, object: &Object) -> ResourceChange {
+fn changed_by_steps(plan: &Plan, object: &Object) -> ResourceChange {
     let key = &object.key;
     let diff = Diff { after: shown(key.kind, &object.body), ..nothing(key, actions(Verb::Update)) };
     ResourceChange {

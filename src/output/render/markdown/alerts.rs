@@ -13,13 +13,13 @@ use crate::{
 
 /// How many items of a list are shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Most(pub usize);
+pub struct MaxItems(pub usize);
 
-impl Most {
+impl MaxItems {
     /// Where there is plenty of room.
-    pub const ALL: Most = Most(50);
+    pub const ALL: MaxItems = MaxItems(50);
     /// Where there is little room.
-    pub const FEW: Most = Most(3);
+    pub const FEW: MaxItems = MaxItems(3);
 }
 
 /// How many names are listed before the rest is only counted.
@@ -73,7 +73,7 @@ fn alert(frame: Frame, kind: Kind, first: Option<String>, items: &[String]) -> S
 }
 
 /// The first of a list, and how many more there are.
-pub fn first(mut items: Vec<String>, Most(most): Most) -> Vec<String> {
+pub fn first(mut items: Vec<String>, MaxItems(most): MaxItems) -> Vec<String> {
     let more = items.len().saturating_sub(most);
     items.truncate(most);
     items.extend((more > 0).then(|| format!("and {more} more")));
@@ -135,7 +135,7 @@ pub fn costs(plan: &Plan, frame: Frame) -> String {
 }
 
 /// The reasons that block the plan, with the details of each.
-pub fn blocked(plan: &Plan, frame: Frame, most: Most) -> String {
+pub fn blocked(plan: &Plan, frame: Frame, most: MaxItems) -> String {
     if plan.is_applicable() {
         return String::new();
     }
@@ -165,7 +165,7 @@ fn bold(text: &str) -> String {
 }
 
 /// What a reviewer should know.
-pub fn warnings(plan: &Plan, frame: Frame, most: Most) -> String {
+pub fn warnings(plan: &Plan, frame: Frame, most: MaxItems) -> String {
     let mut items: Vec<String> = plan.warnings.iter().map(|warning| words(warning)).collect();
     if !plan.complete && plan.is_applicable() && !plan.is_empty() {
         items.push(format!("Plan again afterwards: {THEN}"));
@@ -175,7 +175,7 @@ pub fn warnings(plan: &Plan, frame: Frame, most: Most) -> String {
 
 /// Why there is no plan: the errors in the file, or why the cluster could not be
 /// read.
-pub fn no_plan(diagnostics: &[Value], frame: Frame, most: Most) -> String {
+pub fn no_plan(diagnostics: &[Value], frame: Frame, most: MaxItems) -> String {
     let errors = diagnostics.iter().filter(is_error).map(diagnostic).collect();
     let headline = "**Planning failed.** Nothing was changed.".to_owned();
     alert(frame, Kind::Caution, Some(headline), &first(errors, most))
@@ -200,7 +200,7 @@ fn diagnostic(one: &Value) -> String {
 }
 
 /// What happened to the plan: a sentence, and what was reported.
-pub fn news(detail: Option<&str>, lines: &[String], most: Most) -> String {
+pub fn news(detail: Option<&str>, lines: &[String], most: MaxItems) -> String {
     let detail = detail.map(|detail| format!("{}\n\n", words(detail))).unwrap_or_default();
     let shown: Vec<String> = lines.iter().map(|line| clipped(line, 400)).collect();
     let shown = first(shown, most);

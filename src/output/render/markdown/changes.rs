@@ -54,7 +54,7 @@ fn whole(change: &Change) -> Vec<String> {
             Source::Default => "  (a default of the API server)",
             Source::Stack | Source::Other => "",
         };
-        lines.extend(of_field(field, remark));
+        lines.extend(field_lines(field, remark));
     }
     lines
 }
@@ -89,7 +89,7 @@ fn one_line(field: &FieldChange) -> String {
 }
 
 /// A field in one line, or where its value is too wide for one, part by part.
-fn of_field(field: &FieldChange, remark: &str) -> Vec<String> {
+fn field_lines(field: &FieldChange, remark: &str) -> Vec<String> {
     let field = &masked(field);
     let line = one_line(field);
     let nested = |value: &Option<Value>| value.as_ref().is_some_and(is_nested);

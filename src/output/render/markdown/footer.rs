@@ -18,17 +18,17 @@ use crate::{
 const COMMIT: usize = 12;
 
 /// The last lines of one plan: what it is, and the command.
-pub fn of_one(told: &Told<'_>, links: &Links<'_>) -> String {
-    let Some(made) = told.saved.made() else { return of_all(None, links) };
+pub fn footer_of_one(told: &Told<'_>, links: &Links<'_>) -> String {
+    let Some(made) = told.saved.made() else { return footer_of_several(None, links) };
     let command = match (&told.news, made.plan.is_applicable()) {
         (None, true) => to_apply(&told.saved.file, made),
         _ => None,
     };
-    format!("{}{}", of_all(Some(&made.plan), links), command.unwrap_or_default())
+    format!("{}{}", footer_of_several(Some(&made.plan), links), command.unwrap_or_default())
 }
 
 /// What it is, in a line.
-pub fn of_all(plan: Option<&Plan>, links: &Links<'_>) -> String {
+pub fn footer_of_several(plan: Option<&Plan>, links: &Links<'_>) -> String {
     let plan_is = plan.map(|plan| match &plan.digest {
         Some(digest) => format!("Plan {}", code(&digest.short())),
         None => format!("{} (cannot be approved)", without_digest(plan)),

@@ -69,7 +69,7 @@ fn frame(told: &[Told<'_>], links: &Links<'_>, rows: usize, left_out: usize) -> 
             whole(links)
         ),
     };
-    (format!("{head}{table}\n"), format!("{note}{}", footer::of_all(None, links)))
+    (format!("{head}{table}\n"), format!("{note}{}", footer::footer_of_several(None, links)))
 }
 
 /// How many of each there are.

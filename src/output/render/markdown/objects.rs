@@ -107,7 +107,7 @@ fn what(change: &Change) -> String {
     let more = (more > 0).then(|| format!("and {more} more"));
     let told = verb
         .into_iter()
-        .chain(from_now_on(change))
+        .chain(changed_destinations(change))
         .chain(fields.into_iter().take(FIELDS))
         .chain(more)
         .collect::<Vec<_>>();
@@ -118,7 +118,7 @@ fn what(change: &Change) -> String {
 }
 
 /// Where data is sent and who is let in, if that changes. The fields are too long for a cell.
-fn from_now_on(change: &Change) -> Vec<String> {
+fn changed_destinations(change: &Change) -> Vec<String> {
     let kind = change.key.kind;
     let Some(before) =
         change.before.as_ref().filter(|_| [Kind::CronJob, Kind::NetworkPolicy].contains(&kind))

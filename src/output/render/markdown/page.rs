@@ -2,7 +2,7 @@
 
 use super::{
     Links, Markdown, Told,
-    alerts::{self, Frame, Most},
+    alerts::{self, Frame, MaxItems},
     changes::lines,
     escape::{clipped, code, fence, words},
     footer, headline,
@@ -15,7 +15,7 @@ use crate::{
         plan_file::{Content, Made},
         render::{
             cost::in_total,
-            foreign::stays,
+            foreign::not_blocking,
             plan::{open, resumes, running},
             steps::{LOWEST, lowest, remarks},
             style::{Style, count},
@@ -72,11 +72,11 @@ impl Shrinks for Page<'_> {
     fn folds(&self) -> bool {
         let many = |plan: &Plan| {
             let access = plan.access.iter().map(|one| one.detail.len()).fold(plan.access.len(), usize::max);
-            rows(plan).max(access) > ROWS || plan.blocked.len() > Most::ALL.0
+            rows(plan).max(access) > ROWS || plan.blocked.len() > MaxItems::ALL.0
         };
         match &self.told.saved.content {
-            Content::NoPlan(diagnostics) => diagnostics.len() > Most::ALL.0,
-            Content::Plan(made) => many(&made.plan) || made.plan.warnings.len() > Most::ALL.0,
+            Content::NoPlan(diagnostics) => diagnostics.len() > MaxItems::ALL.0,
+            Content::Plan(made) => many(&made.plan) || made.plan.warnings.len() > MaxItems::ALL.0,
         }
     }
 }
@@ -105,7 +105,7 @@ impl Page<'_> {
     /// If it is one of several, the text around it has the links.
     fn footer(&self) -> String {
         let links = if self.headline { *self.links } else { Links::default() };
-        footer::of_one(self.told, &links)
+        footer::footer_of_one(self.told, &links)
     }
 
     fn without_plan(&self, diagnostics: &[serde_json::Value], levels: &Levels) -> String {
@@ -177,7 +177,7 @@ impl Page<'_> {
 
     fn news(&self, levels: &Levels) -> String {
         let Some(news) = &self.told.news else { return String::new() };
-        let most = if levels.rest < Rest::FewRows { Most(40) } else { Most::FEW };
+        let most = if levels.rest < Rest::FewRows { MaxItems(40) } else { MaxItems::FEW };
         alerts::news(news.detail.as_deref(), &news.lines, most)
     }
 
@@ -213,7 +213,8 @@ fn access(plan: &Plan, most: usize) -> String {
             None => "❕",
         };
         let (root, rest): (Vec<_>, Vec<_>) = detail.iter().partition(|part| gives_root(part));
-        let parts = alerts::first(root.into_iter().chain(rest).map(|one| words(one)).collect(), Most(most));
+        let parts =
+            alerts::first(root.into_iter().chain(rest).map(|one| words(one)).collect(), MaxItems(most));
         format!("- {sign} {}: {}\n", code(&of.to_string()), parts.join(", "))
     };
     let shown = keeping(&plan.access, most, |change| change.detail.iter().any(|part| gives_root(part)));
@@ -240,8 +241,8 @@ fn costs(plan: &Plan, frame: Frame) -> String {
     }
 }
 
-fn most(levels: &Levels) -> Most {
-    if levels.rest < Rest::FewRows { Most::ALL } else { Most::FEW }
+fn most(levels: &Levels) -> MaxItems {
+    if levels.rest < Rest::FewRows { MaxItems::ALL } else { MaxItems::FEW }
 }
 
 /// What is folded: steps, changes, foreign fields, checks.
@@ -320,7 +321,7 @@ fn changes(plan: &Plan, levels: &Levels) -> String {
 }
 
 fn kept(plan: &Plan) -> String {
-    let all: Vec<&Foreign> = stays(plan).collect();
+    let all: Vec<&Foreign> = not_blocking(plan).collect();
     if all.is_empty() {
         return String::new();
     }

@@ -49,13 +49,13 @@ pub struct Merge {
 
 impl Merge {
     /// Merges what is sent into what is live.
-    pub fn lay(&self, sent: &Value, live: &Value) -> Value {
+    pub fn merge_into(&self, sent: &Value, live: &Value) -> Value {
         self.value("", sent, Some(live))
     }
 
     /// Removes a field that no one sets any more. If the API server has a default for it,
     /// that comes back.
-    pub fn take_out(&self, field: &Path, body: &mut Value) {
+    pub fn remove_unset_field(&self, field: &Path, body: &mut Value) {
         let Some(pointer) = field.pointer(body) else { return };
         match self.defaults.value(self.kind, body, &pointer) {
             Some(default) => {
@@ -146,8 +146,8 @@ fn is_filled(sent: &Value, live: &Value) -> bool {
 mod tests {
     use super::*;
 
-    fn lay(sent: Value, live: Value) -> Value {
-        Merge { kind: Kind::StatefulSet, defaults: Defaults::of(None) }.lay(&sent, &live)
+    fn merge_into(sent: Value, live: Value) -> Value {
+        Merge { kind: Kind::StatefulSet, defaults: Defaults::of(None) }.merge_into(&sent, &live)
     }
 
     #[test]
@@ -170,7 +170,7 @@ mod tests {
         etcd["args"] = json!(["--y=1"]);
         etcd["env"][0]["value"] = json!("3");
         etcd["ports"][0]["name"] = json!("d");
-        assert_eq!(lay(sent, live), after);
+        assert_eq!(merge_into(sent, live), after);
     }
 
     #[test]
@@ -178,7 +178,7 @@ mod tests {
         let live = json!({ "selector": { "a": "1", "b": "2" }, "labels": { "a": "1", "b": "2" } });
         let sent = json!({ "selector": { "a": "1" }, "labels": { "a": "3" } });
         let after = json!({ "selector": { "a": "1" }, "labels": { "a": "3", "b": "2" } });
-        assert_eq!(lay(sent, live), after);
+        assert_eq!(merge_into(sent, live), after);
     }
 
     #[test]
@@ -191,6 +191,6 @@ mod tests {
             { "name": "a", "secret": { "secretName": "s", "defaultMode": 420 } },
             { "name": "b", "emptyDir": {} },
         ]);
-        assert_eq!(lay(sent, volumes(json!([]))), volumes(filled));
+        assert_eq!(merge_into(sent, volumes(json!([]))), volumes(filled));
     }
 }

@@ -156,7 +156,7 @@ fn begun(desired: &Desired, live: &Live) -> Option<String> {
 }
 
 /// What to do about a cluster without a quorum that will never have one again.
-pub fn way_out(given: Given<'_>) -> Option<Blocked> {
+pub fn recovery_advice(given: Given<'_>) -> Option<Blocked> {
     let names = &given.desired.names;
     if names.data_in_pods || given.roster.has_quorum() {
         return None;

@@ -72,7 +72,7 @@ pub fn old_version(given: Given<'_>) -> Option<Version> {
 }
 
 /// The version that an unfinished restore began with, until it switches folders.
-fn began_with(desired: &Desired, live: &Live) -> Option<Version> {
+fn version_at_start(desired: &Desired, live: &Live) -> Option<Version> {
     being_replaced(desired, live)?;
     live.journal.found()?.version.as_deref()?.parse().ok()
 }
@@ -84,7 +84,7 @@ pub fn changes_version(given: Given<'_>) -> bool {
     // A restore that began with this version was already allowed. That cannot be checked again,
     // because stopped members have no logs to show that their data is lost.
     let was_allowed = matches!(source, Source::Snapshot { .. })
-        && began_with(desired, live).is_some_and(|began| began.minor == wanted.minor);
+        && version_at_start(desired, live).is_some_and(|began| began.minor == wanted.minor);
     let is_allowed = moves_on_to_3_5(given) || was_allowed || replaces_lost_data(live, given.roster, source);
     is_allowed && wanted.supported() && old_version(given).is_some_and(|old| old.minor != wanted.minor)
 }

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use super::{Desired, Goes, Live, Members, Observed};
+use super::{Deletions, Desired, Live, Members, Observed};
 use crate::{
     desired::{ORDINALS, without_clients},
     plan::{
@@ -18,7 +18,7 @@ const METADATA: [&str; 4] = ["name", "namespace", "labels", "annotations"];
 /// Whether clients can be disconnected while members run: the StatefulSet tells the
 /// members where to listen.
 pub fn can_be_disconnected(desired: &Desired, live: &Live) -> bool {
-    stateful_set(desired, live).and_then(|set| without_clients(&as_it_stands(set))).is_some()
+    stateful_set(desired, live).and_then(|set| without_clients(&as_unchanged_apply(set))).is_some()
 }
 
 /// Whether no client can reach a member. Without a StatefulSet, it is unknown where pods
@@ -45,16 +45,17 @@ pub fn is_untried(desired: &Desired, observed: &Observed) -> bool {
 
 /// Whether members that start from this StatefulSet cannot be reached by clients.
 fn disconnects(stateful_set: &Object) -> bool {
-    let as_it_is = as_it_stands(stateful_set);
+    let as_it_is = as_unchanged_apply(stateful_set);
     without_clients(&as_it_is).as_ref() == Some(&as_it_is)
 }
 
 /// How to disconnect clients; `None` if they already are.
-pub fn disconnect(desired: &Desired, observed: &Observed, goes: &Goes) -> Option<Disconnect> {
+pub fn disconnect(desired: &Desired, observed: &Observed, goes: &Deletions) -> Option<Disconnect> {
     let live = &observed.live;
     let set = stateful_set(desired, live).filter(|_| !is_disconnected(desired, live))?;
-    let stateful_set = without_clients(&as_it_stands(set))?;
-    let back = goes.pods.iter().copied().filter(|ordinal| comes_back(desired, observed, *ordinal)).collect();
+    let stateful_set = without_clients(&as_unchanged_apply(set))?;
+    let back =
+        goes.pods.iter().copied().filter(|ordinal| survives_restart(desired, observed, *ordinal)).collect();
     // One without a pod may get one in the meantime, from the old template.
     let all = (0..set.replicas().unwrap_or_default()).chain(goes.pods.iter().copied());
     let all: BTreeSet<usize> = all.collect();
@@ -63,7 +64,7 @@ pub fn disconnect(desired: &Desired, observed: &Observed, goes: &Goes) -> Option
 }
 
 /// Whether a member answers, and will again once its pod is recreated.
-pub fn comes_back(desired: &Desired, observed: &Observed, ordinal: usize) -> bool {
+pub fn survives_restart(desired: &Desired, observed: &Observed, ordinal: usize) -> bool {
     let Members::Read(reading) = &observed.members else { return false };
     let answers = reading.statuses.get(&desired.names.member(ordinal)).is_some_and(Result::is_ok);
     let nodes_are_known = observed.live.nodes.found().is_some();
@@ -76,7 +77,7 @@ fn stateful_set<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Object> {
 
 /// The object as an apply that changes nothing: without what others set and what the
 /// server writes.
-fn as_it_stands(live: &Object) -> Object {
+fn as_unchanged_apply(live: &Object) -> Object {
     let mut object = live.clone();
     let owners = field::owners(&live.body);
     let (ours, others): (Vec<_>, Vec<_>) = owners.iter().partition(|owner| owner.is_us());

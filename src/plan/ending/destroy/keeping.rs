@@ -7,7 +7,8 @@
 //! <https://kubernetes.io/docs/concepts/workloads/controllers/statefulset/#persistentvolumeclaim-retention>
 
 use super::{
-    Blocked, Claim, Desired, Goes, Live, Named, Plan, claim_key, holds_data_of, is_authority, left_claims,
+    Blocked, Claim, Deletions, Desired, Live, Named, Plan, claim_key, holds_data_of, is_authority,
+    left_claims,
 };
 use crate::plan::Code;
 use crate::value::object::Object;
@@ -16,9 +17,10 @@ use crate::value::object::Object;
 const POLICY: &str = "persistentVolumeClaimRetentionPolicy";
 
 /// The ordinals whose claims stay. Whatever would delete them blocks the plan.
-pub fn keep(plan: &mut Plan, desired: &Desired, live: &Live, goes: &Goes) -> Vec<usize> {
+pub fn keep(plan: &mut Plan, desired: &Desired, live: &Live, goes: &Deletions) -> Vec<usize> {
     let kept: Vec<&Claim> = left_claims(live, goes).collect();
-    let stops = [policy(desired, live, goes), owned(desired, goes, &kept), going(desired, goes, &kept)];
+    let stops =
+        [policy(desired, live, goes), owned(desired, goes, &kept), claim_being_deleted(desired, goes, &kept)];
     plan.blocked.extend(stops.into_iter().flatten());
     let needed = authority(plan, desired, live, goes, &kept);
     plan.blocked.extend(needed);
@@ -35,7 +37,7 @@ pub fn takes_claims_along(set: &Object) -> bool {
     !(retains("whenDeleted") && retains("whenScaled"))
 }
 
-fn policy(desired: &Desired, live: &Live, goes: &Goes) -> Option<Blocked> {
+fn policy(desired: &Desired, live: &Live, goes: &Deletions) -> Option<Blocked> {
     let set = desired.names.stateful_set();
     let found = live.object(&set).filter(|_| goes.has(&set))?;
     takes_claims_along(found).then(|| {
@@ -47,7 +49,7 @@ fn policy(desired: &Desired, live: &Live, goes: &Goes) -> Option<Blocked> {
     })
 }
 
-fn owned(desired: &Desired, goes: &Goes, kept: &[&Claim]) -> Option<Blocked> {
+fn owned(desired: &Desired, goes: &Deletions, kept: &[&Claim]) -> Option<Blocked> {
     let tied = |claim: &&&Claim| !claim.owners.is_empty();
     let words = |claim: &&Claim| format!("{} belongs to {}", named(desired, claim), claim.owners.join(", "));
     let owned: Vec<String> = kept.iter().filter(tied).map(words).collect();
@@ -65,7 +67,7 @@ fn owned(desired: &Desired, goes: &Goes, kept: &[&Claim]) -> Option<Blocked> {
 }
 
 /// A deleted claim exists only as long as its pod.
-fn going(desired: &Desired, goes: &Goes, kept: &[&Claim]) -> Option<Blocked> {
+fn claim_being_deleted(desired: &Desired, goes: &Deletions, kept: &[&Claim]) -> Option<Blocked> {
     let held = |claim: &&&Claim| {
         claim.terminating && goes.pods.iter().any(|ordinal| desired.names.claim(*ordinal).name == claim.name)
     };
@@ -84,12 +86,18 @@ fn going(desired: &Desired, goes: &Goes, kept: &[&Claim]) -> Option<Blocked> {
 }
 
 /// Whether this run stops members, and so may delete what owns a claim.
-fn stops(desired: &Desired, goes: &Goes) -> bool {
+fn stops(desired: &Desired, goes: &Deletions) -> bool {
     !goes.pods.is_empty() || goes.has(&desired.names.stateful_set())
 }
 
 /// Members with data start only with the authorities they know.
-fn authority(plan: &Plan, desired: &Desired, live: &Live, goes: &Goes, kept: &[&Claim]) -> Option<Blocked> {
+fn authority(
+    plan: &Plan,
+    desired: &Desired,
+    live: &Live,
+    goes: &Deletions,
+    kept: &[&Claim],
+) -> Option<Blocked> {
     let needs = |claim: &&&Claim| {
         holds_data_of(plan, live, claim) || (plan.recorded.is_none() && claim.cluster_id.is_some())
     };

@@ -1,12 +1,14 @@
 //! The namespace is deleted only if it is named, was created for the stack, and nothing
 //! else would be deleted with it.
 
-use super::{Blocked, Desired, Goes, Kind, Live, Lookup, Named, Plan, Target, is_authority, kept, known};
+use super::{
+    Blocked, Deletions, Desired, Kind, Live, Lookup, Named, Plan, Target, is_authority, kept, known,
+};
 use crate::desired::{FIELD_MANAGER, MANAGED_BY};
 use crate::plan::Code;
 
 /// The namespace, if it is named. Whatever speaks against deleting it blocks the plan.
-pub fn namespace(plan: &mut Plan, desired: &Desired, live: &Live, goes: &Goes) -> Option<Target> {
+pub fn namespace(plan: &mut Plan, desired: &Desired, live: &Live, goes: &Deletions) -> Option<Target> {
     let key = &desired.namespace.key;
     let found = live.object(key)?;
     if plan.intended.delete.uid(key) != found.uid() {
@@ -30,7 +32,7 @@ pub fn namespace(plan: &mut Plan, desired: &Desired, live: &Live, goes: &Goes) -
             "name these with `--delete` as well where possible, or leave the namespace out of `--delete`",
         );
     }
-    if let Some(others) = live.neighbours.in_words() {
+    if let Some(others) = live.neighbours.describe() {
         let reason = format!("`{key}` contains objects that do not belong to this stack: {others}");
         stop(
             Code::NamespaceNotEmpty,
@@ -39,7 +41,7 @@ pub fn namespace(plan: &mut Plan, desired: &Desired, live: &Live, goes: &Goes) -
                                                    first",
         );
     }
-    if let Some(unread) = live.neighbours.unread_in_words() {
+    if let Some(unread) = live.neighbours.describe_unread() {
         let reason = format!("cannot tell what else is in `{key}`: {unread} cannot be listed");
         stop(
             Code::NamespaceNotRead,
@@ -51,7 +53,7 @@ pub fn namespace(plan: &mut Plan, desired: &Desired, live: &Live, goes: &Goes) -
 }
 
 /// Objects with the stack's names that were not certainly created by a run.
-fn left_alone(desired: &Desired, live: &Live, goes: &Goes) -> Vec<String> {
+fn left_alone(desired: &Desired, live: &Live, goes: &Deletions) -> Vec<String> {
     let found = live.objects.values().filter_map(Lookup::found).map(|object| &object.key);
     let stays =
         found.filter(|key| !goes.has(key) && key.kind != Kind::Namespace && !is_authority(desired, key));

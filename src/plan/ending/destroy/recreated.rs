@@ -8,7 +8,7 @@ use crate::{
 
 /// What `apply` could not create again in an object; `None` if it could create
 /// everything. Outside Secrets, others set no value that exists nowhere else.
-pub fn not_again(desired: &Desired, live: &Live, object: &Object) -> Option<String> {
+pub fn unrecoverable_part(desired: &Desired, live: &Live, object: &Object) -> Option<String> {
     let key = &object.key;
     if key.kind != Kind::Secret {
         return None;

@@ -1,8 +1,8 @@
 //! Saves a snapshot before the members stop, if possible.
 
 use super::{
-    Desired, Ending, Goes, Intent, Journal, Live, Members, Observed, Plan,
-    clients::{can_be_disconnected, comes_back, is_disconnected, is_untried},
+    Deletions, Desired, Ending, Intent, Journal, Live, Members, Observed, Plan,
+    clients::{can_be_disconnected, is_disconnected, is_untried, survives_restart},
     recorded_cluster,
 };
 use crate::{
@@ -25,14 +25,14 @@ pub fn snapshot(
     desired: &Desired,
     observed: &Observed,
     intent: &Intent,
-    goes: &Goes,
+    goes: &Deletions,
 ) -> bool {
     let live = &observed.live;
     let nothing_left = desired.names.data_in_pods && goes.pods.is_empty();
     if intent.skip_snapshot || nothing_left || is_empty(desired, observed) {
         return false;
     }
-    let back = goes.pods.iter().filter(|ordinal| comes_back(desired, observed, **ordinal)).count();
+    let back = goes.pods.iter().filter(|ordinal| survives_restart(desired, observed, **ordinal)).count();
     let lost = without_its_claim(desired, observed).filter(|_| !is_disconnected(desired, live));
     let replace = lost.as_ref().map(|(name, _)| format!("first run `apply --replace {name}`"));
     let mut first = None;
@@ -78,7 +78,7 @@ pub fn snapshot(
                 .to_owned()
         }
         Members::Read(_) if can_be_disconnected(desired, live) => {
-            plan.warnings.extend(held_up(&Roster::of(&desired.names, observed)));
+            plan.warnings.extend(stuck_pod_warning(&Roster::of(&desired.names, observed)));
             return true;
         }
         // Without a StatefulSet, nothing can tell them to listen elsewhere.
@@ -102,7 +102,7 @@ fn without_its_claim(desired: &Desired, observed: &Observed) -> Option<(String, 
 }
 
 /// Warns of a pod whose deletion no kubelet would confirm.
-fn held_up(roster: &Roster<'_>) -> Option<String> {
+fn stuck_pod_warning(roster: &Roster<'_>) -> Option<String> {
     roster.members().find_map(|known| {
         let (pod, node) = (&known.name, known.silent_node()?);
         Some(format!(
@@ -143,9 +143,9 @@ fn without(
 fn is_empty(desired: &Desired, observed: &Observed) -> bool {
     let live = &observed.live;
     let founding = live.journal.found().and_then(|journal| journal.founding.as_ref());
-    let may_have_founded = founding.is_some_and(|founding| founding.claim_uid.is_some());
+    let may_have_bootstrapped = founding.is_some_and(|founding| founding.claim_uid.is_some());
     let answers = matches!(observed.members, Members::Read(_));
-    matches!(recorded_cluster(desired, live), Ok(None)) && !may_have_founded && !answers
+    matches!(recorded_cluster(desired, live), Ok(None)) && !may_have_bootstrapped && !answers
 }
 
 /// The snapshot that an earlier run saved before it stopped the members. As long as none

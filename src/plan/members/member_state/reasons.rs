@@ -37,7 +37,7 @@ pub fn other_cluster(roster: &Roster<'_>, id: Id) -> Option<Blocked> {
 
 /// The StatefulSet is gone, and neither a pod nor the journal says how many members it
 /// had.
-pub fn nobody_to_come_back(given: Given<'_>, id: Id, state: &State) -> Option<Blocked> {
+pub fn unknown_member_count(given: Given<'_>, id: Id, state: &State) -> Option<Blocked> {
     let Given { desired, observed, .. } = given;
     state.gone.as_ref().filter(|gone| gone.replicas == 0)?;
     let claims = observed.live.claims.found().into_iter().flatten();
@@ -352,7 +352,7 @@ fn leaving_anyway(desired: &Desired, state: &State) -> Vec<Blocked> {
 
 /// Before a cluster is recorded, nothing that holds data may exist, except what the
 /// bootstrap recorded in the journal created.
-pub fn unfounded(given: Given<'_>) -> Vec<Blocked> {
+pub fn against_bootstrap(given: Given<'_>) -> Vec<Blocked> {
     let Given { desired, observed, roster, .. } = given;
     let names = &desired.names;
     let founding = observed.live.journal.found().and_then(|journal| journal.founding.as_ref());
@@ -417,7 +417,7 @@ pub fn no_quorum(roster: &Roster<'_>, reading: &EtcdReading) -> Blocked {
             Some(known) if known.answer().is_some() => answer.push(known.name.as_str()),
             Some(Known { name, pod: None, .. }) => silent.push(format!("{name} (no pod)")),
             Some(Known { name, pod: Some(pod), .. }) => silent.push(match &pod.trouble {
-                Some(trouble) => format!("{name} ({})", trouble.in_words()),
+                Some(trouble) => format!("{name} ({})", trouble.describe()),
                 None => name.clone(),
             }),
             None => silent.push(format!("{} (no pod)", member.peer_urls.join(", "))),

@@ -52,13 +52,13 @@ pub fn join(state: &State) -> Option<Box<dyn Move>> {
         return Some(shrink::retire((*ordinal).max(state.replicas.saturating_sub(1))));
     }
     Some(Box::new(match (listed, &state.window) {
-        (Listed::Invited, _) => let_in(state, *ordinal),
+        (Listed::Invited, _) => admit(state, *ordinal),
         (_, Some(Window::Sealed)) => Grow::Promote(*ordinal),
         (..) => Grow::Seal,
     }))
 }
 
-fn let_in(state: &State, ordinal: usize) -> Grow {
+fn admit(state: &State, ordinal: usize) -> Grow {
     let is_open = matches!(&state.window, Some(Window::Joining { ordinal: open, members })
         if *open == ordinal && members.iter().eq(state.members.keys()));
     if is_open { Grow::Start(ordinal) } else { Grow::Invite(ordinal) }
@@ -77,7 +77,7 @@ pub fn rescue(state: &State) -> Option<Box<dyn Move>> {
         **listed == Listed::Unstarted && state.replace.contains_key(ordinal)
     };
     let (ordinal, _) = state.members.iter().find(asked)?;
-    Some(Box::new(let_in(state, *ordinal)))
+    Some(Box::new(admit(state, *ordinal)))
 }
 
 /// From then on, no member can start without its data.
@@ -210,7 +210,7 @@ fn start(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
             title,
             [sized(inputs, before.recreate, replicas), again]
                 .into_iter()
-                .chain(by_hand(inputs, before, ordinal))
+                .chain(create_pod_directly(inputs, before, ordinal))
                 .collect(),
         )
     }
@@ -218,7 +218,7 @@ fn start(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
 
 /// The pod, if the StatefulSet's controller will not create it: it stops at a lower one that
 /// lacks a volume.
-fn by_hand(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Option<Action> {
+fn create_pod_directly(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Option<Action> {
     let desired = inputs.desired;
     let lacks_volume = |lower: &usize| !before.claims.contains_key(lower);
     let stops = before.replace.keys().any(|lower| *lower < ordinal && lacks_volume(lower));

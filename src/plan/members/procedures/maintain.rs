@@ -50,7 +50,7 @@ impl Move for Maintain {
         let name = inputs.desired.names.member(*ordinal);
         let leads = before.leader == Some(*ordinal) && before.voters() > 1;
         let first = if leads { ", which transfers leadership first" } else { "" };
-        let hand_over = before.heirs(*ordinal);
+        let hand_over = before.next_leaders(*ordinal);
         let downtime = (can_lose(before.voters()) == 0).then(|| Cost::Downtime { member: name.clone() });
         Step {
             tally: Some(before.tally_without_one()),

@@ -8,14 +8,14 @@
 
 use super::{
     grow, resize,
-    restart::come_back,
+    restart::describe_returning,
     state::{Gone, Listed, Move, State, Volume},
 };
 use crate::{
     desired::Window,
     plan::{
         Action, Guard, Step, Wait,
-        actions::{Inputs, set_by_these, sized, uid},
+        actions::{Inputs, same_managers_guard, sized, uid},
         ownership::adopt,
     },
     value::quantity::count,
@@ -26,7 +26,7 @@ enum Recreate {
     /// Raise the replicas to this number: someone removed pods of members.
     BringBack(usize),
     /// Recreate the StatefulSet around its pods.
-    Around,
+    KeepingPods,
     /// Create the StatefulSet again with this many replicas, around the existing pods.
     MakeAgain(usize),
 }
@@ -35,12 +35,12 @@ enum Recreate {
 /// first, with the StatefulSet as it is.
 pub fn next(state: &State) -> Option<Box<dyn Move>> {
     let listed = state.members.keys().copied();
-    (state.recreate && listed.eq(0..state.replicas)).then(|| Box::new(Recreate::Around) as _)
+    (state.recreate && listed.eq(0..state.replicas)).then(|| Box::new(Recreate::KeepingPods) as _)
 }
 
 /// The same, before a dead member is replaced: its new volume comes from the claim template. Other
 /// volumes must grow first, so not if that needs a restart or a member that is down.
-pub fn for_the_dead(state: &State) -> Option<Box<dyn Move>> {
+pub fn before_replacing(state: &State) -> Option<Box<dyn Move>> {
     let can_grow = state.resizing.is_empty() && state.small.is_disjoint(&state.sick);
     let needs_it = |one: &usize| state.is_theirs || state.claims.get(one) == Some(&Volume::Held);
     let is_dead = |one: &usize| state.is_dead(*one) && needs_it(one);
@@ -52,18 +52,18 @@ pub fn for_the_dead(state: &State) -> Option<Box<dyn Move>> {
 }
 
 /// The same, before a member that has left joins again: another tool's StatefulSet cannot start it.
-pub fn for_the_missing(state: &State) -> Option<Box<dyn Move>> {
+pub fn before_rejoining(state: &State) -> Option<Box<dyn Move>> {
     let all_have_pods = state.members.keys().all(|ordinal| *ordinal < state.replicas);
     let is_due = state.is_theirs && state.recreate && all_have_pods && state.members.len() < state.replicas;
     is_due.then(|| match state.window == Some(Window::Sealed) {
-        true => Box::new(Recreate::Around) as _,
+        true => Box::new(Recreate::KeepingPods) as _,
         false => grow::seal(),
     })
 }
 
 /// Members that have started but have no pod: someone lowered the replicas. Those that
 /// are leaving or being replaced need not come back, unless the quorum needs them.
-pub fn bring_back(state: &State) -> Option<Box<dyn Move>> {
+pub fn raise_replicas(state: &State) -> Option<Box<dyn Move>> {
     let started = |(ordinal, listed): &(&usize, &Listed)| {
         let stays = **ordinal < state.wanted && !state.replace.contains_key(ordinal);
         (stays || !state.quorum) && listed.has_started()
@@ -75,7 +75,7 @@ pub fn bring_back(state: &State) -> Option<Box<dyn Move>> {
 
 /// What needs no StatefulSet comes first: an unrecorded member could not be told from
 /// another one later.
-pub fn make_again(state: &State, gone: &Gone) -> Box<dyn Move> {
+pub fn recreate_move(state: &State, gone: &Gone) -> Box<dyn Move> {
     if state.window != Some(Window::Sealed) {
         return grow::seal();
     }
@@ -90,7 +90,7 @@ impl Move for Recreate {
                 (state.replicas..*replicas).for_each(|ordinal| gets_a_pod(state, ordinal));
                 state.replicas = *replicas;
             }
-            Recreate::Around => state.recreate = false,
+            Recreate::KeepingPods => state.recreate = false,
             Recreate::MakeAgain(replicas) => {
                 let pods = state.gone.take().map(|gone| gone.pods).unwrap_or_default();
                 let missing = (0..*replicas).filter(|ordinal| !pods.contains(ordinal));
@@ -103,7 +103,7 @@ impl Move for Recreate {
     fn step(&self, inputs: &Inputs<'_>, before: &State, after: &State) -> Step {
         match self {
             Recreate::BringBack(replicas) => pods_come_back(inputs, before, *replicas),
-            Recreate::Around => around_its_pods(inputs, before, after),
+            Recreate::KeepingPods => recreate_keeping_pods(inputs, before, after),
             Recreate::MakeAgain(replicas) => create_again(inputs, before, *replicas),
         }
     }
@@ -147,13 +147,13 @@ fn pods_come_back(inputs: &Inputs<'_>, before: &State, replicas: usize) -> Step 
         before: guards,
         after: vec![Wait::Back { ordinals: (0..replicas).filter(voters).collect() }],
         ..Step::new(
-            format!("replicas {} -> {replicas}: {}", before.replicas, come_back(&members)),
+            format!("replicas {} -> {replicas}: {}", before.replicas, describe_returning(&members)),
             vec![sized(inputs, before.recreate, replicas)],
         )
     }
 }
 
-fn around_its_pods(inputs: &Inputs<'_>, before: &State, after: &State) -> Step {
+fn recreate_keeping_pods(inputs: &Inputs<'_>, before: &State, after: &State) -> Step {
     let key = inputs.desired.names.stateful_set();
     let replicas = before.replicas;
     let what = inputs.recreated.get(&key).map(|recreated| recreated.what.clone()).unwrap_or_default();
@@ -170,7 +170,7 @@ fn around_its_pods(inputs: &Inputs<'_>, before: &State, after: &State) -> Step {
     let mut guards = vec![Guard::Sealed, Guard::Replicas { one_of: vec![replicas] }];
     // Applying it checks anyway that no listed member loses its pod, and that no other gets one.
     guards.extend((before.members.len() == replicas).then_some(Guard::FirstListed { members: replicas }));
-    guards.push(set_by_these(inputs, &key));
+    guards.push(same_managers_guard(inputs, &key));
     Step {
         before: guards,
         after: vec![Wait::Adopted { replicas }],
@@ -187,7 +187,7 @@ fn create_again(inputs: &Inputs<'_>, before: &State, replicas: usize) -> Step {
     let members: Vec<String> = with_data.map(|ordinal| names.member(*ordinal)).collect();
     let how = match members.as_slice() {
         [] => " to adopt the running pods".to_owned(),
-        all => format!(": {}", come_back(all)),
+        all => format!(": {}", describe_returning(all)),
     };
     let mut after = vec![Wait::Adopted { replicas }];
     if !back.is_empty() {

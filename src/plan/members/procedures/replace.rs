@@ -54,7 +54,7 @@ pub fn dead(state: &State) -> Option<Box<dyn Move>> {
             false => (asked || leaves) && state.is_dead(**ordinal),
         }
     };
-    let stranger = state.strangers.first_key_value().map(|(id, _)| Replace::RemoveStranger(*id));
+    let stranger = state.unknown_members.first_key_value().map(|(id, _)| Replace::RemoveStranger(*id));
     // The alarm of a corrupt member forbids removing any other.
     let corrupt = state.members.keys().filter(useless).find(|ordinal| state.corrupt.contains(ordinal));
     let remove = |ordinal: &usize| Replace::Remove(*ordinal);
@@ -78,7 +78,7 @@ impl Move for Replace {
                 }
             }
             Replace::RemoveStranger(id) => {
-                state.strangers.remove(id);
+                state.unknown_members.remove(id);
             }
             Replace::Vacate(ordinal) => {
                 state.restarted(*ordinal);
@@ -92,8 +92,8 @@ impl Move for Replace {
     fn step(&self, inputs: &Inputs<'_>, before: &State, _: &State) -> Step {
         match self {
             Replace::Remove(ordinal) => remove(inputs, before, *ordinal),
-            Replace::RemoveStranger(id) => remove_stranger(inputs, *id),
-            Replace::Vacate(ordinal) => vacate(inputs, before, *ordinal),
+            Replace::RemoveStranger(id) => remove_unknown_member(inputs, *id),
+            Replace::Vacate(ordinal) => empty_volume_step(inputs, before, *ordinal),
         }
     }
 }
@@ -113,14 +113,14 @@ fn remove(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
 }
 
 /// The new pod waits on its empty volume, because the cluster is sealed.
-fn vacate(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
+fn empty_volume_step(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
     let name = inputs.desired.names.member(ordinal);
     let restart = Action::Restart {
         ordinal,
         name: name.clone(),
         pod_uid: pod_uid(inputs, ordinal),
         why: RestartReason::NoVolume,
-        hand_over: before.heirs(ordinal),
+        hand_over: before.next_leaders(ordinal),
     };
     Step {
         before: vec![Guard::Sealed, Guard::MayRestart { ordinal, full: false, unreachable: false }],
@@ -133,7 +133,7 @@ fn vacate(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
     }
 }
 
-fn remove_stranger(inputs: &Inputs<'_>, id: Id) -> Step {
+fn remove_unknown_member(inputs: &Inputs<'_>, id: Id) -> Step {
     let peer_url = inputs.roster.unknown().find(|member| member.id == id);
     let peer_url = peer_url.and_then(|member| member.peer_urls.first()).cloned().unwrap_or_default();
     let action = Action::RemoveMember {

@@ -15,7 +15,7 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
 }
 
 /// A member that crashes may have a full disk. Growing it needs no quorum.
-pub fn for_the_dead(state: &State) -> Option<Box<dyn Move>> {
+pub fn for_crashing_member(state: &State) -> Option<Box<dyn Move>> {
     let ordinal = state.small.intersection(&state.crashing).find(|one| !state.resizing.contains(one))?;
     Some(Box::new(Resize(*ordinal)))
 }

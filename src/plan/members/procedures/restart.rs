@@ -90,7 +90,7 @@ impl Move for Restart {
 
     fn step(&self, inputs: &Inputs<'_>, before: &State, after: &State) -> Step {
         match self {
-            Restart::One(ordinal) => one(inputs, before, after, *ordinal),
+            Restart::One(ordinal) => restart_step(inputs, before, after, *ordinal),
             Restart::Revive(ordinals) => dead(inputs, before, ordinals),
             Restart::Unreachable(ordinals) => unreachable(inputs, before, ordinals),
             Restart::Together(ordinals) => refusing(inputs, before, ordinals),
@@ -98,7 +98,7 @@ impl Move for Restart {
     }
 }
 
-fn one(inputs: &Inputs<'_>, before: &State, after: &State, ordinal: usize) -> Step {
+fn restart_step(inputs: &Inputs<'_>, before: &State, after: &State, ordinal: usize) -> Step {
     let member = inputs.desired.names.member(ordinal);
     let down = can_lose(before.voters()) == 0;
     let cost = |member: String| if down { Cost::Downtime { member } } else { Cost::Restart { member } };
@@ -201,7 +201,7 @@ fn restart(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Action {
         _ if before.reloading.contains(&ordinal) => RestartReason::Authority,
         _ => RestartReason::Outdated,
     };
-    Action::Restart { ordinal, name, pod_uid, why, hand_over: before.heirs(ordinal) }
+    Action::Restart { ordinal, name, pod_uid, why, hand_over: before.next_leaders(ordinal) }
 }
 
 fn restarted(inputs: &Inputs<'_>, ordinal: usize) -> Wait {
@@ -211,7 +211,7 @@ fn restarted(inputs: &Inputs<'_>, ordinal: usize) -> Wait {
 }
 
 /// Says which members come back.
-pub fn come_back(members: &[String]) -> String {
+pub fn describe_returning(members: &[String]) -> String {
     let whose = if members.len() == 1 { "its" } else { "their" };
     format!("bring {} back with {whose} data", members.join(", "))
 }

@@ -10,7 +10,7 @@ use crate::{
     desired::{FOLDER, Window, restore_pod, with_replicas},
     plan::{
         Action, Cost, Expects, Guard, SnapshotFile, Step, Tally, Wait,
-        actions::{Inputs, apply, as_it_is, bare_claim, claim_uid, expects, window, with_kept},
+        actions::{Inputs, apply, as_between_moves, bare_claim, claim_uid, expects, window, with_kept},
         objects::between_moves::with_cluster_id,
         ownership::field_owner,
     },
@@ -81,9 +81,9 @@ impl Move for Restore {
         let costs = if replaces { vec![Cost::Rollback] } else { Vec::new() };
         match self {
             Restore::Rescue => rescue(inputs, &before.to_rescue),
-            Restore::Vacate => vacate(inputs),
+            Restore::Vacate => clear_member_step(inputs),
             Restore::Stop => stop(inputs, before),
-            Restore::Bring => Step { costs, ..bring(inputs) },
+            Restore::Bring => Step { costs, ..restore_step(inputs) },
             Restore::Return(members) => Step { costs, ..go_back(inputs, members) },
         }
     }
@@ -101,7 +101,7 @@ fn stop(inputs: &Inputs<'_>, before: &State) -> Step {
         false => Cost::Restart { member },
     };
     let tail = if has_quorum { ": the cluster is unavailable until they start again" } else { "" };
-    let object = with_replicas(&as_it_is(inputs, &inputs.desired.stateful_set), 0);
+    let object = with_replicas(&as_between_moves(inputs, &inputs.desired.stateful_set), 0);
     let take = field_owner::taken(inputs.live, inputs.intended, &object.key);
     let expects = expects(inputs, &object.key);
     let pods = if members.len() == 1 { "its pod is" } else { "their pods are" };
@@ -130,7 +130,7 @@ fn rescue(inputs: &Inputs<'_>, members: &BTreeSet<usize>) -> Step {
     Step::new(title, vec![Action::SaveSurvivors { ordinals }])
 }
 
-fn vacate(inputs: &Inputs<'_>) -> Step {
+fn clear_member_step(inputs: &Inputs<'_>) -> Step {
     let key = inputs.desired.names.claim(0);
     let uid = claim_uid(inputs, 0);
     Step {
@@ -142,7 +142,7 @@ fn vacate(inputs: &Inputs<'_>) -> Step {
     }
 }
 
-fn bring(inputs: &Inputs<'_>) -> Step {
+fn restore_step(inputs: &Inputs<'_>) -> Step {
     let (desired, names) = (inputs.desired, &inputs.desired.names);
     let source = inputs.intended.restore.as_ref().map(|restored| restored.source.clone());
     let (snapshot, file) = match source {

@@ -47,7 +47,7 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
 
 /// The same before a replacement joins, which may need the node of a member that leaves. The
 /// cluster never has fewer voters than it ends with.
-pub fn to_make_room(state: &State) -> Option<Box<dyn Move>> {
+pub fn before_a_replacement(state: &State) -> Option<Box<dyn Move>> {
     let are_removed = state.replace.values().all(|how| *how == Replacing::Removed);
     next(state).filter(|_| !state.replace.is_empty() && are_removed && state.voters() > state.wanted)
 }
@@ -181,6 +181,6 @@ pub fn remove_member(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Act
         name: names.member(ordinal),
         peer_url: names.peer_url(ordinal),
         id: inputs.roster.at(ordinal).and_then(Known::id),
-        hand_over: before.heirs(ordinal),
+        hand_over: before.next_leaders(ordinal),
     }
 }

@@ -42,7 +42,7 @@ pub struct State {
     /// The members that etcd lists.
     pub members: BTreeMap<usize, Listed>,
     /// Unknown members to remove.
-    pub strangers: BTreeMap<Id, Role>,
+    pub unknown_members: BTreeMap<Id, Role>,
     /// Voters that do not answer, or report that something is wrong.
     pub sick: BTreeSet<usize>,
     /// Those of them that do not answer. One that answers without a quorum is a survivor:
@@ -176,7 +176,7 @@ pub enum Volume {
     Unknown,
     /// Nothing yet: it was recreated for a member that is being replaced.
     Fresh,
-    /// Data of a cluster that was set aside, in another folder.
+    /// Data of a dormant cluster, in another folder.
     Elsewhere,
 }
 
@@ -245,8 +245,8 @@ impl State {
     /// Voters, quorum and how many healthy voters can be lost. An unknown member counts
     /// as a voter, but not as a healthy one.
     pub fn tally(&self) -> Tally {
-        let strangers = self.strangers.values().filter(|role| **role == Role::Voter).count();
-        let voters = self.voters() + strangers;
+        let unknown_members = self.unknown_members.values().filter(|role| **role == Role::Voter).count();
+        let voters = self.voters() + unknown_members;
         let quorum = quorum(voters);
         Tally { voters, quorum, can_lose: self.healthy().saturating_sub(quorum) }
     }
@@ -270,7 +270,7 @@ impl State {
     pub fn restarted(&mut self, ordinal: usize) {
         self.answers(ordinal);
         if self.leader == Some(ordinal) {
-            self.leader = self.heirs(ordinal).first().copied();
+            self.leader = self.next_leaders(ordinal).first().copied();
         }
     }
 
@@ -293,7 +293,7 @@ impl State {
 
     /// Who a member hands leadership over to, the best choice first: a healthy member
     /// that stays and need not restart again.
-    pub fn heirs(&self, ordinal: usize) -> Vec<usize> {
+    pub fn next_leaders(&self, ordinal: usize) -> Vec<usize> {
         let votes = |(other, listed): (&usize, &Listed)| {
             (*other != ordinal && *listed == Listed::Voter).then_some(*other)
         };

@@ -23,10 +23,10 @@ fn settled(members: usize, wanted: usize) -> State {
 
 /// All remaining moves, each as it is written in its procedure.
 fn all(state: State) -> String {
-    in_words(&every(state))
+    describe(&every(state))
 }
 
-fn in_words(moves: &[(State, Box<dyn Move>, State)]) -> String {
+fn describe(moves: &[(State, Box<dyn Move>, State)]) -> String {
     let words: Vec<String> = moves.iter().map(|(_, one, _)| format!("{one:?}")).collect();
     words.join(" ")
 }
@@ -195,7 +195,7 @@ fn from_every_state_on_the_way_the_rest_of_the_moves_is_left() {
     for world in worlds() {
         let whole = every(world);
         for (done, (before, ..)) in whole.iter().enumerate() {
-            assert_eq!(all(before.clone()), in_words(&whole[done..]));
+            assert_eq!(all(before.clone()), describe(&whole[done..]));
         }
     }
 }

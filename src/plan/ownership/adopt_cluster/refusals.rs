@@ -62,7 +62,7 @@ pub fn refused(desired: &Desired, observed: &Observed, intent: &Intent) -> Optio
         );
         stop(format!("{manager} has applied it, and would undo the plan"), &help)
     }));
-    let former = around(&desired.names.namespace, &observed.live.former)
+    let former = against_surroundings(&desired.names.namespace, &observed.live.former)
         .into_iter()
         .map(|(why, help)| stop(why, &help));
     let members = against_members(desired, observed, &roster, found);
@@ -71,7 +71,7 @@ pub fn refused(desired: &Desired, observed: &Observed, intent: &Intent) -> Optio
 }
 
 /// What another tool has around the cluster that would harm it.
-fn around(namespace: &str, former: &Lookup<Former>) -> Vec<(String, String)> {
+fn against_surroundings(namespace: &str, former: &Lookup<Former>) -> Vec<(String, String)> {
     let former = match former {
         Lookup::Found(former) => former,
         Lookup::Absent => return Vec::new(),
@@ -212,7 +212,7 @@ fn against_members(
     let unknown = roster.unknown().map(|member| {
         format!("etcd lists member {} at {}, which has no pod", member.id, member.peer_urls.join(", "))
     });
-    let alarms = reading.alarms.iter().map(|alarm| alarm.in_words());
+    let alarms = reading.alarms.iter().map(|alarm| alarm.describe());
     why.extend(complaints.chain(unknown).chain(alarms).map(|why| (why, AGAIN.to_owned())));
     let pods = roster.members().filter_map(|known| known.pod);
     why.extend(pods.filter_map(|pod| {

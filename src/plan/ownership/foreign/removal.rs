@@ -31,7 +31,12 @@ pub fn split(found: Vec<Foreign>, take: &BTreeSet<Owned>) -> (Vec<Removal>, Vec<
 
 /// Whether a foreign field may be removed as requested. A field that the stack sets
 /// itself is not covered here: an apply takes it.
-pub fn may_go(found: &[Foreign], live: &Object, asked: &BTreeSet<Owned>, one: &Owned) -> Result<(), Blocked> {
+pub fn check_removal(
+    found: &[Foreign],
+    live: &Object,
+    asked: &BTreeSet<Owned>,
+    one: &Owned,
+) -> Result<(), Blocked> {
     let refuse = |reason: &str, help: String| {
         let reason = format!("`{}` of `{}` {reason}", one.field, live.key);
         Err(Blocked::because(Code::NothingToTake, reason, help))

@@ -29,7 +29,7 @@ const HANDLED: [&str; 16] = [
 ];
 
 /// Containers and settings that the new pods will not have.
-pub fn of_the_pod(spec: &Value) -> Vec<String> {
+pub fn pod_settings(spec: &Value) -> Vec<String> {
     let is_default =
         |value: &Value| value == false || value == "ClusterFirst" || value == "default-scheduler";
     let fields = spec.as_object().into_iter().flatten();

@@ -145,7 +145,7 @@ fn version(values: &mut Transfer) {
 
 fn defragment(values: &mut Transfer) {
     let schedule = "defrag.cronjob.schedule";
-    match (values.take_on("defrag.enabled"), values.take(schedule)) {
+    match (values.take_switch("defrag.enabled"), values.take(schedule)) {
         (true, at) => {
             values.set("maintenance.defragment", at.unwrap_or_else(|| "0 0 * * *".into()), schedule, "")
         }
@@ -179,11 +179,11 @@ fn storage(values: &mut Transfer) {
 fn access(values: &mut Transfer) {
     // Older versions call it `enabled`.
     let enabled = values.take("auth.rbac.enabled").map(|enabled| is_on(&enabled));
-    let has_password = values.take_on("auth.rbac.create");
+    let has_password = values.take_switch("auth.rbac.create");
     if !enabled.unwrap_or(has_password) {
         return clients(values);
     }
-    let is_secure = values.take_on("auth.client.secureTransport");
+    let is_secure = values.take_switch("auth.client.secureTransport");
     for part in ["enableAuthentication", "useAutoTLS"] {
         values.take(&format!("auth.client.{part}"));
     }
@@ -218,7 +218,7 @@ fn options(values: &mut Transfer) {
             values.set_option(name, &value, path);
         }
     }
-    if values.take_on("image.debug") {
+    if values.take_switch("image.debug") {
         values.set_option("log-level", &json!("debug"), "image.debug");
     }
     variables(values, "extraEnvVars");
@@ -228,7 +228,7 @@ fn options(values: &mut Transfer) {
 fn annotations(values: &mut Transfer) {
     let paths = ["podAnnotations", "metrics.podAnnotations"];
     let [given, of_metrics] = paths.map(|path| values.take(path).unwrap_or_default());
-    let has_metrics = values.take_on("metrics.enabled");
+    let has_metrics = values.take_switch("metrics.enabled");
     let from = [("podAnnotations", !given.is_null()), ("metrics.enabled", has_metrics)];
     let mut parts = vec![given];
     if has_metrics {

@@ -42,7 +42,8 @@ fn image(values: &mut Transfer) {
 /// Without a volume, the chart keeps data in the pod. `memoryMode` asks for that; otherwise it is a
 /// default that has cost people their data.
 fn storage(values: &mut Transfer) {
-    let (has_volume, in_memory) = (values.take_on("persistentVolume.enabled"), values.take_on("memoryMode"));
+    let (has_volume, in_memory) =
+        (values.take_switch("persistentVolume.enabled"), values.take_switch("memoryMode"));
     match (has_volume, in_memory) {
         (true, false) => {}
         (true, true) => values.leave("memoryMode", "has no effect while `persistentVolume.enabled` is true"),

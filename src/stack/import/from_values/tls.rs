@@ -12,8 +12,8 @@ pub const PLAIN: &str = "clients connect without TLS; remove it once none are le
 
 /// Carries over `auth.client`.
 pub fn clients(values: &mut Transfer) {
-    let is_secure = values.take_on("auth.client.secureTransport");
-    let asks = values.take_on("auth.client.enableAuthentication");
+    let is_secure = values.take_switch("auth.client.secureTransport");
+    let asks = values.take_switch("auth.client.enableAuthentication");
     match (is_secure, asks) {
         (true, true) => {}
         (true, false) => {
@@ -35,7 +35,7 @@ pub fn clients(values: &mut Transfer) {
 pub fn peers(values: &mut Transfer) {
     let transport = values.take("auth.peer.secureTransport").map(|value| is_on(&value));
     let wants =
-        ["useAutoTLS", "enableAuthentication"].map(|name| values.take_on(&format!("auth.peer.{name}")));
+        ["useAutoTLS", "enableAuthentication"].map(|name| values.take_switch(&format!("auth.peer.{name}")));
     if transport == Some(false) && wants == [false, false] {
         let from = "auth.peer.secureTransport";
         values.set("tls.peer.mode", "off", from, "remove it for TLS between members");

@@ -8,7 +8,7 @@ use super::{
     values::Values,
 };
 use crate::{
-    stack::draft::{Draft, Options, Row, further, inline, of_etcd},
+    stack::draft::{Draft, Options, Row, etcd_rows, inline, other_options},
     value::version::Version,
 };
 
@@ -54,7 +54,7 @@ impl Transfer {
     }
 
     /// Takes a value that turns something on.
-    pub fn take_on(&mut self, path: &str) -> bool {
+    pub fn take_switch(&mut self, path: &str) -> bool {
         self.take(path).is_some_and(|value| is_on(&value))
     }
 
@@ -118,8 +118,8 @@ impl Transfer {
 
     /// Returns the stack file. Values that nobody took are listed.
     pub fn finish(mut self, no_place: &[NoPlace]) -> Result<String, String> {
-        self.draft.add("etcd", of_etcd(&mut self.options));
-        let (extra, left) = further(std::mem::take(&mut self.options), self.version);
+        self.draft.add("etcd", etcd_rows(&mut self.options));
+        let (extra, left) = other_options(std::mem::take(&mut self.options), self.version);
         self.draft.add("etcd.extra_args", extra);
         self.draft.left.extend(left);
         self.list_the_rest(no_place);

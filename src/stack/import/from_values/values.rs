@@ -50,7 +50,7 @@ impl Values {
 }
 
 fn has_odd_key(value: &Value) -> bool {
-    let is_odd = |name: &str| invisible::all(name).any(invisible::Odd::is_blank);
+    let is_odd = |name: &str| invisible::all(name).any(invisible::OddCharacter::is_blank);
     match value {
         Value::Object(fields) => fields.iter().any(|(name, value)| is_odd(name) || has_odd_key(value)),
         Value::Array(items) => items.iter().any(has_odd_key),

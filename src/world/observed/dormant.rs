@@ -6,7 +6,7 @@
 
 use std::mem;
 
-use super::journal::{Journal, Made, SetAside};
+use super::journal::{DormantCluster, Journal, Made};
 use crate::value::{access::SecretVersion, member::Id};
 
 impl Journal {
@@ -18,7 +18,7 @@ impl Journal {
         let old = old.map(str::to_owned).or_else(|| self.version.clone());
         // `from_version` describes the old folder's data, not the new one's.
         self.from_version = None;
-        let left = SetAside {
+        let left = DormantCluster {
             is_new: false,
             founding: mem::replace(&mut self.founding, next.founding),
             cluster_id: mem::replace(&mut self.cluster_id, next.cluster_id),
@@ -52,14 +52,14 @@ impl Journal {
     }
 
     /// The cluster that the members had before the current one, and its folder.
-    pub fn previous(&self) -> Option<(&str, &SetAside)> {
+    pub fn previous(&self) -> Option<(&str, &DormantCluster)> {
         let folder = self.before.as_deref()?;
         let previous = self.set_aside.get(folder)?;
         Some((folder, previous))
     }
 
-    /// Whether this is the ID of a cluster that was set aside.
-    pub fn has_set_aside(&self, id: Id) -> bool {
+    /// Whether this is the ID of a dormant cluster.
+    pub fn is_dormant(&self, id: Id) -> bool {
         self.cluster_id != Some(id) && self.set_aside.values().any(|one| one.cluster_id == Some(id))
     }
 }
@@ -85,7 +85,8 @@ mod tests {
             folder: Some("data".into()),
             cluster_id: Some(Id(1)),
             members: [("orders-0".to_owned(), member("a"))].into(),
-            set_aside: [("new".to_owned(), SetAside { is_new: true, ..SetAside::default() })].into(),
+            set_aside: [("new".to_owned(), DormantCluster { is_new: true, ..DormantCluster::default() })]
+                .into(),
             ..Journal::default()
         };
         let mut journal = first.clone();
@@ -93,7 +94,7 @@ mod tests {
         assert_eq!(journal, first);
         journal.use_folder("new");
         assert_eq!((journal.cluster_id, journal.members.len()), (None, 0));
-        assert!(journal.has_set_aside(Id(1)));
+        assert!(journal.is_dormant(Id(1)));
         assert_eq!(
             journal.previous().map(|(folder, one)| (folder, one.cluster_id)),
             Some(("data", Some(Id(1))))
@@ -107,6 +108,6 @@ mod tests {
             journal.previous().map(|(folder, one)| (folder, one.cluster_id)),
             Some(("new", Some(Id(2))))
         );
-        assert!(!journal.has_set_aside(Id(1)));
+        assert!(!journal.is_dormant(Id(1)));
     }
 }

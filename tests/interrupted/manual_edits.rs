@@ -202,9 +202,9 @@ impl Simulator {
         state.calls = 0;
         // The snapshot of a resumed run still counts.
         let journal = state.journal.as_ref();
-        let goes_on =
+        let resumes =
             journal.and_then(|journal| journal.unfinished()).is_some_and(|run| run.snapshot.is_some());
-        if !goes_on {
+        if !resumes {
             state.snapshots.clear();
         }
         state.log.clear();

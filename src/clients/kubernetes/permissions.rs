@@ -10,12 +10,12 @@ use super::{Error, Reader, content::Content, request::Http};
 use crate::{
     desired::{Desired, Names},
     value::object::Kind,
-    world::observed::Right,
+    world::observed::Permission,
 };
 
 /// A permission, without the answer.
-fn right(verb: &str, group: &str, resource: &str, namespace: Option<&str>) -> Right {
-    Right {
+fn permission(verb: &str, group: &str, resource: &str, namespace: Option<&str>) -> Permission {
+    Permission {
         verb: verb.to_owned(),
         group: group.to_owned(),
         resource: resource.to_owned(),
@@ -25,12 +25,12 @@ fn right(verb: &str, group: &str, resource: &str, namespace: Option<&str>) -> Ri
 }
 
 /// Every permission, without the answer.
-fn needed(desired: &Desired) -> Vec<Right> {
+fn needed(desired: &Desired) -> Vec<Permission> {
     let namespace = Some(desired.names.namespace.as_str());
     let mut all = Vec::new();
     let mut need = |kind: Kind, verbs: &[&str], namespace: Option<&str>| {
         let (group, _) = kind.group_version();
-        all.extend(verbs.iter().map(|verb| right(verb, group, kind.plural(), namespace)));
+        all.extend(verbs.iter().map(|verb| permission(verb, group, kind.plural(), namespace)));
     };
     for kind in [Kind::Secret, Kind::ConfigMap, Kind::Service, Kind::StatefulSet] {
         need(kind, &["get", "create", "patch"], namespace);
@@ -47,7 +47,7 @@ fn needed(desired: &Desired) -> Vec<Right> {
     if desired.stack.create_namespace {
         need(Kind::Namespace, &["create"], None);
     }
-    all.extend(["get", "create"].map(|verb| right(verb, "", "pods/portforward", namespace)));
+    all.extend(["get", "create"].map(|verb| permission(verb, "", "pods/portforward", namespace)));
     all
 }
 
@@ -58,10 +58,14 @@ impl Reader {
     /// # Errors
     ///
     /// Only if every request would fail.
-    pub async fn rights_to_delete(&self, names: &Names, kinds: &BTreeSet<Kind>) -> Result<Vec<Right>, Error> {
+    pub async fn permissions_to_delete(
+        &self,
+        names: &Names,
+        kinds: &BTreeSet<Kind>,
+    ) -> Result<Vec<Permission>, Error> {
         let delete = |kind: &Kind| {
             let namespace = kind.namespaced().then_some(names.namespace.as_str());
-            right("delete", kind.group_version().0, kind.plural(), namespace)
+            permission("delete", kind.group_version().0, kind.plural(), namespace)
         };
         join_all(kinds.iter().map(|kind| ask(&self.http, delete(kind)))).await.into_iter().collect()
     }
@@ -72,7 +76,7 @@ impl Reader {
     /// # Errors
     ///
     /// Only if every request would fail.
-    pub async fn rights_to_adopt(&self, names: &Names) -> Result<Vec<Right>, Error> {
+    pub async fn permissions_to_adopt(&self, names: &Names) -> Result<Vec<Permission>, Error> {
         let needed = [
             ("create", "", "pods/exec"),
             ("list", "", "secrets"),
@@ -82,7 +86,7 @@ impl Reader {
             ("list", "batch", "cronjobs"),
             ("list", "policy", "poddisruptionbudgets"),
         ]
-        .map(|(verb, group, resource)| right(verb, group, resource, Some(&names.namespace)));
+        .map(|(verb, group, resource)| permission(verb, group, resource, Some(&names.namespace)));
         join_all(needed.map(|right| ask(&self.http, right))).await.into_iter().collect()
     }
 }
@@ -90,13 +94,13 @@ impl Reader {
 /// Checks every permission in parallel. A user who can do everything in the
 /// namespace is not checked for each resource in it: for an administrator, that
 /// is five requests instead of thirty.
-pub async fn rights(http: &Http, desired: &Desired) -> Result<Vec<Right>, Error> {
-    let everything = right("*", "*", "*", Some(&desired.names.namespace));
+pub async fn check(http: &Http, desired: &Desired) -> Result<Vec<Permission>, Error> {
+    let everything = permission("*", "*", "*", Some(&desired.names.namespace));
     let everything = ask(http, everything).await?.allowed;
     let answers = needed(desired).into_iter().map(async |right| {
         // `*` does not include subresources.
         let covered = everything && right.namespace.is_some() && !right.resource.contains('/');
-        if covered { Ok(Right { allowed: true, ..right }) } else { ask(http, right).await }
+        if covered { Ok(Permission { allowed: true, ..right }) } else { ask(http, right).await }
     });
     join_all(answers).await.into_iter().collect()
 }
@@ -104,7 +108,7 @@ pub async fn rights(http: &Http, desired: &Desired) -> Result<Vec<Right>, Error>
 /// `*` as a verb, a group or a resource means all of them.
 /// <https://kubernetes.io/docs/reference/kubernetes-api/authorization-resources/subject-access-review-v1/>
 /// <https://kubernetes.io/docs/reference/access-authn-authz/authorization/#checking-api-access>
-async fn ask(http: &Http, right: Right) -> Result<Right, Error> {
+async fn ask(http: &Http, right: Permission) -> Result<Permission, Error> {
     let (resource, subresource) = right.resource.split_once('/').unwrap_or((&right.resource, ""));
     let review = json!({
         "apiVersion": "authorization.k8s.io/v1",
@@ -119,5 +123,5 @@ async fn ask(http: &Http, right: Right) -> Result<Right, Error> {
     });
     let path = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews";
     let answer = http.ask(Method::POST, path, Content::Json(&review)).await?;
-    Ok(Right { allowed: answer.body["status"]["allowed"] == true, ..right })
+    Ok(Permission { allowed: answer.body["status"]["allowed"] == true, ..right })
 }
