@@ -4,7 +4,7 @@
 //! ```text
 //! by hand     cli/commands/backup.rs, then this file, then backup/store.rs
 //! scheduled   desired/jobs/backup.rs makes the CronJob; its pod runs cli/commands/scheduled.rs,
-//!             then backup/scheduled.rs, then backup/bucket/snapshots.rs
+//!             then backup/scheduled.rs, then backup/store.rs
 //! ```
 //!
 //! Nothing here changes the cluster.

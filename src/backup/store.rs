@@ -11,12 +11,17 @@ use super::{
     bucket::{self, Bucket},
     snapshot::{self, Kept, Place},
 };
-use crate::stack::{Address, Stack};
+use crate::stack::{Address, Backup, Stack};
 
 /// The snapshots of one stack.
 pub struct Store<'a> {
-    stack: &'a Stack,
+    namespace: &'a str,
+    stack: &'a str,
     place: Location,
+    /// How the bucket is reached, as far as the environment does not say.
+    settings: Option<&'a Backup>,
+    /// An authority to trust besides those of the machine.
+    authority: Option<&'a Path>,
 }
 
 /// A snapshot, or the folder that holds it.
@@ -101,14 +106,33 @@ impl fmt::Display for Location {
 }
 
 impl<'a> Store<'a> {
+    fn of(stack: &'a Stack, place: Location) -> Self {
+        Store {
+            namespace: &stack.namespace,
+            stack: &stack.name,
+            place,
+            settings: stack.backup.as_ref(),
+            authority: None,
+        }
+    }
+
     /// The store in this folder.
     pub fn in_folder(stack: &'a Stack, folder: PathBuf) -> Self {
-        Store { stack, place: Location::Local(folder) }
+        Store::of(stack, Location::Local(folder))
     }
 
     /// The store in the bucket that the stack file names, if it names one.
     pub fn in_bucket(stack: &'a Stack) -> Option<Self> {
-        Some(Store { stack, place: Location::Bucket(stack.backup.as_ref()?.bucket.clone()) })
+        Some(Store::of(stack, Location::Bucket(stack.backup.as_ref()?.bucket.clone())))
+    }
+
+    /// The same for a pod of the CronJob, which has no stack file.
+    pub fn of_job(namespace: &'a str, stack: &'a str, below: Address, authority: &'a Path) -> Self {
+        Store { namespace, stack, place: Location::Bucket(below), settings: None, authority: Some(authority) }
+    }
+
+    fn bucket(&self, below: &Address) -> Result<Bucket, bucket::Error> {
+        Bucket::open(below, self.settings, self.authority)
     }
 
     /// Where it is.
@@ -118,11 +142,11 @@ impl<'a> Store<'a> {
 
     /// The snapshots, the newest first.
     pub async fn list(&self) -> Result<Vec<Kept>, Error> {
-        let Stack { name, namespace, .. } = self.stack;
+        let Store { namespace, stack, .. } = *self;
         match &self.place {
-            Location::Local(folder) => snapshot::kept(Place { folder, namespace, stack: name })
+            Location::Local(folder) => snapshot::kept(Place { folder, namespace, stack })
                 .map_err(|error| Error::Folder { folder: folder.clone(), error }),
-            Location::Bucket(below) => Ok(open(below, self.stack)?.kept(below, namespace, name).await?),
+            Location::Bucket(below) => Ok(self.bucket(below)?.kept(below, namespace, stack).await?),
         }
     }
 
@@ -130,7 +154,7 @@ impl<'a> Store<'a> {
     /// proof. If that fails, it stays where it is.
     pub async fn keep(&self, file: &Path, mut say: impl FnMut(&str)) -> Result<Location, Error> {
         let Location::Bucket(below) = &self.place else { return Ok(Location::Local(file.to_owned())) };
-        let stored = open(below, self.stack)?.store(file, below).await;
+        let stored = self.bucket(below)?.store(file, below).await;
         let stored = stored.map_err(|error| Error::NotStored { file: file.to_owned(), error })?;
         let deleted = fs::remove_file(file).and_then(|()| match fs::remove_file(snapshot::proof_of(file)) {
             Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),
@@ -140,6 +164,29 @@ impl<'a> Store<'a> {
             say(&format!("`{}` is still here as well: {error}", file.display()));
         }
         Ok(Location::Bucket(stored))
+    }
+
+    /// Deletes from a bucket all but this many snapshots of the cluster that the newest is of.
+    /// Nothing here is an error: a locked bucket may keep all.
+    pub async fn prune(&self, newest: &Location, keep: usize, mut say: impl FnMut(&str)) {
+        let (Location::Bucket(below), Location::Bucket(newest)) = (&self.place, newest) else { return };
+        let listed = async {
+            let bucket = self.bucket(below)?;
+            Ok::<_, bucket::Error>((bucket.kept(below, self.namespace, self.stack).await?, bucket))
+        };
+        let (all, bucket) = match listed.await {
+            Ok(listed) => listed,
+            Err(error) => return say(&format!("No old snapshots were deleted: {error}")),
+        };
+        let Some(newest) = snapshot::named(self.namespace, self.stack, newest.name()) else { return };
+        for one in snapshot::outdated(&all, &newest.cluster_id, keep) {
+            let shown = one.path.display().to_string();
+            let Ok(address) = shown.parse::<Address>() else { continue };
+            match bucket.delete_snapshot(&address).await {
+                Ok(()) => say(&format!("Deleted {shown}")),
+                Err(error) => say(&error.to_string()),
+            }
+        }
     }
 }
 

@@ -14,8 +14,8 @@ use tokio::time::{Instant, sleep};
 use crate::{
     backup::{
         Backup, Copy, Members,
-        bucket::Bucket,
         snapshot::{self, Place},
+        store::Store,
     },
     cli::{
         arguments::{Color, Global, OfMembers, Scheduled},
@@ -93,38 +93,14 @@ async fn store(of: &OfMembers, below: &Address, keep: Option<usize>, output: &Ou
     let proven = snapshot::record_proof(&made.saved.path, &made.saved.sha256, output.now());
     proven.map_err(|error| failed(format!("cannot write to `{SHARED}`: {error}")))?;
     let authority = Path::new(BUCKET_SECRET).join("ca.crt");
-    let bucket = Bucket::open(below, None, Some(&authority));
-    let bucket = bucket.map_err(|error| failed(error.to_string()))?;
-    let stored = bucket.store(&made.saved.path, below).await.map_err(|error| failed(error.to_string()))?;
+    let store = Store::of_job(&of.namespace, &of.stack, below.clone(), &authority);
+    let stored = store.keep(&made.saved.path, |text| output.say(text)).await;
+    let stored = stored.map_err(|error| failed(error.to_string()))?;
     output.say(&format!("Stored {stored}, up to revision {}; a restored copy was read", copy.revision));
     if let Some(keep) = keep {
-        delete_outdated(&bucket, below, of, &stored, keep, output).await;
+        store.prune(&stored, keep, |text| output.say(text)).await;
     }
     Ok(Exit::Success)
-}
-
-/// The new snapshot is safe by now, so nothing here fails the job: a locked bucket may keep all.
-async fn delete_outdated(
-    bucket: &Bucket,
-    below: &Address,
-    of: &OfMembers,
-    stored: &Address,
-    keep: usize,
-    output: &Output,
-) {
-    let all = match bucket.kept(below, &of.namespace, &of.stack).await {
-        Ok(all) => all,
-        Err(error) => return output.say(&format!("No old snapshots were deleted: {error}")),
-    };
-    let Some(newest) = snapshot::named(&of.namespace, &of.stack, stored.name()) else { return };
-    for one in snapshot::outdated(&all, &newest.cluster_id, keep) {
-        let shown = one.path.display().to_string();
-        let Ok(address) = shown.parse::<Address>() else { continue };
-        match bucket.delete_snapshot(&address).await {
-            Ok(()) => output.say(&format!("Deleted {shown}")),
-            Err(error) => output.say(&error.to_string()),
-        }
-    }
 }
 
 /// Reads the copy as soon as it is served.
