@@ -32,13 +32,14 @@ fn needed(desired: &Desired) -> Vec<Permission> {
         let (group, _) = kind.group_version();
         all.extend(verbs.iter().map(|verb| permission(verb, group, kind.plural(), namespace)));
     };
-    for kind in [Kind::Secret, Kind::ConfigMap, Kind::Service, Kind::StatefulSet] {
+    let always = [Kind::Secret, Kind::ConfigMap, Kind::Service, Kind::StatefulSet];
+    for kind in always {
         need(kind, &["get", "create", "patch"], namespace);
     }
     need(Kind::ConfigMap, &["update"], namespace);
-    let optional = desired.budget.iter().chain(&desired.network_policy);
-    for object in optional.chain(&desired.schedules).chain(&desired.monitoring) {
-        need(object.key.kind, &["get", "create", "patch"], namespace);
+    let kinds = desired.objects().into_iter().map(|object| object.key.kind);
+    for kind in kinds.filter(|kind| *kind != Kind::Namespace && !always.contains(kind)) {
+        need(kind, &["get", "create", "patch"], namespace);
     }
     need(Kind::PersistentVolumeClaim, &["get", "list", "create", "patch", "delete"], namespace);
     need(Kind::Pod, &["get", "list", "create", "delete"], namespace);
@@ -87,7 +88,7 @@ impl Reader {
             ("list", "policy", "poddisruptionbudgets"),
         ]
         .map(|(verb, group, resource)| permission(verb, group, resource, Some(&names.namespace)));
-        join_all(needed.map(|right| ask(&self.http, right))).await.into_iter().collect()
+        join_all(needed.map(|asked| ask(&self.http, asked))).await.into_iter().collect()
     }
 }
 
@@ -97,10 +98,10 @@ impl Reader {
 pub async fn check(http: &Http, desired: &Desired) -> Result<Vec<Permission>, Error> {
     let everything = permission("*", "*", "*", Some(&desired.names.namespace));
     let everything = ask(http, everything).await?.allowed;
-    let answers = needed(desired).into_iter().map(async |right| {
+    let answers = needed(desired).into_iter().map(async |asked| {
         // `*` does not include subresources.
-        let covered = everything && right.namespace.is_some() && !right.resource.contains('/');
-        if covered { Ok(Permission { allowed: true, ..right }) } else { ask(http, right).await }
+        let covered = everything && asked.namespace.is_some() && !asked.resource.contains('/');
+        if covered { Ok(Permission { allowed: true, ..asked }) } else { ask(http, asked).await }
     });
     join_all(answers).await.into_iter().collect()
 }
@@ -108,20 +109,20 @@ pub async fn check(http: &Http, desired: &Desired) -> Result<Vec<Permission>, Er
 /// `*` as a verb, a group or a resource means all of them.
 /// <https://kubernetes.io/docs/reference/kubernetes-api/authorization-resources/subject-access-review-v1/>
 /// <https://kubernetes.io/docs/reference/access-authn-authz/authorization/#checking-api-access>
-async fn ask(http: &Http, right: Permission) -> Result<Permission, Error> {
-    let (resource, subresource) = right.resource.split_once('/').unwrap_or((&right.resource, ""));
+async fn ask(http: &Http, asked: Permission) -> Result<Permission, Error> {
+    let (resource, subresource) = asked.resource.split_once('/').unwrap_or((&asked.resource, ""));
     let review = json!({
         "apiVersion": "authorization.k8s.io/v1",
         "kind": "SelfSubjectAccessReview",
         "spec": { "resourceAttributes": {
-            "verb": right.verb,
-            "group": right.group,
+            "verb": asked.verb,
+            "group": asked.group,
             "resource": resource,
             "subresource": subresource,
-            "namespace": right.namespace,
+            "namespace": asked.namespace,
         } },
     });
     let path = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews";
     let answer = http.ask(Method::POST, path, Content::Json(&review)).await?;
-    Ok(Permission { allowed: answer.body["status"]["allowed"] == true, ..right })
+    Ok(Permission { allowed: answer.body["status"]["allowed"] == true, ..asked })
 }
