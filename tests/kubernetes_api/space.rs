@@ -186,7 +186,10 @@ impl ClusterWide {
         let here = json!({ "matchLabels": { "kubernetes.io/metadata.name": space.namespace } });
         let rules = json!([{ "apiGroups": [api_group], "apiVersions": ["v1"], "operations": ["CREATE", "UPDATE"], "resources": [resource] }]);
         let name = format!("{}.example.test", space.namespace);
-        let group = "admissionregistration.k8s.io/v1";
+        // A beta before Kubernetes 1.36.
+        let is_stable = kubectl(&["get", "--raw", "/apis/admissionregistration.k8s.io/v1"])
+            .contains("MutatingAdmissionPolicy");
+        let group = format!("admissionregistration.k8s.io/{}", if is_stable { "v1" } else { "v1beta1" });
         let policy = json!({ "apiVersion": "v1", "kind": "List", "items": [
             { "apiVersion": group, "kind": "MutatingAdmissionPolicy", "metadata": { "name": name },
               "spec": { "failurePolicy": "Fail", "reinvocationPolicy": "Never",
