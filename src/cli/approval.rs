@@ -80,7 +80,7 @@ impl Approving<'_> {
         }
     }
 
-    /// A saved plan contains its operations; only permissions are given on top.
+    /// A saved plan contains its operations; only allowances are given on top.
     fn check_flags_for_saved_plan(&self, output: &Output) -> Result<(), Exit> {
         if self.saved.is_none() {
             return Ok(());

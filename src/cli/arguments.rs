@@ -39,7 +39,7 @@ Exit codes:
   1    error: wrong usage, an invalid stack file, no connection; or you answered no
   2    --detailed-exitcode found changes or something that needs attention, `plan --drift`
        found drift, or `backups --max-age` found no recent backup
-  3    the plan is blocked, or needs a permission that was not given
+  3    the plan is blocked, or needs an allowance that was not given
   4    the plan has changed since it was approved
   5    apply stopped part way; the next apply resumes
   6    another run holds the lock
@@ -146,7 +146,7 @@ Examples:
   etcdctl-stack plan orders.toml --against state/         without a cluster: see `record --help`
 
 Exits with 0; with 2 if --detailed-exitcode is set and there are changes or an unfinished apply;
-with 3 if the plan is blocked or needs a permission that was not given; with 1 if something
+with 3 if the plan is blocked or needs an allowance that was not given; with 1 if something
 could not be read.
 For several files the worst result counts: 1, then 3, then 2, then 0."
     )]
@@ -157,7 +157,7 @@ For several files the worst result counts: 1, then 3, then 2, then 0."
     /// carries out the steps one by one, but only if the plan is still the one you approved.
     ///
     /// If apply is interrupted, the next one resumes from what it finds. There is no need to
-    /// repeat one-time operations such as --replace, only permissions and --skip-snapshot.
+    /// repeat one-time operations such as --replace, only allowances and --skip-snapshot.
     ///
     /// A saved plan is carried out without asking, and only once. If the plan has changed
     /// since it was saved, apply changes nothing and shows the differences.
@@ -186,7 +186,7 @@ claims with --allow-data-loss instead. If the cluster becomes unavailable, apply
 The first Ctrl-C stops after the current step, the second stops waiting for that step, and
 the third aborts immediately.
 
-Exits with 0 if everything was applied, 3 if the plan is blocked or needs a permission, 4 if
+Exits with 0 if everything was applied, 3 if the plan is blocked or needs an allowance, 4 if
 the plan has changed since it was approved, 5 if apply stopped part way, 6 if another run
 holds the lock, and 130 or 143 after a signal.")]
     Apply(Applies),

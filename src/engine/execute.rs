@@ -1,9 +1,10 @@
 //! Carries out a plan: guard, act, wait, record.
 //!
-//! [`execute`] decides nothing. It takes a plan's steps in order; for each, it checks the
-//! guards, does the actions, and waits for what must hold after. Every action can be
-//! repeated: if an answer was lost, the live state is read again and decides. So a run
-//! may end anywhere, and the next plan resumes from what it finds.
+//! [`execute`] decides nothing: what can only be known during a run, it asks `world::rules`.
+//! It takes a plan's steps in order; for each, it checks the guards, does the actions, and waits
+//! for what must hold after. Every action can be repeated: if an answer was lost, the live state
+//! is read again and decides. So a run may end anywhere, and the next plan resumes from what it
+//! finds.
 //!
 //! ```text
 //! guard, health      what must hold before a step

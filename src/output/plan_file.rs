@@ -4,7 +4,7 @@
 //! Canonical JSON: the same plan is the same bytes. It contains the text of the stack
 //! file and the requested operations, so that `apply` needs nothing else, and its own
 //! SHA-256, so that a damaged file is recognised. It holds no secrets, because a plan
-//! holds none, and no permissions: those are given when it is applied.
+//! holds none, and no allowances: those are given when it is applied.
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};

@@ -101,7 +101,7 @@ pub struct Destroy {
     pub how: RunFlags,
     /// Also delete these claims, Secrets or the namespace, which are kept otherwise
     ///
-    /// Each one needs permission as well: --allow-data-loss for a claim, --allow-delete for
+    /// Each one needs an allowance as well: --allow-data-loss for a claim, --allow-delete for
     /// anything else, or the stack's name typed at a terminal.
     #[arg(long, value_name = "KIND/NAME,...", value_delimiter = ',')]
     pub delete: Vec<Named>,

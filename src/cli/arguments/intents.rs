@@ -1,4 +1,4 @@
-//! One-time operations and permissions, as typed.
+//! One-time operations and allowances, as typed.
 
 use std::collections::BTreeSet;
 
@@ -101,9 +101,9 @@ pub struct Intents {
     pub delete: Vec<Named>,
 }
 
-/// Permissions that a plan may say it needs.
+/// Allowances that a plan may say it needs.
 #[derive(Clone, Debug, Default, Args)]
-#[command(next_help_heading = "Permissions")]
+#[command(next_help_heading = "Allowances")]
 pub struct Allowed {
     #[command(flatten)]
     pub deletion: Deletion,
@@ -115,9 +115,9 @@ pub struct Allowed {
     pub allow_rollback: bool,
 }
 
-/// Permissions to delete.
+/// Allowances to delete.
 #[derive(Clone, Debug, Default, Args)]
-#[command(next_help_heading = "Permissions")]
+#[command(next_help_heading = "Allowances")]
 pub struct Deletion {
     /// Allow the data of these claims to be deleted: the names from the plan, or `all`
     #[arg(long, value_name = "CLAIM,...|all", value_delimiter = ',')]
@@ -183,7 +183,7 @@ impl Intents {
         self.allowed.deletion.allow_delete.iter().filter(|named| named.is_of_etcd())
     }
 
-    /// The permissions that were given.
+    /// The allowances that were given.
     pub fn allowances(&self) -> Allowances {
         let Allowed { deletion, allow_downtime, allow_rollback } = &self.allowed;
         let Deletion { allow_data_loss: claims, allow_delete } = deletion;
@@ -210,7 +210,7 @@ impl Intents {
         operation.map(|one| one.flag()).or_else(other)
     }
 
-    /// The flags that request the same again, to be copied. Without permissions:
+    /// The flags that request the same again, to be copied. Without allowances:
     /// the plan says which it needs.
     pub fn flags(&self) -> Vec<String> {
         render::asked(&self.intent())
@@ -246,7 +246,7 @@ mod tests {
     }
 
     #[test]
-    fn drift_cannot_be_combined_with_operations_or_permissions() {
+    fn drift_cannot_be_combined_with_operations_or_allowances() {
         let command = Arguments::command();
         let plan = command.find_subcommand("plan").expect("it is there");
         let asked = plan

@@ -61,7 +61,7 @@ fn as_text(saved: &Saved, target: &str, verbose: u8, output: &Output) -> String 
     }
 }
 
-/// The same as `plan --json` printed, without the permissions that were given.
+/// The same as `plan --json` printed, without the allowances that were given.
 fn as_json(saved: &Saved) -> Value {
     match &saved.content {
         Content::Plan(made) => plan_json(saved, made),

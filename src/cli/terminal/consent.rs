@@ -1,4 +1,4 @@
-//! Permission to delete data, and to make the cluster unavailable.
+//! Allowances to delete data, and to make the cluster unavailable.
 
 use std::io;
 
@@ -13,9 +13,9 @@ use crate::{
     world::observed::journal::Ending,
 };
 
-/// Refuses permission to delete something that the plan does not delete: whoever
+/// Refuses an allowance to delete something that the plan does not delete: whoever
 /// gave it expects a different plan. If an apply resumes, the earlier run had the
-/// same permission and may have deleted it already.
+/// same allowance and may have deleted it already.
 pub fn check_named_deletions(
     allowances: &Allowances,
     plan: &Plan,
@@ -29,7 +29,7 @@ pub fn check_named_deletions(
     }
 }
 
-/// What is wrong with a permission, and what to do.
+/// What is wrong with an allowance, and what to do.
 fn explain_unneeded(
     allowances: &Allowances,
     plan: &Plan,
@@ -67,7 +67,7 @@ fn listed(objects: &[Named]) -> String {
     objects.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ")
 }
 
-/// Permissions that need not be given in advance, because the person at this
+/// Allowances that need not be given in advance, because the person at this
 /// terminal will be asked: those to delete something permanently.
 pub fn left_to_prompt(allowances: &Allowances) -> Allowances {
     Allowances { data_loss: Which::All, delete: Which::All, rollback: true, ..allowances.clone() }
@@ -85,7 +85,7 @@ pub fn is_given(allowances: &Allowances, plan: &Plan, output: &Output) -> Result
 }
 
 /// Asks whether to carry out the plan. To delete something permanently without a
-/// permission, or to delete the whole stack, only the stack's name counts as yes.
+/// allowance, or to delete the whole stack, only the stack's name counts as yes.
 pub fn asked(allowances: &Allowances, plan: &Plan, output: &Output) -> Result<(), Exit> {
     let missing = allowances.missing(plan);
     let data =
@@ -261,7 +261,7 @@ mod tests {
     }
 
     #[test]
-    fn permission_for_a_claim_that_is_kept_is_refused() {
+    fn an_allowance_for_a_claim_that_is_kept_is_refused() {
         let plan = deletes("data-orders-4");
         let wrong = |claims: &[&str]| explain_unneeded(&allow(claims), &plan, &names(), None);
         assert_eq!(wrong(&["data-orders-4"]), None);
@@ -273,7 +273,7 @@ mod tests {
     }
 
     #[test]
-    fn permission_may_name_a_claim_that_an_unfinished_apply_has_deleted() {
+    fn an_allowance_may_name_a_claim_that_an_unfinished_apply_has_deleted() {
         let unfinished = Unfinished {
             who: "ann@laptop/1".into(),
             started_at: Timestamp::UNIX_EPOCH,
@@ -342,7 +342,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_person_will_be_asked_needs_no_permission_before() {
+    fn what_a_person_will_be_asked_needs_no_allowance_before() {
         let asked = left_to_prompt(&Allowances::default());
         let expected =
             Allowances { data_loss: Which::All, delete: Which::All, downtime: false, rollback: true };

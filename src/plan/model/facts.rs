@@ -31,8 +31,8 @@ pub fn data_folder(desired: &Desired, live: &Live) -> String {
 }
 
 /// The ID of the cluster that was bootstrapped here, from the journal, the StatefulSet's
-/// annotation and the claims: one is enough, and two different ones block the plan. Those that
-/// were set aside do not count.
+/// annotation and the claims: one is enough, and two different ones block the plan. Dormant
+/// clusters do not count.
 pub fn recorded_cluster(desired: &Desired, live: &Live) -> Result<Option<Id>, Blocked> {
     let is_old = |id: &Id| live.journal.found().is_some_and(|journal| journal.is_dormant(*id));
     let journal = live.journal.found().and_then(|journal| journal.cluster_id);

@@ -83,7 +83,7 @@ struct Round {
     /// only check them once it exists.
     later: Vec<PathBuf>,
     /// How the command ends for the others, which cannot be applied or need a
-    /// permission.
+    /// allowance.
     left_out: Exit,
 }
 

@@ -56,7 +56,7 @@ pub fn outputs(path: &Path, plans: &[Saved], url: Option<&str>) -> io::Result<()
 }
 
 /// The worst of what `plan --detailed-exitcode` would end with, given no
-/// permission.
+/// allowance.
 fn exit(plans: &[Saved]) -> Exit {
     let one = |saved: &Saved| match saved.made() {
         Some(made) => plan::exit(

@@ -44,7 +44,7 @@ pub struct Document {
     /// When the plan was made. Not part of the digest.
     #[schemars(extend("format" = "date-time"))]
     pub timestamp: Option<String>,
-    /// Whether `apply` would accept the plan with the permissions that were given.
+    /// Whether `apply` would accept the plan with the allowances that were given.
     pub applyable: bool,
     /// Whether nothing is left to do after the last step.
     pub complete: bool,
@@ -172,7 +172,7 @@ pub struct Summary {
     pub unchecked: usize,
     /// Voters.
     pub members: Members,
-    /// What the plan needs permission for, whether or not it was given.
+    /// What the plan needs an allowance for, whether or not it was given.
     pub needs: Needs,
 }
 
