@@ -4,6 +4,8 @@
 
 CACHE ?= $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/etcdctl-stack
 export CARGO_TARGET_DIR ?= $(CACHE)/target
+# It makes a first build take half as long again.
+export CARGO_INCREMENTAL ?= 0
 
 BINARY = $(CARGO_TARGET_DIR)/debug/etcdctl-stack
 
