@@ -19,25 +19,25 @@ pub use crate::{
     world::{observed, recording, roster, rules, step},
 };
 
-/// The old name of [`kubernetes`](crate::clients::kubernetes).
+/// The old name of [`kubernetes`].
 #[deprecated(note = "use `kubernetes`")]
 pub mod cluster {
     pub use crate::{clients::kubernetes::*, value::certificate::Credentials};
 }
 
-/// The old name of [`tunnel`](crate::clients::tunnel).
+/// The old name of [`tunnel`].
 #[deprecated(note = "use `tunnel`")]
 pub mod dial {
     pub use crate::clients::tunnel::*;
 }
 
-/// The old name of [`crash_log`](crate::value::crash_log).
+/// The old name of [`crash_log`].
 #[deprecated(note = "use `crash_log`")]
 pub mod last_words {
     pub use crate::value::crash_log::*;
 }
 
-/// The old name of [`plan_file`](crate::output::plan_file).
+/// The old name of [`plan_file`].
 #[deprecated(note = "use `plan_file`")]
 pub mod saved {
     pub use crate::output::plan_file::*;

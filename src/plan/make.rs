@@ -26,7 +26,7 @@ use request::Request;
 
 /// Makes the plan that turns what was observed into what is desired.
 ///
-/// `desired` has been through [`settle`](super::objects::settle()), and `observed` holds an
+/// `desired` has been through [`settle`](super::settle()), and `observed` holds an
 /// answer for each of [`questions`](super::questions()).
 pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, now: Timestamp) -> Plan {
     let mut plan = plan_for_intent(desired, observed, intent, now);

@@ -94,7 +94,7 @@ impl Drift {
 }
 
 /// Compares what was applied with what is there. `applied` comes from the stack file of
-/// the last apply, which ended at `since`, and has been through [`settle`](crate::plan::objects::settle()).
+/// the last apply, which ended at `since`, and has been through [`settle`](crate::plan::settle()).
 pub fn drift(applied: &Desired, observed: &Observed, since: Timestamp) -> Drift {
     let mut drift = Drift::default();
     for object in applied.objects() {
