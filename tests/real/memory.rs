@@ -88,7 +88,8 @@ fn a_member_that_was_killed_for_memory_is_reported_once_it_is_back() {
         place.tool("connect", &["--", "sh", "-c", read]);
         place.pods()[0].2 > 0
     });
-    wait_until("the member is back", 120, || place.status()["healthy"] == true);
+    // Its pod can be shown as ready while nothing listens, which `status` cannot judge.
+    wait_until("the member is back", 120, || place.tool("status", &["--json"]).json()["healthy"] == true);
     says(
         &place.tool("status", &["--detailed-exitcode"]).expect(2),
         &["killed-0 was killed for memory", "running again"],
