@@ -4,20 +4,31 @@
 //! stream simply ends. [`Forwarded`] turns that into an error with the kubelet's
 //! reason, because "unexpected end of file" in the middle of a handshake explains
 //! nothing.
+//!
+//! Each message of the WebSocket starts with a byte for its channel, and the first one on each channel
+//! only names the port. kube's own forwarder sends messages of 4 KiB, which makes uploads slow.
 
 use std::{
-    io,
+    future::pending,
+    io, mem,
     pin::Pin,
     task::{Context, Poll},
 };
 
-use futures::{FutureExt, future::BoxFuture};
-use k8s_openapi::api::core::v1::Pod;
-use kube::Api;
-use tokio::io::{AsyncRead, AsyncWrite, DuplexStream, ReadBuf};
+use futures::{FutureExt, SinkExt as _, StreamExt as _, future::BoxFuture};
+use tokio::{
+    io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _, DuplexStream, ReadBuf},
+    sync::oneshot,
+};
 
 use super::{Reader, error::innermost, request::DEADLINE};
 use crate::value::object::ObjectKey;
+
+/// The channel for the bytes themselves. The other one is for the reason.
+const DATA: u8 = 0;
+/// The most that is sent in one message, and that waits in each direction.
+const MESSAGE: usize = 32 << 10;
+const BUFFER: usize = 256 << 10;
 
 impl Reader {
     /// Opens a stream to a port of a pod. It is closed when dropped.
@@ -32,18 +43,50 @@ impl Reader {
         port: u16,
     ) -> io::Result<impl AsyncRead + AsyncWrite + Unpin + Send + 'static> {
         let namespace = pod.namespace.as_deref().unwrap_or_default();
-        let pods: Api<Pod> = Api::namespaced(self.http.upgrades.clone(), namespace);
-        let ports = [port];
-        let opening = tokio::time::timeout(DEADLINE, pods.portforward(&pod.name, &ports)).await;
-        let mut forwarder = opening.map_err(|_| late(pod))?.map_err(|error| refused(pod, error))?;
-        let stream = forwarder.take_stream(port);
-        let reason = forwarder.take_error(port);
-        // The forwarder only moves bytes while it is awaited.
-        tokio::spawn(async move { forwarder.join().await });
-        let (Some(stream), Some(reason)) = (stream, reason) else {
-            return Err(io::Error::other(format!("no stream was opened to port {port} of `{pod}`")));
-        };
-        Ok(Forwarded { pod: pod.clone(), port, stream, reason: reason.boxed() })
+        let pods = kube::core::Request::new(format!("/api/v1/namespaces/{namespace}/pods"));
+        let request = pods.portforward(&pod.name, &[port]).map_err(io::Error::other)?;
+        let opening = tokio::time::timeout(DEADLINE, self.http.upgrades.connect(request)).await;
+        let socket = opening.map_err(|_| late(pod))?.map_err(|error| refused(pod, error))?.into_stream();
+        let (stream, inner) = tokio::io::duplex(BUFFER);
+        let (tell, reason) = oneshot::channel();
+        tokio::spawn(async move {
+            let ((mut outgoing, mut incoming), (mut from, mut to)) =
+                (socket.split(), tokio::io::split(inner));
+            let up = async {
+                let mut message = vec![DATA; 1 + MESSAGE];
+                while let Ok(read @ 1..) = from.read(&mut message[1..]).await {
+                    if outgoing.send(message[..=read].to_vec().into()).await.is_err() {
+                        // What the pod has sent is still to be read.
+                        pending::<()>().await;
+                    }
+                }
+            };
+            let down = async {
+                let (mut tell, mut is_named) = (Some(tell), [false; 2]);
+                while let Some(Ok(message)) =
+                    incoming.next().await.filter(|next| !next.as_ref().is_ok_and(|it| it.is_close()))
+                {
+                    let bytes = if message.is_binary() { message.into_data() } else { continue };
+                    let [channel, rest @ ..] = &*bytes else { continue };
+                    if !mem::replace(&mut is_named[usize::from(*channel != DATA)], true) {
+                        continue;
+                    }
+                    if *channel == DATA {
+                        to.write_all(rest).await.ok()?;
+                    } else if let Some(tell) = tell.take_if(|_| !rest.is_empty()) {
+                        tell.send(String::from_utf8_lossy(rest).into_owned()).ok()?;
+                    }
+                }
+                Some(())
+            };
+            tokio::select! {
+                () = up => {}
+                _ = down => {}
+            }
+            drop((from, to));
+            drop(tokio::time::timeout(DEADLINE, outgoing.close()).await);
+        });
+        Ok(Forwarded { pod: pod.clone(), port, stream, reason: reason.map(Result::ok).boxed() })
     }
 }
 
@@ -60,7 +103,7 @@ impl Forwarded {
     /// because it is sent over the same connection before the end.
     fn reason(&mut self, cx: &mut Context<'_>) -> Option<io::Error> {
         let Poll::Ready(reason) = self.reason.poll_unpin(cx) else { return None };
-        self.reason = futures::future::pending().boxed();
+        self.reason = pending().boxed();
         let text = ended(&self.pod, self.port, reason?.trim());
         Some(io::Error::new(io::ErrorKind::ConnectionRefused, text))
     }
