@@ -5,4 +5,5 @@ pub mod etcd;
 pub mod input;
 pub mod kubernetes;
 pub mod pki;
+pub mod progress;
 pub mod tunnel;

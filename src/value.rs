@@ -11,4 +11,5 @@ pub mod object;
 pub mod options;
 pub mod quantity;
 pub mod shell;
+pub mod transfer;
 pub mod version;

@@ -32,7 +32,7 @@ pub use change::Change;
 pub use client::Client;
 pub use deadlines::{CHANGE_DEADLINE, CONNECT_TIMEOUT, READ_DEADLINE, STATUS_DEADLINE};
 pub use error::{Error, NO_USER};
-pub use receiver::send_snapshot;
+pub use receiver::{send_mark, send_snapshot};
 pub use snapshot::{SILENCE, Snapshot, TRAILER};
 pub use tls::{Hello, hello};
 

@@ -22,9 +22,11 @@ async fn a_transfer_that_breaks_off_leaves_nothing_and_the_next_one_arrives_whol
     let file = etcd.directory.join(etcd.name).join("member/snap/7fffffffffffffff.snap.db");
 
     send_snapshot(&dial, Cursor::new(bytes[..bytes.len() / 2].to_vec()), all).await.unwrap_err();
-    assert!(!file.exists());
+    let arrived = file.with_file_name("7ffffffffffffffe.snap.db");
+    assert!(!file.exists() && !arrived.exists());
     send_snapshot(&dial, Cursor::new(bytes.clone()), all).await.unwrap();
     assert!(fs::read(file).unwrap() == bytes, "other bytes arrived");
+    assert!(arrived.exists());
 }
 
 /// Answers that a healthy etcd does not give. Without one, the connection breaks off.
@@ -42,7 +44,8 @@ async fn only_two_answers_mean_that_the_snapshot_was_kept() {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let dial = etcd.dial(listener.local_addr().unwrap().port());
         let serve = async {
-            for answer in [Some((200, "[]")), answer] {
+            // The mark of its arrival takes two requests as well.
+            for answer in [Some((200, "[]")), answer].repeat(1 + usize::from(is_kept)) {
                 let reply = service_fn(|request: Request<Incoming>| async move {
                     request.into_body().collect().await.unwrap();
                     let (status, words) = answer.ok_or("broken off")?;

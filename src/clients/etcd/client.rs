@@ -10,7 +10,7 @@ use tonic::{
 
 use super::{
     CHANGE_DEADLINE, CONNECT_TIMEOUT, Dial, Entry, Error, Hello, READ_DEADLINE, STATUS_DEADLINE, answer,
-    channel,
+    channel::Route,
     deadlines::{HASH_DEADLINE, LONG_DEADLINE},
     login::Login,
     proto::{
@@ -33,7 +33,7 @@ use crate::value::{
 #[derive(Clone, Debug)]
 pub struct Client {
     channel: Channel,
-    tls: Option<Tls>,
+    pub(super) route: Route,
     login: Option<Login>,
 }
 
@@ -45,37 +45,39 @@ impl Client {
     /// Call this within a tokio runtime, like [`plain`](Client::plain).
     pub fn new(server_name: &str, dial: Dial, credentials: &Credentials) -> Result<Client, Error> {
         let tls = Tls::new(server_name, credentials)?;
-        let channel = channel::channel(server_name, dial, Some(tls.clone()))?;
-        Ok(Client { channel, tls: Some(tls), login: None })
+        Ok(Client::over(Route::new(server_name, dial, Some(tls))?, None))
     }
 
     /// Creates a client for a member that asks for no client certificate.
     #[deprecated(note = "use `Client::new`: such a member accepts a client with a certificate too")]
     pub fn without_certificate(server_name: &str, dial: Dial, ca_pem: &str) -> Result<Client, Error> {
         let tls = Tls::with(server_name, Some(ca_pem), None)?;
-        let channel = channel::channel(server_name, dial, Some(tls.clone()))?;
-        Ok(Client { channel, tls: Some(tls), login: None })
+        Ok(Client::over(Route::new(server_name, dial, Some(tls))?, None))
     }
 
     /// Creates a client for a member without TLS. With auth enabled, it needs the password of
     /// `root`.
     pub fn plain(server_name: &str, dial: Dial, password: Option<String>) -> Result<Client, Error> {
-        let channel = channel::channel(server_name, dial, None)?;
-        Ok(Client { channel, tls: None, login: password.map(Login::new) })
+        Ok(Client::over(Route::new(server_name, dial, None)?, password.map(Login::new)))
+    }
+
+    fn over(route: Route, login: Option<Login>) -> Client {
+        Client { channel: route.channel(), route, login }
     }
 
     /// Sets the members to log in through if the member that this client talks to is a learner.
     pub fn among(mut self, others: impl IntoIterator<Item = (String, Dial)>) -> Result<Client, Error> {
         if let Some(login) = &mut self.login {
-            let channels = others.into_iter().map(|(name, dial)| channel::channel(&name, dial, None));
-            login.others = channels.collect::<Result<_, _>>()?;
+            let channels =
+                others.into_iter().map(|(name, dial)| Ok(Route::new(&name, dial, None)?.channel()));
+            login.others = channels.collect::<Result<_, Error>>()?;
         }
         Ok(self)
     }
 
     /// What the member said in the last TLS handshake.
     pub fn hello(&self) -> Hello {
-        self.tls.as_ref().map(Tls::heard).unwrap_or_default()
+        self.route.tls.as_ref().map(Tls::heard).unwrap_or_default()
     }
 
     /// Returns the member's own status. Learners answer too.
@@ -270,10 +272,6 @@ impl Client {
             Some(login) => login.token(self.channel.clone()).await,
             None => Ok(None),
         }
-    }
-
-    pub(super) fn channel(&self) -> Channel {
-        self.channel.clone()
     }
 }
 

@@ -7,15 +7,17 @@
 //! POST /raft/snapshot   length of the message, message, database
 //! ```
 //!
+//! An empty file is sent the same way as a [`Mark`], which the pod's probes look for.
+//!
 //! etcd has no public way in for a file. This one is between members, the same since 3.5, and
 //! tested with every version that the tool supports.
 //! (`server/etcdserver/api/rafthttp/http.go`, `snapshotHandler`)
 
-use std::{io, time::Duration};
+use std::{io, sync::Arc, time::Duration};
 
 use bytes::{Bytes, BytesMut};
 use futures::{StreamExt, stream};
-use http::{Method, Request, Response, StatusCode};
+use http::{HeaderValue, Method, Request, Response, StatusCode};
 use http_body_util::{BodyExt, Full, StreamBody, combinators::BoxBody};
 use hyper::{
     body::{Frame, Incoming},
@@ -27,18 +29,25 @@ use tokio::io::{AsyncRead, AsyncReadExt};
 
 use super::{Dial, Error};
 use crate::{
-    clients::input::{self, Cut},
-    value::limit,
+    clients::{
+        input::{self, Cut},
+        progress::Meter,
+    },
+    value::{
+        limit,
+        transfer::{Mark, SILENCE, SNAPSHOT_INDEX},
+    },
 };
 
 const CLUSTER: &str = "x-etcd-cluster-id";
 /// What etcd says once it has the whole database.
 const KEPT: &str = "mismatch member";
 /// How much is read from the file at a time.
-const PIECE: usize = 1 << 18;
-/// How long an answer may take, and how many bytes must arrive in a second.
+const PIECE: usize = 1 << 16;
+/// How long the answer to a small request may take.
 const HELLO: Duration = Duration::from_secs(30);
-const SLOWEST: u64 = 1 << 20;
+/// How long it may take after the last piece. Megabytes can still be in the buffers of a slow link.
+const DRAINING: Duration = Duration::from_secs(600);
 
 /// `raftpb.Message`, as far as it is needed.
 #[derive(Clone, PartialEq, prost::Message)]
@@ -75,35 +84,93 @@ struct Metadata {
 struct ConfState {}
 
 /// `MsgSnap`, for a member that nobody is. The index gives the file its name.
-fn message() -> Vec<u8> {
-    let metadata = Metadata { conf_state: Some(ConfState {}), index: i64::MAX.unsigned_abs(), term: 1 };
+fn message(index: u64) -> Vec<u8> {
+    let metadata = Metadata { conf_state: Some(ConfState {}), index, term: 1 };
     let snapshot = Some(Snapshot { metadata: Some(metadata) });
     Message { kind: 7, to: 1, from: 2, term: 1, snapshot }.encode_to_vec()
 }
 
 type Body = BoxBody<Bytes, io::Error>;
 
-/// Sends a snapshot of this many bytes to the peer port that `dial` connects to.
+/// Sends a snapshot of this many bytes to the peer port that `dial` connects to, and marks it as
+/// arrived. It takes as long as the link needs.
 ///
 /// # Errors
 ///
-/// If etcd did not keep all of it.
+/// If etcd did not keep all of it. [`Error::Unreachable`] if nothing was sent.
 pub async fn send_snapshot(
     dial: &Dial,
     snapshot: impl AsyncRead + Unpin + Send + Sync + 'static,
     bytes: u64,
 ) -> Result<(), Error> {
+    let cluster = cluster_id(dial).await?;
+    let meter = Meter::begin("sending the snapshot", bytes);
+    let sending = post(dial, cluster, SNAPSHOT_INDEX, pieces(snapshot, meter.clone()), bytes);
+    let silence = async {
+        meter.silence(SILENCE).await;
+        if meter.bytes() < bytes {
+            return SILENCE;
+        }
+        tokio::time::sleep(DRAINING - SILENCE).await;
+        DRAINING
+    };
+    let sent = tokio::select! {
+        sent = sending => sent,
+        time = silence => Err(Error::Ambiguous(format!("nothing has moved for {} s", time.as_secs()))),
+    };
+    sent.map_err(|error| match error {
+        Error::Ambiguous(reason) => Error::BrokenOff { received: meter.bytes(), reason },
+        other => other,
+    })?;
+    meter.finish();
+    send_mark(dial, Mark::Arrived)
+        .await
+        .map_err(|error| Error::BrokenOff { received: bytes, reason: error.to_string() })
+}
+
+/// Sets a mark; does nothing if it is set. Without the mark of its arrival a snapshot would have to
+/// be sent again, so that one is tried for as long as a transfer can be silent.
+///
+/// # Errors
+///
+/// If etcd did not confirm it.
+pub async fn send_mark(dial: &Dial, mark: Mark) -> Result<(), Error> {
+    let began = tokio::time::Instant::now();
+    loop {
+        let once = async { post(dial, cluster_id(dial).await?, mark.index(), stream::empty(), 0).await };
+        match in_time(HELLO, once).await {
+            Err(_) if mark == Mark::Arrived && began.elapsed() < SILENCE => {
+                tokio::time::sleep(Duration::from_secs(1)).await;
+            }
+            done => return done,
+        }
+    }
+}
+
+async fn cluster_id(dial: &Dial) -> Result<HeaderValue, Error> {
     let nothing = Full::new(Bytes::new()).map_err(|never| match never {}).boxed();
     let request = Request::builder().uri("/members").header("host", "receiver").body(nothing);
-    let answer = in_time(HELLO, ask(dial, request)).await?;
+    let answer = in_time(HELLO, ask(dial, request)).await.map_err(|error| match error {
+        Error::Ambiguous(reason) => Error::Unreachable(reason),
+        other => other,
+    })?;
     let cluster = answer.headers().get(CLUSTER).cloned();
-    let cluster = cluster.ok_or_else(|| Error::Unusable("the receiver has no cluster ID".to_owned()))?;
+    cluster.ok_or_else(|| Error::Unusable("the receiver has no cluster ID".to_owned()))
+}
 
-    let message = message();
+/// Sends a file of this many bytes, which is named after the index.
+async fn post(
+    dial: &Dial,
+    cluster: HeaderValue,
+    index: u64,
+    file: impl futures::Stream<Item = io::Result<Frame<Bytes>>> + Send + Sync + 'static,
+    bytes: u64,
+) -> Result<(), Error> {
+    let message = message(index);
     let length = u64::try_from(message.len()).unwrap_or_default();
     let head = Bytes::from([length.to_be_bytes().as_slice(), &message].concat());
     let all = u64::try_from(head.len()).unwrap_or_default() + bytes;
-    let pieces = stream::iter([Ok(Frame::data(head))]).chain(pieces(snapshot));
+    let pieces = stream::iter([Ok(Frame::data(head))]).chain(file);
     let request = Request::builder()
         .method(Method::POST)
         .uri("/raft/snapshot")
@@ -114,8 +181,7 @@ pub async fn send_snapshot(
         .header("x-min-cluster-version", "3.0.0")
         .header("content-length", all)
         .body(BodyExt::boxed(StreamBody::new(pieces)));
-    let slowest = HELLO + Duration::from_secs(bytes / SLOWEST);
-    let answer = in_time(slowest, ask(dial, request)).await?;
+    let answer = ask(dial, request).await?;
     let status = answer.status();
     let words = match input::body(answer.into_body(), limit::ETCD_REPLY).await {
         Err(Cut::Exceeded(exceeded)) => exceeded.to_string().into_bytes(),
@@ -142,16 +208,21 @@ async fn ask(dial: &Dial, request: http::Result<Request<Body>>) -> Result<Respon
     let (mut sender, connection) = opened.map_err(|error| unreachable(&error))?;
     // It ends with the answer's body.
     tokio::spawn(connection);
-    sender.send_request(request).await.map_err(|error| Error::Ambiguous(error.to_string()))
+    sender.send_request(request).await.map_err(|error| {
+        let cause = std::error::Error::source(&error).map(ToString::to_string);
+        Error::Ambiguous(cause.unwrap_or_else(|| error.to_string()))
+    })
 }
 
 fn pieces(
     file: impl AsyncRead + Unpin + Send + Sync + 'static,
+    meter: Arc<Meter>,
 ) -> impl futures::Stream<Item = io::Result<Frame<Bytes>>> + Send + Sync {
-    stream::try_unfold(file, |mut file| async move {
+    stream::try_unfold((file, meter), |(mut file, meter)| async move {
         let mut piece = BytesMut::with_capacity(PIECE);
         let read = file.read_buf(&mut piece).await?;
-        Ok((read > 0).then(|| (Frame::data(piece.freeze()), file)))
+        meter.add(read);
+        Ok((read > 0).then(|| (Frame::data(piece.freeze()), (file, meter))))
     })
 }
 
@@ -162,7 +233,7 @@ mod tests {
     /// What a real leader sends, but for the names of the members.
     #[test]
     fn the_message_is_one_that_etcd_can_read() {
-        let hex: String = message().iter().map(|byte| format!("{byte:02x}")).collect();
+        let hex: String = message(SNAPSHOT_INDEX).iter().map(|byte| format!("{byte:02x}")).collect();
         assert_eq!(hex, "08071001180220014a10120e0a0010ffffffffffffffff7f1801");
     }
 }

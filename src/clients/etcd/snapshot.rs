@@ -4,7 +4,7 @@
 //! SHA-256 of all of it (`server/etcdserver/api/v3rpc/maintenance.go`). The
 //! caller checks the hash; this module only makes sure that no bytes are missing.
 
-use std::time::Duration;
+use std::{sync::Arc, time::Duration};
 
 use futures::{
     StreamExt, TryStreamExt,
@@ -13,10 +13,9 @@ use futures::{
 use tonic::Status;
 
 use super::{CONNECT_TIMEOUT, Client, Error, proto};
+use crate::clients::progress::Meter;
 
-/// How long a snapshot can go without new data. There is no overall deadline,
-/// because its size is not known in advance.
-pub const SILENCE: Duration = Duration::from_secs(30);
+pub use crate::value::transfer::SILENCE;
 
 /// The length of the SHA-256 at the end.
 pub const TRAILER: u64 = 32;
@@ -40,7 +39,7 @@ impl Client {
 
 /// etcd does not answer before the first chunk.
 async fn open(member: &Client) -> Result<Answers, Error> {
-    let mut client = proto::maintenance_client::MaintenanceClient::new(member.channel());
+    let mut client = proto::maintenance_client::MaintenanceClient::new(member.route.bulk_channel());
     let request = member.request(proto::SnapshotRequest {}).await?;
     let whole = CONNECT_TIMEOUT + SILENCE;
     match tokio::time::timeout(whole, client.snapshot(request)).await {
@@ -51,7 +50,8 @@ async fn open(member: &Client) -> Result<Answers, Error> {
 }
 
 fn pieces(answers: Answers, silence: Duration) -> Snapshot {
-    let progress = Progress { answers, silence, received: 0, whole: None };
+    let meter = Meter::begin("saving the snapshot", 0);
+    let progress = Progress { answers, silence, meter, whole: None };
     stream::try_unfold(progress, |mut progress| async move {
         Ok(progress.piece().await?.map(|piece| (piece, progress)))
     })
@@ -62,7 +62,7 @@ fn pieces(answers: Answers, silence: Duration) -> Snapshot {
 struct Progress {
     answers: Answers,
     silence: Duration,
-    received: u64,
+    meter: Arc<Meter>,
     /// How many bytes the first answer announced, plus the trailer, which it does
     /// not count.
     whole: Option<u64>,
@@ -71,10 +71,10 @@ struct Progress {
 impl Progress {
     async fn piece(&mut self) -> Result<Option<Vec<u8>>, Error> {
         match tokio::time::timeout(self.silence, self.bytes()).await {
-            Ok(Ok(None)) => self.must_be_whole().map(|()| None),
+            Ok(Ok(None)) => self.must_be_whole().inspect(|()| self.meter.finish()).map(|()| None),
             Ok(Ok(piece)) => Ok(piece),
-            Ok(Err(status)) => Err(interrupted(self.received, Error::from(status))),
-            Err(_) => Err(silent(self.received, self.silence)),
+            Ok(Err(status)) => Err(interrupted(self.meter.bytes(), Error::from(status))),
+            Err(_) => Err(silent(self.meter.bytes(), self.silence)),
         }
     }
 
@@ -83,9 +83,9 @@ impl Progress {
     async fn bytes(&mut self) -> Result<Option<Vec<u8>>, Status> {
         while let Some(answer) = self.answers.try_next().await? {
             let proto::SnapshotResponse { header: _, remaining_bytes, blob, version: _ } = answer;
-            self.received += blob.len() as u64;
-            let whole = self.received.saturating_add(remaining_bytes).saturating_add(TRAILER);
-            self.whole.get_or_insert(whole);
+            self.meter.add(blob.len());
+            let whole = self.meter.bytes().saturating_add(remaining_bytes).saturating_add(TRAILER);
+            self.meter.expect(*self.whole.get_or_insert(whole));
             if !blob.is_empty() {
                 return Ok(Some(blob));
             }
@@ -95,7 +95,7 @@ impl Progress {
 
     /// A lost connection can look like the end of the stream.
     fn must_be_whole(&self) -> Result<(), Error> {
-        match (self.received, self.whole) {
+        match (self.meter.bytes(), self.whole) {
             (received, Some(whole)) if received == whole => Ok(()),
             (received, Some(whole)) => {
                 Err(Error::BrokenOff { received, reason: format!("{whole} were expected") })

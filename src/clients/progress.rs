@@ -1,0 +1,191 @@
+//! Lets slow work say how far it has got, without an argument in every function on the way.
+//!
+//! [`watched`] runs a future, and hears what is reported within it. Elsewhere, reports are dropped.
+
+use std::{
+    collections::VecDeque,
+    future::poll_fn,
+    mem,
+    pin::pin,
+    sync::{
+        Arc, Mutex, MutexGuard, PoisonError, Weak,
+        atomic::{AtomicU64, Ordering},
+    },
+    time::Duration,
+};
+
+use tokio::time::{Instant, Interval, MissedTickBehavior};
+
+use crate::value::transfer::{Transfer, Update};
+
+/// How often a running transfer is reported, also if it has not moved.
+const TICK: Duration = Duration::from_secs(1);
+/// Over how many reports its rate is measured.
+const RECENT: usize = 10;
+
+tokio::task_local! {
+    static BOARD: Arc<Mutex<Board>>;
+}
+
+/// What has been reported to one watcher.
+#[derive(Default)]
+struct Board {
+    unread: Vec<Update>,
+    running: Weak<Meter>,
+}
+
+/// Runs the work, and shows its updates.
+pub async fn watched<T>(work: impl Future<Output = T>, mut show: impl FnMut(Update)) -> T {
+    let board: Arc<Mutex<Board>> = Arc::default();
+    let mut work = pin!(BOARD.scope(board.clone(), work));
+    // Work without a transfer needs no timer, and so no runtime.
+    let mut ticks: Option<Interval> = None;
+    poll_fn(|context| {
+        let done = work.as_mut().poll(context);
+        let unread = mem::take(&mut locked(&board).unread);
+        unread.into_iter().for_each(&mut show);
+        let running = locked(&board).running.upgrade().filter(|_| done.is_pending());
+        if let Some(meter) = running {
+            while ticks.get_or_insert_with(every_tick).poll_tick(context).is_ready() {
+                // Only `finish` says that it is done: the other side has yet to confirm it.
+                Some(meter.read())
+                    .filter(|now| !now.is_done())
+                    .map(Update::Moved)
+                    .into_iter()
+                    .for_each(&mut show);
+            }
+        }
+        done
+    })
+    .await
+}
+
+fn every_tick() -> Interval {
+    let mut ticks = tokio::time::interval_at(Instant::now() + TICK, TICK);
+    ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    ticks
+}
+
+/// Tells whoever watches.
+pub fn report(update: Update) {
+    let _unwatched = BOARD.try_with(|board| locked(board).unread.push(update));
+}
+
+/// Counts the bytes of one transfer. It is reported for as long as this exists.
+#[derive(Debug)]
+pub struct Meter {
+    what: String,
+    bytes: AtomicU64,
+    total: AtomicU64,
+    began: Instant,
+    /// The last readings, the oldest first.
+    readings: Mutex<VecDeque<(Instant, u64)>>,
+}
+
+impl Meter {
+    /// Begins a transfer of this many bytes.
+    pub fn begin(what: impl Into<String>, total: u64) -> Arc<Meter> {
+        let began = Instant::now();
+        let readings = Mutex::new([(began, 0)].into());
+        let meter =
+            Arc::new(Meter { what: what.into(), bytes: 0.into(), total: total.into(), began, readings });
+        let _unwatched = BOARD.try_with(|board| locked(board).running = Arc::downgrade(&meter));
+        meter
+    }
+
+    /// Counts bytes that have moved.
+    pub fn add(&self, bytes: usize) {
+        self.bytes.fetch_add(bytes as u64, Ordering::Relaxed);
+    }
+
+    /// How many have moved.
+    pub fn bytes(&self) -> u64 {
+        self.bytes.load(Ordering::Relaxed)
+    }
+
+    /// Corrects how many there are.
+    pub fn expect(&self, total: u64) {
+        self.total.store(total, Ordering::Relaxed);
+    }
+
+    /// Reports that all have arrived.
+    pub fn finish(&self) {
+        report(Update::Moved(self.since(self.began, 0)));
+    }
+
+    fn read(&self) -> Transfer {
+        let mut readings = locked(&self.readings);
+        readings.push_back((Instant::now(), self.bytes()));
+        if readings.len() > RECENT {
+            readings.pop_front();
+        }
+        let (then, had) = readings.front().copied().unwrap_or((self.began, 0));
+        self.since(then, had)
+    }
+
+    fn since(&self, then: Instant, had: u64) -> Transfer {
+        let bytes = self.bytes();
+        let rate = u128::from(bytes.saturating_sub(had)) * 1000 / then.elapsed().as_millis().max(1);
+        Transfer {
+            what: self.what.clone(),
+            bytes,
+            total: self.total.load(Ordering::Relaxed),
+            bytes_per_second: u64::try_from(rate).unwrap_or(u64::MAX),
+        }
+    }
+
+    /// Returns once nothing has moved for this long.
+    pub async fn silence(&self, time: Duration) {
+        let (mut had, mut since) = (self.bytes(), Instant::now());
+        while since.elapsed() < time {
+            tokio::time::sleep(TICK.min(time)).await;
+            if self.bytes() != had {
+                (had, since) = (self.bytes(), Instant::now());
+            }
+        }
+    }
+}
+
+fn locked<T>(shared: &Mutex<T>) -> MutexGuard<'_, T> {
+    shared.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn a_transfer_is_reported_while_it_stalls_and_once_when_it_is_done() {
+        let mut heard = Vec::new();
+        let work = async {
+            let meter = Meter::begin("sending", 100);
+            meter.add(40);
+            meter.silence(TICK + TICK / 2).await;
+            meter.add(60);
+            meter.finish();
+        };
+        watched(work, |update| heard.push(update)).await;
+        let percent = |update: &Update| match update {
+            Update::Moved(transfer) => transfer.percent(),
+            other => panic!("{other:?}"),
+        };
+        let mut percents: Vec<u64> = heard.iter().map(percent).collect();
+        assert_eq!(percents.pop(), Some(100));
+        assert!(!percents.is_empty() && percents.iter().all(|percent| *percent == 40), "{percents:?}");
+    }
+
+    #[tokio::test]
+    async fn two_watchers_in_one_task_hear_only_their_own_work() {
+        let heard = async |name: &str| {
+            let mut heard = Vec::new();
+            let work = async {
+                tokio::task::yield_now().await;
+                report(Update::Note(name.to_owned()));
+            };
+            watched(work, |update| heard.push(update)).await;
+            heard
+        };
+        let note = |name: &str| vec![Update::Note(name.to_owned())];
+        assert_eq!(tokio::join!(heard("a"), heard("b")), (note("a"), note("b")));
+    }
+}
