@@ -2,14 +2,18 @@
 //! prove much, because etcd verifies what it restores, not what it saves.
 //!
 //! ```text
-//! by hand     cli/commands/backup.rs, then this file, then backup/store.rs
-//! scheduled   desired/jobs/backup.rs makes the CronJob; its pod runs cli/commands/scheduled.rs,
-//!             then backup/scheduled.rs, then backup/store.rs
+//! through this machine   cli/commands/backup.rs, then this file, backup/drill.rs and backup/store.rs
+//! in a pod               desired/jobs/backup.rs makes it, for the CronJob or for backup/by_pod.rs;
+//!                        it runs cli/commands/scheduled.rs, then backup/scheduled.rs and
+//!                        backup/store.rs
 //! ```
 //!
 //! Nothing here changes the cluster.
 
 pub mod bucket;
+mod by_pod;
+mod drill;
+mod follow;
 pub mod image;
 mod scheduled;
 pub mod snapshot;
@@ -24,27 +28,25 @@ use thiserror::Error;
 use crate::{
     backup::snapshot::{Confirmed, Place, Saved},
     clients::{
-        etcd,
         kubernetes::{self, Reader, Writer},
         tunnel::{self, Operator},
     },
-    desired::{COPY_PORT, Desired, RECEIVER},
+    desired::Desired,
     value::{
         member::{DataHash, Role},
-        object::{Object, ObjectKey},
+        object::ObjectKey,
         version::Version,
     },
     world::{
-        observed::{Lookup, Observed},
+        observed::{Lookup, Observed, Pod},
         roster::{Known, Roster},
-        rules::{
-            memory,
-            restorer::{Progress, progress},
-            snapshots,
-        },
+        rules::{memory, snapshots},
     },
 };
 
+pub(crate) use by_pod::{Reported, Stored};
+pub use drill::Drill;
+pub(crate) use follow::{as_nodes_allow, transfer_in};
 pub use scheduled::Members;
 
 /// Why there is no backup, or no proof.
@@ -66,8 +68,20 @@ pub enum Error {
     #[error("the snapshot cannot be restored: {0}")]
     Bad(String),
     /// Its pod is gone, which says nothing about the snapshot.
-    #[error("the drill did not finish, because `{0}` was deleted")]
+    #[error("`{0}` was deleted before it was done")]
     Deleted(ObjectKey),
+    /// Its node took the pod away, which says nothing about the snapshot either.
+    #[error("`{0}` {1}")]
+    Evicted(ObjectKey, String),
+    /// The copy did not arrive in its pod.
+    #[error("the snapshot could not be sent: {0}")]
+    NotSent(String),
+    /// A pod cannot get the snapshot by itself, so it has to go through this machine.
+    #[error("{0}")]
+    NeedsHelp(String),
+    /// A pod has saved the snapshot, but could not prove it or store it.
+    #[error("{0}")]
+    NotStored(String),
     /// Its pod needs a Secret that does not exist.
     #[error(
         "the drill cannot start: {0}; run `apply`, or create it yourself if `[tls.existing]` names it. Before an adoption, use `backup --no-drill`"
@@ -79,7 +93,7 @@ pub enum Error {
     )]
     TooOld(Version),
     /// It took too long.
-    #[error("the drill timed out after {} s: {last}; `--step-timeout` allows more time", .time.as_secs())]
+    #[error("timed out after {} s: {last}; `--step-timeout` allows more time", .time.as_secs())]
     Late {
         /// How long it waited.
         time: Duration,
@@ -128,6 +142,14 @@ pub struct Source<'a> {
     pub desired: &'a Desired,
 }
 
+/// The member that is asked for a snapshot.
+struct Sender<'a> {
+    ordinal: usize,
+    pod: &'a Pod,
+    /// The size of its database.
+    bytes: u64,
+}
+
 impl Source<'_> {
     async fn operator(&self) -> Result<Operator, Error> {
         let names = &self.desired.names;
@@ -140,12 +162,8 @@ impl Source<'_> {
         Ok(Operator { credentials, password })
     }
 
-    /// Saves a snapshot of a healthy follower, or of the leader if there is none.
-    ///
-    /// # Errors
-    ///
-    /// If no member is healthy, or the file cannot be written. Then nothing is left behind.
-    pub async fn save(&self, observed: &Observed, folder: &Path, now: Timestamp) -> Result<Backup, Error> {
+    /// A healthy follower, or the leader if there is none.
+    fn sender<'o>(&self, observed: &'o Observed) -> Result<Sender<'o>, Error> {
         let names = &self.desired.names;
         let roster = Roster::of(names, observed);
         let votes = |known: &&Known<'_>| known.listed.is_some_and(|member| member.role == Role::Voter);
@@ -160,18 +178,30 @@ impl Source<'_> {
             let unknown = || "none answers".to_owned();
             return Err(Error::Nobody(if complaints.is_empty() { unknown() } else { complaints.join("; ") }));
         };
+        let bytes = known.answer().and_then(|status| u64::try_from(status.db_size).ok());
+        Ok(Sender { ordinal: known.ordinal, pod, bytes: bytes.unwrap_or(self.desired.stack.etcd.quota) })
+    }
+
+    /// Saves a snapshot of a healthy follower, or of the leader if there is none.
+    ///
+    /// # Errors
+    ///
+    /// If no member is healthy, or the file cannot be written. Then nothing is left behind.
+    pub async fn save(&self, observed: &Observed, folder: &Path, now: Timestamp) -> Result<Backup, Error> {
+        let names = &self.desired.names;
+        let Sender { ordinal, pod, .. } = self.sender(observed)?;
         let operator = self.operator().await?;
-        let member = tunnel::client(&self.reader, names, known.ordinal, pod, &operator);
+        let member = tunnel::client(&self.reader, names, ordinal, pod, &operator);
         let member = member.map_err(|error| Error::Nobody(error.to_string()))?;
         let place = Place { folder, namespace: &names.namespace, stack: &names.stack };
         let saved = match snapshot::save(&member, Confirmed::ByQuorum, place, now).await {
             Err(error @ snapshot::Error::Member(_)) => {
-                return Err(self.killed(known.ordinal, now).await.map_or(error.into(), Error::Killed));
+                return Err(self.killed(ordinal, now).await.map_or(error.into(), Error::Killed));
             }
             saved => saved?,
         };
         let hash = member.hash(saved.revision).await.ok();
-        Ok(Backup { saved, member: known.name.clone(), hash })
+        Ok(Backup { saved, member: names.member(ordinal), hash })
     }
 
     /// Says that a member was killed for memory since this time, once the kubelet reports it.
@@ -187,115 +217,4 @@ impl Source<'_> {
         };
         tokio::time::timeout(memory::REPORTED_WITHIN, reported).await.ok()?
     }
-
-    /// Restores a copy of a snapshot in this pod, and reads all of it. The pod is deleted afterwards.
-    ///
-    /// # Errors
-    ///
-    /// [`Error::Bad`] if the snapshot is of no use.
-    pub async fn drill(
-        &self,
-        drill: Drill<'_>,
-        pod: &Object,
-        say: &mut impl FnMut(&str),
-    ) -> Result<Copy, Error> {
-        if self.desired.stack.version.is_before_3_5() {
-            return Err(Error::TooOld(self.desired.stack.version));
-        }
-        let mut last = format!("creating {}", pod.key.name);
-        let mut remember = |text: &str| {
-            text.clone_into(&mut last);
-            say(text);
-        };
-        let done = tokio::time::timeout(drill.time, self.prove(pod, &drill, &mut remember)).await;
-        self.end(&pod.key).await;
-        done.unwrap_or(Err(Error::Late { time: drill.time, last }))
-    }
-
-    /// Deletes the pod of a drill. If that fails, it ends by itself.
-    pub async fn end(&self, pod: &ObjectKey) {
-        if let Lookup::Found(found) = self.reader.object(pod).await
-            && let Some(uid) = found.uid()
-        {
-            drop(self.writer.delete(pod, uid).await);
-        }
-    }
-
-    async fn prove(
-        &self,
-        pod: &Object,
-        drill: &Drill<'_>,
-        say: &mut impl FnMut(&str),
-    ) -> Result<Copy, Error> {
-        self.writer.create(pod).await?;
-        loop {
-            let found = match self.reader.object(&pod.key).await {
-                Lookup::Found(found) => found,
-                Lookup::Absent => return Err(Error::Deleted(pod.key.clone())),
-                Lookup::Failed(reason) => {
-                    say(&reason);
-                    tokio::time::sleep(Duration::from_secs(1)).await;
-                    continue;
-                }
-            };
-            match progress(&found) {
-                Progress::Failed(why) => return Err(Error::Bad(why)),
-                Progress::Done => return Err(Error::Bad("etcd exited in the drill pod".to_owned())),
-                Progress::Waits(why) => {
-                    // Only an event tells of a Secret that cannot be mounted.
-                    let events = self.reader.events(&pod.key, found.uid().unwrap_or_default()).await;
-                    let of_mount = events.into_iter().find(|event| event.reason == "FailedMount");
-                    let why = match of_mount.map(|event| event.message) {
-                        Some(why) if why.contains("secret \"") && why.ends_with("not found") => {
-                            return Err(Error::NoSecret(why));
-                        }
-                        Some(why) => format!(" ({why})"),
-                        None => why,
-                    };
-                    say(&format!("waiting for {} to start{why}", pod.key.name));
-                }
-                Progress::Receives => {
-                    say("sending a copy");
-                    let receiver = tunnel::dial(&self.reader, pod.key.clone(), RECEIVER);
-                    match snapshot::send(&receiver, drill.path, None).await {
-                        Ok(()) | Err(snapshot::Error::Member(_)) => {}
-                        Err(error) => return Err(error.into()),
-                    }
-                }
-                Progress::Restores => {
-                    say("restoring the copy, and reading all of it");
-                    if let Ok(copy) = self.copy(&pod.key, drill.revision).await {
-                        return Ok(copy);
-                    }
-                }
-            }
-            tokio::time::sleep(Duration::from_secs(1)).await;
-        }
-    }
-
-    /// Asks the copy that a pod serves.
-    async fn copy(&self, pod: &ObjectKey, revision: Option<i64>) -> Result<Copy, etcd::Error> {
-        let names = &self.desired.names;
-        let dial = tunnel::dial(&self.reader, pod.clone(), COPY_PORT);
-        let refused = |error: Error| etcd::Error::Unusable(error.to_string());
-        let Operator { credentials, password } = self.operator().await.map_err(refused)?;
-        let client = match credentials.filter(|_| self.desired.uses_tls()) {
-            Some(credentials) => etcd::Client::new(&names.host(0), dial, &credentials)?,
-            None => etcd::Client::plain(&names.host(0), dial, password)?,
-        };
-        let status = client.status().await?;
-        let hash = client.hash(revision.unwrap_or(status.revision)).await?;
-        Ok(Copy { revision: status.revision, hash })
-    }
-}
-
-/// What is to be proven.
-#[derive(Clone, Copy, Debug)]
-pub struct Drill<'a> {
-    /// The snapshot.
-    pub path: &'a Path,
-    /// The revision up to which its data is compared; `None` for all of it.
-    pub revision: Option<i64>,
-    /// How long it may take.
-    pub time: Duration,
 }

@@ -129,7 +129,13 @@ fn runtime(command: impl Future<Output = Result<Exit, Exit>>, output: &Output) -
 
 /// Libraries read the files that these variables name: without a limit, and more than once.
 fn screen_files_of_libraries(output: &Output) -> Result<(), Exit> {
-    for name in ["SSL_CERT_FILE", "AWS_WEB_IDENTITY_TOKEN_FILE", "AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE"] {
+    let of_buckets = [
+        "AWS_WEB_IDENTITY_TOKEN_FILE",
+        "AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE",
+        "AZURE_FEDERATED_TOKEN_FILE",
+        "GOOGLE_APPLICATION_CREDENTIALS",
+    ];
+    for name in ["SSL_CERT_FILE"].into_iter().chain(of_buckets) {
         let Some(path) = std::env::var_os(name) else { continue };
         let why = match input::screen(path, limit::CREDENTIAL) {
             Ok(Some(read)) if !read.is_empty() => "it is a pipe, which can only be read once".to_owned(),

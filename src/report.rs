@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     plan::{Counts, Ending, Plan},
-    value::quantity::count,
+    value::{quantity::count, transfer::Transfer},
 };
 
 mod action;
@@ -48,11 +48,25 @@ pub enum Event {
         /// What it is waiting for.
         waiting_for: String,
     },
+    /// It moves a snapshot. This comes about once a second, and when all of it has arrived.
+    StepTransfer {
+        /// Its number.
+        number: usize,
+        /// How far it has got.
+        transfer: Transfer,
+    },
+    /// It takes another way than expected.
+    StepNote {
+        /// Its number.
+        number: usize,
+        /// Which, and why.
+        text: String,
+    },
     /// It has saved a snapshot and checked it.
     StepSaved {
         /// Its number.
         number: usize,
-        /// The file.
+        /// The file, or its address in a bucket.
         path: String,
     },
     /// It is done.
@@ -64,6 +78,21 @@ pub enum Event {
         /// How long it took.
         milliseconds: u64,
     },
+    /// The run ends early, and leaves the cluster down.
+    ClusterDown {
+        /// The way out besides resuming, if there is one.
+        way_back: Option<WayBack>,
+    },
+}
+
+/// How a cluster gets back the data that it had before an unfinished restore.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum WayBack {
+    /// `--abandon`: its members have not been told of other data yet.
+    Abandon,
+    /// `--restore previous`.
+    Previous,
 }
 
 /// The end of a run.

@@ -32,7 +32,7 @@ use serde_json::Value;
 
 use crate::value::{access::Auth, field::Owned, object::Named, quantity::Quantity, version::Version};
 
-pub use backup::{Address, Backup, ScheduledBackup};
+pub use backup::{Address, Backup, BucketPods, Cloud, ScheduledBackup};
 pub use finding::{Finding, Findings, Severity};
 pub use import::from_cluster::{Theirs, from_cluster, selector};
 pub use import::from_values::{CHARTS, Chart, StackNames, from_values};

@@ -63,7 +63,7 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
     ("bucket", &["stack", "snapshot", "input", "progress"]),
     ("store", &["stack", "snapshot", "bucket"]),
     ("image", &["desired"]),
-    ("observe", &["stack", "desired", "observed", "plan", "kubernetes", "etcd", "tunnel", "snapshot"]),
+    ("observe", &["stack", "desired", "observed", "plan", "kubernetes", "etcd", "tunnel", "store"]),
     (
         "execute",
         &[

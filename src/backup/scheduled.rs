@@ -1,4 +1,4 @@
-//! A scheduled backup, from inside the CronJob's pod. The pod has no permissions in Kubernetes: it
+//! A backup from inside a pod, such as the CronJob's. The pod has no permissions in Kubernetes: it
 //! reaches members by their names, and finds the copy beside it.
 
 use std::{io, sync::Arc};
@@ -43,7 +43,7 @@ impl Members<'_> {
         }));
         let (mut healthy, mut complaints) = (Vec::new(), Vec::new());
         for (url, answer) in self.urls.iter().zip(asked.await) {
-            let name = url.host().and_then(|host| host.split('.').next()).unwrap_or_default().to_owned();
+            let name = name(url);
             match answer {
                 Ok((_, status)) if status.role != Role::Voter => {}
                 Ok((_, status)) if status.leader.0 == 0 => complaints.push(format!("{name} has no leader")),
@@ -67,6 +67,17 @@ impl Members<'_> {
         let saved = snapshot::save(&client, Confirmed::ByQuorum, place, now).await?;
         let hash = client.hash(saved.revision).await.ok();
         Ok(Backup { saved, member, hash })
+    }
+
+    /// Saves a snapshot of the first one, which has no quorum to confirm it.
+    pub(crate) async fn save_unconfirmed(&self, place: Place<'_>, now: Timestamp) -> Result<Backup, Error> {
+        let url = self.urls.first().ok_or_else(|| Error::Nobody("there is no member".to_owned()))?;
+        let client = self.client(url, address(url)).map_err(|error| Error::Nobody(error.to_string()))?;
+        Ok(Backup {
+            saved: snapshot::save(&client, Confirmed::No, place, now).await?,
+            member: name(url),
+            hash: None,
+        })
     }
 
     /// Reads all of the copy, which is served under a member's name.
@@ -96,6 +107,10 @@ impl Members<'_> {
             None => Client::plain(host, dial, None),
         }
     }
+}
+
+fn name(url: &Uri) -> String {
+    url.host().and_then(|host| host.split('.').next()).unwrap_or_default().to_owned()
 }
 
 fn address(url: &Uri) -> String {

@@ -5,9 +5,8 @@
 //! here chooses the member or the folder. `tempfile` is used here and in `cli`.
 
 use std::{
-    fs::{self, DirBuilder, File},
+    fs::File,
     io::{self, Read as _, Seek as _},
-    os::unix::fs::{DirBuilderExt as _, OpenOptionsExt as _},
     path::{self, Path, PathBuf},
 };
 
@@ -37,9 +36,12 @@ const BUFFER: usize = 1 << 20;
 
 mod contents;
 mod kept;
+mod partial;
 
 pub use contents::contents;
+pub(super) use contents::contents_of;
 pub use kept::{Kept, kept, named, outdated, proof_of, proven_at, record_proof, tail};
+use partial::{folder, keep, open};
 
 /// How many bytes at the end of a snapshot are the SHA-256 of the rest.
 pub const TRAILER: usize = etcd::TRAILER as usize;
@@ -130,6 +132,11 @@ pub enum Error {
 }
 
 impl Error {
+    /// Whether the snapshot itself is at fault, wherever it is read.
+    pub fn is_damage(&self) -> bool {
+        matches!(self, Error::NoTrailer { .. } | Error::Damaged { .. } | Error::Another(_))
+    }
+
     /// What a person can do about it.
     pub fn help(&self) -> &'static str {
         match self {
@@ -254,22 +261,6 @@ fn of_file(mut file: File, path: &Path) -> Result<String, Error> {
     }
 }
 
-/// Creates the folder, and in it the file under its hidden name, which only its owner
-/// can read.
-fn open(path: &Path) -> io::Result<NamedTempFile> {
-    let folder = folder(path);
-    let missing: Vec<&Path> = folder.ancestors().take_while(|folder| !folder.exists()).collect();
-    DirBuilder::new().recursive(true).mode(0o700).create(folder)?;
-    for made in missing {
-        sync_folder(self::folder(made))?;
-    }
-    let name = path.file_name().unwrap_or_default().to_string_lossy();
-    let mut private = File::options();
-    private.read(true).write(true).create_new(true).mode(0o600);
-    let (prefix, suffix) = (format!(".{name}."), ".partial");
-    tempfile::Builder::new().prefix(&prefix).suffix(suffix).make_in(folder, |path| private.open(path))
-}
-
 /// Writes, verifies, and names the file. Any error removes the file, and so does
 /// dropping the future.
 async fn fill<P: AsRef<[u8]>, E: Into<Error>>(
@@ -301,27 +292,14 @@ async fn write<P: AsRef<[u8]>, E: Into<Error>>(
     Ok(verified)
 }
 
-/// Gives the file its name, without ever overwriting another one, and makes sure that
-/// the name is on disk.
-fn keep(partial: NamedTempFile, path: &Path) -> Result<(), Error> {
-    let in_folder = |reason| Error::Folder { folder: folder(path).to_owned(), reason };
-    partial.persist_noclobber(path).map_err(|failed| match failed.error {
-        error if error.kind() == io::ErrorKind::AlreadyExists => Error::Exists(path.to_owned()),
-        error => in_folder(error),
-    })?;
-    sync_folder(folder(path)).map_err(|error| {
-        drop(fs::remove_file(path));
-        in_folder(error)
-    })
-}
-
-/// The folder of an absolute path; the root's is the root.
-fn folder(path: &Path) -> &Path {
-    path.parent().unwrap_or(path)
-}
-
-fn sync_folder(folder: &Path) -> io::Result<()> {
-    File::open(folder)?.sync_all()
+/// A database consists of whole pages, so the length shows whether there is a
+/// trailer; `etcdutl` checks it the same way (`etcdutl/snapshot/v3_snapshot.go`).
+pub(super) fn has_trailer(bytes: u64) -> Result<(), Error> {
+    if bytes > etcd::TRAILER && bytes % 512 == etcd::TRAILER {
+        Ok(())
+    } else {
+        Err(Error::NoTrailer { bytes })
+    }
 }
 
 struct Verified {
@@ -347,13 +325,9 @@ impl Hash {
         self.tail.drain(..known);
     }
 
-    /// A database consists of whole pages, so the length shows whether there is a
-    /// trailer; `etcdutl` checks it the same way (`etcdutl/snapshot/v3_snapshot.go`).
     fn verified(self) -> Result<Verified, Error> {
         let Hash { sha256, tail, bytes } = self;
-        if bytes <= etcd::TRAILER || bytes % 512 != etcd::TRAILER {
-            return Err(Error::NoTrailer { bytes });
-        }
+        has_trailer(bytes)?;
         let (got, wanted) = (hex(&sha256.finalize()), hex(&tail));
         match got == wanted {
             true => Ok(Verified { bytes, sha256: got }),
@@ -364,7 +338,10 @@ impl Hash {
 
 #[cfg(test)]
 mod tests {
-    use std::os::unix::fs::{PermissionsExt as _, symlink};
+    use std::{
+        fs,
+        os::unix::fs::{PermissionsExt as _, symlink},
+    };
 
     use futures::{StreamExt as _, stream};
 

@@ -3,15 +3,22 @@
 use std::{
     fmt, fs, io,
     path::{Path, PathBuf},
+    time::Duration,
 };
 
 use thiserror::Error;
 
 use super::{
-    bucket::{self, Bucket},
-    snapshot::{self, Kept, Place},
+    bucket::{self, Bucket, Described},
+    snapshot::{self, Kept, Place, TRAILER},
 };
-use crate::stack::{Address, Backup, Stack};
+use crate::{
+    stack::{Address, Backup, Cloud, Stack},
+    value::canonical::hex,
+};
+
+/// How long a bucket has to answer a question that a run can do without.
+const ASIDE: Duration = Duration::from_secs(5);
 
 /// The snapshots of one stack.
 pub struct Store<'a> {
@@ -40,8 +47,8 @@ pub enum Error {
     Address(String, String),
     #[error("cannot read the folder `{}`: {error}", folder.display())]
     Folder { folder: PathBuf, error: io::Error },
-    #[error("{0}")]
-    Bucket(#[from] bucket::Error),
+    #[error("{1}")]
+    Bucket(Cloud, bucket::Error),
     #[error("{error}")]
     NotStored { file: PathBuf, error: bucket::Error },
 }
@@ -50,10 +57,14 @@ impl Error {
     /// What to do about it.
     pub fn help(&self) -> Option<String> {
         match self {
-            Error::Bucket(bucket::Error::Settings(_) | bucket::Error::Refused { .. }) => Some(
-                "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or the other AWS variables for credentials"
-                    .to_owned(),
-            ),
+            Error::Bucket(cloud, bucket::Error::Settings(_) | bucket::Error::Refused { .. }) => {
+                let (usual, others) = match cloud {
+                    Cloud::S3 => ("AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY", "AWS"),
+                    Cloud::Google => ("GOOGLE_APPLICATION_CREDENTIALS", "GOOGLE"),
+                    Cloud::Azure => ("`backup.account` and AZURE_STORAGE_ACCOUNT_KEY", "AZURE"),
+                };
+                Some(format!("set {usual}, or the other {others} variables for credentials"))
+            }
             Error::NotStored { file, .. } => Some(format!("the snapshot is still in `{}`", file.display())),
             _ => None,
         }
@@ -63,7 +74,7 @@ impl Error {
 impl Location {
     /// A path, or an address such as `s3://bucket/name`.
     pub fn named(name: &str) -> Result<Self, Error> {
-        match name.starts_with("s3://") {
+        match Cloud::of(name).is_some() {
             true => name.parse().map(Location::Bucket).map_err(|why| Error::Address(name.to_owned(), why)),
             false => Ok(Location::Local(name.into())),
         }
@@ -71,29 +82,72 @@ impl Location {
 
     /// The snapshot as a file on this machine. One in a bucket is copied to the folder, unless it
     /// is there.
-    pub async fn fetch(
-        &self,
-        stack: &Stack,
-        folder: &Path,
-        mut say: impl FnMut(&str),
-    ) -> Result<PathBuf, Error> {
+    pub async fn fetch(&self, stack: &Stack, folder: &Path) -> Result<PathBuf, Error> {
         match self {
             Location::Local(path) => Ok(path.clone()),
             Location::Bucket(address) => {
-                let bucket = open(address, stack)?;
-                say(&format!("… reading {address}"));
-                Ok(bucket.fetch(address, folder).await?)
+                of_stack(address, stack, async |bucket| bucket.fetch(address, folder).await).await
             }
         }
     }
 
-    /// Keeps the proof that is beside a fetched copy with the snapshot itself.
+    /// Its address, if the stack's pods can read it from there by themselves.
+    pub fn for_pods(&self, stack: &Stack) -> Option<&Address> {
+        let Location::Bucket(address) = self else { return None };
+        stack.can_fetch(address).then_some(address)
+    }
+
+    /// Keeps the proof that is beside this other file with the snapshot itself.
     pub async fn keep_proof(&self, stack: &Stack, copy: &Path) -> Result<(), Error> {
+        let Location::Bucket(address) = self else { return Ok(()) };
+        of_stack(address, stack, async |bucket| bucket.store_proof(address, copy).await).await
+    }
+
+    /// Its size; `None` if that cannot be found out soon.
+    pub async fn size(&self, stack: &Stack) -> Option<u64> {
         match self {
-            Location::Local(_) => Ok(()),
-            Location::Bucket(address) => Ok(open(address, stack)?.store_proof(address, copy).await?),
+            Location::Local(path) => Some(fs::metadata(path).ok()?.len()),
+            Location::Bucket(address) => {
+                let asked = of_stack(address, stack, async |bucket| bucket.size(address).await);
+                tokio::time::timeout(ASIDE, asked).await.ok()?.ok()?
+            }
         }
     }
+}
+
+/// What a snapshot in a bucket says about itself, without reading all of it.
+pub async fn describe(address: &Address, stack: &Stack) -> Result<Described, Error> {
+    of_stack(address, stack, async |bucket| bucket.describe(address).await).await
+}
+
+/// Whether the snapshot that a run has saved is still there. Large files take a while to read.
+///
+/// A pod can save one in a bucket that this machine cannot read. So that one is there unless the bucket
+/// says otherwise.
+pub async fn is_there(name: &str, sha256: &str, stack: &Stack) -> bool {
+    match Location::named(name) {
+        Ok(Location::Bucket(address)) => {
+            let asked = of_stack(&address, stack, async |bucket| {
+                Ok(bucket.size(&address).await?.is_some()
+                    && hex(&bucket.tail(&address, TRAILER).await?) == sha256)
+            });
+            !matches!(tokio::time::timeout(ASIDE, asked).await, Ok(Ok(false)))
+        }
+        Ok(Location::Local(path)) => {
+            let sha256 = sha256.to_owned();
+            tokio::task::spawn_blocking(move || snapshot::is_there(&path, &sha256)).await.unwrap_or(false)
+        }
+        Err(_) => false,
+    }
+}
+
+/// Asks the bucket of an address, as the stack file says to reach it.
+async fn of_stack<T>(
+    address: &Address,
+    stack: &Stack,
+    ask: impl AsyncFnOnce(&Bucket) -> Result<T, bucket::Error>,
+) -> Result<T, Error> {
+    Store::of(stack, Location::Bucket(address.clone())).ask(address, ask).await
 }
 
 impl fmt::Display for Location {
@@ -131,8 +185,13 @@ impl<'a> Store<'a> {
         Store { namespace, stack, place: Location::Bucket(below), settings: None, authority: Some(authority) }
     }
 
-    fn bucket(&self, below: &Address) -> Result<Bucket, bucket::Error> {
-        Bucket::open(below, self.settings, self.authority)
+    async fn ask<T>(
+        &self,
+        address: &Address,
+        ask: impl AsyncFnOnce(&Bucket) -> Result<T, bucket::Error>,
+    ) -> Result<T, Error> {
+        let asked = async { ask(&Bucket::open(address, self.settings, self.authority)?).await };
+        asked.await.map_err(|error| Error::Bucket(address.cloud, error))
     }
 
     /// Where it is.
@@ -146,7 +205,9 @@ impl<'a> Store<'a> {
         match &self.place {
             Location::Local(folder) => snapshot::kept(Place { folder, namespace, stack })
                 .map_err(|error| Error::Folder { folder: folder.clone(), error }),
-            Location::Bucket(below) => Ok(self.bucket(below)?.kept(below, namespace, stack).await?),
+            Location::Bucket(below) => {
+                self.ask(below, async |bucket| bucket.kept(below, namespace, stack).await).await
+            }
         }
     }
 
@@ -154,7 +215,7 @@ impl<'a> Store<'a> {
     /// proof. If that fails, it stays where it is.
     pub async fn keep(&self, file: &Path, mut say: impl FnMut(&str)) -> Result<Location, Error> {
         let Location::Bucket(below) = &self.place else { return Ok(Location::Local(file.to_owned())) };
-        let stored = self.bucket(below)?.store(file, below).await;
+        let stored = self.ask(below, async |bucket| Ok(bucket.store(file, below).await)).await?;
         let stored = stored.map_err(|error| Error::NotStored { file: file.to_owned(), error })?;
         let deleted = fs::remove_file(file).and_then(|()| match fs::remove_file(snapshot::proof_of(file)) {
             Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),
@@ -170,28 +231,23 @@ impl<'a> Store<'a> {
     /// Nothing here is an error: a locked bucket may keep all.
     pub async fn prune(&self, newest: &Location, keep: usize, mut say: impl FnMut(&str)) {
         let (Location::Bucket(below), Location::Bucket(newest)) = (&self.place, newest) else { return };
-        let listed = async {
-            let bucket = self.bucket(below)?;
-            Ok::<_, bucket::Error>((bucket.kept(below, self.namespace, self.stack).await?, bucket))
-        };
-        let (all, bucket) = match listed.await {
-            Ok(listed) => listed,
-            Err(error) => return say(&format!("No old snapshots were deleted: {error}")),
-        };
         let Some(newest) = snapshot::named(self.namespace, self.stack, newest.name()) else { return };
-        for one in snapshot::outdated(&all, &newest.cluster_id, keep) {
-            let shown = one.path.display().to_string();
-            let Ok(address) = shown.parse::<Address>() else { continue };
-            match bucket.delete_snapshot(&address).await {
-                Ok(()) => say(&format!("Deleted {shown}")),
-                Err(error) => say(&error.to_string()),
+        let pruned = self.ask(below, async |bucket| {
+            let all = bucket.kept(below, self.namespace, self.stack).await?;
+            for one in snapshot::outdated(&all, &newest.cluster_id, keep) {
+                let shown = one.path.display().to_string();
+                let Ok(address) = shown.parse::<Address>() else { continue };
+                match bucket.delete_snapshot(&address).await {
+                    Ok(()) => say(&format!("Deleted {shown}")),
+                    Err(error) => say(&error.to_string()),
+                }
             }
+            Ok(())
+        });
+        if let Err(error) = pruned.await {
+            say(&format!("No old snapshots were deleted: {error}"));
         }
     }
-}
-
-fn open(address: &Address, stack: &Stack) -> Result<Bucket, bucket::Error> {
-    Bucket::open(address, stack.backup.as_ref(), None)
 }
 
 /// The newest proven snapshot. Not if there are some of several clusters with this name: the newest

@@ -318,7 +318,7 @@ Examples:
   etcdctl-stack backup orders.toml --snapshot-dir /backups
   etcdctl-stack apply orders.toml --restore /backups/monday.db
 
-Prints the file or its s3:// address, and exits with 0 if it is saved and proven.")]
+Prints the file or its address in the bucket, and exits with 0 if it is saved and proven.")]
     Backup(Backup),
     /// Prove that an older snapshot can be restored
     ///

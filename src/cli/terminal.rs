@@ -5,3 +5,4 @@ pub mod events;
 pub mod output;
 pub mod progress;
 pub mod signal;
+pub mod transfers;

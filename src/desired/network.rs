@@ -20,7 +20,7 @@ pub fn policy(stack: &Stack, names: &Names, network: &Network) -> Object {
     // What the stack does by itself is not up to the file.
     let clients = network.clients.clone().map(|mut clients| {
         let pods = json!({ "podSelector": { "matchLabels": schedule::pod_labels(names) } });
-        clients.extend((!jobs::cron_jobs(stack, names).is_empty()).then_some(pods));
+        clients.extend(jobs::asks_members(stack).then_some(pods));
         clients
     });
     let rules = [

@@ -100,7 +100,10 @@ where
                 self.snapshots.clone(),
             );
             let error = match world.await {
-                Ok(world) => return Ok(Locked { runner: self, world }),
+                Ok(world) => {
+                    let world = world.with_stack(&approved.desired, self.options.step_timeout);
+                    return Ok(Locked { runner: self, world });
+                }
                 Err(error) => error,
             };
             let waited = Duration::try_from((self.clock)().duration_since(began)).unwrap_or_default();
@@ -138,6 +141,11 @@ where
     /// How many steps were done before the lock was taken.
     pub fn steps_before(&self) -> usize {
         self.runner.options.steps_before
+    }
+
+    /// Saves snapshots in the stack's bucket if a pod can do that, and only otherwise in the folder.
+    pub(crate) fn prefer_bucket(&self) {
+        self.world.prefer_bucket();
     }
 
     /// Carries the plan out, if it is still the approved one.

@@ -10,6 +10,7 @@
 //! guard, health      what must hold before a step
 //! act                each action; most have a file of their own
 //! wait, awaited      what must hold after it; `diagnose` says why it does not
+//! deliver, moving    a snapshot on its way
 //! until, held        how it waits; the lock, checked before every write
 //! record_*           the journal
 //! world, live, fake  what a run can read and write: the trait, the cluster, and one for tests
@@ -38,6 +39,7 @@ mod awaited;
 mod change_auth;
 mod delete_data;
 mod delete_object;
+mod deliver;
 mod diagnose;
 mod downgrade;
 mod end_of_stack;
@@ -51,6 +53,8 @@ mod leadership;
 mod live;
 mod maintain;
 mod marked_removed;
+mod moving;
+mod outage;
 mod protect;
 mod record_bootstrap;
 mod record_objects;
@@ -151,6 +155,8 @@ struct Run<'a, W> {
     number: usize,
     /// What had to hold when the step began.
     guards: Vec<Guard>,
+    /// Whether it held, so that the step's actions have begun.
+    has_begun: bool,
     /// How many actions of the step are done.
     acted: usize,
     /// What the step waits for, as last reported.
@@ -173,24 +179,13 @@ pub async fn execute<W: World>(
     stop: &Stop,
     events: &mut dyn FnMut(Event),
 ) -> Report {
-    let mut run = Run {
-        world: Held::new(world),
-        names,
-        options,
-        stop,
-        events,
-        journal: Journal::default(),
-        number: 0,
-        guards: Vec::new(),
-        acted: 0,
-        said: String::new(),
-        answered: None,
-        left_alone: BTreeSet::new(),
-        replaced: BTreeMap::new(),
-    };
+    let mut run = Run::new(world, names, options, stop, events);
     let before = options.steps_before;
     let (began, mut done) = (world.now(), 0);
     let ended = run.whole(plan, &mut done).await;
+    if ended.is_err() {
+        run.report_outage(plan, done).await;
+    }
     let left: Vec<String> = plan.steps[done..].iter().map(|step| step.title.clone()).collect();
     let title = left.first().cloned().unwrap_or_default();
     let outcome = match ended {
@@ -206,7 +201,32 @@ pub async fn execute<W: World>(
     Report { outcome, done: before + done, left }
 }
 
-impl<W: World> Run<'_, W> {
+impl<'a, W: World> Run<'a, W> {
+    fn new(
+        world: &'a W,
+        names: &'a Names,
+        options: &'a Options,
+        stop: &'a Stop,
+        events: &'a mut dyn FnMut(Event),
+    ) -> Self {
+        Run {
+            world: Held::new(world),
+            names,
+            options,
+            stop,
+            events,
+            journal: Journal::default(),
+            number: 0,
+            guards: Vec::new(),
+            has_begun: false,
+            acted: 0,
+            said: String::new(),
+            answered: None,
+            left_alone: BTreeSet::new(),
+            replaced: BTreeMap::new(),
+        }
+    }
+
     async fn whole(&mut self, plan: &Plan, done: &mut usize) -> Result<(), Halt> {
         self.begin(plan).await?;
         for (index, step) in plan.steps.iter().enumerate() {
@@ -224,7 +244,7 @@ impl<W: World> Run<'_, W> {
                 title: step.title.clone(),
             });
             self.step(step).await?;
-            *done = index + 1;
+            (*done, self.has_begun) = (index + 1, false);
             let milliseconds = self.world.now().duration_since(began).as_millis();
             (self.events)(Event::StepComplete {
                 number: self.number,
@@ -239,6 +259,7 @@ impl<W: World> Run<'_, W> {
         for guard in &step.before {
             self.guard(guard).await?;
         }
+        self.has_begun = true;
         for action in &step.actions {
             self.fail_if_aborted()?;
             self.world.hold_lock().await?;

@@ -28,7 +28,7 @@ use crate::{
     clients::kubernetes::{Clock, Cluster, Connect, Error, Reader, Writer},
     plan::{Action, Approval, Intent, NotApproved, Plan, SnapshotFile},
     report::{Allowances, Event, Report},
-    stack::Stack,
+    stack::{Cloud, Stack},
     world::observed::Journal,
 };
 
@@ -64,7 +64,7 @@ pub struct Settings {
     pub step_timeout: Duration,
     /// How long to wait for another run.
     pub lock_timeout: Duration,
-    /// The folder for snapshots.
+    /// The folder for snapshots. Without one, a pod saves them in the stack's bucket.
     pub snapshots: Option<PathBuf>,
 }
 
@@ -268,6 +268,9 @@ fn missing_snapshot(plan: &Plan) -> Option<&str> {
         Action::Restore { snapshot, .. } => snapshot.as_ref(),
         _ => None,
     });
-    let is_missing = |file: &&SnapshotFile| !snapshot::is_there(Path::new(&file.path), &file.sha256);
+    // A pod verifies one in a bucket.
+    let is_missing = |file: &&SnapshotFile| {
+        Cloud::of(&file.path).is_none() && !snapshot::is_there(Path::new(&file.path), &file.sha256)
+    };
     restored.into_iter().find(is_missing).map(|file| file.path.as_str())
 }

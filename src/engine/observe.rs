@@ -4,7 +4,7 @@
 mod members;
 mod their_cluster;
 
-use std::{collections::BTreeMap, path::Path};
+use std::collections::BTreeMap;
 
 use futures::{
     FutureExt,
@@ -13,12 +13,12 @@ use futures::{
 use jiff::Timestamp;
 
 use crate::{
-    backup::snapshot,
+    backup::store,
     clients::kubernetes::{self, Reader},
     desired::{Desired, ORDINALS, STACK_LABEL, data_folder, desired},
     plan::{
         Against, Intent, Plan, adoptions, as_applied, deletes, new_defaults, offline, peers_are_as_mounted,
-        plan, predict, questions, restoring_pod, settle,
+        plan, predict, questions, recovering_pod, settle, snapshot_pods,
     },
     stack::Stack,
     value::{
@@ -91,7 +91,7 @@ pub async fn with_kept_defaults(
     let pods = reader.pods(&wanted.names).shared();
     let objects = async {
         let mut live = live(reader, stack, &wanted, target, pods.clone()).await?;
-        live.has_snapshot = has_snapshot(&live).await;
+        live.has_snapshot = has_snapshot(&live, stack).await;
         if intent.end == Some(Ending::Destroy) {
             live.neighbours = reader.neighbours(&wanted.names, &ours(&wanted, &live)).await?;
         }
@@ -138,6 +138,10 @@ async fn completed(
     now: Timestamp,
 ) -> Result<Planned, kubernetes::Error> {
     let Planned { plan: mut made, desired, mut observed } = planned;
+    if let Some(pod) = recovering_pod(&desired, &observed, intent) {
+        observed.proposals.extend(reader.ask(&[pod]).await);
+        made = plan(&desired, &observed, intent, now);
+    }
     if made.binds_volumes() {
         observed.live.volumes = reader.volumes(&desired).await?;
         made = plan(&desired, &observed, intent, now);
@@ -184,7 +188,7 @@ async fn read_dependencies(
         Some(_) => (Vec::new(), Vec::new()),
         None => (questions(desired, live), adoptions(desired, live, intent)),
     };
-    questions.extend(restoring_pod(desired, live, intent));
+    questions.extend(snapshot_pods(desired, live, intent));
     let (read, mut proposals, adopted) = tokio::join!(
         reader.surroundings(desired, live),
         reader.ask(&questions),
@@ -212,7 +216,7 @@ pub async fn look(reader: &Reader, stack: &Stack) -> Result<Observed, kubernetes
     let mut live = live?;
     read_auth(&mut members, &clients, stack, &live).await;
     reader.surroundings(&wanted, &mut live).await?;
-    live.has_snapshot = has_snapshot(&live).await;
+    live.has_snapshot = has_snapshot(&live, stack).await;
     let mut observed = Observed { live, proposals: BTreeMap::new(), members, handshakes: Handshakes::new() };
     note(&mut observed.handshakes, said);
     ask_peers(reader, &wanted, &mut observed).await;
@@ -291,14 +295,13 @@ pub fn from_recording(
     }
 }
 
-/// Whether the snapshot that the plan may rely on is on this machine: a CI runner that is
-/// gone took its snapshot with it. Large files take a while to read.
-async fn has_snapshot(live: &Live) -> bool {
+/// Whether the snapshot that the plan may rely on is still there: a CI runner that is gone took
+/// its files with it.
+async fn has_snapshot(live: &Live, stack: &Stack) -> bool {
     let run = live.journal.found().and_then(|journal| journal.run.as_ref());
     let counts = |run: &&Run| run.finished_at.is_none() || run.intended.end == Some(Ending::Destroy);
     let Some(saved) = run.filter(counts).and_then(|run| run.snapshot.clone()) else { return false };
-    let look = move || snapshot::is_there(Path::new(&saved.path), &saved.sha256);
-    tokio::task::spawn_blocking(look).await.unwrap_or(false)
+    Box::pin(store::is_there(&saved.path, &saved.sha256, stack)).await
 }
 
 /// Objects with one of the stack's names, whoever created them. The plan judges each.

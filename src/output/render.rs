@@ -48,10 +48,12 @@ mod stream;
 mod style;
 mod summary;
 mod text;
+mod transfer;
 
 pub use crate::report::reasons;
 pub use detail::Detail;
 pub use drift::{drift, drift_json, json_without_drift};
+pub use event::cluster_down;
 pub use event::{event, report};
 pub use flags::asked;
 pub use history::history;
@@ -66,3 +68,4 @@ pub use stream::{
 };
 pub use style::{Style, bytes as size, count, padded, plain, quoted, target, when};
 pub use summary::summary;
+pub use transfer::transfer;

@@ -8,7 +8,7 @@ use serde_json::json;
 use super::{
     Action, Change, Expects, Fill, Guard, IssueReason, Verb,
     compare::Comparison,
-    data::snapshot::Snapshot,
+    data::{restore::Delivery, snapshot::Snapshot},
     model::{facts::data_folder, given::Given, removal::Removal},
     objects::{
         between_moves::{in_folder, settled, with_cluster_id, with_token},
@@ -62,6 +62,8 @@ pub struct Inputs<'a> {
     pub snapshot: Snapshot,
     /// The data that members will have.
     pub restore: Option<&'a Restored>,
+    /// How a snapshot gets to them.
+    pub delivery: Delivery,
 }
 
 impl<'a> Inputs<'a> {
@@ -89,6 +91,7 @@ impl<'a> Inputs<'a> {
             intended,
             snapshot: Snapshot::Owed,
             restore: given.restore,
+            delivery: Delivery::default(),
         }
     }
 }

@@ -13,10 +13,11 @@ use super::{
     objects::{
         dry_runs::{next_claim, next_pod},
         recreate::Recreated,
+        snapshot_pods::scheduled,
     },
 };
 use crate::{
-    desired::ORDINALS,
+    desired::{DISK, ORDINALS},
     value::{object::ObjectKey, quantity::count},
     world::{
         observed::{Lookup, Observed, Permission, Proposal},
@@ -92,7 +93,21 @@ pub fn checks(
         checks.push(check);
         blocked.extend(stops);
     }
+    blocked.extend(no_disk_for_backups(given));
     (checks, blocked)
+}
+
+/// A CronJob is accepted even if its pods are not.
+fn no_disk_for_backups(Given { desired, observed, .. }: Given<'_>) -> Option<Blocked> {
+    let pod = scheduled(desired, &observed.live)?;
+    let Proposal::Rejected { message, .. } = observed.proposals.get(&pod.key)? else { return None };
+    message.contains(DISK).then(|| {
+        Blocked::because(
+            Code::PodRefused,
+            format!("the API server would reject the pods of `{}`: {message}", desired.names.backup()),
+            "set `backup.disk` to an amount that the namespace allows. A backup needs twice the database and 150Mi",
+        )
+    })
 }
 
 /// The voter that a step removes so that another takes its place.

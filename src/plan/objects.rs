@@ -9,3 +9,4 @@ pub mod quantities;
 pub mod recreate;
 pub mod same_value;
 pub mod settle;
+pub mod snapshot_pods;

@@ -4,7 +4,8 @@ use std::{fmt, str::FromStr};
 
 use serde::{Serialize, Serializer};
 
-use crate::value::object::ENDPOINT_VARIABLE;
+use super::Stack;
+use crate::value::{object::ENDPOINT_VARIABLES, quantity::Quantity};
 
 /// Where the snapshots of a stack are kept.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -14,12 +15,31 @@ pub struct Backup {
     /// Its region.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub region: Option<String>,
-    /// The server that has it, unless that is Amazon's.
+    /// The storage account on Azure.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub account: Option<String>,
+    /// The server that has it, unless that is the cloud's own.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub endpoint: Option<String>,
     /// How often a snapshot is saved without anyone asking.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub schedule: Option<ScheduledBackup>,
+    /// How pods reach the bucket if there is no schedule, which has its own fields for that.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub unscheduled: Option<BucketPods>,
+}
+
+/// What a pod needs to move snapshots to and from the bucket.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct BucketPods {
+    /// The image with this tool.
+    pub image: String,
+    /// The Secret with the keys to the bucket.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub secret: Option<String>,
+    /// The ServiceAccount that may use the bucket.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub service_account: Option<String>,
 }
 
 /// How often a snapshot is saved without anyone asking.
@@ -38,21 +58,83 @@ pub struct ScheduledBackup {
     /// The ServiceAccount that may write to the bucket.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub service_account: Option<String>,
+    /// The disk that its pods reserve.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub disk: Option<Quantity>,
 }
 
 impl Backup {
     /// The same place as the variables that other programs know.
     pub fn variables(&self) -> impl Iterator<Item = (&'static str, &str)> {
-        [("AWS_REGION", &self.region), (ENDPOINT_VARIABLE, &self.endpoint)]
-            .into_iter()
-            .filter_map(|(name, value)| Some((name, value.as_deref()?)))
+        let [of_aws, of_s3, of_google, of_azure] = ENDPOINT_VARIABLES;
+        let all = match self.bucket.cloud {
+            // The second variable for the server overrides the first, wherever it is set.
+            Cloud::S3 => {
+                vec![("AWS_REGION", &self.region), (of_aws, &self.endpoint), (of_s3, &self.endpoint)]
+            }
+            Cloud::Google => vec![(of_google, &self.endpoint)],
+            Cloud::Azure => vec![("AZURE_STORAGE_ACCOUNT_NAME", &self.account), (of_azure, &self.endpoint)],
+        };
+        all.into_iter().filter_map(|(name, value)| Some((name, value.as_deref()?)))
+    }
+
+    /// How pods reach the bucket; `None` without an image of this tool.
+    pub fn pods(&self) -> Option<BucketPods> {
+        let scheduled =
+            self.schedule.clone().map(|ScheduledBackup { image, secret, service_account, .. }| BucketPods {
+                image,
+                secret,
+                service_account,
+            });
+        scheduled.or_else(|| self.unscheduled.clone())
     }
 }
 
-/// A place in a bucket: `s3://BUCKET/PREFIX`.
+impl Stack {
+    /// The bucket, if pods can move snapshots to and from it by themselves.
+    pub fn bucket_for_pods(&self) -> Option<&Address> {
+        self.backup.as_ref().filter(|backup| backup.pods().is_some()).map(|backup| &backup.bucket)
+    }
+
+    /// Whether a pod can read this snapshot from its bucket by itself.
+    pub fn can_fetch(&self, snapshot: &Address) -> bool {
+        self.bucket_for_pods().is_some_and(|bucket| bucket.shares_bucket(snapshot))
+    }
+}
+
+/// A kind of object storage.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Cloud {
+    /// Amazon S3, or a server that speaks its protocol.
+    S3,
+    /// Google Cloud Storage.
+    Google,
+    /// Azure Blob Storage.
+    Azure,
+}
+
+impl Cloud {
+    /// What its addresses start with.
+    pub fn scheme(self) -> &'static str {
+        match self {
+            Cloud::S3 => "s3://",
+            Cloud::Google => "gs://",
+            Cloud::Azure => "az://",
+        }
+    }
+
+    /// The one that a name is an address of; `None` for a path.
+    pub fn of(name: &str) -> Option<Cloud> {
+        [Cloud::S3, Cloud::Google, Cloud::Azure].into_iter().find(|cloud| name.starts_with(cloud.scheme()))
+    }
+}
+
+/// A place in a bucket: `s3://BUCKET/PREFIX`, or the same with `gs://` or `az://`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Address {
-    /// The bucket.
+    /// The kind of storage.
+    pub cloud: Cloud,
+    /// The bucket; on Azure, the container.
     pub bucket: String,
     /// What the names of the objects begin with; or the whole name of one.
     pub path: String,
@@ -62,7 +144,8 @@ impl FromStr for Address {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
-        let rest = text.strip_prefix("s3://").ok_or("must start with `s3://`")?;
+        let cloud = Cloud::of(text).ok_or("must start with `s3://`, `gs://` or `az://`")?;
+        let rest = &text[cloud.scheme().len()..];
         // Servers and clients write others in different ways.
         let is_plain = |c: char| c.is_ascii_alphanumeric() || "/-_.=+,:".contains(c);
         if let Some(other) = rest.chars().find(|c| !is_plain(*c)) {
@@ -71,7 +154,9 @@ impl FromStr for Address {
         let (bucket, path) = rest.split_once('/').unwrap_or((rest, ""));
         match bucket.is_empty() {
             true => Err("names no bucket".to_owned()),
-            false => Ok(Address { bucket: bucket.to_owned(), path: path.trim_matches('/').to_owned() }),
+            false => {
+                Ok(Address { cloud, bucket: bucket.to_owned(), path: path.trim_matches('/').to_owned() })
+            }
         }
     }
 }
@@ -79,7 +164,7 @@ impl FromStr for Address {
 impl fmt::Display for Address {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let separator = if self.path.is_empty() { "" } else { "/" };
-        write!(f, "s3://{}{separator}{}", self.bucket, self.path)
+        write!(f, "{}{}{separator}{}", self.cloud.scheme(), self.bucket, self.path)
     }
 }
 
@@ -93,7 +178,12 @@ impl Address {
     /// An object below this one.
     pub fn below(&self, name: &str) -> Address {
         let path = if self.path.is_empty() { name.to_owned() } else { format!("{}/{name}", self.path) };
-        Address { bucket: self.bucket.clone(), path }
+        Address { path, ..self.clone() }
+    }
+
+    /// Whether both are in the same bucket.
+    pub fn shares_bucket(&self, other: &Address) -> bool {
+        self.cloud == other.cloud && self.bucket == other.bucket
     }
 
     /// The last part of its name.
@@ -114,7 +204,10 @@ mod tests {
             [below("s3://backups/etcd/"), below("s3://backups")],
             ["s3://backups/etcd/a.db", "s3://backups/a.db"]
         );
-        assert_eq!(address("s3://backups").unwrap().to_string(), "s3://backups");
+        for text in ["s3://backups", "gs://backups/etcd", "az://backups/etcd"] {
+            assert_eq!(address(text).unwrap().to_string(), text);
+        }
+        assert!(!address("s3://backups").unwrap().shares_bucket(&address("gs://backups").unwrap()));
         assert_eq!(address("s3://backups/etcd/a.db").unwrap().name(), "a.db");
         assert!(
             address("s3:///etcd").is_err() && address("/backups").is_err() && address("s3://b/é").is_err()

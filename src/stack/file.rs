@@ -327,32 +327,42 @@ pub(super) struct MaintenanceSection {
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct BackupSection {
-    /// Bucket and prefix for the snapshots, on Amazon S3 or a compatible server.
+    /// Bucket and prefix for the snapshots: `s3://` for Amazon S3 or a compatible server, `gs://` for
+    /// Google Cloud Storage, or `az://` and a container for Azure Blob Storage.
     #[schemars(required, extend("examples" = ["s3://backups/etcd"]))]
     pub bucket: Option<String>,
-    /// Region of the bucket. Defaults to AWS_REGION, or else to `us-east-1`. The CronJob reads
+    /// Region of an S3 bucket. Defaults to AWS_REGION, or else to `us-east-1`. Pods read
     /// that variable from `secret`, not from your shell.
     #[schemars(length(min = 1), extend("examples" = ["eu-central-1"]))]
     pub region: Option<String>,
-    /// URL of the server, if it is not Amazon S3. Defaults to AWS_ENDPOINT_URL, which the CronJob
-    /// also reads from `secret`.
+    /// Storage account of an Azure container. Defaults to AZURE_STORAGE_ACCOUNT_NAME, which pods read
+    /// from `secret`.
+    #[schemars(length(min = 1), extend("examples" = ["etcdbackups"]))]
+    pub account: Option<String>,
+    /// URL of the server, if it is not the cloud's own. Defaults to AWS_ENDPOINT_URL, GOOGLE_BASE_URL or
+    /// AZURE_STORAGE_ENDPOINT, which pods read from `secret`.
     #[schemars(extend("examples" = ["https://minio.example.com"]))]
     pub endpoint: Option<String>,
     /// When to save a snapshot, as a cron expression in UTC. A CronJob does it, and proves each
     /// snapshot by restoring a copy. By default, nothing is saved on a schedule.
     #[schemars(extend("examples" = ["0 3 * * *"]))]
     pub schedule: Option<String>,
-    /// The image that the CronJob runs, with this tool in it: `etcdctl-stack image` writes one.
+    /// An image with this tool in it: `etcdctl-stack image` writes one. The CronJob needs it. With it,
+    /// pods also move all other snapshots to and from the bucket, instead of your machine.
     #[schemars(length(min = 1), extend("examples" = ["registry.example.com/etcdctl-stack:0.1.0"]))]
     pub image: Option<String>,
     /// How many proven snapshots to keep. Older ones are deleted once a new one is proven. By
     /// default, all are kept.
     #[schemars(range(min = 1, max = 1000))]
     pub keep: Option<u32>,
-    /// Secret with the variables that give access to the bucket, such as AWS_ACCESS_KEY_ID and
+    /// Disk that the CronJob's pod reserves and may use. It needs twice the database and 150Mi. By
+    /// default it reserves none, and may use enough for a database that has reached `etcd.quota`.
+    #[schemars(extend("examples" = ["2Gi"]))]
+    pub disk: Option<String>,
+    /// Secret with the variables that give pods access to the bucket, such as AWS_ACCESS_KEY_ID and
     /// AWS_SECRET_ACCESS_KEY. If it also has a `ca.crt`, that authority is trusted too.
     pub secret: Option<String>,
-    /// ServiceAccount of the CronJob's pods, if the cloud gives it access to the bucket.
+    /// ServiceAccount of the pods that use the bucket, if the cloud gives it access (workload identity).
     pub service_account: Option<String>,
 }
 

@@ -145,6 +145,10 @@ pub const ZONE: &str = "topology.kubernetes.io/zone";
 /// The variable that names the server of a bucket.
 pub const ENDPOINT_VARIABLE: &str = "AWS_ENDPOINT_URL";
 
+/// The same and its like, for every kind of bucket.
+pub const ENDPOINT_VARIABLES: [&str; 4] =
+    [ENDPOINT_VARIABLE, "AWS_ENDPOINT_URL_S3", "GOOGLE_BASE_URL", "AZURE_STORAGE_ENDPOINT"];
+
 /// Where the data volume of a member is mounted.
 pub const DATA_MOUNT: &str = "/var/lib/etcd";
 

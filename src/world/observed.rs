@@ -293,6 +293,9 @@ pub struct Claim {
     /// Whether it is known to lack the annotations that keep Argo CD from pruning it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub prunable: bool,
+    /// Whether it is known that only one pod at a time can use it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_exclusive: bool,
 }
 
 impl Claim {
@@ -311,6 +314,7 @@ impl Claim {
             capacity: None,
             growing: None,
             prunable: false,
+            is_exclusive: false,
             folder: None,
         }
     }

@@ -5,6 +5,7 @@ pub mod claims;
 pub mod health;
 pub(crate) mod leftovers;
 pub mod memory;
+pub(crate) mod outage;
 pub mod restorer;
 pub(crate) mod snapshots;
 pub(crate) mod stop_hooks;

@@ -6,7 +6,7 @@ use etcdctl_stack::{
     desired::{data_folder, restored_folder},
     execute::Failure,
     member::Role,
-    object::{Object, ObjectKey},
+    object::{Object, ObjectKey, items},
 };
 use jiff::{SignedDuration, Timestamp};
 use serde_json::json;
@@ -19,6 +19,9 @@ use crate::{
 /// The time to restore a snapshot.
 const RESTORING: SignedDuration = SignedDuration::from_secs(2);
 
+/// How far the status of a pod lags behind.
+const LAG: SignedDuration = SignedDuration::from_secs(2);
+
 /// Data that members do not use, and what clients had written there.
 #[derive(Clone, Debug, Default)]
 pub struct Folders {
@@ -29,12 +32,18 @@ pub struct Folders {
     acknowledged: BTreeMap<String, Vec<u64>>,
     /// A snapshot that the test has.
     pub kept: Vec<u64>,
-    /// The keys of the snapshot that the pod has received, and when it is restored.
+    /// The keys of the snapshot that the pod has received, and when its status begins to show that.
     received: Option<(Vec<u64>, Timestamp)>,
+    /// When it is restored; `None` while the pod waits for the members to stop.
+    due: Option<Timestamp>,
+    /// How often a snapshot was sent.
+    pub sent: usize,
+    /// Whether members had pods when the last one was.
+    pub was_sent_early: bool,
 }
 
 impl State {
-    fn restorer(&self) -> ObjectKey {
+    pub fn restorer(&self) -> ObjectKey {
         let key = self.names.pod(0);
         ObjectKey { name: format!("{}-restore", self.names.stack), ..key }
     }
@@ -72,9 +81,12 @@ impl State {
         let mut pod = self.objects.get(key).filter(|_| *key == self.restorer())?.clone();
         let receiver =
             |started: bool| json!([{ "name": "receive", "started": started, "state": { "running": {} } }]);
-        pod.body["status"] = match &self.folders.received {
-            None => json!({ "phase": "Pending", "initContainerStatuses": receiver(false) }),
-            Some((_, due)) if *due > self.now => {
+        let hold = json!({ "name": "hold", "started": false, "state": { "running": {} } });
+        let is_shown = self.folders.received.as_ref().is_some_and(|(_, shown)| *shown <= self.now);
+        pod.body["status"] = match self.folders.due {
+            _ if !is_shown => json!({ "phase": "Pending", "initContainerStatuses": receiver(false) }),
+            None => json!({ "phase": "Pending", "initContainerStatuses": [receiver(true)[0], hold] }),
+            Some(due) if due > self.now => {
                 json!({ "phase": "Pending", "initContainerStatuses": receiver(true) })
             }
             Some(_) => json!({ "phase": "Succeeded" }),
@@ -92,17 +104,29 @@ impl State {
 
     /// Takes a snapshot, unless it has one.
     pub fn receive(&mut self, pod: &ObjectKey) -> Result<(), Failure> {
-        if !self.objects.contains_key(pod) {
-            return Err(Failure::NotNow("no such pod".into()));
+        let found = self.objects.get(pod).ok_or_else(|| Failure::NotNow("no such pod".into()))?;
+        let holds = items(&found.body["spec"]["initContainers"]).any(|one| one["name"] == "hold");
+        (self.folders.sent, self.folders.was_sent_early) = (self.folders.sent + 1, !self.pods.is_empty());
+        if self.folders.received.is_none() {
+            self.folders.received = Some((self.folders.kept.clone(), self.now + LAG));
+            self.folders.due = (!holds).then(|| self.now + RESTORING);
         }
-        let received = (self.folders.kept.clone(), self.now + RESTORING);
-        self.folders.received.get_or_insert(received);
+        Ok(())
+    }
+
+    /// Lets the pod write to the first member's volume.
+    pub fn mark_stopped(&mut self) -> Result<(), Failure> {
+        if !self.pods.is_empty() {
+            self.against("a snapshot was restored while pods were there".to_owned());
+        }
+        self.folders.due.get_or_insert(self.now + RESTORING);
         Ok(())
     }
 
     /// Puts the snapshot into its folder once it is restored.
     pub fn restore(&mut self) {
-        let Some((keys, _)) = self.folders.received.clone().filter(|(_, due)| *due <= self.now) else {
+        let is_due = self.folders.due.is_some_and(|due| due <= self.now);
+        let Some((keys, _)) = self.folders.received.clone().filter(|_| is_due) else {
             return;
         };
         let Some(uid) = self.objects.get(&self.restorer()).and_then(Object::uid).map(str::to_owned) else {
@@ -122,7 +146,7 @@ impl State {
         if is_it && self.objects.get(key).and_then(Object::uid) == Some(uid) {
             self.restore();
             self.objects.remove(key);
-            self.folders.received = None;
+            (self.folders.received, self.folders.due) = (None, None);
         }
         is_it
     }

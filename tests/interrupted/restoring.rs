@@ -54,6 +54,18 @@ fn a_running_cluster_goes_back_to_a_snapshot_and_returns() {
     all("undo that", &returned, &restoring(Restore::Previous, 3));
 }
 
+#[test]
+fn a_snapshot_is_sent_once_and_before_the_members_stop() {
+    for stop_first in [false, true] {
+        let (world, mut goal) = (founded(3), restoring(snapshot(), 3));
+        goal.intent.stop_first = stop_first;
+        save(&world);
+        goal.reached_from(&world).expect("without faults");
+        let folders = world.read().folders.clone();
+        assert_eq!((folders.sent, folders.was_sent_early), (1, !stop_first));
+    }
+}
+
 /// Its data is in a folder that later restores had left.
 #[test]
 fn a_member_that_left_a_restored_cluster_joins_again() {

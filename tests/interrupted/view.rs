@@ -331,6 +331,7 @@ impl State {
             capacity: Some(claim.capacity),
             growing: None,
             prunable: claim.prunable,
+            is_exclusive: false,
         })
     }
 }

@@ -303,6 +303,10 @@ impl World for Simulator {
         self.call("send a snapshot", |state| state.receive(pod)).await
     }
 
+    async fn mark_stopped(&self, _pod: &ObjectKey) -> Result<(), Failure> {
+        self.call("mark the members as stopped", State::mark_stopped).await
+    }
+
     async fn snapshot(&self, via: usize, confirmed: Confirmed) -> Result<Snapshot, Failure> {
         self.call("snapshot", |state| {
             let keys = match confirmed {

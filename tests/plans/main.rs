@@ -46,6 +46,7 @@ mod room;
 mod rotation;
 mod saved;
 mod sources;
+mod staging;
 mod told;
 mod tolerated;
 mod upgrading;

@@ -59,11 +59,12 @@ fn a_running_cluster_is_saved_and_stopped_before_it_gets_a_snapshot() {
     let plan = world.plan();
     needs(&plan, 3, true);
     assert_eq!(
-        titles(&plan)[..4],
+        titles(&plan)[..5],
         [
+            "bring monday.db into the cluster and verify it there, while the members serve",
             "save a snapshot and verify it",
-            "stop orders-0, orders-1, orders-2, and wait until their pods are gone: the cluster is unavailable until \
-             they start again",
+            "stop orders-0, orders-1, orders-2, and wait until their pods are gone: the cluster is unavailable for \
+             about 10 s",
             "restore monday.db into a new folder on the volume of orders-0",
             "replicas 0 -> 1, then wait until orders-0 is the leader: clients can connect again",
         ]
@@ -73,7 +74,7 @@ fn a_running_cluster_is_saved_and_stopped_before_it_gets_a_snapshot() {
     let deletes = |action: &Action| matches!(action, Action::DeleteClaim { .. } | Action::Empty { .. });
     assert!(!plan.steps.iter().flat_map(|step| &step.actions).any(deletes));
     // The snapshot may have been saved during a downgrade, which keeps members from joining.
-    assert!(matches!(plan.steps[4].actions[..], [Action::RecordCluster, .., Action::Downgrade { to: None }]));
+    assert!(matches!(plan.steps[5].actions[..], [Action::RecordCluster, .., Action::Downgrade { to: None }]));
 }
 
 #[test]

@@ -389,6 +389,7 @@ pub fn claim(desired: &Desired, ordinal: usize) -> Claim {
         capacity: "8Gi".parse().ok(),
         growing: None,
         prunable: false,
+        is_exclusive: false,
         folder: None,
     }
 }
@@ -509,6 +510,7 @@ fn is_move(step: &Step) -> bool {
         | Action::Delete { .. }
         | Action::EndPods { .. }
         | Action::StopMembers { .. }
+        | Action::StageSnapshot { .. }
         | Action::Restore { .. }
         | Action::SaveSurvivors { .. }
         | Action::RestartTogether { .. }

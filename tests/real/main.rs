@@ -31,6 +31,7 @@ mod interrupted;
 mod kills;
 mod kubernetes;
 mod least;
+mod link;
 mod load;
 mod locks;
 mod looking;
@@ -50,6 +51,7 @@ mod scheduled;
 mod several;
 mod terminal;
 mod tls;
+mod transfers;
 mod upgrading;
 #[path = "../schema/valid.rs"]
 mod valid;

@@ -24,7 +24,7 @@ impl Place {
     }
 
     /// Fills the cluster, which no member may die of, and returns what that printed.
-    fn fill(&self, arguments: &[&str]) -> Ended {
+    pub fn fill(&self, arguments: &[&str]) -> Ended {
         self.without_restarts(|| run(&mut self.filler(arguments)).expect(0))
     }
 
@@ -113,8 +113,7 @@ fn soak_a_default_stack_survives_its_quota() {
     says(&large, &["NOSPACE"]);
     says(&place.tool("status", &[]), &["NOSPACE"]);
 
-    // On two busy processors, sending the copy to the drill takes more than ten minutes.
-    let backup = || place.tool("backup", &["--step-timeout", "30m"]).expect(0);
+    let backup = || place.tool("backup", &[]).expect(0);
     load.during("backup", || place.without_restarts(backup));
     let larger = "[storage]\nsize = \"10Gi\"\n";
     for (what, members, flags) in

@@ -32,15 +32,16 @@ pub fn lose_volumes(place: &Place, ordinals: &[usize]) {
     lost().for_each(|member| place.stays_out(&member));
 }
 
-fn has(place: &Place, key: &str) -> String {
+pub fn has(place: &Place, key: &str) -> String {
     place.etcdctl(&["get", key, "--print-value-only"]).expect(0).stdout.trim().to_owned()
 }
 
 /// Restores with these flags, and then applies without them until nothing is left. Each run is killed
-/// after one step, except the first, which gets two: until the members are stopped, every run starts
-/// by saving their data again.
+/// after one step, except the first, which gets as far as stopping the members: until then, every run
+/// starts with the same steps again.
 fn killed_on_the_way(place: &Place, flags: &[&str]) {
-    assert!(apply_killed(place, When::AfterSteps(2), &[flags, &ALLOWED].concat()));
+    let until_stopped = if flags.contains(&"previous") { 2 } else { 3 };
+    assert!(apply_killed(place, When::AfterSteps(until_stopped), &[flags, &ALLOWED].concat()));
     let kills = 1 + killed_after_each_step(place, &[], &ALLOWED, 30);
     println!("{}: killed {kills} times", flags.join(" "));
 }
@@ -98,7 +99,7 @@ fn a_cluster_goes_back_to_a_snapshot_and_returns() {
     let digest = place.tool("plan", &["--restore", &file, "--json"]).json()["digest"].clone();
     let digest = digest.as_str().expect("a digest");
     let first = [&["--restore", &file, "--expect", digest], &ALLOWED[..]].concat();
-    assert!(apply_killed(&place, When::AfterSteps(1), &first));
+    assert!(apply_killed(&place, When::AfterSteps(2), &first));
     // Clients can still write, unless the kill came so late that the members are already stopping.
     let late = place.etcdctl(&["put", "late", "write", "-w", "json"]);
     let is_running = place.get("statefulset", &place.name)["spec"]["replicas"] == 3;

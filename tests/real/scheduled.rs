@@ -1,4 +1,4 @@
-//! Snapshots that a CronJob saves in a bucket of a real S3 server.
+//! Snapshots that pods move to and from a bucket of a real S3 server, on a schedule or on request.
 
 use std::{
     fs,
@@ -8,15 +8,22 @@ use std::{
 
 use serde_json::Value;
 
-use crate::kubernetes::{Ended, Place, may_break, run, says, wait_until};
+use crate::{
+    kubernetes::{Ended, Place, may_break, run, says, wait_until},
+    link::Link,
+    restoring::{ALLOWED, has},
+    transfers::{Watched, filled},
+};
 
 const SECRET: &str = "a-secret-of-the-test";
+const KEYS: [(&str, &str); 2] = [("AWS_ACCESS_KEY_ID", "test"), ("AWS_SECRET_ACCESS_KEY", SECRET)];
+const IMAGE: &str = concat!("etcdctl-stack:", env!("CARGO_PKG_VERSION"));
 
 /// The server, at an address that pods and this process reach, with a bucket `backups`.
 struct Server {
     process: Child,
     address: String,
-    _folder: tempfile::TempDir,
+    folder: tempfile::TempDir,
 }
 
 impl Drop for Server {
@@ -42,15 +49,14 @@ fn server() -> Server {
         .stderr(Stdio::null())
         .spawn()
         .expect("the server starts");
-    let server = Server { process, address, _folder: folder };
+    let server = Server { process, address, folder };
     wait_until("the server listens", 20, || TcpStream::connect(&server.address).is_ok());
     server
 }
 
 /// The tool with the keys to the bucket.
 fn with_keys(place: &Place, command: &str, rest: &[&str]) -> Ended {
-    let keys = [("AWS_ACCESS_KEY_ID", "test"), ("AWS_SECRET_ACCESS_KEY", SECRET)];
-    run(place.command(command, rest).envs(keys))
+    run(place.command(command, rest).envs(KEYS))
 }
 
 fn store_keys(place: &Place, secret: &str) {
@@ -80,14 +86,13 @@ fn snapshots_are_saved_on_a_schedule_proven_and_restored() {
         return;
     }
     let server = server();
-    let image = concat!("etcdctl-stack:", env!("CARGO_PKG_VERSION"));
     let backup = format!(
         "[cluster]\nmembers = 1\n[backup]\nbucket = \"s3://backups/nightly\"\nendpoint = \"http://{}\"\n",
         server.address
     );
     let place = Place::new("scheduled", "");
     place.write(&format!(
-        "{backup}schedule = \"@yearly\"\nkeep = 1\nimage = \"{image}\"\nsecret = \"bucket\"\n"
+        "{backup}schedule = \"@yearly\"\nkeep = 1\nimage = \"{IMAGE}\"\nsecret = \"bucket\"\n"
     ));
     says(&place.apply(&[]), &["copies all data to s3://"]);
     place.etcdctl(&["put", "key", "kept"]).expect(0);
@@ -117,4 +122,70 @@ fn snapshots_are_saved_on_a_schedule_proven_and_restored() {
     says(&with_keys(&copy, "plan", &["--restore", "latest"]).expect(1), &["no proven snapshot"]);
     with_keys(&copy, "apply", &["--auto-approve", "--restore", &by_hand]).expect(0);
     assert_eq!(copy.etcdctl(&["get", "key", "--print-value-only"]).expect(0).stdout.trim(), "kept");
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn with_an_image_snapshots_take_the_short_way() {
+    if !may_break("pods that move snapshots") {
+        return;
+    }
+    let server = server();
+    let address: std::net::SocketAddr = server.address.parse().expect("an address");
+    let to_bucket = Link::to(address, address.ip(), 0);
+    let file = |image: &str| {
+        let bucket = format!("bucket = \"s3://backups\"\nendpoint = \"http://{}\"\n", to_bucket.address);
+        format!("[cluster]\nmembers = 1\n[backup]\n{bucket}image = \"{image}\"\nsecret = \"bucket\"\n")
+    };
+    let place = Place::new("short", &file(IMAGE));
+    filled(&place, 25);
+    store_keys(&place, SECRET);
+    let (link, config) = Link::to_api_server(&place, 0);
+    let tool = |command: &str, rest: &[&str]| {
+        with_keys(&place, command, &[rest, &["--kubeconfig", &config]].concat())
+    };
+    let applying = |flags: &[&str]| {
+        Watched::start(
+            place.apply_command().envs(KEYS).args(["--kubeconfig", &config]).args(ALLOWED).args(flags),
+        )
+    };
+
+    let saved = tool("backup", &["--json"]).expect(0);
+    says(&saved, &["saving the snapshot", "writing the snapshot to the bucket"]);
+    let (saved, proven_at) = (saved.json()["path"].clone(), saved.json()["proven_at"].clone());
+    let saved = saved.as_str().filter(|_| proven_at.is_string()).expect("a proven snapshot");
+    says(&tool("drill", &[saved]).expect(0), &["reading the snapshot from the bucket", "can be restored"]);
+    place.etcdctl(&["put", "key", "new"]).expect(0);
+
+    let mut bytes =
+        fs::read(server.folder.path().join(saved.trim_start_matches("s3://"))).expect("the object");
+    fs::write(server.folder.path().join("backups/short.db"), &bytes[..1 << 20]).expect("room for it");
+    says(&tool("plan", &["--restore", "s3://backups/short.db"]).expect(1), &["does not end with a SHA-256"]);
+    bytes[9_000_000] ^= 1;
+    fs::write(server.folder.path().join("backups/flipped.db"), &bytes).expect("room for it");
+    let refused = applying(&["--restore", "s3://backups/flipped.db"]).ends_with(5);
+    assert!(refused.contains("the snapshot is damaged") && has(&place, "key") == "new", "{refused}");
+
+    to_bucket.set_rate(2 << 20);
+    applying(&["--restore", "latest"]).amid("reading");
+    to_bucket.set_rate(3 << 20);
+    applying(&[]).amid("writing");
+    to_bucket.set_rate(0);
+    let resumed = applying(&[]).ends_with(0);
+    assert!(resumed.contains("saved s3://backups/") && has(&place, "key") == "old", "{resumed}");
+    assert!(
+        link.passed().iter().all(|passed| *passed < bytes.len() as u64 / 4),
+        "a snapshot went through the API server"
+    );
+    assert!(!place.file.with_file_name("etcdctl-stack").exists(), "a snapshot went through this machine");
+
+    place.write(&file("localhost/no-such-tool:1"));
+    says(&tool("backup", &["--no-drill"]).expect(0), &["so it goes through this machine", "s3://backups/"]);
+    let long_way = applying(&["--restore", saved]).ends_with(0);
+    assert!(long_way.contains("goes through this machine") && long_way.contains("saved /"), "{long_way}");
+
+    // No pod can reach the members of a stack that is being destroyed.
+    place.write(&file(IMAGE));
+    let destroyed = tool("destroy", &["--auto-approve"]).expect(0);
+    says(&destroyed, &["writing the snapshot to the bucket", "saved s3://backups/"]);
 }

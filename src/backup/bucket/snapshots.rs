@@ -1,6 +1,10 @@
 //! Snapshots in a bucket, told like those in a folder.
 
-use std::path::{Path, PathBuf};
+use std::{
+    cell::Cell,
+    collections::BTreeMap,
+    path::{Path, PathBuf},
+};
 
 use futures::{StreamExt as _, stream};
 use jiff::Timestamp;
@@ -9,13 +13,57 @@ use super::{Bucket, Error};
 use crate::{
     backup::snapshot::{self, Kept, TRAILER},
     stack::Address,
-    value::canonical::hex,
+    value::{canonical::hex, member::Contents},
 };
 
 /// How many proofs are read at once.
 const AT_ONCE: usize = 8;
+/// How much of a database is read at a time to look something up, and how often at most.
+const BLOCK: u64 = 64 << 10;
+const BLOCKS: usize = 64;
+
+/// What a snapshot in a bucket says about itself.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Described {
+    /// The SHA-256 that it ends with. Only reading all of it shows that it is right.
+    pub sha256: String,
+    /// Its size.
+    pub bytes: u64,
+    /// What it says about its cluster.
+    pub contents: Contents,
+}
 
 impl Bucket {
+    /// Reads the few parts of a snapshot that a plan needs.
+    ///
+    /// # Errors
+    ///
+    /// If there is none, or it is cut short.
+    pub async fn describe(&self, snapshot: &Address) -> Result<Described, Error> {
+        let bytes = self.head(snapshot).await?.size;
+        snapshot::has_trailer(bytes)?;
+        let sha256 = hex(&self.end(snapshot, bytes, TRAILER).await?);
+        let mut blocks: BTreeMap<u64, Vec<u8>> = BTreeMap::new();
+        // Each lookup gets as far as the first block that it lacks.
+        loop {
+            let lacks = Cell::new(None);
+            let contents = snapshot::contents_of(&|at, into| {
+                for (at, byte) in (at..bytes).zip(&mut *into) {
+                    let Some(block) = blocks.get(&(at / BLOCK)) else {
+                        lacks.set(lacks.get().or(Some(at / BLOCK)));
+                        return None;
+                    };
+                    *byte = *block.get(usize::try_from(at % BLOCK).ok()?)?;
+                }
+                (at.checked_add(into.len() as u64)? <= bytes).then_some(())
+            });
+            let Some(block) = lacks.get().filter(|_| blocks.len() < BLOCKS) else {
+                return Ok(Described { sha256, bytes, contents });
+            };
+            blocks.insert(block, self.range(snapshot, block * BLOCK..bytes.min((block + 1) * BLOCK)).await?);
+        }
+    }
+
     /// Stores a snapshot, and what proves it.
     ///
     /// # Errors
@@ -52,7 +100,8 @@ impl Bucket {
             let kept = snapshot::named(namespace, stack, address.name())?;
             Some((Kept { path: PathBuf::from(address.to_string()), bytes, ..kept }, address))
         });
-        let proven = async |(kept, address): (Kept, Address)| match self.proven_at(&address).await {
+        let proven = async |(kept, address): (Kept, Address)| match self.proven_at(&address, kept.bytes).await
+        {
             Ok(proven_at) => Kept { proven_at, ..kept },
             // It may have moved to an archive. The others are still of use.
             Err(error) => Kept { unreadable: Some(error.to_string()), ..kept },
@@ -64,9 +113,9 @@ impl Bucket {
     }
 
     /// When a snapshot was proven. A proof does not count for another object under the same name.
-    async fn proven_at(&self, address: &Address) -> Result<Option<Timestamp>, Error> {
+    async fn proven_at(&self, address: &Address, size: u64) -> Result<Option<Timestamp>, Error> {
         let Some(proof) = self.read(&proof_of(address)).await? else { return Ok(None) };
-        Ok(snapshot::proven_at(&proof, &self.tail(address, TRAILER).await?))
+        Ok(snapshot::proven_at(&proof, &self.end(address, size, TRAILER).await?))
     }
 
     /// Deletes a snapshot. Should that end half way, it counts as unproven.
@@ -97,5 +146,5 @@ impl Bucket {
 
 fn proof_of(snapshot: &Address) -> Address {
     let path = snapshot::proof_of(Path::new(&snapshot.path)).display().to_string();
-    Address { bucket: snapshot.bucket.clone(), path }
+    Address { path, ..snapshot.clone() }
 }

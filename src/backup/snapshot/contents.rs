@@ -23,9 +23,19 @@ const DEPTH: usize = 64;
 /// How much of a key or value is read: more than any that is needed here.
 const LONGEST: u64 = 64;
 
+/// Fills a buffer with the bytes at an offset, if they exist.
+type Read<'a> = &'a dyn Fn(u64, &mut [u8]) -> Option<()>;
+
 /// Reads it. What cannot be read is left out: etcd has the last word on a snapshot.
 pub fn contents(path: &Path) -> Contents {
-    let Some(database) = File::open(path).ok().and_then(Database::open) else { return Contents::default() };
+    File::open(path)
+        .map(|file| contents_of(&|at, into| file.read_exact_at(into, at).ok()))
+        .unwrap_or_default()
+}
+
+/// The same from anything that can be read at an offset.
+pub fn contents_of(read: Read<'_>) -> Contents {
+    let Some(database) = Database::open(read) else { return Contents::default() };
     let version = database.get("meta", "storageVersion").and_then(|text| String::from_utf8(text).ok());
     let downgrade = database.get("cluster", "downgrade").and_then(|json| {
         Some(serde_json::from_slice::<Value>(&json).ok()?["target-version"].as_str()?.to_owned())
@@ -40,22 +50,23 @@ pub fn contents(path: &Path) -> Contents {
 
 /// Which of these members it marks as removed; `None` if its list of them cannot be found.
 pub fn marked_removed(file: File, among: &[Id]) -> Option<Vec<Id>> {
-    let database = Database::open(file)?;
+    let read = |at: u64, into: &mut [u8]| file.read_exact_at(into, at).ok();
+    let database = Database::open(&read)?;
     database.find(database.page(database.root)?, "members_removed")?;
     let is_marked = |id: &Id| database.get("members_removed", &id.to_string()).is_some();
     Some(among.iter().copied().filter(is_marked).collect())
 }
 
-struct Database {
-    file: File,
+struct Database<'a> {
+    read: Read<'a>,
     page_size: u64,
     /// The page with the names of the buckets.
     root: u64,
 }
 
-impl Database {
-    fn open(file: File) -> Option<Self> {
-        let start = Database { file, page_size: 0, root: 0 };
+impl<'a> Database<'a> {
+    fn open(read: Read<'a>) -> Option<Self> {
+        let start = Database { read, page_size: 0, root: 0 };
         let (page_size, root) = (start.number(HEADER + 8, 4)?, start.number(HEADER + 16, 8)?);
         (start.number(HEADER, 4)? == MAGIC).then_some(Database { page_size, root, ..start })
     }
@@ -103,7 +114,7 @@ impl Database {
 
     fn bytes(&self, at: u64, length: u64) -> Option<Vec<u8>> {
         let mut bytes = vec![0; usize::try_from(length.min(LONGEST)).ok()?];
-        self.file.read_exact_at(&mut bytes, at).ok().map(|()| bytes)
+        (self.read)(at, &mut bytes).map(|()| bytes)
     }
 }
 

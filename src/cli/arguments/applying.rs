@@ -83,7 +83,8 @@ pub struct RunFlags {
     pub lock_timeout: Duration,
     /// Where to save any snapshot that the plan calls for
     ///
-    /// Defaults to ESTACK_SNAPSHOT_DIR, or else to etcdctl-stack/snapshots in XDG_STATE_HOME or
+    /// Defaults to ESTACK_SNAPSHOT_DIR. Without either, it goes to the stack's bucket if `backup.image`
+    /// is set, and otherwise to etcdctl-stack/snapshots in XDG_STATE_HOME or
     /// ~/.local/state.
     #[arg(long, value_name = "DIR")]
     pub snapshot_dir: Option<PathBuf>,

@@ -27,7 +27,7 @@ pub struct Drill {
     /// The stack file
     #[arg(value_name = "FILE")]
     pub file: PathBuf,
-    /// The snapshot: a file or an s3:// address; defaults to the newest one
+    /// The snapshot: a file, or an s3://, gs:// or az:// address; defaults to the newest one
     #[arg(value_name = "SNAPSHOT")]
     pub snapshot: Option<String>,
     #[command(flatten)]
@@ -65,7 +65,7 @@ pub struct Folder {
 /// How a snapshot is proven.
 #[derive(Debug, Args)]
 pub struct Proving {
-    /// How long the drill may take, such as 90s, 10m or 1h
+    /// How long to wait for a pod, such as 90s, 10m or 1h; a transfer can take any time
     #[arg(long, env = "ESTACK_STEP_TIMEOUT", default_value = "10m", value_name = "TIME", value_parser = duration)]
     pub step_timeout: Duration,
     /// Print JSON
@@ -80,11 +80,29 @@ pub struct Image {
     pub file: PathBuf,
 }
 
-/// What the pods of the CronJob for backups start this program with.
+/// What the pods that move snapshots start this program with.
 #[derive(Debug, Parser)]
 pub enum Scheduled {
     /// Save a snapshot of a healthy member.
-    Save(OfMembers),
+    Save {
+        #[command(flatten)]
+        of: OfMembers,
+        /// Ask the first one, although it has no quorum
+        #[arg(long)]
+        no_quorum: bool,
+    },
+    /// Read a snapshot from a bucket, for the containers that restore it.
+    Fetch {
+        #[arg(long)]
+        from: Address,
+        #[arg(long)]
+        sha256: String,
+    },
+    /// Store the snapshot that the pod has received.
+    Forward {
+        #[arg(long)]
+        to: Address,
+    },
     /// Compare the copy, and store the snapshot.
     Store {
         #[command(flatten)]
@@ -93,6 +111,9 @@ pub enum Scheduled {
         bucket: Address,
         #[arg(long)]
         keep: Option<usize>,
+        /// There is no copy to compare
+        #[arg(long)]
+        no_drill: bool,
     },
 }
 
@@ -108,4 +129,7 @@ pub struct OfMembers {
     /// The folder with the operator's certificate
     #[arg(long)]
     pub certificate: Option<PathBuf>,
+    /// Tell whoever created the pod about progress and the result
+    #[arg(long)]
+    pub report: bool,
 }

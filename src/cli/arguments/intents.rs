@@ -69,9 +69,9 @@ pub struct Intents {
     /// Takes a file, an address such as s3://BUCKET/NAME, or `latest` for the newest proven
     /// snapshot that `backups` lists.
     ///
-    /// If there is no cluster yet, it is created with that data. Otherwise all members stop, and the
-    /// cluster is unavailable until the first one has started again. What they have now stays on their
-    /// volumes: `--restore previous` returns to it.
+    /// If there is no cluster yet, it is created with that data. Otherwise all members stop once the
+    /// snapshot is in the cluster, which is unavailable until the first one has started again. What they
+    /// have now stays on their volumes: `--restore previous` returns to it.
     #[arg(long, value_name = "SNAPSHOT|latest|previous", value_parser = restoring::restored)]
     pub restore: Option<Restore>,
     /// Recover a cluster that has lost most of its members for good, from those that still answer
@@ -83,6 +83,12 @@ pub struct Intents {
     /// Do not save a snapshot before a restore, or before members or data are deleted
     #[arg(long)]
     pub skip_snapshot: bool,
+    /// In a restore, stop the members before the snapshot is sent
+    ///
+    /// For a namespace or node that has no room for another pod beside the members. The cluster is
+    /// then also unavailable while the snapshot is on its way.
+    #[arg(long)]
+    pub stop_first: bool,
     /// Do not resume an unfinished run; drop its one-time operations
     #[arg(long)]
     pub abandon: bool,
@@ -173,6 +179,7 @@ impl Intents {
             maintain: self.maintain,
             restore: self.recover.then_some(Restore::Survivors).or(self.restore.clone()),
             skip_snapshot: self.skip_snapshot,
+            stop_first: self.stop_first,
             abandon: self.abandon,
             verify: self.verify,
         }

@@ -2,7 +2,7 @@
 
 use std::{fs, path};
 
-use crate::{backup::snapshot, plan::Restore, value::member::Contents};
+use crate::{backup::snapshot, plan::Restore, stack::Cloud, value::member::Contents};
 
 /// The data that `--restore` names. A file is read and verified at once, so that nothing begins
 /// with a damaged one.
@@ -10,7 +10,7 @@ pub fn restored(typed: &str) -> Result<Restore, String> {
     if typed == "previous" {
         return Ok(Restore::Previous);
     }
-    if typed == "latest" || typed.starts_with("s3://") {
+    if typed == "latest" || Cloud::of(typed).is_some() {
         // Not on this machine yet: it is fetched once the stack is known.
         return Ok(Restore::Snapshot {
             path: typed.to_owned(),

@@ -55,7 +55,7 @@ pub async fn apply(arguments: &Arguments, global: &Global, output: &Output) -> R
     let cluster = &global.cluster().await.map_err(|error| events.failed(&error))?;
     let refuse = |why: NotReady| not_ready(&why, None, approving, output);
     let mut proposal = cluster.propose(&loaded, intent, approval.as_ref()).await.map_err(refuse)?;
-    snapshots::announce(&mut proposal.planned.plan, folder);
+    snapshots::announce(&mut proposal.planned.plan, &loaded.checked.stack, folder);
     show(&proposal, &loaded, approving, global, output)?;
     let Some(ready) = proposal.ready().map_err(refuse)? else { return Ok(Exit::Success) };
     let settings = Settings {
@@ -160,6 +160,9 @@ impl Applying<'_> {
         };
         let locked =
             self.cluster.lock(ready, &self.settings, waits).await.map_err(|error| events.failed(&error))?;
+        if !snapshots::is_named(self.arguments.how.snapshot_dir.as_deref()) {
+            locked.prefer_bucket();
+        }
         // Until here nothing is in progress, and a signal may end the process.
         let mut signals = Signals::listen();
         events.line(&render::lock_json(render::Lock::Held, self.cluster.who(), self.output.now()));

@@ -14,6 +14,7 @@ use crate::{
         terminal::output::Output,
     },
     output::render::{Style, count, size, when},
+    stack::Cloud,
 };
 
 /// Lists the snapshots of a stack.
@@ -56,7 +57,7 @@ fn listed(all: &[Kept], folder: &str, now: Timestamp, style: Style) -> String {
         let path = one.path.display().to_string();
         let _infallible = writeln!(text, "\n{}\n{}", style.join(2, &first), style.wrap("  ", 4, &path));
     }
-    if all.is_empty() && !folder.starts_with("s3://") {
+    if all.is_empty() && Cloud::of(folder).is_none() {
         let help = "Snapshots stay on the machine that saved them: look there, or choose another folder with \
                     --snapshot-dir.";
         let _infallible = writeln!(text, "\n{}", style.wrap("", 0, help));

@@ -241,7 +241,7 @@ async fn plan_one(
             cluster.plan(&loaded, &intent).await.map_err(Failed::Cluster)?
         }
     };
-    snapshots::announce(&mut planned.plan, None);
+    snapshots::announce(&mut planned.plan, &loaded.checked.stack, None);
     let unfinished = unfinished(&planned.plan, &planned.observed.live, output.now());
     Ok(PlanOfFile { loaded, intent, planned, unfinished })
 }

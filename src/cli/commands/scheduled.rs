@@ -1,5 +1,7 @@
-//! What the pods of the CronJob for backups run. Nobody types it, and nobody reads it unless a job
-//! has failed: Kubernetes shows the last lines with the pod.
+//! What this tool does in pods, such as those of the CronJob for backups. Nobody types it, and nobody
+//! reads it unless a job has failed: Kubernetes shows the last lines with the pod.
+
+mod reporting;
 
 use std::{
     fs, io,
@@ -9,11 +11,13 @@ use std::{
 };
 
 use clap::Parser as _;
+use jiff::Timestamp;
 use tokio::time::{Instant, sleep};
 
 use crate::{
     backup::{
-        Backup, Copy, Members,
+        Backup, Copy, Members, Stored,
+        bucket::{self, Bucket},
         snapshot::{self, Place},
         store::Store,
     },
@@ -21,13 +25,14 @@ use crate::{
         arguments::{Color, Global, OfMembers, Scheduled},
         exit::Exit,
         runtime,
-        terminal::output::Output,
+        terminal::{output::Output, signal::Signals},
     },
     clients::input,
-    desired::{BUCKET_SECRET, SHARED, SNAPSHOT},
+    desired::{BUCKET_SECRET, SHARED, SNAPSHOT, mark_file, received_file},
     output::render,
     stack::Address,
-    value::{certificate::Credentials, limit},
+    value::{canonical::hex, certificate::Credentials, limit, transfer::Mark},
+    world::rules::restorer::DAMAGED,
 };
 
 /// How long the copy can take to start and to be read.
@@ -48,15 +53,28 @@ pub fn main() -> ExitCode {
         Ok(part) => part,
         Err(error) => return ExitCode::from(output.error(&error.to_string(), None).code()),
     };
-    let done = runtime(
-        async {
-            match part {
-                Scheduled::Save(of) => save(&of, &output).await,
-                Scheduled::Store { of, bucket, keep } => store(&of, &bucket, keep, &output).await,
+    let reports = match &part {
+        Scheduled::Save { of, .. } | Scheduled::Store { of, .. } => of.report,
+        Scheduled::Fetch { .. } | Scheduled::Forward { .. } => true,
+    };
+    let work = async {
+        match &part {
+            Scheduled::Save { of, no_quorum } => save(of, *no_quorum, &output).await.map(|()| None),
+            Scheduled::Fetch { from, sha256 } => fetch(from, sha256, &output).await.map(|()| None),
+            Scheduled::Forward { to } => forward(to, &output).await.map(|()| None),
+            Scheduled::Store { of, bucket, keep, no_drill } => {
+                store(of, bucket, *keep, *no_drill, &output).await.map(Some)
             }
-        },
-        &output,
-    );
+        }
+    };
+    let until_signal = async {
+        let mut signals = Signals::listen();
+        tokio::select! {
+            done = reporting::run(work, reports, &output) => done,
+            signal = signals.next() => Err(Exit::Signal(signal)),
+        }
+    };
+    let done = runtime(until_signal, &output);
     ExitCode::from(done.unwrap_or_else(|exit| exit).code())
 }
 
@@ -65,42 +83,93 @@ fn file() -> PathBuf {
 }
 
 /// Saves a snapshot of a healthy member, and what that member has.
-async fn save(of: &OfMembers, output: &Output) -> Result<Exit, Exit> {
+async fn save(of: &OfMembers, no_quorum: bool, output: &Output) -> Result<(), Exit> {
     let credentials = credentials(of, output)?;
     let members = Members { urls: &of.endpoint, credentials: credentials.as_ref() };
     let place = Place { folder: Path::new(SHARED), namespace: &of.namespace, stack: &of.stack };
-    let made = members.save(place, output.now()).await;
+    let made = match no_quorum {
+        true => members.save_unconfirmed(place, output.now()).await,
+        false => members.save(place, output.now()).await,
+    };
     let made = made.map_err(|error| output.error(&error.to_string(), None))?;
     let written = fs::hard_link(&made.saved.path, Path::new(SHARED).join(SNAPSHOT));
     let written = written.and_then(|()| fs::write(file(), serde_json::to_vec(&made)?));
     written.map_err(|error| output.error(&format!("cannot write to `{SHARED}`: {error}"), None))?;
     output.say(&format!("Saved a snapshot of {} ({})", made.member, render::size(made.saved.bytes)));
-    Ok(Exit::Success)
+    Ok(())
+}
+
+/// Reads a snapshot from its bucket, to where the receiver would have put it.
+async fn fetch(from: &Address, sha256: &str, output: &Output) -> Result<(), Exit> {
+    let file = PathBuf::from(received_file());
+    let read = async {
+        let bucket = Bucket::open(from, None, Some(&authority()))?;
+        snapshot::receive(&file, bucket.get(from).await?).await?;
+        match snapshot::tail(&file).is_ok_and(|tail| hex(&tail) == sha256) {
+            true => Ok(()),
+            false => Err(bucket::Error::from(snapshot::Error::Another(from.to_string().into()))),
+        }
+    };
+    read.await.map_err(|error| match (output.error(&error.to_string(), None), error) {
+        (_, bucket::Error::Snapshot(error)) if error.is_damage() => Exit::Command(DAMAGED),
+        (exit, _) => exit,
+    })?;
+    fs::write(mark_file(Mark::Arrived), "")
+        .map_err(|error| output.error(&format!("cannot write to `{SHARED}`: {error}"), None))
+}
+
+/// Verifies the snapshot that the receiver has, and stores it.
+async fn forward(to: &Address, output: &Output) -> Result<(), Exit> {
+    let file = PathBuf::from(received_file());
+    let stored = async {
+        snapshot::sha256(&file)?;
+        Bucket::open(to, None, Some(&authority()))?.put(&file, to).await
+    };
+    stored.await.map_err(|error| output.error(&error.to_string(), None))
+}
+
+fn authority() -> PathBuf {
+    Path::new(BUCKET_SECRET).join("ca.crt")
 }
 
 /// Compares the copy with the member, and stores the snapshot.
-async fn store(of: &OfMembers, below: &Address, keep: Option<usize>, output: &Output) -> Result<Exit, Exit> {
+async fn store(
+    of: &OfMembers,
+    below: &Address,
+    keep: Option<usize>,
+    no_drill: bool,
+    output: &Output,
+) -> Result<Stored, Exit> {
     let failed = |what: String| output.error(&what, None);
     let made =
         input::file(file(), limit::PROOF).and_then(|bytes| Ok(serde_json::from_slice::<Backup>(&bytes)?));
     let made = made.map_err(|error| failed(format!("cannot read what was saved: {error}")))?;
+    let proven_at = if no_drill { None } else { Some(prove(of, &made, output).await?) };
+    let authority = authority();
+    let store = Store::of_job(&of.namespace, &of.stack, below.clone(), &authority);
+    let stored = store.keep(&made.saved.path, |text| output.say(text)).await;
+    let stored = stored.map_err(|error| failed(error.to_string()))?;
+    let snapshot::Saved { bytes, sha256, revision, .. } = made.saved;
+    let proof = if no_drill { "" } else { "; a restored copy was read" };
+    output.say(&format!("Stored {stored}, up to revision {revision}{proof}"));
+    if let Some(keep) = keep {
+        store.prune(&stored, keep, |text| output.say(text)).await;
+    }
+    Ok(Stored { path: stored.to_string(), revision, sha256, bytes, proven_at })
+}
+
+/// Compares the copy with the member, and records that.
+async fn prove(of: &OfMembers, made: &Backup, output: &Output) -> Result<Timestamp, Exit> {
+    let failed = |what: String| output.error(&what, None);
     let credentials = credentials(of, output)?;
     let members = Members { urls: &of.endpoint, credentials: credentials.as_ref() };
     let copy = copy(&members, made.saved.revision).await.map_err(failed)?;
     if let Some(difference) = made.differs_from(&copy) {
         return Err(failed(difference));
     }
-    let proven = snapshot::record_proof(&made.saved.path, &made.saved.sha256, output.now());
-    proven.map_err(|error| failed(format!("cannot write to `{SHARED}`: {error}")))?;
-    let authority = Path::new(BUCKET_SECRET).join("ca.crt");
-    let store = Store::of_job(&of.namespace, &of.stack, below.clone(), &authority);
-    let stored = store.keep(&made.saved.path, |text| output.say(text)).await;
-    let stored = stored.map_err(|error| failed(error.to_string()))?;
-    output.say(&format!("Stored {stored}, up to revision {}; a restored copy was read", copy.revision));
-    if let Some(keep) = keep {
-        store.prune(&stored, keep, |text| output.say(text)).await;
-    }
-    Ok(Exit::Success)
+    let now = output.now();
+    let proven = snapshot::record_proof(&made.saved.path, &made.saved.sha256, now);
+    proven.map(|()| now).map_err(|error| failed(format!("cannot write to `{SHARED}`: {error}")))
 }
 
 /// Reads the copy as soon as it is served.

@@ -8,10 +8,15 @@ use std::{
 
 use crate::{
     backup::{
+        bucket::Described,
         snapshot::Kept,
         store::{self, Location, Store},
     },
-    cli::{arguments::restored, exit::Exit, terminal::output::Output},
+    cli::{
+        arguments::restored,
+        exit::Exit,
+        terminal::{output::Output, transfers::shown},
+    },
     plan::{Plan, Restore, Step},
     stack::Stack,
 };
@@ -31,26 +36,38 @@ fn chosen() -> Option<PathBuf> {
     env::var_os(VARIABLE).filter(|folder| !folder.is_empty()).map(PathBuf::from)
 }
 
+/// Whether the user has named a folder, which then takes the place of the bucket in a run.
+pub fn is_named(given: Option<&Path>) -> bool {
+    given.is_some() || chosen().is_some()
+}
+
 /// Adds to a plan where its snapshot will be saved, and whether that folder is kept.
-pub fn announce(plan: &mut Plan, given: Option<&Path>) {
+pub fn announce(plan: &mut Plan, stack: &Stack, given: Option<&Path>) {
     if !plan.steps.iter().any(Step::saves_snapshot) {
         return;
     }
-    let Some(folder) = folder(given) else { return };
-    let was_chosen = given.is_some() || chosen().is_some();
-    let fate = why_not_kept(&folder, &env::temp_dir(), crate::cli::automated() && !was_chosen);
-    let folder = folder.display();
-    plan.warnings.push(match fate {
-        None => format!("the snapshot will be saved to `{folder}` on the machine that applies this plan"),
-        Some(fate) => format!(
-            "the snapshot will be saved to `{folder}`, {fate}: choose a folder that is kept, with `--snapshot-dir` or \
-             {VARIABLE}"
-        ),
+    let in_folder = folder(given).map(|folder| {
+        let fate = why_not_kept(&folder, &env::temp_dir(), crate::cli::automated() && !is_named(given));
+        (folder.display().to_string(), fate)
     });
+    let to = match (stack.bucket_for_pods().filter(|_| !is_named(given)), in_folder) {
+        (None, None) => return,
+        (Some(bucket), None) => format!("`{bucket}` by a pod"),
+        (Some(bucket), Some((folder, fate))) => {
+            let fate =
+                fate.map_or(" on the machine that applies this plan".to_owned(), |fate| format!(", {fate}"));
+            format!("`{bucket}` by a pod; if that pod cannot run, to `{folder}`{fate}")
+        }
+        (None, Some((folder, None))) => format!("`{folder}` on the machine that applies this plan"),
+        (None, Some((folder, Some(fate)))) => {
+            format!("`{folder}`, {fate}: choose a folder that is kept, with `--snapshot-dir` or {VARIABLE}")
+        }
+    };
+    plan.warnings.push(format!("the snapshot will be saved to {to}"));
 }
 
-/// Finds the newest proven snapshot, and copies one that is in a bucket to the folder for
-/// snapshots, where a later run finds it.
+/// Finds the newest proven snapshot. One in a bucket stays there if a pod can read it; otherwise it is
+/// copied to the folder for snapshots, where a later run finds it.
 pub async fn fetched(
     typed: Restore,
     stack: &Stack,
@@ -69,8 +86,13 @@ pub async fn fetched(
         })?;
     }
     let location = Location::named(&name).map_err(|error| failed(&error, output))?;
+    if let Some(address) = location.for_pods(stack).filter(|_| !is_named(folder)) {
+        let Described { sha256, bytes, contents } =
+            store::describe(address, stack).await.map_err(|error| failed(&error, output))?;
+        return Ok(Restore::Snapshot { path: address.to_string(), sha256, bytes, contents });
+    }
     let folder = required_folder(folder, output)?;
-    let copy = location.fetch(stack, &folder, |text| output.say(text)).await;
+    let copy = shown(location.fetch(stack, &folder), output).await;
     let copy = copy.map_err(|error| failed(&error, output))?;
     restored(&copy.display().to_string()).map_err(|error| output.error(&error, None))
 }

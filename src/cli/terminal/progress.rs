@@ -2,13 +2,13 @@
 //! elsewhere, JSON if requested.
 
 use std::{
-    cell::RefCell,
+    cell::{Cell, RefCell},
     convert::Infallible,
     future::pending,
     time::{Duration, Instant},
 };
 
-use super::output::Output;
+use super::{output::Output, transfers::Throttle};
 use crate::{
     clients::kubernetes::Reader,
     desired::Desired,
@@ -16,9 +16,10 @@ use crate::{
     output::render::{self, live},
     plan::Plan,
     report::{
-        Event, Report,
+        Event, Report, WayBack,
         status::{self, MemberStatus},
     },
+    value::transfer::Transfer,
 };
 
 /// Shows events.
@@ -28,6 +29,9 @@ pub struct Progress {
     step: RefCell<Option<Running>>,
     /// The members, and when they were asked.
     members: RefCell<(Vec<MemberStatus>, Instant)>,
+    throttle: Throttle,
+    /// The way back, if the run leaves the cluster down.
+    outage: Cell<Option<Option<WayBack>>>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -44,6 +48,7 @@ enum Form {
 struct Running {
     title: String,
     waiting_for: Option<String>,
+    transfer: Option<Transfer>,
     began: Instant,
 }
 
@@ -56,7 +61,14 @@ impl Progress {
             (false, false) => Form::Lines,
         };
         let members = RefCell::new((Vec::new(), Instant::now()));
-        Progress { output: output.clone(), form, step: RefCell::default(), members }
+        Progress {
+            output: output.clone(),
+            form,
+            step: RefCell::default(),
+            members,
+            throttle: Throttle::default(),
+            outage: Cell::new(None),
+        }
     }
 
     /// Shows one event.
@@ -69,6 +81,8 @@ impl Progress {
                     .answer(&format!("{}\n", render::event_json(event, elapsed, self.output.now())));
             }
             (Form::Live, Event::StepStart { .. } | Event::StepProgress { .. }) => self.draw(),
+            (Form::Live, Event::StepTransfer { transfer, .. }) if !transfer.is_done() => self.draw(),
+            (Form::Lines, Event::StepTransfer { transfer, .. }) if !self.throttle.is_due(transfer) => {}
             (Form::Live | Form::Lines, _) => {
                 if let Some(line) = render::event(event, self.output.resized().progress) {
                     self.say(&line);
@@ -84,13 +98,17 @@ impl Progress {
         match (event, step.as_mut()) {
             (Event::StepStart { number, of, title }, _) => {
                 let title = format!("{number}/{of} {title}");
-                *step = Some(Running { title, waiting_for: None, began: Instant::now() });
+                *step = Some(Running { title, waiting_for: None, transfer: None, began: Instant::now() });
             }
             (Event::StepProgress { waiting_for, .. }, Some(step)) => {
-                step.waiting_for = Some(waiting_for.clone())
+                (step.waiting_for, step.transfer) = (Some(waiting_for.clone()), None);
             }
+            (Event::StepTransfer { transfer, .. }, Some(step)) => {
+                step.transfer = Some(transfer.clone()).filter(|transfer| !transfer.is_done());
+            }
+            (Event::ClusterDown { way_back }, _) => self.outage.set(Some(*way_back)),
             (Event::StepComplete { .. }, _) => *step = None,
-            (Event::StepProgress { .. } | Event::StepSaved { .. }, _) => {}
+            _ => {}
         }
         elapsed
     }
@@ -129,7 +147,9 @@ impl Progress {
     fn draw(&self) {
         let style = self.output.resized().progress;
         let shown = |step: &Running| {
+            let bar = step.transfer.as_ref().map(|transfer| live::transfer(transfer, style));
             live::step(&step.title, step.waiting_for.as_deref(), step.began.elapsed(), style)
+                + &bar.unwrap_or_default()
         };
         let mut picture: String = self.step.borrow().iter().map(shown).collect();
         let (members, asked) = &*self.members.borrow();
@@ -149,7 +169,12 @@ impl Progress {
             let lines = render::report_json(report, plan, self.output.now()).into_iter();
             let _printed = self.output.answer(&lines.map(|line| format!("{line}\n")).collect::<String>());
         } else {
-            self.say(&render::report(report, plan.intended.end, target, self.output.resized().progress));
+            let style = self.output.resized().progress;
+            self.say(&render::report(report, plan.intended.end, target, style));
+            self.outage
+                .get()
+                .into_iter()
+                .for_each(|way_back| self.say(&render::cluster_down(way_back, target, style)));
         }
     }
 }

@@ -28,7 +28,14 @@ impl Reader {
             // These are created by controllers, and never applied.
             Kind::Pod | Kind::PersistentVolumeClaim => {
                 let path = format!("{}?dryRun=All", path::collection(key.kind, key.namespace.as_deref()));
-                self.http.ask(Method::POST, &path, Content::Json(&object.body)).await
+                let answer = self.http.ask(Method::POST, &path, Content::Json(&object.body)).await;
+                // A quota is checked before the name, so one that exists would count twice.
+                let is_over_quota =
+                    answer.as_ref().is_err_and(|error| error.to_string().contains("exceeded quota: "));
+                if is_over_quota && self.get(key).await.is_ok_and(|found| found.is_some()) {
+                    return Proposal::Exists;
+                }
+                answer
             }
             _ => match self.ask_apply(object, "").await {
                 Err(Error::Conflict(conflicts)) => {

@@ -243,6 +243,7 @@ pub fn claim(value: &Value) -> Claim {
             .find(|kind| holds(value, kind))
             .map(str::to_owned),
         prunable: !missing_protection(value).is_empty(),
+        is_exclusive: items(&value["spec"]["accessModes"]).any(|mode| mode == "ReadWriteOncePod"),
     }
 }
 

@@ -276,6 +276,15 @@ impl Reader {
         told
     }
 
+    /// Whether nodes offer disk to pods, judging by a few. Almost all do, so that is assumed if they
+    /// cannot be read.
+    pub async fn nodes_count_disk(&self) -> bool {
+        let Ok(answer) = self.http.get("/api/v1/nodes?limit=10").await else { return true };
+        let nodes = answer.body["items"].as_array().cloned().unwrap_or_default();
+        nodes.is_empty()
+            || nodes.iter().any(|node| node["status"]["allocatable"].get(crate::desired::DISK).is_some())
+    }
+
     /// The body of an object; `None` if the server says that it does not exist.
     pub(super) async fn get(&self, key: &ObjectKey) -> Result<Option<Value>, Error> {
         match self.http.get(&path::object(key)).await {

@@ -129,7 +129,19 @@ impl Writer {
     ///
     /// Those of every request.
     pub async fn delete(&self, key: &ObjectKey, uid: &str) -> Result<(), Error> {
-        let options = json!({ "apiVersion": "v1", "kind": "DeleteOptions", "preconditions": { "uid": uid } });
+        self.delete_within(key, uid, None).await
+    }
+
+    /// The same with a grace period of this many seconds.
+    pub(crate) async fn delete_within(
+        &self,
+        key: &ObjectKey,
+        uid: &str,
+        seconds: Option<u32>,
+    ) -> Result<(), Error> {
+        let mut options =
+            json!({ "apiVersion": "v1", "kind": "DeleteOptions", "preconditions": { "uid": uid } });
+        seconds.into_iter().for_each(|seconds| options["gracePeriodSeconds"] = json!(seconds));
         match self.http.send(Method::DELETE, &path::object(key), Content::Json(&options)).await {
             Ok(_) | Err(Error::NotFound(_)) => Ok(()),
             Err(error @ Error::Stale(_)) => match self.http.get(&path::object(key)).await {

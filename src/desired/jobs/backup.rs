@@ -1,4 +1,4 @@
-//! Saves a snapshot on a schedule, proves it, and keeps it in a bucket.
+//! Saves a snapshot, proves it, and keeps it in a bucket: on a schedule, or once.
 //!
 //! ```text
 //! save      this tool, which asks a healthy follower for a snapshot
@@ -8,94 +8,141 @@
 //!           deletes old ones
 //! ```
 //!
-//! The pod has no rights in Kubernetes.
+//! The pod has no rights in Kubernetes. The CronJob's image may be of an earlier release, so its
+//! containers get no newer flags.
 
 use serde_json::{Value, json};
 
 use super::{
-    SHARED,
+    SHARED, append, disk,
     drill::{Copy, copy},
-    restore::incoming,
+    receive::key,
     schedule::{self, CLIENT_TLS, endpoints},
+    tool,
 };
 use crate::{
-    desired::{Names, stateful_set},
-    stack::{Backup, ClientTls, ScheduledBackup, Stack},
-    value::object::Object,
+    desired::Names,
+    stack::{Backup, BucketPods, ClientTls, Stack},
+    value::object::{Object, ObjectKey},
 };
 
-/// Where this tool is in its own image.
-pub const PROGRAM: &str = "/usr/local/bin/etcdctl-stack";
-
-/// The word by which this tool knows that it runs in such a pod.
-pub const SCHEDULED: &str = "scheduled";
-
-/// The snapshot in that folder.
+/// The snapshot in the folder that the containers share.
 pub const SNAPSHOT: &str = "snapshot.db";
 
-/// The Secret for the bucket, as files: it may have an authority in `ca.crt`.
-pub const BUCKET_SECRET: &str = "/etc/bucket";
+/// How the name of the pod ends that saves the snapshot of a run.
+pub const SAVER: &str = "snapshot";
+
+/// One snapshot that a pod is to save.
+#[derive(Clone, Copy, Debug)]
+pub struct Saving {
+    /// The member that sends it.
+    pub ordinal: usize,
+    /// The size of that member's database.
+    pub bytes: u64,
+    /// Whether a quorum confirms that it is up to date.
+    pub has_quorum: bool,
+    /// Whether a copy is restored and read.
+    pub is_proven: bool,
+}
 
 /// The CronJob that does it, if there is a schedule.
 pub fn save(stack: &Stack, names: &Names, backup: &Backup) -> Option<Object> {
-    let schedule = backup.schedule.as_ref()?;
-    let Copy { restore, mut serve, volume } = copy(stack, names, &format!("{SHARED}/{SNAPSHOT}"));
-    serve["restartPolicy"] = json!("Always");
-    let mut volumes = vec![json!({ "name": "incoming", "emptyDir": {} }), schedule::operator(stack, names)];
-    volumes.extend(volume);
-    let mut save = ours(stack, names, schedule, "save", &[]);
-    save["volumeMounts"] = json!([incoming(), schedule::operator_mount(stack)]);
-    let to = format!("--bucket={}", backup.bucket);
+    let (schedule, pods) = (backup.schedule.as_ref()?, backup.pods()?);
+    let of_members = members(stack, names, &endpoints(stack, names));
     let keep = schedule.keep.map(|keep| format!("--keep={keep}"));
-    let mut store =
-        ours(stack, names, schedule, "store", &[Some(to), keep].into_iter().flatten().collect::<Vec<_>>());
-    let variables: Vec<Value> =
-        backup.variables().map(|(name, value)| json!({ "name": name, "value": value })).collect();
-    let mut mounts = vec![incoming(), schedule::operator_mount(stack)];
-    if let Some(secret) = &schedule.secret {
-        store["envFrom"] = json!([{ "secretRef": { "name": secret } }]);
-        mounts.push(json!({ "name": "bucket", "mountPath": BUCKET_SECRET, "readOnly": true }));
-        volumes.push(json!({ "name": "bucket", "secret": { "secretName": secret, "defaultMode": 0o440 } }));
-    }
-    if !variables.is_empty() {
-        store["env"] = json!(variables);
-    }
-    store["volumeMounts"] = json!(mounts);
-    let pod = json!({
-        "initContainers": [save, restore, serve],
-        "containers": [store],
-        "volumes": volumes,
-        // This tool does not hear the signal that ends a pod, and half a snapshot is never stored.
-        "terminationGracePeriodSeconds": 1,
-    });
-    let mut job = schedule::cron_job(stack, names, names.backup(), &schedule.at, pod);
+    let parts = Parts { save: of_members.clone(), store: of_members, more: keep, is_proven: true };
+    let mut job = schedule::cron_job(stack, names, names.backup(), &schedule.at, json!({}));
     let spec = &mut job.body["spec"]["jobTemplate"]["spec"];
     spec["backoffLimit"] = json!(2);
-    if let Some(account) = &schedule.service_account {
-        spec["template"]["spec"]["serviceAccountName"] = json!(account);
-        spec["template"]["spec"]["serviceAccount"] = json!(account);
+    parts.add_to(&mut spec["template"], stack, names, backup, &pods);
+    // It is not applied again as the database grows. So its limit allows for a full one, which is too
+    // much to reserve unasked.
+    let pod = &mut spec["template"]["spec"];
+    disk::request(pod, schedule.disk.unwrap_or_else(|| disk::needed(pod, stack.etcd.quota)));
+    if schedule.disk.is_none() {
+        disk::reserve_nothing(pod);
     }
     Some(job)
 }
 
-/// A container with this tool.
-fn ours(stack: &Stack, names: &Names, schedule: &ScheduledBackup, what: &str, more: &[String]) -> Value {
-    let mut arguments = vec![SCHEDULED.to_owned(), what.to_owned()];
-    arguments.push(format!("--namespace={}", names.namespace));
-    arguments.push(format!("--stack={}", names.stack));
-    arguments.extend(endpoints(stack, names).iter().map(|url| format!("--endpoint={url}")));
-    if stack.tls.clients != ClientTls::Off {
-        arguments.push(format!("--certificate={CLIENT_TLS}"));
+/// Names the pod that saves the snapshot of a run.
+pub fn saver(names: &Names) -> ObjectKey {
+    key(names, SAVER)
+}
+
+/// A pod that does it once, and reports the result; `None` if the stack has no bucket or no image.
+pub fn saving_pod(stack: &Stack, names: &Names, key: ObjectKey, saving: Saving) -> Option<Object> {
+    let backup = stack.backup.as_ref()?;
+    let mut save = members(stack, names, &[schedule::endpoint(stack, names, saving.ordinal)]);
+    save.push("--report".to_owned());
+    let store = save.clone();
+    save.extend((!saving.has_quorum).then(|| "--no-quorum".to_owned()));
+    let more = (!saving.is_proven).then(|| "--no-drill".to_owned());
+    let mut spec = json!({ "activeDeadlineSeconds": schedule::LONGEST });
+    schedule::run_once(&mut spec, stack);
+    let mut pod = schedule::pod(stack, names, key, spec);
+    Parts { save, store, more, is_proven: saving.is_proven }.add_to(
+        &mut pod.body,
+        stack,
+        names,
+        backup,
+        &backup.pods()?,
+    );
+    // The database can grow until the pod has started.
+    Some(disk::with_disk(pod, saving.bytes.saturating_add(saving.bytes / 32)))
+}
+
+/// The arguments that say which members to ask, and how.
+fn members(stack: &Stack, names: &Names, urls: &[String]) -> Vec<String> {
+    let mut arguments = vec![format!("--namespace={}", names.namespace), format!("--stack={}", names.stack)];
+    arguments.extend(urls.iter().map(|url| format!("--endpoint={url}")));
+    arguments.extend((stack.tls.clients != ClientTls::Off).then(|| format!("--certificate={CLIENT_TLS}")));
+    arguments
+}
+
+/// How the containers of such a pod are started.
+struct Parts {
+    save: Vec<String>,
+    store: Vec<String>,
+    /// What follows the bucket among the arguments of `store`.
+    more: Option<String>,
+    is_proven: bool,
+}
+
+impl Parts {
+    fn add_to(self, pod: &mut Value, stack: &Stack, names: &Names, backup: &Backup, pods: &BucketPods) {
+        let ours = |part: &str, arguments: Vec<String>| {
+            let mut container = tool::container(stack, pods, part, arguments);
+            append(&mut container["volumeMounts"], [schedule::operator_mount(stack)]);
+            container
+        };
+        let spec = &mut pod["spec"];
+        spec["initContainers"] = json!([ours("save", self.save)]);
+        spec["volumes"] = json!([{ "name": "incoming", "emptyDir": {} }, schedule::operator(stack, names)]);
+        // Long enough to delete the parts of an upload that is cut off.
+        spec["terminationGracePeriodSeconds"] = json!(10);
+        if self.is_proven {
+            let Copy { restore, mut serve, volumes } = copy(stack, names, &format!("{SHARED}/{SNAPSHOT}"));
+            serve["restartPolicy"] = json!("Always");
+            append(&mut spec["initContainers"], [restore, serve]);
+            append(&mut spec["volumes"], volumes);
+        }
+        let to = format!("--bucket={}", backup.bucket);
+        let mut store = ours("store", self.store.into_iter().chain([to]).chain(self.more).collect());
+        tool::open_bucket(pod, &mut store, backup, pods);
+        pod["spec"]["containers"] = json!([store]);
     }
-    arguments.extend(more.iter().cloned());
-    json!({
-        "name": what,
-        "image": schedule.image,
-        "imagePullPolicy": stack.image.pull_policy,
-        "command": [PROGRAM],
-        "args": arguments,
-        "resources": { "requests": { "cpu": "10m", "memory": "64Mi" }, "limits": { "memory": "256Mi" } },
-        "securityContext": stateful_set::locked_down(),
-        "terminationMessagePolicy": "FallbackToLogsOnError",
-    })
+}
+
+/// A pod as the CronJob would create it, to ask the API server about its disk. Its ServiceAccount may
+/// not exist yet.
+pub fn scheduled_pod(job: &Object, names: &Names) -> Object {
+    let (key, mut body) = (key(names, "backup"), job.body["spec"]["jobTemplate"]["spec"]["template"].clone());
+    (body["apiVersion"], body["kind"], body["metadata"]["name"]) =
+        (json!("v1"), json!("Pod"), json!(key.name));
+    body["spec"]
+        .as_object_mut()
+        .into_iter()
+        .for_each(|spec| spec.retain(|name, _| !name.starts_with("serviceAccount")));
+    Object { key, body }
 }

@@ -4,8 +4,9 @@
 use serde_json::{Value, json};
 
 use super::{
-    SHARED,
-    restore::{FILE, container, incoming, pod, restoring},
+    SHARED, append, disk,
+    receive::{container, incoming, pod, received_file},
+    restore::restoring,
 };
 use crate::{
     desired::{
@@ -13,7 +14,7 @@ use crate::{
         stateful_set::{self, SERVER_TLS},
     },
     stack::{ClientTls, Stack},
-    value::object::Object,
+    value::{object::Object, quantity::Quantity},
 };
 
 /// Where the copy of a drill listens for clients.
@@ -28,16 +29,13 @@ pub const COPY_PORT: u16 = 2479;
 /// ```
 pub fn drill_pod(stack: &Stack, names: &Names, run: &str) -> Object {
     let mut pod = pod(stack, names, &format!("drill-{run}"));
-    let Copy { restore, serve, volume } = copy(stack, names, FILE);
-    pod.body["spec"]["volumes"].as_array_mut().into_iter().for_each(|all| all.extend(volume.clone()));
-    pod.body["spec"]["initContainers"].as_array_mut().into_iter().for_each(|all| all.push(restore.clone()));
-    pod.body["spec"]["containers"] = json!([serve]);
-    // Members may be on every node that their own rules allow.
-    if let Some(Value::Object(affinity)) = pod.body["spec"].get_mut("affinity") {
-        affinity.retain(|kind, _| kind == "nodeAffinity");
-    }
-    // Should nobody be left to delete it.
-    pod.body["spec"]["activeDeadlineSeconds"] = json!(4 * 3600);
+    let Copy { restore, serve, volumes } = copy(stack, names, &received_file());
+    let spec = &mut pod.body["spec"];
+    append(&mut spec["volumes"], volumes);
+    append(&mut spec["initContainers"], [restore]);
+    spec["containers"] = json!([serve]);
+    // Should nobody be left to delete it. A slow link can take most of that.
+    spec["activeDeadlineSeconds"] = json!(24 * 3600);
     pod
 }
 
@@ -47,8 +45,8 @@ pub struct Copy {
     pub restore: Value,
     /// The container that serves it.
     pub serve: Value,
-    /// The certificate that it presents, if members have one.
-    pub volume: Option<Value>,
+    /// Those for its log, and for the certificate that it presents if members have one.
+    pub volumes: Vec<Value>,
 }
 
 /// Reads the snapshot in this file, and writes beside it.
@@ -56,8 +54,16 @@ pub fn copy(stack: &Stack, names: &Names, file: &str) -> Copy {
     let (folder, peers) = (format!("{SHARED}/copy"), "http://127.0.0.1:2580");
     let is_plain = stack.tls.clients == ClientTls::Off;
     let clients = format!("{}://127.0.0.1:{COPY_PORT}", if is_plain { "http" } else { "https" });
-    let arguments = restoring(file, &folder, "copy", peers);
-    let restore = container(stack, "restore", "etcdutl", json!(arguments), json!([incoming()]));
+    let (mut mounts, mut volumes, mut log_flag) = (vec![incoming()], Vec::new(), None);
+    if stack.resources.limits.get("memory").is_none_or(|limit| *limit >= Quantity::mebi(1024)) {
+        let (log, mount, flag) = disk::log_in_memory("copy-log", "128Mi");
+        volumes.push(log);
+        mounts.push(mount);
+        log_flag = Some(flag);
+    }
+    let mut arguments = restoring(file, &folder, "copy", peers);
+    arguments.extend(log_flag.clone());
+    let restore = container(stack, "restore", "etcdutl", json!(arguments), json!(mounts));
     let mut arguments = vec![
         "--name=copy".to_owned(),
         format!("--data-dir={folder}"),
@@ -67,7 +73,7 @@ pub fn copy(stack: &Stack, names: &Names, file: &str) -> Copy {
         format!("--quota-backend-bytes={}", stack.etcd.quota),
         "--unsafe-no-fsync".to_owned(),
     ];
-    let (mut mounts, mut volume) = (vec![incoming()], None);
+    arguments.extend(log_flag);
     if !is_plain {
         let files = [("cert-file", "tls.crt"), ("key-file", "tls.key"), ("trusted-ca-file", "ca.crt")];
         arguments.extend(files.map(|(flag, file)| format!("--{flag}={SERVER_TLS}/{file}")));
@@ -76,7 +82,7 @@ pub fn copy(stack: &Stack, names: &Names, file: &str) -> Copy {
         // As for members, each type of volume has a name of its own.
         let name = if provided.is_some() { "existing-tls" } else { "tls" };
         mounts.push(json!({ "name": name, "mountPath": SERVER_TLS, "readOnly": true }));
-        volume = Some(stateful_set::certificate(name, &names.server_secret().name, provided));
+        volumes.push(stateful_set::certificate(name, &names.server_secret().name, provided));
     }
-    Copy { restore, serve: container(stack, "serve", "etcd", json!(arguments), json!(mounts)), volume }
+    Copy { restore, serve: container(stack, "serve", "etcd", json!(arguments), json!(mounts)), volumes }
 }

@@ -1,9 +1,8 @@
-//! The pod that restores a snapshot into a new folder on the first member's volume, with
-//! nothing but etcd's own image.
+//! The pod that restores a snapshot into a new folder on the first member's volume.
 //!
 //! ```text
 //! receive   a scratch etcd, which takes the snapshot from this tool as from a leader
-//! restore   etcdutl, once the whole file is there and can be read
+//! restore   etcdutl, once the whole file is there
 //! ```
 //!
 //! Its folder is named after the pod's UID: no other attempt ever uses it. The new cluster gets
@@ -11,28 +10,18 @@
 
 use serde_json::{Value, json};
 
-use super::{SHARED, schedule};
-use crate::{
-    desired::{Names, stateful_set},
-    stack::Stack,
-    value::object::{DATA_MOUNT, Kind, Object, ObjectKey},
+use super::{
+    append,
+    receive::{container, incoming, key, pod, received_file},
 };
-
-/// The label with the first half of the snapshot's SHA-256; a whole one is too long.
-pub const SNAPSHOT_LABEL: &str = "etcdctl-stack/snapshot";
-
-/// The same pod, marked with the snapshot that it is for.
-pub fn for_snapshot(mut pod: Object, sha256: &str) -> Object {
-    let half: String = sha256.chars().take(32).collect();
-    pod.body["metadata"]["labels"][SNAPSHOT_LABEL] = json!(half);
-    pod
-}
-
-/// Where the scratch etcd listens for other members.
-pub const RECEIVER: u16 = 2380;
-
-/// Where that etcd keeps the snapshot.
-pub const FILE: &str = "/incoming/receiver/member/snap/7fffffffffffffff.snap.db";
+use crate::{
+    desired::Names,
+    stack::Stack,
+    value::{
+        object::{DATA_MOUNT, Object, ObjectKey},
+        quantity::Quantity,
+    },
+};
 
 /// The folder that a pod with this UID restores into.
 pub fn restored_folder(pod_uid: &str) -> String {
@@ -44,10 +33,6 @@ pub fn restorer(names: &Names) -> ObjectKey {
     key(names, "restore")
 }
 
-fn key(names: &Names, what: &str) -> ObjectKey {
-    ObjectKey::new(Kind::Pod, &names.namespace, &format!("{}-{what}", names.stack))
-}
-
 /// More revisions than a cluster ever writes until the next restore.
 const MANY: usize = 1_000_000_000;
 
@@ -56,7 +41,7 @@ const MANY: usize = 1_000_000_000;
 pub fn restore_pod(stack: &Stack, names: &Names, former: usize) -> Object {
     let (first, url) = (names.member(0), names.peer_url(0));
     let mut arguments =
-        restoring(FILE, &format!("{DATA_MOUNT}/{}", restored_folder("$(POD_UID)")), &first, &url);
+        restoring(&received_file(), &format!("{DATA_MOUNT}/{}", restored_folder("$(POD_UID)")), &first, &url);
     // Revisions that clients have seen are never given out again, and watches from one of them end
     // with an error, so that clients read everything again.
     // A snapshot may be from before or after any earlier restore, so each skips more than all of them
@@ -70,16 +55,28 @@ pub fn restore_pod(stack: &Stack, names: &Names, former: usize) -> Object {
         json!([{ "name": "POD_UID", "valueFrom": { "fieldRef": { "fieldPath": "metadata.uid" } } }]);
     let claim = json!({ "claimName": names.claim(0).name });
     let mut pod = pod(stack, names, "restore");
+    (pod.body["spec"]["initContainers"][0]["resources"], restorer["resources"]["requests"]) = shares(stack);
     pod.body["spec"]["containers"] = json!([restorer]);
-    if let Some(volumes) = pod.body["spec"]["volumes"].as_array_mut() {
-        volumes.push(json!({ "name": "data", "persistentVolumeClaim": claim }));
+    append(&mut pod.body["spec"]["volumes"], [json!({ "name": "data", "persistentVolumeClaim": claim })]);
+    // It may be the first to use the volume, which decides where the member runs.
+    if let Some(affinity) = &stack.placement.affinity {
+        pod.body["spec"]["affinity"] = affinity.clone();
     }
     pod
 }
 
-/// The folder that the containers of such a pod share.
-pub fn incoming() -> Value {
-    json!({ "name": "incoming", "mountPath": SHARED })
+/// The resources of the receiver, and the requests of what restores. Both run at once, and together they
+/// have to fit where the member was.
+fn shares(stack: &Stack) -> (Value, Value) {
+    let (mut requests, mut limits, mut rest) = (json!({}), json!({}), stack.resources.requests.clone());
+    for (name, usual) in [("cpu", Quantity::milli(100)), ("memory", Quantity::mebi(128))] {
+        let Some(all) = rest.get_mut(name) else { continue };
+        let share = usual.min(*all);
+        (requests[name], *all) = (json!(share), share.max(*all - share));
+        let most = if name == "cpu" { Quantity::milli(1000) } else { Quantity::mebi(256) };
+        stack.resources.limits.get(name).into_iter().for_each(|limit| limits[name] = json!(most.min(*limit)));
+    }
+    (json!({ "requests": requests, "limits": limits }), json!(rest))
 }
 
 /// Restores into a folder, for a cluster of one member.
@@ -93,59 +90,4 @@ pub fn restoring(file: &str, folder: &str, member: &str, url: &str) -> Vec<Strin
         format!("--initial-cluster={member}={url}"),
         format!("--initial-advertise-peer-urls={url}"),
     ]
-}
-
-/// A pod that takes a snapshot, and nothing else yet.
-pub fn pod(stack: &Stack, names: &Names, what: &str) -> Object {
-    let key = key(names, what);
-    let receive = [
-        "--name=receiver",
-        "--data-dir=/incoming/receiver",
-        "--listen-client-urls=http://127.0.0.1:2379",
-        "--advertise-client-urls=http://127.0.0.1:2379",
-        "--listen-peer-urls=http://127.0.0.1:2380",
-        "--initial-advertise-peer-urls=http://127.0.0.1:2380",
-        "--initial-cluster=receiver=http://127.0.0.1:2380",
-        "--max-snapshots=0",
-        "--unsafe-no-fsync",
-    ];
-    let mut receiver = container(stack, "receive", "etcd", json!(receive), json!([incoming()]));
-    receiver["restartPolicy"] = json!("Always");
-    receiver["startupProbe"] = json!({
-        "exec": { "command": ["/usr/local/bin/etcdutl", "snapshot", "status", FILE] },
-        "periodSeconds": 1,
-        "timeoutSeconds": 300,
-        "failureThreshold": 86400,
-    });
-    let mut spec = json!({
-        "restartPolicy": "Never",
-        "automountServiceAccountToken": false,
-        "enableServiceLinks": false,
-        "terminationGracePeriodSeconds": 1,
-        "securityContext": stateful_set::security(stack),
-        "initContainers": [receiver],
-        "volumes": [{ "name": "incoming", "emptyDir": {} }],
-    });
-    if let Some(affinity) = &stack.placement.affinity {
-        spec["affinity"] = affinity.clone();
-    }
-    stateful_set::run_as_members_do(&mut spec, stack);
-    let mut metadata = schedule::pod_metadata(stack, names);
-    (metadata["name"], metadata["namespace"]) = (json!(key.name), json!(key.namespace));
-    let body = json!({ "apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": spec });
-    Object { key, body }
-}
-
-pub fn container(stack: &Stack, name: &str, program: &str, arguments: Value, mounts: Value) -> Value {
-    json!({
-        "name": name,
-        "image": stateful_set::image(stack),
-        "imagePullPolicy": stack.image.pull_policy,
-        "command": [format!("/usr/local/bin/{program}")],
-        "args": arguments,
-        "resources": { "requests": stack.resources.requests, "limits": stack.resources.limits },
-        "securityContext": stateful_set::locked_down(),
-        "terminationMessagePolicy": "FallbackToLogsOnError",
-        "volumeMounts": mounts,
-    })
 }

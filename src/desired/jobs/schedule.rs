@@ -1,4 +1,5 @@
-//! What is done to a stack on a schedule: its CronJobs, and what their pods have in common.
+//! What is done to a stack on a schedule: its CronJobs, and what their pods have in common with those
+//! that run once.
 
 use std::collections::BTreeMap;
 
@@ -13,17 +14,13 @@ use crate::{
 /// Where the operator's certificate is mounted.
 pub const CLIENT_TLS: &str = "/etc/etcd/tls/client";
 
+/// After how many seconds a pod ends if nobody is left to delete it.
+pub const LONGEST: u32 = 4 * 3600;
+
 /// A CronJob that runs this pod, one at a time. A job that failed is not tried again, unless the
 /// caller says so: the next one comes by itself.
 pub fn cron_job(stack: &Stack, names: &Names, key: ObjectKey, at: &str, mut pod: Value) -> Object {
-    stateful_set::run_as_members_do(&mut pod, stack);
-    if let Some(nodes) = stack.placement.affinity.as_ref().and_then(|all| all.get("nodeAffinity")) {
-        pod["affinity"] = json!({ "nodeAffinity": nodes });
-    }
-    pod["restartPolicy"] = json!("Never");
-    pod["automountServiceAccountToken"] = json!(false);
-    pod["enableServiceLinks"] = json!(false);
-    pod["securityContext"] = stateful_set::security(stack);
+    run_once(&mut pod, stack);
     let spec = json!({
         "schedule": at,
         "timeZone": "Etc/UTC",
@@ -32,16 +29,37 @@ pub fn cron_job(stack: &Stack, names: &Names, key: ObjectKey, at: &str, mut pod:
         "jobTemplate": { "spec": {
             "backoffLimit": 0,
             // One that hangs, or whose pod no node takes, would keep the next from starting.
-            "activeDeadlineSeconds": 4 * 3600,
+            "activeDeadlineSeconds": LONGEST,
             "template": { "metadata": pod_metadata(stack, names), "spec": pod },
         } },
     });
     labels::object(stack, names, key, json!({ "spec": spec }))
 }
 
+/// Lets a pod run once, as members do. It ignores their rules about other pods: members may be on
+/// every node that those allow.
+pub fn run_once(pod: &mut Value, stack: &Stack) {
+    stateful_set::run_as_members_do(pod, stack);
+    if let Some(nodes) = stack.placement.affinity.as_ref().and_then(|all| all.get("nodeAffinity")) {
+        pod["affinity"] = json!({ "nodeAffinity": nodes });
+    }
+    pod["restartPolicy"] = json!("Never");
+    pod["automountServiceAccountToken"] = json!(false);
+    pod["enableServiceLinks"] = json!(false);
+    pod["securityContext"] = stateful_set::security(stack);
+}
+
+/// A pod with this spec.
+pub fn pod(stack: &Stack, names: &Names, key: ObjectKey, spec: Value) -> Object {
+    let mut metadata = pod_metadata(stack, names);
+    (metadata["name"], metadata["namespace"]) = (json!(key.name), json!(key.namespace));
+    let body = json!({ "apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": spec });
+    Object { key, body }
+}
+
 /// As for members, because policies may require these or a service mesh may go by them. But these
 /// pods have no metrics and other containers, and a sidecar would keep them from ending.
-pub fn pod_metadata(stack: &Stack, names: &Names) -> Value {
+fn pod_metadata(stack: &Stack, names: &Names) -> Value {
     let (mut labels, mut annotations) = (stack.pod.labels.clone(), stack.pod.annotations.clone());
     labels.retain(|name, _| !names.inherited.labels.contains_key(name));
     labels.extend(pod_labels(names));
@@ -61,11 +79,20 @@ pub fn pod_labels(names: &Names) -> BTreeMap<String, String> {
         .into()
 }
 
+/// Whether a pod has them.
+pub fn is_job_of(names: &Names, pod: &Object) -> bool {
+    pod_labels(names).iter().all(|(name, value)| pod.label(name) == Some(value))
+}
+
 /// The URL of every member.
 pub fn endpoints(stack: &Stack, names: &Names) -> Vec<String> {
+    (0..usize::from(stack.members)).map(|ordinal| endpoint(stack, names, ordinal)).collect()
+}
+
+/// The URL of one.
+pub fn endpoint(stack: &Stack, names: &Names, ordinal: usize) -> String {
     let scheme = if stack.tls.clients == ClientTls::Off { "http" } else { "https" };
-    let url = |ordinal: usize| format!("{scheme}://{}:{}", names.host(ordinal), names.ports.client);
-    (0..usize::from(stack.members)).map(url).collect()
+    format!("{scheme}://{}:{}", names.host(ordinal), names.ports.client)
 }
 
 /// The volume with the operator's certificate.

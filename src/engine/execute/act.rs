@@ -55,6 +55,7 @@ impl<W: World> Run<'_, W> {
                 self.delete_if_ours(key, uid).await
             }
             Action::StopMembers { object, expects, take } => self.stop_members(object, expects, take).await,
+            Action::StageSnapshot { snapshot, pod } => self.stage_snapshot(snapshot, pod).await,
             Action::Restore { snapshot, claim, pod } => self.restore(snapshot.as_ref(), claim, pod).await,
             Action::EndPods { ordinals } => self.end_pods(ordinals).await,
             Action::RestartTogether { ordinals } => self.restart_together(ordinals).await,

@@ -314,6 +314,7 @@ mod tests {
             capacity: None,
             growing: None,
             prunable: false,
+            is_exclusive: false,
             folder: None,
         };
         assert_eq!(describe_claim(&claim("Bound", false)), None);

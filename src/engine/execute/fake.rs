@@ -114,21 +114,7 @@ impl Fake {
         };
         let (stop, mut quiet) = (Stop::default(), |_| {});
         let journal = self.state().journal.clone();
-        let mut run = Run {
-            world: super::Held::new(self),
-            names: &self.names,
-            options: &options,
-            stop: &stop,
-            events: &mut quiet,
-            journal,
-            number: 1,
-            guards: Vec::new(),
-            acted: 0,
-            said: String::new(),
-            answered: None,
-            left_alone: BTreeSet::new(),
-            replaced: BTreeMap::new(),
-        };
+        let mut run = Run { journal, number: 1, ..Run::new(self, &self.names, &options, &stop, &mut quiet) };
         work(&mut run).now_or_never().expect("nothing here waits")
     }
 
@@ -212,6 +198,7 @@ fn claim(name: &str, ordinal: usize) -> Claim {
         capacity: None,
         growing: None,
         prunable: false,
+        is_exclusive: false,
         folder: None,
     }
 }

@@ -37,6 +37,7 @@ impl<W: World> Run<'_, W> {
             },
             Guard::ClaimIsNot { ordinal, uid } => self.require_other_claim(*ordinal, uid).await,
             Guard::ClaimsStay { ordinals } => self.claims_stay(ordinals).await,
+            Guard::SnapshotStaged { pod } => self.still_staged(pod).await,
             Guard::SameData => self.same_data().await,
             Guard::NobodyMarkedRemoved => self.nobody_marked_removed().await,
             Guard::NothingOfOthers => self.require_no_foreign_objects().await,

@@ -68,6 +68,7 @@ impl<'a, W: World> Held<'a, W> {
         fn adopt(object: &Object, uid: &str, version: Option<&str>) -> ();
         fn remove_at(key: &ObjectKey, uid: &str, version: &str, pointer: &str) -> ();
         fn delete(key: &ObjectKey, uid: &str) -> ();
+        fn hurry_members() -> ();
         fn set_aside(namespace: &str, release: &str) -> ();
         fn run_in(ordinal: usize, container: &str, script: &str) -> ();
         fn delete_as_read(object: &Object) -> ();
@@ -82,6 +83,7 @@ impl<'a, W: World> Held<'a, W> {
         fn change(via: usize, change: &Change) -> ();
         fn change_auth(via: usize, change: &access::Change, password: Option<&SecretVersion>) -> ();
         fn send_snapshot(pod: &ObjectKey, file: &SnapshotFile) -> ();
+        fn mark_stopped(pod: &ObjectKey) -> ();
         fn snapshot(via: usize, confirmed: Confirmed) -> Snapshot;
         fn write_journal(journal: &Journal) -> ();
     }

@@ -3,7 +3,7 @@
 use std::{
     collections::BTreeMap,
     hash::{BuildHasher, Hasher, RandomState},
-    path::{Path, PathBuf},
+    path::PathBuf,
     time::Duration,
 };
 
@@ -12,14 +12,17 @@ use tokio::sync::Mutex;
 
 use super::{Failure, World};
 use crate::{
-    backup::snapshot::{self, Confirmed, Place},
+    backup::{
+        self,
+        snapshot::{self, Confirmed},
+    },
     clients::{
         etcd::{self, Change},
         kubernetes::{self, Expect, Lock, Reader, Version, Writer},
         pki::{self, Signer},
         tunnel,
     },
-    desired::{Names, RECEIVER},
+    desired::{Names, RECEIVER, fetching},
     plan::SnapshotFile,
     value::{
         access::{self, SecretVersion},
@@ -27,11 +30,13 @@ use crate::{
         member::{Alarm, DataHash, Id, Membership, Status},
         object::{Kind, Object, ObjectKey},
         quantity::Quantity,
+        transfer::{Mark, Transfer},
     },
     world::observed::{self, Claim, Conflict, Journal, Lookup, Neighbours, Node, Pod, journal::Snapshot},
 };
 
 mod members;
+mod snapshots;
 
 /// How long the lock stays valid without being renewed, in seconds. The next run waits
 /// this long if a run has died.
@@ -52,7 +57,7 @@ pub struct LiveWorld {
     journal: Mutex<Option<Version>>,
     credentials: Mutex<Option<Credentials>>,
     members: Mutex<BTreeMap<usize, etcd::Client>>,
-    snapshots: Option<PathBuf>,
+    snapshots: snapshots::Places,
 }
 
 impl LiveWorld {
@@ -83,7 +88,7 @@ impl LiveWorld {
             journal: Mutex::new(None),
             credentials: Mutex::new(None),
             members: Mutex::new(BTreeMap::new()),
-            snapshots,
+            snapshots: snapshots::Places::new(snapshots),
         })
     }
 
@@ -122,15 +127,16 @@ impl LiveWorld {
         }
     }
 
-    /// Does something that takes long while holding the lock.
-    async fn while_holding_lock<T>(
+    /// Does something that takes long, and calls `hold` meanwhile, which can end it.
+    async fn holding<T>(
         &self,
+        hold: impl AsyncFn() -> Result<(), Failure>,
         work: impl Future<Output = Result<T, Failure>>,
     ) -> Result<T, Failure> {
         let hold = async {
             loop {
                 tokio::time::sleep(Duration::from_secs(2)).await;
-                if let Err(failure) = self.hold_lock().await {
+                if let Err(failure) = hold().await {
                     return failure;
                 }
             }
@@ -141,10 +147,32 @@ impl LiveWorld {
         }
     }
 
-    fn snapshot_folder(&self) -> Result<&Path, Failure> {
-        self.snapshots.as_deref().ok_or_else(|| {
-            Failure::Refused("no snapshot folder is set: choose one with --snapshot-dir".to_owned())
-        })
+    /// Moves a snapshot, which changes nothing in the cluster. So it goes on while the lock cannot be
+    /// renewed, and only ends if another run has taken it. The next write needs the lock again.
+    async fn while_moving<T>(&self, work: impl Future<Output = Result<T, Failure>>) -> Result<T, Failure> {
+        self.holding(async || self.renew_lock().await.map(drop), work).await
+    }
+
+    /// Renews the lock if it is due. Fails if another run has it, and returns why if it has run out.
+    async fn renew_lock(&self) -> Result<Option<kubernetes::Error>, Failure> {
+        let mut held = self.lock.lock().await;
+        let now = self.now();
+        if now.duration_since(held.1) < RENEW {
+            return Ok(None);
+        }
+        match self.writer.renew(&mut held.0, now).await {
+            Ok(()) => {
+                held.1 = now;
+                Ok(None)
+            }
+            Err(error) if error.is_stale() => Err(Failure::LockLost(error.to_string())),
+            // A busy API server is no reason to stop while the lock is still valid. The
+            // request itself may have taken long.
+            Err(error) => {
+                let valid = SignedDuration::from_secs(i64::from(UNRENEWED_SECONDS));
+                Ok((self.now().duration_since(held.1) >= valid).then_some(error))
+            }
+        }
     }
 }
 
@@ -237,6 +265,16 @@ impl World for LiveWorld {
             self.members.lock().await.remove(&ordinal);
         }
         deleted.map_err(Failure::from)
+    }
+
+    async fn hurry_members(&self) -> Result<(), Failure> {
+        let Lookup::Found(pods) = self.reader.pods(&self.names).await? else { return Ok(()) };
+        let delete = async |pod: &Pod| {
+            let key = ObjectKey::new(Kind::Pod, &self.names.namespace, &pod.name);
+            self.writer.delete_within(&key, &pod.uid, Some(2)).await
+        };
+        let members = pods.iter().filter(|pod| self.names.ordinal_named(&pod.name).is_some());
+        Ok(futures::future::try_join_all(members.map(delete)).await.map(drop)?)
     }
 
     async fn set_aside(&self, namespace: &str, release: &str) -> Result<(), Failure> {
@@ -353,8 +391,8 @@ impl World for LiveWorld {
     }
 
     async fn change(&self, via: usize, change: &Change) -> Result<(), Failure> {
-        let changed =
-            self.while_holding_lock(self.ask(via, async |member| member.change(change).await)).await?;
+        let changing = self.ask(via, async |member| member.change(change).await);
+        let changed = self.holding(async || self.hold_lock().await, changing).await?;
         changed.map_err(|error| match (change, error) {
             (Change::AddLearner(_), error @ (etcd::Error::PeerUrlExists | etcd::Error::MemberExists))
             | (Change::Remove(_), error @ etcd::Error::MemberNotFound)
@@ -384,12 +422,7 @@ impl World for LiveWorld {
     }
 
     async fn snapshot(&self, via: usize, confirmed: Confirmed) -> Result<Snapshot, Failure> {
-        let folder = self.snapshot_folder()?;
-        let place = Place { folder, namespace: &self.names.namespace, stack: &self.names.stack };
-        let now = self.now();
-        let save = async |client| snapshot::save(&client, confirmed, place, now).await;
-        let snapshot::Saved { path, revision, sha256, bytes: _ } = self.download(via, save).await?;
-        Ok(Snapshot { path: path.display().to_string(), revision, sha256, saved_at: now })
+        self.save_snapshot(via, confirmed).await
     }
 
     async fn marked_removed(&self, via: usize, among: &[Id]) -> Result<Vec<Id>, Failure> {
@@ -398,11 +431,24 @@ impl World for LiveWorld {
     }
 
     async fn send_snapshot(&self, pod: &ObjectKey, file: &SnapshotFile) -> Result<(), Failure> {
+        self.while_moving(self.send(pod, file)).await
+    }
+
+    async fn mark_stopped(&self, pod: &ObjectKey) -> Result<(), Failure> {
         let dial = tunnel::dial(&self.reader, pod.clone(), RECEIVER);
-        self.while_holding_lock(async {
-            Ok(snapshot::send(&dial, Path::new(&file.path), Some(&file.sha256)).await?)
-        })
-        .await
+        Ok(etcd::send_mark(&dial, Mark::Stopped).await?)
+    }
+
+    async fn with_room(&self, pod: Object, file: &SnapshotFile) -> Object {
+        self.sized(pod, file).await
+    }
+
+    fn fetching(&self, pod: &Object, file: &SnapshotFile) -> Option<Object> {
+        fetching(pod, &self.snapshots.desired.as_ref()?.stack, &file.path.parse().ok()?, &file.sha256)
+    }
+
+    async fn transfer_in(&self, pod: &ObjectKey) -> Option<Transfer> {
+        backup::transfer_in(&self.reader, pod).await
     }
 
     async fn journal(&self) -> Result<Journal, Failure> {
@@ -441,27 +487,9 @@ impl World for LiveWorld {
     }
 
     async fn hold_lock(&self) -> Result<(), Failure> {
-        let mut held = self.lock.lock().await;
-        let now = self.now();
-        let since = now.duration_since(held.1);
-        if since < RENEW {
-            return Ok(());
-        }
-        match self.writer.renew(&mut held.0, now).await {
-            Ok(()) => {
-                held.1 = now;
-                Ok(())
-            }
-            Err(error) if error.is_stale() => Err(Failure::LockLost(error.to_string())),
-            // A busy API server is no reason to stop while the lock is still valid. The
-            // request itself may have taken long.
-            Err(_)
-                if self.now().duration_since(held.1)
-                    < SignedDuration::from_secs(i64::from(UNRENEWED_SECONDS)) =>
-            {
-                Ok(())
-            }
-            Err(error) => Err(Failure::LockLost(format!("it could not be renewed: {error}"))),
+        match self.renew_lock().await? {
+            None => Ok(()),
+            Some(error) => Err(Failure::LockLost(format!("it could not be renewed: {error}"))),
         }
     }
 }

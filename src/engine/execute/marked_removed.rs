@@ -16,7 +16,9 @@ impl<W: World> Run<'_, W> {
         let mut marked = BTreeSet::new();
         for voter in self.voters(&membership) {
             self.say(format!("{} to send its database", self.names.member(voter)));
-            let read = async |run: &mut Self| Ok(run.world.marked_removed(voter, &ids).await);
+            let read = async |run: &mut Self| {
+                run.moving(async |world| world.marked_removed(voter, &ids).await).await
+            };
             marked.extend(self.repeated(SECOND, read).await?);
         }
         let members = membership.members.iter().filter(|member| marked.contains(&member.id));

@@ -16,7 +16,7 @@ impl<W: World> Run<'_, W> {
     pub(super) async fn begin(&mut self, plan: &Plan) -> Result<(), Halt> {
         self.journal = self.world.journal().await.map_err(Halt::from)?;
         self.follow_folder().await?;
-        self.end_former_restore(plan).await?;
+        self.end_former_pods(plan).await?;
         if self.journal.place.is_none() || self.journal.cluster_id.is_none() {
             self.journal.place = Some(self.names.data_place());
         }

@@ -1,21 +1,22 @@
-//! Stops all members, and restores a snapshot into a new folder on the first one's volume.
+//! Brings a snapshot into the cluster, stops all members, and restores it into a new folder on the
+//! first one's volume.
 //!
 //! The snapshot is complete in its folder, and recorded in the journal, before any member looks
 //! there. Members look there once the bootstrap ConfigMap names the folder, which is one write.
 
-use super::{
-    Failure, Halt, Run, World,
-    until::{Probe, SOON, or_later},
-};
+use super::{Halt, Run, World, deliver::Goal, until::SOON};
 use crate::{
-    desired::{ORDINALS, SNAPSHOT_LABEL, data_folder, for_snapshot, restored_folder, restorer},
+    desired::{
+        ORDINALS, SNAPSHOT_LABEL, data_folder, for_snapshot, from_holder, holder, is_job_of, restored_folder,
+        restorer, saver,
+    },
     plan::{Expects, Plan, SnapshotFile},
     value::object::{Object, ObjectKey},
     world::{
         observed::{Conflict, DormantCluster, journal::BootstrapRecord},
         rules::{
             leftovers::abandons_restore,
-            restorer::{Progress, progress},
+            restorer::{Progress, is_of_use, progress},
         },
     },
 };
@@ -31,6 +32,12 @@ impl<W: World> Run<'_, W> {
         for ordinal in 0..ORDINALS {
             self.disarm_stop_hook(ordinal).await?;
         }
+        // The leader would wait seven seconds for a member to take over that is stopping too. The kubelet
+        // goes by the first grace period that it is given, so this comes first.
+        if self.journal.run.as_ref().is_some_and(|run| run.intended.restore.is_some()) {
+            self.expected(object, expects).await?;
+            drop(self.world.hurry_members().await);
+        }
         self.repeated(SOON, async |run| {
             let live = run.expected(object, expects).await?;
             let uid = live.as_ref().and_then(Object::uid);
@@ -40,17 +47,69 @@ impl<W: World> Run<'_, W> {
         .await
     }
 
-    /// Deletes the pod of a restore that was given up, which would keep the first member's volume.
-    pub(super) async fn end_former_restore(&mut self, plan: &Plan) -> Result<(), Halt> {
-        if abandons_restore(&self.journal, &plan.steps) { self.end_restorer().await } else { Ok(()) }
+    /// Deletes the pods that an interrupted run has left, and that this one does not need. Those of a
+    /// restore would keep the first member's volume.
+    pub(super) async fn end_former_pods(&mut self, plan: &Plan) -> Result<(), Halt> {
+        let mut left: Vec<ObjectKey> =
+            self.journal.unfinished().map(|_| saver(self.names)).into_iter().collect();
+        if abandons_restore(&self.journal, &plan.steps) {
+            left.extend([restorer(self.names), holder(self.names)]);
+        }
+        for key in left {
+            if let Some(uid) = self.delete_job(&key).await? {
+                self.gone(&key, &uid).await?;
+            }
+        }
+        Ok(())
     }
 
-    async fn end_restorer(&mut self) -> Result<(), Halt> {
-        let key = restorer(self.names);
-        match self.look(&key).await?.and_then(|found| found.uid().map(str::to_owned)) {
-            Some(uid) => self.end_pod(&key, &uid).await,
-            None => Ok(()),
+    /// Deletes a pod if it has this stack's labels, and returns its uid.
+    async fn delete_job(&mut self, key: &ObjectKey) -> Result<Option<String>, Halt> {
+        let found = self.look(key).await?.filter(|found| is_job_of(self.names, found));
+        let Some(uid) = found.as_ref().and_then(Object::uid) else { return Ok(None) };
+        self.delete(key, uid).await?;
+        Ok(Some(uid.to_owned()))
+    }
+
+    /// Brings the snapshot into a pod, unless it is there.
+    pub(super) async fn stage_snapshot(&mut self, file: &SnapshotFile, pod: &Object) -> Result<(), Halt> {
+        if self.restored(&file.sha256).await?.is_some() {
+            return Ok(());
         }
+        match self.deliver(for_snapshot(pod.clone(), &file.sha256), file, Goal::Held).await {
+            Err(Halt::Stopped { reason, mut details }) => {
+                let way_out = match self.cannot_start(&pod.key).await {
+                    true => "; if that pod cannot run beside the members, add `--stop-first`",
+                    false => "",
+                };
+                details.push(format!("no member was stopped{way_out}"));
+                Err(Halt::Stopped { reason, details })
+            }
+            staged => staged.map(drop),
+        }
+    }
+
+    async fn cannot_start(&self, pod: &ObjectKey) -> bool {
+        matches!(self.world.object(pod).await.found().map(progress), Some(Progress::Waits(_)))
+    }
+
+    /// Fails if the pod has lost the snapshot since then.
+    pub(super) async fn still_staged(&mut self, key: &ObjectKey) -> Result<(), Halt> {
+        if self.journal.set_aside.values().any(|one| one.is_new) {
+            return Ok(());
+        }
+        let found =
+            self.look(key).await?.filter(|found| found.body.pointer("/metadata/deletionTimestamp").is_none());
+        let what = match found.as_ref().map(progress) {
+            Some(Progress::Holds | Progress::Done) => return Ok(()),
+            Some(Progress::Evicted(how)) => how,
+            Some(_) => "no longer has the snapshot".to_owned(),
+            None => "was deleted or evicted".to_owned(),
+        };
+        Err(Halt::Stopped {
+            reason: format!("{} {what}", key.name),
+            details: vec!["no member was stopped; `apply` brings the snapshot in again".to_owned()],
+        })
     }
 
     /// Restores the snapshot, unless that is done.
@@ -67,10 +126,26 @@ impl<W: World> Run<'_, W> {
         };
         if self.restored(&file.sha256).await?.is_none() {
             self.claim_exists(claim).await?;
-            let folder = self.restore_with(&for_snapshot(pod.clone(), &file.sha256), &file).await?;
-            self.record_restored(folder, &file.sha256).await?;
+            let mut pod = for_snapshot(pod.clone(), &file.sha256);
+            if let Some(held) = self.look(&holder(self.names)).await?
+                && is_of_use(&held, &pod, SNAPSHOT_LABEL)
+                && progress(&held) == Progress::Holds
+            {
+                pod = from_holder(pod, &held);
+            }
+            let restored = self.deliver(pod, &file, Goal::Restored).await;
+            // The two volumes may not fit on one node. The next run then sends the snapshot again.
+            if matches!(restored, Err(Halt::Stopped { .. })) && self.cannot_start(&restorer(self.names)).await
+            {
+                self.delete_job(&holder(self.names)).await?;
+            }
+            let uid = restored?;
+            self.record_restored(restored_folder(&uid), &file.sha256).await?;
         }
-        self.end_restorer().await?;
+        // Neither writes to the restored folder any more, so the first member need not wait for them.
+        for key in [restorer(self.names), holder(self.names)] {
+            self.delete_job(&key).await?;
+        }
         // That took a while, and members may have been started since.
         for guard in self.guards.clone() {
             self.guard(&guard).await?;
@@ -99,64 +174,6 @@ impl<W: World> Run<'_, W> {
             Ok(run.world.create(claim).await)
         })
         .await
-    }
-
-    /// Runs the pod to its end, and returns the folder that it restored into.
-    async fn restore_with(&mut self, pod: &Object, file: &SnapshotFile) -> Result<String, Halt> {
-        // The stack file may have been corrected since an earlier run created it.
-        if let Some(found) = self.look(&pod.key).await?
-            && matches!(progress(&found), Progress::Waits(_))
-        {
-            self.end_pod(&pod.key, found.uid().unwrap_or_default()).await?;
-        }
-        let (name, mut is_sent) = (&pod.key.name, false);
-        self.until_nothing_lacks(async |run| {
-            let Some(found) = run.restoring_pod(pod).await? else { return Ok(Probe::Again) };
-            let uid = found.uid().unwrap_or_default();
-            Ok(match progress(&found) {
-                Progress::Done => Probe::Done(restored_folder(uid)),
-                Progress::Failed(why) => {
-                    run.end_pod(&pod.key, uid).await?;
-                    return Err(Halt::because(format!("the snapshot could not be restored: {why}")));
-                }
-                Progress::Restores => Probe::NotYet(format!("{name} to restore the snapshot")),
-                Progress::Waits(why) => Probe::NotYet(format!("{name} to start{why}")),
-                Progress::Receives => {
-                    let missing = format!("{name} to receive the snapshot");
-                    run.say(missing.clone());
-                    let is_first =
-                        or_later(run.world.send_snapshot(&pod.key, file).await)?.is_ok() && !is_sent;
-                    is_sent |= is_first;
-                    // Sending a large one may take all of the time.
-                    if is_first { Probe::Progress(missing) } else { Probe::NotYet(missing) }
-                }
-            })
-        })
-        .await
-    }
-
-    /// The live pod that restores this snapshot. If there is none yet, does the next thing for it.
-    async fn restoring_pod(&mut self, pod: &Object) -> Result<Option<Object>, Halt> {
-        let Some(found) = self.look(&pod.key).await? else {
-            return match self.world.create(pod).await {
-                Ok(()) | Err(Failure::Unknown(_) | Failure::Stale(_)) => {
-                    self.pause(SOON).await.map(|()| None)
-                }
-                Err(failure) => Err(failure.into()),
-            };
-        };
-        let is_leaving = found.body.pointer("/metadata/deletionTimestamp").is_some();
-        if is_leaving || found.label(SNAPSHOT_LABEL) != pod.label(SNAPSHOT_LABEL) {
-            self.end_pod(&pod.key, found.uid().unwrap_or_default()).await?;
-            return Ok(None);
-        }
-        Ok(Some(found))
-    }
-
-    /// Deletes the pod, and waits until it is gone: until then it may use the volume.
-    async fn end_pod(&mut self, key: &ObjectKey, uid: &str) -> Result<(), Halt> {
-        self.delete(key, uid).await?;
-        self.gone(key, uid).await
     }
 
     async fn record_restored(&mut self, folder: String, sha256: &str) -> Result<(), Halt> {

@@ -35,7 +35,7 @@ impl<W: World> Run<'_, W> {
             let name = self.names.member(*ordinal);
             self.say(format!("{name} to send a snapshot"));
             let status = self.answer(*ordinal).await?;
-            let saved = self.world.snapshot(*ordinal, Confirmed::No).await?;
+            let saved = self.moving(async |world| world.snapshot(*ordinal, Confirmed::No).await).await??;
             (self.events)(Event::StepSaved { number: self.number, path: saved.path.clone() });
             all.push((status, saved));
         }
@@ -50,9 +50,16 @@ impl<W: World> Run<'_, W> {
             let mut reason = "no voter is healthy".to_owned();
             for via in run.followers_first().await? {
                 run.say(format!("{} to send a snapshot", run.names.member(via)));
-                match or_later(run.world.snapshot(via, Confirmed::ByQuorum).await)? {
+                match or_later(
+                    run.moving(async |world| world.snapshot(via, Confirmed::ByQuorum).await).await?,
+                )? {
                     Ok(saved) => return Ok(Probe::Done(saved)),
-                    Err(failed) => reason = failed,
+                    Err(failed) => {
+                        if failed != reason {
+                            (run.events)(Event::StepNote { number: run.number, text: failed.clone() });
+                        }
+                        reason = failed;
+                    }
                 }
             }
             Ok(Probe::NotYet(reason))

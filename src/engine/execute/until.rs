@@ -82,9 +82,18 @@ impl<W: World> Run<'_, W> {
     /// Reports what is missing until nothing is, for as long as a step may take.
     pub(super) async fn until_nothing_lacks<T>(
         &mut self,
+        probe: impl AsyncFnMut(&mut Self) -> Result<Probe<T, String>, Halt>,
+    ) -> Result<T, Halt> {
+        self.until_nothing_lacks_every(SECOND, probe).await
+    }
+
+    /// The same with another pause.
+    pub(super) async fn until_nothing_lacks_every<T>(
+        &mut self,
+        pause: Duration,
         mut probe: impl AsyncFnMut(&mut Self) -> Result<Probe<T, String>, Halt>,
     ) -> Result<T, Halt> {
-        let found = self.until(Deadline::Step, SECOND, async |run| {
+        let found = self.until(Deadline::Step, pause, async |run| {
             let found = probe(run).await?;
             if let Probe::NotYet(missing) | Probe::Progress(missing) = &found {
                 run.say(missing.clone());

@@ -16,6 +16,7 @@ use crate::{
         member::{Alarm, DataHash, Id, Membership, Status},
         object::{Object, ObjectKey},
         quantity::Quantity,
+        transfer::Transfer,
     },
     world::observed::{Claim, Conflict, Event, Journal, Lookup, Neighbours, Node, Pod, journal::Snapshot},
 };
@@ -68,6 +69,11 @@ pub trait World {
     /// Deletes the object with this uid, gracefully. Does nothing if it is gone or was
     /// recreated. The object may continue to exist for a while.
     async fn delete(&self, key: &ObjectKey, uid: &str) -> Result<(), Failure>;
+    /// Deletes the pods of all members, which are killed unless they stop within seconds. Only saves
+    /// time, so it may do nothing.
+    async fn hurry_members(&self) -> Result<(), Failure> {
+        Ok(())
+    }
     /// Sets a Helm release aside. Does nothing if that is already done.
     async fn set_aside(&self, namespace: &str, release: &str) -> Result<(), Failure>;
     /// Runs a script in a container of a member's pod, and fails if the script does.
@@ -133,8 +139,24 @@ pub trait World {
         password: Option<&SecretVersion>,
     ) -> Result<(), Failure>;
     /// Sends the snapshot in this file to the pod that waits for it, unless the file has changed.
-    /// Does nothing if the pod has a whole one.
+    /// [`Failure::Refused`] if it broke off: it is not sent again.
     async fn send_snapshot(&self, pod: &ObjectKey, file: &SnapshotFile) -> Result<(), Failure>;
+    /// Tells a pod that keeps a snapshot that the members have stopped. Does nothing if it knows.
+    async fn mark_stopped(&self, pod: &ObjectKey) -> Result<(), Failure> {
+        Err(Failure::Refused(format!("`{pod}` cannot be reached")))
+    }
+    /// This pod, with the disk that it needs for the snapshot.
+    async fn with_room(&self, pod: Object, _file: &SnapshotFile) -> Object {
+        pod
+    }
+    /// This pod, changed so that it reads the snapshot from its bucket; `None` if no pod can.
+    fn fetching(&self, _pod: &Object, _file: &SnapshotFile) -> Option<Object> {
+        None
+    }
+    /// How far such a pod has got; `None` if it does not say.
+    async fn transfer_in(&self, _pod: &ObjectKey) -> Option<Transfer> {
+        None
+    }
     /// Saves a snapshot of one voter's database, and verifies it.
     async fn snapshot(&self, via: usize, confirmed: Confirmed) -> Result<Snapshot, Failure>;
     /// Which of these members one voter's database marks as removed.

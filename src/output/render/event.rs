@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use super::style::{Style, count, visible};
 use crate::{
     plan::Ending,
-    report::{Event, Outcome, Report},
+    report::{Event, Outcome, Report, WayBack},
 };
 
 /// The next command to run, and what for.
@@ -31,10 +31,16 @@ pub(super) fn words(end: Option<Ending>) -> Words {
 /// Columns of how long a step took.
 const TIME: usize = 8;
 
-/// One line for an event; `None` for one that only a live display shows.
+/// One line for an event; `None` for one that only a live display shows, or that follows the report.
 pub fn event(event: &Event, style: Style) -> Option<String> {
     match event {
-        Event::StepStart { .. } => None,
+        Event::StepStart { .. } | Event::ClusterDown { .. } => None,
+        Event::StepTransfer { number, transfer } => {
+            Some(style.wrap(&format!(" … {number:>2} "), 6, &super::transfer(transfer)))
+        }
+        Event::StepNote { number, text } => {
+            Some(style.wrap(&format!(" {} {number:>2} ", style.mind("!")), 6, text))
+        }
         Event::StepProgress { number, waiting_for } => {
             Some(style.wrap(&format!(" … {number:>2} "), 6, &format!("waiting for {waiting_for}")))
         }
@@ -106,6 +112,24 @@ pub fn report(report: &Report, end: Option<Ending>, target: &str, style: Style) 
         text.push_str(&next(left, command, target, style));
     }
     text
+}
+
+/// The last lines of a run that leaves the cluster down. The commands are never wrapped.
+pub fn cluster_down(way_back: Option<WayBack>, target: &str, style: Style) -> String {
+    let mut text = format!("{}\n", style.bad("The cluster is down, and stays down until you act."));
+    for (purpose, flags) in ways_out(way_back) {
+        let _infallible = writeln!(text, "  {purpose}:\n    etcdctl-stack apply {target}{flags}");
+    }
+    text
+}
+
+/// What each way out of an outage is for, and its flags.
+pub(super) fn ways_out(way_back: Option<WayBack>) -> impl Iterator<Item = (&'static str, &'static str)> {
+    let back = way_back.map(|way| match way {
+        WayBack::Abandon => ("To start the members with the data that they had", " --abandon"),
+        WayBack::Previous => ("To return to the data that they had", " --restore previous"),
+    });
+    [("To resume", "")].into_iter().chain(back)
 }
 
 /// Which parts of an interrupted step were done, and which were not.

@@ -6,7 +6,7 @@ use crate::plan::{Intent, OPERATIONS};
 /// The flags, ready to copy. Destroying and releasing the stack are not among
 /// them: each is a command of its own.
 pub fn asked(intent: &Intent) -> Vec<String> {
-    let Intent { delete, skip_snapshot, abandon, verify, .. } = intent;
+    let Intent { delete, skip_snapshot, stop_first, abandon, verify, .. } = intent;
     let mut flags = Vec::new();
     for operation in OPERATIONS {
         flags.extend((operation.typed)(intent).into_iter().map(|typed| match typed.value {
@@ -20,6 +20,7 @@ pub fn asked(intent: &Intent) -> Vec<String> {
     flags.extend((!delete.is_empty()).then(|| format!("--delete {}", quoted(&delete.join(",")))));
     let flag = |name: &str, given: bool| given.then(|| name.to_owned());
     flags.extend(flag("--skip-snapshot", *skip_snapshot));
+    flags.extend(flag("--stop-first", *stop_first));
     flags.extend(flag("--abandon", *abandon));
     flags.extend(flag("--verify", *verify));
     flags

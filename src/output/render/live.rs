@@ -10,7 +10,7 @@ use super::{
     status::cells,
     style::{Style, padded, plain, visible},
 };
-use crate::report::status::MemberStatus;
+use crate::{report::status::MemberStatus, value::transfer::Transfer};
 
 /// Erases the picture, so that the transcript can continue in its place.
 const ERASE: &str = "\r\u{1b}[K\u{1b}[J";
@@ -52,6 +52,14 @@ pub fn step(title: &str, waiting_for: Option<&str>, elapsed: Duration, style: St
     let waiting = waiting_for.map(|what| format!(", waiting for {what}")).unwrap_or_default();
     let title = style.wrap(&format!(" {spinner} "), 6, title);
     format!("{title}\n{}\n", style.wrap("      ", 6, &format!("{time}{waiting}")))
+}
+
+/// A transfer, with a bar.
+pub fn transfer(transfer: &Transfer, style: Style) -> String {
+    const BAR: usize = 20;
+    let full = usize::try_from(transfer.percent()).unwrap_or(100) * BAR / 100;
+    let bar = format!("      {}{} ", "█".repeat(full), "░".repeat(BAR - full));
+    format!("{}\n", style.wrap(&bar, 6, &super::transfer(transfer)))
 }
 
 /// A line for each member, as it was this long ago.

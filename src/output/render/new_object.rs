@@ -4,7 +4,7 @@
 use serde_json::{Value, json};
 
 use super::detail::Detail;
-use crate::value::object::{DATA_MOUNT, ENDPOINT_VARIABLE, Kind, items, words};
+use crate::value::object::{DATA_MOUNT, ENDPOINT_VARIABLES, Kind, items, words};
 
 /// One fact that a reviewer wants to know about a new object.
 pub struct Fact {
@@ -42,7 +42,8 @@ fn cron_job(spec: &Value) -> Vec<Fact> {
     let container = &pod["containers"][0];
     let secret = container["envFrom"][0]["secretRef"]["name"].as_str();
     let flag = |start: &str| items(&container["args"]).find_map(|one| one.as_str()?.strip_prefix(start));
-    let server = items(&container["env"]).find(|variable| variable["name"] == ENDPOINT_VARIABLE);
+    let server = items(&container["env"])
+        .find(|variable| ENDPOINT_VARIABLES.iter().any(|name| variable["name"] == *name));
     let facts = [
         Some(format!("runs on the schedule `{}` (UTC)", words(&spec["schedule"]))),
         flag("--bucket=").map(|to| format!("copies all data to {to}, using {}", words(&container["image"]))),

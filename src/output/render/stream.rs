@@ -7,8 +7,9 @@
 //! planned_change, foreign_field, conflict         one for each
 //! diagnostic                                      reasons that block the plan, and warnings
 //! change_summary                                  the plan in numbers, and its digest
-//! lock, step_start, step_progress, step_saved,
-//! step_complete, step_errored                     as they come
+//! lock, step_start, step_progress, step_transfer,
+//! step_saved, step_complete, step_errored         as they come
+//! diagnostic                                      if a step takes another way, or the cluster stays down
 //! change_summary                                  what was done, if everything was
 //! apply_summary                                   last
 //! ```
@@ -23,7 +24,7 @@ use serde_json::{Value, json};
 use super::{
     About,
     cost::deleted,
-    event::{seconds, words},
+    event::{seconds, ways_out, words},
     json::{self, Conflict, Diagnostic, ForeignField, Severity},
     style::count,
 };
@@ -105,11 +106,28 @@ pub enum Line {
         /// How long ago the step began.
         elapsed_seconds: u64,
     },
+    /// A step moves a snapshot. This comes about once a second, and when all of it has arrived.
+    StepTransfer {
+        /// Its number.
+        number: usize,
+        /// What is being done, for people.
+        what: String,
+        /// How many bytes have moved.
+        bytes: u64,
+        /// How many there are.
+        total_bytes: u64,
+        /// From 0 to 100, rounded down.
+        percent: u64,
+        /// The rate of the last seconds; at the end, that of the whole transfer.
+        bytes_per_second: u64,
+        /// How long the rest takes at that rate; null while nothing moves.
+        seconds_left: Option<u64>,
+    },
     /// A step has saved a snapshot and checked it.
     StepSaved {
         /// Its number.
         number: usize,
-        /// The file.
+        /// The file, or its address in a bucket.
         path: String,
     },
     /// A step is done.
@@ -315,22 +333,42 @@ pub fn lock_json(state: Lock, holder: &str, now: Timestamp) -> Value {
 
 /// An event as one line, with the time since its step began.
 pub fn event_json(event: &Event, elapsed: Duration, now: Timestamp) -> Value {
-    let message = match event {
-        Event::StepStart { number, of, title } => format!("step {number} of {of}: {title}"),
-        Event::StepProgress { number, waiting_for } => format!("step {number} is waiting for {waiting_for}"),
-        Event::StepSaved { number, path } => format!("step {number} saved {path}"),
-        Event::StepComplete { number, title, milliseconds } => {
-            format!("step {number} done in {}: {title}", seconds(*milliseconds))
+    let (message, rest) = match event.clone() {
+        Event::StepStart { number, of, title } => {
+            (format!("step {number} of {of}: {title}"), Line::StepStart { number, of, title })
         }
-    };
-    let rest = match event.clone() {
-        Event::StepStart { number, of, title } => Line::StepStart { number, of, title },
-        Event::StepProgress { number, waiting_for } => {
-            Line::StepProgress { number, waiting_for, elapsed_seconds: elapsed.as_secs() }
+        Event::StepProgress { number, waiting_for } => (
+            format!("step {number} is waiting for {waiting_for}"),
+            Line::StepProgress { number, waiting_for, elapsed_seconds: elapsed.as_secs() },
+        ),
+        Event::StepTransfer { number, transfer } => (
+            format!("step {number} is {}", super::transfer(&transfer)),
+            Line::StepTransfer {
+                number,
+                bytes: transfer.bytes,
+                total_bytes: transfer.total,
+                percent: transfer.percent(),
+                bytes_per_second: transfer.bytes_per_second,
+                seconds_left: transfer.seconds_left(),
+                what: transfer.what,
+            },
+        ),
+        Event::StepSaved { number, path } => {
+            (format!("step {number} saved {path}"), Line::StepSaved { number, path })
         }
-        Event::StepSaved { number, path } => Line::StepSaved { number, path },
-        Event::StepComplete { number, title, milliseconds } => {
-            Line::StepComplete { number, title, milliseconds }
+        Event::StepComplete { number, title, milliseconds } => (
+            format!("step {number} done in {}: {title}", seconds(milliseconds)),
+            Line::StepComplete { number, title, milliseconds },
+        ),
+        Event::StepNote { number, text } => {
+            let note = Diagnostic::error("apply::note", format!("step {number}: {text}"), None);
+            return diagnostic(Diagnostic { severity: Severity::Warning, ..note }, now);
+        }
+        Event::ClusterDown { way_back } => {
+            let ways: Vec<String> = ways_out(way_back)
+                .map(|(purpose, flags)| format!("{purpose}: `apply FILE{flags}`"))
+                .collect();
+            return stopped_json("apply::cluster_down", "the cluster is down", Some(&ways.join(". ")), now);
         }
     };
     line("info", &message, now, rest)

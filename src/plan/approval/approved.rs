@@ -62,9 +62,9 @@ impl Approval {
         if !run.digest.starts_with(&self.digest) || !self.repeats(intent, run) {
             return None;
         }
-        let Intent { end, delete, skip_snapshot, verify, restore, .. } = intent.clone();
+        let Intent { end, delete, skip_snapshot, stop_first, verify, restore, .. } = intent.clone();
         let restore = restore.filter(|typed| is_elsewhere(typed, run));
-        Some(Intent { end, delete, skip_snapshot, verify, restore, ..Intent::default() })
+        Some(Intent { end, delete, skip_snapshot, stop_first, verify, restore, ..Intent::default() })
     }
 
     /// The whole approved digest: that of this plan, or of the run that this plan resumes.

@@ -149,6 +149,8 @@ fn may_differ(action: &Action) -> &'static [&'static str] {
         Action::RemoveMember { .. } => &["id", "hand_over"],
         Action::Defragment { .. } => &["hand_over"],
         Action::Restart { .. } => &["pod_uid", "why", "hand_over"],
+        // It follows the first member's pod and volume. What it restores is in the action that follows.
+        Action::StageSnapshot { .. } => &["pod"],
         Action::EndPods { .. } | Action::RestartTogether { .. } => &["ordinals"],
         Action::CreateNamespace { .. }
         | Action::RemoveField { .. }

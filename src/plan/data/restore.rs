@@ -2,7 +2,7 @@
 //! before the last restore.
 //!
 //! ```text
-//! snapshot   save a snapshot · stop all members · restore into a new folder · found from there
+//! snapshot   bring it in · save a snapshot · stop all members · restore into a new folder · found from there
 //! previous   save a snapshot · stop all members · name the former folder · start all members
 //! ```
 //!
@@ -10,14 +10,14 @@
 //! is founded from the snapshot.
 
 use crate::{
-    desired::{Desired, restorer},
+    desired::Desired,
     plan::{
         Blocked, Code, Intent, OPERATIONS, Restore,
         model::{
-            admission_help,
             facts::{can_log_in, data_folder, recorded_cluster},
             given::Given,
         },
+        objects::snapshot_pods::largest_database,
         ownership::adopt_cluster,
     },
     value::{
@@ -27,7 +27,7 @@ use crate::{
     },
     world::{
         observed::{
-            Claim, DormantCluster, Intended, Journal, Live, Observed, Proposal,
+            Claim, DormantCluster, Intended, Journal, Live, Observed,
             journal::{Restored, Source},
         },
         roster::{Known, Roster},
@@ -36,11 +36,13 @@ use crate::{
 
 mod recover;
 mod saving;
+mod staging;
 mod version;
 
 use recover::{is_lost, is_mostly_lost, survivors};
 pub use recover::{recovery_advice, volume_is_gone};
 pub use saving::{already_saved, saves_again, to_rescue};
+pub use staging::Delivery;
 pub use version::{changes_version, old_version};
 use version::{needs_etcdutl, version_for_data, wrong_version};
 
@@ -163,9 +165,7 @@ fn over_quota(desired: &Desired, bytes: u64) -> Option<Blocked> {
 pub fn stays_full(desired: &Desired, roster: &Roster<'_>, intent: &Intent) -> Option<String> {
     let bytes = match intent.restore.as_ref()? {
         Restore::Snapshot { bytes, .. } => *bytes,
-        Restore::Survivors => {
-            u64::try_from(roster.members().filter_map(Known::answer).map(|one| one.db_size).max()?).ok()?
-        }
+        Restore::Survivors => largest_database(roster)?,
         Restore::Previous => return None,
     };
     let Blocked { reason, .. } = over_quota(desired, bytes)?;
@@ -400,10 +400,7 @@ pub fn refused(given: Given<'_>, recreate: bool) -> Vec<Blocked> {
     });
     let cut_off = cut_off.or_else(|| unplaced(given).filter(|_| checks_nodes));
     let in_pods = in_pods.or_else(|| adopt_cluster::half_adopted(desired, live));
-    [in_pods, wrong_version(given), orphans, asleep, combined, cut_off, pod_refused(given)]
-        .into_iter()
-        .flatten()
-        .collect()
+    [in_pods, wrong_version(given), orphans, asleep, combined, cut_off].into_iter().flatten().collect()
 }
 
 /// Members start in order, so one whose volume no node can reach holds up all after it. Without a
@@ -427,13 +424,6 @@ fn unplaced(given: Given<'_>) -> Option<Blocked> {
         format!("{name} has no node, and the restore would wait for it"),
         help,
     ))
-}
-
-/// A quota does not count: the members free their share first.
-fn pod_refused(given: Given<'_>) -> Option<Blocked> {
-    let key = restorer(&given.desired.names);
-    let Proposal::Rejected { message, .. } = given.observed.proposals.get(&key)? else { return None };
-    (!admission_help::is_quota_exceeded(message)).then(|| admission_help::refused(&key, message))
 }
 
 /// Whether a claim has no data in the folder that members use, whatever else is on it: that

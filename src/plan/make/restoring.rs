@@ -6,7 +6,10 @@ use crate::{
     plan::{
         Blocked, Code, Plan,
         actions::Inputs,
-        data::{restore, snapshot::Snapshot},
+        data::{
+            restore::{self, Delivery},
+            snapshot::Snapshot,
+        },
         members::{
             budget,
             member_state::{objects, unused},
@@ -25,15 +28,16 @@ use crate::{
 };
 
 pub fn plan(request: &Request<'_>, restored: &Restored, snapshot: Snapshot) -> Plan {
-    let Request { desired, observed, intended, .. } = request;
+    let Request { desired, observed, intended, intent, .. } = request;
     let recorded = restore::cluster_id(&observed.live, restored);
     let given = Given { recorded, restore: Some(restored), ..request.given() };
     let mut found = request.compare(given);
     found.blocked.extend(new_defaults::needed_for_restore(desired));
     let foreign = request.foreign_fields(&mut found);
-    let inputs = Inputs { snapshot, ..Inputs::of(given, &found) };
+    let inputs = Inputs { snapshot, delivery: Delivery::of(given, intent), ..Inputs::of(given, &found) };
+    found.warnings.extend(inputs.delivery.unverified(given));
     let recreate = found.recreated.contains_key(&desired.names.stateful_set());
-    let state = state(given, restored, snapshot, recreate);
+    let state = state(given, restored, &inputs, recreate);
     let members = membership::membership(given, state, &inputs, &mut found);
     let budget = budget::schedule(given, &members.moves, &mut found);
     let around = StepsAround { peer_urls: Default::default(), upgrade: Default::default(), budget };
@@ -49,11 +53,13 @@ pub fn plan(request: &Request<'_>, restored: &Restored, snapshot: Snapshot) -> P
 fn state(
     given: Given<'_>,
     restored: &Restored,
-    snapshot: Snapshot,
+    inputs: &Inputs<'_>,
     recreate: bool,
 ) -> Result<State, Vec<Blocked>> {
     let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
-    let blocked = restore::refused(given, recreate);
+    let Inputs { snapshot, delivery, .. } = inputs;
+    let mut blocked = restore::refused(given, recreate);
+    blocked.extend(delivery.refused(given));
     if !blocked.is_empty() {
         return Err(blocked);
     }
@@ -87,6 +93,7 @@ fn state(
         wanted: desired.stack.members.into(),
         saved: !snapshot.is_owed() || !roster.has_quorum(),
         to_rescue,
+        to_stage: delivery.staged.is_some(),
         has_no_volume: roster.at(0).is_some_and(restore::volume_is_gone),
         restore: Some(data),
         claims: claims.map(unused).collect(),

@@ -19,7 +19,7 @@
 //! recreate    the StatefulSet, around its pods
 //! disarm      clear the alarm of a database that was full
 //! rotate      issue certificates by the next authority, trust only that one
-//! restore     stop all members, and start them with other data
+//! restore     bring a snapshot in, stop all members, and start them with other data
 //! maintain    delete the history, defragment 2, defragment 1, defragment 0
 //! ```
 //!

@@ -17,6 +17,20 @@ pub fn is_quota_exceeded(message: &str) -> bool {
     message.contains("exceeded quota: ")
 }
 
+/// Whether a quota or a LimitRange is the reason.
+pub fn is_about_room(message: &str) -> bool {
+    is_quota_exceeded(message) || is_out_of_range(message) || message.contains("per PersistentVolumeClaim")
+}
+
+fn is_out_of_range(message: &str) -> bool {
+    let says = |words: &str| message.contains(words);
+    // The stack file cannot set requests above its own limits: this limit is a default.
+    says("must be less than or equal to") && says(" limit of ")
+        || says("usage per Container")
+        || says("usage per Pod")
+        || says("limit to request ratio")
+}
+
 /// Whether a missing service account is the reason.
 pub fn is_missing_service_account(message: &str) -> bool {
     message.contains("serviceaccount") || message.contains("service account")
@@ -40,12 +54,7 @@ fn help(message: &str) -> &'static str {
         return "a LimitRange in the namespace limits the size of claims: set `storage.size` within its \
                 limits";
     }
-    // The stack file cannot set requests above its own limits: this limit is a default.
-    if says("must be less than or equal to") && says(" limit of ")
-        || says("usage per Container")
-        || says("usage per Pod")
-        || says("limit to request ratio")
-    {
+    if is_out_of_range(message) {
         return "a LimitRange in the namespace limits the resources of pods: set `[resources]` within its \
                 limits";
     }

@@ -45,6 +45,9 @@ pub struct Intent {
     pub restore: Option<Restore>,
     /// Whether to save no snapshot before a restore, or before members or data are deleted.
     pub skip_snapshot: bool,
+    /// Whether a restore stops the members before it sends the snapshot.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub stop_first: bool,
     /// Whether to give up what an unfinished run was asked to do.
     pub abandon: bool,
     /// Whether to ask the API server even about objects that an apply would not change.
@@ -59,11 +62,11 @@ pub enum Restore {
     Previous,
     /// What the members have that still answer, after most of them were lost.
     Survivors,
-    /// A snapshot on this machine.
+    /// A snapshot on this machine, or in the stack's bucket.
     Snapshot {
-        /// The file.
+        /// The file, or its address.
         path: String,
-        /// The SHA-256 of its database, which was verified.
+        /// The SHA-256 of its database. That of a file was verified; a pod verifies one in a bucket.
         sha256: String,
         /// Its size.
         #[serde(default)]

@@ -7,11 +7,8 @@ use std::ops::Range;
 
 use super::{between_moves::settled, immutable, same_value::is_still_wanted};
 use crate::{
-    desired::{self, Desired},
-    plan::{
-        Intent, Restore,
-        model::{change, facts::replicas},
-    },
+    desired::Desired,
+    plan::model::{change, facts::replicas},
     value::{
         field::{self, Owner, Path},
         object::Object,
@@ -38,13 +35,6 @@ pub fn questions(desired: &Desired, live: &Live) -> Vec<Object> {
     all.extend(next_pod(desired, live));
     all.extend(next_claim(desired, live));
     all
-}
-
-/// The pod that a requested restore needs. It is only created once all members have stopped.
-pub fn restoring_pod(desired: &Desired, live: &Live, intent: &Intent) -> Option<Object> {
-    live.object(&desired.namespace.key)?;
-    let needs_one = matches!(intent.restore, Some(Restore::Snapshot { .. } | Restore::Survivors));
-    needs_one.then(|| desired::restore_pod(&desired.stack, &desired.names, 0))
 }
 
 fn is_recreated(live: &Live, object: &Object) -> bool {

@@ -1,25 +1,58 @@
 //! `[backup]`.
 
 use crate::stack::{
-    backup::{Backup, ScheduledBackup},
+    backup::{Backup, BucketPods, Cloud, ScheduledBackup},
     file::BackupSection,
     finding::Finder,
     syntax,
 };
 
-use super::{cron_job_name, text};
+use super::{bytes, cron_job_name, text};
 
 pub(super) fn backup(f: &mut Finder, stack: &str, has_token: bool, section: BackupSection) -> Option<Backup> {
-    let BackupSection { bucket, region, endpoint, schedule, image, keep, secret, service_account } = section;
+    let BackupSection {
+        bucket,
+        region,
+        account,
+        endpoint,
+        schedule,
+        image,
+        keep,
+        disk,
+        secret,
+        service_account,
+    } = section;
     if let Some(endpoint) = &endpoint {
         text(f, "backup.endpoint", endpoint, "the URL of a server", url);
     }
-    let only_scheduled = [
-        ("image", image.is_some()),
-        ("keep", keep.is_some()),
-        ("secret", secret.is_some()),
-        ("service_account", service_account.is_some()),
-    ];
+    let cloud = bucket.as_deref().and_then(Cloud::of);
+    for (key, is_set, of) in
+        [("region", region.is_some(), Cloud::S3), ("account", account.is_some(), Cloud::Azure)]
+    {
+        if is_set && cloud.is_some_and(|cloud| cloud != of) {
+            let key = format!("backup.{key}");
+            f.key_error(
+                "stack::contradiction",
+                &key,
+                format!("`{key}` has no effect on this kind of bucket"),
+            )
+            .label(format!("only used with `{}`", of.scheme()))
+            .help("remove it");
+        }
+    }
+    if let Some(account) = &account {
+        text(f, "backup.account", account, "the name of a storage account", storage_account);
+    }
+    let only_for_pods = [("secret", secret.is_some()), ("service_account", service_account.is_some())];
+    for (key, _) in
+        only_for_pods.iter().filter(|(_, is_set)| *is_set && image.is_none() && schedule.is_none())
+    {
+        let key = format!("backup.{key}");
+        f.key_error("stack::contradiction", &key, format!("`{key}` has no effect without an image"))
+            .label("only used by the pods that move snapshots")
+            .help("set `backup.image` as well, or remove this");
+    }
+    let only_scheduled = [("keep", keep.is_some()), ("disk", disk.is_some())];
     for (key, _) in only_scheduled.iter().filter(|(_, is_set)| *is_set && schedule.is_none()) {
         let key = format!("backup.{key}");
         f.key_error("stack::contradiction", &key, format!("`{key}` has no effect without a schedule"))
@@ -46,6 +79,12 @@ pub(super) fn backup(f: &mut Finder, stack: &str, has_token: bool, section: Back
         f.unworkable("stack::bad_text", "backup.image", "`backup.image` is not a valid image name")
             .label(reason);
     }
+    let disk = bytes(f, "backup.disk", disk.as_deref());
+    let unscheduled = image.clone().filter(|_| schedule.is_none()).map(|image| BucketPods {
+        image,
+        secret: secret.clone(),
+        service_account: service_account.clone(),
+    });
     let schedule = schedule.map(|at| {
         let key = "backup.schedule";
         super::schedule(f, key, &at);
@@ -56,13 +95,22 @@ pub(super) fn backup(f: &mut Finder, stack: &str, has_token: bool, section: Back
                 .label("the CronJob runs etcdctl-stack")
                 .help("write an image with `etcdctl-stack image FILE`, push it to your registry and name it here");
         }
-        ScheduledBackup { at, image: image.unwrap_or_default(), keep, secret, service_account }
+        ScheduledBackup { at, image: image.unwrap_or_default(), keep, secret, service_account, disk }
     });
     let bucket = bucket?;
     text(f, "backup.bucket", &bucket, "an address such as `s3://BUCKET/PREFIX`", |it| {
         it.parse().map(|_: crate::stack::Address| ())
     });
-    Some(Backup { bucket: bucket.parse().ok()?, region, endpoint, schedule })
+    Some(Backup { bucket: bucket.parse().ok()?, region, account, endpoint, schedule, unscheduled })
+}
+
+/// It becomes part of a host name.
+fn storage_account(name: &str) -> Result<(), String> {
+    match (3..=24).contains(&name.len()) && name.chars().all(|c| c.is_ascii_lowercase() || c.is_ascii_digit())
+    {
+        true => Ok(()),
+        false => Err("must be 3 to 24 lower-case letters and digits".to_owned()),
+    }
 }
 
 fn url(text: &str) -> Result<(), String> {

@@ -284,7 +284,7 @@ pub enum Source {
     Snapshot {
         /// The SHA-256 of its database.
         sha256: String,
-        /// The file, on the machine of the run.
+        /// The file, on the machine of the run; or its address in a bucket.
         path: String,
         /// What is in it, so that a resumed restore can be checked against a changed stack file.
         /// Older journals lack it, and must stay readable.
@@ -344,7 +344,7 @@ impl Replaced {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Snapshot {
-    /// The file, on the machine of the run.
+    /// The file, on the machine of the run; or its address in a bucket.
     pub path: String,
     /// The revision that it includes at least.
     pub revision: i64,

@@ -65,6 +65,7 @@ mod tests {
             capacity: None,
             growing: None,
             prunable: false,
+            is_exclusive: false,
             folder: None,
         };
         let recorded = RecordedMember { peer_url: String::new(), id: Id(1), claim_uid: "its-own".to_owned() };

@@ -1,66 +1,206 @@
-//! How far a pod is that restores a snapshot.
+//! How far a pod is that saves, proves or restores a snapshot.
 
 use serde_json::Value;
 
-use crate::value::{crash_log, object::Object};
+use crate::value::{
+    crash_log,
+    object::{Object, items},
+    transfer::Transfer,
+};
 
-/// How far the pod is that restores a snapshot.
+/// The exit code with which this tool says in a pod that a snapshot is damaged.
+pub const DAMAGED: u8 = 65;
+
+/// How far such a pod is.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Progress {
     /// It cannot take the snapshot yet, for this reason.
     Waits(String),
     /// It takes the snapshot.
     Receives,
+    /// It reads the snapshot from a bucket or a member, or writes it to a bucket.
+    Moves,
+    /// It cannot move the snapshot by itself, for this reason.
+    NeedsHelp(String),
+    /// It has verified the snapshot, and waits for the members to stop.
+    Holds,
     /// It has the whole snapshot, and restores it.
     Restores,
     /// All is done.
     Done,
     /// It failed, for this reason.
     Failed(String),
+    /// Its node took it away or had no room, which says nothing about the snapshot. The words follow
+    /// its name.
+    Evicted(String),
 }
 
 /// Reads it from the pod's status.
 pub fn progress(pod: &Object) -> Progress {
-    let text =
-        |value: &Value, pointer: &str| value.pointer(pointer).and_then(Value::as_str).map(str::to_owned);
-    let states = |list: &str| pod.body.pointer(list).and_then(Value::as_array).cloned().unwrap_or_default();
-    let (first, last) = (states("/status/initContainerStatuses"), states("/status/containerStatuses"));
+    let status = &pod.body["status"];
     // A sidecar that was injected says nothing about the snapshot, and may never end.
-    let is_ours = |one: &Value| ["receive", "restore", "serve"].iter().any(|name| one["name"] == *name);
-    let [first, last] = [first, last].map(|all| all.into_iter().filter(is_ours).collect::<Vec<_>>());
-    let code = last.iter().find_map(|one| one["state"]["terminated"]["exitCode"].as_i64());
-    let ended = code.map(|code| if code == 0 { "Succeeded" } else { "Failed" });
-    match ended.or(pod.body["status"]["phase"].as_str()) {
-        Some("Succeeded") => return Progress::Done,
-        Some("Failed")
-            if last.iter().chain(&first).any(|one| one["state"]["terminated"]["reason"] == "OOMKilled") =>
-        {
-            return Progress::Failed(
-                "its pod was killed for memory: raise `resources.limits.memory`".to_owned(),
-            );
-        }
-        Some("Failed") => {
-            let ended = last.iter().chain(&first).filter_map(|one| text(one, "/state/terminated/message"));
-            let why = ended.into_iter().find(|why| !why.trim().is_empty());
-            let why = why.or_else(|| text(&pod.body, "/status/message")).unwrap_or_default();
-            return Progress::Failed(cause(&why));
-        }
-        _ => {}
+    let of = |name: &str| containers(pod).find(|one| one["name"] == name);
+    let last = items(&status["containerStatuses"])
+        .find(|one| ["restore", "serve", "store"].iter().any(|name| one["name"] == *name));
+    let has_ended_well = last.is_some_and(|one| exit_code(one) == Some(0));
+    // etcd exits with 0 if it is asked to stop.
+    if let Some(how) = eviction(pod).filter(|_| !has_ended_well || last == of("serve")) {
+        return Progress::Evicted(how);
     }
-    if first.iter().any(|one| one["started"] == true) {
-        return Progress::Restores;
+    if has_ended_well || status["phase"] == "Succeeded" {
+        return Progress::Done;
     }
-    if first.iter().any(|one| one.pointer("/state/running").is_some()) {
-        return Progress::Receives;
+    if let Some(why) = ["fetch", "save"].into_iter().find_map(|name| cannot_get(of(name)?)) {
+        return why;
     }
-    let waiting = first.iter().find_map(|one| {
-        let reason = text(one, "/state/waiting/reason")?;
-        let image = text(one, "/image").filter(|_| reason.contains("Image"));
-        Some(image.map_or(reason, |image| format!("{image} cannot be pulled")))
-    });
-    let conditions = states("/status/conditions");
-    let unscheduled = conditions.iter().find(|one| one["type"] == "PodScheduled" && one["status"] == "False");
-    let why = unscheduled.and_then(|one| text(one, "/message")).or(waiting);
+    if let Some(why) = of("store").and_then(cannot_run) {
+        return Progress::NeedsHelp(why);
+    }
+    let mut once = ["verify", "restore", "store"].into_iter().filter_map(of).chain(last);
+    if let Some(failed) = once.find(|one| exit_code(one).is_some_and(|code| code != 0)) {
+        return failure(failed);
+    }
+    if status["phase"] == "Failed" {
+        let mut ended = containers(pod).filter(|one| last_words(one).is_some());
+        return ended.next_back().map_or_else(|| Progress::Failed(cause(text(&status["message"]))), failure);
+    }
+    let runs = |name: &str| of(name).is_some_and(|one| one.pointer("/state/running").is_some());
+    let has_started = |name: &str| of(name).is_some_and(|one| one["started"] == true);
+    let has_ended = |name: &str| of(name).and_then(exit_code).is_some();
+    let crashes = |one: &&Value| one["state"]["waiting"]["reason"] == "CrashLoopBackOff";
+    let why = |one: &Value| cause(text(&one["lastState"]["terminated"]["message"]));
+    if let Some(receiver) = of("receive").filter(crashes) {
+        Progress::Evicted(format!("cannot keep its receiver running: {}", why(receiver)))
+    } else if let Some(copy) = of("serve").filter(crashes) {
+        Progress::Failed(format!("etcd does not start with the copy: {}", why(copy)))
+    } else if ["receive", "verify", "hold", "restore", "serve"]
+        .into_iter()
+        .filter_map(of)
+        .any(|one| cannot_start(one).is_some())
+    {
+        waits(pod)
+    } else if ["fetch", "save", "store"].into_iter().any(runs) {
+        Progress::Moves
+    } else if runs("receive") && runs("hold") && !has_started("hold") {
+        Progress::Holds
+    } else if has_started("receive") || runs("restore") || has_ended("fetch") || has_ended("save") {
+        Progress::Restores
+    } else if runs("receive") {
+        Progress::Receives
+    } else {
+        waits(pod)
+    }
+}
+
+/// Whether a pod that an earlier run has left can go on in place of this one: it is for the snapshot
+/// that this label names, restores it in the same way, and needs nothing to be sent.
+pub fn is_of_use(left: &Object, wanted: &Object, label: &str) -> bool {
+    let arguments = |pod: &Object| {
+        items(&pod.body["spec"]["containers"])
+            .find(|one| one["name"] == "restore")
+            .map(|one| one["args"].clone())
+    };
+    left.body.pointer("/metadata/deletionTimestamp").is_none()
+        && left.label(label) == wanted.label(label)
+        && arguments(left) == arguments(wanted)
+        && matches!(progress(left), Progress::Moves | Progress::Restores | Progress::Holds | Progress::Done)
+}
+
+/// What the container that stored a snapshot has reported.
+pub fn result(pod: &Object) -> Option<&str> {
+    last_words(containers(pod).find(|one| one["name"] == "store")?)
+}
+
+/// The transfers that its containers have finished, in order.
+pub fn finished_transfers(pod: &Object) -> impl Iterator<Item = Transfer> {
+    containers(pod).filter_map(|one| {
+        let mut reported: Value = serde_json::from_str(last_words(one)?).ok()?;
+        serde_json::from_value(reported.get_mut("transfer")?.take()).ok()
+    })
+}
+
+fn containers(pod: &Object) -> impl DoubleEndedIterator<Item = &Value> {
+    let lists =
+        ["initContainerStatuses", "containerStatuses"].map(|list| pod.body["status"][list].as_array());
+    lists.into_iter().flatten().flatten()
+}
+
+fn exit_code(container: &Value) -> Option<i64> {
+    container["state"]["terminated"]["exitCode"].as_i64()
+}
+
+fn last_words(container: &Value) -> Option<&str> {
+    container["state"]["terminated"]["message"].as_str().filter(|words| !words.trim().is_empty())
+}
+
+fn text(value: &Value) -> &str {
+    value.as_str().unwrap_or_default().trim().trim_end_matches('.')
+}
+
+fn condition<'a>(pod: &'a Object, kind: &str, status: &str) -> Option<&'a Value> {
+    items(&pod.body["status"]["conditions"]).find(|one| one["type"] == kind && one["status"] == status)
+}
+
+/// Only the kubelet gives a reason for a whole pod: it was evicted, rejected, or ran out of time.
+fn eviction(pod: &Object) -> Option<String> {
+    let status = &pod.body["status"];
+    match (text(&status["reason"]), condition(pod, "DisruptionTarget", "True")) {
+        ("", None) => pod.body.pointer("/metadata/deletionTimestamp").map(|_| "was deleted".to_owned()),
+        ("", Some(disruption)) => Some(format!("was evicted: {}", text(&disruption["message"]))),
+        ("Evicted", _) => Some(format!("was evicted: {}", text(&status["message"]))),
+        (reason, _) => Some(format!("was ended by its node ({reason}): {}", text(&status["message"]))),
+    }
+}
+
+/// Why the container that gets the snapshot does not.
+fn cannot_get(container: &Value) -> Option<Progress> {
+    let failed = || match (exit_code(container).filter(|code| *code != 0)?, failure(container)) {
+        (code, Progress::Failed(why)) if code != i64::from(DAMAGED) => Some(Progress::NeedsHelp(why)),
+        (_, other) => Some(other),
+    };
+    cannot_run(container).map(Progress::NeedsHelp).or_else(failed)
+}
+
+/// Why a container with this tool does not even begin its work.
+fn cannot_run(container: &Value) -> Option<String> {
+    // It complains about an argument that it does not know.
+    let is_older = last_words(container).is_some_and(|words| words.contains("Usage:"));
+    cannot_start(container).or_else(|| is_older.then(|| "`backup.image` is of an earlier release".to_owned()))
+}
+
+fn cannot_start(container: &Value) -> Option<String> {
+    let waiting = &container["state"]["waiting"];
+    match text(&waiting["reason"]) {
+        reason if reason.contains("Image") => Some(format!("{} cannot be pulled", text(&container["image"]))),
+        reason if reason.ends_with("Error") => Some(text(&waiting["message"]).to_owned()),
+        _ => None,
+    }
+}
+
+fn failure(container: &Value) -> Progress {
+    if container["state"]["terminated"]["reason"] == "OOMKilled" {
+        return Progress::Failed("its pod was killed for memory: raise `resources.limits.memory`".to_owned());
+    }
+    let words = last_words(container).unwrap_or_default();
+    // This tool's own errors can span lines.
+    let why = match words
+        .rsplit_once("error: ")
+        .filter(|_| ["fetch", "save", "store"].iter().any(|name| container["name"] == *name))
+    {
+        Some((_, error)) => error.split_whitespace().collect::<Vec<_>>().join(" "),
+        None => cause(words),
+    };
+    match why.to_lowercase().contains("no space left on device") {
+        true => Progress::Evicted(format!("has run out of disk: {why}")),
+        false => Progress::Failed(why),
+    }
+}
+
+fn waits(pod: &Object) -> Progress {
+    // After its first sentence, the scheduler lists what else it has tried.
+    let first = |one: &Value| text(&one["message"]).split(". ").next().map(str::to_owned);
+    let unscheduled = condition(pod, "PodScheduled", "False").and_then(first);
+    let why = unscheduled.or_else(|| containers(pod).find_map(cannot_start));
     Progress::Waits(why.map(|why| format!(" ({why})")).unwrap_or_default())
 }
 
@@ -90,12 +230,56 @@ mod tests {
         let sidecar = json!({ "name": "proxy", "started": true, "state": { "running": {} } });
         let done = json!({ "name": "restore", "state": { "terminated": { "exitCode": 0 } } });
         let pulls = json!({ "waiting": { "reason": "ImagePullBackOff" } });
+        let evicted = |containers: Value| {
+            let message = "Pod ephemeral local storage usage exceeds the total limit of containers 100Mi. ";
+            json!({ "phase": "Failed", "reason": "Evicted", "message": message, "containerStatuses": containers })
+        };
+        let too_much = || {
+            let why =
+                "was evicted: Pod ephemeral local storage usage exceeds the total limit of containers 100Mi";
+            Progress::Evicted(why.to_owned())
+        };
+        let exited = |name: &str, code: u8, words: &str| json!([{ "name": name, "state": { "terminated": { "exitCode": code, "message": words } } }]);
+        let first = |containers: Value| json!({ "phase": "Pending", "initContainerStatuses": containers });
+        let hold = |started: bool| json!({ "name": "hold", "started": started, "state": { "running": {} } });
+        let needs_help = |why: &str| Progress::NeedsHelp(why.to_owned());
         let no_image = json!({ "name": "receive", "image": "etcd:typo", "state": pulls });
         for (status, expected) in [
             (json!({ "initContainerStatuses": [sidecar, receiver(false)[0]] }), Progress::Receives),
             (json!({ "phase": "Running", "containerStatuses": [sidecar, done] }), Progress::Done),
             (json!({ "phase": "Pending", "conditions": unscheduled }), waits(" (0/3 nodes)")),
             (json!({ "phase": "Pending" }), waits("")),
+            (evicted(exited("restore", 137, "")), too_much()),
+            (evicted(exited("serve", 0, "")), too_much()),
+            (evicted(exited("restore", 0, "")), Progress::Done),
+            (first(json!([receiver(true)[0], hold(false)])), Progress::Holds),
+            (first(json!([receiver(true)[0], hold(true)])), Progress::Restores),
+            (
+                first(exited("verify", 1, "Error: expected sha256")),
+                Progress::Failed("Error: expected sha256".to_owned()),
+            ),
+            (
+                first(exited("verify", 1, "Error: no space left on device")),
+                Progress::Evicted("has run out of disk: Error: no space left on device".to_owned()),
+            ),
+            (first(exited("fetch", 1, "error: reading it\n  failed")), needs_help("reading it failed")),
+            (first(exited("fetch", DAMAGED, "error: damaged")), Progress::Failed("damaged".to_owned())),
+            (
+                first(exited("save", 1, "error: unexpected argument\n Usage: scheduled save")),
+                needs_help("`backup.image` is of an earlier release"),
+            ),
+            (
+                first(json!([{ "name": "fetch", "image": "tool", "state": pulls }])),
+                needs_help("tool cannot be pulled"),
+            ),
+            (first(exited("fetch", 0, "")), Progress::Restores),
+            (first(json!([exited("fetch", 0, "")[0], no_image])), waits(" (etcd:typo cannot be pulled)")),
+            (
+                first(
+                    json!([{ "name": "receive", "state": { "waiting": { "reason": "CrashLoopBackOff" } } }, hold(false)]),
+                ),
+                Progress::Evicted("cannot keep its receiver running: it did not say why".to_owned()),
+            ),
             (
                 json!({ "containerStatuses": [{ "name": "serve", "state": { "terminated": { "exitCode": 137, "reason": "OOMKilled" } } }] }),
                 Progress::Failed("its pod was killed for memory: raise `resources.limits.memory`".to_owned()),

@@ -128,8 +128,8 @@ pub enum Action {
         /// Its peer URL.
         peer_url: String,
     },
-    /// Saves a snapshot on the machine that runs the apply, and verifies it. It is taken
-    /// from a healthy follower, if there is one.
+    /// Saves a snapshot, in the stack's bucket or on the machine that runs the apply, and verifies
+    /// it. It is taken from a healthy follower, if there is one.
     Snapshot,
     /// Saves a snapshot of each of these members, which are the only voters that answer in a cluster
     /// without a quorum, and records the newest one in the journal. A recovery restores that one.
@@ -183,6 +183,13 @@ pub enum Action {
         /// Fields to take from other managers, as requested.
         take: Vec<Conflict>,
     },
+    /// Brings a snapshot into a pod, which verifies it and keeps it until the members have stopped.
+    StageSnapshot {
+        /// The snapshot.
+        snapshot: SnapshotFile,
+        /// The pod, without the disk that it requests for the snapshot.
+        pod: Object,
+    },
     /// Restores a snapshot into a new folder on the first member's volume. The data that is
     /// there stays in its own folder.
     Restore {
@@ -191,7 +198,7 @@ pub enum Action {
         snapshot: Option<SnapshotFile>,
         /// The volume's claim, which is created unless it exists.
         claim: Object,
-        /// The pod that does it.
+        /// The pod that does it, unless one already has the snapshot.
         pod: Object,
     },
     /// Deletes the pods with these ordinals, left behind by a deleted StatefulSet.
@@ -359,7 +366,7 @@ pub enum Action {
 pub struct SnapshotFile {
     /// The SHA-256 of its database.
     pub sha256: String,
-    /// The file, on the machine that runs the apply.
+    /// The file, on the machine that runs the apply; or its address in a bucket.
     pub path: String,
 }
 

@@ -96,6 +96,11 @@ pub enum Guard {
     },
     /// All voters hold the same data, so a snapshot of one is a snapshot of all.
     SameData,
+    /// A pod still has the snapshot that is to be restored.
+    SnapshotStaged {
+        /// The pod.
+        pod: ObjectKey,
+    },
     /// No voter's database marks a listed member as removed. etcd 3.5 ignores such a mark, but
     /// 3.6 rejects the member.
     NobodyMarkedRemoved,

@@ -36,7 +36,7 @@ impl LiveWorld {
         ordinal: usize,
         read: impl AsyncFnOnce(etcd::Client) -> Result<T, snapshot::Error>,
     ) -> Result<T, Failure> {
-        self.while_holding_lock(async {
+        self.while_moving(async {
             let answer = read(self.client(ordinal).await?).await;
             if let Err(snapshot::Error::Member(error)) = &answer {
                 self.forget(ordinal, error).await;

@@ -118,10 +118,7 @@ pub fn costs(plan: &Plan, frame: Frame) -> String {
     }
     let saves = plan.steps.iter().position(Step::saves_snapshot);
     if let Some(index) = saves.filter(|_| !needed.data_loss.is_empty()) {
-        items.push(format!(
-            "A snapshot is saved first (step {}), on the machine that applies the plan.",
-            index + 1
-        ));
+        items.push(format!("A snapshot is saved first (step {}).", index + 1));
     }
     let kind = if items.is_empty() { Kind::Warning } else { Kind::Caution };
     if let Some(index) = lowest(plan)

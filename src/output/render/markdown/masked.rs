@@ -6,14 +6,14 @@ use serde_json::{Value, json};
 
 use crate::{
     plan::FieldChange,
-    value::object::{ENDPOINT_VARIABLE, NOT_SHOWN, items},
+    value::object::{ENDPOINT_VARIABLES, NOT_SHOWN, items},
 };
 
 /// The field without such values.
 pub fn masked(field: &FieldChange) -> FieldChange {
     let FieldChange { path, before, after, source } = field;
-    let is_server =
-        path.starts_with("spec.jobTemplate.") && path.contains(&format!(".env[{ENDPOINT_VARIABLE}]"));
+    let is_server = path.starts_with("spec.jobTemplate.")
+        && ENDPOINT_VARIABLES.iter().any(|name| path.contains(&format!(".env[{name}]")));
     let seen = |value: &Option<Value>| {
         value.as_ref().map(|value| match path {
             _ if is_server => value.clone(),

@@ -189,6 +189,10 @@ fn saved(desired: &Desired, live: &Live) -> Result<String, String> {
     let who = run.who.split('/').next().unwrap_or_default();
     match live.has_snapshot {
         true => Ok(path.clone()),
+        false if path.contains("://") => Err(format!(
+            "{who} saved a snapshot to `{path}`, but it is no longer there: {back} first, or delete the data \
+             without a copy: `--skip-snapshot`"
+        )),
         false => Err(format!(
             "{who} saved a snapshot to `{path}`, but this machine does not have that file. Run this where \
              the file is, {back}, or delete the data without checking that copy: `--skip-snapshot`"

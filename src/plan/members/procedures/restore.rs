@@ -22,6 +22,8 @@ use crate::{
 
 #[derive(Debug)]
 enum Restore {
+    /// Bring the snapshot into the cluster, while the members serve.
+    Stage,
     /// Save what the members that still answer have.
     Rescue,
     /// Delete the first member's claim, whose volume no pod can use.
@@ -35,6 +37,10 @@ enum Restore {
 }
 
 pub fn next(state: &State, data: &Data) -> Box<dyn Move> {
+    // This can take long, and the snapshot of the current data is to be as recent as possible.
+    if state.to_stage {
+        return Box::new(Restore::Stage);
+    }
     if !state.to_rescue.is_empty() {
         return Box::new(Restore::Rescue);
     }
@@ -58,6 +64,7 @@ pub fn sleep(state: &State) -> Option<Box<dyn Move>> {
 impl Move for Restore {
     fn change(&self, state: &mut State) {
         match self {
+            Restore::Stage => state.to_stage = false,
             Restore::Rescue => state.to_rescue.clear(),
             Restore::Vacate => {
                 state.has_no_volume = false;
@@ -80,6 +87,7 @@ impl Move for Restore {
         let replaces = inputs.intended.restore.as_ref().is_some_and(|one| one.instead_of.is_some());
         let costs = if replaces { vec![Cost::Rollback] } else { Vec::new() };
         match self {
+            Restore::Stage => stage(inputs),
             Restore::Rescue => rescue(inputs, &before.to_rescue),
             Restore::Vacate => clear_member_step(inputs),
             Restore::Stop => stop(inputs, before),
@@ -100,13 +108,16 @@ fn stop(inputs: &Inputs<'_>, before: &State) -> Step {
         true => Cost::Downtime { member },
         false => Cost::Restart { member },
     };
-    let tail = if has_quorum { ": the cluster is unavailable until they start again" } else { "" };
+    let how_long =
+        inputs.delivery.downtime().map_or("until they start again".to_owned(), |time| format!("for {time}"));
+    let tail = if has_quorum { format!(": the cluster is unavailable {how_long}") } else { String::new() };
+    let staged = inputs.delivery.staged.as_ref().map(|pod| Guard::SnapshotStaged { pod: pod.key.clone() });
     let object = with_replicas(&as_between_moves(inputs, &inputs.desired.stateful_set), 0);
     let take = field_owner::taken(inputs.live, inputs.intended, &object.key);
     let expects = expects(inputs, &object.key);
     let pods = if members.len() == 1 { "its pod is" } else { "their pods are" };
     Step {
-        before: vec![Guard::ClaimsStay { ordinals: ordinals.clone() }],
+        before: [Guard::ClaimsStay { ordinals: ordinals.clone() }].into_iter().chain(staged).collect(),
         after: ordinals.iter().map(|ordinal| Wait::Gone { ordinal: *ordinal }).collect(),
         costs: members.iter().cloned().map(cost).collect(),
         tally: (before.voters() > 0).then(|| Tally { can_lose: 0, ..before.tally() }),
@@ -142,16 +153,31 @@ fn clear_member_step(inputs: &Inputs<'_>) -> Step {
     }
 }
 
-fn restore_step(inputs: &Inputs<'_>) -> Step {
-    let (desired, names) = (inputs.desired, &inputs.desired.names);
-    let source = inputs.intended.restore.as_ref().map(|restored| restored.source.clone());
-    let (snapshot, file) = match source {
+/// The snapshot that was named, and what a title calls it.
+fn named(inputs: &Inputs<'_>) -> (Option<SnapshotFile>, String) {
+    match inputs.intended.restore.as_ref().map(|restored| restored.source.clone()) {
         Some(Source::Snapshot { sha256, path, .. }) => {
             let file = path.rsplit('/').next().unwrap_or_default().to_owned();
             (Some(SnapshotFile { sha256, path }), file)
         }
         Some(Source::Folder(_) | Source::Survivors) | None => (None, "the saved snapshot".to_owned()),
-    };
+    }
+}
+
+fn stage(inputs: &Inputs<'_>) -> Step {
+    let (snapshot, file) = named(inputs);
+    let action = snapshot
+        .zip(inputs.delivery.staged.clone())
+        .map(|(snapshot, pod)| Action::StageSnapshot { snapshot, pod });
+    Step::new(
+        format!("bring {file} into the cluster and verify it there, while the members serve"),
+        action.into_iter().collect(),
+    )
+}
+
+fn restore_step(inputs: &Inputs<'_>) -> Step {
+    let (desired, names) = (inputs.desired, &inputs.desired.names);
+    let (snapshot, file) = named(inputs);
     let journal = inputs.live.journal.found();
     let pod = restore_pod(&desired.stack, names, journal.map_or(0, Journal::clusters));
     let restore = desired.claim_of(0).map(|claim| Action::Restore { snapshot, claim, pod });

@@ -99,6 +99,8 @@ pub struct State {
     pub saved: bool,
     /// Members to save one by one before a restore stops them, because there is no quorum.
     pub to_rescue: BTreeSet<usize>,
+    /// Whether a snapshot has yet to come into the cluster before the members stop.
+    pub to_stage: bool,
     /// Other data that the members are to have.
     pub restore: Option<Data>,
     /// Whether no pod can use the first member's volume.

@@ -1,18 +1,18 @@
-//! Snapshots in a bucket of a real S3 server, which also dies between two parts.
+//! Snapshots in a bucket of a real S3 server. `tests/run` names the emulators of the other clouds in
+//! the same way.
 //!
 //! ```console
 //! S3_BIN=/path/to/versitygw cargo test --test bucket -- --ignored
 //! ```
+
+mod clouds;
+mod s3;
 
 use std::{
     fs,
     net::TcpListener,
     path::Path,
     process::{Child, Command, Stdio},
-    sync::{
-        Arc,
-        atomic::{AtomicUsize, Ordering},
-    },
     time::Duration,
 };
 
@@ -20,10 +20,7 @@ use etcdctl_stack::{bucket::Bucket, stack::Address};
 use futures::TryStreamExt as _;
 use sha2::{Digest as _, Sha256};
 use tempfile::TempDir;
-use tokio::{
-    io::{AsyncReadExt as _, AsyncWriteExt as _},
-    net::TcpStream,
-};
+use tokio::net::TcpStream;
 
 /// Pages of a database, and its hash.
 const SIZE: usize = 60_000 * 512 + 32;
@@ -51,17 +48,30 @@ fn free_port() -> u16 {
 async fn server() -> Server {
     let folder = tempfile::tempdir().expect("a folder");
     fs::create_dir_all(folder.path().join("data/backups")).expect("a bucket");
+    fs::create_dir_all(folder.path().join("versions")).expect("a folder");
+    let arguments = |port: u16| {
+        format!(
+            "--port 127.0.0.1:{port} --access test --secret {SECRET} posix --versioning-dir ../versions ."
+        )
+    };
+    started("S3_BIN", folder, arguments).await
+}
+
+/// Starts the program that this variable names, in the folder `data`.
+async fn started(variable: &str, folder: TempDir, arguments: impl Fn(u16) -> String) -> Server {
     let port = free_port();
-    let program = std::env::var("S3_BIN").expect("S3_BIN must name the server's program");
+    let program =
+        std::env::var(variable).unwrap_or_else(|_| panic!("{variable} must name the server's program"));
+    fs::create_dir_all(folder.path().join("data")).expect("a folder");
     let process = Command::new(program)
-        .args(["--port", &format!("127.0.0.1:{port}"), "--access", "test", "--secret", SECRET, "posix"])
-        .arg(folder.path().join("data"))
+        .args(arguments(port).split(' '))
+        .current_dir(folder.path().join("data"))
         .stdout(Stdio::null())
         .stderr(Stdio::null())
         .spawn()
         .expect("the server starts");
     let server = Server { process, port, folder };
-    for _ in 0..200 {
+    for _ in 0..1200 {
         if TcpStream::connect(("127.0.0.1", port)).await.is_ok() {
             return server;
         }
@@ -70,15 +80,34 @@ async fn server() -> Server {
     panic!("the server does not listen");
 }
 
+impl Server {
+    fn url(&self) -> String {
+        format!("http://127.0.0.1:{}", self.port)
+    }
+
+    /// A request to the S3 server that the tool never makes.
+    #[track_caller]
+    fn curl(&self, path: &str, arguments: &[&str]) -> String {
+        let mut curl = Command::new("curl");
+        curl.args(["-sS", "--fail-with-body", "--noproxy", "*", "--aws-sigv4", "aws:amz:us-east-1:s3"]);
+        curl.args(["--user", &format!("test:{SECRET}"), "-H", "x-amz-content-sha256: UNSIGNED-PAYLOAD"]);
+        let output =
+            curl.args(arguments).arg(format!("{}/{path}", self.url())).output().expect("curl starts");
+        let answer = String::from_utf8_lossy(&output.stdout).into_owned();
+        assert!(output.status.success(), "{answer}");
+        answer
+    }
+}
+
+fn with(address: &Address, variables: &[(&str, &str)]) -> Bucket {
+    let variables = variables.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned()));
+    Bucket::with(address, variables, None).expect("good settings")
+}
+
 fn bucket(port: u16, secret: &str) -> Bucket {
-    let settings = [
-        ("AWS_ENDPOINT_URL", format!("http://127.0.0.1:{port}")),
-        ("AWS_REGION", "us-east-1".to_owned()),
-        ("AWS_ACCESS_KEY_ID", "test".to_owned()),
-        ("AWS_SECRET_ACCESS_KEY", secret.to_owned()),
-    ];
-    Bucket::with(&below(), settings.map(|(name, value)| (name.to_owned(), value)), None)
-        .expect("good settings")
+    let url = format!("http://127.0.0.1:{port}");
+    let keys = [("AWS_ACCESS_KEY_ID", "test"), ("AWS_SECRET_ACCESS_KEY", secret)];
+    with(&below(), &[&[("AWS_ENDPOINT_URL", &*url), ("AWS_REGION", "us-east-1")], &keys[..]].concat())
 }
 
 fn below() -> Address {
@@ -122,41 +151,6 @@ async fn a_wrong_secret_is_told_without_what_was_signed() {
     let server = server().await;
     let error = bucket(server.port, "wrong").list(&below()).await.expect_err("it is refused").to_string();
     assert!(error.contains("SignatureDoesNotMatch") && !error.contains("AWS4"), "{error}");
-}
-
-/// The connection ends after two parts, and nobody answers again.
-#[tokio::test]
-#[ignore = "needs an S3 server: make test-all"]
-async fn a_server_that_dies_between_two_parts_leaves_no_object() {
-    let (server, home) = (server().await, tempfile::tempdir().expect("a folder"));
-    let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.expect("a port");
-    let (port, to) = (listener.local_addr().expect("an address").port(), server.port);
-    let passed = Arc::new(AtomicUsize::new(0));
-    let counted = passed.clone();
-    let proxy = tokio::spawn(async move {
-        while let Ok((mut client, _)) = listener.accept().await {
-            let passed = counted.clone();
-            tokio::spawn(async move {
-                let Ok(mut server) = TcpStream::connect(("127.0.0.1", to)).await else { return };
-                let ((mut from, mut back), (mut answers, mut on)) = (client.split(), server.split());
-                let mut piece = vec![0; 65536];
-                let forth = async {
-                    while let Ok(read @ 1..) = from.read(&mut piece).await {
-                        if passed.fetch_add(read, Ordering::SeqCst) > 18_000_000
-                            || on.write_all(&piece[..read]).await.is_err()
-                        {
-                            return;
-                        }
-                    }
-                };
-                tokio::select! { () = forth => {}, _ = tokio::io::copy(&mut answers, &mut back) => {} }
-            });
-        }
-    });
-    let stored = bucket(port, SECRET).put(&large(home.path()), &below().below("large.db")).await;
-    proxy.abort();
-    assert!(stored.is_err() && passed.load(Ordering::SeqCst) > 18_000_000);
-    assert_eq!(bucket(server.port, SECRET).list(&below()).await.expect("a list"), []);
 }
 
 #[tokio::test]

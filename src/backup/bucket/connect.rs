@@ -1,0 +1,139 @@
+//! How each cloud is reached.
+//!
+//! Where a bucket is and who asks comes from the same variables as for other programs: those that
+//! start with `AWS_`, `GOOGLE_` or `AZURE_`. Without any for credentials, the machine's or the pod's
+//! own identity is used.
+
+use std::{path::Path, str::FromStr, time::Duration};
+
+use object_store::{
+    BackoffConfig, Certificate, ClientOptions, ObjectStore, RetryConfig,
+    aws::{AmazonS3Builder, AmazonS3ConfigKey, Checksum},
+    azure::MicrosoftAzureBuilder,
+    gcp::GoogleCloudStorageBuilder,
+};
+
+use super::{Error, replies, server_message};
+use crate::{
+    clients::input,
+    stack::{Address, Cloud},
+    value::{limit, transfer::SILENCE},
+};
+
+/// How long one part may take, answer included: its progress cannot be seen. A link that is down
+/// ends it much sooner.
+const SLOWEST_PART: Duration = Duration::from_secs(3600);
+
+/// Names that Azure's own command line uses, and those of `object_store` for them.
+const ALIASES: [(&str, &str); 2] = [
+    ("AZURE_STORAGE_ACCOUNT", "AZURE_STORAGE_ACCOUNT_NAME"),
+    ("AZURE_STORAGE_KEY", "AZURE_STORAGE_ACCOUNT_KEY"),
+];
+
+/// What a connection is for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Purpose {
+    /// Requests that somebody waits for.
+    Asking,
+    /// Uploads, which outlast an outage. With `true`, S3 gets checksums even from another server
+    /// than Amazon's.
+    Uploading(bool),
+}
+
+/// All that is needed to connect.
+pub struct Settings {
+    bucket: Address,
+    /// Of two with one meaning, the later one counts.
+    variables: Vec<(String, String)>,
+    options: ClientOptions,
+}
+
+impl Settings {
+    pub fn new(
+        bucket: &Address,
+        variables: impl IntoIterator<Item = (String, String)>,
+        ca: Option<&Path>,
+    ) -> Result<Self, Error> {
+        // `reqwest` asks for one; this fails only if it is there.
+        let _already = rustls::crypto::ring::default_provider().install_default();
+        let renamed = |(name, value): (String, String)| {
+            let alias = ALIASES.iter().find(|(alias, _)| *alias == name);
+            (alias.map_or(name, |(_, known)| (*known).to_owned()), value)
+        };
+        let variables: Vec<(String, String)> = variables.into_iter().map(renamed).collect();
+        let bundle = variables
+            .iter()
+            .rfind(|(name, path)| name == "AWS_CA_BUNDLE" && !path.is_empty() && bucket.cloud == Cloud::S3);
+        // By default, a whole transfer must end within half a minute.
+        let mut options = ClientOptions::new().with_allow_http(true).with_timeout_disabled();
+        for path in ca.filter(|path| path.exists()).into_iter().chain(bundle.map(|(_, path)| Path::new(path)))
+        {
+            let pem = input::file(path, limit::CREDENTIAL)
+                .map_err(|reason| Error::File { path: path.to_owned(), reason })?;
+            let authorities = Certificate::from_pem_bundle(&pem).map_err(unusable)?;
+            options = authorities.into_iter().fold(options, ClientOptions::with_root_certificate);
+        }
+        Ok(Settings { bucket: bucket.clone(), variables, options })
+    }
+
+    pub fn cloud(&self) -> Cloud {
+        self.bucket.cloud
+    }
+
+    /// Nothing is sent yet.
+    pub fn connect(&self, purpose: Purpose) -> Result<Box<dyn ObjectStore>, Error> {
+        let (max_retries, retry_timeout, silence) = match purpose {
+            Purpose::Asking => (4, Duration::from_secs(60), SILENCE),
+            // A request is not signed again, and its token may expire after five minutes.
+            Purpose::Uploading(_) => (20, Duration::from_secs(240), SLOWEST_PART),
+        };
+        let retry = RetryConfig { backoff: BackoffConfig::default(), max_retries, retry_timeout };
+        let (name, options) = (&self.bucket.bucket, self.options.clone().with_read_timeout(silence));
+        macro_rules! builder {
+            ($of:ident, $prefix:literal) => {{
+                let builder = $of::new().with_client_options(options).with_http_connector(replies::Connector);
+                self.known($prefix)
+                    .fold(builder, |all, (key, value)| all.with_config(key, value))
+                    .with_retry(retry)
+            }};
+        }
+        Ok(match self.bucket.cloud {
+            Cloud::S3 => {
+                // Only single objects are deleted, and some servers cannot delete several.
+                let mut builder =
+                    builder!(AmazonS3Builder, "AWS_").with_bucket_name(name).with_disable_bulk_delete(true);
+                let is_set = |key: AmazonS3ConfigKey| builder.get_config_value(&key).is_some();
+                let is_amazon =
+                    !is_set(AmazonS3ConfigKey::Endpoint) && !is_set(AmazonS3ConfigKey::S3Endpoint);
+                // Object Lock requires checksums, and some other servers refuse them.
+                if !is_set(AmazonS3ConfigKey::Checksum) && (is_amazon || purpose == Purpose::Uploading(true))
+                {
+                    builder = builder.with_checksum_algorithm(Checksum::SHA256);
+                }
+                Box::new(builder.build().map_err(unusable)?)
+            }
+            Cloud::Google => Box::new(
+                builder!(GoogleCloudStorageBuilder, "GOOGLE_")
+                    .with_bucket_name(name)
+                    .build()
+                    .map_err(unusable)?,
+            ),
+            Cloud::Azure => Box::new(
+                builder!(MicrosoftAzureBuilder, "AZURE_")
+                    .with_container_name(name)
+                    .build()
+                    .map_err(unusable)?,
+            ),
+        })
+    }
+
+    /// The variables that mean something to one cloud.
+    fn known<K: FromStr>(&self, prefix: &str) -> impl Iterator<Item = (K, &str)> {
+        let ours = self.variables.iter().filter(move |(name, _)| name.starts_with(prefix));
+        ours.filter_map(|(name, value)| Some((name.to_ascii_lowercase().parse().ok()?, value.as_str())))
+    }
+}
+
+fn unusable(error: object_store::Error) -> Error {
+    Error::Settings(server_message(&error))
+}

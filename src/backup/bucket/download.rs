@@ -1,0 +1,85 @@
+//! Reads an object piece by piece. If the connection breaks, the rest is read over a new one.
+
+use std::{sync::Arc, time::Duration};
+
+use bytes::Bytes;
+use futures::{
+    Stream, StreamExt as _, TryStreamExt as _,
+    stream::{self, BoxStream},
+};
+use object_store::{GetOptions, GetRange, GetResult};
+use tokio::time::Instant;
+
+use super::{Bucket, Error, key, refused, replies};
+use crate::{clients::progress::Meter, stack::Address, value::transfer::SILENCE};
+
+impl Bucket {
+    /// Reads an object piece by piece.
+    ///
+    /// # Errors
+    ///
+    /// If there is none.
+    pub async fn get(
+        &self,
+        from: &Address,
+    ) -> Result<impl Stream<Item = Result<Bytes, Error>> + Unpin, Error> {
+        let found = self.stream(from, GetOptions::default()).await;
+        let found = found.map_err(|error| refused(format!("reading {from}"), &error))?;
+        let (size, version) = (found.meta.size, found.meta.e_tag.clone());
+        let meter = Meter::begin("reading the snapshot from the bucket", size);
+        let download =
+            Download { bucket: self, from: from.clone(), size, version, meter, pieces: found.into_stream() };
+        Ok(Box::pin(stream::try_unfold(download, async |mut download| {
+            let piece = download
+                .next()
+                .await
+                .map_err(|error| refused(format!("reading {}", download.from), &error))?;
+            Ok(piece.map(|piece| (piece, download)))
+        })))
+    }
+
+    async fn stream(&self, from: &Address, mut options: GetOptions) -> object_store::Result<GetResult> {
+        options.extensions.insert(replies::Streamed);
+        self.store.get_opts(&key(from), options).await
+    }
+}
+
+struct Download<'a> {
+    bucket: &'a Bucket,
+    from: Address,
+    size: u64,
+    version: Option<String>,
+    meter: Arc<Meter>,
+    pieces: BoxStream<'static, object_store::Result<Bytes>>,
+}
+
+impl Download<'_> {
+    async fn next(&mut self) -> object_store::Result<Option<Bytes>> {
+        let began = Instant::now();
+        loop {
+            match self.pieces.try_next().await {
+                Ok(Some(piece)) => {
+                    self.meter.add(piece.len());
+                    return Ok(Some(piece));
+                }
+                Err(object_store::Error::Generic { .. })
+                    if began.elapsed() < SILENCE && self.meter.bytes() < self.size =>
+                {
+                    tokio::time::sleep(Duration::from_secs(1)).await;
+                    let rest = Some(GetRange::Offset(self.meter.bytes()));
+                    let options =
+                        GetOptions { range: rest, if_match: self.version.clone(), ..GetOptions::default() };
+                    self.pieces = match self.bucket.stream(&self.from, options).await {
+                        Ok(found) => found.into_stream(),
+                        Err(error) => stream::iter([Err(error)]).boxed(),
+                    };
+                }
+                Ok(None) => {
+                    self.meter.finish();
+                    return Ok(None);
+                }
+                Err(error) => return Err(error),
+            }
+        }
+    }
+}

@@ -1,0 +1,111 @@
+//! Writes a file to a bucket, in parts if it is large. The parts of an upload that does not finish are
+//! billed, so they are deleted.
+
+use std::{path::Path, thread, time::Duration};
+
+use futures::{StreamExt as _, stream::FuturesUnordered};
+use object_store::{MultipartUpload, ObjectStore, ObjectStoreExt as _};
+use tokio::{
+    fs::File,
+    io::AsyncReadExt as _,
+    runtime::{Handle, RuntimeFlavor},
+};
+
+use super::{Bucket, Error, Purpose, key, refused};
+use crate::{
+    clients::progress::Meter,
+    stack::{Address, Cloud},
+};
+
+/// The size of a part, and how many are in memory at once.
+const PART: usize = 8 << 20;
+const AT_ONCE: usize = 2;
+/// How long the server has to delete the parts.
+const ABORTING: Duration = Duration::from_secs(5);
+
+impl Bucket {
+    /// Stores a file. The object is there once all of it has arrived, or not at all.
+    ///
+    /// # Errors
+    ///
+    /// If the file cannot be read, or the server refuses it.
+    pub async fn put(&self, file: &Path, to: &Address) -> Result<(), Error> {
+        match self.put_with(false, file, to).await {
+            Err(Error::Refused { reason, .. })
+                if self.settings.cloud() == Cloud::S3 && asks_for_checksum(&reason) =>
+            {
+                self.put_with(true, file, to).await
+            }
+            done => done,
+        }
+    }
+
+    async fn put_with(&self, checksums: bool, file: &Path, to: &Address) -> Result<(), Error> {
+        let in_file = |reason| Error::File { path: file.to_owned(), reason };
+        let refused = |error: object_store::Error| refused(format!("writing {to}"), &error);
+        let mut from = File::open(file).await.map_err(in_file)?;
+        let size = from.metadata().await.map_err(in_file)?.len();
+        let mut left = size;
+        let mut next = async || {
+            let mut part = vec![0; PART.min(usize::try_from(left).unwrap_or(PART))];
+            left -= part.len() as u64;
+            from.read_exact(&mut part).await.map(|_| part).map_err(in_file)
+        };
+        // The patient connection would take minutes to report a server that is not there at all.
+        if let Err(error @ object_store::Error::Generic { .. }) = self.store.head(&key(to)).await
+            && !error.to_string().contains("status code")
+        {
+            return Err(refused(error));
+        }
+        let store: Box<dyn ObjectStore> = self.settings.connect(Purpose::Uploading(checksums))?;
+        let is_snapshot = file.extension().is_some_and(|extension| extension == "db");
+        let meter = is_snapshot.then(|| Meter::begin("writing the snapshot to the bucket", size));
+        let count = |bytes: usize| meter.iter().for_each(|meter| meter.add(bytes));
+        if size <= PART as u64 {
+            let all = next().await?;
+            let bytes = all.len();
+            store.put(&key(to), all.into()).await.map_err(refused)?;
+            count(bytes);
+        } else {
+            let mut upload = Unfinished(Some(store.put_multipart(&key(to)).await.map_err(refused)?));
+            let mut sending = FuturesUnordered::new();
+            let mut is_read = false;
+            while let Some(parts) = upload.0.as_mut() {
+                if !is_read && sending.len() < AT_ONCE {
+                    let part = next().await?;
+                    let bytes = part.len();
+                    is_read = bytes == 0;
+                    let sent = (!is_read).then(|| parts.put_part(part.into()));
+                    sending.extend(sent.map(|sent| async move { sent.await.map(|()| bytes) }));
+                } else if let Some(sent) = sending.next().await {
+                    count(sent.map_err(refused)?);
+                } else {
+                    parts.complete().await.map_err(refused)?;
+                    upload.0 = None;
+                }
+            }
+        }
+        meter.iter().for_each(|meter| meter.finish());
+        Ok(())
+    }
+}
+
+/// Whether a refusal is that of a bucket with Object Lock.
+fn asks_for_checksum(reason: &str) -> bool {
+    ["content-md5", "checksum"].iter().any(|word| reason.to_lowercase().contains(word))
+}
+
+/// Aborts an upload after an error, and also if its future is dropped.
+struct Unfinished(Option<Box<dyn MultipartUpload>>);
+
+impl Drop for Unfinished {
+    fn drop(&mut self) {
+        let (Some(mut upload), Ok(runtime)) = (self.0.take(), Handle::try_current()) else { return };
+        let abort = async move { drop(tokio::time::timeout(ABORTING, upload.abort()).await) };
+        match runtime.runtime_flavor() {
+            // The process may end next, so this waits. Other threads do the work.
+            RuntimeFlavor::MultiThread => drop(thread::spawn(move || runtime.block_on(abort)).join()),
+            _ => drop(runtime.spawn(abort)),
+        }
+    }
+}

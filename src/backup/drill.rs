@@ -1,0 +1,102 @@
+//! Proves a snapshot in a pod: a copy is restored, started, and read to the end.
+
+use std::{path::Path, time::Duration};
+
+use super::{Copy, Error, Source, snapshot};
+use crate::{
+    clients::{
+        etcd,
+        progress::{report, watched},
+        tunnel::{self, Operator},
+    },
+    desired::{COPY_PORT, with_disk},
+    value::{
+        object::{Object, ObjectKey},
+        transfer::Update,
+    },
+    world::rules::restorer::Progress,
+};
+
+/// What is to be proven.
+#[derive(Clone, Copy, Debug)]
+pub struct Drill<'a> {
+    /// The snapshot.
+    pub path: &'a Path,
+    /// The revision up to which its data is compared; `None` for all of it.
+    pub revision: Option<i64>,
+    /// How long each part may take. Sending the snapshot can take any time.
+    pub time: Duration,
+}
+
+impl Source<'_> {
+    /// Restores a copy of a snapshot in this pod, and reads all of it. The pod is deleted afterwards.
+    ///
+    /// # Errors
+    ///
+    /// [`Error::Bad`] if the snapshot is of no use.
+    pub async fn drill(
+        &self,
+        drill: Drill<'_>,
+        pod: &Object,
+        say: &mut impl FnMut(&str),
+    ) -> Result<Copy, Error> {
+        watched(self.prove_file(drill, pod), |update| match update {
+            Update::Waits(what) => say(&format!("waiting for {what}")),
+            other => report(other),
+        })
+        .await
+    }
+
+    /// The same for a caller that watches.
+    pub(crate) async fn prove_file(&self, drill: Drill<'_>, pod: &Object) -> Result<Copy, Error> {
+        let in_file = |reason| snapshot::Error::File { path: drill.path.to_owned(), reason };
+        let bytes = drill.path.metadata().map_err(in_file)?.len();
+        self.prove(&with_disk(pod.clone(), bytes), Some(drill.path), drill.revision, drill.time).await
+    }
+
+    /// The same with a pod that has its disk. Without a file, the pod gets the snapshot by itself.
+    pub(crate) async fn prove(
+        &self,
+        pod: &Object,
+        mut unsent: Option<&Path>,
+        revision: Option<i64>,
+        time: Duration,
+    ) -> Result<Copy, Error> {
+        self.can_restore()?;
+        let (key, restoring) =
+            (&pod.key, || format!("{} to restore a copy and read all of it", pod.key.name));
+        let act = async |_: &Object, progress: Progress| match (progress, unsent) {
+            (Progress::Failed(why), _) => Err(Error::Bad(why)),
+            (Progress::Done, _) => Err(Error::Bad("etcd exited in the drill pod".to_owned())),
+            (Progress::Receives, Some(path)) => {
+                if !self.send(key, path).await? {
+                    return Ok(Err(format!("{} to start", key.name)));
+                }
+                unsent = None;
+                Ok(Err(restoring()))
+            }
+            _ => Ok(self.copy(key, revision).await.map_err(|_| restoring())),
+        };
+        self.follow(pod, time, act).await
+    }
+
+    pub(super) fn can_restore(&self) -> Result<(), Error> {
+        let version = self.desired.stack.version;
+        if version.is_before_3_5() { Err(Error::TooOld(version)) } else { Ok(()) }
+    }
+
+    /// Asks the copy that a pod serves.
+    async fn copy(&self, pod: &ObjectKey, revision: Option<i64>) -> Result<Copy, etcd::Error> {
+        let names = &self.desired.names;
+        let dial = tunnel::dial(&self.reader, pod.clone(), COPY_PORT);
+        let refused = |error: Error| etcd::Error::Unusable(error.to_string());
+        let Operator { credentials, password } = self.operator().await.map_err(refused)?;
+        let client = match credentials.filter(|_| self.desired.uses_tls()) {
+            Some(credentials) => etcd::Client::new(&names.host(0), dial, &credentials)?,
+            None => etcd::Client::plain(&names.host(0), dial, password)?,
+        };
+        let status = client.status().await?;
+        let hash = client.hash(revision.unwrap_or(status.revision)).await?;
+        Ok(Copy { revision: status.revision, hash })
+    }
+}

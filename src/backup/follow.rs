@@ -1,0 +1,168 @@
+//! Runs a pod that works on a snapshot, and tells what it is doing.
+
+use std::{path::Path, time::Duration};
+
+use tokio::time::Instant;
+
+use super::{Error, Source, snapshot};
+use crate::{
+    clients::{etcd, input, kubernetes::Reader, progress::report, tunnel},
+    desired::{PROGRESS_PORT, RECEIVER, reserve_nothing},
+    value::{
+        limit,
+        object::{Object, ObjectKey},
+        transfer::{Transfer, Update},
+    },
+    world::{
+        observed::Lookup,
+        rules::restorer::{Progress, finished_transfers, progress},
+    },
+};
+
+const PAUSE: Duration = Duration::from_millis(500);
+/// How long a pod has to say how far it has got.
+const ANSWER: Duration = Duration::from_secs(5);
+/// How long the kubelet can take to say why it has ended a pod.
+const REPORTED_WITHIN: Duration = Duration::from_secs(5);
+
+/// How far the transfer in a pod has got; `None` if it does not say.
+pub async fn transfer_in(reader: &Reader, pod: &ObjectKey) -> Option<Transfer> {
+    let ask = async {
+        let said = input::output(reader.forward(pod, PROGRESS_PORT).await.ok()?, limit::PROOF).await.ok()?;
+        serde_json::from_slice::<Transfer>(&said).ok().filter(|transfer| !transfer.is_done())
+    };
+    tokio::time::timeout(ANSWER, ask).await.ok()?
+}
+
+/// The pod without its request for disk, if no node would take it with one.
+pub async fn as_nodes_allow(reader: &Reader, pod: &Object) -> Object {
+    let mut pod = pod.clone();
+    if !reader.nodes_count_disk().await {
+        reserve_nothing(&mut pod.body["spec"]);
+    }
+    pod
+}
+
+impl Source<'_> {
+    /// Creates the pod, and lets `act` deal with each state that is not the same for all pods, until it
+    /// has a result. `time` is how long nothing may happen. The pod is deleted afterwards.
+    pub(super) async fn follow<T>(
+        &self,
+        pod: &Object,
+        time: Duration,
+        act: impl AsyncFnMut(&Object, Progress) -> Result<Result<T, String>, Error>,
+    ) -> Result<T, Error> {
+        let done = match self.watch(pod, time, act).await {
+            // A connection breaks before the kubelet says why.
+            Err(error @ Error::NotSent(_)) => Err(self.taken_away(&pod.key).await.unwrap_or(error)),
+            done => done,
+        };
+        self.end(&pod.key).await;
+        done
+    }
+
+    /// Deletes such a pod. If that fails, it ends by itself.
+    pub async fn end(&self, pod: &ObjectKey) {
+        if let Lookup::Found(found) = self.reader.object(pod).await
+            && let Some(uid) = found.uid()
+        {
+            drop(self.writer.delete(pod, uid).await);
+        }
+    }
+
+    async fn watch<T>(
+        &self,
+        pod: &Object,
+        time: Duration,
+        mut act: impl AsyncFnMut(&Object, Progress) -> Result<Result<T, String>, Error>,
+    ) -> Result<T, Error> {
+        self.writer.create(&as_nodes_allow(&self.reader, pod).await).await?;
+        let (mut last, mut since, mut moved, mut finished) = (String::new(), Instant::now(), 0, 0);
+        let mut stage = None;
+        loop {
+            let waits_for = match self.reader.object(&pod.key).await {
+                Lookup::Absent => return Err(Error::Deleted(pod.key.clone())),
+                Lookup::Failed(reason) => Some(format!("the API server to answer: {reason}")),
+                Lookup::Found(found) => {
+                    for transfer in finished_transfers(&found).skip(finished) {
+                        report(Update::Moved(transfer));
+                        finished += 1;
+                    }
+                    let now = progress(&found);
+                    let is_new =
+                        stage.replace(std::mem::discriminant(&now)) != Some(std::mem::discriminant(&now));
+                    let waits_for = match now {
+                        Progress::Evicted(how) => return Err(Error::Evicted(pod.key.clone(), how)),
+                        Progress::NeedsHelp(why) => return Err(Error::NeedsHelp(why)),
+                        Progress::Waits(why) => Some(self.why_it_waits(&found, why).await?),
+                        Progress::Moves => {
+                            if let Some(transfer) = transfer_in(&self.reader, &pod.key).await {
+                                if std::mem::replace(&mut moved, transfer.bytes) != transfer.bytes {
+                                    since = Instant::now();
+                                }
+                                report(Update::Moved(transfer));
+                            }
+                            tokio::time::sleep(PAUSE).await;
+                            None
+                        }
+                        other => match act(&found, other).await? {
+                            Ok(done) => return Ok(done),
+                            Err(waits_for) => Some(waits_for),
+                        },
+                    };
+                    if is_new {
+                        since = Instant::now();
+                    }
+                    waits_for
+                }
+            };
+            if let Some(what) = waits_for.filter(|what| *what != last) {
+                last.clone_from(&what);
+                report(Update::Waits(what));
+            }
+            if since.elapsed() >= time {
+                let is_moving = stage == Some(std::mem::discriminant(&Progress::Moves));
+                let last = if is_moving { format!("{} to move the snapshot", pod.key.name) } else { last };
+                return Err(Error::Late { time, last: format!("waiting for {last}") });
+            }
+            tokio::time::sleep(PAUSE).await;
+        }
+    }
+
+    /// Sends a file to a pod that receives; `false` if it does not listen yet.
+    pub(super) async fn send(&self, pod: &ObjectKey, file: &Path) -> Result<bool, Error> {
+        match snapshot::send(&tunnel::dial(&self.reader, pod.clone(), RECEIVER), file, None).await {
+            Ok(()) => Ok(true),
+            Err(snapshot::Error::Member(etcd::Error::Unreachable(_))) => Ok(false),
+            Err(snapshot::Error::Member(error)) => Err(Error::NotSent(error.to_string())),
+            Err(error) => Err(error.into()),
+        }
+    }
+
+    /// Only an event tells of a Secret that cannot be mounted.
+    async fn why_it_waits(&self, pod: &Object, why: String) -> Result<String, Error> {
+        let events = self.reader.events(&pod.key, pod.uid().unwrap_or_default()).await;
+        let of_mount = events.into_iter().find(|event| event.reason == "FailedMount");
+        let why = match of_mount.map(|event| event.message) {
+            Some(why) if why.contains("secret \"") && why.ends_with("not found") => {
+                return Err(Error::NoSecret(why));
+            }
+            Some(why) => format!(" ({why})"),
+            None => why,
+        };
+        Ok(format!("{} to start{why}", pod.key.name))
+    }
+
+    async fn taken_away(&self, pod: &ObjectKey) -> Option<Error> {
+        let reported = async {
+            loop {
+                match self.reader.object(pod).await.map(|found| progress(&found)) {
+                    Lookup::Absent => return Error::Deleted(pod.clone()),
+                    Lookup::Found(Progress::Evicted(how)) => return Error::Evicted(pod.clone(), how),
+                    _ => tokio::time::sleep(PAUSE).await,
+                }
+            }
+        };
+        tokio::time::timeout(REPORTED_WITHIN, reported).await.ok()
+    }
+}

@@ -1,0 +1,91 @@
+//! A snapshot while it is being written: under a hidden name, which only its owner can read.
+
+use std::{
+    fs::{self, DirBuilder, File},
+    io,
+    os::unix::fs::{DirBuilderExt as _, OpenOptionsExt as _},
+    path::Path,
+};
+
+use tempfile::NamedTempFile;
+
+use super::Error;
+
+const SUFFIX: &str = ".partial";
+
+/// Creates the folder, and in it the file. It is locked for as long as it is open.
+pub fn open(path: &Path) -> io::Result<NamedTempFile> {
+    let folder = folder(path);
+    let missing: Vec<&Path> = folder.ancestors().take_while(|folder| !folder.exists()).collect();
+    DirBuilder::new().recursive(true).mode(0o700).create(folder)?;
+    for made in missing {
+        sync_folder(self::folder(made))?;
+    }
+    delete_abandoned(folder);
+    let name = path.file_name().unwrap_or_default().to_string_lossy();
+    let mut private = File::options();
+    private.read(true).write(true).create_new(true).mode(0o600);
+    let prefix = format!(".{name}.");
+    let file =
+        tempfile::Builder::new().prefix(&prefix).suffix(SUFFIX).make_in(folder, |path| private.open(path))?;
+    // Where files cannot be locked, none is taken for abandoned either.
+    let _unsupported = file.as_file().try_lock();
+    Ok(file)
+}
+
+/// Deletes what killed runs have left, which can be gigabytes. An empty file may not be locked yet.
+fn delete_abandoned(folder: &Path) {
+    for entry in fs::read_dir(folder).into_iter().flatten().flatten() {
+        let name = entry.file_name();
+        let is_partial = name
+            .to_str()
+            .is_some_and(|name| name.starts_with('.') && name.contains(".db.") && name.ends_with(SUFFIX));
+        let has_data = || entry.metadata().is_ok_and(|found| found.is_file() && found.len() > 0);
+        if is_partial && has_data() && File::open(entry.path()).is_ok_and(|file| file.try_lock().is_ok()) {
+            drop(fs::remove_file(entry.path()));
+        }
+    }
+}
+
+/// Gives the file its name, without ever overwriting another one, and makes sure that
+/// the name is on disk.
+pub fn keep(partial: NamedTempFile, path: &Path) -> Result<(), Error> {
+    let in_folder = |reason| Error::Folder { folder: folder(path).to_owned(), reason };
+    partial.persist_noclobber(path).map_err(|failed| match failed.error {
+        error if error.kind() == io::ErrorKind::AlreadyExists => Error::Exists(path.to_owned()),
+        error => in_folder(error),
+    })?;
+    sync_folder(folder(path)).map_err(|error| {
+        drop(fs::remove_file(path));
+        in_folder(error)
+    })
+}
+
+/// The folder of an absolute path; the root's is the root.
+pub fn folder(path: &Path) -> &Path {
+    path.parent().unwrap_or(path)
+}
+
+fn sync_folder(folder: &Path) -> io::Result<()> {
+    File::open(folder)?.sync_all()
+}
+
+#[cfg(test)]
+mod tests {
+    use std::io::Write as _;
+
+    use super::*;
+
+    #[test]
+    fn only_what_a_killed_run_has_left_is_deleted() {
+        let folder = tempfile::tempdir().unwrap();
+        let [left, other] = [".a.db.Xy12ab.partial", ".notes.partial"].map(|name| folder.path().join(name));
+        let mut running = open(&folder.path().join("b.db")).unwrap();
+        running.write_all(b"half").unwrap();
+        for file in [&left, &other] {
+            fs::write(file, "half").unwrap();
+        }
+        open(&folder.path().join("c.db")).unwrap();
+        assert_eq!([left.exists(), other.exists(), running.path().exists()], [false, true, true]);
+    }
+}

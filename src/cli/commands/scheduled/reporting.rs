@@ -1,0 +1,57 @@
+//! How a container tells the tool that created its pod what it is doing. That tool may not be allowed to
+//! read logs, so progress is on a port, and the result is in the pod's status.
+
+use std::{cell::RefCell, convert::Infallible, fs, future::pending, net::Ipv4Addr};
+
+use tokio::{io::AsyncWriteExt as _, net::TcpListener};
+
+use crate::{
+    backup::{Reported, Stored},
+    cli::{
+        exit::Exit,
+        terminal::{output::Output, transfers::shown},
+    },
+    clients::progress::{report, watched},
+    desired::PROGRESS_PORT,
+    value::transfer::{Transfer, Update},
+};
+
+/// Where the kubelet reads a container's last words.
+const RESULT: &str = "/dev/termination-log";
+
+/// Runs the work, with its progress in the log. With `reports`, it also tells that tool.
+pub async fn run(
+    work: impl Future<Output = Result<Option<Stored>, Exit>>,
+    reports: bool,
+    output: &Output,
+) -> Result<Exit, Exit> {
+    if !reports {
+        return shown(work, output).await.map(|_| Exit::Success);
+    }
+    let last: RefCell<Option<Transfer>> = RefCell::default();
+    let noted = watched(work, |update| {
+        if let Update::Moved(transfer) = &update {
+            last.replace(Some(transfer.clone()));
+        }
+        report(update);
+    });
+    let stored = tokio::select! {
+        done = shown(noted, output) => done?,
+        never = serve(&last) => match never {},
+    };
+    let result = serde_json::json!(Reported { transfer: last.take(), stored }).to_string();
+    fs::write(RESULT, result)
+        .map_err(|error| output.error(&format!("cannot write `{RESULT}`: {error}"), None))?;
+    Ok(Exit::Success)
+}
+
+/// Answers every connection with the last reading. The work goes on if that fails.
+async fn serve(last: &RefCell<Option<Transfer>>) -> Infallible {
+    if let Ok(listener) = TcpListener::bind((Ipv4Addr::LOCALHOST, PROGRESS_PORT)).await {
+        while let Ok((mut stream, _)) = listener.accept().await {
+            let reading = serde_json::json!(*last.borrow()).to_string();
+            drop(stream.write_all(reading.as_bytes()).await);
+        }
+    }
+    pending().await
+}

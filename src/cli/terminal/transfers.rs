@@ -1,0 +1,68 @@
+//! Slow work outside a run: a bar on a terminal, and a line now and then in a log.
+
+use std::{
+    cell::Cell,
+    time::{Duration, Instant},
+};
+
+use super::output::Output;
+use crate::{
+    clients::progress::watched,
+    output::render::{self, live},
+    value::transfer::{Transfer, Update},
+};
+
+/// How often a log gets a line about a running transfer.
+const EVERY: Duration = Duration::from_secs(10);
+
+/// Keeps a log from filling with lines about a transfer.
+#[derive(Debug, Default)]
+pub struct Throttle(Cell<Option<Instant>>);
+
+impl Throttle {
+    /// Whether this gets a line. The first and the last always do.
+    pub fn is_due(&self, transfer: &Transfer) -> bool {
+        let is_due = transfer.is_done() || self.0.get().is_none_or(|last| last.elapsed() >= EVERY);
+        if is_due {
+            self.0.set((!transfer.is_done()).then(Instant::now));
+        }
+        is_due
+    }
+}
+
+/// Erases the bar, also if the work is dropped.
+struct Bar<'a>(&'a Output, Cell<bool>);
+
+impl Bar<'_> {
+    fn erase(&self) {
+        if self.1.replace(false) {
+            self.0.draw("");
+        }
+    }
+}
+
+impl Drop for Bar<'_> {
+    fn drop(&mut self) {
+        self.erase();
+    }
+}
+
+/// Runs the work, and shows how far it has got.
+pub async fn shown<T>(work: impl Future<Output = T>, output: &Output) -> T {
+    let (throttle, bar) = (Throttle::default(), Bar(output, Cell::new(false)));
+    let show = |update: Update| {
+        let line = match update {
+            Update::Moved(transfer) if output.live && !transfer.is_done() => {
+                bar.1.set(true);
+                return output.draw(&live::transfer(&transfer, output.resized().progress));
+            }
+            Update::Moved(transfer) if !throttle.is_due(&transfer) => return,
+            Update::Moved(transfer) => format!("… {}", render::transfer(&transfer)),
+            Update::Waits(what) => format!("… waiting for {what}"),
+            Update::Note(text) => output.progress.wrap("! ", 2, &text),
+        };
+        bar.erase();
+        output.say(&line);
+    };
+    watched(work, show).await
+}

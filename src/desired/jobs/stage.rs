@@ -1,0 +1,136 @@
+//! The pod that takes a snapshot while the members still run, and keeps it until they have stopped.
+//!
+//! ```text
+//! receive   a scratch etcd, which takes the snapshot
+//! verify    etcdutl, which restores it into the pod itself, for a trial
+//! hold      waits for the mark that the members have stopped
+//! restore   etcdutl, onto the first member's volume
+//! ```
+//!
+//! It runs on the first member's node, because a `ReadWriteOnce` volume is on one node at a time. No
+//! container mounts that volume before `restore`: with SELinux, that would take the files away from
+//! the member.
+//!
+//! If the volume cannot be shared, the pod keeps the snapshot on a volume of its own, and never gets
+//! past `hold`. A second pod then restores from there.
+
+use serde_json::{Value, json};
+
+use super::{
+    SHARED, append,
+    disk::DISK,
+    receive::{SNAPSHOT_LABEL, container, incoming, key, until_marked},
+};
+use crate::{
+    desired::Names,
+    stack::Stack,
+    value::{
+        object::{DATA_MOUNT, Kind, Object, ObjectKey, items},
+        quantity::Quantity,
+        transfer::Mark,
+    },
+};
+
+/// Where a snapshot waits for the members to stop.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Staging {
+    /// Whether the first member has a pod on a node.
+    pub has_node: bool,
+    /// Whether a second pod can use that member's volume.
+    pub is_shared: bool,
+    /// The class of that volume.
+    pub class: Option<String>,
+}
+
+/// Names the pod that keeps a snapshot on a volume of its own.
+pub fn holder(names: &Names) -> ObjectKey {
+    key(names, "incoming")
+}
+
+/// Turns the pod that restores a snapshot into one that waits for the members to stop.
+pub fn staged(mut pod: Object, stack: &Stack, names: &Names, staging: &Staging) -> Object {
+    let spec = &mut pod.body["spec"];
+    let mut verify = spec["containers"][0].clone();
+    let trial =
+        |one: &Value| one.as_str().map(|one| one.replace(&format!("={DATA_MOUNT}/"), &format!("={SHARED}/")));
+    verify["args"] = items(&verify["args"]).filter_map(trial).collect();
+    (verify["name"], verify["volumeMounts"]) = (json!("verify"), json!([incoming()]));
+    let idle = json!(["--endpoints=http://127.0.0.1:2379", "watch", "nothing"]);
+    let hold = until_marked(container(stack, "hold", "etcdctl", idle, json!([incoming()])), Mark::Stopped);
+    append(&mut spec["initContainers"], [verify, hold]);
+    for list in ["initContainers", "containers"] {
+        for one in spec[list].as_array_mut().into_iter().flatten() {
+            one["resources"] = beside_a_member(stack, one["restartPolicy"] == "Always");
+        }
+    }
+    if staging.has_node {
+        beside(spec, json!({ "statefulset.kubernetes.io/pod-name": names.member(0) }));
+    }
+    if !staging.is_shared {
+        let mut claim = json!({ "accessModes": ["ReadWriteOnce"] });
+        staging.class.iter().for_each(|class| claim["storageClassName"] = json!(class));
+        spec["volumes"][0] =
+            json!({ "name": "incoming", "ephemeral": { "volumeClaimTemplate": { "spec": claim } } });
+        spec["volumes"] =
+            items(&spec["volumes"]).filter(|volume| volume["name"] != "data").cloned().collect();
+        spec["containers"][0]["volumeMounts"] = json!([incoming()]);
+        pod.key = holder(names);
+        pod.body["metadata"]["name"] = json!(pod.key.name);
+    }
+    pod
+}
+
+/// The claim that Kubernetes creates for such a pod, if it has a volume of its own.
+pub fn holder_claim(pod: &Object) -> Option<Object> {
+    let spec = pod.body.pointer("/spec/volumes/0/ephemeral/volumeClaimTemplate/spec")?;
+    let key = ObjectKey { kind: Kind::PersistentVolumeClaim, name: claim_name(&pod.key), ..pod.key.clone() };
+    let metadata = json!({ "name": key.name, "namespace": key.namespace });
+    let body =
+        json!({ "apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": metadata, "spec": spec });
+    Some(Object { key, body })
+}
+
+fn claim_name(holder: &ObjectKey) -> String {
+    format!("{}-incoming", holder.name)
+}
+
+/// Turns the pod that restores a snapshot into one that reads it from the volume of this other pod.
+pub fn from_holder(mut pod: Object, holder: &Object) -> Object {
+    let spec = &mut pod.body["spec"];
+    spec.as_object_mut().map(|spec| spec.shift_remove("initContainers"));
+    spec["volumes"][0] =
+        json!({ "name": "incoming", "persistentVolumeClaim": { "claimName": claim_name(&holder.key) } });
+    beside(spec, json!({ SNAPSHOT_LABEL: holder.label(SNAPSHOT_LABEL), INSTANCE: holder.label(INSTANCE) }));
+    pod
+}
+
+const INSTANCE: &str = "app.kubernetes.io/instance";
+
+/// Puts a pod on the node of the one with these labels, instead of following the members' rules about
+/// other pods.
+fn beside(spec: &mut Value, labels: Value) {
+    let term = json!({ "labelSelector": { "matchLabels": labels }, "topologyKey": "kubernetes.io/hostname" });
+    let mut affinity = json!({ "podAffinity": { "requiredDuringSchedulingIgnoredDuringExecution": [term] } });
+    spec["affinity"]
+        .get("nodeAffinity")
+        .into_iter()
+        .for_each(|nodes| affinity["nodeAffinity"] = nodes.clone());
+    spec["affinity"] = affinity;
+}
+
+/// Small requests, because the member may have most of its node. Only what restores needs its memory.
+fn beside_a_member(stack: &Stack, is_sidecar: bool) -> Value {
+    let (mut requests, mut limits) = (stack.resources.requests.clone(), stack.resources.limits.clone());
+    for all in [&mut requests, &mut limits] {
+        all.retain(|name, _| ["cpu", "memory", DISK].contains(&name.as_str()));
+    }
+    let lower = |amount: &mut Quantity, most: Quantity| *amount = most.min(*amount);
+    requests
+        .entry("cpu".to_owned())
+        .and_modify(|cpu| lower(cpu, Quantity::milli(if is_sidecar { 10 } else { 100 })));
+    requests.entry("memory".to_owned()).and_modify(|memory| lower(memory, Quantity::mebi(64)));
+    if is_sidecar {
+        limits.entry("memory".to_owned()).and_modify(|memory| lower(memory, Quantity::mebi(256)));
+    }
+    json!({ "requests": requests, "limits": limits })
+}

@@ -1,0 +1,95 @@
+//! Containers that run this tool, and their way into the bucket.
+
+use serde_json::{Value, json};
+
+use super::{
+    append,
+    backup::SAVER,
+    disk::with_disk,
+    receive::{self, incoming},
+};
+use crate::{
+    desired::{Names, stateful_set},
+    stack::{Address, Backup, BucketPods, Cloud, Stack},
+    value::object::{Object, items},
+};
+
+/// Where this tool is in its own image.
+pub const PROGRAM: &str = "/usr/local/bin/etcdctl-stack";
+
+/// The word by which this tool knows that it runs in such a container.
+pub const SCHEDULED: &str = "scheduled";
+
+/// The Secret for the bucket, as files: it may have an authority in `ca.crt`.
+pub const BUCKET_SECRET: &str = "/etc/bucket";
+
+/// Where such a container tells how far its transfer has got, on loopback.
+pub const PROGRESS_PORT: u16 = 2679;
+
+/// A container that runs one part of a job.
+pub fn container(stack: &Stack, pods: &BucketPods, part: &str, arguments: Vec<String>) -> Value {
+    let mut limits = json!({ "memory": "256Mi" });
+    // A quota may require it of every container.
+    stack.resources.limits.get("cpu").into_iter().for_each(|cpu| limits["cpu"] = json!(cpu));
+    let arguments: Vec<String> = [SCHEDULED, part].map(str::to_owned).into_iter().chain(arguments).collect();
+    json!({
+        "name": part,
+        "image": pods.image,
+        "imagePullPolicy": stack.image.pull_policy,
+        "command": [PROGRAM],
+        "args": arguments,
+        "resources": { "requests": { "cpu": "10m", "memory": "64Mi" }, "limits": limits },
+        "securityContext": stateful_set::locked_down(),
+        "terminationMessagePolicy": "FallbackToLogsOnError",
+        "volumeMounts": [incoming()],
+    })
+}
+
+/// Lets a container use the bucket. `pod` has the metadata and the spec of the pod that it is for.
+pub fn open_bucket(pod: &mut Value, container: &mut Value, backup: &Backup, pods: &BucketPods) {
+    if let Some(secret) = &pods.secret {
+        container["envFrom"] = json!([{ "secretRef": { "name": secret } }]);
+        let mount = json!({ "name": "bucket", "mountPath": BUCKET_SECRET, "readOnly": true });
+        append(&mut container["volumeMounts"], [mount]);
+        // If it is missing, the container's status says so. That of a volume would not.
+        let files = json!({ "secretName": secret, "defaultMode": 0o440, "optional": true });
+        append(&mut pod["spec"]["volumes"], [json!({ "name": "bucket", "secret": files })]);
+    }
+    let variables: Vec<Value> =
+        backup.variables().map(|(name, value)| json!({ "name": name, "value": value })).collect();
+    if !variables.is_empty() {
+        container["env"] = json!(variables);
+    }
+    if let Some(account) = &pods.service_account {
+        pod["spec"]["serviceAccountName"] = json!(account);
+        pod["spec"]["serviceAccount"] = json!(account);
+        if backup.bucket.cloud == Cloud::Azure {
+            pod["metadata"]["labels"]["azure.workload.identity/use"] = json!("true");
+        }
+    }
+}
+
+/// Turns a pod that takes a snapshot into one that reads it from the bucket first; `None` if this
+/// stack's pods cannot.
+pub fn fetching(pod: &Object, stack: &Stack, snapshot: &Address, sha256: &str) -> Option<Object> {
+    let backup = stack.backup.as_ref().filter(|_| stack.can_fetch(snapshot))?;
+    let (mut pod, pods) = (pod.clone(), backup.pods()?);
+    let mut fetch =
+        container(stack, &pods, "fetch", vec![format!("--from={snapshot}"), format!("--sha256={sha256}")]);
+    open_bucket(&mut pod.body, &mut fetch, backup, &pods);
+    let others = &mut pod.body["spec"]["initContainers"];
+    *others = [fetch].into_iter().chain(items(others).cloned()).collect();
+    Some(pod)
+}
+
+/// A pod that takes a snapshot of this size from this tool, and stores it in the bucket under this name;
+/// `None` if the stack has no bucket or no image.
+pub fn storing_pod(stack: &Stack, names: &Names, name: &str, bytes: u64) -> Option<Object> {
+    let backup = stack.backup.as_ref()?;
+    let (mut pod, pods) = (receive::pod(stack, names, SAVER), backup.pods()?);
+    let mut store = container(stack, &pods, "forward", vec![format!("--to={}", backup.bucket.below(name))]);
+    store["name"] = json!("store");
+    open_bucket(&mut pod.body, &mut store, backup, &pods);
+    pod.body["spec"]["containers"] = json!([store]);
+    Some(with_disk(pod, bytes))
+}

@@ -1,0 +1,181 @@
+//! Gets a snapshot into a pod, once, and follows that pod until it has done its part.
+
+use std::time::Duration;
+
+use super::{
+    Failure, Halt, Run, World,
+    until::{Deadline, HALF_A_SECOND, Probe, SOON, or_later},
+};
+use crate::{
+    desired::SNAPSHOT_LABEL,
+    plan::SnapshotFile,
+    report::Event,
+    value::object::{Object, ObjectKey},
+    world::rules::restorer::{Progress, finished_transfers, is_of_use, progress},
+};
+
+/// How long the kubelet can take to say why it has ended a pod.
+const REPORTED_WITHIN: Duration = Duration::from_secs(5);
+
+/// How far a pod is to get.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Goal {
+    /// It has verified the snapshot, and waits for the members to stop.
+    Held,
+    /// It has restored the snapshot.
+    Restored,
+}
+
+/// One snapshot on its way.
+struct Delivery<'a> {
+    /// The pod that this tool sends it to.
+    pod: Object,
+    /// The pod that reads it from its bucket, until that has failed.
+    fetching: Option<Object>,
+    file: &'a SnapshotFile,
+    goal: Goal,
+    /// The pod that is followed, by uid.
+    uid: Option<String>,
+    /// Whether that pod needs nothing more to be sent, whatever its status says yet.
+    has_all: bool,
+    /// How many bytes it has fetched.
+    fetched: u64,
+}
+
+impl<W: World> Run<'_, W> {
+    /// Returns the uid of the pod once it has reached the goal. One that an earlier run has left is used
+    /// if it has the snapshot.
+    pub(super) async fn deliver(
+        &mut self,
+        pod: Object,
+        file: &SnapshotFile,
+        goal: Goal,
+    ) -> Result<String, Halt> {
+        let left = self.look(&pod.key).await?;
+        let has_all = left.as_ref().is_some_and(|left| is_of_use(left, &pod, SNAPSHOT_LABEL));
+        if let Some(left) = left.filter(|_| !has_all) {
+            self.end_pod(&pod.key, left.uid().unwrap_or_default()).await?;
+        }
+        let receives = pod.body["spec"].get("initContainers").is_some();
+        let pod = if receives { self.world.with_room(pod, file).await } else { pod };
+        let fetching = self.world.fetching(&pod, file).filter(|_| receives);
+        let mut delivery = Delivery { pod, fetching, file, goal, uid: None, has_all, fetched: 0 };
+        self.until_nothing_lacks_every(HALF_A_SECOND, async |run| Box::pin(run.advance(&mut delivery)).await)
+            .await
+    }
+
+    /// Does the next thing for it.
+    async fn advance(&mut self, delivery: &mut Delivery<'_>) -> Result<Probe<String, String>, Halt> {
+        let (key, name) = (delivery.pod.key.clone(), delivery.pod.key.name.clone());
+        let Some(found) = self.look(&key).await? else { return self.create_for(delivery).await };
+        let uid = delivery.uid.insert(found.uid().unwrap_or_default().to_owned()).clone();
+        let number = self.number;
+        if let Some(transfer) =
+            finished_transfers(&found).next().filter(|done| done.bytes != delivery.fetched)
+        {
+            (delivery.fetched, delivery.has_all) = (transfer.bytes, true);
+            (self.events)(Event::StepTransfer { number, transfer });
+        }
+        let working = match delivery.goal {
+            Goal::Held => format!("{name} to verify the snapshot"),
+            Goal::Restored => format!("{name} to restore the snapshot"),
+        };
+        Ok(match progress(&found) {
+            Progress::Done => Probe::Done(uid),
+            Progress::Holds if delivery.goal == Goal::Held => Probe::Done(uid),
+            Progress::Holds => match or_later(self.world.mark_stopped(&key).await)? {
+                Ok(()) => Probe::NotYet(working),
+                Err(reason) => Probe::NotYet(format!("{name} to answer ({reason})")),
+            },
+            Progress::Failed(why) => {
+                return self.give_up(&key, &uid, format!("the snapshot could not be restored: {why}")).await;
+            }
+            Progress::Evicted(how) => return self.give_up(&key, &uid, format!("{name} {how}")).await,
+            Progress::NeedsHelp(why) => {
+                self.end_pod(&key, &uid).await?;
+                self.go_through_this_machine(delivery, &why);
+                Probe::Again
+            }
+            Progress::Waits(why) => Probe::NotYet(format!("{name} to start{why}")),
+            Progress::Moves => {
+                let fetching = format!("{name} to read the snapshot from the bucket");
+                let Some(transfer) = self.world.transfer_in(&key).await else {
+                    return Ok(Probe::NotYet(fetching));
+                };
+                let has_moved = std::mem::replace(&mut delivery.fetched, transfer.bytes) != transfer.bytes;
+                self.say(fetching.clone());
+                (self.events)(Event::StepTransfer { number, transfer });
+                self.pause(HALF_A_SECOND).await?;
+                if has_moved { Probe::Progress(fetching) } else { Probe::NotYet(fetching) }
+            }
+            Progress::Receives if !delivery.has_all => {
+                self.say(format!("{name} to receive the snapshot"));
+                match self.moving(async |world| world.send_snapshot(&key, delivery.file).await).await? {
+                    Ok(()) => {
+                        delivery.has_all = true;
+                        Probe::Progress(working)
+                    }
+                    Err(Failure::Refused(why)) => {
+                        let evicted = self.eviction(&key).await?;
+                        let reason =
+                            evicted.unwrap_or_else(|| format!("the snapshot could not be sent: {why}"));
+                        return Err(Halt::because(reason));
+                    }
+                    Err(Failure::NotNow(why) | Failure::Unknown(why)) => {
+                        Probe::NotYet(format!("{name} to answer ({why})"))
+                    }
+                    Err(failure) => return Err(failure.into()),
+                }
+            }
+            Progress::Receives | Progress::Restores => Probe::NotYet(working),
+        })
+    }
+
+    async fn create_for(&mut self, delivery: &mut Delivery<'_>) -> Result<Probe<String, String>, Halt> {
+        let name = delivery.pod.key.name.clone();
+        if delivery.uid.is_some() {
+            return Err(Halt::because(format!("{name} was deleted or evicted before it was done")));
+        }
+        match self.world.create(delivery.fetching.as_ref().unwrap_or(&delivery.pod)).await {
+            Ok(()) | Err(Failure::Unknown(_) | Failure::Stale(_)) => {}
+            Err(Failure::Refused(why)) if delivery.fetching.is_some() => {
+                self.go_through_this_machine(delivery, &why)
+            }
+            Err(failure) => return Err(failure.into()),
+        }
+        self.pause(SOON).await?;
+        Ok(Probe::NotYet(format!("{name} to start")))
+    }
+
+    fn go_through_this_machine(&mut self, delivery: &mut Delivery<'_>, why: &str) {
+        (delivery.fetching, delivery.uid, delivery.has_all) = (None, None, false);
+        let text =
+            format!("no pod can read the snapshot from the bucket, so it goes through this machine: {why}");
+        (self.events)(Event::StepNote { number: self.number, text });
+    }
+
+    /// Says that a pod was evicted, once the kubelet reports it: a connection breaks before that.
+    async fn eviction(&mut self, key: &ObjectKey) -> Result<Option<String>, Halt> {
+        let reported = self.until(Deadline::After(REPORTED_WITHIN), HALF_A_SECOND, async |run| {
+            Ok(match run.world.object(key).await.found().map(progress) {
+                Some(Progress::Evicted(how)) => Probe::Done(format!("{} {how}", key.name)),
+                _ => Probe::NotYet(()),
+            })
+        });
+        match reported.await {
+            Err(Halt::LockLost(_)) => Ok(None),
+            reported => Ok(reported?.ok()),
+        }
+    }
+
+    async fn give_up<T>(&mut self, key: &ObjectKey, uid: &str, reason: String) -> Result<T, Halt> {
+        self.end_pod(key, uid).await?;
+        Err(Halt::because(reason))
+    }
+
+    /// Deletes the pod, and waits until it is gone: until then it may use the volume.
+    async fn end_pod(&mut self, key: &ObjectKey, uid: &str) -> Result<(), Halt> {
+        self.delete(key, uid).await?;
+        self.gone(key, uid).await
+    }
+}
