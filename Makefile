@@ -20,7 +20,7 @@ help:
 	@echo 'make test-rest     the other tests: upgrades, backups, older charts, broken nodes'
 	@echo 'make test-all      both'
 	@echo 'make soak          long tests: kills at every step, a full database, Argo CD, earlier releases'
-	@echo 'make bench         time plan against kubectl diff; measure the overhead of apply, and the memory of etcd'
+	@echo 'make bench         plan beside kubectl diff, the overhead of apply, the memory of etcd, snapshots of a gigabyte'
 	@echo 'make pictures      regenerate docs/pictures; needs Chromium'
 	@echo 'make texts         every text that the tool prints, as one page'
 	@echo 'make lint          formatting, clippy, documentation, licences'
@@ -78,6 +78,8 @@ bench: named release cluster-up
 	tests/cluster/enter tests/bench/many $(CARGO_TARGET_DIR)/release/etcdctl-stack
 	tests/cluster/enter tests/bench/waits $(CARGO_TARGET_DIR)/release/etcdctl-stack
 	tests/bench/memory
+	tests/cluster/load-tool release
+	tests/cluster/enter tests/bench/snapshots $(CARGO_TARGET_DIR)/release/etcdctl-stack
 
 pictures:
 	tests/pictures/take
