@@ -101,7 +101,13 @@ struct Unfinished(Option<Box<dyn MultipartUpload>>);
 impl Drop for Unfinished {
     fn drop(&mut self) {
         let (Some(mut upload), Ok(runtime)) = (self.0.take(), Handle::try_current()) else { return };
-        let abort = async move { drop(tokio::time::timeout(ABORTING, upload.abort()).await) };
+        // A part that was on its way can outlast the first request.
+        let twice = async move {
+            drop(upload.abort().await);
+            tokio::time::sleep(Duration::from_millis(500)).await;
+            drop(upload.abort().await);
+        };
+        let abort = async move { drop(tokio::time::timeout(ABORTING, twice).await) };
         match runtime.runtime_flavor() {
             // The process may end next, so this waits. Other threads do the work.
             RuntimeFlavor::MultiThread => drop(thread::spawn(move || runtime.block_on(abort)).join()),
