@@ -1,15 +1,15 @@
 //! Buckets of Azure and Google, on emulators. Every client gets a server on loopback and credentials.
 
-use std::{fs, path::Path, process::Command};
+use std::{fs, path::Path, process::Command, sync::Arc};
 
 use etcdctl_stack::{bucket::Bucket, snapshot, stack::Address};
+use http_body_util::BodyExt as _;
+use hyper::{Request, Response, body::Incoming, server::conn::http1, service::service_fn};
+use hyper_util::rt::TokioIo;
 use jiff::Timestamp;
+use tokio::net::TcpListener;
 
-use crate::{
-    SIZE, large,
-    s3::{Verdict, proxy},
-    server, started, with,
-};
+use crate::{SIZE, Server, large, server, started, with};
 
 const NAME: &str = "shop_orders-7f3a-2-20261225T094733Z.db";
 
@@ -102,26 +102,55 @@ async fn google_keeps_snapshots() {
     is_kept(&bucket, &below, &sha256).await;
 }
 
-/// Google takes uploads in the protocol of S3, so a server for that can stand in, if it does not see
-/// the token.
+/// Passes a request with Google's token on to the S3 server, signed.
+async fn signed(server: &Server, request: Request<Incoming>) -> Response<String> {
+    assert_eq!(request.headers()["authorization"], "Bearer a-token");
+    let (head, body) = request.into_parts();
+    let file = tempfile::NamedTempFile::new().expect("a file");
+    fs::write(&file, body.collect().await.expect("a body").to_bytes()).expect("room for it");
+    // Google's client escapes characters that a signature has to have as they are.
+    let escaped = [("%2F", "/"), ("%2D", "-"), ("%2E", "."), ("%5F", "_")];
+    let path = escaped.iter().fold(head.uri.to_string(), |path, (code, plain)| path.replace(code, plain));
+    let data = format!("@{}", file.path().display());
+    let arguments =
+        ["-i", "-X", head.method.as_str(), "-H", "Expect:", "-H", "Content-Type:", "--data-binary", &data];
+    let answer = server.curl(&path[1..], &arguments);
+    let (headers, body) = answer.split_once("\r\n\r\n").expect("an answer");
+    let tag = headers
+        .lines()
+        .find_map(|line| line.split_once(": ").filter(|(name, _)| name.eq_ignore_ascii_case("etag")));
+    Response::builder()
+        .header("etag", tag.map_or("none", |(_, tag)| tag))
+        .body(body.to_owned())
+        .expect("an answer")
+}
+
+/// Google takes uploads in the protocol of S3, so a server for that can stand in.
 #[tokio::test]
 #[ignore = "needs an S3 server: make test-all"]
 async fn the_client_for_google_uploads_in_parts() {
-    let (server, home) = (server().await, tempfile::tempdir().expect("a folder"));
-    server.curl("open", &["-X", "PUT"]);
-    let everyone = r#"{"Version":"2012-10-17","Statement":[{"Effect":"Allow","Principal":"*","Action":"s3:*","Resource":["arn:aws:s3:::open","arn:aws:s3:::open/*"]}]}"#;
-    server.curl("open?policy=", &["-X", "PUT", "--data", everyone]);
-    let anonymous = proxy(&server, |piece, _| {
-        let token = b"\r\nauthorization: Bearer a-token";
-        match piece[..piece.len().min(2000)].windows(token.len()).position(|words| words == token) {
-            Some(at) => Verdict::Change([&piece[..at], &piece[at + token.len()..]].concat()),
-            None => Verdict::Pass,
+    let (server, home) = (Arc::new(server().await), tempfile::tempdir().expect("a folder"));
+    let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
+    let (url, behind) = (format!("http://{}", listener.local_addr().expect("an address")), server.clone());
+    tokio::spawn(async move {
+        while let Ok((stream, _)) = listener.accept().await {
+            let behind = behind.clone();
+            let answer = service_fn(move |request: Request<Incoming>| {
+                let behind = behind.clone();
+                async move {
+                    match request.method().as_str() {
+                        "HEAD" => Response::builder().status(404).body(String::new()),
+                        _ => Ok(signed(&behind, request).await),
+                    }
+                }
+            });
+            tokio::spawn(http1::Builder::new().serve_connection(TokioIo::new(stream), answer));
         }
     });
-    let (below, url) =
-        ("gs://open/etcd".parse().expect("an address"), format!("http://127.0.0.1:{}", anonymous.await));
-    let variables = [("GOOGLE_BASE_URL", &*url), ("GOOGLE_BEARER_TOKEN", "a-token")];
-    let (bucket, file) = (with(&below, &variables), proven(home.path()));
+    let below = "gs://backups/etcd".parse().expect("an address");
+    let bucket = with(&below, &[("GOOGLE_BASE_URL", &url), ("GOOGLE_BEARER_TOKEN", "a-token")]);
+    let file = proven(home.path());
     bucket.store(&file, &below).await.expect("it is stored");
-    is_kept(&bucket, &below, &snapshot::sha256(&file).expect("a snapshot")).await;
+    let of_s3 = crate::bucket(server.port, crate::SECRET);
+    is_kept(&of_s3, &crate::below(), &snapshot::sha256(&file).expect("a snapshot")).await;
 }

@@ -19,16 +19,14 @@ use tokio::{
 use crate::{SECRET, SIZE, Server, below, bucket, free_port, large, server};
 
 /// What a proxy does with a piece of a connection.
-pub enum Verdict {
+enum Verdict {
     Pass,
-    /// Sends this to the server instead.
-    Change(Vec<u8>),
     Cut,
     Refuse(&'static str),
 }
 
 /// A way to the server. `judge` sees each piece, and whether it comes from the server.
-pub async fn proxy(server: &Server, judge: impl Fn(&[u8], bool) -> Verdict + Send + Sync + 'static) -> u16 {
+async fn proxy(server: &Server, judge: impl Fn(&[u8], bool) -> Verdict + Send + Sync + 'static) -> u16 {
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
     let (port, to, judge) = (listener.local_addr().expect("an address").port(), server.port, Arc::new(judge));
     tokio::spawn(async move {
@@ -46,7 +44,6 @@ pub async fn proxy(server: &Server, judge: impl Fn(&[u8], bool) -> Verdict + Sen
                         _ if piece.is_empty() => return None,
                         Verdict::Pass if is_answer => client.write_all(piece).await.ok()?,
                         Verdict::Pass => server.write_all(piece).await.ok()?,
-                        Verdict::Change(other) => server.write_all(&other).await.ok()?,
                         Verdict::Cut => return None,
                         Verdict::Refuse(words) => {
                             let body = format!(

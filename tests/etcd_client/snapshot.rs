@@ -97,7 +97,8 @@ async fn a_member_that_dies_in_the_middle_is_an_error_and_leaves_no_file() {
         other => panic!("{other:?}"),
     }
     assert_eq!(left(&folder), [""; 0]);
-    let down = save(&client, Confirmed::ByQuorum, place(&folder), now()).await.unwrap_err();
+    // The first client may not have noticed yet that its idle connection for requests is closed.
+    let down = save(&world.client(&etcd), Confirmed::ByQuorum, place(&folder), now()).await.unwrap_err();
     assert!(matches!(down, Error::Member(etcd::Error::Unreachable(_))), "{down}");
     assert_eq!(left(&folder), [""; 0]);
 }
