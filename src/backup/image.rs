@@ -1,13 +1,16 @@
 //! A container image with this program: a docker archive of one layer, the same bytes for the
-//! same program. `tar` and `rustls_native_certs` are used only here.
+//! same program and libraries. `tar` and `rustls_native_certs` are used only here.
 
-use std::{env::consts::ARCH, io};
+pub(crate) mod libraries;
+
+use std::{env::consts::ARCH, io, path::Path};
 
 use pem::Pem;
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
 use tar::{Builder, Header};
 
+use self::libraries::Files;
 use crate::{desired::PROGRAM, value::canonical::hex};
 
 /// Where programs look for certificate authorities.
@@ -16,17 +19,23 @@ const AUTHORITIES: &str = "etc/ssl/certs/ca-certificates.crt";
 /// As members run by default.
 const USER: &str = "65532:65532";
 
-/// The archive.
+/// The archive for a static program.
 ///
 /// # Errors
 ///
 /// Only if the program is too large for one.
 pub fn archive(program: &[u8], name: &str) -> io::Result<Vec<u8>> {
+    archive_with(program, &Files::new(), name)
+}
+
+/// The archive for a program and the files that it needs.
+pub(crate) fn archive_with(program: &[u8], needed: &Files, name: &str) -> io::Result<Vec<u8>> {
     let authorities = authorities();
-    let layer = packed(&[
-        (AUTHORITIES, authorities.as_bytes(), 0o644),
-        (PROGRAM.trim_start_matches('/'), program, 0o755),
-    ])?;
+    let mut files = vec![(Path::new(AUTHORITIES), authorities.as_bytes(), 0o644)];
+    // The kernel only starts a loader that is executable.
+    files.extend(needed.iter().map(|(path, content)| (path.as_path(), content.as_slice(), 0o755)));
+    files.push((Path::new(PROGRAM), program, 0o755));
+    let layer = packed(&files)?;
     let hash = hex(&Sha256::digest(&layer));
     let config = json!({
         "architecture": if ARCH == "aarch64" { "arm64" } else { "amd64" },
@@ -45,13 +54,14 @@ pub fn archive(program: &[u8], name: &str) -> io::Result<Vec<u8>> {
     ])
 }
 
-fn packed(files: &[(&str, &[u8], u32)]) -> io::Result<Vec<u8>> {
+fn packed(files: &[(impl AsRef<Path>, &[u8], u32)]) -> io::Result<Vec<u8>> {
     let mut archive = Builder::new(Vec::new());
     for (path, content, mode) in files {
         let mut header = Header::new_ustar();
         header.set_size(content.len() as u64);
         header.set_mode(*mode);
-        archive.append_data(&mut header, path, *content)?;
+        let path = path.as_ref();
+        archive.append_data(&mut header, path.strip_prefix("/").unwrap_or(path), *content)?;
     }
     archive.into_inner()
 }

@@ -343,15 +343,17 @@ Examples:
   etcdctl-stack backups orders.toml --max-age 26h    for a cron job: exit with 2 if backups stopped
   etcdctl-stack backups orders.toml --json | jq -r '.[0].path'")]
     Backups(Backups),
-    /// Write a container image with this program, for scheduled backups
+    /// Write a container image with this program, for backups and the guard
     ///
-    /// A stack file with `backup.schedule` needs such an image. Push it to your registry, and name
-    /// it in `backup.image`. It holds this program and the certificate authorities that this machine
-    /// trusts, and nothing else.
+    /// Scheduled backups and the guard run this image. Push it to your registry, and name it in
+    /// `backup.image` or `guard.image`. It holds this program, its libraries if it is dynamically
+    /// linked, and the certificate authorities that this machine trusts. Needs Linux, and the nodes
+    /// need the same architecture as this machine.
     #[command(after_help = "\
 Examples:
   etcdctl-stack image etcdctl-stack.tar
   skopeo copy docker-archive:etcdctl-stack.tar docker://registry.example.com/etcdctl-stack:0.1.0
+  kind load image-archive etcdctl-stack.tar
   etcdctl-stack image - | docker load")]
     Image(Image),
     /// Record the live state, so that you can plan without the cluster

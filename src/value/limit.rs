@@ -56,7 +56,7 @@ limits! {
     OIDC_REPLY = MIB, None, "a reply from an OIDC provider";
     /// A few lines of JSON.
     PROOF = MIB, None, "the proof of a snapshot";
-    /// The largest is the list of what this process has mapped.
+    /// The name of the host, an id, or a line about a process.
     SYSTEM_FILE = 16 * MIB, None, "a file in /proc";
     /// `yes`, or the name of a stack.
     ANSWER = 4 * KIB, None, "an answer to a question";

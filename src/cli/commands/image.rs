@@ -3,15 +3,15 @@
 use std::{env, fs, io::IsTerminal as _, path::Path};
 
 use crate::{
-    backup::image::archive,
+    backup::image::{archive_with, libraries},
     cli::{arguments::Image, exit::Exit, terminal::output::Output},
-    clients::input,
     output::render::size,
-    value::limit,
 };
 
-const RELEASED: &str = "use the Linux binary of a release, or build one: cargo rustc --release --bin etcdctl-stack -- \
-                        -C target-feature=+crt-static";
+const ON_LINUX: &str = "use the image of a release, or run this in a clone to write dist/image.tar: \
+                        docker run --rm -v \"$PWD:/src\" -w /src rust:1.95 make image";
+const STATIC: &str = "use the Linux binary of a release, which needs no libraries, or build one: cargo rustc \
+                      --release --bin etcdctl-stack -- -C target-feature=+crt-static";
 
 /// Writes the image.
 pub fn image(arguments: &Image, output: &Output) -> Result<Exit, Exit> {
@@ -19,20 +19,11 @@ pub fn image(arguments: &Image, output: &Output) -> Result<Exit, Exit> {
     if to_terminal {
         return Err(output.error("refusing to write an image to the terminal", Some("name a file")));
     }
-    // An image has nothing but the program.
-    let loaded = input::text("/proc/self/maps", limit::SYSTEM_FILE).map(|maps| maps.contains(".so"));
-    let needs = match loaded {
-        Ok(false) => None,
-        Ok(true) => Some("this binary is dynamically linked, but the image contains no libraries"),
-        Err(_) => Some("an image needs a binary for Linux"),
-    };
-    if let Some(what) = needs {
-        return Err(output.error(what, Some(RELEASED)));
+    if !cfg!(target_os = "linux") {
+        return Err(output.error("an image needs a binary for Linux", Some(ON_LINUX)));
     }
     let name = concat!("etcdctl-stack:", env!("CARGO_PKG_VERSION"));
-    let program = env::current_exe().and_then(fs::read);
-    let made = program.and_then(|program| archive(&program, name));
-    let made = made.map_err(|error| output.error(&format!("cannot read this program: {error}"), None))?;
+    let made = make(name, output)?;
     if arguments.file == Path::new("-") {
         return output.write(&made).map(|()| Exit::Success);
     }
@@ -41,4 +32,21 @@ pub fn image(arguments: &Image, output: &Output) -> Result<Exit, Exit> {
         .map_err(|error| output.error(&format!("cannot write `{file}`: {error}"), None))?;
     output.say(&format!("Wrote {name} to {file} ({})", size(made.len() as u64)));
     Ok(Exit::Success)
+}
+
+/// The archive with the running program.
+fn make(name: &str, output: &Output) -> Result<Vec<u8>, Exit> {
+    let unreadable = |error| output.error(&format!("cannot read this program: {error}"), None);
+    let path = env::current_exe().map_err(unreadable)?;
+    // After `ld.so PROGRAM`, the kernel takes the loader for the program.
+    if path.file_name().is_some_and(|file| file.as_encoded_bytes().starts_with(b"ld-")) {
+        let help = "run it directly, without the loader";
+        return Err(output.error("cannot find this program, because a loader started it", Some(help)));
+    }
+    let program = fs::read(&path).map_err(unreadable)?;
+    let needed = libraries::needed_by(&path, &program).map_err(|error| {
+        output.error(&format!("cannot read the libraries of this program: {error}"), Some(STATIC))
+    })?;
+    archive_with(&program, &needed, name)
+        .map_err(|error| output.error(&format!("cannot make the image: {error}"), None))
 }

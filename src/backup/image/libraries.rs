@@ -1,0 +1,160 @@
+//! What a dynamically linked program needs in an image that is otherwise empty.
+//!
+//! The program names its loader, and the loader lists the libraries, as it does for `ldd`. All of
+//! them go into the folder of the C library, which the loader searches without a cache.
+
+use std::{
+    collections::BTreeMap,
+    fs, io,
+    path::{Path, PathBuf},
+    process::Command,
+};
+
+/// Contents by absolute path.
+pub type Files = BTreeMap<PathBuf, Vec<u8>>;
+
+const GLIBC: &str = "libc.so.6";
+
+/// Before 2.34, glibc opens these when it first looks up a host, so no loader lists them.
+const RESOLVERS: [&str; 3] = ["libnss_dns.so.2", "libnss_files.so.2", "libresolv.so.2"];
+
+/// Without this file, glibc asks DNS before it reads `/etc/hosts`.
+const NAME_SERVICES: (&str, &str) = ("/etc/nsswitch.conf", "hosts: files dns\n");
+
+/// Returns the files that `program`, which was read from `path`, needs: none if it is static.
+///
+/// # Errors
+///
+/// If its loader cannot list its libraries, or one of them cannot be read.
+pub fn needed_by(path: &Path, program: &[u8]) -> io::Result<Files> {
+    let Some(loader) = loader(program) else { return Ok(Files::new()) };
+    let listed = list(loader, path)?;
+    let mut files = Files::new();
+    for (in_image, here) in placed(loader, &listed) {
+        files.insert(in_image, fs::read(&here).map_err(|error| failed(&here, &error))?);
+    }
+    files.insert(NAME_SERVICES.0.into(), NAME_SERVICES.1.into());
+    Ok(files)
+}
+
+/// The path in the `PT_INTERP` header of a 64-bit, little-endian ELF file; see `man 5 elf`.
+fn loader(program: &[u8]) -> Option<&Path> {
+    const PT_INTERP: usize = 3;
+    let number = |at: usize, size: usize| {
+        let bytes = program.get(at..)?.get(..size)?;
+        Some(bytes.iter().rfold(0, |number, byte| (number << 8) | usize::from(*byte)))
+    };
+    let (first, size, count) = (number(32, 8)?, number(54, 2)?, number(56, 2)?);
+    let mut headers = (0..count).map(|index| first.saturating_add(index * size));
+    let header = headers.find(|header| number(*header, 4) == Some(PT_INTERP))?;
+    let text = program.get(number(header + 8, 8)?..)?.split(|byte| *byte == 0).next()?;
+    str::from_utf8(text).ok().map(Path::new)
+}
+
+/// What the loader says that it would load.
+fn list(loader: &Path, program: &Path) -> io::Result<String> {
+    let ended = Command::new(loader).arg("--list").arg(program).env_remove("LD_PRELOAD").output();
+    let ended = ended.map_err(|error| failed(loader, &error))?;
+    if !ended.status.success() {
+        let said = String::from_utf8_lossy(&ended.stderr);
+        return Err(io::Error::other(format!("`{} --list` failed: {}", loader.display(), said.trim())));
+    }
+    Ok(String::from_utf8_lossy(&ended.stdout).into_owned())
+}
+
+/// For each path in the image, the file of this machine that goes there. `listed` has lines such as
+/// `libm.so.6 => /lib64/libm.so.6 (0x7f6849df0000)`.
+fn placed(loader: &Path, listed: &str) -> BTreeMap<PathBuf, PathBuf> {
+    let mut libraries: BTreeMap<&str, PathBuf> = listed
+        .lines()
+        .filter_map(|line| line.trim().rsplit_once(" (")?.0.split_once(" => "))
+        .map(|(name, file)| (name, for_any_processor(Path::new(file))))
+        // Some loaders list themselves.
+        .filter(|(name, file)| !name.contains('/') && file != loader)
+        .collect();
+    // The loader of musl is its C library too, and searches `/lib`.
+    let folder = libraries.get(GLIBC).and_then(|file| file.parent()).map(Path::to_owned);
+    if let Some(folder) = &folder {
+        let resolvers = RESOLVERS.map(|name| (name, folder.join(name)));
+        libraries.extend(resolvers.into_iter().filter(|(_, file)| file.exists()));
+    }
+    let folder = folder.unwrap_or_else(|| "/lib".into());
+    let libraries = libraries.into_iter().map(|(name, file)| (folder.join(name), file));
+    libraries.chain([(loader.to_owned(), loader.to_owned())]).collect()
+}
+
+/// A library in `glibc-hwcaps/LEVEL/` needs a processor that a node may not have. The plain one is
+/// two folders up.
+fn for_any_processor(library: &Path) -> PathBuf {
+    let levels = library.ancestors().nth(2).filter(|folder| folder.ends_with("glibc-hwcaps"));
+    match (levels, library.file_name()) {
+        (Some(levels), Some(name)) => levels.with_file_name(name),
+        _ => library.to_owned(),
+    }
+}
+
+fn failed(file: &Path, error: &io::Error) -> io::Error {
+    io::Error::new(error.kind(), format!("`{}`: {error}", file.display()))
+}
+
+#[cfg(target_os = "linux")]
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The needs of a program that the C compiler makes with these flags.
+    fn needs(source: &str, flags: &[&str]) -> Files {
+        let folder = tempfile::tempdir().unwrap();
+        fs::write(folder.path().join("a.c"), source).unwrap();
+        assert!(Command::new("cc").arg("a.c").args(flags).current_dir(&folder).status().unwrap().success());
+        let program = folder.path().join("a.out");
+        needed_by(&program, &fs::read(&program).unwrap()).unwrap()
+    }
+
+    #[test]
+    fn a_static_program_needs_nothing() {
+        for kind in ["-static", "-static-pie"] {
+            assert_eq!(needs("void _start(void) {}", &["-nostdlib", kind]), Files::new());
+        }
+    }
+
+    #[test]
+    #[cfg(target_env = "gnu")]
+    fn a_dynamic_program_needs_its_loader_and_its_libraries() {
+        let files = needs("int main(void) {}", &[]);
+        let names: Vec<&str> = files.keys().map(|path| path.file_name().unwrap().to_str().unwrap()).collect();
+        assert!(names.iter().any(|name| name.starts_with("ld-linux")), "{names:?}");
+        assert!(names.contains(&GLIBC) && names.contains(&"nsswitch.conf"), "{names:?}");
+    }
+
+    #[test]
+    fn libraries_go_beside_glibc_with_the_resolvers_that_it_has() {
+        let folder = tempfile::tempdir().unwrap();
+        let beside = |name: &str| folder.path().join(name);
+        fs::write(beside("libnss_dns.so.2"), "").unwrap();
+        let listed = format!(
+            "\tlinux-vdso.so.1 (0x1)\n\tlibgcc_s.so.1 => /opt/gcc (new)/libgcc_s.so.1 (0x2)\n\
+             \tlibc.so.6 => {} (0x3)\n\t/lib64/ld.so => /usr/lib64/ld.so (0x4)\n",
+            beside("glibc-hwcaps/x86-64-v3/libc.so.6").display()
+        );
+        let expected = [
+            ("/lib64/ld.so".into(), "/lib64/ld.so".into()),
+            (beside("libc.so.6"), beside("libc.so.6")),
+            (beside("libgcc_s.so.1"), "/opt/gcc (new)/libgcc_s.so.1".into()),
+            (beside("libnss_dns.so.2"), beside("libnss_dns.so.2")),
+        ];
+        assert_eq!(placed(Path::new("/lib64/ld.so"), &listed), expected.into());
+    }
+
+    #[test]
+    fn with_musl_libraries_go_into_lib() {
+        let loader = "/lib/ld-musl-x86_64.so.1";
+        let listed = format!(
+            "\t{loader} (0x1)\n\tlibgcc_s.so.1 => /usr/lib/libgcc_s.so.1 (0x2)\n\
+             \tlibc.musl-x86_64.so.1 => {loader} (0x1)\n"
+        );
+        let expected =
+            [(loader.into(), loader.into()), ("/lib/libgcc_s.so.1".into(), "/usr/lib/libgcc_s.so.1".into())];
+        assert_eq!(placed(Path::new(loader), &listed), expected.into());
+    }
+}
