@@ -9,7 +9,7 @@ export CARGO_INCREMENTAL ?= 0
 
 BINARY = $(CARGO_TARGET_DIR)/debug/etcdctl-stack
 
-.PHONY: help named try build programs release demo demo-clean test test-rest test-all soak bench pictures texts lint cluster-up cluster-down
+.PHONY: help named try build programs release image demo demo-clean test test-rest test-all soak bench pictures texts lint cluster-up cluster-down
 
 help:
 	@echo 'make try           plan a recorded stack: needs Rust, and no cluster'
@@ -26,6 +26,7 @@ help:
 	@echo 'make lint          formatting, clippy, documentation, licences'
 	@echo 'make build         the binary, in $(CARGO_TARGET_DIR)/debug'
 	@echo 'make release       the binary, optimised, in $(CARGO_TARGET_DIR)/release'
+	@echo 'make image         a container image for backups and the guard, in dist/image.tar; needs Linux'
 	@echo 'make cluster-up    start a local three-node Kubernetes (nothing to do when KUBECONFIG is set)'
 	@echo 'make cluster-down  remove the local Kubernetes'
 
@@ -50,6 +51,10 @@ programs: named
 
 release:
 	cargo build --locked --release
+
+image: release
+	mkdir -p dist
+	$(CARGO_TARGET_DIR)/release/etcdctl-stack image dist/image.tar
 
 # The first time both builds take minutes, and each leaves a processor idle now
 # and then.
