@@ -17,6 +17,7 @@ mod large;
 mod left_out;
 mod loopback;
 mod oidc;
+mod protecting;
 mod records;
 mod releasing;
 mod remaking;
