@@ -59,8 +59,8 @@ mod trust;
 
 pub use crate::world::observed::journal::Ending;
 pub use crate::world::step::{
-    Action, Cost, Expects, Fill, Guard, IssueReason, NewestSnapshot, RestartReason, SnapshotFile, Step,
-    Tally, Wait,
+    Action, Cost, Expects, Fill, IssueReason, NewestSnapshot, Precondition, RestartReason, SnapshotFile,
+    Step, Tally, Wait,
 };
 pub(crate) use approval::approved::carried_out;
 pub use approval::approved::{Approval, NotApproved, SavedApproval};
@@ -295,3 +295,7 @@ impl Plan {
 pub fn goes_on(approved: &[String], left: &[String]) -> bool {
     resumes(approved, left)
 }
+
+/// The old name of [`Precondition`].
+#[deprecated(note = "use `Precondition`")]
+pub type Guard = Precondition;

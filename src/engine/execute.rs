@@ -1,13 +1,13 @@
-//! Carries out a plan: guard, act, wait, record.
+//! Carries out a plan: precondition, act, wait, record.
 //!
 //! [`execute`] decides nothing: what can only be known during a run, it asks `world::rules`.
-//! It takes a plan's steps in order; for each, it checks the guards, does the actions, and waits
+//! It takes a plan's steps in order; for each, it checks the preconditions, does the actions, and waits
 //! for what must hold after. Every action can be repeated: if an answer was lost, the live state
 //! is read again and decides. So a run may end anywhere, and the next plan resumes from what it
 //! finds.
 //!
 //! ```text
-//! guard, health      what must hold before a step
+//! precondition       what must hold before a step; `health` is about the voters
 //! act                each action; most have a file of their own
 //! wait, awaited      what must hold after it; `diagnose` says why it does not
 //! deliver, moving    a snapshot on its way
@@ -24,7 +24,7 @@ use std::{
 
 use crate::{
     desired::Names,
-    plan::{Guard, Plan, Step},
+    plan::{Plan, Precondition, Step},
     report::{Event, Outcome, Report, describe},
     world::observed::Journal,
 };
@@ -46,7 +46,6 @@ mod end_of_stack;
 mod failure;
 #[cfg(test)]
 mod fake;
-mod guard;
 mod health;
 mod held;
 mod leadership;
@@ -55,6 +54,7 @@ mod maintain;
 mod marked_removed;
 mod moving;
 mod outage;
+mod precondition;
 mod protect;
 mod read_volumes;
 mod record_bootstrap;
@@ -157,7 +157,7 @@ struct Run<'a, W> {
     journal: Journal,
     number: usize,
     /// What had to hold when the step began.
-    guards: Vec<Guard>,
+    preconditions: Vec<Precondition>,
     /// Whether it held, so that the step's actions have begun.
     has_begun: bool,
     /// Which actions of the step are done, by index.
@@ -220,7 +220,7 @@ impl<'a, W: World> Run<'a, W> {
             events,
             journal: Journal::default(),
             number: 0,
-            guards: Vec::new(),
+            preconditions: Vec::new(),
             has_begun: false,
             acted: Vec::new(),
             said: String::new(),
@@ -238,7 +238,7 @@ impl<'a, W: World> Run<'a, W> {
             }
             let began = self.world.now();
             self.number = self.options.steps_before + index + 1;
-            self.guards.clone_from(&step.before);
+            self.preconditions.clone_from(&step.before);
             self.acted.clear();
             self.said.clear();
             (self.events)(Event::StepStart {
@@ -260,8 +260,8 @@ impl<'a, W: World> Run<'a, W> {
 
     async fn step(&mut self, step: &Step) -> Result<(), Halt> {
         let are_several = several_restarts::are_in(step);
-        for guard in step.before.iter().filter(|_| !are_several) {
-            self.guard(guard).await?;
+        for precondition in step.before.iter().filter(|_| !are_several) {
+            self.precondition(precondition).await?;
         }
         self.has_begun = true;
         let mut awaited = Vec::new();

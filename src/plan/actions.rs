@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use serde_json::json;
 
 use super::{
-    Action, Change, Expects, Fill, Guard, IssueReason, Verb,
+    Action, Change, Expects, Fill, IssueReason, Precondition, Verb,
     compare::Comparison,
     data::{restore::Delivery, snapshot::Snapshot},
     model::{facts::data_folder, given::Given, removal::Removal},
@@ -180,10 +180,10 @@ pub fn bare_claim(inputs: &Inputs<'_>, ordinal: usize) -> Object {
 }
 
 /// What others set is lost with the object, but no more than the plan showed.
-pub fn same_managers_guard(inputs: &Inputs<'_>, key: &ObjectKey) -> Guard {
+pub fn same_managers(inputs: &Inputs<'_>, key: &ObjectKey) -> Precondition {
     let live = inputs.live.object(key);
     let these = live.map(|live| takeover::others(&live.body)).unwrap_or_default();
-    Guard::SetByThese { key: key.clone(), these }
+    Precondition::SetByThese { key: key.clone(), these }
 }
 
 pub fn uid(inputs: &Inputs<'_>, key: &ObjectKey) -> String {

@@ -14,7 +14,7 @@ use std::collections::BTreeMap;
 
 use super::{
     Action, Expects, IssueReason, Step,
-    actions::{Inputs, apply, as_between_moves, issue, same_managers_guard},
+    actions::{Inputs, apply, as_between_moves, issue, same_managers},
     members::{
         budget::Schedule,
         peer_urls::PeerUrls,
@@ -132,7 +132,7 @@ fn certificates(inputs: &Inputs<'_>) -> Option<Step> {
     let recreated =
         recreated.filter(|key| inputs.issues.contains_key(key) && inputs.recreated.contains_key(key));
     (!inputs.issues.is_empty()).then(|| Step {
-        before: recreated.map(|key| same_managers_guard(inputs, key)).collect(),
+        before: recreated.map(|key| same_managers(inputs, key)).collect(),
         ..Step::new(title_of_certificates(inputs), actions)
     })
 }

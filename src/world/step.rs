@@ -12,7 +12,7 @@ mod action;
 mod condition;
 
 pub use action::{Action, Expects, Fill, IssueReason, NewestSnapshot, RestartReason, SnapshotFile};
-pub use condition::{Guard, Wait};
+pub use condition::{Precondition, Wait};
 
 /// One step of a plan.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -22,7 +22,7 @@ pub struct Step {
     /// What to do, in order. Each action can be repeated safely.
     pub actions: Vec<Action>,
     /// What must hold when the step begins.
-    pub before: Vec<Guard>,
+    pub before: Vec<Precondition>,
     /// What must hold for the step to be done.
     pub after: Vec<Wait>,
     /// The voters after the step, if it affects them. For a restart, `can_lose` applies
@@ -90,3 +90,7 @@ pub struct Tally {
     /// How many can fail without losing the quorum.
     pub can_lose: usize,
 }
+
+/// The old name of [`Precondition`].
+#[deprecated(note = "use `Precondition`")]
+pub type Guard = Precondition;

@@ -1,5 +1,5 @@
 //! Something happens to a member during a run, before any of its calls. The plan no
-//! longer matches the cluster, so only the guards and waits of the run protect it.
+//! longer matches the cluster, so only the preconditions and waits of the run protect it.
 
 use std::collections::BTreeSet;
 

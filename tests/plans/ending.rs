@@ -8,7 +8,7 @@ use etcdctl_stack::{
         Inventory, Journal, Lookup, Members, Neighbours,
         journal::{BootstrapRecord, Ending, Intended, Run, Snapshot, StepCount},
     },
-    plan::{Action, Cost, Guard, Intent, Plan, Verb, Wait, action_hashes},
+    plan::{Action, Cost, Intent, Plan, Precondition, Verb, Wait, action_hashes},
 };
 use serde_json::json;
 
@@ -403,7 +403,7 @@ fn clients_are_disconnected_whatever_others_have_added_to_the_pods() {
 #[test]
 fn data_goes_only_while_all_members_have_the_same() {
     let first = |file: &str| destroyed(World::wanting(file), &[]).plan().steps[0].before.clone();
-    assert_eq!((first(DELETES_DATA), first("")), (vec![Guard::SameData], Vec::new()));
+    assert_eq!((first(DELETES_DATA), first("")), (vec![Precondition::SameData], Vec::new()));
 }
 
 /// The first member serves before its cluster is recorded.

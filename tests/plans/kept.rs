@@ -8,7 +8,7 @@ use etcdctl_stack::{
         Claim, Members,
         journal::{Ending, Snapshot},
     },
-    plan::{Cost, Guard, Intent, Plan},
+    plan::{Cost, Intent, Plan, Precondition},
 };
 use serde_json::json;
 
@@ -55,8 +55,8 @@ fn a_claim_that_belongs_to_something_or_is_being_deleted_does_not_stay() {
     assert!(world.plan().is_applicable(), "it goes anyway");
 
     let mut world = destroyed(World::founded(), &[]);
-    let guard = Guard::ClaimsStay { ordinals: vec![0, 1, 2] };
-    assert_eq!(world.plan().steps[3].before, [guard]);
+    let precondition = Precondition::ClaimsStay { ordinals: vec![0, 1, 2] };
+    assert_eq!(world.plan().steps[3].before, [precondition]);
     world.claims()[2].terminating = true;
     let told =
         "PersistentVolumeClaim/data-orders-2 is marked for deletion, and will be gone once its pod stops";

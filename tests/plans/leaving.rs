@@ -6,7 +6,7 @@ use etcdctl_stack::{
         Lookup,
         journal::{Intended, Replaced, Run, Snapshot, StepCount},
     },
-    plan::{Action, Cost, Guard, Plan, Tally, Wait, action_hashes, is_left_of, removed, resumes},
+    plan::{Action, Cost, Plan, Precondition, Tally, Wait, action_hashes, is_left_of, removed, resumes},
 };
 use serde_json::json;
 
@@ -52,7 +52,7 @@ fn a_member_leaves_the_list_before_its_pod_goes() {
     assert!(matches!(&step.actions[2], Action::Apply { object, take, .. }
         if object.body["spec"]["replicas"] == json!(4) && take.is_empty()));
     assert_eq!(step.actions[3], Action::ForgetMember { name: "orders-4".into() });
-    assert_eq!(step.before, [Guard::Removable { peer_url: names.peer_url(4) }]);
+    assert_eq!(step.before, [Precondition::Removable { peer_url: names.peer_url(4) }]);
     assert_eq!(step.after, [Wait::Gone { ordinal: 4 }]);
 }
 
@@ -184,7 +184,7 @@ fn a_replacement_that_was_killed_needs_no_flag_and_replaces_nobody_twice() {
     world.claims()[1].uid = "claim 1 anew".into();
     let plan = world.plan();
     assert_eq!(titles(&plan)[0], "add orders-1 as a learner (only orders-1 may join)");
-    assert!(plan.steps[0].before.contains(&Guard::ClaimIsNot { ordinal: 1, uid: "claim 1".into() }));
+    assert!(plan.steps[0].before.contains(&Precondition::ClaimIsNot { ordinal: 1, uid: "claim 1".into() }));
     // A new member with its name votes, so the replacement is done.
     let new = Member { id: Id(0xb1), ..voter(&world.desired, 1) };
     world.listed().insert(1, new);

@@ -5,7 +5,7 @@ use etcdctl_stack::{
     desired::STACK_LABEL,
     object::{Kind, Object, ObjectKey},
     observed::Lookup,
-    plan::{Action, Cost, Guard, Plan, Verb},
+    plan::{Action, Cost, Plan, Precondition, Verb},
 };
 use serde_json::{Value, json};
 
@@ -40,7 +40,7 @@ fn the_secret_of_a_user_that_is_gone_goes_when_somebody_allows_it() {
     assert_eq!(titles(&plan), [title]);
     let step = &plan.steps[0];
     assert_eq!(step.actions, [Action::Delete { key: key.clone(), uid: uid(&key) }]);
-    assert_eq!(step.before, [Guard::SetByNobodyElse { key: key.clone() }]);
+    assert_eq!(step.before, [Precondition::SetByNobodyElse { key: key.clone() }]);
     assert_eq!(step.costs, [Cost::Deletion { object: "Secret/orders-user-app".parse().unwrap() }]);
     assert_eq!(plan.needs().delete, [(&key).into()].into());
     let change = &plan.changes[0];

@@ -4,7 +4,7 @@ use etcdctl_stack::{
     member::Alarm,
     member::Role::Learner,
     observed::{Lookup, Members, Trouble},
-    plan::{Action, Cost, Guard, RestartReason, Tally, Wait},
+    plan::{Action, Cost, Precondition, RestartReason, Tally, Wait},
 };
 use serde_json::json;
 
@@ -43,7 +43,7 @@ fn each_restart_names_the_pod_that_it_is_about_and_waits_for_another() {
             hand_over: vec![0, 1],
         }]
     );
-    assert_eq!(step.before, [Guard::MayRestart { ordinal: 2, full: false, unreachable: false }]);
+    assert_eq!(step.before, [Precondition::MayRestart { ordinal: 2, full: false, unreachable: false }]);
     let peer_url = world.desired.names.peer_url(2);
     assert_eq!(step.after, [Wait::Restarted { ordinal: 2, peer_url, pod_uid: "pod 2".into() }]);
     assert_eq!(step.costs, [Cost::Restart { member: "orders-2".into() }]);
@@ -371,7 +371,10 @@ fn a_larger_quota_ends_with_writes_accepted() {
             "add orders-3 as a learner (only orders-3 may join)",
         ]
     );
-    assert_eq!(plan.steps[1].before, [Guard::MayRestart { ordinal: 2, full: true, unreachable: false }]);
+    assert_eq!(
+        plan.steps[1].before,
+        [Precondition::MayRestart { ordinal: 2, full: true, unreachable: false }]
+    );
     // The alarm is raised shortly before the quota is reached.
     let mut world = full(grown(World::founded()));
     world.desired.stack.etcd.quota = 51 << 20;

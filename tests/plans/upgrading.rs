@@ -2,7 +2,7 @@
 
 use etcdctl_stack::{
     observed::Members,
-    plan::{Ending, Guard, settle},
+    plan::{Ending, Precondition, settle},
 };
 
 use crate::{
@@ -239,7 +239,7 @@ fn a_snapshot_is_saved_before_an_upgrade_that_has_no_way_back() {
 fn members_that_may_be_marked_as_removed_are_checked_before_3_6() {
     let is_checked = |world: World| {
         let plan = world.plan();
-        plan.steps.iter().any(|step| step.before.contains(&Guard::NobodyMarkedRemoved))
+        plan.steps.iter().any(|step| step.before.contains(&Precondition::NobodyMarkedRemoved))
     };
     assert!(is_checked(adopted("3.5.35", "3.6.16")));
     assert!(!is_checked(adopted("3.6.16", "3.5.35")));

@@ -13,7 +13,7 @@ use crate::{
     world::{
         observed::{EtcdReading, Lookup, Node, Pod},
         rules::health::{Health, TooFew, Voter, complaint},
-        step::Guard,
+        step::Precondition,
     },
 };
 
@@ -21,7 +21,7 @@ use crate::{
 /// connection that etcd requires before it changes membership.
 const SETTLE: Duration = Duration::from_secs(30);
 
-/// Why a guard does not hold, and what is wrong with each voter.
+/// Why a precondition does not hold, and what is wrong with each voter.
 struct Objection {
     /// What would have to hold.
     wanted: String,
@@ -30,10 +30,10 @@ struct Objection {
 }
 
 impl<W: World> Run<'_, W> {
-    /// Returns once the voters are as healthy as the guard requires.
-    pub(super) async fn healthy_enough(&mut self, guard: &Guard) -> Result<(), Halt> {
+    /// Returns once the voters are as healthy as the precondition requires.
+    pub(super) async fn healthy_enough(&mut self, precondition: &Precondition) -> Result<(), Halt> {
         let healthy = self.until(Deadline::After(SETTLE), HALF_A_SECOND, async |run| {
-            let Some(Objection { wanted, reason, details }) = run.objection(guard).await? else {
+            let Some(Objection { wanted, reason, details }) = run.objection(precondition).await? else {
                 return Ok(Probe::Done(()));
             };
             run.say(wanted);
@@ -43,28 +43,28 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Whether they are so now.
-    pub(super) async fn holds_now(&mut self, guard: &Guard) -> Result<bool, Halt> {
-        Ok(self.objection(guard).await?.is_none())
+    pub(super) async fn holds_now(&mut self, precondition: &Precondition) -> Result<bool, Halt> {
+        Ok(self.objection(precondition).await?.is_none())
     }
 
-    async fn objection(&mut self, guard: &Guard) -> Result<Option<Objection>, Halt> {
-        if let Guard::MayRestart { ordinal, .. } = guard {
-            return self.objection_to_restart(guard, *ordinal).await;
+    async fn objection(&mut self, precondition: &Precondition) -> Result<Option<Objection>, Halt> {
+        if let Precondition::MayRestart { ordinal, .. } = precondition {
+            return self.objection_to_restart(precondition, *ordinal).await;
         }
         let membership = self.list().await?;
-        Ok(self.against(guard, &membership).await)
+        Ok(self.against(precondition, &membership).await)
     }
 
     /// Asks every voter.
-    async fn against(&mut self, guard: &Guard, membership: &Membership) -> Option<Objection> {
+    async fn against(&mut self, precondition: &Precondition, membership: &Membership) -> Option<Objection> {
         let alarms = self.raised().await;
         let unread = alarms.as_ref().err().map(|reason| format!("alarms cannot be read: {reason}"));
         let health = self.health(membership, alarms.unwrap_or_default()).await;
-        let target = health.target(guard);
-        let concerns = target.is_some() || *guard == Guard::VotersHealthy;
-        let alarm = health.forbidding(guard).first().map(|alarm| alarm.describe());
+        let target = health.target(precondition);
+        let concerns = target.is_some() || *precondition == Precondition::VotersHealthy;
+        let alarm = health.forbidding(precondition).first().map(|alarm| alarm.describe());
         let alarm = alarm.or(unread.filter(|_| concerns));
-        let few = health.too_few(guard);
+        let few = health.too_few(precondition);
         let reason = few.as_ref().map(ToString::to_string).or_else(|| alarm.clone())?;
         let whom = match few {
             Some(TooFew { needs, voters, .. }) if needs < voters => format!("{needs} of {voters} voters"),
@@ -79,12 +79,12 @@ impl<W: World> Run<'_, W> {
 
     async fn objection_to_restart(
         &mut self,
-        guard: &Guard,
+        precondition: &Precondition,
         ordinal: usize,
     ) -> Result<Option<Objection>, Halt> {
         let Some(pod) = self.pod(ordinal).await? else { return Ok(None) };
         match self.try_list(None).await? {
-            Ok(membership) => Ok(self.against(guard, &membership).await),
+            Ok(membership) => Ok(self.against(precondition, &membership).await),
             Err(unlisted) => {
                 let answers = self.world.status(ordinal).await.is_ok();
                 Ok(self.objection_without_list(&pod, answers, unlisted).await)
@@ -203,8 +203,8 @@ mod tests {
         value::member::Id,
     };
 
-    fn guard(fake: &Fake, guard: &Guard) -> Result<(), Halt> {
-        fake.run(async |run| run.guard(guard).await)
+    fn precondition(fake: &Fake, precondition: &Precondition) -> Result<(), Halt> {
+        fake.run(async |run| run.precondition(precondition).await)
     }
 
     type Change = fn(&mut State);
@@ -234,7 +234,11 @@ mod tests {
             silence(&mut fake.state(), 1);
             change(&mut fake.state());
             assert_eq!(
-                guard(&fake, &Guard::MayRestart { ordinal: 1, full: false, unreachable: false }).is_ok(),
+                precondition(
+                    &fake,
+                    &Precondition::MayRestart { ordinal: 1, full: false, unreachable: false }
+                )
+                .is_ok(),
                 may,
                 "{number}"
             );
@@ -244,13 +248,16 @@ mod tests {
     #[test]
     fn a_corrupt_member_may_go_and_nobody_else_may() {
         let removable = |fake: &Fake, ordinal| {
-            guard(fake, &Guard::Removable { peer_url: fake.names.peer_url(ordinal) }).is_ok()
+            precondition(fake, &Precondition::Removable { peer_url: fake.names.peer_url(ordinal) }).is_ok()
         };
         let fake = Fake::of(3);
         fake.raise(2, "CORRUPT");
         assert!(removable(&fake, 2) && !removable(&fake, 1));
-        assert!(guard(&fake, &Guard::VotersHealthy).is_err());
-        assert!(guard(&fake, &Guard::MayRestart { ordinal: 1, full: false, unreachable: false }).is_err());
+        assert!(precondition(&fake, &Precondition::VotersHealthy).is_err());
+        assert!(
+            precondition(&fake, &Precondition::MayRestart { ordinal: 1, full: false, unreachable: false })
+                .is_err()
+        );
         silence(&mut fake.state(), 1);
         assert!(!removable(&fake, 2), "one of two would be left");
     }
@@ -259,15 +266,18 @@ mod tests {
     fn a_full_database_stands_in_the_way_of_all_but_removals_and_restarts_that_give_it_room() {
         let fake = Fake::of(3);
         fake.raise(2, "NOSPACE");
-        assert!(guard(&fake, &Guard::MayRestart { ordinal: 1, full: true, unreachable: false }).is_ok());
+        assert!(
+            precondition(&fake, &Precondition::MayRestart { ordinal: 1, full: true, unreachable: false })
+                .is_ok()
+        );
         let Err(Halt::Stopped { reason, .. }) =
-            guard(&fake, &Guard::MayRestart { ordinal: 1, full: false, unreachable: false })
+            precondition(&fake, &Precondition::MayRestart { ordinal: 1, full: false, unreachable: false })
         else {
             panic!("it may restart")
         };
         assert_eq!(reason, "NOSPACE alarm on member a2: the database is full, and etcd refuses every write");
-        assert!(guard(&fake, &Guard::VotersHealthy).is_err());
-        assert!(guard(&fake, &Guard::Removable { peer_url: fake.names.peer_url(2) }).is_ok());
+        assert!(precondition(&fake, &Precondition::VotersHealthy).is_err());
+        assert!(precondition(&fake, &Precondition::Removable { peer_url: fake.names.peer_url(2) }).is_ok());
     }
 
     /// Three members, of which 1 has 1000 entries left to apply, at this pace.
@@ -283,26 +293,26 @@ mod tests {
 
     #[test]
     fn while_a_voter_cannot_keep_up_no_other_one_is_touched() {
-        let guards = |fake: &Fake| {
-            let removable = Guard::Removable { peer_url: fake.names.peer_url(2) };
+        let preconditions = |fake: &Fake| {
+            let removable = Precondition::Removable { peer_url: fake.names.peer_url(2) };
             [
                 removable,
-                Guard::MayRestart { ordinal: 2, full: false, unreachable: false },
-                Guard::VotersHealthy,
+                Precondition::MayRestart { ordinal: 2, full: false, unreachable: false },
+                Precondition::VotersHealthy,
             ]
         };
         for index in 0..3 {
             let fake = behind(1);
-            let Err(Halt::Stopped { details, .. }) = guard(&fake, &guards(&fake)[index]) else {
-                panic!("guard {index} holds")
+            let Err(Halt::Stopped { details, .. }) = precondition(&fake, &preconditions(&fake)[index]) else {
+                panic!("precondition {index} holds")
             };
             let [detail] = &details[..] else { panic!("{details:?}") };
             assert!(detail.starts_with("orders-1 is not keeping up with the leader: it is "), "{detail}");
             let fake = behind(100);
-            assert!(guard(&fake, &guards(&fake)[index]).is_ok(), "guard {index}");
+            assert!(precondition(&fake, &preconditions(&fake)[index]).is_ok(), "precondition {index}");
         }
         let fake = behind(0);
-        assert!(guard(&fake, &Guard::Removable { peer_url: fake.names.peer_url(1) }).is_ok());
+        assert!(precondition(&fake, &Precondition::Removable { peer_url: fake.names.peer_url(1) }).is_ok());
     }
 
     #[test]
@@ -313,7 +323,7 @@ mod tests {
         }
         let url = fake.names.peer_url(2);
         let said = fake.run(async |run| {
-            let halt = run.guard(&Guard::Removable { peer_url: url }).await.unwrap_err();
+            let halt = run.precondition(&Precondition::Removable { peer_url: url }).await.unwrap_err();
             assert!(matches!(halt, Halt::Stopped { details, .. } if details.len() == 3));
             run.said.clone()
         });

@@ -94,7 +94,7 @@ impl<W: World> Run<'_, W> {
         None
     }
 
-    /// One that has lost its claim since waits without data: the step's guards say which claims
+    /// One that has lost its claim since waits without data: the step's preconditions say which claims
     /// are needed.
     async fn are_recorded(&mut self, ordinals: Range<usize>) -> Result<bool, Halt> {
         for ordinal in ordinals.clone() {

@@ -9,7 +9,7 @@ use super::{
     until::{Probe, SECOND},
 };
 use crate::{
-    plan::{Guard, RestartReason},
+    plan::{Precondition, RestartReason},
     value::member::Role,
     world::{observed::Pod, rules::claims::Doubt},
 };
@@ -68,13 +68,14 @@ impl<W: World> Run<'_, W> {
         if !hand_over.is_empty() {
             self.stop_leading(ordinal, name, &pod, hand_over).await?;
         }
-        // The step's guard was checked for all members, before the first one restarted.
-        let is_of_it =
-            |guard: &&Guard| matches!(guard, Guard::MayRestart { ordinal: of, .. } if *of == ordinal);
-        let usual = Guard::MayRestart { ordinal, full: false, unreachable: false };
+        // The step's precondition was checked for all members, before the first one restarted.
+        let is_of_it = |precondition: &&Precondition| matches!(precondition, Precondition::MayRestart { ordinal: of, .. } if *of == ordinal);
+        let usual = Precondition::MayRestart { ordinal, full: false, unreachable: false };
         let needs_one = !matches!(why, RestartReason::Refusing | RestartReason::Unreachable);
-        if let Some(guard) = self.guards.iter().find(is_of_it).cloned().or(needs_one.then_some(usual)) {
-            self.healthy_enough(&guard).await?;
+        if let Some(precondition) =
+            self.preconditions.iter().find(is_of_it).cloned().or(needs_one.then_some(usual))
+        {
+            self.healthy_enough(&precondition).await?;
         }
         if why != RestartReason::NoVolume {
             self.keeps_its_data(ordinal).await?;

@@ -151,8 +151,8 @@ impl<W: World> Run<'_, W> {
             self.delete_job(&key).await?;
         }
         // That took a while, and members may have been started since.
-        for guard in self.guards.clone() {
-            self.guard(&guard).await?;
+        for precondition in self.preconditions.clone() {
+            self.precondition(&precondition).await?;
         }
         Ok(())
     }

@@ -2,18 +2,18 @@
 //! as members do that run out of memory again and again. Those then wait for the others.
 
 use super::{Halt, Run, World};
-use crate::plan::{Guard, Step};
+use crate::plan::{Precondition, Step};
 
-/// Whether this is such a step. It has a guard, an action and a wait for each member, in the same order.
+/// Whether this is such a step. It has a precondition, an action and a wait for each member, in the same order.
 pub(super) fn are_in(step: &Step) -> bool {
     let all = step.actions.len();
     all > 1
         && [step.before.len(), step.after.len()] == [all; 2]
-        && step.before.iter().all(|guard| matches!(guard, Guard::MayRestart { .. }))
+        && step.before.iter().all(|precondition| matches!(precondition, Precondition::MayRestart { .. }))
 }
 
 impl<W: World> Run<'_, W> {
-    /// The index of the first restart that is left and whose guard holds. If there is none, the
+    /// The index of the first restart that is left and whose precondition holds. If there is none, the
     /// restarted members come back first. `awaited` has those that did: a second wait would be for their
     /// new pods to go.
     pub(super) async fn next_restart(
@@ -23,9 +23,11 @@ impl<W: World> Run<'_, W> {
     ) -> Result<usize, Halt> {
         let left: Vec<usize> = (0..step.actions.len()).filter(|index| !self.acted.contains(index)).collect();
         for index in &left {
-            let guard = &step.before[*index];
+            let precondition = &step.before[*index];
             // A member that was just told to stop may still answer as if it were healthy.
-            if (self.acted.is_empty() || !self.is_back(guard).await) && self.holds_now(guard).await? {
+            if (self.acted.is_empty() || !self.is_back(precondition).await)
+                && self.holds_now(precondition).await?
+            {
                 return Ok(*index);
             }
         }
@@ -35,12 +37,12 @@ impl<W: World> Run<'_, W> {
                 awaited.push(index);
             }
         }
-        self.guard(&step.before[left[0]]).await?;
+        self.precondition(&step.before[left[0]]).await?;
         Ok(left[0])
     }
 
-    async fn is_back(&self, guard: &Guard) -> bool {
-        let Guard::MayRestart { ordinal, unreachable: false, .. } = guard else { return false };
+    async fn is_back(&self, precondition: &Precondition) -> bool {
+        let Precondition::MayRestart { ordinal, unreachable: false, .. } = precondition else { return false };
         self.world.pod(*ordinal).await.found().is_some_and(|pod| pod.ready)
     }
 }
@@ -67,7 +69,7 @@ mod tests {
         };
         let step = Step {
             before: [1, 2]
-                .map(|ordinal| Guard::MayRestart { ordinal, full: false, unreachable: false })
+                .map(|ordinal| Precondition::MayRestart { ordinal, full: false, unreachable: false })
                 .into(),
             after: [1, 2].map(|ordinal| Wait::Back { ordinals: vec![ordinal] }).into(),
             ..Step::new("restart", [1, 2].map(restart).into())
@@ -85,7 +87,7 @@ mod tests {
         for ordinal in 0..3 {
             let (name, pod_uid) = (fake.names.member(ordinal), format!("old-{ordinal}"));
             let (peer_url, why) = (fake.names.peer_url(ordinal), RestartReason::Asked);
-            before.push(Guard::MayRestart { ordinal, full: false, unreachable: false });
+            before.push(Precondition::MayRestart { ordinal, full: false, unreachable: false });
             after.push(Wait::Restarted { ordinal, peer_url, pod_uid: pod_uid.clone() });
             actions.push(Action::Restart { ordinal, name, pod_uid, why, hand_over: Vec::new() });
         }

@@ -6,7 +6,7 @@ use super::procedures::{Listed, Moved, Space, State};
 use crate::{
     desired::Desired,
     plan::{
-        Action, Blocked, Code, Etcd, Guard,
+        Action, Blocked, Code, Etcd, Precondition,
         model::{
             facts::{live_quota, running_quota},
             given::Given,
@@ -113,28 +113,30 @@ pub fn unhealthy(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
     if let Some(stop) = full_learner(roster, moves) {
         return vec![stop];
     }
-    let guarded: Vec<(&State, &Guard)> = moves
+    let guarded: Vec<(&State, &Precondition)> = moves
         .iter()
         .filter(|one| one.before.recorded && one.before.quorum)
-        .flat_map(|one| one.step.before.iter().map(|guard| (&one.before, guard)))
-        .filter(|(state, guard)| needs_health(state, guard))
+        .flat_map(|one| one.step.before.iter().map(|precondition| (&one.before, precondition)))
+        .filter(|(state, precondition)| needs_health(state, precondition))
         .collect();
-    let asked = || guarded.iter().map(|(state, guard)| (health(given, state), *guard));
+    let asked = || guarded.iter().map(|(state, precondition)| (health(given, state), *precondition));
     let leads = moves.iter().find_map(|one| unknown_member_leads(roster, one));
-    let few = asked().find_map(|(health, guard)| {
+    let few = asked().find_map(|(health, precondition)| {
         // The alarm is reported below, with its cure.
-        let is_told = health.voters.iter().all(Voter::votes) && !health.forbidding(guard).is_empty();
-        let few = health.too_few(guard).filter(|_| !is_told)?;
+        let is_told = health.voters.iter().all(Voter::votes) && !health.forbidding(precondition).is_empty();
+        let few = health.too_few(precondition).filter(|_| !is_told)?;
         Some(too_few(given, &few, &health))
     });
-    let needs_room = |state: &State, guard: &Guard| match guard {
-        Guard::MayPause { .. } => false,
-        Guard::Removable { .. } => {
-            health(given, state).target(guard).is_none_or(|one| one.complaint.is_none())
+    let needs_room = |state: &State, precondition: &Precondition| match precondition {
+        Precondition::MayPause { .. } => false,
+        Precondition::Removable { .. } => {
+            health(given, state).target(precondition).is_none_or(|one| one.complaint.is_none())
         }
         _ => true,
     };
-    let is_full = guarded.iter().any(|(state, guard)| state.space == Space::Full && needs_room(state, guard));
+    let is_full = guarded
+        .iter()
+        .any(|(state, precondition)| state.space == Space::Full && needs_room(state, precondition));
     // Nobody knows how much maintenance frees until it has run.
     let hopes = given.intended.maintain && space(given) == Space::Full && lowers_quota(given);
     let full = (is_full || hopes).then(|| {
@@ -146,11 +148,12 @@ pub fn unhealthy(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
         };
         Blocked { key: Some("etcd.quota".into()), ..Blocked::because(Code::QuotaReached, reason, help) }
     });
-    let raised = asked().find_map(|(health, guard)| raised(roster, &health.forbidding(guard)));
+    let raised = asked().find_map(|(health, precondition)| raised(roster, &health.forbidding(precondition)));
     // A restart may be what brings the members back to one version.
-    let changes = |guard: &Guard| !matches!(guard, Guard::MayRestart { .. });
+    let changes = |precondition: &Precondition| !matches!(precondition, Precondition::MayRestart { .. });
     let is_resized = moves.first().map(|one| one.before.size()) != moves.last().map(|one| one.after.size());
-    let skew = skew(reading).filter(|_| is_resized && guarded.iter().any(|(_, guard)| changes(guard)));
+    let skew =
+        skew(reading).filter(|_| is_resized && guarded.iter().any(|(_, precondition)| changes(precondition)));
     leads.or(few).into_iter().chain(full).chain(raised).chain(skew).collect()
 }
 
@@ -180,10 +183,10 @@ fn lowers_quota(Given { desired, observed, .. }: Given<'_>) -> bool {
 
 /// Whether the guarded action needs healthy voters: restarting a member that serves
 /// nothing need not wait for the others.
-fn needs_health(state: &State, guard: &Guard) -> bool {
-    match guard {
-        Guard::VotersHealthy | Guard::Removable { .. } | Guard::MayPause { .. } => true,
-        Guard::MayRestart { ordinal, .. } => !state.silent.contains(ordinal),
+fn needs_health(state: &State, precondition: &Precondition) -> bool {
+    match precondition {
+        Precondition::VotersHealthy | Precondition::Removable { .. } | Precondition::MayPause { .. } => true,
+        Precondition::MayRestart { ordinal, .. } => !state.silent.contains(ordinal),
         _ => false,
     }
 }

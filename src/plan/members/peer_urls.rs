@@ -12,7 +12,7 @@
 use super::procedures::{Moved, leaves_no_restarts};
 use crate::{
     plan::{
-        Action, Blocked, Code, Guard, Step, compare::Comparison, model::given::Given,
+        Action, Blocked, Code, Precondition, Step, compare::Comparison, model::given::Given,
         ownership::adopt_cluster,
     },
     value::{certificate::Side, member::Member},
@@ -42,7 +42,7 @@ pub fn peer_urls(given: Given<'_>, moves: &[Moved], found: &mut Comparison) -> P
         let step = set(given, title, wanted, |member, urls| member.peer_urls != urls)?;
         // A member that is lost could never be replaced if this waited for it.
         let replaces = !given.intended.replace.is_empty();
-        Some(if replaces { Step { before: vec![Guard::PeersSpeak { tls }], ..step } } else { step })
+        Some(if replaces { Step { before: vec![Precondition::PeersSpeak { tls }], ..step } } else { step })
     };
     let is_sick = moves.first().is_some_and(|one| !one.before.sick.is_empty());
     if !is_switched(given) {
@@ -70,8 +70,8 @@ pub fn peer_urls(given: Given<'_>, moves: &[Moved], found: &mut Comparison) -> P
         let stays = |ordinal: usize| last.after.members.contains_key(&ordinal);
         set(given, title, wanted, |member, _| names.ordinal(member).is_some_and(stays))
     });
-    let guard = Guard::PeersSpeak { tls };
-    let last = last.map(|last| Step { before: vec![Guard::VotersHealthy, guard], ..last });
+    let precondition = Precondition::PeersSpeak { tls };
+    let last = last.map(|last| Step { before: vec![Precondition::VotersHealthy, precondition], ..last });
     PeerUrls { first, last }
 }
 
@@ -122,7 +122,7 @@ fn set(
         is_due.then(|| Action::SetPeerUrls { name: known.name.clone(), peer_urls })
     };
     let actions: Vec<Action> = given.roster.members().filter_map(change).collect();
-    let step = || Step { before: vec![Guard::VotersHealthy], ..Step::new(title, actions.clone()) };
+    let step = || Step { before: vec![Precondition::VotersHealthy], ..Step::new(title, actions.clone()) };
     (!actions.is_empty()).then(step)
 }
 

@@ -16,7 +16,7 @@ use std::collections::BTreeSet;
 use super::procedures::{Moved, State, leaves_no_restarts};
 use crate::{
     plan::{
-        Action, Blocked, Code, Guard, Step, Wait,
+        Action, Blocked, Code, Precondition, Step, Wait,
         compare::Comparison,
         data::snapshot::Snapshot,
         model::{
@@ -165,11 +165,11 @@ impl Upgrade {
         let first = match self.preparation {
             None => return,
             Some(Preparation::CheckMarks) => {
-                step.before.insert(0, Guard::NobodyMarkedRemoved);
+                step.before.insert(0, Precondition::NobodyMarkedRemoved);
                 "check that no member is wrongly marked as removed (3.6 would reject it)"
             }
             Some(Preparation::FlushLogs) => {
-                step.before.insert(0, Guard::VotersHealthy);
+                step.before.insert(0, Precondition::VotersHealthy);
                 step.actions.insert(0, Action::FlushLogs);
                 "switch the data format to 3.5 and back, which clears log entries that 3.7 cannot read"
             }
@@ -440,7 +440,7 @@ fn cancel_downgrade() -> Step {
 fn lower_data_format(wanted: Version) -> Step {
     let minor = text(wanted);
     Step {
-        before: vec![Guard::VotersHealthy],
+        before: vec![Precondition::VotersHealthy],
         after: vec![Wait::DataOf { minor: minor.clone(), settled: false }],
         ..Step::new(
             format!("change the format of the data to {minor}, which both versions read"),

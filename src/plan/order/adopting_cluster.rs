@@ -3,7 +3,7 @@
 use super::Inputs;
 use crate::{
     plan::{
-        Action, Guard, Step,
+        Action, Precondition, Step,
         ownership::adopt_cluster::{self, addresses, former_owners},
     },
     world::rules::stop_hooks,
@@ -17,7 +17,7 @@ pub fn adopt_cluster(inputs: &Inputs<'_>) -> Vec<Step> {
     if let Some((_, cluster_id)) = theirs.filter(|_| is_new).zip(*cluster_id) {
         steps.extend(inputs.snapshot.is_owed().then(Step::snapshot));
         steps.push(Step {
-            before: vec![Guard::VotersHealthy],
+            before: vec![Precondition::VotersHealthy],
             ..Step::new(
                 format!("record cluster {cluster_id}: from now on, it belongs to this stack"),
                 vec![Action::AdoptCluster { cluster_id }],

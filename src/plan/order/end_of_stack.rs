@@ -7,7 +7,7 @@
 use super::pruning::permanent_cost;
 use crate::{
     desired::Desired,
-    plan::{Action, Cost, Expects, Guard, Step, Wait},
+    plan::{Action, Cost, Expects, Precondition, Step, Wait},
     value::object::{Kind, Object, ObjectKey},
 };
 
@@ -120,7 +120,7 @@ pub fn destroy(desired: &Desired, goes: &Deletions) -> Vec<Step> {
         steps.push(records());
     }
     if let Some(first) = steps.first_mut().filter(|_| goes.snapshot && goes.deletes_data()) {
-        first.before.push(Guard::SameData);
+        first.before.push(Precondition::SameData);
     }
     steps
 }
@@ -167,7 +167,7 @@ fn stop(desired: &Desired, goes: &Deletions, stateful_set: Option<&Target>) -> O
         (None, [_]) => format!("delete {pods}, left behind by a deleted StatefulSet; wait until it is gone"),
         (None, _) => format!("delete {pods}, left behind by a deleted StatefulSet; wait until they are gone"),
     };
-    let stay = Guard::ClaimsStay { ordinals: goes.stay.clone() };
+    let stay = Precondition::ClaimsStay { ordinals: goes.stay.clone() };
     let end = Action::EndPods { ordinals: ordinals.clone() };
     let actions = stateful_set.map(Target::delete).into_iter().chain([end]).collect();
     let after = ordinals.into_iter().map(|ordinal| Wait::Gone { ordinal }).collect();
@@ -203,7 +203,7 @@ fn namespace(target: &Target) -> Step {
     let Target { key, uid } = target;
     let action = Action::DeleteNamespace { key: key.clone(), uid: uid.clone() };
     Step {
-        before: vec![Guard::NothingOfOthers],
+        before: vec![Precondition::NothingOfOthers],
         costs: vec![Cost::Deletion { object: key.into() }],
         ..Step::new(format!("delete {key} and everything that is left in it"), vec![action])
     }

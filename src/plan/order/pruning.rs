@@ -3,7 +3,7 @@
 
 use super::Inputs;
 use crate::{
-    plan::{Action, Cost, Guard, Step},
+    plan::{Action, Cost, Precondition, Step},
     value::object::{Kind, Named, ObjectKey},
 };
 
@@ -16,7 +16,7 @@ pub fn prune(inputs: &Inputs<'_>) -> Vec<Step> {
 fn delete_step(key: &ObjectKey, uid: &str) -> Step {
     let action = Action::Delete { key: key.clone(), uid: uid.to_owned() };
     Step {
-        before: vec![Guard::SetByNobodyElse { key: key.clone() }],
+        before: vec![Precondition::SetByNobodyElse { key: key.clone() }],
         costs: permanent_cost(key).into_iter().collect(),
         ..Step::new(format!("delete {key}: it is no longer in the stack file"), vec![action])
     }

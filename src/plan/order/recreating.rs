@@ -5,7 +5,7 @@ use super::Inputs;
 use crate::{
     plan::{
         Action, Step,
-        actions::{apply, same_managers_guard, uid},
+        actions::{apply, same_managers, uid},
     },
     value::object::{Object, ObjectKey},
 };
@@ -19,7 +19,7 @@ pub fn service(inputs: &Inputs<'_>, service: &Object) -> Option<Step> {
     let what = &inputs.recreated.get(&service.key)?.what;
     let actions = delete_action(inputs, &service.key).into_iter().chain([apply(inputs, service, Vec::new())]);
     Some(Step {
-        before: vec![same_managers_guard(inputs, &service.key)],
+        before: vec![same_managers(inputs, &service.key)],
         ..Step::new(format!("recreate {}: {what}", service.key), actions.collect())
     })
 }

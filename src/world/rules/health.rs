@@ -8,7 +8,7 @@ use std::fmt;
 
 use crate::{
     value::member::{self, Alarm, Id, Member, quorum, removal_needs, same_address},
-    world::{observed::EtcdReading, step::Guard},
+    world::{observed::EtcdReading, step::Precondition},
 };
 
 /// What is wrong with a listed member, in words that follow its name; `None` if it
@@ -108,19 +108,23 @@ impl Health {
         self.voters.iter().filter_map(Voter::complains).collect()
     }
 
-    /// Why a guard on the voters' health does not hold.
-    pub fn too_few(&self, guard: &Guard) -> Option<TooFew> {
+    /// Why a precondition on the voters' health does not hold.
+    pub fn too_few(&self, precondition: &Precondition) -> Option<TooFew> {
         let (healthy, voters) = (self.healthy(), self.voters.len());
-        let target = self.target(guard);
-        let (change, needs) = match (guard, target) {
-            (Guard::VotersHealthy, _) => ("this change".to_owned(), voters),
-            (Guard::Removable { .. }, Some(target)) if self.can_do_without(target) => return None,
-            (Guard::Removable { .. }, Some(target)) => {
+        let target = self.target(precondition);
+        let (change, needs) = match (precondition, target) {
+            (Precondition::VotersHealthy, _) => ("this change".to_owned(), voters),
+            (Precondition::Removable { .. }, Some(target)) if self.can_do_without(target) => return None,
+            (Precondition::Removable { .. }, Some(target)) => {
                 let needs = removal_needs(voters, healthy, target.is_healthy()).err()?;
                 (format!("removing {}", target.name), needs)
             }
-            (Guard::MayRestart { .. }, Some(target)) => (format!("restarting {}", target.name), voters),
-            (Guard::MayPause { .. }, Some(target)) => (format!("defragmenting {}", target.name), voters),
+            (Precondition::MayRestart { .. }, Some(target)) => {
+                (format!("restarting {}", target.name), voters)
+            }
+            (Precondition::MayPause { .. }, Some(target)) => {
+                (format!("defragmenting {}", target.name), voters)
+            }
             _ => return None,
         };
         (healthy < needs).then_some(TooFew { healthy, voters, change, needs })
@@ -134,16 +138,16 @@ impl Health {
         !target.is_healthy() && self.healthy() > 0 && voting >= quorum(all) && staying >= quorum(all - 1)
     }
 
-    /// The alarms that forbid the change that a guard protects. A restart can give a full database
+    /// The alarms that forbid the change that a precondition protects. A restart can give a full database
     /// room, a removal needs none, and an unhealthy member has to leave before any other repair.
-    pub fn forbidding(&self, guard: &Guard) -> Vec<&Alarm> {
-        let target = self.target(guard);
-        let forbids = |alarm: &&Alarm| match (guard, target) {
-            (Guard::VotersHealthy, _) => true,
-            (Guard::MayRestart { full, .. }, Some(_)) => !(*full && alarm.is_of_space()),
-            (Guard::MayPause { .. }, _) => !alarm.is_of_space(),
+    pub fn forbidding(&self, precondition: &Precondition) -> Vec<&Alarm> {
+        let target = self.target(precondition);
+        let forbids = |alarm: &&Alarm| match (precondition, target) {
+            (Precondition::VotersHealthy, _) => true,
+            (Precondition::MayRestart { full, .. }, Some(_)) => !(*full && alarm.is_of_space()),
+            (Precondition::MayPause { .. }, _) => !alarm.is_of_space(),
             // With an alarm about nobody, etcd cannot tell who is right, and the one that is down may know.
-            (Guard::Removable { .. }, Some(target)) => {
+            (Precondition::Removable { .. }, Some(target)) => {
                 (target.is_healthy() || alarm.member_id == Id(0)) && !alarm.is_of_space()
             }
             _ => false,
@@ -152,14 +156,16 @@ impl Health {
     }
 
     /// The voter to remove, or the voter to restart if the others need it.
-    pub fn target(&self, guard: &Guard) -> Option<&Voter> {
-        match guard {
-            Guard::Removable { peer_url } => {
+    pub fn target(&self, precondition: &Precondition) -> Option<&Voter> {
+        match precondition {
+            Precondition::Removable { peer_url } => {
                 let is_it = |voter: &&Voter| same_address(&voter.peer_url, peer_url);
                 self.voters.iter().find(is_it)
             }
-            Guard::MayPause { ordinal } => self.voters.iter().find(|voter| voter.ordinal == Some(*ordinal)),
-            Guard::MayRestart { ordinal, unreachable, .. } => {
+            Precondition::MayPause { ordinal } => {
+                self.voters.iter().find(|voter| voter.ordinal == Some(*ordinal))
+            }
+            Precondition::MayRestart { ordinal, unreachable, .. } => {
                 let target = self.voters.iter().find(|voter| voter.ordinal == Some(*ordinal))?;
                 let others = self.voters.iter().filter(|voter| *voter != target && voter.votes()).count();
                 let is_spared = target.is_done_without || (*unreachable && !target.is_healthy());
@@ -187,16 +193,16 @@ mod tests {
         Health { voters: (0..voters).map(voter).collect(), alarms: Vec::new() }
     }
 
-    fn told(health: &Health, guard: &Guard) -> Option<String> {
-        health.too_few(guard).map(|few| few.to_string())
+    fn told(health: &Health, precondition: &Precondition) -> Option<String> {
+        health.too_few(precondition).map(|few| few.to_string())
     }
 
     #[test]
     fn a_dead_member_stays_while_nobody_knows_whose_data_is_right() {
-        let guard = Guard::Removable { peer_url: "https://orders-2".to_owned() };
+        let precondition = Precondition::Removable { peer_url: "https://orders-2".to_owned() };
         for (about, forbids) in [(0, 1), (1, 0)] {
             let alarms = vec![Alarm { member_id: Id(about), name: "CORRUPT".to_owned() }];
-            assert_eq!(Health { alarms, ..health(3, 1) }.forbidding(&guard).len(), forbids);
+            assert_eq!(Health { alarms, ..health(3, 1) }.forbidding(&precondition).len(), forbids);
         }
     }
 
@@ -205,14 +211,15 @@ mod tests {
         for (silent, unreachable, may) in [(1, false, false), (1, true, true), (2, true, false)] {
             let mut health = health(3, silent);
             health.voters[2].is_done_without = false;
-            let guard = Guard::MayRestart { ordinal: 2, full: false, unreachable };
-            assert_eq!(told(&health, &guard).is_none(), may, "{silent} {unreachable}");
+            let precondition = Precondition::MayRestart { ordinal: 2, full: false, unreachable };
+            assert_eq!(told(&health, &precondition).is_none(), may, "{silent} {unreachable}");
         }
     }
 
     #[test]
     fn a_corrupt_member_helps_to_remove_a_dead_one_and_then_leaves() {
-        let removing = |ordinal: usize| Guard::Removable { peer_url: format!("https://orders-{ordinal}") };
+        let removing =
+            |ordinal: usize| Precondition::Removable { peer_url: format!("https://orders-{ordinal}") };
         let mut health = health(3, 1);
         health.voters[1].complaint = Some(CORRUPT.to_owned());
         health.alarms = vec![Alarm { member_id: Id(1), name: "CORRUPT".to_owned() }];
@@ -228,10 +235,16 @@ mod tests {
 
     #[test]
     fn a_refusal_has_the_numbers() {
-        let removing = |ordinal: usize| Guard::Removable { peer_url: format!("https://orders-{ordinal}") };
-        let restarting = |ordinal| Guard::MayRestart { ordinal, full: false, unreachable: false };
+        let removing =
+            |ordinal: usize| Precondition::Removable { peer_url: format!("https://orders-{ordinal}") };
+        let restarting = |ordinal| Precondition::MayRestart { ordinal, full: false, unreachable: false };
         let table = [
-            (3, 1, Guard::VotersHealthy, Some("only 2 of 3 voters are healthy, but this change needs 3")),
+            (
+                3,
+                1,
+                Precondition::VotersHealthy,
+                Some("only 2 of 3 voters are healthy, but this change needs 3"),
+            ),
             (3, 1, removing(0), Some("only 2 of 3 voters are healthy, but removing orders-0 needs 3")),
             (3, 1, removing(2), None),
             (3, 2, removing(2), Some("only 1 of 3 voters is healthy, but removing orders-2 needs 2")),
@@ -241,8 +254,8 @@ mod tests {
             (3, 2, restarting(2), Some("only 1 of 3 voters is healthy, but restarting orders-2 needs 3")),
             (3, 0, restarting(2), None),
         ];
-        for (voters, silent, guard, expected) in table {
-            assert_eq!(told(&health(voters, silent), &guard).as_deref(), expected, "{guard:?}");
+        for (voters, silent, precondition, expected) in table {
+            assert_eq!(told(&health(voters, silent), &precondition).as_deref(), expected, "{precondition:?}");
         }
     }
 }

@@ -451,7 +451,7 @@ pub enum RestartReason {
     /// it, so all of them restart at once, whatever their health.
     Refusing,
     /// It has not answered since it got the pod template that is being replaced. Unless its
-    /// step has a guard for it, it restarts whatever the health of the others.
+    /// step has a precondition for it, it restarts whatever the health of the others.
     Unreachable,
 }
 

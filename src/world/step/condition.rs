@@ -8,7 +8,8 @@ use crate::value::{certificate::Side, field::takeover::Predecessor, object::Obje
 /// What must hold when a step begins, checked in the live cluster just before.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case", tag = "guard")]
-pub enum Guard {
+#[schemars(rename = "Guard")]
+pub enum Precondition {
     /// No cluster ID is recorded, neither in the journal nor on the StatefulSet.
     NeverFounded,
     /// The StatefulSet has one of these numbers of replicas. An absent one has zero.

@@ -10,7 +10,7 @@ use super::{
     change::{ResourceChange, Span},
 };
 use crate::{
-    plan::{Action, Against, Basis, Cost, Ending, Fact, Guard, Needs, Wait},
+    plan::{Action, Against, Basis, Cost, Ending, Fact, Needs, Precondition, Wait},
     report::Unfinished,
     value::member::{Alarm, Id, Member},
 };
@@ -326,7 +326,7 @@ pub struct Step {
     /// Its actions, in order.
     pub actions: Vec<Action>,
     /// What must hold before it begins.
-    pub before: Vec<Guard>,
+    pub before: Vec<Precondition>,
     /// What must hold before it counts as done.
     pub after: Vec<Wait>,
     /// How many voters there are once it is done, if it affects membership.

@@ -8,7 +8,7 @@ use super::{
 use crate::{
     desired::{Window, with_replicas},
     plan::{
-        Action, Fill, Guard, Step, Wait,
+        Action, Fill, Precondition, Step, Wait,
         actions::{Inputs, apply, window, with_kept},
     },
 };
@@ -63,7 +63,7 @@ impl Move for Bootstrap {
 fn open(inputs: &Inputs<'_>) -> Step {
     let founder = inputs.desired.names.member(0);
     Step {
-        before: vec![Guard::NeverFounded],
+        before: vec![Precondition::NeverFounded],
         ..Step::new(
             format!("allow {founder}, and no other member, to bootstrap the cluster"),
             vec![Action::BeginFounding, window(inputs, &Window::Founding)],
@@ -74,7 +74,11 @@ fn open(inputs: &Inputs<'_>) -> Step {
 fn start(inputs: &Inputs<'_>) -> Step {
     let stateful_set = &with_kept(inputs);
     Step {
-        before: vec![Guard::NeverFounded, Guard::Replicas { one_of: vec![0, 1] }, Guard::SameFoundingClaim],
+        before: vec![
+            Precondition::NeverFounded,
+            Precondition::Replicas { one_of: vec![0, 1] },
+            Precondition::SameFoundingClaim,
+        ],
         after: vec![Wait::Founded { ordinal: 0 }],
         ..Step::new(
             format!(
@@ -94,7 +98,7 @@ fn record(inputs: &Inputs<'_>, is_restored: bool) -> Step {
     let cancel = is_restored.then_some(Action::Downgrade { to: None });
     let one = with_replicas(&with_kept(inputs), 1);
     Step {
-        before: vec![Guard::Replicas { one_of: vec![1] }, Guard::SameFoundingClaim],
+        before: vec![Precondition::Replicas { one_of: vec![1] }, Precondition::SameFoundingClaim],
         ..Step::new(
             "record the cluster ID; from now on it can never be bootstrapped again",
             [Action::RecordCluster, apply(inputs, &one, vec![Fill::ClusterId])]

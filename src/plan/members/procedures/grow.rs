@@ -8,7 +8,7 @@ use super::{
 use crate::{
     desired::Window,
     plan::{
-        Action, Guard, Step, Wait,
+        Action, Precondition, Step, Wait,
         actions::{Inputs, claim_uid, record_member, sized, window},
     },
 };
@@ -159,9 +159,9 @@ fn open(inputs: &Inputs<'_>, before: &State, ordinal: usize, listed: &[usize]) -
     let is_new = !before.members.contains_key(&ordinal);
     let add = is_new.then(|| Action::AddLearner { ordinal, name: name.clone(), peer_url: peer_url.clone() });
     let claim = if is_new { unused_claim(inputs, before, ordinal) } else { None };
-    let guards = [Guard::VotersHealthy, Guard::NoOtherLearner { peer_url }];
+    let preconditions = [Precondition::VotersHealthy, Precondition::NoOtherLearner { peer_url }];
     Step {
-        before: guards.into_iter().chain(claim).collect(),
+        before: preconditions.into_iter().chain(claim).collect(),
         ..Step::new(
             format!("add {name} as a learner (only {name} may join)"),
             add.into_iter().chain([open]).collect(),
@@ -171,23 +171,23 @@ fn open(inputs: &Inputs<'_>, before: &State, ordinal: usize, listed: &[usize]) -
 
 /// A joining member starts on an unused volume: there is no claim, or it is not the one
 /// that was deleted.
-fn unused_claim(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Option<Guard> {
+fn unused_claim(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Option<Precondition> {
     if before.in_pods {
         // Any other pod waits without data.
         let record = inputs.roster.at(ordinal)?.record?;
-        return Some(Guard::ClaimIsNot { ordinal, uid: record.claim_uid.clone() });
+        return Some(Precondition::ClaimIsNot { ordinal, uid: record.claim_uid.clone() });
     }
     match before.claims.get(&ordinal) {
         // The controller may have created an empty one.
         None if inputs.roster.at(ordinal)?.pod.is_some_and(|pod| pod.mounts_no_claim) => return None,
-        None => return Some(Guard::ClaimAbsent { ordinal }),
+        None => return Some(Precondition::ClaimAbsent { ordinal }),
         // It looks for data in a folder that is not there.
         Some(Volume::Elsewhere) => return None,
         Some(_) => {}
     }
     let deleted = inputs.intended.replace.get(&inputs.desired.names.member(ordinal));
     let deleted = deleted.map_or_else(|| Some(claim_uid(inputs, ordinal)), |old| old.claim_uid.clone());
-    deleted.map(|uid| Guard::ClaimIsNot { ordinal, uid })
+    deleted.map(|uid| Precondition::ClaimIsNot { ordinal, uid })
 }
 
 fn start(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
@@ -201,8 +201,8 @@ fn start(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
     // A pod that existed before the window opened is waiting out its back-off.
     let again = Action::StartAgain { ordinal, name, peer_url: peer_url.clone() };
     // Without a quorum there is no member list; starting this member restores the quorum.
-    let listed = before.quorum.then(|| Guard::Listed { peer_url: peer_url.clone() });
-    let sizes = Guard::Replicas { one_of: vec![before.replicas, replicas] };
+    let listed = before.quorum.then(|| Precondition::Listed { peer_url: peer_url.clone() });
+    let sizes = Precondition::Replicas { one_of: vec![before.replicas, replicas] };
     Step {
         before: listed.into_iter().chain([sizes]).collect(),
         after: vec![Wait::Joined { ordinal, peer_url }],
@@ -230,7 +230,7 @@ fn promote(inputs: &Inputs<'_>, ordinal: usize) -> Step {
     let names = &inputs.desired.names;
     let (name, peer_url) = (names.member(ordinal), names.peer_url(ordinal));
     Step {
-        before: vec![Guard::VotersHealthy, Guard::Listed { peer_url: peer_url.clone() }],
+        before: vec![Precondition::VotersHealthy, Precondition::Listed { peer_url: peer_url.clone() }],
         after: vec![Wait::Voting { ordinal, peer_url: peer_url.clone() }],
         ..Step::new(
             format!("promote {name} once it is connected and has caught up"),

@@ -2,7 +2,7 @@
 
 use super::state::{Move, Space, State};
 use crate::{
-    plan::{Action, Cost, Guard, Step, actions::Inputs},
+    plan::{Action, Cost, Precondition, Step, actions::Inputs},
     value::member::can_lose,
 };
 
@@ -55,7 +55,7 @@ impl Move for Maintain {
         Step {
             tally: Some(before.tally_without_one()),
             costs: downtime.into_iter().collect(),
-            before: vec![Guard::MayPause { ordinal: *ordinal }],
+            before: vec![Precondition::MayPause { ordinal: *ordinal }],
             ..Step::new(
                 format!("defragment {name}{first}: it does not answer until that is done"),
                 vec![Action::Defragment { ordinal: *ordinal, name, hand_over }],

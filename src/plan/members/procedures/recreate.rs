@@ -14,8 +14,8 @@ use super::{
 use crate::{
     desired::Window,
     plan::{
-        Action, Guard, Step, Wait,
-        actions::{Inputs, same_managers_guard, sized, uid},
+        Action, Precondition, Step, Wait,
+        actions::{Inputs, same_managers, sized, uid},
         ownership::adopt,
     },
     value::quantity::count,
@@ -137,14 +137,16 @@ fn pods_come_back(inputs: &Inputs<'_>, before: &State, replicas: usize) -> Step 
     let with_data = |ordinal: &usize| has_data(before, *ordinal);
     let members: Vec<String> = ordinals().filter(with_data).map(|ordinal| names.member(ordinal)).collect();
     let voters = |ordinal: &usize| votes(before, *ordinal);
-    let mut guards = vec![
-        Guard::RecordedClaims { ordinals: ordinals().filter(voters).collect() },
-        Guard::Replicas { one_of: vec![before.replicas, replicas] },
+    let mut preconditions = vec![
+        Precondition::RecordedClaims { ordinals: ordinals().filter(voters).collect() },
+        Precondition::Replicas { one_of: vec![before.replicas, replicas] },
     ];
     // A member without data could otherwise found a cluster of its own.
-    guards.extend((!before.lost.is_empty() || members.len() < ordinals().len()).then_some(Guard::Sealed));
+    preconditions.extend(
+        (!before.lost.is_empty() || members.len() < ordinals().len()).then_some(Precondition::Sealed),
+    );
     Step {
-        before: guards,
+        before: preconditions,
         after: vec![Wait::Back { ordinals: (0..replicas).filter(voters).collect() }],
         ..Step::new(
             format!("replicas {} -> {replicas}: {}", before.replicas, describe_returning(&members)),
@@ -167,12 +169,14 @@ fn recreate_keeping_pods(inputs: &Inputs<'_>, before: &State, after: &State) -> 
         None => format!("recreate {key} without restarting its pods: {what}"),
     };
     let orphan = Action::Orphan { uid: uid(inputs, &key), key: key.clone(), replicas };
-    let mut guards = vec![Guard::Sealed, Guard::Replicas { one_of: vec![replicas] }];
+    let mut preconditions = vec![Precondition::Sealed, Precondition::Replicas { one_of: vec![replicas] }];
     // Applying it checks anyway that no listed member loses its pod, and that no other gets one.
-    guards.extend((before.members.len() == replicas).then_some(Guard::FirstListed { members: replicas }));
-    guards.push(same_managers_guard(inputs, &key));
+    preconditions.extend(
+        (before.members.len() == replicas).then_some(Precondition::FirstListed { members: replicas }),
+    );
+    preconditions.push(same_managers(inputs, &key));
     Step {
-        before: guards,
+        before: preconditions,
         after: vec![Wait::Adopted { replicas }],
         ..Step::new(title, vec![orphan, sized(inputs, after.recreate, replicas)])
     }
@@ -195,9 +199,9 @@ fn create_again(inputs: &Inputs<'_>, before: &State, replicas: usize) -> Step {
     }
     Step {
         before: vec![
-            Guard::Sealed,
-            Guard::RecordedClaims { ordinals: back },
-            Guard::Replicas { one_of: vec![0, replicas] },
+            Precondition::Sealed,
+            Precondition::RecordedClaims { ordinals: back },
+            Precondition::Replicas { one_of: vec![0, replicas] },
         ],
         after,
         ..Step::new(

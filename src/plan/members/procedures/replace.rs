@@ -8,7 +8,7 @@ use super::{
 };
 use crate::{
     plan::{
-        Action, Cost, Guard, RestartReason, Step, Wait,
+        Action, Cost, Precondition, RestartReason, Step, Wait,
         actions::{Inputs, pod_uid},
     },
     value::member::Id,
@@ -106,7 +106,7 @@ fn remove(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
         false => format!("remove {member}, which is unhealthy"),
     };
     Step {
-        before: vec![Guard::Removable { peer_url: names.peer_url(ordinal) }],
+        before: vec![Precondition::Removable { peer_url: names.peer_url(ordinal) }],
         ..Step::new(title, vec![remove_member(inputs, before, ordinal)])
     }
 }
@@ -122,7 +122,10 @@ fn empty_volume_step(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Ste
         hand_over: before.next_leaders(ordinal),
     };
     Step {
-        before: vec![Guard::Sealed, Guard::MayRestart { ordinal, full: false, unreachable: false }],
+        before: vec![
+            Precondition::Sealed,
+            Precondition::MayRestart { ordinal, full: false, unreachable: false },
+        ],
         after: vec![Wait::Emptied { ordinal, claim_uid: String::new() }],
         costs: vec![Cost::Restart { member: name.clone() }],
         ..Step::new(
@@ -142,7 +145,7 @@ fn remove_unknown_member(inputs: &Inputs<'_>, id: Id) -> Step {
         hand_over: Vec::new(),
     };
     Step {
-        before: vec![Guard::Removable { peer_url: peer_url.clone() }],
+        before: vec![Precondition::Removable { peer_url: peer_url.clone() }],
         ..Step::new(
             format!("remove member {id} at {peer_url}, which does not belong to this stack"),
             vec![action],

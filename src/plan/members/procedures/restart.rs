@@ -9,7 +9,7 @@ use super::{
 };
 use crate::{
     plan::{
-        Action, Cost, Guard, RestartReason, Step, Wait,
+        Action, Cost, Precondition, RestartReason, Step, Wait,
         actions::{Inputs, pod_uid},
     },
     value::member::can_lose,
@@ -187,9 +187,9 @@ fn members(inputs: &Inputs<'_>, ordinals: &BTreeSet<usize>) -> Vec<String> {
     ordinals.iter().map(|ordinal| inputs.desired.names.member(*ordinal)).collect()
 }
 
-fn may_restart(before: &State, ordinal: usize) -> Guard {
+fn may_restart(before: &State, ordinal: usize) -> Precondition {
     let unreachable = before.unreachable.contains(&ordinal);
-    Guard::MayRestart { ordinal, full: before.space == Space::Regained, unreachable }
+    Precondition::MayRestart { ordinal, full: before.space == Space::Regained, unreachable }
 }
 
 fn restart(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Action {

@@ -9,7 +9,7 @@ use super::{
 use crate::{
     desired::{FOLDER, Window, reading_pod, restore_pod, with_replicas},
     plan::{
-        Action, Cost, Expects, Guard, NewestSnapshot, SnapshotFile, Step, Tally, Wait,
+        Action, Cost, Expects, NewestSnapshot, Precondition, SnapshotFile, Step, Tally, Wait,
         actions::{Inputs, apply, as_between_moves, bare_claim, claim_uid, expects, window, with_kept},
         data::restore,
         model::facts::data_folder,
@@ -125,13 +125,14 @@ fn stop(inputs: &Inputs<'_>, before: &State) -> Step {
     let how_long =
         inputs.delivery.downtime().map_or("until they start again".to_owned(), |time| format!("for {time}"));
     let tail = if has_quorum { format!(": the cluster is unavailable {how_long}") } else { String::new() };
-    let staged = inputs.delivery.staged.as_ref().map(|pod| Guard::SnapshotStaged { pod: pod.key.clone() });
+    let staged =
+        inputs.delivery.staged.as_ref().map(|pod| Precondition::SnapshotStaged { pod: pod.key.clone() });
     let object = with_replicas(&as_between_moves(inputs, &inputs.desired.stateful_set), 0);
     let take = field_owner::taken(inputs.live, inputs.intended, &object.key);
     let expects = expects(inputs, &object.key);
     let pods = if members.len() == 1 { "its pod is" } else { "their pods are" };
     Step {
-        before: [Guard::ClaimsStay { ordinals: ordinals.clone() }].into_iter().chain(staged).collect(),
+        before: [Precondition::ClaimsStay { ordinals: ordinals.clone() }].into_iter().chain(staged).collect(),
         after: ordinals.iter().map(|ordinal| Wait::Gone { ordinal: *ordinal }).collect(),
         costs: members.iter().cloned().map(cost).collect(),
         tally: (before.voters() > 0).then(|| Tally { can_lose: 0, ..before.tally() }),
@@ -221,7 +222,7 @@ fn restore_step(inputs: &Inputs<'_>) -> Step {
     let pod = restore_pod(&desired.stack, names, journal.map_or(0, Journal::clusters));
     let restore = desired.claim_of(0).map(|claim| Action::Restore { snapshot, claim, pod });
     Step {
-        before: vec![Guard::Replicas { one_of: vec![0] }],
+        before: vec![Precondition::Replicas { one_of: vec![0] }],
         ..Step::new(
             format!("restore {file} into a new folder on the volume of {}", names.member(0)),
             restore.into_iter().chain([window(inputs, &Window::Sealed)]).collect(),
@@ -239,7 +240,7 @@ fn go_back(inputs: &Inputs<'_>, members: &BTreeSet<usize>) -> Step {
         Some(Action::Apply { object, expects, fill: Vec::new(), take: Vec::new() })
     };
     Step {
-        before: vec![Guard::Replicas { one_of: vec![0] }],
+        before: vec![Precondition::Replicas { one_of: vec![0] }],
         ..Step::new(
             "switch the members back to the data from before the last restore",
             members.iter().filter_map(annotate).chain([window(inputs, &Window::Sealed)]).collect(),
@@ -257,7 +258,11 @@ pub fn start_first(inputs: &Inputs<'_>) -> Step {
         None => format!("create {} with 1 replica and wait until {first} is the leader", set.key),
     };
     Step {
-        before: vec![Guard::NeverFounded, Guard::Replicas { one_of: vec![0, 1] }, Guard::SameFoundingClaim],
+        before: vec![
+            Precondition::NeverFounded,
+            Precondition::Replicas { one_of: vec![0, 1] },
+            Precondition::SameFoundingClaim,
+        ],
         after: vec![Wait::Founded { ordinal: 0 }],
         ..Step::new(title, vec![apply(inputs, &with_replicas(set, 1), Vec::new())])
     }

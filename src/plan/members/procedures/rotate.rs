@@ -4,7 +4,7 @@ use super::state::{Move, State};
 use crate::{
     desired::SecretRequest,
     plan::{
-        Action, Guard, IssueReason, Step, Wait,
+        Action, IssueReason, Precondition, Step, Wait,
         actions::{Inputs, issue},
         trust::rotation::{self, Rotation},
     },
@@ -64,7 +64,7 @@ impl Move for Rotate {
         let reason = IssueReason::Rotation(next.clone());
         let issued = |secret: &SecretRequest, writes| issue(inputs, secret, reason.clone(), writes);
         let by_next = |secret| issued(secret, Writes::ByNext);
-        let accepts = Guard::Accepts { side, authority: next.clone() };
+        let accepts = Precondition::Accepts { side, authority: next.clone() };
         match self {
             Rotate::Clients => {
                 // A client whose certificate is gone gets another one; the others have moved.
@@ -75,10 +75,10 @@ impl Move for Rotate {
                 let actions: Vec<Action> = clients.filter(|secret| !has_it(secret)).map(by_next).collect();
                 let certificates = count(actions.len(), "client certificate");
                 let title = format!("issue {certificates} signed by `{next}`");
-                Step { before: vec![Guard::VotersHealthy, accepts], ..Step::new(title, actions) }
+                Step { before: vec![Precondition::VotersHealthy, accepts], ..Step::new(title, actions) }
             }
             Rotate::Members(_) => Step {
-                before: vec![Guard::VotersHealthy, accepts],
+                before: vec![Precondition::VotersHealthy, accepts],
                 after: vec![Wait::Presents { side, authority: next.clone() }],
                 ..Step::new(
                     format!(
@@ -93,7 +93,7 @@ impl Move for Rotate {
                 let taken = authority.map(|authority| issued(authority, Writes::TakesOver));
                 let leaves = leaves.map(|secret| issued(secret, Writes::Another));
                 Step {
-                    before: vec![Guard::VotersHealthy],
+                    before: vec![Precondition::VotersHealthy],
                     ..Step::new(format!("trust only `{next}`"), taken.into_iter().chain(leaves).collect())
                 }
             }

@@ -4,7 +4,7 @@
 use super::state::{Move, Replacing, State, Volume};
 use crate::{
     plan::{
-        Action, Cost, Guard, Step, Wait,
+        Action, Cost, Precondition, Step, Wait,
         actions::{Inputs, claim_uid, sized},
     },
     world::roster::Known,
@@ -119,7 +119,7 @@ fn leave(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
     };
     let remove = remove_member(inputs, before, ordinal);
     Step {
-        before: vec![Guard::Removable { peer_url }],
+        before: vec![Precondition::Removable { peer_url }],
         after: vec![Wait::Gone { ordinal }],
         ..Step::new(
             title,
@@ -137,7 +137,7 @@ fn delete_claim(inputs: &Inputs<'_>, ordinal: usize) -> Step {
     };
     let claim = key.name.clone();
     Step {
-        before: vec![Guard::NotListed { peer_url: names.peer_url(ordinal) }],
+        before: vec![Precondition::NotListed { peer_url: names.peer_url(ordinal) }],
         after: vec![Wait::ClaimGone { ordinal, uid: uid.clone() }],
         costs: vec![Cost::DataLoss { claim: claim.clone() }],
         ..Step::new(format!("delete {key}: {why}"), vec![Action::DeleteClaim { ordinal, claim, uid }])
@@ -151,7 +151,7 @@ fn delete_claim_and_pod(inputs: &Inputs<'_>, ordinal: usize) -> Step {
         return recreate_pod(inputs, ordinal, name, claim_uid);
     }
     Step {
-        before: vec![Guard::NotListed { peer_url: names.peer_url(ordinal) }],
+        before: vec![Precondition::NotListed { peer_url: names.peer_url(ordinal) }],
         after: vec![Wait::Emptied { ordinal, claim_uid: claim_uid.clone() }],
         costs: vec![Cost::DataLoss { claim: names.claim(ordinal).name }],
         ..Step::new(
@@ -168,7 +168,7 @@ fn delete_claim_and_pod(inputs: &Inputs<'_>, ordinal: usize) -> Step {
 fn recreate_pod(inputs: &Inputs<'_>, ordinal: usize, name: String, uid: String) -> Step {
     let delete = Action::DeleteClaim { ordinal, claim: name.clone(), uid: uid.clone() };
     Step {
-        before: vec![Guard::NotListed { peer_url: inputs.desired.names.peer_url(ordinal) }],
+        before: vec![Precondition::NotListed { peer_url: inputs.desired.names.peer_url(ordinal) }],
         after: vec![Wait::Emptied { ordinal, claim_uid: uid }],
         costs: vec![Cost::Restart { member: name.clone() }],
         ..Step::new(format!("recreate the pod of {name}, without data"), vec![delete])

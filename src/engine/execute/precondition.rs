@@ -3,7 +3,7 @@
 use super::{Halt, Run, World};
 use crate::{
     desired::CLUSTER_ID,
-    plan::Guard,
+    plan::Precondition,
     value::{member::Role, object::Object, quantity::count},
     world::{
         observed::Claim,
@@ -12,41 +12,41 @@ use crate::{
 };
 
 impl<W: World> Run<'_, W> {
-    /// Returns once the guard holds.
-    pub(super) async fn guard(&mut self, guard: &Guard) -> Result<(), Halt> {
-        match guard {
-            Guard::NeverFounded => self.require_never_bootstrapped().await,
-            Guard::Replicas { one_of } => self.replicas(one_of).await,
-            Guard::Listed { peer_url } => match self.list().await?.at(peer_url) {
+    /// Returns once the precondition holds.
+    pub(super) async fn precondition(&mut self, precondition: &Precondition) -> Result<(), Halt> {
+        match precondition {
+            Precondition::NeverFounded => self.require_never_bootstrapped().await,
+            Precondition::Replicas { one_of } => self.replicas(one_of).await,
+            Precondition::Listed { peer_url } => match self.list().await?.at(peer_url) {
                 Some(_) => Ok(()),
                 None => Err(Halt::because(format!("etcd no longer lists {peer_url}"))),
             },
-            Guard::ClaimAbsent { ordinal } => self.claim_absent(*ordinal).await,
-            Guard::SameFoundingClaim => self.record_bootstrap_claim().await,
-            Guard::VotersHealthy
-            | Guard::Removable { .. }
-            | Guard::MayPause { .. }
-            | Guard::MayRestart { .. } => self.healthy_enough(guard).await,
-            Guard::PeersSpeak { tls } => self.peers_speak(*tls).await,
-            Guard::Accepts { side, authority } => self.accepts(*side, authority).await,
-            Guard::NotListed { peer_url } => match self.list().await?.at(peer_url) {
+            Precondition::ClaimAbsent { ordinal } => self.claim_absent(*ordinal).await,
+            Precondition::SameFoundingClaim => self.record_bootstrap_claim().await,
+            Precondition::VotersHealthy
+            | Precondition::Removable { .. }
+            | Precondition::MayPause { .. }
+            | Precondition::MayRestart { .. } => self.healthy_enough(precondition).await,
+            Precondition::PeersSpeak { tls } => self.peers_speak(*tls).await,
+            Precondition::Accepts { side, authority } => self.accepts(*side, authority).await,
+            Precondition::NotListed { peer_url } => match self.list().await?.at(peer_url) {
                 None => Ok(()),
                 Some(member) => {
                     Err(Halt::because(format!("etcd lists member {} at {peer_url} again", member.id)))
                 }
             },
-            Guard::ClaimIsNot { ordinal, uid } => self.require_other_claim(*ordinal, uid).await,
-            Guard::ClaimsStay { ordinals } => self.claims_stay(ordinals).await,
-            Guard::SnapshotStaged { pod } => self.still_staged(pod).await,
-            Guard::SameData => self.same_data().await,
-            Guard::NobodyMarkedRemoved => self.nobody_marked_removed().await,
-            Guard::NothingOfOthers => self.require_no_foreign_objects().await,
-            Guard::SetByNobodyElse { key } => self.require_no_other_manager(key).await,
-            Guard::SetByThese { key, these } => self.require_same_managers(key, these).await,
-            Guard::RecordedClaims { ordinals } => self.recorded_claims(ordinals).await,
-            Guard::Sealed => self.is_sealed().await,
-            Guard::FirstListed { members } => self.first_listed(*members).await,
-            Guard::NoOtherLearner { peer_url } => {
+            Precondition::ClaimIsNot { ordinal, uid } => self.require_other_claim(*ordinal, uid).await,
+            Precondition::ClaimsStay { ordinals } => self.claims_stay(ordinals).await,
+            Precondition::SnapshotStaged { pod } => self.still_staged(pod).await,
+            Precondition::SameData => self.same_data().await,
+            Precondition::NobodyMarkedRemoved => self.nobody_marked_removed().await,
+            Precondition::NothingOfOthers => self.require_no_foreign_objects().await,
+            Precondition::SetByNobodyElse { key } => self.require_no_other_manager(key).await,
+            Precondition::SetByThese { key, these } => self.require_same_managers(key, these).await,
+            Precondition::RecordedClaims { ordinals } => self.recorded_claims(ordinals).await,
+            Precondition::Sealed => self.is_sealed().await,
+            Precondition::FirstListed { members } => self.first_listed(*members).await,
+            Precondition::NoOtherLearner { peer_url } => {
                 let membership = self.list().await?;
                 let is_other = |member: &&crate::value::member::Member| {
                     member.role == Role::Learner && !member.is_at(peer_url)
@@ -163,8 +163,8 @@ mod tests {
     #[test]
     fn members_stop_only_while_their_claims_belong_to_nothing() {
         let fake = Fake::of(2);
-        let guard = Guard::ClaimsStay { ordinals: vec![0, 1, 2] };
-        let stays = |fake: &Fake| match fake.run(async |run| run.guard(&guard).await) {
+        let precondition = Precondition::ClaimsStay { ordinals: vec![0, 1, 2] };
+        let stays = |fake: &Fake| match fake.run(async |run| run.precondition(&precondition).await) {
             Ok(()) => None,
             Err(Halt::Stopped { reason, .. }) => Some(reason),
             Err(other) => panic!("{other:?}"),
