@@ -21,8 +21,8 @@ use arguments::{
     advice::{advise, with_one_dash},
 };
 use commands::{
-    apply, approved, backup, backups, check, comment, connect, history, image, init, plan, scheduled, show,
-    status, unlock,
+    apply, approved, backup, backups, check, comment, connect, guard, history, image, init, plan, scheduled,
+    show, status, unlock,
 };
 use exit::Exit;
 use files::recording;
@@ -111,6 +111,7 @@ fn run(arguments: Arguments, output: &Output) -> Result<Exit, Exit> {
         Command::Record(arguments) => runtime(recording::record(&arguments, &global, output), output),
         Command::History(arguments) => runtime(history::history(&arguments, &global, output), output),
         Command::Unlock(arguments) => runtime(unlock::unlock(&arguments, &global, output), output),
+        Command::Guard(arguments) => runtime(guard::guard(&arguments, &global, output), output),
         Command::Connect(arguments) => runtime(connect::connect(&arguments, &global, output), output),
     }
 }

@@ -9,7 +9,7 @@ use crate::{
     stack::{Budget, ClientTls, OnScaleDown, PeerTls, Spread, Stack, parse_stored},
     value::{
         certificate::Request,
-        object::{Object, ObjectKey},
+        object::{Kind, Object, ObjectKey},
     },
 };
 
@@ -17,6 +17,7 @@ mod bootstrap;
 mod certificates;
 mod disruption;
 mod editions;
+pub mod guard;
 mod helm;
 mod jobs;
 mod keys;
@@ -97,6 +98,8 @@ pub struct Desired {
     pub schedules: Vec<Object>,
     /// Objects of the Prometheus operator.
     pub monitoring: Vec<Object>,
+    /// The objects of the guard, if the stack has one.
+    pub guard: Vec<Object>,
     /// The sealed bootstrap ConfigMap, without token.
     pub bootstrap: Object,
     /// The StatefulSet at its desired size.
@@ -138,7 +141,8 @@ pub fn enables_auth(text: &str) -> bool {
 pub fn desired(stack: &Stack) -> Desired {
     let names = Names::of(stack);
     let stateful_set = stateful_set::stateful_set(stack, &names);
-    Desired {
+    let mut desired = Desired {
+        guard: Vec::new(),
         namespace: namespace::namespace(stack, &names),
         secrets: certificates::secrets(stack, &names),
         peer_service: service::peer(stack, &names),
@@ -154,7 +158,9 @@ pub fn desired(stack: &Stack) -> Desired {
         stack: stack.clone(),
         names,
         waiting: Vec::new(),
-    }
+    };
+    desired.guard = guard::objects(&desired);
+    desired
 }
 
 impl Desired {
@@ -212,7 +218,14 @@ impl Desired {
             .chain(rest)
             .chain(&self.schedules)
             .chain(&self.monitoring)
+            .chain(&self.guard)
             .collect()
+    }
+
+    /// The objects besides the StatefulSet that depend on the number of members.
+    pub(crate) fn following_the_size(&self) -> impl Iterator<Item = ObjectKey> {
+        let alerts = self.monitoring.iter().filter(|object| object.key.kind == Kind::PrometheusRule);
+        self.budget.iter().chain(&self.schedules).chain(alerts).map(|object| object.key.clone())
     }
 
     /// Whether the stack file asks for this object.
@@ -233,6 +246,7 @@ impl Desired {
             .chain(rest)
             .chain(&mut self.schedules)
             .chain(&mut self.monitoring)
+            .chain(&mut self.guard)
             .collect()
     }
 }

@@ -4,6 +4,7 @@
 
 pub mod apply;
 pub mod execute;
+pub mod guard;
 pub mod handle;
 pub(crate) mod identity;
 pub mod observe;

@@ -23,6 +23,7 @@
 //! make          from what was observed to a plan
 //! offline       the same without a cluster
 //! remedy        what to do next about a cluster that is not well
+//! guard         which of that a guard does by itself, and when
 //! ```
 
 use schemars::JsonSchema;
@@ -36,7 +37,7 @@ use crate::{
         member::{Alarm, Id, Member},
         object::ObjectKey,
     },
-    world::observed::{Intended, Inventory, Observed, Target, Unread, journal::Snapshot},
+    world::observed::{Intended, Inventory, Observed, Target, Unread, guard::GuardRecord, journal::Snapshot},
 };
 
 mod actions;
@@ -46,6 +47,7 @@ mod compare;
 mod data;
 mod empty;
 mod ending;
+pub mod guard;
 mod make;
 mod members;
 mod model;
@@ -67,6 +69,7 @@ pub use approval::approved::{Approval, NotApproved, SavedApproval};
 pub use approval::basis::Basis;
 pub use approval::digest::{Digest, Part};
 pub use approval::same_action::{action_hashes, is_left_of, not_ours, owes_snapshot, removed, resumes};
+pub(crate) use check::guard::notices as guard_notices;
 pub use compare::predict::predict;
 pub(crate) use data::vanished::snapshot as snapshot_of_vanished;
 pub use ending::destroy::takes_claims_along;
@@ -76,7 +79,7 @@ pub use model::blocked::{Blocked, Check, Contested, DATA_GONE, Fact, MISSING_RIG
 pub use model::change::{broken_at, differences, keys, stable};
 pub(crate) use model::code::Code;
 pub(crate) use model::facts::{recorded_cluster, running_quota};
-pub use model::intent::{Intent, Restore};
+pub use model::intent::{Intent, Restore, Scope};
 pub use model::known_after_apply::unknown;
 pub use model::needs::{Consent, Counts, Needs, needed};
 pub use model::object_owner::{set_by_others, stays_because};
@@ -149,6 +152,9 @@ pub struct Plan {
     pub saved: Option<Snapshot>,
     /// The stack's objects as the journal will list them.
     pub inventory: Inventory,
+    /// The guard's counters and size, as the journal will have them.
+    #[serde(default, skip_serializing_if = "GuardRecord::is_empty")]
+    pub guard: GuardRecord,
     /// Whether nothing is left to do after the last step. If not, the rest is planned
     /// once these steps are done.
     pub complete: bool,

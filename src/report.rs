@@ -11,7 +11,9 @@ use crate::{
 
 mod action;
 mod consent;
+pub mod guard;
 mod history;
+pub mod metrics;
 mod mismatch;
 mod reasons;
 mod since;
@@ -22,6 +24,7 @@ mod unread;
 pub use crate::plan::{Consent, needed};
 pub use action::describe;
 pub use consent::{Allowances, Which};
+pub(crate) use history::repairs_since_last_apply;
 pub use history::{Ended, Entry, History, history};
 pub use mismatch::{Approved, Differing};
 pub use reasons::{reasons, unread};

@@ -11,6 +11,7 @@ mod cron;
 mod draft;
 mod file;
 mod finding;
+mod guard;
 mod import;
 mod invisible;
 mod kubernetes;
@@ -37,6 +38,7 @@ use crate::value::{access::Auth, field::Owned, object::Named, quantity::Quantity
 pub use advertised::Advertised;
 pub use backup::{Address, Backup, BucketPods, Cloud, ScheduledBackup};
 pub use finding::{Finding, Findings, Severity};
+pub use guard::{Guard, GuardMode};
 pub use import::from_cluster::{Theirs, from_cluster, selector};
 pub use import::from_values::{
     CHARTS, Chart, FromValues, StackNames, UnusableValues, ValuesChoice, ValuesFile, from_values,
@@ -100,7 +102,8 @@ pub struct Stack {
     pub labels: BTreeMap<String, String>,
     /// For the metadata of every object.
     pub annotations: BTreeMap<String, String>,
-    /// How many voters, 1 to 7.
+    /// How many voters, 1 to 7. With [`Stack::sizes`], the smallest one, until the stack is adjusted to a live
+    /// cluster.
     pub members: u8,
     /// Whether all members are stopped, and keep their volumes.
     pub hibernate: bool,
@@ -147,6 +150,9 @@ pub struct Stack {
     /// Where snapshots are kept, and how often one is saved.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub backup: Option<Backup>,
+    /// What is repaired while nobody runs `apply`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub guard: Option<Guard>,
     /// What the Prometheus operator gets.
     #[serde(skip_serializing_if = "Monitoring::is_nothing")]
     pub monitoring: Monitoring,

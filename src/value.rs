@@ -12,6 +12,7 @@ pub mod object;
 pub mod options;
 pub mod quantity;
 pub(crate) mod references;
+pub mod repair;
 pub mod shell;
 pub mod transfer;
 pub mod version;

@@ -9,9 +9,10 @@ use super::{
     terminal::{consent, events::Events, output::Output},
 };
 use crate::{
+    engine::observe::Planned,
     output::{plan_file::Made, render},
     plan::{Approval, NotApproved, Plan, SavedApproval},
-    report::{Allowances, Approved, command, short_name},
+    report::{Allowances, Approved, command, repairs_since_last_apply, short_name},
 };
 
 /// The code for programs when nothing is done.
@@ -103,7 +104,8 @@ impl Approving<'_> {
     }
 
     /// Says why the approval does not cover a plan.
-    pub fn refuse(&self, why: &NotApproved, plan: &Plan, output: &Output) -> Exit {
+    pub fn refuse(&self, why: &NotApproved, planned: &Planned, output: &Output) -> Exit {
+        let plan = &planned.plan;
         let (what, help) = match why {
             NotApproved::OtherCluster { approved, found } => {
                 let context = self.saved.map(|made| made.plan.target.context.as_str()).unwrap_or_default();
@@ -123,7 +125,7 @@ impl Approving<'_> {
             ),
             NotApproved::Changed => {
                 let wanted = self.wanted(output).ok().flatten().unwrap_or_default();
-                return self.mismatch(plan, &wanted, output);
+                return self.mismatch(planned, &wanted, output);
             }
         };
         Events::of(self.arguments, output).stop(NOT_APPROVED, &what, Some(help));
@@ -177,7 +179,7 @@ impl Approving<'_> {
         Ok(to_be_asked)
     }
 
-    fn mismatch(&self, plan: &Plan, wanted: &str, output: &Output) -> Exit {
+    fn mismatch(&self, Planned { plan, observed, .. }: &Planned, wanted: &str, output: &Output) -> Exit {
         let short = |digest: &str| crate::plan::Digest(digest.to_owned()).short();
         let now = plan.digest.as_ref().map(|digest| digest.short()).unwrap_or_default();
         let approved = match self.saved {
@@ -185,7 +187,10 @@ impl Approving<'_> {
             None => Approved::Digest(wanted),
         };
         let style = output.progress;
-        let what = format!("the plan has changed: you approved {}, but it is now {now}", short(wanted));
+        let repaired = observed.live.journal.found().and_then(repairs_since_last_apply);
+        let repaired = repaired.map(|repaired| format!("; {repaired}")).unwrap_or_default();
+        let what =
+            format!("the plan has changed: you approved {}, but it is now {now}{repaired}", short(wanted));
         output.error(&what, None);
         output.say(&render::mismatch(approved, plan, style));
         let help = "nothing was changed. Review the new plan above and approve it again";

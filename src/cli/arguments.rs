@@ -16,6 +16,7 @@ mod backing_up;
 mod commenting;
 mod connecting;
 mod creating;
+mod guarding;
 mod inspecting;
 mod intents;
 mod planning;
@@ -27,9 +28,10 @@ pub use backing_up::{Backup, Backups, Drill, Folder, Image, OfMembers, Scheduled
 pub use commenting::{Approved, Comment, On, Place, When};
 pub use connecting::{Attached, Connect};
 pub use creating::Init;
-pub use inspecting::{Check, Document, History, Schema, Status};
+pub use guarding::Guard;
+pub use inspecting::{Check, Document, History, Schema, Status, StatusFormat};
 pub use intents::{End, Intents};
-pub use planning::{Format, Plan, Printed, Show};
+pub use planning::{Format, Plan, Show};
 pub use recording::{Against, Record};
 pub use restoring::restored;
 
@@ -301,6 +303,7 @@ Examples:
   etcdctl-stack status orders.toml --against state/orders.json   as it was recorded
   etcdctl-stack status orders.toml --json | jq -e .healthy       exit with 1 unless it is healthy
   etcdctl-stack status stacks/ --format html > etcd.html         a page for a browser
+  etcdctl-stack status stacks/ --format prometheus               metrics, for a textfile collector
 
 Exits with 0 if the members could be checked, healthy or not, and with 1 if they could not. With
 --detailed-exitcode, it exits with 2 if a cluster is unhealthy or needs attention.")]
@@ -408,6 +411,19 @@ Examples:
 Exits with 0 if the lock is free, 1 if it was not freed, and 6 if it is held by a different run
 from the one you named.")]
     Unlock(Unlock),
+    /// Pause or resume a stack's guard
+    ///
+    /// With `[guard]` in the stack file, `apply` starts a pod that repairs the members while nobody
+    /// watches. It only makes the repairs that the file names, and only on proof. `history` lists
+    /// them, and `kubectl describe statefulset` shows what the guard has reported.
+    #[command(
+        subcommand,
+        after_help = "\
+Examples:
+  etcdctl-stack guard pause orders.toml --for 2h
+  etcdctl-stack guard resume orders.toml"
+    )]
+    Guard(Guard),
     /// Run etcdctl, or any other command, with endpoints and credentials set
     ///
     /// Forwards a local port to each member and sets ETCDCTL_ENDPOINTS, ETCDCTL_CACERT,

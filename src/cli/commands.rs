@@ -8,6 +8,7 @@ pub mod check;
 pub mod comment;
 pub mod connect;
 pub mod drift;
+pub mod guard;
 pub mod history;
 pub mod image;
 pub mod init;

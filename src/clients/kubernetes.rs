@@ -9,11 +9,13 @@
 //! because a typed read would drop the fields that a newer server has.
 
 mod adopt;
+mod changes;
 mod clock;
 mod connect;
 mod content;
 mod dry_run;
 mod error;
+mod event;
 mod exec;
 mod former;
 mod git_ops;
@@ -24,6 +26,7 @@ mod list;
 mod neighbours;
 mod parse;
 mod path;
+mod pause;
 mod permissions;
 mod plugin;
 mod port_forward;
@@ -41,6 +44,7 @@ mod volumes;
 mod webhook;
 mod write;
 
+pub(crate) use changes::Since;
 pub use clock::Clock;
 pub use connect::Connect;
 pub use error::Error;
@@ -65,6 +69,7 @@ pub struct Cluster {
 pub struct Reader {
     http: Http,
     context: String,
+    is_beside_pods: bool,
 }
 
 /// Writes.
@@ -100,7 +105,7 @@ impl Cluster {
 
     /// Returns a reader.
     pub fn reader(&self) -> Reader {
-        Reader { http: self.http.clone(), context: self.context.clone() }
+        Reader { http: self.http.clone(), context: self.context.clone(), is_beside_pods: false }
     }
 
     /// Returns a writer.
@@ -110,6 +115,15 @@ impl Cluster {
 }
 
 impl Reader {
+    /// The same reader for a program in a pod, which reaches other pods without the API server.
+    pub(crate) fn beside_pods(self) -> Self {
+        Reader { is_beside_pods: true, ..self }
+    }
+
+    pub(crate) fn is_beside_pods(&self) -> bool {
+        self.is_beside_pods
+    }
+
     /// A time of this machine as the API server has it, if this connection corrects a clock.
     pub(crate) fn corrected(&self, time: Timestamp) -> Timestamp {
         self.http.clock.as_ref().map_or(time, |clock| time + clock.correction())

@@ -1,13 +1,15 @@
-//! Connections to members, through the API server. This joins `kubernetes`, which opens
+//! Connections to members, through the API server or from a pod beside them. This joins `kubernetes`, which opens
 //! streams to pods, with `etcd`, which speaks over streams.
 
 use std::{
     collections::BTreeMap,
     io,
     sync::{Arc, Mutex, PoisonError},
+    time::Duration,
 };
 
 use futures::FutureExt;
+use tokio::net::TcpStream;
 
 use crate::{
     clients::{
@@ -36,6 +38,33 @@ pub fn dial(reader: &Reader, pod: ObjectKey, port: u16) -> etcd::Dial {
     })
 }
 
+/// How long a connection within the cluster may take. The address of a pod that is gone answers nothing.
+const NEARBY: Duration = Duration::from_millis(1500);
+
+/// Opens streams to a host, without the API server.
+fn dial_directly(host: Option<String>, port: u16) -> etcd::Dial {
+    Arc::new(move || {
+        let host = host.clone();
+        async move {
+            let host = host.ok_or_else(|| io::Error::other("its pod has no address yet"))?;
+            let stream = tokio::time::timeout(NEARBY, TcpStream::connect((host, port))).await??;
+            stream.set_nodelay(true)?;
+            Ok::<Box<dyn etcd::Stream>, io::Error>(Box::new(stream))
+        }
+        .boxed()
+    })
+}
+
+/// Opens streams to a port of a member. From a pod, that goes to its address: a name may be out of date
+/// in DNS, and TLS checks it anyway. Only the address of `pod` is known.
+fn dial_member(reader: &Reader, names: &Names, ordinal: usize, pod: &Pod, port: u16) -> etcd::Dial {
+    match reader.is_beside_pods() {
+        false => dial(reader, names.pod(ordinal), port),
+        true if names.member(ordinal) == pod.name => dial_directly(pod.ip.map(|ip| ip.to_string()), port),
+        true => dial_directly(Some(names.host(ordinal)), port),
+    }
+}
+
 /// How members know who is asking.
 #[derive(Clone, Debug, Default)]
 pub struct Operator {
@@ -58,7 +87,7 @@ pub fn client(
     pod: &Pod,
     operator: &Operator,
 ) -> Result<etcd::Client, etcd::Error> {
-    let at = |one: usize| (names.host(one), dial(reader, names.pod(one), client_port(names, pod)));
+    let at = |one: usize| (names.host(one), dial_member(reader, names, one, pod, client_port(names, pod)));
     let (host, dial) = at(ordinal);
     match &operator.credentials {
         _ if pod.plain.contains(&Side::Client) => {
@@ -87,12 +116,15 @@ pub async fn said(
     if pod.plain.contains(&side) {
         return None;
     }
-    let key = names.pod(names.ordinal_named(&pod.name)?);
+    let ordinal = names.ordinal_named(&pod.name)?;
     let port = match side {
         Side::Client => client_port(names, pod),
         Side::Peer => names.ports.peer,
     };
-    etcd::hello(&dial(reader, key, port), credentials).await.ok().map(|hello| describe(&hello))
+    etcd::hello(&dial_member(reader, names, ordinal, pod, port), credentials)
+        .await
+        .ok()
+        .map(|hello| describe(&hello))
 }
 
 /// A process of etcd, and the certificate that was presented to it: the pod's UID, its

@@ -32,6 +32,6 @@ pub fn asks_members(stack: &Stack) -> bool {
 }
 
 /// Appends to a list, which need not exist yet.
-fn append(list: &mut Value, more: impl IntoIterator<Item = Value>) {
+pub(super) fn append(list: &mut Value, more: impl IntoIterator<Item = Value>) {
     *list = list.as_array().into_iter().flatten().cloned().chain(more).collect();
 }

@@ -32,7 +32,7 @@ pub fn metadata(stack: &Stack, names: &Names, key: &ObjectKey) -> Value {
 pub fn object(stack: &Stack, names: &Names, key: ObjectKey, rest: Value) -> Object {
     let mut body = json!({
         "apiVersion": key.kind.api_version(),
-        "kind": key.kind.to_string(),
+        "kind": key.kind.api_kind(),
         "metadata": metadata(stack, names, &key),
     });
     if let (Some(body), Value::Object(rest)) = (body.as_object_mut(), rest) {

@@ -61,8 +61,14 @@ impl Names {
     /// The names of stack `orders` in namespace `etcd`.
     #[cfg(test)]
     pub(crate) fn of_a_test() -> Self {
+        Names::by_default("orders", "etcd")
+    }
+
+    /// The names of a stack whose file sets nothing else. Those of the journal, the lock, the guard and
+    /// the StatefulSet are the same for every file.
+    pub(crate) fn by_default(stack: &str, namespace: &str) -> Self {
         let ports = Ports { client: 2379, peer: 2380, metrics: 2381 };
-        let [stack, namespace, domain] = ["orders", "etcd", "cluster.local"].map(str::to_owned);
+        let [stack, namespace, domain] = [stack, namespace, "cluster.local"].map(str::to_owned);
         Names {
             stack,
             namespace,
@@ -171,6 +177,11 @@ impl Names {
     /// An object of the Prometheus operator.
     pub fn monitoring(&self, kind: Kind) -> ObjectKey {
         self.key(kind, "")
+    }
+
+    /// An object of the guard. Its ConfigMap is the mandate.
+    pub fn guard(&self, kind: Kind) -> ObjectKey {
+        self.key(kind, "-guard")
     }
 
     /// The PodDisruptionBudget.

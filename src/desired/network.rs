@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use super::{
-    Names,
+    Names, guard,
     jobs::{self, schedule},
     labels,
 };
@@ -21,6 +21,8 @@ pub fn policy(stack: &Stack, names: &Names, network: &Network) -> Object {
     let clients = network.clients.clone().map(|mut clients| {
         let pods = json!({ "podSelector": { "matchLabels": schedule::pod_labels(names) } });
         clients.extend(jobs::asks_members(stack).then_some(pods));
+        let guard = json!({ "podSelector": { "matchLabels": guard::pod_labels(names) } });
+        clients.extend(stack.guard.is_some().then_some(guard));
         clients
     });
     let rules = [

@@ -11,16 +11,18 @@
 
 use std::{path::PathBuf, time::Duration};
 
-use jiff::Timestamp;
+use jiff::{SignedDuration, Timestamp};
 
 use crate::{
     clients::kubernetes::{self, Cluster},
+    desired::Names,
     engine::{
         execute::{LiveWorld, Options, Stop, World as _, execute, finished},
         observe::Planned,
     },
     plan::{Action, Intent, Plan},
-    report::{Allowances, Event, Outcome, Report, reasons},
+    report::{Allowances, Event, Outcome, Report, reasons, short_name},
+    world::observed::guard::{Pause, is_guard},
 };
 
 mod compare;
@@ -29,6 +31,9 @@ mod compare;
 const TAKES_EFFECT: Duration = Duration::from_secs(5);
 /// How long it may be blocked or incomplete. Well below the time for which the lock is held.
 const PASSES: Duration = Duration::from_secs(12);
+
+/// How long a guard stays away after a person has asked for the lock.
+const GUARD_STAYS_AWAY: SignedDuration = SignedDuration::from_mins(5);
 
 /// One run of an approved plan.
 pub struct Runner<'a, P> {
@@ -107,7 +112,12 @@ where
                 Err(error) => error,
             };
             let waited = Duration::try_from((self.clock)().duration_since(began)).unwrap_or_default();
-            let waits = match error {
+            let waits = match &error {
+                kubernetes::Error::Locked { holder, .. } if is_guard(holder) => {
+                    let now = self.cluster.reader().corrected((self.clock)());
+                    ask_guard_to_yield(&writer, &approved.desired.names, &self.options.who, now).await?;
+                    waited < self.lock_timeout.max(self.options.step_timeout)
+                }
                 kubernetes::Error::Locked { .. } => waited < self.lock_timeout,
                 kubernetes::Error::Unrenewed { .. } => true,
                 _ => false,
@@ -243,6 +253,21 @@ where
             tokio::time::sleep(Duration::from_millis(500)).await;
         }
     }
+}
+
+/// Pauses the guard, unless it is paused for long enough. It then stops after its step.
+pub(super) async fn ask_guard_to_yield(
+    writer: &kubernetes::Writer,
+    names: &Names,
+    who: &str,
+    now: Timestamp,
+) -> Result<(), kubernetes::Error> {
+    let until = now.saturating_add(GUARD_STAYS_AWAY).unwrap_or(Timestamp::MAX);
+    let lasts = |pause: &Pause| pause.until.duration_since(now) > GUARD_STAYS_AWAY / 2;
+    let longer = |old: Option<Pause>| {
+        old.filter(lasts).or_else(|| Some(Pause { until, by: short_name(who).to_owned() }))
+    };
+    writer.change_pause(names, longer).await.map(drop)
 }
 
 fn not_done(number: usize, reason: String, details: Vec<String>) -> Outcome {

@@ -24,7 +24,7 @@ use std::{
 
 use crate::{
     desired::Names,
-    plan::{Plan, Precondition, Step},
+    plan::{Action, Plan, Precondition, Step},
     report::{Event, Outcome, Report, describe},
     world::observed::Journal,
 };
@@ -202,6 +202,20 @@ pub async fn execute<W: World>(
         }
     };
     Report { outcome, done: before + done, left }
+}
+
+/// Does one action of a plan whose run has ended early, and records nothing.
+pub(crate) async fn act_alone<W: World>(
+    action: &Action,
+    names: &Names,
+    world: &W,
+    options: &Options,
+) -> bool {
+    let (stop, mut quiet) = (Stop::default(), |_| {});
+    let mut run = Run::new(world, names, options, &stop, &mut quiet);
+    let Ok(journal) = world.journal().await else { return false };
+    run.journal = journal;
+    run.act(action).await.is_ok()
 }
 
 impl<'a, W: World> Run<'a, W> {

@@ -32,6 +32,8 @@ use crate::{
     world::observed::Journal,
 };
 
+mod guarded;
+
 /// Plans and applies stacks in one Kubernetes cluster. Cheap to clone.
 #[derive(Clone)]
 pub struct Handle {
@@ -120,6 +122,11 @@ impl Handle {
         &self.who
     }
 
+    /// What this machine's clock says.
+    pub(crate) fn machine_clock(&self) -> fn() -> Timestamp {
+        self.clock.machine()
+    }
+
     /// Returns a reader.
     pub fn reader(&self) -> Reader {
         self.cluster.reader()
@@ -170,6 +177,10 @@ impl Handle {
         let mut planned = self.plan(file, &intent).await?;
         if let Some(what) = self.clock.is_wrong() {
             return Err(NotReady::Clock(what));
+        }
+        // A plan that was approved earlier is no reason to stop a repair, unless it still holds.
+        if approval.is_none() && self.take_over_from_guard(&file.names(), &planned.observed.live).await? {
+            planned = self.plan(file, &intent).await?;
         }
         let resumed = approval.and_then(|approval| approval.resumed(&planned.observed.live, &intent));
         if let Some(resumed) = resumed.filter(|resumed| *resumed != intent) {

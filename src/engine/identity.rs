@@ -17,7 +17,11 @@ use process::start_time;
 /// The identity of this process.
 pub fn of_this_run(now: Timestamp) -> String {
     let user = ["USER", "LOGNAME"].into_iter().find_map(|name| std::env::var(name).ok());
-    let user = user.unwrap_or_else(|| "somebody".to_owned());
+    of_user(user.as_deref().unwrap_or("somebody"), now)
+}
+
+/// The same under another name.
+pub fn of_user(user: &str, now: Timestamp) -> String {
     let (host, pid) = (host(), std::process::id());
     match (start_time(pid), machine()) {
         (Some(start), Some(machine)) => format!("{user}@{host}/{pid}.{start}.{machine}"),

@@ -1,6 +1,7 @@
 //! Reads everything about a stack: objects, dry-runs and members,
 //! concurrently where possible.
 
+mod beside;
 mod members;
 mod snapshots;
 mod their_cluster;
@@ -32,6 +33,7 @@ use crate::{
     },
 };
 
+pub(crate) use beside::{Pulse, from_beside};
 use members::{ask_as_client, ask_as_peer, note, read_auth};
 pub(crate) use their_cluster::refused_adoption;
 pub use their_cluster::stack_file_of;

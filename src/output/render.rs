@@ -43,6 +43,7 @@ mod markdown;
 mod mismatch;
 mod new_object;
 mod plan;
+mod prometheus;
 mod remedy;
 mod status;
 mod steps;
@@ -65,6 +66,7 @@ pub use markdown::{Limit, Links, Markdown, News, Told, Unit, by_danger, markdown
 pub use mismatch::mismatch;
 pub(crate) use plan::blocked;
 pub use plan::{About, Hint, View, plan};
+pub use prometheus::prometheus;
 pub use remedy::remedy;
 pub use status::{status, statuses};
 pub use stream::{

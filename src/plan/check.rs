@@ -22,6 +22,7 @@ use crate::{
     world::observed::{Lookup, Observed, Permission, Proposal},
 };
 
+pub mod guard;
 pub mod placement;
 pub mod quota;
 mod room;

@@ -108,6 +108,16 @@ pub fn compare(given: Given<'_>) -> Comparison {
     result
 }
 
+/// Compares only these objects.
+pub fn only(given: Given<'_>, keys: &[ObjectKey]) -> Comparison {
+    let mut result = Comparison::default();
+    for object in given.desired.objects().into_iter().filter(|object| keys.contains(&object.key)) {
+        result.object(given, object);
+    }
+    result.unread.extend(unread(given.observed));
+    result
+}
+
 /// Whether members cannot be asked, or have no quorum, until this is issued.
 fn cuts_off(desired: &Desired, key: &ObjectKey, reason: &IssueReason) -> bool {
     let names = &desired.names;

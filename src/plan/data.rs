@@ -4,4 +4,5 @@ pub mod data_place;
 pub mod lost_in_pods;
 pub mod restore;
 pub mod snapshot;
+pub mod unused;
 pub mod vanished;

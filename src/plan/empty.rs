@@ -4,7 +4,7 @@ use super::{Basis, BeforeAfter, Plan, members::cluster_health, recorded_cluster}
 use crate::{
     desired::Desired,
     world::{
-        observed::{Intended, Inventory, Observed},
+        observed::{Intended, Inventory, Observed, guard::GuardRecord},
         roster::Roster,
     },
 };
@@ -35,9 +35,18 @@ pub fn empty(desired: &Desired, observed: &Observed, roster: &Roster<'_>) -> Pla
         intended: Intended::default(),
         saved: None,
         inventory: Inventory::default(),
+        guard: guard(desired, observed),
         complete: true,
         voters: BeforeAfter { before: voters, after: voters },
         can_lose: 0,
         unread: Vec::new(),
     }
+}
+
+/// What is recorded about the guard ends with the guard.
+fn guard(desired: &Desired, observed: &Observed) -> GuardRecord {
+    let stack = &desired.stack;
+    let journal = observed.live.journal.found().filter(|_| stack.guard.is_some());
+    let recorded = journal.map(|journal| journal.guard.clone()).unwrap_or_default();
+    GuardRecord { size: stack.sizes().map(|_| stack.members), ..recorded }
 }

@@ -1,5 +1,5 @@
-//! Turns what was observed into a plan: by the path for the end of a stack, for a restore, or for
-//! everything else.
+//! Turns what was observed into a plan: by the path for the end of a stack, for a restore, for a
+//! repair, or for everything else.
 
 use jiff::Timestamp;
 
@@ -19,6 +19,7 @@ use crate::{
 };
 
 mod changing;
+mod repairing;
 mod request;
 mod restoring;
 
@@ -51,9 +52,10 @@ fn plan_for_intent(desired: &Desired, observed: &Observed, intent: &Intent, now:
     }
     let with = |snapshot: Snapshot| {
         let request = Request::resolve(desired, observed, intent, now);
-        match restore::pending(desired, live, &request.intended).cloned() {
-            Some(restored) => restoring::plan(&request, &restored, snapshot),
-            None => changing::plan(request, snapshot),
+        match (&intent.scope, restore::pending(desired, live, &request.intended).cloned()) {
+            (Some(scope), _) => repairing::plan(request, scope, snapshot),
+            (None, Some(restored)) => restoring::plan(&request, &restored, snapshot),
+            (None, None) => changing::plan(request, snapshot),
         }
     };
     if intent.skip_snapshot {

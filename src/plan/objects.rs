@@ -9,4 +9,5 @@ pub mod quantities;
 pub mod recreate;
 pub mod same_value;
 pub mod settle;
+mod size;
 pub mod snapshot_pods;

@@ -77,6 +77,13 @@ pub fn steps(inputs: &Inputs<'_>, access: &Changes, around: StepsAround, moves: 
     steps
 }
 
+/// The steps of a repair, which creates, adopts and prunes nothing.
+pub fn of_a_repair(inputs: &Inputs<'_>, budget: &Schedule, moves: &[Moved]) -> Vec<Step> {
+    let moved =
+        (0..).zip(moves).flat_map(|(index, one)| budget.with_budget_steps(inputs, index, one.step.clone()));
+    certificates(inputs).into_iter().chain(objects(inputs, budget)).chain(moved).collect()
+}
+
 /// The first action on an absent object creates it; later ones expect what that one
 /// created. A deleted object is absent from then on.
 fn expect_what_earlier_steps_made(steps: &mut [Step]) {

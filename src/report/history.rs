@@ -5,6 +5,7 @@ use serde::Serialize;
 
 use crate::world::observed::{
     Journal, LeaseHolder,
+    guard::Proofs,
     journal::{PastRun, Run, Snapshot, StepCount},
 };
 
@@ -40,6 +41,9 @@ pub struct Entry {
     pub summary: String,
     /// The snapshot that it saved.
     pub snapshot: Option<Snapshot>,
+    /// What the guard repaired, each with its proof; empty in the run of a person.
+    #[serde(skip_serializing_if = "Proofs::is_empty")]
+    pub repairs: Proofs,
 }
 
 /// How a run ended.
@@ -81,12 +85,25 @@ fn newest(run: &Run, holder: Option<&LeaseHolder>) -> Entry {
         },
         summary: run.summary.clone(),
         snapshot: run.snapshot.clone(),
+        repairs: run.intended.repairs.clone(),
     }
 }
 
 fn past(run: &PastRun) -> Entry {
-    let PastRun { digest, who, tool_version, started_at, finished_at, summary, steps, snapshot } =
+    let PastRun { digest, who, tool_version, started_at, finished_at, summary, steps, snapshot, repairs } =
         run.clone();
     let ended = if finished_at.is_some() { Ended::Finished } else { Ended::Stopped };
-    Entry { started_at, finished_at, who, digest, tool_version, steps, ended, summary, snapshot }
+    Entry { started_at, finished_at, who, digest, tool_version, steps, ended, summary, snapshot, repairs }
+}
+
+/// What the guard has repaired since a person last applied, in words.
+pub(crate) fn repairs_since_last_apply(journal: &Journal) -> Option<String> {
+    let all = history("", "", journal, None).runs;
+    let since = all.iter().take_while(|run| !run.repairs.is_empty()).count();
+    let (newest, earlier) = (all.first().filter(|_| since > 0)?, since - 1);
+    let proofs: Vec<String> =
+        newest.repairs.iter().map(|(repair, proof)| format!("`{repair}`: {proof}")).collect();
+    let earlier = if earlier == 0 { String::new() } else { format!("; `history` shows {earlier} more") };
+    let at = newest.started_at.strftime("%Y-%m-%d %H:%M UTC");
+    Some(format!("at {at}, the guard made the repair {}{earlier}", proofs.join("; ")))
 }

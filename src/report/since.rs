@@ -56,6 +56,11 @@ pub fn last_apply<V>(journal: &Lookup<(Journal, V)>) -> Result<LastApply, (Strin
         return Err((reason, "apply again with this version"));
     }
     let Run { digest, who, stack, .. } = run.clone();
+    // A repair leaves alone what others have changed.
+    let of_person = journal
+        .before_repairs()
+        .and_then(|run| Some((run.digest.clone(), run.who.clone(), run.finished_at?)));
+    let (digest, who, finished_at) = of_person.unwrap_or((digest, who, finished_at));
     Ok(LastApply { digest, who, finished_at, destroyed, stack })
 }
 

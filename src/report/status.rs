@@ -249,7 +249,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
             .collect(),
         alarms,
         certificates: certificates(live, now),
-        last_backup: live.object(&desired.names.backup()).and_then(schedule::succeeded),
+        last_backup: last_backup(desired, live),
         auth: reading.and_then(|reading| reading.auth.found()).map(|auth| auth.enabled),
         pending: pending(plan, &unread),
         changed_by_others: changed_by_others.filter(|_| unread.is_empty()),
@@ -268,10 +268,15 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     let lost = plan.blocked.iter().filter(|stop| stop.is(Code::DataGone) || stop.is(Code::ClaimLost));
     status.attention.extend(lost.filter(|_| state != State::Unhealthy).map(|stop| stop.reason.clone()));
     status.attention.extend(attention::attention(&status));
+    status.attention.extend(plan::guard_notices(desired, live, now));
     let jobs = [("backup", desired.names.backup()), ("defragmentation", desired.names.defragment())];
     let jobs = jobs.iter().filter(|_| !desired.stack.hibernate);
     status.attention.extend(jobs.filter_map(|(what, key)| schedule::trouble(what, live.object(key)?, now)));
     status
+}
+
+pub(super) fn last_backup(desired: &Desired, live: &Live) -> Option<Timestamp> {
+    live.object(&desired.names.backup()).and_then(schedule::succeeded)
 }
 
 impl ClusterStatus {
@@ -441,9 +446,11 @@ fn certificates(live: &Live, now: Timestamp) -> Vec<CertificateStatus> {
 }
 
 /// What differs from the last apply, and how much of it others changed.
-fn changed_by_others(desired: &Desired, observed: &Observed) -> Option<(Drift, usize)> {
-    let run = observed.live.journal.found()?.run.as_ref()?;
+pub(super) fn changed_by_others(desired: &Desired, observed: &Observed) -> Option<(Drift, usize)> {
+    let journal = observed.live.journal.found()?;
+    let run = journal.run.as_ref()?;
     let since = run.finished_at.filter(|_| run.intended.end.is_none())?;
+    let since = journal.before_repairs().and_then(|run| run.finished_at).unwrap_or(since);
     let drift = plan::drift(desired, observed, since);
     // If the file has changed since then, the difference is no drift, but looks like
     // a field that someone removed.

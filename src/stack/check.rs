@@ -11,6 +11,7 @@ mod basics;
 mod etcd;
 mod existing;
 mod flags;
+mod guard;
 mod image;
 mod inherited;
 mod maintenance;
@@ -61,6 +62,7 @@ pub(super) fn check(file: StackFile, f: &mut Finder) -> Stack {
         monitoring,
         maintenance,
         backup,
+        guard,
         ownership,
         inherited,
     } = file;
@@ -70,7 +72,8 @@ pub(super) fn check(file: StackFile, f: &mut Finder) -> Stack {
     let cluster = cluster.unwrap_or_default();
     let (version, version_pinned, image) =
         image::image(cluster.version.as_deref(), image.unwrap_or_default(), f);
-    let cluster = basics::cluster(cluster, f);
+    let mut cluster = basics::cluster(cluster, f);
+    cluster.members = guard::first_size(f, guard.as_ref()).unwrap_or(cluster.members);
     let storage = sizes::storage(storage.unwrap_or_default(), f);
     sizes::in_pods(f, storage.kind, cluster.members);
     sizes::hibernates(f, storage.kind, cluster.hibernate);
@@ -78,7 +81,8 @@ pub(super) fn check(file: StackFile, f: &mut Finder) -> Stack {
     inherited::jobs_without_password(f, &inherited, tls.clients);
     let etcd = etcd::etcd(version, storage.size, !inherited.is_nothing(), etcd.unwrap_or_default(), f);
     let ports = service::ports(ports.unwrap_or_default(), f);
-    let stack = Stack {
+    let bucket_secret = backup.as_ref().and_then(|section| section.secret.clone());
+    let mut stack = Stack {
         resources: sizes::resources(resources.unwrap_or_default(), storage.in_memory(), etcd.quota, f),
         ports,
         service: service::service(service.unwrap_or_default(), ports, f),
@@ -93,6 +97,7 @@ pub(super) fn check(file: StackFile, f: &mut Finder) -> Stack {
         monitoring: monitoring_of(monitoring.unwrap_or_default(), f),
         maintenance: maintenance::maintenance(f, maintenance.unwrap_or_default()),
         backup: backup.and_then(|section| backup::backup(f, cluster.token.is_some(), section)),
+        guard: None,
         ownership: ownership::ownership(ownership.unwrap_or_default(), f),
         inherited,
         name: stack.name,
@@ -110,6 +115,9 @@ pub(super) fn check(file: StackFile, f: &mut Finder) -> Stack {
         image,
         storage,
     };
+    if let Some(section) = guard {
+        guard::add(f, &mut stack, section, bucket_secret);
+    }
     annotations::sizes(f, &stack);
     shapes::shapes(f, &stack);
     extended_resources(f, &stack.resources);

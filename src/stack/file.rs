@@ -13,10 +13,12 @@ use serde::Deserialize;
 use super::{Budget, OnScaleDown, StorageKind, kubernetes::Source};
 
 mod auth;
+mod guard;
 mod pod;
 mod tls;
 
 pub(super) use auth::*;
+pub(super) use guard::*;
 pub(super) use pod::*;
 pub(super) use tls::*;
 
@@ -71,6 +73,9 @@ pub(super) struct StackFile {
     /// Where the snapshots of this stack are kept, and how often one is saved. `backup`,
     /// `backups`, `drill` and `--restore latest` use the bucket by default.
     pub backup: Option<BackupSection>,
+    /// A pod next to the members that repairs them while nobody runs `apply`. It makes only the
+    /// repairs that are named here, and only on proof. It can read all of the stack's data.
+    pub guard: Option<GuardSection>,
     /// What happens to fields that another tool or user sets.
     pub ownership: Option<OwnershipSection>,
     /// Names that the cluster had before this tool adopted it. `init --from`
@@ -111,7 +116,7 @@ pub(super) struct StackSection {
 #[serde(deny_unknown_fields)]
 pub(super) struct ClusterSection {
     /// Number of members, all of them voters: 3 tolerate 1 failure, 5 tolerate 2.
-    /// Defaults to `3`.
+    /// Defaults to `3`, or to one of `guard.sizes`.
     #[schemars(range(min = 1, max = 7), extend("default" = 3))]
     pub members: Option<u8>,
     /// etcd version, without a leading `v`. It determines the image tag and which
@@ -161,7 +166,7 @@ pub(super) struct ImageSection {
 pub(super) struct StorageSection {
     /// What holds the members' data: `volume` is a PersistentVolumeClaim for each
     /// member. With `memory` and `node`, the data is in the pod, in memory or on the
-    /// node's disk, and a member that loses its pod needs the next `apply` to copy
+    /// node's disk, and a member that loses its pod needs the guard or the next `apply` to copy
     /// the data from the others. Cannot change later. Defaults to `volume`.
     #[schemars(extend("default" = "volume"))]
     pub kind: Option<StorageKind>,

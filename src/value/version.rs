@@ -14,6 +14,10 @@ use thiserror::Error;
 
 const FLAGS: &str = include_str!("version/flags.txt");
 
+/// Raised by hand when the same inputs produce a different plan, so that an approval
+/// given under the old meaning does not hold under the new one.
+pub(crate) const PLAN_SEMANTICS: u32 = 14;
+
 /// An etcd version.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Version {

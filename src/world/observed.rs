@@ -23,6 +23,7 @@ use crate::value::{
 mod dormant;
 mod event;
 mod former;
+pub mod guard;
 mod inventory;
 pub mod journal;
 mod neighbours;
@@ -135,6 +136,9 @@ pub struct Live {
     pub snapshots: Snapshots,
     /// Who holds the lock, or held it last without releasing it.
     pub lease: Lookup<LeaseHolder>,
+    /// The last pause of the guard, which may be over.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub pause: Option<guard::Pause>,
     /// What another tool still has around a cluster that can be adopted.
     pub former: Lookup<Former>,
     /// Kinds of the stack that this Kubernetes does not know, because the program that defines
@@ -154,6 +158,11 @@ impl Live {
     /// The etcd version that an unfinished upgrade or downgrade began with: [`Journal::from_version`].
     pub fn version_before(&self) -> Option<Version> {
         self.journal.found()?.from_version.as_deref()?.parse().ok()
+    }
+
+    /// The pause of the guard, unless it is over.
+    pub fn paused(&self, now: Timestamp) -> Option<&guard::Pause> {
+        self.pause.as_ref().filter(|pause| pause.until > now)
     }
 
     /// The live object, if it was found.
@@ -215,6 +224,9 @@ pub struct Pod {
     /// When it was created.
     #[serde(default)]
     pub created: Option<Timestamp>,
+    /// Its address, once it has one. It is never stored.
+    #[serde(skip)]
+    pub ip: Option<std::net::IpAddr>,
     /// The node that it was assigned to.
     pub node: Option<String>,
     /// `Pending`, `Running`, `Succeeded`, `Failed` or `Unknown`.

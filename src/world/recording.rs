@@ -39,7 +39,7 @@ use journal::Past;
 
 /// The version of the format, `MAJOR.MINOR`: a new minor adds keys, which older
 /// tools do not read; a new major is another format.
-pub const FORMAT_VERSION: &str = "1.3";
+pub const FORMAT_VERSION: &str = "1.4";
 
 /// The live state of one stack.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -256,6 +256,7 @@ impl Recording {
             rights: Vec::new(),
             journal: self.journal.as_ref().map_or(Lookup::Absent, |past| Lookup::Found(past.journal())),
             lease: Lookup::Absent,
+            pause: None,
             has_snapshot: true,
             former: self.former.clone().map_or(Lookup::Absent, Lookup::Found),
             unknown_kinds: self.unknown_kinds.clone(),

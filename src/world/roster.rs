@@ -149,6 +149,11 @@ impl Known<'_> {
         self.node.filter(|node| !node.ready).map(|node| node.name.as_str())
     }
 
+    /// What its process logged before it died, while its pod does not run.
+    pub(crate) fn last_words(&self) -> Option<&str> {
+        self.pod?.trouble.as_ref()?.last_words.as_deref()
+    }
+
     /// Its own status, if it answers.
     pub fn answer(&self) -> Option<&Status> {
         self.status?.as_ref().ok()

@@ -83,6 +83,7 @@ fn unchanged() -> Plan {
         version: "3.6.16".into(),
         intended: Default::default(),
         saved: None,
+        guard: Default::default(),
         inventory: Default::default(),
         complete: true,
         voters: BeforeAfter { before: 3, after: 3 },

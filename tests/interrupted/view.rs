@@ -79,6 +79,7 @@ impl Simulator {
             allowed: true,
         };
         Live {
+            pause: None,
             target: Target { context: "simulator".into(), cluster_uid: Lookup::Found("c".into()) },
             kubernetes: None,
             objects,
@@ -279,6 +280,7 @@ impl State {
         };
         let begun = !held && (pod.restarts > 0 || !matches!(pod.phase, Phase::Waiting(_)));
         Some(Pod {
+            ip: None,
             name: self.names.member(ordinal),
             uid: pod.uid.clone(),
             created: Some(pod.created),

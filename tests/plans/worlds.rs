@@ -274,6 +274,7 @@ pub fn empty(desired: &Desired) -> Observed {
         binding_mode: "WaitForFirstConsumer".into(),
     };
     let live = Live {
+        pause: None,
         target: Target { context: "test".into(), cluster_uid: Lookup::Found("u".into()) },
         kubernetes: None,
         objects,
@@ -356,6 +357,7 @@ pub fn days(days: i64) -> Timestamp {
 
 pub fn pod(desired: &Desired, ordinal: usize) -> Pod {
     Pod {
+        ip: None,
         name: desired.names.member(ordinal),
         uid: format!("pod {ordinal}"),
         created: Some(days(-100) + SignedDuration::from_hours(2)),
@@ -437,6 +439,7 @@ fn journal(desired: &Desired, members: usize) -> Journal {
         claim_uid: claim(desired, ordinal).uid,
     };
     Journal {
+        guard: Default::default(),
         from_version: None,
         run: None,
         history: Vec::new(),

@@ -308,6 +308,7 @@ fn killed(plan: &Plan, who: &str) -> Live {
     };
     let journal = Journal { run: Some(run), ..Journal::default() };
     Live {
+        pause: None,
         target: plan.target.clone(),
         kubernetes: None,
         objects: BTreeMap::new(),

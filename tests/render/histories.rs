@@ -41,6 +41,7 @@ pub fn run() -> Run {
 
 fn past(finished_at: Option<Timestamp>) -> PastRun {
     PastRun {
+        repairs: Default::default(),
         digest: "7f3a91c2".repeat(8),
         who: "ann@laptop/12".into(),
         tool_version: "0.1.0".into(),

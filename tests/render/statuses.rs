@@ -33,6 +33,7 @@ fn empty() -> Observed {
     let keys = stack().objects().into_iter().map(|object| object.key.clone()).collect::<Vec<_>>();
     let target = Target { context: "test".into(), cluster_uid: Lookup::Found("u".into()) };
     let live = Live {
+        pause: None,
         kubernetes: None,
         target,
         objects: keys.into_iter().map(|key| (key, Lookup::Absent)).collect(),
@@ -91,6 +92,7 @@ fn id(ordinal: usize) -> Id {
 
 fn pod(ordinal: usize) -> Pod {
     Pod {
+        ip: None,
         name: name(ordinal),
         uid: String::new(),
         created: None,

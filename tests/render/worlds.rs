@@ -14,6 +14,7 @@ use serde_json::{Value, json};
 /// A stack that is as it should be.
 pub fn unchanged() -> Plan {
     Plan {
+        guard: Default::default(),
         stack: "orders".into(),
         namespace: "etcd-orders".into(),
         namespace_exists: true,

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
 
-use super::{Against, Printed};
+use super::Against;
 
 #[derive(Debug, Args)]
 pub struct Status {
@@ -16,11 +16,43 @@ pub struct Status {
     pub detailed_exitcode: bool,
     #[command(flatten)]
     pub against: Against,
-    #[command(flatten)]
-    pub printed: Printed,
+    /// The output format
+    ///
+    /// Standard output contains nothing else. HTML is one file that needs no server.
+    #[arg(long, value_enum, default_value_t = StatusFormat::Text, value_name = "FORMAT", conflicts_with = "json")]
+    format: StatusFormat,
+    /// The same as --format json
+    ///
+    /// Prints an object if you name a single file. For a folder or several files, prints an
+    /// array with one object per file, even if there is only one.
+    #[arg(long)]
+    json: bool,
     /// Refresh every two seconds until interrupted
     #[arg(long, short, conflicts_with = "against")]
     pub watch: bool,
+}
+
+impl Status {
+    /// The requested format.
+    pub fn format(&self) -> StatusFormat {
+        if self.json { StatusFormat::Json } else { self.format }
+    }
+}
+
+/// How a status is printed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub enum StatusFormat {
+    /// For a person.
+    Text,
+    /// For a program.
+    Json,
+    /// Only plans have it. It is refused with the exit code of an error, not that of a wrong flag.
+    #[value(hide = true)]
+    Markdown,
+    /// A page for a browser.
+    Html,
+    /// Metrics, as a guard serves them.
+    Prometheus,
 }
 
 #[derive(Debug, Args)]

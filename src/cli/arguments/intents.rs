@@ -190,6 +190,7 @@ impl Intents {
             stop_first: self.stop_first,
             abandon: self.abandon,
             verify: self.verify,
+            scope: None,
         }
     }
 

@@ -18,7 +18,7 @@ use crate::{
         stack_file::StackFile,
     },
     output::render::{self, About, Detail, View},
-    plan::{Intent, Plan},
+    plan::Intent,
     report::{Outcome, Report, reasons, unfinished},
 };
 
@@ -105,7 +105,7 @@ fn show(
     if output.answer(&text) == Exit::Error {
         return Err(Exit::Error);
     }
-    proposal.digest().map_err(|why| not_ready(&why, Some(plan), approving, output))?;
+    proposal.digest().map_err(|why| not_ready(&why, Some(planned), approving, output))?;
     let refuse = |what: &str, help: Option<&str>| {
         Events::of(arguments, output).stop("apply::not_in_the_plan", what, help)
     };
@@ -113,7 +113,7 @@ fn show(
 }
 
 /// Says why no run begins, unless the plan that was shown has said it.
-fn not_ready(why: &NotReady, shown: Option<&Plan>, approving: Approving<'_>, output: &Output) -> Exit {
+fn not_ready(why: &NotReady, shown: Option<&Planned>, approving: Approving<'_>, output: &Output) -> Exit {
     let events = Events::of(approving.arguments, output);
     match (why, shown) {
         (NotReady::Cluster(error), _) => events.failed(error),
@@ -127,8 +127,8 @@ fn not_ready(why: &NotReady, shown: Option<&Plan>, approving: Approving<'_>, out
             };
             events.stop("apply::snapshot", &why.to_string(), Some(help))
         }
-        (NotReady::NotApproved(why), Some(plan)) => approving.refuse(why, plan, output),
-        (NotReady::Unread | NotReady::Blocked, Some(plan)) => {
+        (NotReady::NotApproved(why), Some(planned)) => approving.refuse(why, planned, output),
+        (NotReady::Unread | NotReady::Blocked, Some(Planned { plan, .. })) => {
             plan::exit(plan, &approving.possible_allowances(), false)
         }
         (_, None) => output.error(&why.to_string(), None),

@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 
 use crate::{
     cli::{
-        arguments::{Format, Global, Status as Arguments},
+        arguments::{Global, Status as Arguments, StatusFormat as Format},
         exit::Exit,
         files::{recording, stacks},
         terminal::{output::Output, signal::Signals},
@@ -23,7 +23,10 @@ use crate::{
     },
     output::render,
     plan::Intent,
-    report::status::{self, ClusterStatus, State},
+    report::{
+        metrics,
+        status::{self, ClusterStatus, State},
+    },
 };
 
 /// How many clusters are asked at once.
@@ -33,14 +36,15 @@ const AT_ONCE: usize = 10;
 pub async fn status(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let named = stacks::named(arguments.files.clone(), output)?;
     let files = stacks::files(&named, output)?;
-    if arguments.printed.format() == Format::Markdown {
-        let what = "the status is printed as text, JSON or HTML, not as Markdown";
+    if arguments.format() == Format::Markdown {
+        let what = "the status is printed as text, JSON, HTML or metrics, not as Markdown";
         return Err(output.error(what, Some("choose another `--format`")));
     }
-    if arguments.watch && arguments.printed.format() == Format::Html {
-        return Err(
-            output.error("`--watch` cannot be combined with `--format html`", Some("leave out `--watch`"))
-        );
+    for (format, name) in [(Format::Html, "html"), (Format::Prometheus, "prometheus")] {
+        if arguments.watch && arguments.format() == format {
+            let what = format!("`--watch` cannot be combined with `--format {name}`");
+            return Err(output.error(&what, Some("leave out `--watch`")));
+        }
     }
     match files.as_slice() {
         [file] if files == named => status_of_one(file, arguments, global, output).await,
@@ -67,14 +71,16 @@ async fn status_of_one(
     }
     let cluster = global.cluster_for(&loaded).await.map_err(|error| output.cluster_error(&error))?;
     let mut signals = Signals::listen();
-    let redraws = arguments.watch && output.redraws && arguments.printed.format() == Format::Text;
+    let redraws = arguments.watch && output.redraws && arguments.format() == Format::Text;
     let mut picture = String::new();
     let look = async {
         loop {
             let (planned, output) = (read(&loaded, &cluster).await, output.clone().resized());
             if redraws {
                 picture = match planned {
-                    Ok(planned) => render::status(&status_of(&planned, &output), &target, output.answer),
+                    Ok(planned) => {
+                        render::status(&status_of(&planned, &target, &output), &target, output.answer)
+                    }
                     Err(error) => output.error_text(&error.to_string(), error.help()) + "\n",
                 };
                 // An API server that hangs leaves the last picture on the screen.
@@ -110,8 +116,14 @@ async fn read(loaded: &StackFile, cluster: &Handle) -> Result<Planned, kubernete
     Ok(planned)
 }
 
-fn status_of(planned: &Planned, output: &Output) -> ClusterStatus {
-    status::of(&planned.plan, &planned.desired, &planned.observed, output.now())
+fn status_of(planned: &Planned, target: &str, output: &Output) -> ClusterStatus {
+    let mut status = status::of(&planned.plan, &planned.desired, &planned.observed, output.now());
+    status.attention.iter_mut().for_each(|note| *note = note.replace(" FILE", &format!(" {target}")));
+    status
+}
+
+fn samples_of(planned: &Planned) -> Vec<metrics::Sample> {
+    metrics::of_stack(&planned.desired, &planned.observed)
 }
 
 /// Asks all clusters, and shows a line for each.
@@ -122,18 +134,27 @@ async fn several(
     output: &Output,
 ) -> Result<Exit, Exit> {
     let ask = async |file: PathBuf| {
-        let status = match stacks::load(&file, output) {
+        let planned = match stacks::load(&file, output) {
             Ok(loaded) => match global.cluster_for(&loaded).await {
-                Ok(cluster) => read(&loaded, &cluster).await.map(|planned| status_of(&planned, output)),
+                Ok(cluster) => {
+                    read(&loaded, &cluster).await.map(|planned| (planned, stacks::target(&loaded, global)))
+                }
                 Err(error) => Err(error),
             }
             .map_err(|error| error.to_string()),
             Err(_) => Err("the file cannot be used; see above".to_owned()),
         };
-        (file.display().to_string(), status)
+        let samples = planned.iter().flat_map(|(planned, _)| samples_of(planned)).collect();
+        (
+            (
+                file.display().to_string(),
+                planned.map(|(planned, target)| status_of(&planned, &target, output)),
+            ),
+            samples,
+        )
     };
-    let all: Vec<(String, Result<ClusterStatus, String>)> =
-        stream::iter(files).map(ask).buffered(AT_ONCE).collect().await;
+    let (all, samples): (Vec<(String, Result<ClusterStatus, String>)>, Vec<Vec<metrics::Sample>>) =
+        stream::iter(files).map(ask).buffered(AT_ONCE).unzip().await;
     let exits = all.iter().map(|(_, status)| match status {
         Ok(status) => exit(status, arguments),
         Err(_) => Exit::Error,
@@ -142,7 +163,7 @@ async fn several(
     let rows = || -> Vec<(&str, Result<&ClusterStatus, String>)> {
         all.iter().map(|(file, status)| (file.as_str(), status.as_ref().map_err(Clone::clone))).collect()
     };
-    let text = if arguments.printed.format() == Format::Json {
+    let text = if arguments.format() == Format::Json {
         let value = |(file, status): &(String, Result<ClusterStatus, String>)| match status {
             Ok(status) => {
                 let mut value = json!(status);
@@ -152,8 +173,13 @@ async fn several(
             Err(reason) => json!({ "file": file, "state": State::Unknown, "unread": [reason] }),
         };
         format!("{:#}\n", json!(all.iter().map(value).collect::<Vec<Value>>()))
-    } else if arguments.printed.format() == Format::Html {
+    } else if arguments.format() == Format::Html {
         render::clusters_html(&rows(), output.now())
+    } else if arguments.format() == Format::Prometheus {
+        for (file, reason) in all.iter().filter_map(|(file, status)| Some((file, status.as_ref().err()?))) {
+            output.error(&format!("{file}: {reason}"), None);
+        }
+        render::prometheus(&samples.concat())
     } else {
         render::statuses(&rows(), output.answer)
     };
@@ -171,10 +197,12 @@ fn exit(status: &ClusterStatus, arguments: &Arguments) -> Exit {
 
 /// Prints the status.
 fn show(planned: &Planned, arguments: &Arguments, target: &str, output: &Output) -> Result<Exit, Exit> {
-    let status = status_of(planned, output);
-    let text = if arguments.printed.format() == Format::Html {
+    let status = status_of(planned, target, output);
+    let text = if arguments.format() == Format::Html {
         render::clusters_html(&[(target, Ok(&status))], output.now())
-    } else if arguments.printed.format() == Format::Json {
+    } else if arguments.format() == Format::Prometheus {
+        render::prometheus(&samples_of(planned))
+    } else if arguments.format() == Format::Json {
         let value = json!(status);
         if arguments.watch { format!("{value}\n") } else { format!("{value:#}\n") }
     } else {

@@ -221,6 +221,7 @@ mod tests {
         let text = "[stack]\nname = \"orders\"\nnamespace = \"etcd-orders\"\n";
         let desired = desired(&parse_and_check("orders.toml", text).unwrap().stack);
         let live = Live {
+            pause: None,
             target: Target { context: "here".into(), cluster_uid: Lookup::Absent },
             kubernetes: None,
             objects: BTreeMap::new(),

@@ -42,6 +42,10 @@ impl Reader {
                     let forced = proposal(object, self.ask_apply(object, "&force=true").await);
                     return Proposal::Conflict { conflicts, forced: Box::new(forced) };
                 }
+                // Only an administrator can bind a Role that does not exist yet, even in a dry-run.
+                Err(Error::NotFound(_)) if key.kind == Kind::RoleBinding => {
+                    return Proposal::NamespaceMissing;
+                }
                 answer => answer,
             },
         };

@@ -6,7 +6,7 @@ use thiserror::Error;
 use super::webhook;
 use crate::{
     value::object::ObjectKey,
-    world::observed::{Conflict, journal::FORMAT_VERSION},
+    world::observed::{Conflict, guard::is_guard, journal::FORMAT_VERSION},
 };
 
 /// How the error begins if an OIDC provider gives no new token.
@@ -75,7 +75,7 @@ pub enum Error {
     #[error("the API server returned an error: {0}")]
     Server(String),
     /// Another run holds the lock.
-    #[error("another run holds the lock: {holder}, until {until} unless it is renewed")]
+    #[error("{} holds the lock: {holder}, until {until} unless it is renewed", if is_guard(holder) { "the guard" } else { "another run" })]
     Locked {
         /// Who.
         holder: String,

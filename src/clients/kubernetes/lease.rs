@@ -25,11 +25,11 @@ use http::Method;
 use jiff::{SignedDuration, Timestamp};
 use serde_json::{Value, json};
 
-use super::{Error, Reader, Writer, content::Content, path};
+use super::{Error, Reader, Writer, content::Content, path, pause};
 use crate::{
     desired::{Names, STACK_LABEL, protected},
     value::object::{Kind, ObjectKey},
-    world::observed::{LeaseHolder, Lookup},
+    world::observed::{LeaseHolder, Lookup, guard::Pause},
 };
 
 /// A lock that is held.
@@ -92,10 +92,15 @@ impl Reader {
 
     /// Who holds the lock, according to the Lease.
     pub async fn lease(&self, names: &Names) -> Lookup<LeaseHolder> {
+        self.lease_and_pause(names).await.0
+    }
+
+    /// The same, and the last pause of the guard.
+    pub(crate) async fn lease_and_pause(&self, names: &Names) -> (Lookup<LeaseHolder>, Option<Pause>) {
         match self.get(&names.lease()).await {
-            Ok(Some(body)) => holder(&body).map_or(Lookup::Absent, Lookup::Found),
-            Ok(None) => Lookup::Absent,
-            Err(error) => Lookup::Failed(error.to_string()),
+            Ok(Some(body)) => (holder(&body).map_or(Lookup::Absent, Lookup::Found), pause::read(&body)),
+            Ok(None) => (Lookup::Absent, None),
+            Err(error) => (Lookup::Failed(error.to_string()), None),
         }
     }
 }
@@ -220,25 +225,28 @@ impl Writer {
     ///
     /// [`Error::Stale`] if another run has taken it.
     pub async fn renew(&self, lock: &mut Lock, now: Timestamp) -> Result<(), Error> {
-        let mut body = lock.body.clone();
-        hold(&mut body, now, lock.seconds);
-        lock.body = match self.replace(&lock.key, &body).await {
-            // The response to the last renewal may have been lost: the Lease then
-            // says that we hold it.
-            Err(error) if error.is_stale() => self.still_ours(lock, now, error).await?,
-            renewed => renewed?,
-        };
+        let seconds = lock.seconds;
+        lock.body = self.change(lock, |body| hold(body, now, seconds)).await?;
         Ok(())
     }
 
-    async fn still_ours(&self, lock: &Lock, now: Timestamp, error: Error) -> Result<Value, Error> {
-        let mut body = self.http.get(&path::object(&lock.key)).await.map_err(Error::or_gone)?.body;
-        let same = |field: &str| body.pointer(field) == lock.body.pointer(field);
-        if !["/metadata/uid", "/spec/holderIdentity", "/spec/acquireTime"].into_iter().all(same) {
-            return Err(error);
+    /// Changes a Lease that is still ours. It may have another version all the same: the response to the
+    /// last renewal was lost, or someone has paused the guard.
+    async fn change(&self, lock: &Lock, change: impl Fn(&mut Value)) -> Result<Value, Error> {
+        let (mut body, mut attempt) = (lock.body.clone(), 0);
+        loop {
+            change(&mut body);
+            let error = match self.replace(&lock.key, &body).await {
+                Err(error) if error.is_stale() && attempt < 3 => error,
+                answer => return answer,
+            };
+            body = self.http.get(&path::object(&lock.key)).await.map_err(Error::or_gone)?.body;
+            let same = |field: &str| body.pointer(field) == lock.body.pointer(field);
+            if !["/metadata/uid", "/spec/holderIdentity", "/spec/acquireTime"].into_iter().all(same) {
+                return Err(error);
+            }
+            attempt += 1;
         }
-        hold(&mut body, now, lock.seconds);
-        self.replace(&lock.key, &body).await
     }
 
     /// Releases the lock.
@@ -247,22 +255,19 @@ impl Writer {
     ///
     /// As [`Writer::renew`]; the lock then expires.
     pub async fn unlock(&self, lock: Lock) -> Result<(), Error> {
-        let mut body = lock.body;
-        if let Some(spec) = body["spec"].as_object_mut() {
-            spec.remove("holderIdentity");
-        }
-        self.replace(&lock.key, &body).await?;
-        Ok(())
+        let free =
+            |body: &mut Value| drop(body["spec"].as_object_mut().map(|spec| spec.remove("holderIdentity")));
+        self.change(&lock, free).await.map(drop)
     }
 
-    async fn replace(&self, key: &ObjectKey, body: &Value) -> Result<Value, Error> {
+    pub(super) async fn replace(&self, key: &ObjectKey, body: &Value) -> Result<Value, Error> {
         let answer = self.http.send(Method::PUT, &path::object(key), Content::Json(body)).await;
         Ok(answer.map_err(Error::or_gone)?.body)
     }
 }
 
 /// A Lease without the stack's label is never touched.
-fn is_ours(names: &Names, body: &Value) -> Result<(), Error> {
+pub(super) fn is_ours(names: &Names, body: &Value) -> Result<(), Error> {
     if body.pointer(&format!("/metadata/labels/{}", label())) == Some(&json!(names.stack)) {
         return Ok(());
     }

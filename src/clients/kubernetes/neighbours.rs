@@ -156,7 +156,7 @@ impl<'a> Ours<'a> {
     fn of(names: &'a Names, objects: impl Iterator<Item = &'a ObjectKey>) -> Self {
         let named = |key: &'a ObjectKey| match key.kind.group_version() {
             ("", _) => (key.kind.to_string(), key.name.as_str()),
-            (group, _) => (format!("{}.{group}", key.kind), key.name.as_str()),
+            (group, _) => (format!("{}.{group}", key.kind.api_kind()), key.name.as_str()),
         };
         Ours { stack: &names.stack, objects: objects.map(named).collect() }
     }

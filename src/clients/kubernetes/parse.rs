@@ -43,6 +43,7 @@ pub fn pod(value: &Value) -> Pod {
         name: name(value),
         uid: uid(value),
         created: text(value, "/metadata/creationTimestamp").and_then(|time| time.parse().ok()),
+        ip: text(value, "/status/podIP").and_then(|ip| ip.parse().ok()),
         node: text(value, "/spec/nodeName"),
         phase: text(value, "/status/phase").unwrap_or_default(),
         ready: holds(value, "Ready"),

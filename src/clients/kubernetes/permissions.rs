@@ -8,7 +8,7 @@ use serde_json::json;
 
 use super::{Error, Reader, content::Content, request::Http};
 use crate::{
-    desired::{Desired, Names},
+    desired::{Desired, Names, guard::Rule},
     value::object::Kind,
     world::observed::Permission,
 };
@@ -71,6 +71,16 @@ impl Reader {
         join_all(kinds.iter().map(|kind| ask(&self.http, delete(kind)))).await.into_iter().collect()
     }
 
+    /// What we lack of these rules, as far as the first object of each shows.
+    pub(crate) async fn lacking(&self, names: &Names, rules: &[Rule]) -> Result<Vec<Permission>, Error> {
+        let asked = rules.iter().flat_map(|rule| {
+            let wanted = |verb: &&str| permission(verb, rule.group, rule.resource, Some(&names.namespace));
+            rule.verbs.iter().map(move |verb| ask_about(&self.http, wanted(verb), rule.names.first()))
+        });
+        let answers: Vec<Permission> = join_all(asked).await.into_iter().collect::<Result<_, _>>()?;
+        Ok(answers.into_iter().filter(|answer| !answer.allowed).collect())
+    }
+
     /// Whether we are allowed what only adopting a cluster needs: to run commands in its pods,
     /// and to find its Helm release and budgets. Reading logs is optional, so it is not checked.
     ///
@@ -108,6 +118,11 @@ pub async fn check(http: &Http, desired: &Desired) -> Result<Vec<Permission>, Er
 /// <https://kubernetes.io/docs/reference/kubernetes-api/authorization-resources/subject-access-review-v1/>
 /// <https://kubernetes.io/docs/reference/access-authn-authz/authorization/#checking-api-access>
 async fn ask(http: &Http, asked: Permission) -> Result<Permission, Error> {
+    ask_about(http, asked, None).await
+}
+
+/// The same for the object with this name.
+async fn ask_about(http: &Http, asked: Permission, name: Option<&String>) -> Result<Permission, Error> {
     let (resource, subresource) = asked.resource.split_once('/').unwrap_or((&asked.resource, ""));
     let review = json!({
         "apiVersion": "authorization.k8s.io/v1",
@@ -118,6 +133,7 @@ async fn ask(http: &Http, asked: Permission) -> Result<Permission, Error> {
             "resource": resource,
             "subresource": subresource,
             "namespace": asked.namespace,
+            "name": name,
         } },
     });
     let path = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews";

@@ -37,13 +37,7 @@ impl Reader {
     ///
     /// As [`Reader::live`].
     pub async fn pods(&self, names: &Names) -> Result<Lookup<Vec<Pod>>, Error> {
-        let labels = match names.inherited.labels.is_empty() {
-            true => [(STACK_LABEL.to_owned(), names.stack.clone())].into(),
-            false => names.inherited.labels.clone(),
-        };
-        let labels: Vec<String> = labels.iter().map(|(name, value)| format!("{name}%3D{value}")).collect();
-        let pods = path::collection(Kind::Pod, Some(&names.namespace));
-        Ok(match self.http.items(&format!("{pods}?labelSelector={}", labels.join("%2C"))).await? {
+        Ok(match self.http.items(&pods_of(names)).await? {
             Lookup::Found(all) => {
                 Lookup::Found(join_all(all.into_iter().map(|pod| self.member_pod(names, pod))).await)
             }
@@ -69,8 +63,8 @@ impl Reader {
         let names = &desired.names;
         let keys: Vec<ObjectKey> = desired.objects().into_iter().map(|object| object.key.clone()).collect();
         let objects = self.all(keys.clone());
-        let (objects, pods, claims, journal, lease) =
-            tokio::join!(objects, pods, self.claims(names), self.journal(names), self.lease(names));
+        let (objects, pods, claims, journal, (lease, pause)) =
+            tokio::join!(objects, pods, self.claims(names), self.journal(names), self.lease_and_pause(names));
         let journal = journal?.map(|(journal, _)| journal);
         let left = self.all(left_over(names, &journal, &keys)).await;
         let objects: Vec<_> = objects.into_iter().chain(left).collect();
@@ -106,6 +100,7 @@ impl Reader {
             rights: Vec::new(),
             journal,
             lease,
+            pause,
             has_snapshot: false,
             former: Lookup::Absent,
             unknown_kinds: Default::default(),
@@ -329,6 +324,16 @@ impl Reader {
         let is_wanted = |claim: &Claim| wanted.contains(&claim.name);
         Ok((list.map(|all| all.iter().map(parse::claim).filter(is_wanted).collect()), stacks))
     }
+}
+
+/// The URL that lists the pods of a stack.
+pub(super) fn pods_of(names: &Names) -> String {
+    let labels = match names.inherited.labels.is_empty() {
+        true => [(STACK_LABEL.to_owned(), names.stack.clone())].into(),
+        false => names.inherited.labels.clone(),
+    };
+    let labels: Vec<String> = labels.iter().map(|(name, value)| format!("{name}%3D{value}")).collect();
+    format!("{}?labelSelector={}", path::collection(Kind::Pod, Some(&names.namespace)), labels.join("%2C"))
 }
 
 /// The number of claims with data of each other stack.

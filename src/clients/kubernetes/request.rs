@@ -6,7 +6,7 @@ use std::{
 };
 
 use http::{HeaderMap, Method, Request, header};
-use http_body_util::Limited;
+use http_body_util::{BodyExt as _, Limited};
 use jiff::{Timestamp, fmt::rfc2822};
 use kube::client::{AuthError, Body};
 use serde_json::Value;
@@ -117,6 +117,17 @@ impl Http {
                 return answer;
             }
             attempt += 1;
+        }
+    }
+
+    /// Waits for the first bytes of an answer that may take any time; `false` if it ends or fails without.
+    pub async fn sends_anything(&self, path: &str) -> bool {
+        let Ok(request) = request(&Method::GET, path, &Content::None) else { return false };
+        match self.session.send(request).await {
+            Ok(response) if response.status().is_success() => {
+                matches!(response.into_body().frame().await, Some(Ok(frame)) if frame.is_data())
+            }
+            _ => false,
         }
     }
 

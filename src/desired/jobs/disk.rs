@@ -25,7 +25,7 @@ pub fn with_disk(mut pod: Object, bytes: u64) -> Object {
 }
 
 /// How much a pod needs for a snapshot of this size.
-pub(super) fn needed(spec: &Value, bytes: u64) -> Quantity {
+pub fn needed(spec: &Value, bytes: u64) -> Quantity {
     let copies = items(&spec["initContainers"]).filter(|one| COPYING.iter().any(|name| one["name"] == *name));
     let all = bytes.saturating_mul(1 + copies.count() as u64);
     Quantity::in_mebibytes(all.saturating_add(all / 64).saturating_add(SLACK))
@@ -33,7 +33,7 @@ pub(super) fn needed(spec: &Value, bytes: u64) -> Quantity {
 
 /// Asks for this much: as a volume if the pod has one for the snapshot, or else on its node. The
 /// limit of any one container counts for the whole pod.
-pub(super) fn request(spec: &mut Value, size: Quantity) {
+pub fn request(spec: &mut Value, size: Quantity) {
     match spec.pointer_mut("/volumes/0/ephemeral/volumeClaimTemplate/spec") {
         // Clouds count volumes in whole gibibytes.
         Some(claim) => {

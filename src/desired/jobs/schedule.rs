@@ -30,7 +30,7 @@ pub fn cron_job(stack: &Stack, names: &Names, key: ObjectKey, at: &str, mut pod:
             "backoffLimit": 0,
             // One that hangs, or whose pod no node takes, would keep the next from starting.
             "activeDeadlineSeconds": LONGEST,
-            "template": { "metadata": pod_metadata(stack, names), "spec": pod },
+            "template": { "metadata": pod_metadata(stack, names, pod_labels(names)), "spec": pod },
         } },
     });
     labels::object(stack, names, key, json!({ "spec": spec }))
@@ -51,7 +51,7 @@ pub fn run_once(pod: &mut Value, stack: &Stack) {
 
 /// A pod with this spec.
 pub fn pod(stack: &Stack, names: &Names, key: ObjectKey, spec: Value) -> Object {
-    let mut metadata = pod_metadata(stack, names);
+    let mut metadata = pod_metadata(stack, names, pod_labels(names));
     (metadata["name"], metadata["namespace"]) = (json!(key.name), json!(key.namespace));
     let body = json!({ "apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": spec });
     Object { key, body }
@@ -59,10 +59,10 @@ pub fn pod(stack: &Stack, names: &Names, key: ObjectKey, spec: Value) -> Object 
 
 /// As for members, because policies may require these or a service mesh may go by them. But these
 /// pods have no metrics and other containers, and a sidecar would keep them from ending.
-fn pod_metadata(stack: &Stack, names: &Names) -> Value {
+pub fn pod_metadata(stack: &Stack, names: &Names, own: BTreeMap<String, String>) -> Value {
     let (mut labels, mut annotations) = (stack.pod.labels.clone(), stack.pod.annotations.clone());
     labels.retain(|name, _| !names.inherited.labels.contains_key(name));
-    labels.extend(pod_labels(names));
+    labels.extend(own);
     annotations.retain(|name, _| !name.starts_with("prometheus.io/") && !name.starts_with("container."));
     if !stack.pod.sidecars_in_jobs {
         mesh::opt_out(&mut labels, &mut annotations);

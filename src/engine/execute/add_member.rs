@@ -9,6 +9,7 @@ use super::{
 use crate::{
     clients::etcd::Change,
     value::member::{Id, KEEPS_UP, Member, Membership, Role, Status},
+    world::observed::Trouble,
 };
 
 /// A learner that applies nothing for this long is stuck.
@@ -62,6 +63,32 @@ impl<W: World> Run<'_, W> {
         });
         let Err(reason) = promoted.await? else { return Ok(()) };
         Err(self.gave_up(ordinal, reason).await)
+    }
+
+    /// Ends the wait for a member that has started, and has lost its data with its pod since: it can never
+    /// start again under this ID.
+    pub(super) async fn fail_if_lost_again(&mut self, ordinal: usize) -> Result<(), Halt> {
+        if !self.names.data_in_pods {
+            return Ok(());
+        }
+        let is_empty = async |run: &Self| {
+            let pod = run.world.pod(ordinal).await;
+            pod.found().and_then(|pod| pod.trouble.as_ref()).is_some_and(Trouble::shows_loss)
+        };
+        if !is_empty(self).await {
+            return Ok(());
+        }
+        let (name, peer_url) = (self.names.member(ordinal), self.names.peer_url(ordinal));
+        let listed = self.try_list(Some(ordinal)).await?;
+        if !listed.is_ok_and(|list| list.at(&peer_url).is_some_and(|member| !member.name.is_empty())) {
+            return Ok(());
+        }
+        // The status of a pod can still show a crash when its member has just started.
+        self.pause(2 * SECOND).await?;
+        match self.world.status(ordinal).await.is_err() && is_empty(self).await {
+            true => Err(Halt::because(format!("{name} has lost its data with its pod while it was joining"))),
+            false => Ok(()),
+        }
     }
 
     /// Requests the promotion. Returns the reason if etcd refuses it for now.

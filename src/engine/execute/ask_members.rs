@@ -17,13 +17,13 @@ impl<W: World> Run<'_, W> {
     pub(super) async fn answer(&mut self, ordinal: usize) -> Result<Status, Halt> {
         let name = self.names.member(ordinal);
         let answer = self.until(Deadline::Step, HALF_A_SECOND, async |run| {
-            Ok(or_later(run.world.status(ordinal).await)?.map_or_else(
-                |reason| {
-                    run.say(format!("{name} to answer: {reason}"));
-                    Probe::NotYet(reason)
-                },
-                Probe::Done,
-            ))
+            let reason = match or_later(run.world.status(ordinal).await)? {
+                Ok(status) => return Ok(Probe::Done(status)),
+                Err(reason) => reason,
+            };
+            run.fail_if_lost_again(ordinal).await?;
+            run.say(format!("{name} to answer: {reason}"));
+            Ok(Probe::NotYet(reason))
         });
         match answer.await? {
             Ok(status) => Ok(status),

@@ -204,6 +204,7 @@ mod tests {
 
     fn pod() -> Pod {
         Pod {
+            ip: None,
             name: "orders-0".to_owned(),
             uid: "1".to_owned(),
             created: None,

@@ -160,6 +160,7 @@ fn begun() -> journal::Run {
 
 fn pod(name: &str, ordinal: usize) -> Pod {
     Pod {
+        ip: None,
         name: name.to_owned(),
         uid: format!("pod-{ordinal}"),
         created: None,

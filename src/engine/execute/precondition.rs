@@ -38,6 +38,10 @@ impl<W: World> Run<'_, W> {
             Precondition::ClaimIsNot { ordinal, uid } => self.require_other_claim(*ordinal, uid).await,
             Precondition::ClaimsStay { ordinals } => self.claims_stay(ordinals).await,
             Precondition::SnapshotStaged { pod } => self.still_staged(pod).await,
+            Precondition::StillDown { ordinal } => match self.world.status(*ordinal).await {
+                Ok(_) => Err(Halt::because(format!("{} answers again", self.names.member(*ordinal)))),
+                Err(_) => Ok(()),
+            },
             Precondition::SameData => self.same_data().await,
             Precondition::NobodyMarkedRemoved => self.nobody_marked_removed().await,
             Precondition::NothingOfOthers => self.require_no_foreign_objects().await,

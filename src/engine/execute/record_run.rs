@@ -9,7 +9,7 @@ use crate::{
     world::observed::journal::{self, Ending, Journal, PastRun, RecordedMember, StepCount},
 };
 
-/// How many earlier runs the journal keeps.
+/// How many earlier runs of people the journal keeps, and how many of the guard.
 const KEPT: usize = 30;
 
 impl<W: World> Run<'_, W> {
@@ -44,6 +44,7 @@ impl<W: World> Run<'_, W> {
         };
         make_current(&mut self.journal, run);
         self.journal.inventory = plan.inventory.clone();
+        self.journal.guard = plan.guard.clone();
         self.journal.from_version = from_version(&self.journal, plan.etcd.as_ref());
         self.journal.version = Some(plan.version.clone());
         self.write_journal().await
@@ -166,11 +167,16 @@ fn make_current(journal: &mut Journal, mut run: journal::Run) {
             run.removed.clone_from(&last.removed);
             run.not_ours.clone_from(&last.not_ours);
         }
-        // A run without any steps is not worth keeping.
-        if last.steps.all > 0 {
+        // A run without any steps is not worth keeping, unless it is the last one of a person.
+        if last.steps.all > 0 || run.is_repair() && !last.is_repair() {
             journal.history.insert(0, past(last));
         }
-        journal.history.truncate(KEPT);
+        let mut seen = [0; 2];
+        journal.history.retain(|run| {
+            let of_its_kind = &mut seen[usize::from(run.repairs.is_empty())];
+            *of_its_kind += 1;
+            *of_its_kind <= KEPT
+        });
     }
     journal.run = Some(run);
 }
@@ -186,13 +192,23 @@ fn past(run: journal::Run) -> PastRun {
         started_at,
         finished_at,
         earliest_start: _,
-        intended: _,
+        intended,
         summary,
         steps,
         snapshot,
         stack: _,
     } = run;
-    PastRun { digest, who, tool_version, started_at, finished_at, summary, steps, snapshot }
+    PastRun {
+        digest,
+        who,
+        tool_version,
+        started_at,
+        finished_at,
+        summary,
+        steps,
+        snapshot,
+        repairs: intended.repairs,
+    }
 }
 
 #[cfg(test)]

@@ -340,6 +340,7 @@ mod tests {
             exit_code: None,
         });
         Pod {
+            ip: None,
             name: "orders-1".into(),
             uid: "1".into(),
             created: None,

@@ -17,6 +17,9 @@ impl<W: World> Run<'_, W> {
             if let Wait::Founded { .. } | Wait::Joined { .. } = wait {
                 run.delete_outdated_pod(ordinal).await?;
             }
+            if let Wait::Joined { .. } | Wait::Voting { .. } = wait {
+                run.fail_if_lost_again(ordinal).await?;
+            }
             let pod = run.describe_pod(ordinal).await;
             run.say(format!("{missing}{pod}"));
             Ok(Probe::NotYet((ordinal, missing)))

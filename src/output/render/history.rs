@@ -43,8 +43,11 @@ fn entry(run: &Entry, style: Style) -> String {
     let first =
         [style.bold(&when(*started_at)), how, progress, format!("plan {}", Digest(plain(digest)).short())];
     let mut text = format!("{}\n", style.join(2, &first));
-    let by = format!("by {}, etcdctl-stack {tool_version}", short_name(who));
-    let _infallible = writeln!(text, "{}", style.wrap("  ", 4, &by));
+    let who = if run.repairs.is_empty() { short_name(who) } else { "the guard" };
+    let proofs = run.repairs.iter().map(|(repair, proof)| format!("{repair}: {proof}"));
+    for line in [format!("by {who}, etcdctl-stack {tool_version}")].into_iter().chain(proofs) {
+        let _infallible = writeln!(text, "{}", style.wrap("  ", 4, &line));
+    }
     if !run.summary.is_empty() {
         let _infallible = writeln!(text, "{}", style.wrap("  ", 4, &run.summary));
     }

@@ -4,7 +4,10 @@
 use serde_json::{Value, json};
 
 use super::detail::Detail;
-use crate::value::object::{DATA_MOUNT, ENDPOINT_VARIABLES, Kind, items, words};
+use crate::value::{
+    object::{DATA_MOUNT, ENDPOINT_VARIABLES, Kind, items, words},
+    repair::what_it_may,
+};
 
 /// One fact that a reviewer wants to know about a new object.
 pub struct Fact {
@@ -27,7 +30,18 @@ pub fn describe(kind: Kind, body: &Value, detail: Detail) -> Vec<Fact> {
         }
         Kind::CronJob => cron_job(&body["spec"]),
         Kind::NetworkPolicy => items(&body["spec"]["ingress"]).map(|rule| opening(rule, detail)).collect(),
+        Kind::PodMonitor if body["spec"]["podMetricsEndpoints"][0]["honorLabels"] == true => {
+            vec![fact("", "lets Prometheus find the guard's metrics".into())]
+        }
         Kind::PodMonitor => vec![fact("", "lets Prometheus find the members' metrics".into())],
+        Kind::ConfigMap if body["data"].get("initial-cluster").is_none() => {
+            what_it_may(body).into_iter().map(|words| fact("", format!("the guard {words}"))).collect()
+        }
+        Kind::Deployment => {
+            let image = words(&body["spec"]["template"]["spec"]["containers"][0]["image"]);
+            vec![fact("", format!("runs the guard, using {image}"))]
+        }
+        Kind::RbacRole => vec![fact("", writes(body))],
         Kind::PrometheusRule => vec![fact("", "alerts for etcd".into())],
         Kind::ConfigMap => {
             vec![fact("", "bootstrap list, sealed at the end; token known after apply".into())]
@@ -35,6 +49,15 @@ pub fn describe(kind: Kind, body: &Value, detail: Detail) -> Vec<Fact> {
         Kind::StatefulSet => stateful_set(body, detail),
         _ => Vec::new(),
     }
+}
+
+/// What a Role allows besides reading.
+fn writes(role: &Value) -> String {
+    let writes =
+        items(&role["rules"]).filter(|rule| !["get", "list"].iter().any(|verb| rule["verbs"][0] == *verb));
+    let all: Vec<String> =
+        writes.map(|rule| format!("{} {}", words(&rule["verbs"][0]), words(&rule["resources"][0]))).collect();
+    format!("reads the stack, and can {}", all.join(", "))
 }
 
 fn cron_job(spec: &Value) -> Vec<Fact> {

@@ -85,6 +85,11 @@ impl Approval {
         if let Some(digest) = plan.digest.as_ref().filter(|digest| digest.0.starts_with(&self.digest)) {
             return Ok(digest.0.clone());
         }
+        // It was carried out, and the guard has only repaired since.
+        let before = journal.and_then(Journal::before_repairs).filter(|run| run.finished_at.is_some());
+        if let Some(run) = before.filter(|run| plan.is_empty() && run.digest.starts_with(&self.digest)) {
+            return Ok(run.digest.clone());
+        }
         let is_this = |run: &&Run| {
             let unfinished = run.finished_at.is_none() || plan.is_empty();
             // No operation may be added or given up after the approval.

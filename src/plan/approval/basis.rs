@@ -15,13 +15,9 @@ use serde_json::{Value, json};
 use crate::{
     desired::Desired,
     plan::{Action, Check, Foreign, Plan, action_hashes, model::change},
-    value::{canonical::sha256, object::ObjectKey},
+    value::{canonical::sha256, object::ObjectKey, version::PLAN_SEMANTICS},
     world::observed::{Claim, Intended, Live, Lookup, Members, Observed, Proposal},
 };
-
-/// Raised by hand when the same inputs produce a different plan, so that an approval
-/// given under the old meaning does not hold under the new one.
-const PLAN_SEMANTICS: u32 = 14;
 
 /// SHA-256 of each part of a plan, 64 hexadecimal digits each.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

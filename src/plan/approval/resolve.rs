@@ -14,6 +14,7 @@ use crate::{
     plan::{
         Blocked, Code, Intent,
         data::{lost_in_pods, restore},
+        model::facts::scalers,
         ownership::{
             adopt, adopt_cluster,
             foreign::{self, Foreign},
@@ -24,6 +25,7 @@ use crate::{
         field::{self, Owned},
         member::{Id, Role},
         object::Object,
+        repair::Repair,
     },
     world::{
         observed::{Intended, Live, Observed, journal::Replaced},
@@ -43,6 +45,8 @@ pub fn resolve(
 ) -> (Intended, Vec<Blocked>) {
     let begun = intent.unfinished_run(&observed.live);
     let mut intended = begun.map(|run| run.intended.clone()).unwrap_or_default();
+    // A person who resumes a repair makes it their own run.
+    intended.repairs.clear();
     let mut blocked = Vec::new();
     for name in &intent.replace {
         if intended.replace.get(name).is_some_and(|old| is_pending(roster, name, old)) {
@@ -93,6 +97,12 @@ pub fn resolve(
         }
     }
     intended.take.extend(standing.iter().filter(|one| may_take(one).is_ok()).cloned());
+    if desired.stack.sizes().is_some() || intent.scope.as_ref().is_some_and(|scope| scope.any(Repair::scales))
+    {
+        intended
+            .take
+            .extend(observed.live.object(&desired.names.stateful_set()).into_iter().flat_map(scalers));
+    }
     blocked.extend(adopt::resolve(desired, &observed.live, intent, &mut intended));
     blocked.extend(rotation::resolve(desired, &observed.live, intent, &mut intended));
     lost_authority::resolve(desired, &observed.live, intent, &mut intended, now);

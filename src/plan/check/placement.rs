@@ -78,11 +78,22 @@ pub fn holding<'a>(
     volumes: &'a [Volume],
     ordinal: usize,
 ) -> Option<&'a Volume> {
-    let claim = format!("{}/{}", desired.names.namespace, desired.names.claim(ordinal).name);
-    let volume = volumes.iter().find(|volume| volume.claim.as_ref() == Some(&claim))?;
+    let volume = bound(desired, volumes, ordinal)?;
     let nodes = live.nodes.found().into_iter().flatten();
     let mut reached = nodes.filter(|node| selects_node(&volume.nodes, node));
     reached.all(|node| closed(desired, node).is_some()).then_some(volume)
+}
+
+/// A member's volume, if it is tied to one node, and that node does not exist.
+pub fn without_its_node<'a>(desired: &Desired, live: &'a Live, ordinal: usize) -> Option<&'a Volume> {
+    let (nodes, volume) = (live.nodes.found()?, bound(desired, live.volumes.found()?, ordinal)?);
+    let is_reached = |node: &Node| node.traits.is_none() || selects_node(&volume.nodes, node);
+    (!reaches_new_nodes(volume) && !nodes.iter().any(is_reached)).then_some(volume)
+}
+
+fn bound<'a>(desired: &Desired, volumes: &'a [Volume], ordinal: usize) -> Option<&'a Volume> {
+    let claim = format!("{}/{}", desired.names.namespace, desired.names.claim(ordinal).name);
+    volumes.iter().find(|volume| volume.claim.as_ref() == Some(&claim))
 }
 
 /// Whether a node that does not exist yet could mount a volume: it is tied to a zone or a region at

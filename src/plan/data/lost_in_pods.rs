@@ -8,7 +8,7 @@ use crate::{
         Blocked, Code,
         model::{blocked::saves, given::Given},
     },
-    value::{crash_log, member::quorum},
+    value::{crash_log, member::quorum, repair::Repair},
     world::{
         observed::journal::Replaced,
         roster::{Known, Roster},
@@ -37,18 +37,19 @@ fn has_data(known: &Known<'_>) -> bool {
         Some(record) => record.claim_uid == pod.uid,
         None => true,
     };
-    let words = pod.trouble.as_ref().and_then(|trouble| trouble.last_words.as_deref());
-    is_recorded && words.and_then(crash_log::loss).is_none()
+    is_recorded && known.last_words().and_then(crash_log::loss).is_none()
 }
 
 /// What to know before such a cluster exists.
 pub fn warning(given: Given<'_>) -> Option<String> {
     let members = usize::from(given.desired.stack.members);
     let fatal = members - quorum(members) + 1;
+    let is_guarded = given.desired.stack.guard.as_ref().is_some_and(|guard| guard.may(Repair::LostPod));
+    let when = if is_guarded { "with the help of the guard" } else { "with the next `apply`" };
     (given.desired.names.data_in_pods && !given.bootstrapped).then(|| {
         format!(
             "members keep their data in their pods: one that loses its pod gets the data back from the others \
-             with the next `apply`, and if {fatal} of {members} are lost before that, all data is lost"
+             {when}, and if {fatal} of {members} are lost before that, all data is lost"
         )
     })
 }

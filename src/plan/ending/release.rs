@@ -10,7 +10,7 @@ use crate::{
         Change, Plan, Verb,
         model::object_owner::why_not_ours,
         order::{self, end_of_stack::Target},
-        ownership::inventory::known,
+        ownership::{inventory::known, prune::delete},
     },
     value::{
         object::{Kind, ObjectKey},
@@ -48,8 +48,17 @@ pub fn release(plan: &mut Plan, desired: &Desired, observed: &Observed) {
         let key = ObjectKey::new(Kind::PersistentVolumeClaim, &desired.stack.namespace, &claim.name);
         Target { key, uid: claim.uid.clone() }
     }));
-    plan.changes = targets.iter().map(|target| Change::new(&target.key, Verb::Release)).collect();
-    plan.steps = order::end_of_stack::release(&targets);
+    // Without a journal, the guard could do nothing.
+    let is_of_guard = |Target { key, .. }: &Target| {
+        key.kind != Kind::Secret && key.kind != Kind::Service && *key == desired.names.guard(key.kind)
+    };
+    let (guard, released): (Vec<Target>, Vec<Target>) = targets.into_iter().partition(is_of_guard);
+    let deleted = guard.iter().filter_map(|target| live.object(&target.key)).map(|object| delete(object, ""));
+    plan.changes =
+        deleted.chain(released.iter().map(|target| Change::new(&target.key, Verb::Release))).collect();
+    let guard: Vec<&Target> = guard.iter().collect();
+    plan.steps.extend((!guard.is_empty()).then(|| order::end_of_stack::stop_guard(&guard)));
+    plan.steps.extend(order::end_of_stack::release(&released));
 }
 
 /// An interrupted run can leave a downgrade enabled, even during an upgrade.

@@ -20,6 +20,7 @@ use crate::{
         ownership::{adopt, foreign, inventory},
         trust::access,
     },
+    value::object::ObjectKey,
     world::{
         observed::{Intended, Observed, Unread},
         roster::Roster,
@@ -76,6 +77,14 @@ impl<'a> Request<'a> {
         found
     }
 
+    /// What blocks a plan that only depends on these objects, apart from their comparison.
+    pub fn obstacles(&self, keys: &[ObjectKey]) -> Vec<Blocked> {
+        let in_them: Vec<Foreign> =
+            self.foreign.iter().filter(|one| keys.contains(&one.key)).cloned().collect();
+        let copied = inventory::foreign(self.desired, &self.observed.live);
+        self.unresolved.iter().cloned().chain(copied).chain(foreign::dangerous(&in_them)).collect()
+    }
+
     /// Reports foreign fields in this stack's objects, and objects of other stacks.
     pub fn foreign_fields(&self, found: &mut Comparison) -> Vec<Foreign> {
         let Request { desired, observed: Observed { live, .. }, intended, .. } = self;
@@ -124,6 +133,7 @@ impl Parts<'_> {
         }
         warnings.extend(protect::exposed_pods(&inputs));
         warnings.extend(new_defaults::waiting(desired));
+        warnings.extend(check::guard::notices(desired, &observed.live, given.now));
         changes_by_moves::add_to_plan(desired, &observed.live, &steps, &mut changes, &mut unchanged);
         Plan {
             changes,

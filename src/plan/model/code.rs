@@ -26,6 +26,7 @@ codes! {
     AuthorityReplaced: "plan::authority_replaced",
     CannotRecover: "plan::cannot_recover",
     CannotRestore: "plan::cannot_restore",
+    ChangedByOthers: "plan::changed_by_others",
     ClaimExists: "plan::claim_exists",
     ClaimLost: "plan::claim_lost",
     ClaimRefused: "plan::claim_refused",

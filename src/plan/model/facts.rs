@@ -6,7 +6,7 @@ use crate::{
     desired::{self, CLUSTER_ID, Desired, Shows},
     plan::{Blocked, Code},
     value::{
-        field::{self, Owner},
+        field::{self, Owned, Owner, Path},
         member::{Id, Status},
         object::Object,
         options::{option, port_of},
@@ -108,6 +108,20 @@ pub fn live_port(desired: &Desired, live: &Live, name: &str) -> Option<u64> {
 /// The replicas of a StatefulSet; 1 is the server's default.
 pub fn replicas(stateful_set: &Object) -> usize {
     stateful_set.replicas().unwrap_or(1)
+}
+
+/// The claims of others on the replicas of a StatefulSet: whoever has scaled it.
+pub fn scalers(stateful_set: &Object) -> Vec<Owned> {
+    let (path, key) = (Path::of(&["spec", "replicas"]), &stateful_set.key);
+    let owners = field::owners(&stateful_set.body).into_iter();
+    let others = owners.filter(|owner| !owner.is_us() && owner.fields.contains(&path));
+    let owned = |Owner { manager, .. }| Owned {
+        kind: key.kind,
+        name: key.name.clone(),
+        field: path.to_string(),
+        manager,
+    };
+    others.map(owned).collect()
 }
 
 /// Whether the StatefulSet is gone, or starts no member.

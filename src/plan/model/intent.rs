@@ -10,9 +10,11 @@ use crate::{
         field::Owned,
         member::{Contents, Id},
         object::Named,
+        repair::Repair,
     },
     world::observed::{
         Journal, Live,
+        guard::Proofs,
         journal::{Ending, Run, Source},
     },
 };
@@ -55,6 +57,35 @@ pub struct Intent {
     pub abandon: bool,
     /// Whether to ask the API server even about objects that an apply would not change.
     pub verify: bool,
+    /// What the plan is limited to, if it is the guard's.
+    #[serde(skip)]
+    pub scope: Option<Scope>,
+}
+
+/// The repairs that a plan is for. It leaves out every difference that they do not depend on.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Scope {
+    /// Each with its proof.
+    pub repairs: Proofs,
+    /// The member whose pod is only recreated, to find out whether its volume is really lost.
+    pub recreate: Option<usize>,
+}
+
+impl Scope {
+    /// Whether one of the repairs is like this.
+    pub(crate) fn any(&self, is: impl Fn(Repair) -> bool) -> bool {
+        self.repairs.keys().copied().any(is)
+    }
+
+    pub(crate) fn has(&self, repair: Repair) -> bool {
+        self.repairs.contains_key(&repair)
+    }
+
+    /// Whether more than Secrets are needed to plan it.
+    pub(crate) fn is_about_members(&self) -> bool {
+        self.any(|repair| repair != Repair::Certificates)
+    }
 }
 
 /// Data to restore.

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use serde_json::Value;
 
-use super::quantities;
+use super::{quantities, size::with_live_size};
 use crate::{
     desired::{self, Desired, PROTECTION, STACK_LABEL, with_defaults_of, without_go_memory_limit},
     plan::model::facts::running_version,
@@ -18,10 +18,10 @@ use crate::{
 
 /// The desired state, adjusted to the live cluster. A changed default must never restart a
 /// running cluster, so the defaults of its pod template stay what they are, and so does an etcd
-/// version that the file does not name. Fields that are left to other managers are not ours to set;
+/// version or a size that the file does not name. Fields that are left to other managers are not ours to set;
 /// quantities are spelled as on the server; and objects that the server does not know are left out.
 pub fn settle(desired: &Desired, live: &Live) -> Desired {
-    let wanted = with_running_version(desired, live);
+    let wanted = with_running_version(&with_live_size(desired, live), live);
     let kept = match running_template(desired, live) {
         Some(template) => with_defaults_of(wanted, template),
         None => wanted,
@@ -31,7 +31,7 @@ pub fn settle(desired: &Desired, live: &Live) -> Desired {
 
 /// The same with the defaults of this release, for members that all restart anyway.
 pub fn settle_with_new_defaults(desired: &Desired, live: &Live) -> Desired {
-    with_live_fields(with_running_version(desired, live), live)
+    with_live_fields(with_running_version(&with_live_size(desired, live), live), live)
 }
 
 /// The pod template that this tool gave the members. If the StatefulSet is gone, its pods tell.

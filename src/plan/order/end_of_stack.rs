@@ -91,6 +91,7 @@ pub fn destroy(desired: &Desired, goes: &Deletions) -> Vec<Step> {
     let names = &desired.names;
     let one = |key: &ObjectKey| goes.objects.iter().find(|target| target.key == *key);
     let mut steps = Vec::new();
+    steps.extend(one(&names.guard(Kind::Deployment)).map(|guard| stop_guard(&[guard])));
     steps.extend(one(&names.client_service()).map(|service| {
         Step::new(
             format!("delete {}: new clients can no longer find the cluster", service.key),
@@ -102,7 +103,7 @@ pub fn destroy(desired: &Desired, goes: &Deletions) -> Vec<Step> {
         steps.push(Step::snapshot());
     }
     steps.extend(stop(desired, goes, one(&names.stateful_set())));
-    let alone = [names.client_service(), names.stateful_set()];
+    let alone = [names.guard(Kind::Deployment), names.client_service(), names.stateful_set()];
     let rest = goes.objects.iter().filter(|target| !alone.contains(&target.key));
     let (secrets, others): (Vec<&Target>, Vec<&Target>) =
         rest.partition(|target| target.key.kind == Kind::Secret);
@@ -123,6 +124,13 @@ pub fn destroy(desired: &Desired, goes: &Deletions) -> Vec<Step> {
         first.before.push(Precondition::SameData);
     }
     steps
+}
+
+/// Deletes objects of the guard, before anything that it would try to repair.
+pub fn stop_guard(targets: &[&Target]) -> Step {
+    let keys: Vec<String> = targets.iter().map(|target| target.key.to_string()).collect();
+    let actions = targets.iter().map(|target| target.delete()).collect();
+    Step::new(format!("delete {}: the guard stops", keys.join(", ")), actions)
 }
 
 /// Members restart together, because there is no one left to serve.

@@ -82,6 +82,12 @@ impl Drift {
         self.count() - unnamed - self.access.len()
     }
 
+    /// How many objects others have certainly changed, or deleted.
+    pub(crate) fn objects(&self) -> usize {
+        let changed = self.fields.iter().filter(|one| one.by.is_some()).map(|one| &one.object);
+        changed.chain(&self.gone).collect::<std::collections::BTreeSet<_>>().len()
+    }
+
     /// How many things differ from what was applied.
     pub fn count(&self) -> usize {
         self.fields.len() + self.gone.len() + self.added.len() + self.removed.len() + self.access.len()

@@ -43,7 +43,8 @@ pub(super) fn backup(f: &mut Finder, has_token: bool, section: BackupSection) ->
     if let Some(account) = &account {
         text(f, "backup.account", account, "the name of a storage account", storage_account);
     }
-    let only_for_pods = [("secret", secret.is_some()), ("service_account", service_account.is_some())];
+    let only_for_pods =
+        [("secret", secret.is_some() && !f.given("guard")), ("service_account", service_account.is_some())];
     for (key, _) in
         only_for_pods.iter().filter(|(_, is_set)| *is_set && image.is_none() && schedule.is_none())
     {

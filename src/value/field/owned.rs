@@ -118,7 +118,7 @@ mod tests {
             let refused = no_field.parse::<Owned>().unwrap_err();
             assert!(refused.contains("KIND/NAME:FIELD@MANAGER"), "{refused}");
         }
-        assert!("Deployment/orders:spec@a".parse::<Owned>().unwrap_err().contains("Deployment"));
+        assert!("Ingress/orders:spec@a".parse::<Owned>().unwrap_err().contains("Ingress"));
     }
 
     #[test]

@@ -78,6 +78,14 @@ kinds! {
     StorageClass: "storage.k8s.io", "v1", "storageclasses", Cluster;
     /// `coordination.k8s.io/v1` Lease.
     Lease: "coordination.k8s.io", "v1", "leases", Namespace;
+    /// `apps/v1` Deployment.
+    Deployment: "apps", "v1", "deployments", Stack;
+    /// `v1` ServiceAccount.
+    ServiceAccount: "", "v1", "serviceaccounts", Stack;
+    /// `rbac.authorization.k8s.io/v1` Role. It has another name here, because `Role` is etcd's.
+    RbacRole: "rbac.authorization.k8s.io", "v1", "roles", Stack;
+    /// `rbac.authorization.k8s.io/v1` RoleBinding.
+    RoleBinding: "rbac.authorization.k8s.io", "v1", "rolebindings", Stack;
     /// A user of etcd, which Kubernetes does not know.
     User: "", "v1", "users", Etcd;
     /// A role of etcd, which Kubernetes does not know.
@@ -91,6 +99,16 @@ impl Kind {
             ("", version) => version.to_owned(),
             (group, version) => format!("{group}/{version}"),
         }
+    }
+
+    /// `kind`, as written in an object.
+    pub fn api_kind(self) -> String {
+        if self == Kind::RbacRole { Kind::Role } else { self }.to_string()
+    }
+
+    /// Whether only a stack with a guard has objects of this kind.
+    pub(crate) fn is_of_guards(self) -> bool {
+        matches!(self, Kind::Deployment | Kind::ServiceAccount | Kind::RbacRole | Kind::RoleBinding)
     }
 
     /// Whether objects of this kind belong to a namespace.

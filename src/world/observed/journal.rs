@@ -9,7 +9,8 @@
 //! - which objects, and which of etcd's users and roles, runs have created, and can
 //!   therefore delete;
 //! - which etcd version an unfinished upgrade began with;
-//! - what an unfinished run was asked to do, and the snapshot that it saved.
+//! - what an unfinished run was asked to do, and the snapshot that it saved;
+//! - how often the guard has repaired, and which size was chosen.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,7 +18,10 @@ use jiff::Timestamp;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::Inventory;
+use super::{
+    Inventory,
+    guard::{GuardRecord, Proofs},
+};
 use crate::value::{
     access::SecretVersion,
     certificate::Side,
@@ -28,7 +32,10 @@ use crate::value::{
 
 /// The version of the format, `MAJOR.MINOR`. It rises with every new field, value or meaning: a run
 /// rewrites the whole journal, so a tool must not touch one that it understands only in part.
-pub const FORMAT_VERSION: &str = "1.2";
+pub const FORMAT_VERSION: &str = "1.3";
+
+/// The format before the guard.
+pub const THIRD_FORMAT: &str = "1.2";
 
 /// The format before [`DataPlace::log`].
 pub const SECOND_FORMAT: &str = "1.1";
@@ -82,6 +89,9 @@ pub struct Journal {
     /// The dormant clusters, whose data is in other folders, by folder.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub set_aside: BTreeMap<String, DormantCluster>,
+    /// What limits the guard.
+    #[serde(default, skip_serializing_if = "GuardRecord::is_empty")]
+    pub guard: GuardRecord,
 }
 
 /// A recorded cluster that the members do not use.
@@ -112,13 +122,29 @@ impl Journal {
     /// The oldest format that can hold it, so that older tools can share a stack for as long as possible.
     pub fn format(&self) -> &'static str {
         let is_new = |run: &Run| !run.intended.read.is_empty() || !run.intended.reissue.is_empty();
-        if self.place.as_ref().is_some_and(|place| place.log.is_some()) {
+        if self.tells_of_a_guard() {
             FORMAT_VERSION
+        } else if self.place.as_ref().is_some_and(|place| place.log.is_some()) {
+            THIRD_FORMAT
         } else if self.run.as_ref().is_some_and(is_new) {
             SECOND_FORMAT
         } else {
             FIRST_FORMAT
         }
+    }
+
+    fn tells_of_a_guard(&self) -> bool {
+        let deleted = self.run.iter().flat_map(|run| run.intended.delete.keys());
+        !self.guard.is_empty()
+            || self.inventory.keys().chain(deleted).any(|key| key.kind.is_of_guards())
+            || self.run.as_ref().is_some_and(Run::is_repair)
+            || self.history.iter().any(|run| !run.repairs.is_empty())
+    }
+
+    /// The last run of a person, if the guard has run since.
+    pub fn before_repairs(&self) -> Option<&PastRun> {
+        self.run.as_ref().filter(|run| run.is_repair())?;
+        self.history.iter().find(|run| run.repairs.is_empty())
     }
 
     /// The run that has started but not finished its plan.
@@ -199,6 +225,11 @@ pub struct Run {
 }
 
 impl Run {
+    /// Whether the guard began it.
+    pub fn is_repair(&self) -> bool {
+        !self.intended.repairs.is_empty()
+    }
+
     /// When this run started, or the first of the unfinished ones right before it.
     pub fn changing_since(&self) -> Timestamp {
         self.earliest_start.unwrap_or(self.started_at)
@@ -264,6 +295,9 @@ pub struct Intended {
     /// The sides whose lost authority is given up for a new one.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub reissue: BTreeSet<Side>,
+    /// What the guard repairs, and why; empty in the run of a person.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub repairs: Proofs,
 }
 
 impl Intended {
@@ -400,6 +434,9 @@ pub struct PastRun {
     pub steps: StepCount,
     /// The snapshot that it saved.
     pub snapshot: Option<Snapshot>,
+    /// What the guard repaired, and why; empty in the run of a person.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub repairs: Proofs,
 }
 
 /// The bootstrap of the cluster, recorded before the first pod can start.

@@ -10,6 +10,7 @@ use crate::{
     value::member::{DataPlace, Id},
     world::observed::{
         DormantCluster, Intended, Inventory, Journal,
+        guard::GuardRecord,
         journal::{
             BootstrapRecord, Ending, Made, RecordedMember, Restored, Run, Snapshot, Source, StepCount,
         },
@@ -43,6 +44,8 @@ pub struct Past {
     left: BTreeSet<String>,
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     set_aside: BTreeMap<String, DormantCluster>,
+    #[serde(default, skip_serializing_if = "GuardRecord::is_empty")]
+    guard: GuardRecord,
 }
 
 /// A run that left nothing to do.
@@ -75,6 +78,7 @@ impl Past {
             before,
             left,
             set_aside,
+            guard,
         } = journal.clone();
         let (finished, unfinished) = match run {
             Some(Run { finished_at: Some(at), intended, snapshot, .. }) => {
@@ -105,6 +109,7 @@ impl Past {
             before,
             left,
             set_aside,
+            guard,
         }
     }
 
@@ -117,7 +122,7 @@ impl Past {
     pub fn journal(&self) -> Journal {
         let Past { finished, unfinished, founding, cluster_id, version, members, inventory, auth, .. } =
             self.clone();
-        let Past { from_version, place, folder, before, left, set_aside, .. } = self.clone();
+        let Past { from_version, place, folder, before, left, set_aside, guard, .. } = self.clone();
         Journal {
             run: unfinished.or_else(|| finished.map(run)),
             history: Vec::new(),
@@ -133,6 +138,7 @@ impl Past {
             before,
             left,
             set_aside,
+            guard,
         }
     }
 }

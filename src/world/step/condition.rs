@@ -63,6 +63,11 @@ pub enum Precondition {
         /// The member's peer URL.
         peer_url: String,
     },
+    /// The member does not answer, so it has not come back since the plan was made.
+    StillDown {
+        /// The member's ordinal.
+        ordinal: usize,
+    },
     /// The member serves nothing, as far as can be told from here, or every voter is
     /// healthy and no alarm is raised.
     MayRestart {

@@ -14,10 +14,12 @@ use crate::{
     backup::{
         self, Source, Stored,
         snapshot::{self, Confirmed, Place},
-        store::Location,
+        store::{Location, Store},
     },
     clients::{etcd, progress::report, tunnel},
-    desired::{Desired, RECEIVER, Saving, is_without_clients, reserve_nothing, saver, with_disk},
+    desired::{
+        BUCKET_SECRET, Desired, RECEIVER, Saving, is_without_clients, reserve_nothing, saver, with_disk,
+    },
     engine::execute::{Failure, OnVolume, World as _},
     plan::SnapshotFile,
     value::{
@@ -34,6 +36,8 @@ pub(super) struct Places {
     /// The stack, whose file says how pods reach the bucket.
     pub(super) desired: Option<Desired>,
     prefers_bucket: AtomicBool,
+    /// Whether this program runs in a pod that can reach the bucket, and whose folder does not last.
+    uploads: bool,
     /// How long a pod that saves a snapshot may do nothing.
     idle: Duration,
     /// The sizes of what pods have saved, by address: this machine may not be able to ask.
@@ -45,6 +49,7 @@ impl Places {
         Places {
             prefers_bucket: folder.is_none().into(),
             folder,
+            uploads: false,
             desired: None,
             idle: Duration::ZERO,
             sizes: Mutex::default(),
@@ -57,6 +62,13 @@ impl LiveWorld {
     #[must_use]
     pub fn with_stack(mut self, desired: &Desired, step_timeout: Duration) -> Self {
         (self.snapshots.desired, self.snapshots.idle) = (Some(desired.clone()), step_timeout);
+        self
+    }
+
+    /// Moves every snapshot on to the bucket by itself. One that does not arrive there does not count.
+    #[must_use]
+    pub(crate) fn uploading(mut self) -> Self {
+        self.snapshots.uploads = true;
         self
     }
 
@@ -95,6 +107,10 @@ impl LiveWorld {
         let place = Place { folder, namespace: &self.names.namespace, stack: &self.names.stack };
         let save = async |client| snapshot::save(&client, confirmed, place, saved_at).await;
         let saved = self.download(via, save).await?;
+        if self.snapshots.uploads {
+            let path = self.while_moving(self.upload(&saved.path)).await?;
+            return Ok(Snapshot { path, revision: saved.revision, sha256: saved.sha256, saved_at });
+        }
         let stored = match self.bucket() {
             Some(source) => self.by_pod(&source, source.store_by_pod(&saved, self.snapshots.idle)).await?,
             None => None,
@@ -111,6 +127,21 @@ impl LiveWorld {
             sha256: saved.sha256,
             saved_at,
         })
+    }
+
+    /// Returns its address. The file is deleted in any case: the folder only has room for one.
+    async fn upload(&self, file: &Path) -> Result<String, Failure> {
+        let backup = self.snapshots.desired.as_ref().and_then(|desired| desired.stack.backup.as_ref());
+        let backup =
+            backup.ok_or_else(|| Failure::Refused("the stack file has no `backup.bucket`".to_owned()))?;
+        let authority = Path::new(BUCKET_SECRET).join("ca.crt");
+        let store =
+            Store::of_job(&self.names.namespace, &self.names.stack, backup.bucket.clone(), &authority);
+        let stored = Box::pin(store.keep(file, |_| {})).await;
+        drop(std::fs::remove_file(file));
+        stored
+            .map(|place| place.to_string())
+            .map_err(|error| Failure::Refused(format!("the snapshot was not stored: {error}")))
     }
 
     pub(super) async fn save_from_volume(

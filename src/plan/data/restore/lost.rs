@@ -47,7 +47,7 @@ pub fn is_mostly_lost(desired: &Desired, live: &Live, roster: &Roster<'_>) -> bo
 /// Whether a member can never start again. Its volume may still hold a database.
 pub fn is_lost(live: &Live, known: &Known<'_>) -> bool {
     let cluster = live.journal.found().and_then(|journal| journal.cluster_id);
-    let words = known.pod.and_then(|pod| pod.trouble.as_ref()?.last_words.as_deref());
+    let words = known.last_words();
     // A claim that was bound again may have all its data: only a member that starts shows it.
     let is_certain = |doubt| doubt != Doubt::Unrecorded && (doubt != Doubt::Recreated || known.pod.is_some());
     let are_read = !matches!(live.claims, Lookup::Failed(_));

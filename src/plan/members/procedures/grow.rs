@@ -29,7 +29,7 @@ enum Grow {
 
 pub fn next(state: &State) -> Option<Box<dyn Move>> {
     let unlisted = (0..state.wanted).find(|ordinal| !state.members.contains_key(ordinal))?;
-    Some(invite(state, unlisted))
+    (!state.keeps_size).then(|| invite(state, unlisted))
 }
 
 /// Invites an ordinal, on an unused volume.
@@ -200,6 +200,8 @@ fn start(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
     };
     // A pod that existed before the window opened is waiting out its back-off.
     let again = Action::StartAgain { ordinal, name, peer_url: peer_url.clone() };
+    let is_left_alone = before.keeps_size && replicas == before.replicas;
+    let scale = (!is_left_alone).then(|| sized(inputs, before.recreate, replicas));
     // Without a quorum there is no member list; starting this member restores the quorum.
     let listed = before.quorum.then(|| Precondition::Listed { peer_url: peer_url.clone() });
     let sizes = Precondition::Replicas { one_of: vec![before.replicas, replicas] };
@@ -208,10 +210,7 @@ fn start(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
         after: vec![Wait::Joined { ordinal, peer_url }],
         ..Step::new(
             title,
-            [sized(inputs, before.recreate, replicas), again]
-                .into_iter()
-                .chain(create_pod_directly(inputs, before, ordinal))
-                .collect(),
+            scale.into_iter().chain([again]).chain(create_pod_directly(inputs, before, ordinal)).collect(),
         )
     }
 }

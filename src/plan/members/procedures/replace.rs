@@ -3,7 +3,7 @@
 
 use super::{
     grow,
-    shrink::{remove_member, saved_before},
+    shrink::{remove_member, retire, saved_before},
     state::{Move, Replacing, State, Volume},
 };
 use crate::{
@@ -57,6 +57,12 @@ pub fn dead(state: &State) -> Option<Box<dyn Move>> {
     let stranger = state.unknown_members.first_key_value().map(|(id, _)| Replace::RemoveStranger(*id));
     // A corrupt member still votes, and the removal of the others may need that.
     let ours = state.members.keys().filter(useless).min_by_key(|ordinal| state.corrupt.contains(ordinal));
+    // Someone has scaled them away. They leave as in any shrink, which also takes them out of the journal.
+    let has_no_pod = |ordinal: &&usize| **ordinal >= state.wanted.max(state.replicas);
+    let highest = state.members.keys().next_back().filter(useless).filter(has_no_pod);
+    if let Some(ordinal) = highest.filter(|_| stranger.is_none() && state.corrupt.is_empty()) {
+        return Some(saved_before(state, retire(*ordinal)));
+    }
     let one = stranger.or(ours.map(|ordinal| Replace::Remove(*ordinal)))?;
     Some(saved_before(state, Box::new(one)))
 }

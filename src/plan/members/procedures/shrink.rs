@@ -24,6 +24,9 @@ enum Shrink {
 }
 
 pub fn next(state: &State) -> Option<Box<dyn Move>> {
+    if state.keeps_size {
+        return None;
+    }
     let listed = state.members.keys().next_back().copied();
     let pod = state.replicas.checked_sub(1);
     let recorded = state.recorded_only.last().copied();

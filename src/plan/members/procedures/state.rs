@@ -129,6 +129,8 @@ pub struct State {
     pub joins_wait: bool,
     /// Members that would not survive a restart, because their claims are gone or being deleted.
     pub without_claim: BTreeSet<usize>,
+    /// Whether the replicas are left as they are, because the plan only lets members join again.
+    pub keeps_size: bool,
     /// Whether the cluster is to hibernate.
     pub hibernates: bool,
 }

@@ -1,0 +1,51 @@
+//! Arguments of `guard`.
+
+use std::{path::PathBuf, time::Duration};
+
+use clap::Subcommand;
+
+use super::applying::duration;
+
+/// A pause that nobody remembers must end by itself.
+const LONGEST_PAUSE: Duration = Duration::from_secs(7 * 24 * 3600);
+
+#[derive(Debug, Subcommand)]
+pub enum Guard {
+    /// Keep the guard from repairing for a while
+    ///
+    /// A repair that is under way stops after its current step. The guard still reports.
+    Pause {
+        /// The stack file
+        #[arg(default_value = "stack.toml", value_name = "FILE")]
+        file: PathBuf,
+        /// How long, such as 30m or 2h; at most 168h
+        #[arg(long = "for", default_value = "1h", value_name = "TIME", value_parser = pause)]
+        time: Duration,
+    },
+    /// End a pause, and allow the repairs that the circuit breaker has stopped
+    Resume {
+        /// The stack file
+        #[arg(default_value = "stack.toml", value_name = "FILE")]
+        file: PathBuf,
+    },
+    /// Guard a stack; this is what the guard's pod runs
+    ///
+    /// It connects to the members' pods directly, so it only works inside Kubernetes.
+    Run {
+        /// The stack's namespace
+        #[arg(long, value_name = "NAME")]
+        namespace: String,
+        /// The stack's name
+        #[arg(long, value_name = "NAME")]
+        stack: String,
+    },
+}
+
+fn pause(text: &str) -> Result<Duration, String> {
+    match duration(text)? {
+        time if time <= LONGEST_PAUSE => Ok(time),
+        _ => {
+            Err("a pause lasts at most 168h; for longer, set `mode = \"report\"` under `[guard]`".to_owned())
+        }
+    }
+}

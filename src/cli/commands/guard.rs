@@ -1,0 +1,98 @@
+//! `guard`: what its pod runs, and how a person pauses and resumes it.
+
+use std::{path::Path, time::Duration};
+
+use jiff::SignedDuration;
+use tokio::sync::watch;
+
+use crate::{
+    cli::{
+        arguments::{Global, Guard as Arguments},
+        exit::Exit,
+        files::stacks,
+        terminal::{output::Output, signal::Signals},
+    },
+    desired::Names,
+    engine::{
+        guard::{self, Shared},
+        handle::Handle,
+    },
+    output::render::when,
+    value::object::Kind,
+    world::observed::Lookup,
+};
+
+mod serve;
+
+/// Runs one of the three.
+pub async fn guard(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
+    match arguments {
+        Arguments::Pause { file, time } => pause(file, *time, global, output).await,
+        Arguments::Resume { file } => resume(file, global, output).await,
+        Arguments::Run { namespace, stack } => run(namespace, stack, global, output).await,
+    }
+}
+
+async fn run(namespace: &str, stack: &str, global: &Global, output: &Output) -> Result<Exit, Exit> {
+    let cluster = global.cluster().await.map_err(|error| output.cluster_error(&error))?;
+    let (status, mut signals) = (Shared::new(namespace, stack), Signals::listen());
+    serve::start(status.clone(), global.connection.clock.clone())
+        .await
+        .map_err(|error| output.error(&format!("cannot serve metrics: {error}"), None))?;
+    let log = |line: &str| output.say(&format!("{:.0} {line}", output.now()));
+    log(&format!("etcdctl-stack {} guards {namespace}/{stack}", env!("CARGO_PKG_VERSION")));
+    let (end, ends) = watch::channel(false);
+    let until_signal = async {
+        signals.next().await;
+        end.send_replace(true);
+    };
+    tokio::join!(guard::run(&cluster, &status, &log, ends), until_signal);
+    Ok(Exit::Success)
+}
+
+async fn pause(file: &Path, time: Duration, global: &Global, output: &Output) -> Result<Exit, Exit> {
+    let (cluster, names, target) = guarded(file, global, output).await?;
+    let time = SignedDuration::try_from(time).unwrap_or(SignedDuration::MAX);
+    let pause = cluster.pause_guard(&names, time).await.map_err(|error| output.cluster_error(&error))?;
+    let (stack, until) = (&names.stack, when(pause.until));
+    Ok(output.answer(&format!(
+        "The guard of {stack} repairs nothing until {until}.\nTo end that earlier: etcdctl-stack guard resume {target}\n"
+    )))
+}
+
+async fn resume(file: &Path, global: &Global, output: &Output) -> Result<Exit, Exit> {
+    let (cluster, names, _) = guarded(file, global, output).await?;
+    let (closed, paused) =
+        cluster.resume_guard(&names).await.map_err(|error| output.cluster_error(&error))?;
+    let stack = &names.stack;
+    let closed =
+        closed.iter().map(|repair| format!("The guard of {stack} may make the repair `{repair}` again.\n"));
+    let text: String = paused
+        .map(|_| format!("The guard of {stack} is no longer paused.\n"))
+        .into_iter()
+        .chain(closed)
+        .collect();
+    match text.is_empty() {
+        true => {
+            Ok(output.answer(&format!("The guard of {stack} is not paused, and has stopped no repair.\n")))
+        }
+        false => Ok(output.answer(&text)),
+    }
+}
+
+/// The cluster, the names of a stack that has a guard there, and how commands name its file.
+async fn guarded(file: &Path, global: &Global, output: &Output) -> Result<(Handle, Names, String), Exit> {
+    let loaded = stacks::load(file, output)?;
+    let cluster = global.cluster_for(&loaded).await.map_err(|error| output.cluster_error(&error))?;
+    let (names, target) = (loaded.names(), stacks::target(&loaded, global));
+    // The file may be ahead of the cluster, or behind it.
+    match cluster.reader().object(&names.guard(Kind::ConfigMap)).await {
+        Lookup::Found(_) => Ok((cluster, names, target)),
+        Lookup::Failed(reason) => Err(output.error(&reason, None)),
+        Lookup::Absent => {
+            let help =
+                format!("`etcdctl-stack apply {target}` starts one if the file has a `[guard]` section");
+            Err(output.error(&format!("stack `{}` has no guard", names.stack), Some(&help)))
+        }
+    }
+}

@@ -1,0 +1,43 @@
+//! Events that this tool writes, which `kubectl describe` shows with their object.
+
+use http::Method;
+use jiff::Timestamp;
+use serde_json::json;
+
+use super::{Error, Writer, content::Content};
+use crate::{value::object::ObjectKey, world::observed::guard::GUARD_USER};
+
+/// Longer messages are refused by the API that most readers of Events use.
+const LONGEST: usize = 1024;
+
+impl Writer {
+    /// Creates an Event of the guard. Without the object's UID, `kubectl describe` leaves it out.
+    pub(crate) async fn event(
+        &self,
+        (key, uid): (&ObjectKey, Option<&str>),
+        (reason, message): (&str, &str),
+        is_warning: bool,
+        now: Timestamp,
+    ) -> Result<(), Error> {
+        let (namespace, time) = (key.namespace.as_deref().unwrap_or_default(), format!("{now:.0}"));
+        let body = json!({
+            "apiVersion": "v1",
+            "kind": "Event",
+            // Lists are sorted by name.
+            "metadata": { "name": format!("{}.{:x}", key.name, now.as_nanosecond()), "namespace": namespace },
+            "involvedObject": {
+                "apiVersion": key.kind.api_version(), "kind": key.kind.api_kind(),
+                "namespace": namespace, "name": key.name, "uid": uid,
+            },
+            "type": if is_warning { "Warning" } else { "Normal" },
+            "reason": reason,
+            "message": message[..message.floor_char_boundary(LONGEST)],
+            "source": { "component": GUARD_USER },
+            "firstTimestamp": time,
+            "lastTimestamp": time,
+            "count": 1,
+        });
+        let path = format!("/api/v1/namespaces/{namespace}/events");
+        self.http.send(Method::POST, &path, Content::Json(&body)).await.map(drop)
+    }
+}

@@ -1,0 +1,48 @@
+//! The pause of a guard: two annotations on the lock, which every run may write.
+
+use serde_json::{Value, json};
+
+use super::{Error, Writer, lease::is_ours, path};
+use crate::{desired::Names, world::observed::guard::Pause};
+
+const UNTIL: &str = "etcdctl-stack/guard-paused-until";
+const BY: &str = "etcdctl-stack/guard-paused-by";
+
+pub fn read(lease: &Value) -> Option<Pause> {
+    let text = |name: &str| lease["metadata"]["annotations"][name].as_str();
+    Some(Pause { until: text(UNTIL)?.parse().ok()?, by: text(BY).unwrap_or("somebody").to_owned() })
+}
+
+impl Writer {
+    /// Replaces the pause with what `change` makes of it, whoever holds the lock. Returns the earlier one.
+    ///
+    /// # Errors
+    ///
+    /// [`Error::NotFound`] if the stack has no lock, because it was never applied.
+    pub(crate) async fn change_pause(
+        &self,
+        names: &Names,
+        change: impl Fn(Option<Pause>) -> Option<Pause>,
+    ) -> Result<Option<Pause>, Error> {
+        let (key, mut attempt) = (names.lease(), 0);
+        loop {
+            let mut body = self.http.get(&path::object(&key)).await?.body;
+            is_ours(names, &body)?;
+            let (before, after) = (read(&body), change(read(&body)));
+            let annotations = &mut body["metadata"]["annotations"];
+            match (after, annotations.as_object_mut()) {
+                (after, _) if after == before => return Ok(before),
+                (Some(Pause { until, by }), _) => {
+                    (annotations[UNTIL], annotations[BY]) = (json!(until), json!(by))
+                }
+                (None, all) => {
+                    all.into_iter().for_each(|all| all.retain(|name, _| name != UNTIL && name != BY))
+                }
+            }
+            match self.replace(&key, &body).await {
+                Err(error) if error.is_stale() && attempt < 5 => attempt += 1,
+                answer => return answer.map(|_| before),
+            }
+        }
+    }
+}

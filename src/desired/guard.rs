@@ -1,0 +1,37 @@
+//! The objects of a stack's guard: its mandate, its identity, and its pod.
+//!
+//! Each stack has its own guard. A shared one would hold the key of every authority, and one bad
+//! upgrade would hit every stack.
+
+use serde_json::json;
+
+use super::{Desired, labels};
+use crate::value::object::{Kind, Object};
+
+mod deployment;
+mod mandate;
+mod role;
+
+pub(crate) use deployment::{PORT, SNAPSHOTS, pod_labels};
+pub use mandate::approved;
+pub(crate) use role::{Rule, rules_to_repair};
+
+/// In the order in which they are created.
+pub(super) fn objects(desired: &Desired) -> Vec<Object> {
+    let Desired { stack, names, .. } = desired;
+    let Some(guard) = &stack.guard else { return Vec::new() };
+    let name = names.guard(Kind::ServiceAccount).name;
+    let rules: Vec<_> = role::rules(desired, guard).iter().map(Rule::body).collect();
+    let binding = json!({
+        "roleRef": { "apiGroup": Kind::RbacRole.group_version().0, "kind": "Role", "name": name },
+        "subjects": [{ "kind": "ServiceAccount", "name": name, "namespace": names.namespace }],
+    });
+    let all = [
+        (Kind::ConfigMap, json!({ "data": mandate::data(stack, guard) })),
+        (Kind::ServiceAccount, json!({})),
+        (Kind::RbacRole, json!({ "rules": rules })),
+        (Kind::RoleBinding, binding),
+        (Kind::Deployment, json!({ "spec": deployment::spec(stack, names, guard) })),
+    ];
+    all.map(|(kind, rest)| labels::object(stack, names, names.guard(kind), rest)).into()
+}

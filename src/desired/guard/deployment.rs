@@ -1,0 +1,111 @@
+//! The guard's pod. It has no disruption budget: a drain must never wait for it.
+
+use std::collections::BTreeMap;
+
+use serde_json::{Value, json};
+
+use crate::{
+    desired::{
+        Names,
+        jobs::{append, disk, schedule, tool},
+        stateful_set,
+    },
+    stack::{BucketPods, Guard, Stack},
+    value::object::{Kind, items},
+};
+
+/// Where it serves its metrics.
+pub const PORT: u16 = 2382;
+
+/// Where a snapshot is until it is in the bucket.
+pub const SNAPSHOTS: &str = super::super::SHARED;
+
+/// After how many seconds it leaves a node that does not answer. The default is five minutes.
+const LEAVES_AFTER: u32 = 30;
+
+/// Nothing that selects members or jobs selects it by these.
+pub fn pod_labels(names: &Names) -> BTreeMap<String, String> {
+    [("app.kubernetes.io/name", "etcdctl-stack-guard"), ("app.kubernetes.io/instance", &names.stack)]
+        .map(|(key, value)| (key.to_owned(), value.to_owned()))
+        .into()
+}
+
+pub fn spec(stack: &Stack, names: &Names, guard: &Guard) -> Value {
+    let pods = BucketPods {
+        image: image(guard),
+        secret: guard.bucket_secret.clone(),
+        service_account: Some(names.guard(Kind::ServiceAccount).name),
+    };
+    let mut metadata = schedule::pod_metadata(stack, names, pod_labels(names));
+    metadata["annotations"]["cluster-autoscaler.kubernetes.io/safe-to-evict"] = json!("true");
+    let mut pod = json!({ "metadata": metadata, "spec": placed(stack, names) });
+    let mut container = container(stack, names, &pods);
+    let backup = stack.backup.as_ref().filter(|_| stack.guard_saves_snapshots());
+    if let Some(backup) = backup {
+        container["volumeMounts"] = json!([{ "name": "snapshots", "mountPath": SNAPSHOTS }]);
+        pod["spec"]["volumes"] = json!([{ "name": "snapshots", "emptyDir": {} }]);
+        tool::open_bucket(&mut pod, &mut container, backup, &pods);
+    }
+    let spec = &mut pod["spec"];
+    (spec["serviceAccountName"], spec["serviceAccount"]) =
+        (json!(pods.service_account), json!(pods.service_account));
+    spec["containers"] = json!([container]);
+    if backup.is_some() {
+        disk::request(spec, disk::needed(spec, stack.etcd.quota));
+        disk::reserve_nothing(spec);
+    }
+    json!({
+        "replicas": u8::from(!stack.hibernate),
+        // An old guard must not pass for a new one that does not start.
+        "strategy": { "type": "Recreate" },
+        "revisionHistoryLimit": 2,
+        "selector": { "matchLabels": pod_labels(names) },
+        "template": pod,
+    })
+}
+
+/// The tag follows the tool, so that one plan updates the stack and its guard.
+fn image(guard: &Guard) -> String {
+    let last = guard.image.rsplit('/').next().unwrap_or_default();
+    match last.contains([':', '@']) {
+        true => guard.image.clone(),
+        false => format!("{}:{}", guard.image, env!("CARGO_PKG_VERSION")),
+    }
+}
+
+fn container(stack: &Stack, names: &Names, pods: &BucketPods) -> Value {
+    let mut container = tool::container(stack, pods, "guard", Vec::new());
+    container.as_object_mut().map(|fields| fields.shift_remove("volumeMounts"));
+    let of = [format!("--namespace={}", names.namespace), format!("--stack={}", names.stack)];
+    container["args"] = json!(["guard", "run", of[0], of[1]]);
+    container["resources"]["requests"]["memory"] = json!("32Mi");
+    container["ports"] = json!([{ "name": "metrics", "containerPort": PORT, "protocol": "TCP" }]);
+    container["readinessProbe"] = json!({ "httpGet": { "path": "/readyz", "port": "metrics" } });
+    container
+}
+
+/// Where members may run, but on another node if there is one.
+fn placed(stack: &Stack, names: &Names) -> Value {
+    let members = json!({
+        "topologyKey": "kubernetes.io/hostname",
+        "labelSelector": { "matchLabels": names.selector() },
+    });
+    let mut spec = json!({
+        "enableServiceLinks": false,
+        "securityContext": stateful_set::security(stack),
+        "affinity": { "podAntiAffinity": {
+            "preferredDuringSchedulingIgnoredDuringExecution": [{ "weight": 100, "podAffinityTerm": members }],
+        } },
+    });
+    stateful_set::run_as_members_do(&mut spec, stack);
+    if let Some(nodes) = stack.placement.affinity.as_ref().and_then(|all| all.get("nodeAffinity")) {
+        spec["affinity"]["nodeAffinity"] = nodes.clone();
+    }
+    let taints = ["node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"];
+    // Members may stay on such a node for long, because their volumes are there.
+    let others = items(&spec["tolerations"]).filter(|one| !taints.iter().any(|taint| one["key"] == *taint));
+    spec["tolerations"] = others.cloned().collect();
+    let brief = |key: &str| json!({ "key": key, "operator": "Exists", "effect": "NoExecute", "tolerationSeconds": LEAVES_AFTER });
+    append(&mut spec["tolerations"], taints.map(brief));
+    spec
+}

@@ -1,0 +1,87 @@
+//! The mandate: what was approved for a guard, in a ConfigMap that the guard cannot write.
+//!
+//! The guard rebuilds the stack from the text of the file in the journal. That text alone is no
+//! approval, because the guard writes the journal too. So the mandate has its hash.
+
+use serde_json::{Map, Value, json};
+
+use crate::{
+    stack::{Guard, Stack, StorageKind, parse_stored},
+    value::{
+        object::Object,
+        repair::{MAY, Repair},
+        version::PLAN_SEMANTICS,
+    },
+};
+
+const HASH: &str = "stack-sha256";
+const SEMANTICS: &str = "plan-semantics";
+
+pub fn data(stack: &Stack, guard: &Guard) -> Value {
+    let mut data = Map::new();
+    data.insert("mode".to_owned(), json!(guard.mode_name()));
+    data.insert(format!("{MAY}read"), json!("may read all data in etcd and the keys of the authorities"));
+    for repair in guard.allowed() {
+        data.insert(
+            format!("{MAY}{repair}"),
+            json!(format!("{}, without asking", words(stack, guard, repair))),
+        );
+    }
+    data.insert(HASH.to_owned(), json!(guard.stack_sha256));
+    data.insert(SEMANTICS.to_owned(), json!(PLAN_SEMANTICS.to_string()));
+    Value::Object(data)
+}
+
+fn words(stack: &Stack, guard: &Guard, repair: Repair) -> String {
+    let snapshot = if guard.skip_snapshot { "with no snapshot" } else { "after a snapshot" };
+    let limited = format!("{snapshot}, at most {} times a day", guard.max_replacements);
+    match repair {
+        Repair::LostPod => "may remove a member that has lost its pod, and let it join again".to_owned(),
+        Repair::LostVolume => {
+            format!("may delete the claim of a member whose volume is empty or damaged, {limited}")
+        }
+        Repair::LostNode => format!("may delete the claim of a member whose node was deleted, {limited}"),
+        Repair::Certificates => "may renew certificates that are due, except authorities".to_owned(),
+        Repair::Space => "may defragment a full database, at most 3 times a day".to_owned(),
+        Repair::History => {
+            format!("may delete the history of a full database, {snapshot}, at most 3 times a day")
+        }
+        Repair::Replicas => {
+            "may change the StatefulSet to undo a scale, which lets it run any image in the namespace"
+                .to_owned()
+        }
+        Repair::Sizes => {
+            let sizes: Vec<String> = guard.sizes.iter().map(u8::to_string).collect();
+            let claims = match stack.storage.kind {
+                StorageKind::Volume => format!(", and delete old claims in the way, {limited}"),
+                StorageKind::Memory | StorageKind::Node => String::new(),
+            };
+            format!("may resize the cluster to {} members when it is scaled{claims}", sizes.join(" or "))
+        }
+    }
+}
+
+/// The stack that this text of a file describes, if it is the one in the mandate.
+///
+/// # Errors
+///
+/// Why this program must not act on it.
+pub fn approved(text: &str, mandate: &Object) -> Result<Stack, String> {
+    let (key, data) = (&mandate.key, &mandate.body["data"]);
+    let other_version = "the guard's image must have the version of the tool that applied the stack";
+    let semantics = data[SEMANTICS].as_str().unwrap_or("none");
+    if semantics != PLAN_SEMANTICS.to_string() {
+        return Err(format!(
+            "`{key}` is for plan semantics {semantics}, but this guard has {PLAN_SEMANTICS}: {other_version}"
+        ));
+    }
+    let stack = parse_stored("the journal", text).map_err(|findings| {
+        format!("the stack file in the journal has {}: {other_version}", findings.count())
+    })?;
+    match &stack.stack.guard {
+        Some(guard) if data[HASH] == guard.stack_sha256 => Ok(stack.stack),
+        _ => Err(format!(
+            "the stack file in the journal is not the one that `{key}` approves: run `apply`, and note that {other_version}"
+        )),
+    }
+}

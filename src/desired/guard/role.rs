@@ -1,0 +1,109 @@
+//! The least permissions for the repairs that are named: by name, wherever Kubernetes allows that.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde_json::{Value, json};
+
+use crate::{
+    desired::Desired,
+    stack::Guard,
+    value::{
+        object::{Kind, ObjectKey},
+        repair::Repair,
+    },
+};
+
+/// One rule of a Role.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Rule {
+    pub group: &'static str,
+    pub resource: &'static str,
+    pub verbs: &'static [&'static str],
+    /// Empty for every object.
+    pub names: BTreeSet<String>,
+}
+
+impl Rule {
+    fn of_any(kind: Kind, verbs: &'static [&'static str]) -> Self {
+        Rule { group: kind.group_version().0, resource: kind.plural(), verbs, names: BTreeSet::new() }
+    }
+
+    /// One for each kind among the objects.
+    fn named(verbs: &'static [&'static str], keys: impl IntoIterator<Item = ObjectKey>) -> Vec<Self> {
+        let mut kinds: BTreeMap<Kind, BTreeSet<String>> = BTreeMap::new();
+        for key in keys {
+            kinds.entry(key.kind).or_default().insert(key.name);
+        }
+        kinds.into_iter().map(|(kind, names)| Rule { names, ..Rule::of_any(kind, verbs) }).collect()
+    }
+
+    pub(super) fn body(&self) -> Value {
+        let mut body =
+            json!({ "apiGroups": [self.group], "resources": [self.resource], "verbs": self.verbs });
+        if !self.names.is_empty() {
+            body["resourceNames"] = json!(self.names);
+        }
+        body
+    }
+}
+
+/// All rules of the guard's Role.
+pub fn rules(desired: &Desired, guard: &Guard) -> Vec<Rule> {
+    let names = &desired.names;
+    let events = Rule { group: "", resource: "events", verbs: &["create"], names: BTreeSet::new() };
+    let mut all = Rule::named(&["get"], read(desired));
+    all.extend(Rule::named(&["list", "watch"], [names.journal(), names.stateful_set()]));
+    all.push(Rule::of_any(Kind::Pod, &["get", "list", "watch"]));
+    all.extend([Rule::of_any(Kind::PersistentVolumeClaim, &["get", "list"]), events]);
+    all.extend(rules_to_repair(desired, guard.allowed()));
+    all
+}
+
+/// Every object that is read by its name.
+fn read(desired: &Desired) -> Vec<ObjectKey> {
+    let Desired { stack, names, .. } = desired;
+    let here = |kind: Kind, name: &str| ObjectKey::new(kind, &names.namespace, name);
+    let own = [Kind::ConfigMap, Kind::ServiceAccount, Kind::RbacRole, Kind::RoleBinding, Kind::Deployment];
+    let provided = names.provided();
+    let trusted = provided.values().filter_map(|one| one.trust.as_ref()).map(|one| here(one.kind, &one.name));
+    let users = stack.auth.iter().flat_map(|auth| auth.users.values());
+    let passwords = users.filter_map(|user| Some(here(Kind::Secret, user.password_secret.as_ref()?)));
+    (desired.objects().into_iter().map(|object| object.key.clone()))
+        .chain(own.map(|kind| names.guard(kind)))
+        .chain([names.journal(), names.lease()])
+        .chain(provided.keys().cloned())
+        .chain(trusted)
+        .chain(names.imported())
+        .chain(passwords)
+        .chain(names.root_password().map(|(key, _)| key))
+        .collect()
+}
+
+/// The rules for what these repairs write; none without a repair.
+pub fn rules_to_repair(desired: &Desired, repairs: impl IntoIterator<Item = Repair>) -> Vec<Rule> {
+    let Desired { stack, names, .. } = desired;
+    let most = stack.sizes().and_then(BTreeSet::last).copied().unwrap_or(stack.members);
+    let members = || 0..usize::from(most);
+    let (mut update, mut patch, mut delete) = (Vec::new(), Vec::new(), Vec::new());
+    for repair in repairs {
+        update.extend([names.journal(), names.lease()]);
+        if repair.replaces() || matches!(repair, Repair::LostPod | Repair::Sizes) {
+            patch.push(names.bootstrap());
+            delete.extend(members().map(|ordinal| names.pod(ordinal)));
+        }
+        if repair.deletes_claims(names.data_in_pods) {
+            patch.extend(members().map(|ordinal| names.claim(ordinal)));
+            delete.extend(members().map(|ordinal| names.claim(ordinal)));
+        }
+        if repair == Repair::Certificates {
+            let leaves = desired.secrets.iter().filter(|secret| secret.authority.is_some());
+            patch.extend(leaves.map(|secret| secret.object.key.clone()));
+        }
+        patch.extend(repair.scales().then(|| names.stateful_set()));
+        if repair == Repair::Sizes {
+            patch.extend(desired.following_the_size());
+        }
+    }
+    let all: [(&[&str], _); 3] = [(&["update"], update), (&["patch"], patch), (&["delete"], delete)];
+    all.into_iter().flat_map(|(verbs, keys)| Rule::named(verbs, keys)).collect()
+}

@@ -1,0 +1,196 @@
+//! One task of a guard, under the lock: an ordinary run, and what is recorded of how it ended.
+
+use std::time::Duration;
+
+use crate::{
+    desired::{Names, Window},
+    engine::execute::{Failure, Options, Stop, World, act_alone, execute, finished},
+    plan::{
+        Action, Plan, action_hashes,
+        guard::{Notice, Reason, Task},
+        resumes,
+    },
+    report::{Event, Outcome},
+    world::observed::{
+        Journal, Lookup, Pod, Trouble,
+        guard::{Breaker, Proofs},
+    },
+};
+
+/// How long one wait may take, as by default for a person.
+pub(super) const STEP_TIMEOUT: Duration = Duration::from_secs(10 * 60);
+
+/// How a task has ended.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Ended {
+    /// All of it is done.
+    Completed,
+    /// It has stopped for a person, another guard or the end of its pod.
+    Yielded,
+    /// It has met the next fault. That is no failure.
+    Disturbed(String),
+    /// It has stopped with this error.
+    Failed(String),
+}
+
+impl Ended {
+    /// As the label of a metric.
+    pub fn label(&self) -> &'static str {
+        match self {
+            Ended::Completed => "completed",
+            Ended::Yielded => "yielded",
+            Ended::Disturbed(_) => "disturbed",
+            Ended::Failed(_) => "failed",
+        }
+    }
+
+    /// What people are told of it.
+    pub(super) fn notices(&self, proofs: &Proofs) -> Vec<Notice> {
+        let (reason, words) = match self {
+            Ended::Completed => (Reason::RepairCompleted, "is done".to_owned()),
+            Ended::Yielded => (Reason::RepairBlocked, "was asked to stop".to_owned()),
+            Ended::Disturbed(why) => (Reason::RepairBlocked, format!("has met another fault: {why}")),
+            Ended::Failed(why) => (Reason::RepairFailed, format!("has failed: {why}")),
+        };
+        let next = if *self == Ended::Completed { "history" } else { "plan" };
+        let one = |(repair, proof): (_, &String)| {
+            Notice::about(
+                reason,
+                repair,
+                &format!("{proof}. The run {words}. See `etcdctl-stack {next} FILE`"),
+            )
+        };
+        proofs.iter().map(|(repair, proof)| one((*repair, proof))).collect()
+    }
+}
+
+/// Carries out a task as `who`, who holds the lock.
+pub async fn carry_out<W: World>(
+    task: &Task,
+    names: &Names,
+    world: &W,
+    who: &str,
+    stop: &Stop,
+    events: &mut dyn FnMut(Event),
+) -> Ended {
+    let done = match task {
+        Task::Repair(proofs, plan) => repair(proofs, plan, names, world, who, stop, events).await,
+        Task::OpenBreaker(repair, reason) => {
+            let breaker = Breaker { at: world.now(), reason: reason.clone() };
+            let open = |journal: &mut Journal| drop(journal.guard.breakers.insert(*repair, breaker));
+            record(world, open).await.map(|()| Ended::Completed)
+        }
+    };
+    done.unwrap_or_else(|failure| Ended::Failed(failure.to_string()))
+}
+
+async fn repair<W: World>(
+    proofs: &Proofs,
+    plan: &Plan,
+    names: &Names,
+    world: &W,
+    who: &str,
+    stop: &Stop,
+    events: &mut dyn FnMut(Event),
+) -> Result<Ended, Failure> {
+    let journal = world.journal().await?;
+    let options = options(&journal, plan, who);
+    let before = pods(&journal, names, world).await;
+    let outcome = match plan.steps.is_empty() && journal.unfinished().is_some() && plan.guard == journal.guard
+    {
+        // What was left of it has happened by itself, or is no longer needed.
+        true => {
+            world.hold_lock().await?;
+            finished(world).await.map(|()| Outcome::Completed)?
+        }
+        false => execute(plan, names, world, &options, stop, events).await.outcome,
+    };
+    let ended = match outcome {
+        Outcome::Completed => Ended::Completed,
+        Outcome::LockLost(_) => return Ok(Ended::Yielded),
+        Outcome::Interrupted | Outcome::BrokenOff { .. } => Ended::Yielded,
+        Outcome::Stopped { reason, .. } if is_disturbed(plan, names, &before, world).await => {
+            Ended::Disturbed(reason)
+        }
+        Outcome::Stopped { reason, .. } => Ended::Failed(reason),
+    };
+    if ended != Ended::Completed {
+        seal(plan, names, world, &options).await;
+    }
+    let count = |journal: &mut Journal| match &ended {
+        Ended::Completed => journal.guard.failures.retain(|repair, _| !proofs.contains_key(repair)),
+        Ended::Failed(reason) => {
+            proofs.keys().for_each(|repair| journal.guard.fail(*repair, reason, world.now()))
+        }
+        Ended::Yielded | Ended::Disturbed(_) => {}
+    };
+    record(world, count).await?;
+    Ok(ended)
+}
+
+/// The run applies the same stack file as the last one. If it goes on with that one, it keeps its digest, and
+/// with that its snapshot.
+fn options(journal: &Journal, plan: &Plan, who: &str) -> Options {
+    let resumed = journal.unfinished().filter(|run| resumes(&run.actions, &action_hashes(&plan.steps)));
+    let digest = resumed.map(|run| &run.digest).or(plan.digest.as_ref().map(|digest| &digest.0));
+    Options {
+        approved: digest.cloned().unwrap_or_default(),
+        steps_before: 0,
+        who: who.to_owned(),
+        tool_version: env!("CARGO_PKG_VERSION").to_owned(),
+        stack: journal.run.as_ref().map(|run| run.stack.clone()).unwrap_or_default(),
+        step_timeout: STEP_TIMEOUT,
+    }
+}
+
+/// Changes the journal, and writes it if that makes a difference.
+async fn record<W: World>(world: &W, change: impl FnOnce(&mut Journal)) -> Result<(), Failure> {
+    let before = world.journal().await?;
+    let mut after = before.clone();
+    change(&mut after);
+    if after == before {
+        return Ok(());
+    }
+    world.hold_lock().await?;
+    world.write_journal(&after).await
+}
+
+/// Leaves no bootstrap list open for whoever comes next. The last one of every plan is the sealed one.
+async fn seal<W: World>(plan: &Plan, names: &Names, world: &W, options: &Options) {
+    let is_list =
+        |action: &&Action| matches!(action, Action::Apply { object, .. } if object.key == names.bootstrap());
+    let Some(sealing) = plan.steps.iter().flat_map(|step| &step.actions).rfind(is_list) else { return };
+    let list = world.object(&names.bootstrap()).await;
+    if list.found().is_none_or(|list| Window::read(names, list) != Some(Window::Sealed)) {
+        act_alone(sealing, names, world, options).await;
+    }
+}
+
+/// The pods of the recorded members.
+async fn pods<W: World>(journal: &Journal, names: &Names, world: &W) -> Vec<(usize, Lookup<Pod>)> {
+    let ordinals = journal.members.keys().filter_map(|name| names.ordinal_named(name));
+    futures::future::join_all(ordinals.map(async |ordinal| (ordinal, world.pod(ordinal).await))).await
+}
+
+/// Whether something else has taken a pod away during the run, as the next eviction of a drain does.
+async fn is_disturbed<W: World>(
+    plan: &Plan,
+    names: &Names,
+    before: &[(usize, Lookup<Pod>)],
+    world: &W,
+) -> bool {
+    for (ordinal, before) in before {
+        let (before, now) = (before.found().filter(|pod| !pod.terminating), world.pod(*ordinal).await);
+        let is_gone = |before: &Pod| {
+            now.is_absent() || now.found().is_some_and(|now| now.uid != before.uid || now.terminating)
+        };
+        let is_empty = now.found().and_then(|pod| pod.trouble.as_ref()).is_some_and(Trouble::shows_loss);
+        // The run itself deletes the pod of a member that it replaces.
+        let is_replaced = plan.intended.replace.contains_key(&names.member(*ordinal));
+        if before.is_some_and(is_gone) && (!is_replaced || names.data_in_pods && is_empty) {
+            return true;
+        }
+    }
+    false
+}

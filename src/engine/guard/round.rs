@@ -1,0 +1,218 @@
+//! One round of a guard: it reads what was approved, observes, and does the task that is due.
+
+use std::time::Duration;
+
+use futures::future::join;
+use tokio::time::sleep;
+
+use super::{Ended, Guard, carry_out, pace::Next, repair::STEP_TIMEOUT};
+use crate::{
+    clients::kubernetes::{Error, Since},
+    desired::{
+        Desired, Names,
+        guard::{SNAPSHOTS, approved, rules_to_repair},
+    },
+    engine::{
+        execute::{LiveWorld, Stop},
+        identity,
+        observe::from_beside,
+    },
+    plan::guard::{Decision, Inactive, Notice, Reason, Task, decide},
+    report::Event,
+    stack::Stack,
+    value::{object::Kind, repair::Repair},
+    world::observed::Lookup,
+};
+
+/// How long a step may go on after a person has asked for the lock. Its pod may be waiting for a node.
+const GRACE: Duration = Duration::from_secs(15);
+
+/// Why the guard does nothing in this round.
+struct StoodDown(Inactive, String);
+
+impl From<Error> for StoodDown {
+    fn from(error: Error) -> Self {
+        match error {
+            Error::NewerJournal { .. } => StoodDown(Inactive::Mandate, error.to_string()),
+            Error::Forbidden(_) => StoodDown(Inactive::Forbidden, format!("{error}. {PUTS_BACK}")),
+            _ => StoodDown(Inactive::Unreadable, error.to_string()),
+        }
+    }
+}
+
+const PUTS_BACK: &str = "`etcdctl-stack apply FILE` puts the guard's objects back";
+
+impl Guard<'_> {
+    pub(super) async fn round(&mut self) -> Next {
+        let StoodDown(why, words) = match self.try_round().await {
+            Ok(next) => return next,
+            Err(stood_down) => stood_down,
+        };
+        // The same change would wake it again and again.
+        self.since = Since::default();
+        self.status.get().stand_down(why);
+        self.tell_changes([Notice::stood_down(words)], false).await;
+        Next::Soon(None)
+    }
+
+    async fn try_round(&mut self) -> Result<Next, StoodDown> {
+        let Some((desired, decision)) = self.look().await? else { return Ok(Next::Soon(None)) };
+        self.tell_changes(decision.notices, decision.is_calm).await;
+        let Some(task) = decision.task else {
+            return Ok(match decision.inactive {
+                _ if !decision.is_calm => Next::Soon(decision.again_at),
+                Some(_) => Next::Aside,
+                None => Next::Idle,
+            });
+        };
+        self.has_permissions(&desired, &task).await?;
+        let (reader, writer, clock) = (self.reader.clone(), self.writer.clone(), self.handle.machine_clock());
+        let folder = Some(SNAPSHOTS.into());
+        let locked = LiveWorld::locked(
+            reader,
+            writer,
+            desired.names.clone(),
+            &self.who,
+            clock,
+            identity::is_dead,
+            folder,
+        );
+        let world = match locked.await {
+            Ok(world) => world.with_stack(&desired, STEP_TIMEOUT).uploading(),
+            Err(Error::Locked { .. } | Error::Unrenewed { .. }) => {
+                return Ok(Next::Soon(self.handle.now().checked_add(Duration::from_secs(3)).ok()));
+            }
+            Err(error) => return Err(error.into()),
+        };
+        let done = self.under_the_lock(&desired, &world).await;
+        world.unlock().await;
+        done.map(|()| Next::AtOnce)
+    }
+
+    /// Observes and decides. `None` while a person's run is about to write another mandate.
+    async fn look(&mut self) -> Result<Option<(Desired, Decision)>, StoodDown> {
+        let Some(stack) = self.approved().await? else { return Ok(None) };
+        self.names = Names::of(&stack);
+        self.since = self.reader.since_now(&self.names).await?;
+        let (desired, observed, pulse) = from_beside(&self.reader, &stack).await?;
+        let now = self.handle.now();
+        let decision = decide(&desired, &observed, &mut self.waits, now);
+        let set = observed.live.object(&self.names.stateful_set());
+        (self.told.about, self.pulse) = (set.and_then(|set| set.uid()).map(str::to_owned), pulse);
+        // The stack file may have changed between the two reads of the journal.
+        let text =
+            observed.live.journal.found().and_then(|journal| Some(journal.run.as_ref()?.stack.as_str()));
+        let mandate = observed.live.object(&self.names.guard(Kind::ConfigMap));
+        let is_approved =
+            text.zip(mandate).is_some_and(|(text, mandate)| approved(text, mandate) == Ok(stack));
+        self.status.get().observe(desired.clone(), observed, &decision, now);
+        Ok((is_approved || decision.task.is_none()).then_some((desired, decision)))
+    }
+
+    /// The stack that was last applied, if its mandate allows this program to act on it.
+    async fn approved(&mut self) -> Result<Option<Stack>, StoodDown> {
+        let (key, unreadable) = (self.names.guard(Kind::ConfigMap), Inactive::Unreadable);
+        let (journal, mandate) = join(self.reader.journal(&self.names), self.reader.object(&key)).await;
+        let gone = |key| StoodDown(Inactive::Mandate, format!("`{key}` does not exist. {PUTS_BACK}"));
+        let (journal, mandate) = match (journal?, mandate) {
+            (Lookup::Found((journal, _)), Lookup::Found(mandate)) => (journal, mandate),
+            (Lookup::Failed(why), _) | (_, Lookup::Failed(why)) => return Err(StoodDown(unreadable, why)),
+            (Lookup::Absent, _) => return Err(gone(self.names.journal())),
+            (_, Lookup::Absent) => return Err(gone(key)),
+        };
+        let why = match approved(journal.run.as_ref().map_or("", |run| &run.stack), &mandate) {
+            Ok(stack) => return Ok(Some(stack)),
+            Err(why) => why,
+        };
+        let holder = self.reader.lease(&self.names).await;
+        let in_progress = journal.unfinished().zip(holder.found());
+        if in_progress
+            .is_some_and(|(run, holder)| run.who == holder.identity && holder.until > self.handle.now())
+        {
+            self.since = Since::default();
+            self.status.get().stand_down(Inactive::RunInProgress);
+            return Ok(None);
+        }
+        let set = self.reader.object(&self.names.stateful_set()).await;
+        self.told.about = set.found().and_then(|set| set.uid()).map(str::to_owned);
+        Err(StoodDown(Inactive::Mandate, why))
+    }
+
+    /// A run that would be refused halfway does not begin.
+    async fn has_permissions(&self, desired: &Desired, task: &Task) -> Result<(), StoodDown> {
+        let repairs: Vec<Repair> = match task {
+            Task::Repair(proofs, _) => proofs.keys().copied().collect(),
+            Task::OpenBreaker(..) => return Ok(()),
+        };
+        let lacking = self.reader.lacking(&desired.names, &rules_to_repair(desired, repairs)).await?;
+        let lacking: Vec<String> =
+            lacking.iter().map(|one| format!("{} {}", one.verb, one.resource)).collect();
+        match lacking.is_empty() {
+            true => Ok(()),
+            false => Err(Error::Forbidden(format!(
+                "a repair is due, but the guard may not {}",
+                lacking.join(", ")
+            ))
+            .into()),
+        }
+    }
+
+    /// Decides again, now that nobody else can change anything, and does that.
+    async fn under_the_lock(&mut self, locked_for: &Desired, world: &LiveWorld) -> Result<(), StoodDown> {
+        let again = self.look().await?.filter(|(desired, _)| desired.stack == locked_for.stack);
+        let Some(task) = again.and_then(|(_, decision)| decision.task) else { return Ok(()) };
+        let proofs = match &task {
+            Task::Repair(proofs, _) => proofs.clone(),
+            Task::OpenBreaker(..) => Default::default(),
+        };
+        for (repair, proof) in &proofs {
+            let words = format!("{proof}. `etcdctl-stack guard pause FILE` stops the repair");
+            self.tell(&Notice::about(Reason::RepairStarted, *repair, &words)).await;
+        }
+        let stop = Stop::default();
+        let mut log = |event| describe(event).into_iter().for_each(|line| (self.log)(&line));
+        let ended: Ended = tokio::select! {
+            ended = Box::pin(carry_out(&task, &self.names, world, &self.who, &stop, &mut log)) => ended,
+            never = self.listen(&stop) => match never {},
+        };
+        for notice in ended.notices(&proofs) {
+            self.tell(&notice).await;
+        }
+        self.status.get().count(proofs.into_keys(), ended.label());
+        Ok(())
+    }
+
+    /// Stops the run after its step if a person asks for that, and at once if the pod is to end.
+    async fn listen(&self, stop: &Stop) -> std::convert::Infallible {
+        let asked = async {
+            while !self
+                .reader
+                .lease_and_pause(&self.names)
+                .await
+                .1
+                .is_some_and(|pause| pause.until > self.handle.now())
+            {
+                sleep(Duration::from_secs(1)).await;
+            }
+            stop.ask();
+            sleep(GRACE).await;
+        };
+        let mut ends = self.ends.clone();
+        tokio::select! {
+            () = asked => {}
+            _ = ends.wait_for(|ends| *ends) => {}
+        }
+        while stop.ask() < 2 {}
+        std::future::pending().await
+    }
+}
+
+fn describe(event: Event) -> Option<String> {
+    match event {
+        Event::StepStart { number, of, title } => Some(format!("step {number} of {of}: {title}")),
+        Event::StepProgress { number, waiting_for } => Some(format!("step {number} waits for {waiting_for}")),
+        Event::StepNote { number, text } => Some(format!("step {number}: {text}")),
+        Event::StepSaved { number, path } => Some(format!("step {number} has saved {path}")),
+        Event::StepTransfer { .. } | Event::StepComplete { .. } | Event::ClusterDown { .. } => None,
+    }
+}

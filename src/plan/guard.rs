@@ -1,0 +1,241 @@
+//! What a guard does next: only a repair that is named, only on proof, and only as an ordinary plan.
+//!
+//! ```text
+//! standing   whether it may act at all: people come first
+//! proofs     what is proven to be needed, and what is wrong without a proof
+//! waits      for how long that has been so
+//! limits     how often it was done before, and the circuit breaker
+//! vetting    the fixed list of what the plan of each repair may contain
+//! ```
+//!
+//! [`decide`] is called for every observation, and once more under the lock.
+
+use std::collections::BTreeSet;
+
+use jiff::Timestamp;
+
+use super::{Intent, Plan, Scope, plan};
+use crate::{
+    desired::Desired,
+    value::repair::Repair,
+    world::{
+        observed::{
+            Journal, Observed,
+            guard::{DAY, Proofs},
+        },
+        roster::Roster,
+    },
+};
+
+mod limits;
+mod notice;
+mod proofs;
+mod standing;
+mod vetting;
+mod waits;
+
+use limits::Limited;
+pub use notice::{Notice, Reason};
+use proofs::Need;
+pub use standing::Inactive;
+pub use waits::Waits;
+
+/// What a guard makes of one observation.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Decision {
+    /// What it does now, if anything.
+    pub task: Option<Task>,
+    /// Why it does not act, whatever is wrong.
+    pub inactive: Option<Inactive>,
+    /// The repairs that are proven to be needed or unfinished, whether or not they are allowed.
+    pub needed: BTreeSet<Repair>,
+    /// What people should know.
+    pub notices: BTreeSet<Notice>,
+    /// When something that waits is due.
+    pub again_at: Option<Timestamp>,
+    /// Whether nothing calls for another look soon.
+    pub is_calm: bool,
+}
+
+/// Something that a guard does under the lock.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub enum Task {
+    /// It carries out the plan of these repairs.
+    Repair(Proofs, Box<Plan>),
+    /// It stops a repair, for this reason.
+    OpenBreaker(Repair, String),
+}
+
+/// What decisions are made from.
+#[derive(Clone, Copy)]
+struct Scene<'a> {
+    desired: &'a Desired,
+    observed: &'a Observed,
+    roster: &'a Roster<'a>,
+    journal: &'a Journal,
+    now: Timestamp,
+}
+
+/// Decides. `desired` is the approved stack after [`settle`](super::settle()), and `observed` has a
+/// proposal for each of its objects.
+pub fn decide(desired: &Desired, observed: &Observed, waits: &mut Waits, now: Timestamp) -> Decision {
+    let mut decision = Decision::default();
+    let (roster, no_journal) = (&Roster::of(&desired.names, observed), Journal::default());
+    let journal = observed.live.journal.found().unwrap_or(&no_journal);
+    let scene = Scene { desired, observed, roster, journal, now };
+    if let Some((why, words)) = standing::stands_down(scene) {
+        decision.inactive = Some(why);
+        decision.notices.extend(words.map(Notice::stood_down));
+        // What a person does looks like damage, and must not count towards any wait.
+        if why != Inactive::Paused {
+            (*waits, decision.is_calm) = (Waits::default(), why != Inactive::Unreadable);
+            return decision;
+        }
+    }
+    let (needs, concerns) = (proofs::needs(scene, waits), proofs::concerns(scene));
+    let begun = journal.unfinished().map(|run| run.intended.repairs.clone()).unwrap_or_default();
+    waits.keep_only(scene, &needs, &concerns);
+    decision.needed = needs.iter().map(|need| need.repair).chain(begun.keys().copied()).collect();
+    decision.is_calm = decision.needed.is_empty() && concerns.iter().all(|concern| concern.wait.is_zero());
+    decision.notices.extend(needs.iter().map(|need| Notice::needed(scene, need)));
+    decision
+        .notices
+        .extend(journal.guard.breakers.iter().map(|(repair, open)| Notice::breaker(*repair, open)));
+    for concern in &concerns {
+        let is_due = decision.is_due(waits.until(&concern.key, concern.wait, now), now);
+        decision.notices.extend(is_due.then(|| Notice::unproven(concern)));
+    }
+    let due = decision.due(scene, waits, &needs, &begun);
+    if decision.inactive.is_none() && decision.task.is_none() {
+        decision.choose(scene, &due, begun);
+    }
+    if decision.inactive.is_some()
+        || !desired.stack.guard.as_ref().is_some_and(|guard| guard.allowed().count() > 0)
+    {
+        decision.task = None;
+    }
+    decision.inactive = decision.inactive.or(roster.serves_unseen().then_some(Inactive::Unreachable));
+    decision
+}
+
+impl Decision {
+    /// Whether a time has come. If not, the guard looks again then.
+    fn is_due(&mut self, time: Timestamp, now: Timestamp) -> bool {
+        if time > now {
+            self.again_at = Some(self.again_at.map_or(time, |other| other.min(time)));
+        }
+        time <= now
+    }
+
+    /// Whether the limits allow a repair now. If not, says why.
+    fn is_within_limits(&mut self, scene: Scene<'_>, repair: Repair, needs: &[&Need]) -> bool {
+        match limits::limited(scene, repair, needs) {
+            None => return true,
+            Some(Limited::Stopped) => {}
+            Some(Limited::UsedUp(reason)) => self.task = Some(Task::OpenBreaker(repair, reason)),
+            Some(Limited::Until(time, why)) => {
+                self.is_due(time, scene.now);
+                self.notices.insert(Notice::blocked(repair, &why, needs));
+            }
+        }
+        false
+    }
+
+    /// The needs that nothing holds up. A repair is made for all of its subjects, or for none.
+    fn due<'a>(
+        &mut self,
+        scene: Scene<'_>,
+        waits: &mut Waits,
+        all: &'a [Need],
+        begun: &Proofs,
+    ) -> Vec<&'a Need> {
+        let mut due = Vec::new();
+        for repair in Repair::ALL.iter().copied() {
+            let needs: Vec<&Need> = all.iter().filter(|need| need.repair == repair).collect();
+            // What is under way goes on by its plan, whatever the cluster looks like in between.
+            let goes_on = begun.contains_key(&repair) && (repair.defragments() || repair == Repair::Sizes);
+            let ends = needs.iter().map(|need| waits.until(&need.key(), need.wait, scene.now)).max();
+            let Some(ends) = ends.filter(|_| scene.is_named(repair)) else { continue };
+            let has_waited = self.is_due(ends, scene.now);
+            if let Some(why) = needs.iter().find_map(|need| need.obstacle.as_ref()).filter(|_| !goes_on) {
+                self.notices.insert(Notice::blocked(repair, why, &needs));
+            } else if has_waited && self.is_within_limits(scene, repair, &needs) {
+                due.extend(needs);
+            }
+        }
+        due
+    }
+
+    /// Plans everything that is due or unfinished. Certificates come first and alone, because members
+    /// may not answer until they are renewed.
+    fn choose(&mut self, scene: Scene<'_>, due: &[&Need], mut begun: Proofs) {
+        let (leaves, others): (Vec<&Need>, Vec<&Need>) =
+            due.iter().partition(|need| need.repair == Repair::Certificates);
+        if !leaves.is_empty() {
+            self.task = self.try_to(scene, &leaves, Proofs::new());
+        }
+        if begun.len() > 1 || !others.is_empty() {
+            begun.remove(&Repair::Certificates);
+        }
+        if self.task.is_none()
+            && !(others.is_empty() && begun.is_empty())
+            && begun.keys().all(|repair| self.is_within_limits(scene, *repair, &[]))
+        {
+            self.task = self.try_to(scene, &others, begun);
+        }
+    }
+
+    /// The repair, unless its plan is blocked or has more in it than it may.
+    fn try_to(&mut self, scene: Scene<'_>, needs: &[&Need], begun: Proofs) -> Option<Task> {
+        let Scene { desired, observed, now, .. } = scene;
+        let (scope, mut intent) = request(scene, needs, begun);
+        intent.scope = Some(scope.clone());
+        let mut plan = plan(desired, observed, &intent, now);
+        if let Some(why) = vetting::objection(scene, &scope, &plan) {
+            self.notices.extend(scope.repairs.keys().map(|repair| Notice::blocked(*repair, &why, needs)));
+            return None;
+        }
+        plan.guard.counted.retain(|one| now.duration_since(one.at) < DAY);
+        plan.guard.counted.extend(needs.iter().filter_map(|need| limits::counted(scene, need)));
+        Some(Task::Repair(scope.repairs, Box::new(plan)))
+    }
+}
+
+/// What a person would type for these needs, and what the plan is limited to.
+fn request(scene: Scene<'_>, needs: &[&Need], begun: Proofs) -> (Scope, Intent) {
+    let Scene { desired, roster, .. } = scene;
+    let mut scope = Scope { repairs: begun, recreate: needs.iter().find_map(|need| need.recreate) };
+    for repair in needs.iter().map(|need| need.repair) {
+        let proofs = needs.iter().filter(|need| need.repair == repair).map(|need| need.proof.as_str());
+        scope.repairs.insert(repair, proofs.collect::<Vec<_>>().join("; "));
+    }
+    if scope.recreate.is_some() {
+        scope.repairs.retain(|repair, _| *repair == Repair::LostVolume);
+        scope.repairs.values_mut().for_each(|proof| proof.push_str("; only its pod is recreated for now"));
+    }
+    // Members without volumes lose their data when they are scaled away.
+    if scope.has(Repair::Replicas) && scene.is_named(Repair::LostPod) && proofs::has_lost_pods(scene) {
+        scope.repairs.entry(Repair::LostPod).or_insert_with(|| "a scale has deleted pods".to_owned());
+    }
+    let shrinks = roster.members().skip(desired.stack.members.into()).any(|known| known.listed.is_some());
+    let saves = |repair: Repair| {
+        repair.needs_snapshot(desired.names.data_in_pods) && !(repair == Repair::Sizes && shrinks)
+    };
+    let replaced = needs.iter().filter(|need| need.repair.replaces() && scope.recreate.is_none());
+    let intent = Intent {
+        replace: replaced.map(|need| need.subject.clone()).collect(),
+        skip_snapshot: !scope.any(saves)
+            || desired.stack.guard.as_ref().is_some_and(|guard| guard.skip_snapshot),
+        ..Intent::default()
+    };
+    (scope, intent)
+}
+
+impl Scene<'_> {
+    /// Whether the stack file names a repair, in either mode.
+    fn is_named(&self, repair: Repair) -> bool {
+        self.desired.stack.guard.as_ref().is_some_and(|guard| guard.repairs.contains(&repair))
+    }
+}

@@ -1,0 +1,106 @@
+//! What a guard tells people. Each notice names the proof, and what a person would run.
+
+use std::fmt;
+
+use super::{
+    Scene,
+    proofs::{Concern, Need},
+};
+use crate::{value::repair::Repair, world::observed::guard::Breaker};
+
+/// One thing to know, which becomes an Event.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub struct Notice {
+    /// What kind of thing.
+    pub reason: Reason,
+    /// The repair that it is about, if any.
+    pub repair: Option<Repair>,
+    /// In words.
+    pub message: String,
+}
+
+/// The reason of an Event.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub enum Reason {
+    /// There is a proof.
+    RepairNeeded,
+    /// The replicas are not a size that the cluster can have.
+    ScaleRefused,
+    /// A run begins.
+    RepairStarted,
+    /// It has finished.
+    RepairCompleted,
+    /// It has stopped with an error.
+    RepairFailed,
+    /// Something is wrong, and the guard cannot repair it now.
+    RepairBlocked,
+    /// A repair is stopped until a person resumes it.
+    BreakerOpened,
+    /// The guard does nothing.
+    GuardStoodDown,
+}
+
+impl fmt::Display for Reason {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        fmt::Debug::fmt(self, f)
+    }
+}
+
+impl Notice {
+    /// A notice about a repair.
+    pub fn about(reason: Reason, repair: Repair, words: &str) -> Self {
+        Notice { reason, repair: Some(repair), message: format!("{repair}: {words}") }
+    }
+
+    /// The guard does nothing, for this reason.
+    pub fn stood_down(message: String) -> Self {
+        Notice { reason: Reason::GuardStoodDown, repair: None, message }
+    }
+
+    /// Whether all is well as far as this notice goes.
+    pub fn is_good_news(&self) -> bool {
+        matches!(self.reason, Reason::RepairStarted | Reason::RepairCompleted)
+    }
+
+    pub(super) fn needed(scene: Scene<'_>, need: &Need) -> Self {
+        let may = scene.desired.stack.guard.as_ref().is_some_and(|guard| guard.may(need.repair));
+        let who = match (may, need.wait.as_secs()) {
+            (false, _) if scene.is_named(need.repair) => {
+                "The guard only reports it, because of `guard.mode`".to_owned()
+            }
+            (false, _) => "The guard only reports it, because `guard.repairs` does not name it".to_owned(),
+            (true, 0) => "The guard repairs it".to_owned(),
+            (true, seconds) => format!("The guard repairs it if that lasts for {seconds} s"),
+        };
+        let reason =
+            if may && need.repair == Repair::Replicas { Reason::ScaleRefused } else { Reason::RepairNeeded };
+        Notice::about(reason, need.repair, &format!("{}. {who}. By hand: `{}`", need.proof, need.command))
+    }
+
+    pub(super) fn blocked(repair: Repair, why: &str, needs: &[&Need]) -> Self {
+        let words = match needs.iter().find(|need| need.repair == repair) {
+            Some(need) => format!("{}, but {why}. {STATUS}", need.proof),
+            None => format!("it is unfinished, but {why}. {STATUS}"),
+        };
+        Notice::about(Reason::RepairBlocked, repair, &words)
+    }
+
+    pub(super) fn unproven(concern: &Concern) -> Self {
+        Notice {
+            reason: Reason::RepairBlocked,
+            repair: None,
+            message: format!("{}. {STATUS}", concern.words),
+        }
+    }
+
+    pub(super) fn breaker(repair: Repair, breaker: &Breaker) -> Self {
+        let words =
+            format!("stopped, because {}. `etcdctl-stack guard resume FILE` allows it again", breaker.reason);
+        Notice::about(Reason::BreakerOpened, repair, &words)
+    }
+}
+
+/// It only advises what it has planned, with everything that is wrong taken together.
+const STATUS: &str = "`etcdctl-stack status FILE` says what to do";

@@ -1,0 +1,191 @@
+//! What proves that a repair is needed. A member that merely does not answer proves nothing, and a
+//! condition that cannot be checked does not hold.
+
+use jiff::SignedDuration;
+
+use super::{Scene, Waits};
+use crate::{
+    plan::{
+        data::lost_in_pods,
+        trust::{
+            certificates::{days_left, end},
+            due_leaves::{due_leaves, expiring, was_renewed},
+        },
+    },
+    value::{
+        member::{Alarm, Role},
+        repair::Repair,
+    },
+    world::{observed::Members, roster::Known},
+};
+
+mod members;
+mod size;
+
+pub use size::has_old_claim;
+
+/// A database with less of its quota in use only needs to be defragmented, in percent.
+const MOSTLY_FREE: u64 = 80;
+
+/// A repair that is proven to be needed, for one subject.
+#[derive(Clone, Debug)]
+pub struct Need {
+    pub repair: Repair,
+    /// The member or the Secret; empty for the whole cluster.
+    pub subject: String,
+    /// What the subject is now, so that one repair is counted once.
+    pub identity: String,
+    /// The pod that has shown a lost volume.
+    pub pod: Option<String>,
+    pub proof: String,
+    /// What a person would run.
+    pub command: String,
+    /// How long the proof must hold.
+    pub wait: SignedDuration,
+    /// Why it cannot be repaired now, whatever its plan says.
+    pub obstacle: Option<String>,
+    /// The member whose pod is recreated first, which is all that happens for now.
+    pub recreate: Option<usize>,
+    /// Whether no limit counts it.
+    pub is_free: bool,
+}
+
+/// Something that is wrong, and that no repair is for.
+pub struct Concern {
+    /// What it is about, for as long as it lasts.
+    pub key: String,
+    pub words: String,
+    /// How long it must last to be worth telling; no time for what does not pass by itself.
+    pub wait: SignedDuration,
+}
+
+impl Need {
+    /// One about the whole cluster, which `apply` with these flags would repair.
+    fn new(scene: Scene<'_>, repair: Repair, proof: String, flags: &str) -> Self {
+        Need {
+            repair,
+            subject: String::new(),
+            identity: String::new(),
+            pod: None,
+            proof,
+            command: format!("etcdctl-stack apply FILE {flags}").trim_end().to_owned(),
+            wait: wait_of(scene, repair),
+            obstacle: None,
+            recreate: None,
+            is_free: false,
+        }
+    }
+
+    /// What it is about, for as long as it lasts.
+    pub fn key(&self) -> String {
+        match &self.pod {
+            Some(uid) => Need::key_of_lost_volume(uid),
+            None => format!("{} {} {}", self.repair, self.subject, self.identity),
+        }
+    }
+
+    pub fn key_of_lost_volume(pod_uid: &str) -> String {
+        format!("volume in {pod_uid}")
+    }
+}
+
+/// How long a proof must hold, and how long a repair rests after it has failed once.
+pub fn wait_of(scene: Scene<'_>, repair: Repair) -> SignedDuration {
+    let most = match repair {
+        Repair::LostPod | Repair::Certificates | Repair::Sizes => 0,
+        Repair::Replicas => 30,
+        Repair::Space => 60,
+        Repair::LostVolume | Repair::LostNode | Repair::History => u32::MAX,
+    };
+    up_to(scene, most)
+}
+
+fn up_to(scene: Scene<'_>, seconds: u32) -> SignedDuration {
+    let wait = scene.desired.stack.guard.as_ref().map_or(seconds, |guard| guard.wait.min(seconds));
+    SignedDuration::from_secs(wait.into())
+}
+
+/// Everything that is proven, whether or not the stack file names its repair.
+pub fn needs(scene: Scene<'_>, waits: &mut Waits) -> Vec<Need> {
+    let mut all = certificates(scene);
+    all.extend(members::lost(scene, waits));
+    all.extend(full_database(scene));
+    all.extend(size::scaled(scene));
+    all
+}
+
+/// Whether members have lost their data with their pods, with or without new ones.
+pub fn has_lost_pods(Scene { desired, roster, .. }: Scene<'_>) -> bool {
+    desired.names.data_in_pods && lost_in_pods::lost(roster, desired.stack.members.into()).next().is_some()
+}
+
+fn certificates(scene: Scene<'_>) -> Vec<Need> {
+    let due = due_leaves(scene.desired, &scene.observed.live, scene.now).into_iter();
+    due.map(|(key, leaf)| {
+        let proof = format!("the certificate in `{}` {}", key.name, end(days_left(leaf, scene.now)));
+        let need = Need::new(scene, Repair::Certificates, proof, "");
+        Need { subject: key.name.clone(), identity: leaf.sha256.clone(), ..need }
+    })
+    .collect()
+}
+
+/// Defragmenting stalls a member's clients, so it is only done once writes fail anyway.
+fn full_database(scene: Scene<'_>) -> Option<Need> {
+    let reading = scene.roster.reading.filter(|reading| reading.alarms.iter().any(Alarm::is_of_space))?;
+    let used = reading.statuses.values().flatten().map(|status| status.db_size_in_use).max()?;
+    let quota = scene.desired.stack.etcd.quota;
+    let is_mostly_free = u64::try_from(used).ok()?.saturating_mul(100) < quota.saturating_mul(MOSTLY_FREE);
+    let (repair, than) =
+        if is_mostly_free { (Repair::Space, "less than") } else { (Repair::History, "at least") };
+    let proof = format!("etcd has raised NOSPACE, and {than} {MOSTLY_FREE}% of the quota is in use");
+    Some(Need { obstacle: too_frail(scene, None), ..Need::new(scene, repair, proof, "--maintain") })
+}
+
+/// Why the cluster could not bear a pause or a deleted claim: that needs three or more members, and all
+/// voters healthy but this one.
+fn too_frail(scene: Scene<'_>, but: Option<&Known<'_>>) -> Option<String> {
+    let is_other = |known: &&Known<'_>| but.is_none_or(|but| but.ordinal != known.ordinal);
+    let votes = |known: &&Known<'_>| known.listed.is_some_and(|member| member.role == Role::Voter);
+    let others = || scene.roster.members().filter(is_other).filter(votes);
+    let sick = || others().find(|known| scene.roster.complaint(known).is_some());
+    no_quorum(scene).or_else(|| sick().map(|known| format!("{} is not healthy", known.name))).or_else(|| {
+        (others().count() + usize::from(but.is_some()) < 3)
+            .then(|| "there are fewer than three voters".to_owned())
+    })
+}
+
+fn no_quorum(scene: Scene<'_>) -> Option<String> {
+    (!scene.roster.has_quorum()).then(|| "there is no quorum".to_owned())
+}
+
+/// What is wrong without being a need.
+pub fn concerns(scene: Scene<'_>) -> Vec<Concern> {
+    let Scene { desired, observed, roster, now, .. } = scene;
+    let concern = |key: String, words: String| Concern { key, words, wait: up_to(scene, 60) };
+    let (live, mut all) = (&observed.live, Vec::new());
+    match &observed.members {
+        Members::Failed(why) => {
+            all.push(concern("members".to_owned(), format!("no member answers the guard: {why}")))
+        }
+        _ if !roster.has_quorum() => {
+            let words = "there is no quorum, and the guard replaces no member without one".to_owned();
+            all.push(concern("quorum".to_owned(), words));
+        }
+        _ => all.extend(members::unproven(scene).map(|(known, words)| concern(known.name.clone(), words))),
+    }
+    let alarms = roster.reading.into_iter().flat_map(|reading| &reading.alarms);
+    let alarms = alarms.filter(|alarm| !alarm.is_of_space()).map(Alarm::describe);
+    all.extend(alarms.map(|alarm| concern(alarm.clone(), format!("the {alarm} is left to a person"))));
+    let renewed = due_leaves(desired, live, now);
+    for (key, facts) in expiring(desired, live, now).filter(|(key, _)| !renewed.contains_key(key)) {
+        // Other programs renew after two thirds of a lifetime, which may be a matter of hours.
+        let is_late =
+            facts.not_after.duration_since(now) < facts.not_after.duration_since(facts.not_before) / 4;
+        if is_late && !was_renewed(live, key, facts, now) {
+            let end = end(days_left(facts, now));
+            let words = format!("the certificate in `{}` {end}, and the guard cannot renew it", key.name);
+            all.push(Concern { wait: SignedDuration::ZERO, ..concern(key.to_string(), words) });
+        }
+    }
+    all
+}

@@ -1,0 +1,79 @@
+//! When a guard does nothing at all.
+
+use super::Scene;
+use crate::{
+    plan::compare,
+    world::observed::{Lookup, Unread, guard::is_guard},
+};
+
+/// Why a guard does not repair.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Inactive {
+    /// It cannot read the stack.
+    Unreadable,
+    /// The journal does not match the mandate, or either is of another version.
+    Mandate,
+    /// It lacks a permission for a repair that is due.
+    Forbidden,
+    /// It reaches no member, although some are Ready.
+    Unreachable,
+    /// Someone has paused it.
+    Paused,
+    /// A person's run is in progress.
+    RunInProgress,
+    /// A person's run has stopped part way. A new run would erase its approval.
+    RunUnfinished,
+    /// The cluster hibernates, or does not exist.
+    NoCluster,
+}
+
+impl Inactive {
+    /// As the label of a metric.
+    pub fn label(self) -> &'static str {
+        match self {
+            Inactive::Unreadable => "unreadable",
+            Inactive::Mandate => "mandate",
+            Inactive::Forbidden => "forbidden",
+            Inactive::Unreachable => "unreachable",
+            Inactive::Paused => "paused",
+            Inactive::RunInProgress => "run_in_progress",
+            Inactive::RunUnfinished => "run_unfinished",
+            Inactive::NoCluster => "no_cluster",
+        }
+    }
+}
+
+/// The reason, and the same in words unless it is nothing to report.
+pub fn stands_down(
+    Scene { desired, observed, journal, now, .. }: Scene<'_>,
+) -> Option<(Inactive, Option<String>)> {
+    let (live, names) = (&observed.live, &desired.names);
+    let needed = [names.stateful_set(), names.bootstrap()];
+    let objects = needed.iter().filter_map(|key| Unread::of(format!("`{key}`"), live.objects.get(key)?));
+    if let Some(unread) =
+        compare::unread(observed).chain(objects).chain(Unread::of("the lock", &live.lease)).next()
+    {
+        return Some((Inactive::Unreadable, Some(unread.to_string())));
+    }
+    if let Some(run) = journal.unfinished().filter(|run| !run.is_repair()) {
+        if matches!(&live.lease, Lookup::Found(holder) if holder.until > now && !is_guard(&holder.identity)) {
+            return Some((Inactive::RunInProgress, None));
+        }
+        let (done, all) = (run.steps.done, run.steps.all);
+        let words = format!(
+            "a person's run has stopped after {done} of {all} steps, and nothing is repaired until it is finished. \
+             `etcdctl-stack apply FILE` resumes it"
+        );
+        return Some((Inactive::RunUnfinished, Some(words)));
+    }
+    let has_ended = journal.run.as_ref().is_none_or(|run| run.intended.end.is_some());
+    if desired.stack.hibernate || has_ended || journal.cluster_id.is_none() {
+        return Some((Inactive::NoCluster, None));
+    }
+    let pause = live.paused(now)?;
+    let until = pause.until.strftime("%Y-%m-%d %H:%M UTC");
+    let words =
+        format!("{} has paused it until {until}. `etcdctl-stack guard resume FILE` ends that", pause.by);
+    Some((Inactive::Paused, Some(words)))
+}

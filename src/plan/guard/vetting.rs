@@ -1,0 +1,76 @@
+//! What the plan of each repair may contain. The planner is not trusted with that: whatever is not
+//! listed here keeps the whole plan from running.
+
+use super::Scene;
+use crate::{
+    plan::{Action, Check, Cost, Outcome, Plan, Scope, Step},
+    value::{certificate::Writes, repair::Repair},
+    world::roster::Known,
+};
+
+/// Why a plan is not carried out.
+pub fn objection(scene: Scene<'_>, scope: &Scope, plan: &Plan) -> Option<String> {
+    let is_allowed = |step: &Step| {
+        let is_listed = |action: &Action| scope.any(|repair| is_part_of(scene, scope, plan, repair, action));
+        let is_harmless = |cost: &Cost| matches!(cost, Cost::Restart { .. } | Cost::DataLoss { .. });
+        step.actions.iter().all(is_listed) && step.costs.iter().all(is_harmless)
+    };
+    let beyond = || plan.steps.iter().find(|step| !is_allowed(step));
+    (plan.blocked.first().map(|stop| stop.reason.clone()))
+        .or_else(|| plan.unread.first().map(ToString::to_string))
+        .or_else(|| beyond().map(|step| format!("only a person may approve this step: {}", step.title)))
+        .or_else(|| without_a_node(scene, scope, plan))
+        .or_else(|| (plan.steps.is_empty() && !plan.complete).then(|| "there is no quorum".to_owned()))
+}
+
+/// A removed member cannot come back, so it must be known that a new one has somewhere to run.
+fn without_a_node(scene: Scene<'_>, scope: &Scope, plan: &Plan) -> Option<String> {
+    let removes = crate::plan::removed(&plan.steps).next().is_some() && scope.any(Repair::replaces);
+    let is_unknown = |check: &&Check| {
+        check.name == Check::VOLUMES && check.outcome == Outcome::Unchecked
+            || check.name == "nodes" && scene.observed.live.nodes.found().is_none()
+    };
+    let unknown = plan.checks.iter().find(is_unknown).filter(|_| removes)?;
+    Some(format!(
+        "it is not known whether a node has room for a new member ({}); `deploy/guard.yaml` has the permissions",
+        unknown.detail
+    ))
+}
+
+fn is_part_of(scene: Scene<'_>, scope: &Scope, plan: &Plan, repair: Repair, action: &Action) -> bool {
+    let Scene { desired, roster, .. } = scene;
+    let names = &desired.names;
+    let joins = repair.replaces() || matches!(repair, Repair::LostPod | Repair::Sizes);
+    let is_replaced = |ordinal: usize| joins && plan.intended.replace.contains_key(&names.member(ordinal));
+    let is_new = |ordinal: usize| roster.at(ordinal).is_some_and(|known| known.record.is_none());
+    match action {
+        Action::Issue { object, writes: Writes::Another | Writes::ByNext, .. } => {
+            let mut leaves = desired.secrets.iter().filter(|secret| secret.authority.is_some());
+            repair == Repair::Certificates && leaves.any(|leaf| leaf.object.key == object.key)
+        }
+        Action::RemoveMember { id: None, .. } | Action::ForgetMember { .. } => repair.scales(),
+        Action::RemoveMember { name, .. } => names.ordinal_named(name).is_some_and(|ordinal| {
+            let leaves = repair == Repair::Sizes && ordinal >= desired.stack.members.into();
+            leaves || is_replaced(ordinal) && roster.at(ordinal).and_then(Known::answer).is_none()
+        }),
+        Action::Empty { ordinal, .. } | Action::DeleteClaim { ordinal, .. } => {
+            is_replaced(*ordinal) || repair == Repair::Sizes && is_new(*ordinal) && is_old(scene, *ordinal)
+        }
+        Action::AddLearner { ordinal, .. } => is_replaced(*ordinal) || repair == Repair::Sizes,
+        Action::StartAgain { .. } | Action::Promote { .. } | Action::RecordMember { .. } => joins,
+        Action::Apply { object, .. } if object.key == names.bootstrap() => joins,
+        Action::Apply { object, .. } if object.key == names.stateful_set() => repair.scales(),
+        Action::Apply { object, .. } => {
+            repair == Repair::Sizes && desired.following_the_size().any(|key| key == object.key)
+        }
+        Action::Restart { ordinal, .. } => repair == Repair::LostVolume && scope.recreate == Some(*ordinal),
+        Action::Snapshot => repair.needs_snapshot(names.data_in_pods),
+        Action::Compact => repair == Repair::History,
+        Action::Defragment { .. } | Action::Disarm => repair.defragments(),
+        _ => false,
+    }
+}
+
+fn is_old(scene: Scene<'_>, ordinal: usize) -> bool {
+    scene.roster.at(ordinal).is_some_and(|known| super::proofs::has_old_claim(scene, known))
+}

@@ -1,0 +1,173 @@
+//! The plan for a repair: the usual moves and steps, within a scope.
+//!
+//! Only the objects that the repair depends on are compared, so an edited Service cannot hold up a
+//! member that joins again. Nothing restarts, grows or is pruned on the way.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::request::Request;
+use crate::{
+    plan::{
+        Action, Blocked, Change, Code, IssueReason, Plan, Precondition, RestartReason, Scope, Step, Verb,
+        actions::{Inputs, pod_uid},
+        check,
+        compare::{self, Comparison},
+        data::{snapshot::Snapshot, unused::is_unused},
+        empty::empty,
+        members::{
+            budget, member_state,
+            membership::{self, Moves},
+            procedures::{State, Volume},
+        },
+        model::given::Given,
+        order, recorded_cluster,
+        trust::{certificates::days_left, due_leaves::due_leaves},
+    },
+    value::{member::Alarm, object::ObjectKey, repair::Repair},
+    world::observed::journal::Replaced,
+};
+
+pub fn plan(mut request: Request<'_>, scope: &Scope, snapshot: Snapshot) -> Plan {
+    let Request { desired, observed, .. } = request;
+    narrow(&mut request, scope);
+    let recorded = recorded_cluster(desired, &observed.live).ok().flatten();
+    let given = Given { bootstrapped: true, recorded, removals: &[], ..request.given() };
+    let mut found = compare(&request, given, scope);
+    let inputs = Inputs { snapshot, ..Inputs::of(given, &found) };
+    let mut plan = empty(desired, observed, given.roster);
+    if let Some(ordinal) = scope.recreate {
+        plan.steps.push(recreate(&inputs, ordinal));
+    } else if scope.is_about_members() {
+        members(&mut plan, given, scope, &inputs, &mut found);
+    } else {
+        plan.steps = order::of_a_repair(&inputs, &budget::Schedule::default(), &[]);
+    }
+    let journal = observed.live.journal.found();
+    if !scope.has(Repair::Sizes) {
+        plan.guard.size = journal.and_then(|journal| journal.guard.size);
+    }
+    // Certificates may be renewed in the middle of another repair, which stays unfinished.
+    plan.complete &= given.intended.repairs.keys().all(|repair| scope.has(*repair));
+    let Comparison { changes, blocked, unread, .. } = found;
+    let inventory = journal.map(|journal| journal.inventory.clone()).unwrap_or_default();
+    Plan { changes, blocked, unread, inventory, intended: given.intended.clone(), ..plan }
+        .sealed(desired, observed)
+}
+
+/// Keeps of an unfinished repair only what it has begun and what is still true.
+fn narrow(request: &mut Request<'_>, scope: &Scope) {
+    let Request { desired, observed, intent, roster, intended, .. } = request;
+    let begun = intent.unfinished_run(&observed.live).map(|run| run.intended.repairs.clone());
+    intended.repairs = begun.unwrap_or_default();
+    intended.repairs.remove(&Repair::Certificates);
+    intended.repairs.extend(scope.repairs.clone());
+    if !scope.is_about_members() {
+        return;
+    }
+    // A member that was not removed yet needs a new proof. One that has lost its pod is its own.
+    let is_untouched = |old: &Replaced| old.id.is_some_and(|id| roster.with_id(id).is_some());
+    intended.replace.retain(|name, old| {
+        desired.names.data_in_pods || intent.replace.contains(name) || !is_untouched(old)
+    });
+    let is_full = roster.reading.is_some_and(|reading| reading.alarms.iter().any(Alarm::is_of_space));
+    intended.maintain = scope.any(Repair::defragments) && (is_full || !roster.has_quorum());
+    if intended.maintain && !scope.has(Repair::History) {
+        // As if the history were deleted already, so that it is not.
+        intended.maintained.get_or_insert_default();
+    }
+}
+
+/// What is wrong with the objects that the repair depends on, and what it changes in them.
+fn compare(request: &Request<'_>, given: Given<'_>, scope: &Scope) -> Comparison {
+    let Given { desired, observed, now, .. } = given;
+    let mut leaves = due_leaves(desired, &observed.live, now);
+    leaves.retain(|_, _| scope.has(Repair::Certificates));
+    let of_members = [desired.names.stateful_set(), desired.names.bootstrap()];
+    let of_members: Vec<ObjectKey> = of_members.into_iter().filter(|_| scope.is_about_members()).collect();
+    let of_size = desired.following_the_size().filter(|_| scope.has(Repair::Sizes));
+    let keys: Vec<ObjectKey> =
+        leaves.keys().copied().cloned().chain(of_members.clone()).chain(of_size).collect();
+    let mut found = compare::only(given, &keys);
+    found.blocked.extend(request.obstacles(&keys));
+    let changes = std::mem::take(&mut found.changes).into_iter();
+    let (kept, applied): (Vec<Change>, Vec<Change>) =
+        changes.partition(|change| of_members.contains(&change.key));
+    found.blocked.extend(kept.iter().filter_map(removed_by_others));
+    // One that was deleted stays so.
+    found.changes = applied.into_iter().filter(|change| change.verb != Verb::Create).collect();
+    found.template = Default::default();
+    // The authority may be due as well, but it stays as it is.
+    let reason = |(key, leaf): (&ObjectKey, _)| (key.clone(), IssueReason::Expiring(days_left(leaf, now)));
+    found.issues = leaves.into_iter().map(reason).collect();
+    found
+}
+
+/// A value that someone has changed is a conflict. Any other that differs comes from admission.
+fn removed_by_others(change: &Change) -> Option<Blocked> {
+    let key = &change.key;
+    let reason = match change.verb {
+        Verb::Update => {
+            let field = change.fields.iter().find(|field| field.before.is_none())?;
+            format!("`{}` was removed from `{key}` since the last apply", field.path)
+        }
+        _ => format!("`{key}` was deleted or replaced since the last apply"),
+    };
+    Some(Blocked::because(Code::ChangedByOthers, reason, "`apply` puts it back"))
+}
+
+fn members(plan: &mut Plan, given: Given<'_>, scope: &Scope, inputs: &Inputs<'_>, found: &mut Comparison) {
+    let state = member_state::state(given, found, inputs.snapshot).map(|state| within(given, scope, state));
+    let Moves { moves, voters, can_lose, complete } = membership::membership(given, state, inputs, found);
+    let (checks, failed) = check::checks(given, &moves, &BTreeMap::new(), &mut found.warnings);
+    // A member without a volume has its new pod already.
+    found.blocked.extend(failed.into_iter().filter(|_| !given.desired.names.data_in_pods));
+    // A member that is down does not count for the budget, whether or not etcd lists it.
+    let budget =
+        if scope.has(Repair::Sizes) { budget::schedule(given, &moves, found) } else { Default::default() };
+    let mut steps = order::of_a_repair(inputs, &budget, &moves);
+    let compacts = steps.iter().position(|step| step.actions.contains(&Action::Compact));
+    if let Some(index) = compacts.filter(|_| inputs.snapshot.is_owed()) {
+        steps.insert(index, Step::snapshot());
+    }
+    steps.iter_mut().for_each(|step| only_while_down(given, step));
+    (plan.steps, plan.checks, plan.voters, plan.can_lose, plan.complete) =
+        (steps, checks, voters, can_lose, complete);
+}
+
+/// The state without what only a person changes.
+fn within(given: Given<'_>, scope: &Scope, mut state: State) -> State {
+    if scope.has(Repair::Sizes) {
+        let unused = given.roster.members().filter(|known| is_unused(known));
+        state.claims.extend(unused.map(|known| (known.ordinal, Volume::Elsewhere)));
+    }
+    State {
+        keeps_size: !scope.any(Repair::scales),
+        delete_claims: false,
+        outdated: BTreeSet::new(),
+        reloading: BTreeSet::new(),
+        rotations: BTreeMap::new(),
+        small: BTreeSet::new(),
+        resizing: BTreeSet::new(),
+        ..state
+    }
+}
+
+/// A snapshot takes a while, and the member may have come back by then.
+fn only_while_down(given: Given<'_>, step: &mut Step) {
+    let replaced = step.actions.iter().filter_map(|action| match action {
+        Action::RemoveMember { name, .. } if given.intended.replace.contains_key(name) => {
+            given.desired.names.ordinal_named(name)
+        }
+        _ => None,
+    });
+    step.before.extend(replaced.map(|ordinal| Precondition::StillDown { ordinal }));
+}
+
+/// Nothing is waited for: whether the member starts is what the guard wants to know.
+fn recreate(inputs: &Inputs<'_>, ordinal: usize) -> Step {
+    let name = inputs.desired.names.member(ordinal);
+    let title = format!("recreate the pod of {name} and keep its claim: a failed mount looks empty too");
+    let (pod_uid, why) = (pod_uid(inputs, ordinal), RestartReason::Asked);
+    let restart = Action::Restart { ordinal, name, pod_uid, why, hand_over: Vec::new() };
+    Step { before: vec![Precondition::StillDown { ordinal }], ..Step::new(title, vec![restart]) }
+}

@@ -1,0 +1,58 @@
+//! The certificates that can be renewed while nobody watches: leaves that are due, by the authority
+//! as it is.
+
+use std::collections::BTreeMap;
+
+use jiff::Timestamp;
+
+use super::certificates::{Judge, Verdict, days_left};
+use crate::{
+    desired::{Desired, SecretRequest},
+    value::{certificate::Facts, object::ObjectKey, repair::Repair},
+    world::observed::{
+        Live,
+        guard::{Counted, DAY},
+    },
+};
+
+/// The certificates that expire within `tls.validity.renew_before_days`, whoever issues them.
+pub fn expiring<'a>(
+    desired: &Desired,
+    live: &'a Live,
+    now: Timestamp,
+) -> impl Iterator<Item = (&'a ObjectKey, &'a Facts)> {
+    let before = i64::from(desired.stack.tls.renew_before_days);
+    let all = live.secrets.keys().filter_map(|key| Some((key, facts(live, key)?)));
+    all.filter(move |(_, facts)| days_left(facts, now) < before)
+}
+
+/// Those of them that a guard renews now: each once a day, and only if that makes it last longer.
+pub fn due_leaves<'a>(
+    desired: &Desired,
+    live: &'a Live,
+    now: Timestamp,
+) -> BTreeMap<&'a ObjectKey, &'a Facts> {
+    let judge = Judge { desired, live, rotate: &BTreeMap::new(), bootstrapped: true, now };
+    let helps = |secret: &SecretRequest, leaf: &Facts| {
+        let authority = secret.authority.as_ref().and_then(|key| facts(live, key));
+        authority.is_some_and(|authority| authority.not_after > leaf.not_after.max(now))
+            && matches!(judge.judge(secret), Verdict::Issue(_))
+    };
+    let is_due = |(key, leaf): &(&ObjectKey, &Facts)| {
+        let secret = desired.secrets.iter().find(|secret| secret.object.key == **key);
+        secret.is_some_and(|secret| helps(secret, leaf)) && !was_renewed(live, key, leaf, now)
+    };
+    expiring(desired, live, now).filter(is_due).collect()
+}
+
+/// Whether the guard has replaced another certificate in this Secret within a day.
+pub fn was_renewed(live: &Live, key: &ObjectKey, leaf: &Facts, now: Timestamp) -> bool {
+    let is_it = |one: &Counted| {
+        one.repair == Repair::Certificates && one.subject == key.name && one.identity != leaf.sha256
+    };
+    live.journal.found().is_some_and(|journal| journal.guard.within(DAY, now).any(is_it))
+}
+
+fn facts<'a>(live: &'a Live, key: &ObjectKey) -> Option<&'a Facts> {
+    live.secrets.get(key)?.certificate.as_ref()?.as_ref().ok()
+}

@@ -1,0 +1,131 @@
+//! A stack in numbers, for Prometheus. A value that is not known is left out.
+
+use jiff::Timestamp;
+
+use super::status::{changed_by_others, last_backup};
+use crate::{
+    desired::Desired,
+    plan::running_quota,
+    value::member::{Role, Status, quorum},
+    world::{
+        observed::{Members, Observed},
+        roster::{Known, Roster},
+    },
+};
+
+/// What a number means.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub struct Metric {
+    /// Its whole name.
+    pub name: &'static str,
+    /// What it is.
+    pub help: &'static str,
+}
+
+macro_rules! metrics {
+    ($($constant:ident: $name:literal, $help:literal;)*) => {
+        $(pub(super) const $constant: Metric = Metric { name: concat!("etcdctl_stack_", $name), help: $help };)*
+
+        impl Metric {
+            /// All of them.
+            pub const ALL: &[Metric] = &[$($constant),*];
+        }
+    };
+}
+
+metrics! {
+    HAS_QUORUM: "has_quorum", "Whether a quorum of the voters answers.";
+    VOTERS: "voters", "How many members vote.";
+    VOTERS_HEALTHY: "voters_healthy", "How many voters are healthy.";
+    CAN_LOSE: "can_lose", "How many more voters can fail without losing the quorum.";
+    DATABASE: "database_bytes", "The size of the largest database file.";
+    DATABASE_USED: "database_used_bytes", "The most that is in use in any database file.";
+    QUOTA: "quota_bytes", "The smallest quota that a member runs with.";
+    ALARM: "alarm", "Whether etcd has raised this alarm.";
+    CERTIFICATE: "certificate_expiry_timestamp_seconds", "When the certificate in this Secret expires.";
+    BACKUP: "backup_success_timestamp_seconds", "When a scheduled backup last succeeded.";
+    DRIFTED: "drifted_objects", "How many objects others have changed or deleted since the last apply.";
+    RUN_UNFINISHED: "run_unfinished", "Whether the last run has not finished its plan.";
+    GUARD_INFO: "guard_info", "The version and the mode of the guard.";
+    GUARD_ACTIVE: "guard_active", "Whether the guard does its work, and otherwise the reason.";
+    GUARD_OBSERVED: "guard_observed_timestamp_seconds", "When the guard last read the whole stack.";
+    GUARD_NEEDED: "guard_repair_needed", "Whether this repair is proven to be needed, or unfinished.";
+    GUARD_BLOCKED: "guard_repair_blocked", "Whether something holds this repair up; unproven is a fault without a proof.";
+    GUARD_REPAIRS: "guard_repairs_total", "How many runs of this repair have ended in this way.";
+    GUARD_BREAKER: "guard_breaker_open", "Whether this repair is stopped until a person resumes it.";
+}
+
+/// One number.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct Sample {
+    /// What it means.
+    pub metric: Metric,
+    /// What it is about: always a namespace and a stack.
+    pub labels: Vec<(&'static str, String)>,
+    /// The number.
+    pub value: f64,
+}
+
+impl Sample {
+    pub(super) fn new(metric: Metric, namespace: &str, stack: &str, value: f64) -> Self {
+        Sample {
+            metric,
+            labels: vec![("namespace", namespace.to_owned()), ("stack", stack.to_owned())],
+            value,
+        }
+    }
+
+    pub(super) fn with(mut self, label: &'static str, value: impl ToString) -> Self {
+        self.labels.push((label, value.to_string()));
+        self
+    }
+}
+
+pub(super) fn seconds(time: Timestamp) -> f64 {
+    time.as_second() as f64
+}
+
+/// Everything that is known about a stack.
+pub fn of_stack(desired: &Desired, observed: &Observed) -> Vec<Sample> {
+    let (live, roster) = (&observed.live, Roster::of(&desired.names, observed));
+    let sample = |metric: Metric, value: f64| {
+        Sample::new(metric, &desired.names.namespace, &desired.names.stack, value)
+    };
+    let flag = |metric: Metric, is: bool| sample(metric, f64::from(u8::from(is)));
+    // Members that cannot be asked from here may serve all the same.
+    let is_known = !roster.serves_unseen() && live.pods.found().is_some();
+    let sleeps = desired.stack.hibernate && observed.members == Members::NotRunning;
+    let mut all = Vec::from_iter((is_known && !sleeps).then(|| flag(HAS_QUORUM, roster.has_quorum())));
+    if let Some(reading) = roster.reading {
+        let votes = |known: &&Known<'_>| known.listed.is_some_and(|member| member.role == Role::Voter);
+        let healthy =
+            roster.members().filter(votes).filter(|known| roster.complaint(known).is_none()).count();
+        let (voters, statuses) = (roster.voters(), || reading.statuses.values().flatten());
+        let counts =
+            [(VOTERS, voters), (VOTERS_HEALTHY, healthy), (CAN_LOSE, healthy.saturating_sub(quorum(voters)))];
+        all.extend(counts.map(|(metric, count)| sample(metric, count as f64)));
+        let largest =
+            |metric, size: fn(&Status) -> i64| Some(sample(metric, statuses().map(size).max()? as f64));
+        all.extend(largest(DATABASE, |status| status.db_size));
+        all.extend(largest(DATABASE_USED, |status| status.db_size_in_use));
+        let set = live.object(&desired.names.stateful_set());
+        let quota = statuses().filter_map(|status| running_quota(status, set)).min();
+        all.extend(quota.map(|quota| sample(QUOTA, quota as f64)));
+        let alarm = |name: &str| {
+            flag(ALARM, reading.alarms.iter().any(|alarm| alarm.name == name)).with("name", name)
+        };
+        all.extend(["NOSPACE", "CORRUPT"].into_iter().filter(|_| reading.linearizable).map(alarm));
+    }
+    for (key, secret) in &live.secrets {
+        let ends = secret.certificate.iter().flatten().map(|facts| seconds(facts.not_after));
+        all.extend(ends.map(|ends| sample(CERTIFICATE, ends).with("secret", &key.name)));
+    }
+    all.extend(last_backup(desired, live).map(|time| sample(BACKUP, seconds(time))));
+    all.extend(
+        changed_by_others(desired, observed).map(|(drift, _)| sample(DRIFTED, drift.objects() as f64)),
+    );
+    all.extend(live.journal.found().map(|journal| flag(RUN_UNFINISHED, journal.unfinished().is_some())));
+    all
+}

@@ -1,0 +1,134 @@
+//! `[guard]`.
+
+use std::collections::BTreeSet;
+
+use super::{pod::seconds, text};
+use crate::{
+    stack::{Guard, GuardMode, Stack, StorageKind, file::GuardSection, finding::Finder, syntax},
+    value::{canonical::sha256, repair::Repair},
+};
+
+/// The size that a new cluster starts with, if `guard.sizes` decides that.
+pub(super) fn first_size(f: &mut Finder, section: Option<&GuardSection>) -> Option<u8> {
+    let (key, sizes) = ("guard.sizes", section?.sizes.as_ref()?);
+    if sizes.is_empty() && f.right(&[key]) {
+        f.error("stack::out_of_range", key, format!("`{key}` is empty"))
+            .label("names no size")
+            .help("write for example [3, 5], or remove it");
+    }
+    if f.given("cluster.members") {
+        f.key_error(
+            "stack::contradiction",
+            key,
+            format!("`{key}` cannot be combined with `cluster.members`"),
+        )
+        .label("lets `kubectl scale` choose the size")
+        .help("remove `cluster.members`: a running cluster keeps its size if that is listed");
+    }
+    sizes.iter().min().copied()
+}
+
+/// Adds the guard to a stack that is complete otherwise.
+pub(super) fn add(f: &mut Finder, stack: &mut Stack, section: GuardSection, bucket_secret: Option<String>) {
+    let GuardSection { image, repairs, mode, sizes, max_replacements, wait, skip_snapshot } = section;
+    if let Some(image) = &image {
+        text(f, "guard.image", image, "a valid image name", syntax::image);
+    }
+    let (named, sizes) = (repairs.unwrap_or_default(), BTreeSet::from_iter(sizes.unwrap_or_default()));
+    let by_sizes = [Repair::Sizes, Repair::Replicas].into_iter().filter(|_| !sizes.is_empty());
+    let largest = sizes.last().copied().unwrap_or(stack.members);
+    let mut guard = Guard {
+        image: image.unwrap_or_default(),
+        mode: mode.unwrap_or(GuardMode::Repair),
+        repairs: named.iter().copied().chain(by_sizes).collect(),
+        max_replacements: max_replacements.unwrap_or(2 * u32::from(largest)),
+        wait: seconds(f, "guard.wait", wait.as_deref(), 300),
+        skip_snapshot: skip_snapshot.unwrap_or(false),
+        bucket_secret,
+        sizes,
+        stack_sha256: String::new(),
+    };
+    if f.right(&["guard.repairs", "guard.sizes", "storage.kind", "cluster.members"]) {
+        for (index, repair) in named.iter().enumerate() {
+            can_happen(f, stack, &format!("guard.repairs[{index}]"), *repair);
+        }
+        snapshots(f, stack, &guard, &named);
+        without_effect(f, stack, &guard);
+    }
+    stack.guard = Some(guard.clone());
+    guard.stack_sha256 = sha256(&serde_json::json!(stack));
+    stack.guard = Some(guard);
+}
+
+fn in_pods(stack: &Stack) -> bool {
+    stack.storage.kind != StorageKind::Volume
+}
+
+/// Reports a repair that this stack could never get: whoever names it relies on it.
+fn can_happen(f: &mut Finder, stack: &Stack, key: &str, repair: Repair) {
+    let existing = &stack.tls.existing;
+    let needs_three = repair.replaces() || repair.defragments() || repair == Repair::LostPod;
+    let (why, help) = match repair {
+        Repair::LostPod if !in_pods(stack) => (
+            "members have volumes, and keep their data when they lose their pods",
+            "use \"lost-volume\" instead",
+        ),
+        _ if repair.replaces() && in_pods(stack) => ("members have no volumes", "use \"lost-pod\" instead"),
+        _ if needs_three && stack.members < 3 => {
+            ("it needs three or more members", "raise `cluster.members`, or remove it")
+        }
+        Repair::Certificates if existing.client.is_some() && existing.peer.is_some() => (
+            "another program issues all certificates",
+            "remove it; the guard still reports when they are due",
+        ),
+        _ => return,
+    };
+    f.error("stack::contradiction", key, format!("the guard could never make the repair `{repair}`"))
+        .label(why)
+        .help(help);
+}
+
+fn snapshots(f: &mut Finder, stack: &Stack, guard: &Guard, named: &[Repair]) {
+    let Some(repair) = guard.allowed().find(|repair| repair.needs_snapshot(in_pods(stack))) else { return };
+    if guard.skip_snapshot || !f.right(&["backup", "guard.skip_snapshot", "guard.mode"]) {
+        return;
+    }
+    let index = named.iter().position(|one| *one == repair);
+    let key = index.map_or("guard.sizes".to_owned(), |index| format!("guard.repairs[{index}]"));
+    if stack.backup.is_none() {
+        f.error("stack::contradiction", &key, format!("`{repair}` needs `backup.bucket`"))
+            .label("saves a snapshot before it deletes data")
+            .help("name a bucket under `[backup]`, or set `skip_snapshot = true` under `[guard]`");
+    } else if guard.bucket_secret.is_none() {
+        f.warning("stack::bucket_access", &key, "the guard has no keys to the bucket".to_owned())
+            .label("deletes nothing unless its snapshot is stored")
+            .help(format!(
+                "set `backup.secret`, or let the cloud give the ServiceAccount `{}-guard` access",
+                stack.name
+            ));
+    }
+}
+
+fn without_effect(f: &mut Finder, stack: &Stack, guard: &Guard) {
+    let any = |is: fn(Repair, bool) -> bool| guard.repairs.iter().any(|repair| is(*repair, in_pods(stack)));
+    let keys = [
+        ("guard.max_replacements", any(Repair::deletes_claims), "no repair deletes claims"),
+        ("guard.skip_snapshot", any(Repair::needs_snapshot), "no repair saves a snapshot"),
+    ];
+    for (key, is_used, why) in keys {
+        if !is_used && f.given(key) {
+            f.key_error("stack::contradiction", key, format!("`{key}` has no effect"))
+                .label(why)
+                .help("remove it");
+        }
+    }
+    if in_pods(stack) && stack.members >= 3 && !guard.repairs.contains(&Repair::LostPod) {
+        f.warning(
+            "stack::unguarded",
+            "storage.kind",
+            "the guard does not bring back members that lose their pods",
+        )
+        .label("every eviction needs an `apply`")
+        .help("add \"lost-pod\" to `guard.repairs`");
+    }
+}
