@@ -33,6 +33,10 @@ pub struct Ailments {
     pub hungry: BTreeMap<usize, Quantity>,
     /// The size of the database, and how much of it is in use.
     pub size: (i64, i64),
+    /// How much of what is in use a compaction frees.
+    pub history: i64,
+    /// Whether no snapshot can be stored.
+    pub bucket_is_down: bool,
     /// Members whose nodes do not answer.
     pub silent: BTreeSet<usize>,
     /// The uids of claims whose node was deleted.

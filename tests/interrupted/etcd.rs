@@ -326,7 +326,11 @@ impl State {
                 self.format.downgrade = to.as_ref().map(minor);
                 Ok(())
             }
-            Change::Compact => self.served_by(via).map(drop),
+            Change::Compact => {
+                self.served_by(via)?;
+                self.ailments.size.1 -= std::mem::take(&mut self.ailments.history);
+                Ok(())
+            }
             Change::Defragment => {
                 self.judge_stop(via);
                 self.served_by(via)?;

@@ -22,7 +22,7 @@
 //! what is recorded, of every operation with every fault, including recreating objects
 //! (`remade`), of authorities that expire (`trusting`), of etcd's own users and roles
 //! (`access`), of stacks from earlier releases, of clusters that are adopted, of operations that meet (`combined`), of random worlds,
-//! and of what the tool advises after an incident (`advice`).
+//! of what the tool advises after an incident (`advice`), and of what a guard does about one (`guard`).
 
 #![expect(clippy::print_stdout, reason = "the number of interleavings is for whoever reads the log")]
 
@@ -40,6 +40,7 @@ mod etcd;
 mod folders;
 mod forgotten;
 mod founding;
+mod guard;
 mod in_pods;
 mod incidents;
 mod inventory;

@@ -239,6 +239,7 @@ impl State {
                     (pod.phase, pod.served) = (Phase::Waiting(now), false);
                 }
             }
+            Blow::Evict => self.delete_pod(ordinal),
             Blow::Cut => {
                 self.cut.insert(ordinal);
             }

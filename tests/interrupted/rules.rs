@@ -33,6 +33,8 @@ pub struct Rules {
     pub begins_anew: bool,
     /// Whether the whole stack is being destroyed or released.
     pub ends: bool,
+    /// Whether a guard is at work. It saves no snapshot where it deletes no data.
+    pub by_guard: bool,
     /// The pods of voters that a run has removed: their uids, and until when they count as Ready.
     removed: BTreeMap<usize, (String, Timestamp)>,
 }
@@ -56,6 +58,7 @@ impl Rules {
             restores: false,
             begins_anew: false,
             ends: false,
+            by_guard: false,
             removed: BTreeMap::new(),
         }
     }
@@ -293,7 +296,12 @@ impl State {
         let log = self.furthest().unwrap_or_default();
         let Some(member) = log.member(id) else { return };
         if member.role == Role::Voter {
-            self.judge_saved(&format!("voter {} was removed", member.urls.join(", ")));
+            let keeps_no_data = |ordinal| self.names.data_in_pods || ordinal >= self.replicas();
+            if self.rules.by_guard && self.is_up(member) {
+                self.against(format!("a guard removed {}, which runs", member.name));
+            } else if !(self.rules.by_guard && member.ordinal.is_some_and(keeps_no_data)) {
+                self.judge_saved(&format!("voter {} was removed", member.urls.join(", ")));
+            }
             let pod =
                 member.ordinal.and_then(|ordinal| Some((ordinal, self.pods.get(&ordinal)?.uid.clone())));
             let until = self.now + SignedDuration::from_secs(5);

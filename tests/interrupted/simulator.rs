@@ -49,6 +49,8 @@ pub enum Blow {
     Hold,
     /// Its peer traffic is cut.
     Cut,
+    /// Its pod is deleted.
+    Evict,
 }
 
 /// How a run ended.

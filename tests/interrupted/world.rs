@@ -309,6 +309,9 @@ impl World for Simulator {
     async fn snapshot(&self, via: usize, confirmed: Confirmed) -> Result<Snapshot, Failure> {
         self.call("snapshot", |state| {
             state.lets_the_tool_in(via)?;
+            if state.ailments.bucket_is_down {
+                return Err(Failure::Refused("the bucket does not answer".into()));
+            }
             let keys = match confirmed {
                 Confirmed::ByQuorum => state.served_by(via)?.keys.clone(),
                 Confirmed::No => state.kept_by(via)?,

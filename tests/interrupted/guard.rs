@@ -1,0 +1,191 @@
+//! A guard in the simulator: its decisions and its runs are the real ones. The lock, the mandate and the
+//! Events are tested on a real Kubernetes.
+
+use etcdctl_stack::{
+    desired::{Desired, desired},
+    engine::guard::{Ended, carry_out},
+    execute::Stop,
+    observed::{Journal, Lookup, Observed, Volume, guard::Pause},
+    plan::{
+        Intent,
+        guard::{Decision, Notice, Reason, Waits, decide},
+        predict, settle,
+    },
+    quantity::Quantity,
+    report::Event,
+    stack::parse_and_check,
+    value::repair::Repair,
+};
+use futures::FutureExt;
+use jiff::SignedDuration;
+use serde_json::json;
+
+use crate::{drive::Goal, simulator::Simulator};
+
+mod chaos;
+mod interrupting;
+mod limits;
+
+const MEMORY: &str = "[storage]\nkind = \"memory\"\n";
+const FIVE: &str = "[cluster]\nmembers = 5\n";
+
+/// A stack with these sections, and these lines under `[guard]`.
+fn stack(sections: &str, guard: &str) -> Desired {
+    let text = format!(
+        "[stack]\nname = \"orders\"\nnamespace = \"ns\"\n{sections}\
+         [backup]\nbucket = \"s3://backups\"\n[guard]\nimage = \"tool\"\n{guard}\n"
+    );
+    let text = if sections.contains("members") || guard.contains("sizes") {
+        text
+    } else {
+        format!("{text}[cluster]\nmembers = 3\n")
+    };
+    desired(&parse_and_check("orders.toml", &text).unwrap_or_else(|findings| panic!("{findings:?}")).stack)
+}
+
+/// The same, bootstrapped and idle.
+fn guarded(sections: &str, guard: &str) -> Simulator {
+    let world = Simulator::new(stack(sections, guard));
+    goal(world.desired.stack.members.into()).reached_from(&world).expect("a cluster");
+    world.begin();
+    world
+}
+
+fn goal(members: usize) -> Goal {
+    Goal { members, ..Goal::default() }
+}
+
+fn journal(world: &Simulator) -> Journal {
+    world.read().journal.clone().expect("a journal")
+}
+
+/// The proofs in the journal for this repair, the oldest first.
+fn proofs(world: &Simulator, repair: Repair) -> Vec<String> {
+    let Journal { history, run, .. } = journal(world);
+    let all = history.into_iter().map(|run| run.repairs).chain(run.map(|run| run.intended.repairs));
+    all.filter_map(|mut repairs| repairs.remove(&repair)).collect()
+}
+
+/// Moves the clock, for what takes longer than a test can count seconds.
+fn later(world: &Simulator, hours: i64) {
+    world.by_hand(|state| state.now += SignedDuration::from_hours(hours));
+}
+
+/// The node of a member is deleted, with its volume.
+fn delete_node(world: &Simulator, ordinal: usize) {
+    world.by_hand(|state| {
+        state.pods.remove(&ordinal);
+        state.ailments.stranded.insert(state.claims[&ordinal].uid.clone());
+    });
+}
+
+#[derive(Clone, Default)]
+struct Guard {
+    waits: Waits,
+    told: Vec<Notice>,
+    /// How each of its tasks has ended; `None` if it died.
+    ended: Vec<Option<Ended>>,
+    pause: Option<Pause>,
+    /// The step of its next run during which a person asks for the lock.
+    asked_at: Option<usize>,
+    /// What it cannot see.
+    blind: Option<fn(&mut Observed)>,
+}
+
+impl Guard {
+    fn decides(&mut self, world: &Simulator) -> (Desired, Decision) {
+        let mut observed = world.observed(&Intent::default());
+        (observed.live.volumes, observed.live.pause) = (Lookup::Found(volumes(world)), self.pause.clone());
+        observed.live.rights.clear();
+        self.blind.into_iter().for_each(|blind| blind(&mut observed));
+        let desired = settle(&world.desired, &observed.live);
+        observed.proposals = predict(&desired, &observed.live, &Intent::default());
+        let decision = decide(&desired, &observed, &mut self.waits, world.read().now);
+        let new: Vec<Notice> =
+            decision.notices.iter().filter(|one| !self.told.contains(one)).cloned().collect();
+        self.told.extend(new);
+        (desired, decision)
+    }
+
+    /// Looks once, does what is due, and lets a moment pass. Returns whether all is well.
+    fn round(&mut self, world: &Simulator) -> bool {
+        world.write_a_key();
+        let (desired, decision) = self.decides(world);
+        if let Some(task) = &decision.task {
+            let (stop, asked_at) = (Stop::default(), self.asked_at.take());
+            let mut events = |event| match event {
+                Event::StepStart { number, .. } if Some(number) == asked_at => drop(stop.ask()),
+                _ => {}
+            };
+            world.state.borrow_mut().rules.by_guard = true;
+            let run = carry_out(task, &desired.names, world, "etcdctl-stack-guard@pod", &stop, &mut events);
+            let ended = run.now_or_never();
+            world.state.borrow_mut().rules.by_guard = false;
+            self.waits = if ended.is_some() { self.waits.clone() } else { Waits::default() };
+            self.ended.push(ended);
+        }
+        world.let_time_pass(if decision.task.is_some() { 1 } else { 10 });
+        decision.is_calm && decision.task.is_none()
+    }
+
+    /// Works for so many minutes.
+    fn watches(&mut self, world: &Simulator, minutes: i64) -> &mut Self {
+        let end = world.read().now + SignedDuration::from_mins(minutes);
+        while world.read().now < end {
+            self.round(world);
+        }
+        self
+    }
+
+    /// Works until all is well with so many members.
+    fn mends(&mut self, world: &Simulator, members: usize) -> Result<(), String> {
+        world.let_time_pass(2);
+        let outcome = match (0..150).any(|_| self.round(world)) {
+            true => goal(members).is_sound(world),
+            false => Err("it never comes to rest".to_owned()),
+        };
+        let unfinished = journal(world).unfinished().map(|_| "a run is unfinished".to_owned());
+        let wrong = outcome.err().or(unfinished);
+        wrong.map_or(Ok(()), |why| Err(format!("{why}; {}", self.story(world))))
+    }
+
+    fn story(&self, world: &Simulator) -> String {
+        let told: Vec<&str> = self.told.iter().map(|notice| notice.message.as_str()).collect();
+        format!("told {told:?}; ended {:?}; calls {:?}", self.ended, world.history())
+    }
+
+    /// Fails unless it has told this.
+    #[track_caller]
+    fn says(&self, reason: Reason, words: &str) {
+        let is_it = |notice: &Notice| notice.reason == reason && notice.message.contains(words);
+        assert!(self.told.iter().any(is_it), "no {reason} says `{words}`: {:#?}", self.told);
+    }
+
+    /// Fails if anything was written since the world began to count.
+    #[track_caller]
+    fn has_only_reported(&self, world: &Simulator, reason: Reason, words: &str) {
+        assert_eq!(world.calls(), 0, "{}", self.story(world));
+        self.says(reason, words);
+    }
+}
+
+/// A local volume for each claim, from a provisioner that makes more.
+fn volumes(world: &Simulator) -> Vec<Volume> {
+    let state = world.read();
+    let volume = |ordinal: &usize| {
+        let node = if state.is_stranded(*ordinal) { "deleted".to_owned() } else { format!("node-{ordinal}") };
+        let term = json!({ "matchFields": [{ "key": "metadata.name", "operator": "In", "values": [node] }] });
+        Volume {
+            name: format!("volume-{ordinal}"),
+            claim: Some(format!("ns/{}", state.names.claim(*ordinal).name)),
+            free: false,
+            on_demand: true,
+            emptied: true,
+            capacity: Some(Quantity::mebi(100 << 10)),
+            access_modes: vec!["ReadWriteOnce".into()],
+            mode: "Filesystem".into(),
+            nodes: json!({ "nodeSelectorTerms": [term] }),
+        }
+    };
+    state.claims.keys().filter(|_| !state.names.data_in_pods).map(volume).collect()
+}

@@ -1,0 +1,370 @@
+//! What a guard repairs, and what it only reports.
+
+use etcdctl_stack::{
+    engine::guard::Ended,
+    observed::{Lookup, Members, Observed, guard::Pause},
+    plan::guard::{Inactive, Reason},
+    value::repair::Repair,
+};
+use jiff::SignedDuration;
+use serde_json::json;
+
+use super::{FIVE, Guard, MEMORY, delete_node, goal, guarded, journal, later, proofs, stack};
+use crate::{
+    ailments::Damage,
+    incidents::{Incident, Part},
+    simulator::{Blow, Fault, Simulator},
+};
+
+const PODS: &str = "repairs = [\"lost-pod\"]";
+const ALL: &str = "repairs = [\"lost-volume\", \"lost-node\", \"certificates\", \"space\", \"replicas\"]";
+const UNPROVEN: &str = "nothing proves that its data is lost";
+
+fn claims(world: &Simulator) -> Vec<String> {
+    world.read().claims.values().map(|claim| claim.uid.clone()).collect()
+}
+
+#[test]
+fn a_healthy_stack_gets_no_write_and_no_event() {
+    let (world, mut guard) = (guarded("", ALL), Guard::default());
+    assert!(guard.round(&world));
+    guard.watches(&world, 10);
+    assert_eq!((world.calls(), guard.told), (0, Vec::new()));
+}
+
+#[test]
+fn every_node_is_drained_twice_with_and_without_a_spare() {
+    for (size, members) in [("", 3), (FIVE, 5)] {
+        let (world, mut guard) = (guarded(&format!("{MEMORY}{size}"), PODS), Guard::default());
+        for (ordinal, has_spare) in
+            [true, false].into_iter().flat_map(|spare| (0..members).map(move |one| (one, spare)))
+        {
+            world.lose_pod(ordinal);
+            if !has_spare {
+                world.hold(ordinal);
+                world.begin();
+                guard.watches(&world, 2).has_only_reported(&world, Reason::RepairBlocked, "Unschedulable");
+                world.release(ordinal);
+            }
+            guard.mends(&world, members).unwrap();
+        }
+        assert_eq!(proofs(&world, Repair::LostPod).len(), 2 * members);
+        assert!(world.read().snapshots.is_empty() && world.lost_keys().is_empty());
+    }
+}
+
+#[test]
+fn a_member_joins_although_it_is_struck_before_any_call_of_its_repair() {
+    let world = guarded(MEMORY, PODS);
+    world.lose_pod(2);
+    let whole = world.clone();
+    Guard::default().mends(&whole, 3).unwrap();
+    // Between the proof that the learner is connected and its promotion is a moment that no check can cover.
+    for call in (0..whole.calls()).filter(|call| whole.history()[*call] != "promote") {
+        for blow in [Blow::Evict, Blow::Wipe] {
+            let (world, mut guard) = (world.clone(), Guard::default());
+            world.state.borrow_mut().blow = Some((call, blow, 2));
+            guard.mends(&world, 3).unwrap_or_else(|why| panic!("{blow:?} before call {call}: {why}"));
+            let has_failed = guard.ended.iter().any(|ended| matches!(ended, Some(Ended::Failed(_))));
+            assert!(
+                blow == Blow::Wipe || !has_failed,
+                "an eviction before call {call}: {}",
+                guard.story(&world)
+            );
+        }
+    }
+}
+
+#[test]
+fn a_member_that_only_stops_answering_is_reported() {
+    let harms: [fn(&Simulator); 4] = [
+        |world| Incident::OutOfMemory(1).befalls(world),
+        |world| Incident::NodeLost(1).befalls(world),
+        |world| world.hold(1),
+        |world| world.cut(1),
+    ];
+    for (sections, repairs) in [("", ALL), (MEMORY, PODS)] {
+        let healthy = guarded(sections, repairs);
+        for harm in harms {
+            let world = healthy.clone();
+            harm(&world);
+            Guard::default().watches(&world, 20).has_only_reported(&world, Reason::RepairBlocked, UNPROVEN);
+        }
+    }
+}
+
+#[test]
+fn a_member_that_a_person_has_removed_stays_out() {
+    let world = guarded("", ALL);
+    Incident::Removed(1).befalls(&world);
+    Guard::default().watches(&world, 20).has_only_reported(
+        &world,
+        Reason::RepairBlocked,
+        "not in etcd's member list",
+    );
+}
+
+#[test]
+fn a_killed_process_comes_back_by_itself() {
+    for (sections, repairs) in [("", ALL), (MEMORY, PODS)] {
+        let world = guarded(sections, repairs);
+        world.by_hand(|state| state.die(1, "killed"));
+        Guard::default().mends(&world, 3).unwrap();
+        assert_eq!(world.calls(), 0);
+    }
+}
+
+#[test]
+fn corruption_is_left_to_a_person() {
+    let world = guarded("", ALL);
+    Incident::Corrupt(1).befalls(&world);
+    Guard::default().watches(&world, 10).has_only_reported(&world, Reason::RepairBlocked, "left to a person");
+}
+
+#[test]
+fn what_the_guard_cannot_see_proves_nothing() {
+    type Blind = (fn(&mut Observed), Reason, &'static str);
+    let cases: [Blind; 5] = [
+        (
+            |seen| seen.members = Members::Failed("timed out".into()),
+            Reason::RepairBlocked,
+            "no member answers",
+        ),
+        (|seen| seen.live.pods = Lookup::Failed("timed out".into()), Reason::GuardStoodDown, "timed out"),
+        (|seen| seen.live.claims = Lookup::Failed("forbidden".into()), Reason::GuardStoodDown, "forbidden"),
+        (|seen| seen.live.nodes = Lookup::Failed("forbidden".into()), Reason::RepairBlocked, "forbidden"),
+        (|seen| seen.live.volumes = Lookup::Failed("forbidden".into()), Reason::RepairBlocked, "forbidden"),
+    ];
+    for (blind, reason, words) in cases {
+        let world = guarded("", ALL);
+        delete_node(&world, 1);
+        Guard { blind: Some(blind), ..Guard::default() }
+            .watches(&world, 10)
+            .has_only_reported(&world, reason, words);
+    }
+}
+
+#[test]
+fn a_deleted_node_is_given_up_after_the_wait_and_only_if_there_is_room() {
+    let world = guarded("", ALL);
+    let before = claims(&world);
+    delete_node(&world, 1);
+    let (returns, full, mut guard) = (world.clone(), world.clone(), Guard::default());
+    guard.watches(&world, 4).has_only_reported(&world, Reason::RepairNeeded, "is on a node that was deleted");
+    guard.mends(&world, 3).unwrap();
+    assert_eq!(claims(&world).iter().filter(|claim| before.contains(claim)).count(), 2);
+    assert_eq!(world.read().snapshots.len(), 1);
+
+    let mut guard = Guard::default();
+    guard.watches(&returns, 2);
+    returns.by_hand(|state| state.ailments.stranded.clear());
+    guard.mends(&returns, 3).unwrap();
+    assert_eq!((returns.calls(), claims(&returns)), (0, before));
+
+    let two_nodes = |seen: &mut Observed| {
+        let Lookup::Found(nodes) = &mut seen.live.nodes else { return };
+        nodes.retain(|node| ["node-0", "node-2"].contains(&node.name.as_str()));
+    };
+    let mut guard = Guard { blind: Some(two_nodes), ..Guard::default() };
+    guard.watches(&full, 10).has_only_reported(
+        &full,
+        Reason::RepairBlocked,
+        "is on a node that was deleted, but",
+    );
+}
+
+#[test]
+fn a_volume_that_is_empty_for_one_mount_is_kept() {
+    let (world, mut guard) = (guarded("", ALL), Guard::default());
+    let (before, data) = (claims(&world), world.read().claims[&1].data.clone());
+    world.wipe(1);
+    while world.calls() == 0 {
+        guard.round(&world);
+    }
+    world.by_hand(|state| state.claims.get_mut(&1).unwrap().data = data);
+    // It is behind, but has forgotten nothing that it has acknowledged.
+    world.by_hand(|state| state.leader.as_mut().unwrap().matched.clear());
+    guard.mends(&world, 3).unwrap();
+    assert_eq!(claims(&world), before);
+    assert!(!world.history().contains(&"remove".to_owned()) && journal(&world).guard.counted.is_empty());
+}
+
+#[test]
+fn a_damaged_volume_is_replaced_after_a_second_pod_has_shown_that_for_five_minutes() {
+    for damage in [Damage::Log, Damage::LogDeleted, Damage::Database] {
+        let (world, mut guard) = (guarded("", ALL), Guard::default());
+        let before = claims(&world);
+        Incident::Damaged(2, damage).befalls(&world);
+        guard.watches(&world, 5);
+        assert_eq!((claims(&world), world.voters()), (before.clone(), 3), "{}", guard.story(&world));
+        guard.mends(&world, 3).unwrap();
+        assert_ne!(claims(&world), before);
+        assert!(proofs(&world, Repair::LostVolume).last().unwrap().ends_with("also in a second pod"));
+    }
+}
+
+#[test]
+fn without_a_quorum_nothing_is_touched() {
+    let (pods, volumes) = (guarded(MEMORY, PODS), guarded("", ALL));
+    for ordinal in [0, 1] {
+        pods.lose_pod(ordinal);
+        volumes.wipe(ordinal);
+    }
+    for world in [pods, volumes] {
+        Guard::default().watches(&world, 15).has_only_reported(
+            &world,
+            Reason::RepairBlocked,
+            "there is no quorum",
+        );
+    }
+}
+
+#[test]
+fn no_claim_is_deleted_while_another_voter_is_down() {
+    let world = guarded(FIVE, ALL);
+    world.wipe(1);
+    world.hold(3);
+    Guard::default().watches(&world, 15).has_only_reported(
+        &world,
+        Reason::RepairBlocked,
+        "orders-3 is not healthy",
+    );
+}
+
+#[test]
+fn no_claim_is_deleted_while_the_bucket_is_down() {
+    let (world, mut guard) = (guarded("", ALL), Guard::default());
+    let before = claims(&world);
+    world.by_hand(|state| state.ailments.bucket_is_down = true);
+    world.wipe(1);
+    guard.watches(&world, 30).says(Reason::BreakerOpened, "failed 2 times in a row");
+    assert_eq!((claims(&world), world.members()), (before, 3));
+
+    let world = guarded(MEMORY, PODS);
+    world.by_hand(|state| state.ailments.bucket_is_down = true);
+    world.lose_pod(1);
+    Guard::default().mends(&world, 3).unwrap();
+}
+
+#[test]
+fn leaves_are_renewed_without_a_restart_even_after_their_end() {
+    for days in [350, 400] {
+        let world = guarded("", ALL);
+        let (pods, names) = (world.pods(), world.desired.names.clone());
+        let secrets = world.read().secrets.clone();
+        later(&world, 24 * days);
+        let blind: Option<fn(&mut Observed)> =
+            (days == 400).then_some(|seen| seen.members = Members::Failed("certificate expired".into()));
+        Guard { blind, ..Guard::default() }.watches(&world, 2);
+        assert_eq!((world.pods(), proofs(&world, Repair::Certificates).len()), (pods, 1));
+        for (key, before) in secrets {
+            let is_authority =
+                etcdctl_stack::certificate::Side::BOTH.iter().any(|side| names.authority(*side) == key);
+            assert_eq!(world.read().secrets[&key] == before, is_authority, "{key}");
+        }
+    }
+}
+
+#[test]
+fn a_database_that_is_full_of_live_keys_is_only_reported() {
+    let world = guarded("", ALL);
+    Incident::Full.befalls(&world);
+    Guard::default().watches(&world, 15).has_only_reported(&world, Reason::RepairNeeded, "does not name it");
+}
+
+#[test]
+fn making_space_deletes_no_history() {
+    let world = guarded("", ALL);
+    Incident::Bloated.befalls(&world);
+    Guard::default().mends(&world, 3).unwrap();
+    assert!(world.read().alarms.is_empty() && !world.history().contains(&"compact".to_owned()));
+}
+
+#[test]
+fn a_full_database_and_a_dead_member_are_only_reported() {
+    let world = guarded("", ALL);
+    Incident::Bloated.befalls(&world);
+    world.hold(1);
+    Guard::default().watches(&world, 15).has_only_reported(
+        &world,
+        Reason::RepairBlocked,
+        "orders-1 is not healthy",
+    );
+}
+
+#[test]
+fn only_listed_sizes_are_followed() {
+    let (world, mut guard) = (guarded("", "sizes = [3, 5]"), Guard::default());
+    for (replicas, members) in [(1, 3), (5, 5), (4, 5), (2, 5), (3, 3), (7, 3), (0, 3)] {
+        world.scale(replicas);
+        guard.mends(&world, members).unwrap_or_else(|why| panic!("scaled to {replicas}: {why}"));
+        later(&world, 1);
+    }
+    guard.says(Reason::ScaleRefused, "to 4, which is not one of `guard.sizes`");
+    assert_eq!(world.lost_keys(), Vec::<u64>::new());
+}
+
+#[test]
+fn what_others_have_edited_holds_up_only_the_repairs_that_depend_on_it() {
+    let world = guarded(MEMORY, PODS);
+    let (edited, deleted) = (world.clone(), world.clone());
+    let service = world.desired.names.client_service();
+    world.edit(&service, |body| body["spec"]["type"] = json!("NodePort"));
+    world.lose_pod(1);
+    Guard::default().mends(&world, 3).unwrap();
+    assert_eq!(world.read().objects[&service].body["spec"]["type"], "NodePort");
+
+    edited.edit(&world.desired.names.stateful_set(), |body| {
+        body["spec"]["template"]["spec"]["containers"][0].as_object_mut().unwrap().remove("readinessProbe");
+    });
+    edited.lose_pod(1);
+    Guard::default().watches(&edited, 5).has_only_reported(
+        &edited,
+        Reason::RepairBlocked,
+        "was removed from",
+    );
+
+    deleted.lose_pod(1);
+    deleted.let_time_pass(10);
+    Incident::Deleted(vec![Part::Bootstrap]).befalls(&deleted);
+    Guard::default().watches(&deleted, 5).has_only_reported(&deleted, Reason::RepairBlocked, "bootstrap");
+}
+
+#[test]
+fn the_guard_stands_down_until_the_run_of_a_person_is_finished() {
+    let mut world = guarded(MEMORY, PODS);
+    let (approved, mut guard) = (world.desired.clone(), Guard::default());
+    world.desired = stack(&format!("{MEMORY}[service]\ntype = \"NodePort\"\n"), PODS);
+    world.fault(1, Fault::CrashBefore);
+    world.run(&world.plan());
+    world.lose_pod(1);
+    world.begin();
+    guard.watches(&world, 10).has_only_reported(&world, Reason::GuardStoodDown, "a person's run has stopped");
+    assert_eq!(guard.decides(&world).1.inactive, Some(Inactive::RunUnfinished));
+    world.desired = approved;
+    goal(3).reached_from(&world).unwrap();
+    world.lose_pod(2);
+    guard.mends(&world, 3).unwrap();
+}
+
+#[test]
+fn a_paused_guard_reports_and_repairs_once_the_pause_has_ended() {
+    let world = guarded(MEMORY, PODS);
+    let until = world.read().now + SignedDuration::from_mins(6);
+    let mut guard = Guard { pause: Some(Pause { until, by: "ada".into() }), ..Guard::default() };
+    world.lose_pod(1);
+    guard.watches(&world, 5).has_only_reported(&world, Reason::GuardStoodDown, "ada has paused it");
+    guard.says(Reason::RepairNeeded, "a new pod has started without it");
+    guard.mends(&world, 3).unwrap();
+}
+
+#[test]
+fn a_repair_that_is_not_allowed_is_only_reported() {
+    for (lines, why) in
+        [(format!("{PODS}\nmode = \"report\""), "`guard.mode`"), (String::new(), "does not name it")]
+    {
+        let world = guarded(MEMORY, &lines);
+        world.lose_pod(1);
+        Guard::default().watches(&world, 5).has_only_reported(&world, Reason::RepairNeeded, why);
+    }
+}

@@ -1,0 +1,117 @@
+//! A fault that keeps coming back needs a person.
+
+use etcdctl_stack::{plan::guard::Reason, value::repair::Repair};
+
+use super::{Guard, MEMORY, guarded, journal, later, proofs};
+use crate::{incidents::Incident, simulator::Simulator};
+
+fn open_breakers(world: &Simulator) -> Vec<Repair> {
+    journal(world).guard.breakers.into_keys().collect()
+}
+
+#[test]
+fn a_volume_that_is_lost_twice_opens_the_breaker_until_a_person_resumes() {
+    let (world, mut guard) = (guarded("", "repairs = [\"lost-volume\"]\nwait = \"20s\""), Guard::default());
+    world.wipe(1);
+    guard.mends(&world, 3).unwrap();
+    let (id, next_day) = (world.id_at(1), world.clone());
+    world.wipe(1);
+    guard.watches(&world, 5).says(Reason::BreakerOpened, "orders-1 has lost its volume twice within a day");
+    later(&world, 48);
+    Guard::default().watches(&world, 5);
+    assert_eq!((open_breakers(&world), world.id_at(1)), (vec![Repair::LostVolume], id));
+    assert!(world.plan().warnings.concat().contains("guard resume"));
+    world.by_hand(|state| state.journal.as_mut().unwrap().guard.close_breakers());
+    guard.mends(&world, 3).unwrap();
+
+    later(&next_day, 25);
+    next_day.wipe(1);
+    Guard::default().mends(&next_day, 3).unwrap();
+}
+
+#[test]
+fn no_more_claims_are_given_up_in_a_day_than_were_approved() {
+    let world = guarded("", "repairs = [\"lost-volume\"]\nwait = \"20s\"\nmax_replacements = 2");
+    for ordinal in [0, 1] {
+        world.wipe(ordinal);
+        Guard::default().mends(&world, 3).unwrap();
+    }
+    let id = world.id_at(2);
+    world.wipe(2);
+    Guard::default().watches(&world, 5).says(Reason::BreakerOpened, "`guard.max_replacements`, 2");
+    assert_eq!(world.id_at(2), id);
+}
+
+#[test]
+fn space_is_made_three_times_a_day_and_an_hour_apart() {
+    let (world, mut guard) = (guarded("", "repairs = [\"space\"]"), Guard::default());
+    Incident::Bloated.befalls(&world);
+    for _ in 0..3 {
+        guard.mends(&world, 3).unwrap();
+        Incident::Bloated.befalls(&world);
+        guard.watches(&world, 3);
+        assert!(!world.read().alarms.is_empty());
+        later(&world, 1);
+    }
+    guard.says(Reason::RepairBlocked, "at most once an hour");
+    assert_eq!((open_breakers(&world), proofs(&world, Repair::Space).len()), (vec![Repair::Space], 3));
+}
+
+#[test]
+fn the_guard_does_not_fight_over_the_replicas() {
+    let (world, mut guard) = (guarded("", "repairs = [\"replicas\"]"), Guard::default());
+    for _ in 0..3 {
+        world.scale(2);
+        guard.mends(&world, 3).unwrap();
+    }
+    world.scale(2);
+    guard.watches(&world, 3).says(Reason::BreakerOpened, "after 3 repairs within an hour");
+    assert_eq!(world.read().replicas(), 2);
+}
+
+#[test]
+fn a_cluster_grows_once_an_hour_and_shrinks_at_once() {
+    let (world, mut guard) = (guarded(MEMORY, "sizes = [3, 5]\nrepairs = [\"lost-pod\"]"), Guard::default());
+    for size in [5, 3] {
+        world.scale(size);
+        guard.mends(&world, size).unwrap();
+    }
+    world.scale(5);
+    guard.watches(&world, 3).says(Reason::RepairBlocked, "at most once an hour");
+    assert_eq!(world.members(), 3);
+    // What waits keeps no other repair waiting.
+    let id = world.id_at(1);
+    world.lose_pod(1);
+    guard.watches(&world, 3);
+    assert!(world.voters() == 3 && world.id_at(1) != id && world.runs(1), "{}", guard.story(&world));
+    later(&world, 1);
+    guard.mends(&world, 5).unwrap();
+}
+
+#[test]
+fn a_lost_pod_that_cannot_join_is_tried_more_slowly_but_never_given_up() {
+    let (world, mut guard) = (guarded(MEMORY, "repairs = [\"lost-pod\"]"), Guard::default());
+    world.lose_pod(1);
+    world.cut(1);
+    guard.watches(&world, 60);
+    assert!(
+        (3..=6).contains(&guard.ended.len()) && open_breakers(&world).is_empty(),
+        "{}",
+        guard.story(&world)
+    );
+    assert!(world.is_sealed());
+    world.join();
+    guard.mends(&world, 3).unwrap();
+    assert!(journal(&world).guard.failures.is_empty());
+}
+
+#[test]
+fn repairs_do_not_push_the_runs_of_people_out_of_the_journal() {
+    let (world, mut guard) = (guarded(MEMORY, "repairs = [\"lost-pod\"]"), Guard::default());
+    for round in 0..33 {
+        world.lose_pod(round % 3);
+        guard.mends(&world, 3).unwrap();
+    }
+    let history = journal(&world).history;
+    assert_eq!((history.len(), history.iter().filter(|run| run.repairs.is_empty()).count()), (31, 1));
+}
