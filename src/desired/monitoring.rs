@@ -4,7 +4,7 @@
 
 use serde_json::{Value, json};
 
-use super::{Names, labels};
+use super::{Names, guard, labels};
 use crate::{
     stack::{Monitoring, Stack},
     value::{
@@ -13,6 +13,8 @@ use crate::{
     },
 };
 
+mod guard_alerts;
+
 /// The objects that the stack file asks for.
 pub fn objects(stack: &Stack, names: &Names) -> Vec<Object> {
     let Monitoring { pod_monitor, rules, labels: given } = &stack.monitoring;
@@ -20,11 +22,20 @@ pub fn objects(stack: &Stack, names: &Names) -> Vec<Object> {
         "selector": { "matchLabels": names.selector() },
         "podMetricsEndpoints": [{ "port": "metrics" }],
     });
+    // The guard's own labels say which stack a number is about.
+    let of_guard = json!({
+        "selector": { "matchLabels": guard::pod_labels(names) },
+        "podMetricsEndpoints": [{ "port": "metrics", "honorLabels": true }],
+    });
     let groups = json!({ "groups": [{ "name": "etcd", "rules": alerts(stack, names) }] });
-    let all = [(*pod_monitor, Kind::PodMonitor, monitor), (*rules, Kind::PrometheusRule, groups)];
+    let all = [
+        (*pod_monitor, names.monitoring(Kind::PodMonitor), monitor),
+        (*pod_monitor && stack.guard.is_some(), names.guard(Kind::PodMonitor), of_guard),
+        (*rules, names.monitoring(Kind::PrometheusRule), groups),
+    ];
     let wanted = all.into_iter().filter(|(wanted, ..)| *wanted);
-    let labelled = wanted.map(|(_, kind, spec)| {
-        let mut object = labels::object(stack, names, names.monitoring(kind), json!({ "spec": spec }));
+    let labelled = wanted.map(|(_, key, spec)| {
+        let mut object = labels::object(stack, names, key, json!({ "spec": spec }));
         for (name, value) in given {
             object.body["metadata"]["labels"][name] = json!(value);
         }
@@ -43,12 +54,8 @@ fn alerts(stack: &Stack, names: &Names) -> Vec<Value> {
     let slowest = |metric: &str| {
         format!("histogram_quantile(0.99, sum by (pod, le) (rate({metric}_bucket{{{of}}}[5m])))")
     };
-    let alert = |alert: &str, severity: &str, lasts: &str, expression: String, summary: &str| {
-        json!({
-            "alert": alert, "expr": expression, "for": lasts,
-            "labels": { "severity": severity, "stack": name, "namespace": namespace },
-            "annotations": { "summary": format!("etcd cluster {namespace}/{name}: {summary}") },
-        })
+    let alert = |name, severity, lasts, expression, summary: &str| {
+        alert(names, name, severity, lasts, expression, summary)
     };
     let absent = [
         alert(
@@ -105,5 +112,22 @@ fn alerts(stack: &Stack, names: &Names) -> Vec<Value> {
             "{{ $labels.pod }} needs more than 25 ms to write its database: the disk is too slow",
         ),
     ];
-    absent.into_iter().filter(|_| !stack.hibernate).chain(running).collect()
+    let absent = absent.into_iter().filter(|_| !stack.hibernate);
+    absent.chain(running).chain(guard_alerts::alerts(stack, names)).collect()
+}
+
+fn alert(
+    names: &Names,
+    alert: &str,
+    severity: &str,
+    lasts: &str,
+    expression: String,
+    summary: &str,
+) -> Value {
+    let Names { stack: name, namespace, .. } = names;
+    json!({
+        "alert": alert, "expr": expression, "for": lasts,
+        "labels": { "severity": severity, "stack": name, "namespace": namespace },
+        "annotations": { "summary": format!("etcd cluster {namespace}/{name}: {summary}") },
+    })
 }

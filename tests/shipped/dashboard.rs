@@ -6,13 +6,14 @@ use serde_json::{Value, json};
 
 use crate::read;
 
-/// The start of each selector.
-const CHOSEN: &str = r#"{namespace=~"$namespace",pod=~"$stack-[0-9]+""#;
+/// The start of each selector: for members, and for guards.
+const CHOSEN: [&str; 2] =
+    [r#"{namespace=~"$namespace",pod=~"$stack-[0-9]+""#, r#"{namespace=~"$namespace",stack=~"$stack""#];
 
 /// How many metrics a query names.
 fn metrics(query: &str) -> usize {
     let words = query.split(|c: char| !c.is_ascii_alphanumeric() && c != '_');
-    let prefixes = ["etcd_", "grpc_server_", "process_"];
+    let prefixes = ["etcd_", "etcdctl_stack_", "grpc_server_", "process_"];
     words.filter(|word| *word == "up" || prefixes.iter().any(|prefix| word.starts_with(prefix))).count()
 }
 
@@ -31,7 +32,8 @@ fn every_panel_of_the_dashboard_shows_the_chosen_stacks_and_no_others() {
         assert_eq!(panel["datasource"], json!({ "type": "prometheus", "uid": "${datasource}" }));
         for target in list(&panel["targets"]) {
             let query = target["expr"].as_str().expect("a query");
-            let (selectors, chosen) = (query.matches('{').count(), query.matches(CHOSEN).count());
+            let chosen: usize = CHOSEN.iter().map(|start| query.matches(start).count()).sum();
+            let selectors = query.matches('{').count();
             let all_chosen = chosen > 0 && [metrics(query), selectors] == [chosen; 2];
             assert!(all_chosen, "a metric is not limited to the chosen stacks: {query}");
         }

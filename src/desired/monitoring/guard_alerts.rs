@@ -1,0 +1,57 @@
+//! When someone has to be told that a guard does not do its work.
+
+use serde_json::Value;
+
+use super::alert;
+use crate::{desired::Names, stack::Stack};
+
+/// How many days before its end a certificate is worth an alert.
+const EXPIRING: u32 = 30;
+
+pub fn alerts(stack: &Stack, names: &Names) -> Vec<Value> {
+    if stack.guard.is_none() || stack.hibernate {
+        return Vec::new();
+    }
+    let of = format!("namespace=\"{}\",stack=\"{}\"", names.namespace, names.stack);
+    let metric = |name: &str| format!("etcdctl_stack_{name}{{{of}}}");
+    let warning =
+        |name, lasts, expression, summary: &str| alert(names, name, "warning", lasts, expression, summary);
+    // Nobody is told before a renewal is due. That also suits short certificates of other programs.
+    let days = EXPIRING.min(stack.tls.renew_before_days);
+    let ends = metric("certificate_expiry_timestamp_seconds");
+    vec![
+        warning(
+            "EtcdGuardMissing",
+            "15m",
+            format!("absent({})", metric("guard_info")),
+            "its guard does not answer, so nothing is repaired",
+        ),
+        warning(
+            "EtcdGuardInactive",
+            "15m",
+            // Whoever pauses it or applies knows that it waits.
+            format!(
+                "max by (reason) (etcdctl_stack_guard_active{{{of},reason!~\"paused|run_in_progress\"}}) == 0"
+            ),
+            "its guard repairs nothing ({{ $labels.reason }}); the Events of the StatefulSet say why",
+        ),
+        warning(
+            "EtcdRepairOverdue",
+            "15m",
+            format!("max by (repair) ({}) == 1", metric("guard_repair_needed")),
+            "it still needs the repair {{ $labels.repair }}; the Events of the StatefulSet say why",
+        ),
+        warning(
+            "EtcdGuardBreakerOpen",
+            "1m",
+            format!("max by (repair) ({}) == 1", metric("guard_breaker_open")),
+            "its guard has stopped the repair {{ $labels.repair }}; `etcdctl-stack status` says why",
+        ),
+        warning(
+            "EtcdCertificateExpiring",
+            "1h",
+            format!("min by (secret) ({ends}) - time() < {days} * 86400"),
+            &format!("the certificate in {{{{ $labels.secret }}}} expires within {days} days"),
+        ),
+    ]
+}
