@@ -9,18 +9,20 @@ export CARGO_INCREMENTAL ?= 0
 
 BINARY = $(CARGO_TARGET_DIR)/debug/etcdctl-stack
 
-.PHONY: help named try build programs release image demo demo-clean test test-rest test-all soak bench pictures texts lint cluster-up cluster-down
+.PHONY: help named try build programs release image demo demo-guard demo-clean test test-rest test-all soak bench pictures texts lint cluster-up cluster-down
 
 help:
 	@echo 'make try           plan a recorded stack: needs Rust, and no cluster'
 	@echo 'make demo          plan and apply a stack on a real Kubernetes, and show the result;'
 	@echo '                   with KUBECONFIG=FILE on your own cluster, with STACK=FILE your own stack'
-	@echo 'make demo-clean    remove what the demo made'
+	@echo 'make demo-guard    delete the pod of a member, and see the guard bring it back;'
+	@echo '                   on your own cluster, also name an image with this tool: IMAGE=NAME'
+	@echo 'make demo-clean    remove what the demos made'
 	@echo 'make test          the tests that prove what the README promises'
 	@echo 'make test-rest     the other tests: upgrades, backups, older charts, broken nodes'
 	@echo 'make test-all      both'
 	@echo 'make soak          long tests: kills at every step, a full database, Argo CD, earlier releases'
-	@echo 'make bench         plan beside kubectl diff, the overhead of apply, the memory of etcd, snapshots of a gigabyte'
+	@echo 'make bench         plan beside kubectl diff, the overhead of apply, the memory of etcd, snapshots of a gigabyte, the guard'
 	@echo 'make pictures      regenerate docs/pictures; needs Chromium'
 	@echo 'make texts         every text that the tool prints, as one page'
 	@echo 'make lint          formatting, clippy, documentation, licences'
@@ -63,6 +65,12 @@ demo: named
 	tests/cluster/up
 	tests/cluster/enter tests/demo $(BINARY) $(STACK)
 
+demo-guard: named
+	$(MAKE) --no-print-directory -j2 build programs
+	tests/cluster/up
+	tests/cluster/load-tool
+	tests/cluster/enter tests/demo-guard $(BINARY) $(IMAGE)
+
 demo-clean: named
 	tests/cluster/enter tests/demo --clean
 
@@ -85,6 +93,7 @@ bench: named release cluster-up
 	tests/bench/memory
 	tests/cluster/load-tool release
 	tests/cluster/enter tests/bench/snapshots $(CARGO_TARGET_DIR)/release/etcdctl-stack
+	tests/cluster/enter tests/bench/guard $(CARGO_TARGET_DIR)/release/etcdctl-stack
 
 pictures:
 	tests/pictures/take

@@ -33,4 +33,8 @@ members = 3                   # 3 tolerate 1 failure, 5 tolerate 2
 
 # [[tls.users]]               # a client certificate in Secret NAME-user-app
 # name = "app"
+
+# [guard]                     # a pod that repairs while nobody runs apply
+# image = "etcdctl-stack"     # in your registry; `etcdctl-stack image` writes it
+# repairs = ["certificates", "space"]
 "#;

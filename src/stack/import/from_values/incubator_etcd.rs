@@ -2,7 +2,7 @@
 
 use super::{
     Chart, image,
-    pods::{affinity, no_limit, safeguards, shared_nodes, variables, volume},
+    pods::{affinity, memory, no_limit, safeguards, shared_nodes, variables, volume},
     tls::{clients, peers},
     transfer::Transfer,
     typed::{class, limits, same, text},
@@ -85,7 +85,7 @@ fn storage(values: &mut Transfer) {
     match (has_volume, in_memory) {
         (true, false) => {}
         (true, true) => values.leave("memoryMode", "has no effect while `persistentVolume.enabled` is true"),
-        (false, true) => values.set("storage.kind", "memory", "memoryMode", ""),
+        (false, true) => memory(values, "memoryMode"),
         // Before 0.4, there always was a volume.
         (false, false) if values.has_older_paths() => {}
         (false, false) => volume(values, "persistentVolume.enabled"),

@@ -18,6 +18,27 @@ pub fn no_limit(values: &mut Transfer) {
 pub fn volume(values: &mut Transfer, from: &str) {
     let note = "without volumes, members lost their data when their pods were deleted";
     values.set("storage.kind", "volume", from, note);
+    if guard(values, &["lost-volume", "lost-node"]) {
+        values.set("guard.skip_snapshot", true, "", "or name a bucket under [backup]");
+    }
+}
+
+/// Says that members keep their data in memory, as in the chart.
+pub fn memory(values: &mut Transfer, from: &str) {
+    values.set("storage.kind", "memory", from, "");
+    guard(values, &["lost-pod"]);
+}
+
+/// In a chart without volumes, a member that had lost its data joined again by itself. Here a guard does
+/// that, unless there are too few members. Returns whether there is one.
+fn guard(values: &mut Transfer, repairs: &[&str]) -> bool {
+    let members = values.draft.get("cluster", "members").and_then(|row| row.value.parse::<u8>().ok());
+    let has_enough = members.is_some_and(|members| members >= 3);
+    if has_enough {
+        values.set("guard.image", "etcdctl-stack", "", "name your registry; `etcdctl-stack image` writes it");
+        values.set("guard.repairs", json!(repairs), "", "as in the chart, a member without data joins again");
+    }
+    has_enough
 }
 
 /// Lets members share a node if they must, for a chart without a rule against it.
