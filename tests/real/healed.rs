@@ -24,7 +24,7 @@ use crate::{
 const VALID: SignedDuration = SignedDuration::from_secs(75);
 
 #[expect(clippy::disallowed_methods, reason = "a real etcd looks at the real clock")]
-fn now() -> Timestamp {
+pub fn now() -> Timestamp {
     Timestamp::now()
 }
 
@@ -62,7 +62,7 @@ fn age(place: &Place, valid: SignedDuration) -> Timestamp {
     ends
 }
 
-fn apply(place: &Place, object: &Value) {
+pub fn apply(place: &Place, object: &Value) {
     let file = place.file.with_file_name("object.json");
     fs::write(&file, object.to_string()).expect("a writable folder");
     let file = file.to_string_lossy();

@@ -10,7 +10,7 @@ use crate::{
 };
 
 /// The kinds, without the operator's own checks.
-fn kinds(place: &Place) {
+pub fn kinds(place: &Place) {
     let definition = |kind: &str| {
         let (singular, group) = (kind.to_lowercase(), "monitoring.coreos.com");
         let names = json!({ "kind": kind, "singular": singular, "plural": format!("{singular}s") });

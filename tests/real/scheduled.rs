@@ -1,70 +1,16 @@
 //! Snapshots that pods move to and from a bucket of a real S3 server, on a schedule or on request.
 
-use std::{
-    fs,
-    net::TcpStream,
-    process::{Child, Command, Stdio},
-};
+use std::fs;
 
 use serde_json::Value;
 
 use crate::{
-    kubernetes::{Ended, Place, may_break, run, says, wait_until},
+    kubernetes::{Place, may_break, says, wait_until},
     link::Link,
     restoring::{ALLOWED, has},
+    s3::{IMAGE, KEYS, SECRET, server, store_keys, with_keys},
     transfers::{Watched, filled},
 };
-
-const SECRET: &str = "a-secret-of-the-test";
-const KEYS: [(&str, &str); 2] = [("AWS_ACCESS_KEY_ID", "test"), ("AWS_SECRET_ACCESS_KEY", SECRET)];
-const IMAGE: &str = concat!("etcdctl-stack:", env!("CARGO_PKG_VERSION"));
-
-/// The server, at an address that pods and this process reach, with a bucket `backups`.
-struct Server {
-    process: Child,
-    address: String,
-    folder: tempfile::TempDir,
-}
-
-impl Drop for Server {
-    fn drop(&mut self) {
-        let _gone = self.process.kill();
-        let _gone = self.process.wait();
-    }
-}
-
-fn server() -> Server {
-    let folder = tempfile::tempdir().expect("a folder");
-    fs::create_dir(folder.path().join("backups")).expect("a bucket");
-    let host = std::env::var("CLUSTER_SERVER").expect("tests/cluster/enter sets CLUSTER_SERVER");
-    let host = host.trim_start_matches("https://").split(':').next().unwrap_or_default().to_owned();
-    let listener = std::net::TcpListener::bind((host.as_str(), 0)).expect("a free port");
-    let address = listener.local_addr().expect("an address").to_string();
-    drop(listener);
-    let program = std::env::var("CLUSTER_S3").expect("tests/cluster/enter sets CLUSTER_S3");
-    let process = Command::new(program)
-        .args(["--port", &address, "--access", "test", "--secret", SECRET, "posix"])
-        .arg(folder.path())
-        .stdout(Stdio::null())
-        .stderr(Stdio::null())
-        .spawn()
-        .expect("the server starts");
-    let server = Server { process, address, folder };
-    wait_until("the server listens", 20, || TcpStream::connect(&server.address).is_ok());
-    server
-}
-
-/// The tool with the keys to the bucket.
-fn with_keys(place: &Place, command: &str, rest: &[&str]) -> Ended {
-    run(place.command(command, rest).envs(KEYS))
-}
-
-fn store_keys(place: &Place, secret: &str) {
-    place.kubectl(&["delete", "secret", "bucket", "--ignore-not-found"]).expect(0);
-    let keys = ["AWS_ACCESS_KEY_ID=test", &format!("AWS_SECRET_ACCESS_KEY={secret}")];
-    let keys = keys.map(|key| format!("--from-literal={key}"));
-    place.kubectl(&["create", "secret", "generic", "bucket", &keys[0], &keys[1]]).expect(0);
-}
 
 /// Runs the job now, and returns whether it succeeded and what it said.
 fn job(place: &Place, name: &str) -> (bool, String) {

@@ -1,9 +1,9 @@
 //! Nodes that are cut off, and an API server that starts again. None of these
 //! runs beside another test.
 
-use std::{thread, time::Duration};
+use std::{fs, path::PathBuf, thread, time::Duration};
 
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::amid::names_one_of;
 use crate::{
@@ -39,6 +39,27 @@ impl Cut {
 impl Drop for Cut {
     fn drop(&mut self) {
         fault(&["heal", &self.0]);
+    }
+}
+
+/// A node that is registered again when this is dropped: its kubelet only does that when it starts.
+pub struct Registered(PathBuf, String);
+
+impl Registered {
+    pub fn as_it_is(place: &Place, node: &str) -> Self {
+        let mut saved = kubectl(&["get", "node", node, "-o", "json"]).expect(0).json();
+        saved["metadata"] = json!({ "name": node, "labels": saved["metadata"]["labels"] });
+        let file = place.file.with_file_name("node.json");
+        fs::write(&file, saved.to_string()).expect("a writable folder");
+        Registered(file, node.to_owned())
+    }
+}
+
+impl Drop for Registered {
+    fn drop(&mut self) {
+        kubectl(&["create", "-f", &self.0.to_string_lossy()]);
+        let back = ["wait", "node", &self.1, "--for=condition=Ready", "--timeout=120s"];
+        kubectl(&back);
     }
 }
 

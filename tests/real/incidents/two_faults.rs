@@ -1,8 +1,6 @@
 //! Two faults, each of which stands in the way of the usual cure for the other.
 
-use std::{fs, path::PathBuf};
-
-use serde_json::json;
+use std::fs;
 
 use super::{
     damage::{files, power_cut},
@@ -10,8 +8,8 @@ use super::{
 };
 use crate::{
     changing::{members, steady},
-    chaos::nodes::Cut,
-    kubernetes::{Place, kubectl, may_break, run, try_fault},
+    chaos::nodes::{Cut, Registered},
+    kubernetes::{Place, may_break, run, try_fault},
 };
 
 #[test]
@@ -82,27 +80,6 @@ fn soak_a_corrupt_and_a_dead_member_are_replaced_in_one_run() {
     place.wipe(&followers[1]);
     person.follows(&[&format!("--replace {}", followers[0]), &format!("--replace {}", followers[1])]);
     assert_eq!(person.ends("a corrupt and a dead member", 3), 0);
-}
-
-/// A node that is registered again when this is dropped: its kubelet only does that when it starts.
-struct Registered(PathBuf, String);
-
-impl Registered {
-    fn as_it_is(place: &Place, node: &str) -> Self {
-        let mut saved = kubectl(&["get", "node", node, "-o", "json"]).expect(0).json();
-        saved["metadata"] = json!({ "name": node, "labels": saved["metadata"]["labels"] });
-        let file = place.file.with_file_name("node.json");
-        fs::write(&file, saved.to_string()).expect("a writable folder");
-        Registered(file, node.to_owned())
-    }
-}
-
-impl Drop for Registered {
-    fn drop(&mut self) {
-        kubectl(&["create", "-f", &self.0.to_string_lossy()]);
-        let back = ["wait", "node", &self.1, "--for=condition=Ready", "--timeout=120s"];
-        kubectl(&back);
-    }
 }
 
 #[test]

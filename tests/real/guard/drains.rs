@@ -1,0 +1,115 @@
+//! Nodes that are drained, cut off or deleted. None of these runs beside another test.
+
+use std::{thread, time::Duration};
+
+use super::{Log, MEMORY, bucket, file, guarded};
+use crate::{
+    chaos::nodes::{Cut, Registered},
+    identities::Identity,
+    kubernetes::{Place, kubectl, may_break},
+    load::Load,
+    s3::server,
+};
+
+const PODS: &str = "repairs = [\"lost-pod\"]";
+
+/// A node that takes no pods until this is dropped.
+pub struct Drained(String);
+
+impl Drained {
+    pub fn only(node: &str, flags: &[&str]) -> Self {
+        let drained = Drained(node.to_owned());
+        kubectl(&[&["drain", node, "--delete-emptydir-data", "--force", "--timeout=240s"], flags].concat())
+            .expect(0);
+        drained
+    }
+}
+
+impl Drop for Drained {
+    fn drop(&mut self) {
+        kubectl(&["uncordon", &self.0]);
+    }
+}
+
+pub fn nodes() -> Vec<String> {
+    let all = std::env::var("CLUSTER_NODES").expect("tests/cluster/enter sets it");
+    all.split_whitespace().map(str::to_owned).collect()
+}
+
+/// Drains every node in turn, as an upgrade of Kubernetes does: only the budget holds the next drain.
+fn drain_all(place: &Place, members: usize, times: usize) {
+    let (load, _log) = (Load::start(place), Log(place));
+    let pods =
+        |place: &Place| (0..members).map(|one| place.uid("pod", &place.member(one))).collect::<Vec<_>>();
+    let before = pods(place);
+    for node in nodes().iter().cycle().take(times * nodes().len()) {
+        load.during(&format!("{node} is drained"), || drop(Drained::only(node, &[])));
+    }
+    place.until("all members are back", 180, || {
+        (0..members).all(|one| place.is_ready(&place.member(one)))
+            && !place.journal()["run"]["finished_at"].is_null()
+    });
+    assert!(pods(place).iter().all(|pod| !before.contains(pod)), "a member was never evicted");
+    let proofs = place.proofs("lost-pod").join("\n");
+    for member in (0..members).map(|one| place.member(one)) {
+        assert!(proofs.contains(&format!("{member} kept its data in its pod")), "{proofs}");
+    }
+    place.ends_well(members);
+    let verdict = load.finish("every node is drained");
+    assert!(verdict.longest_gap < Duration::from_secs(10), "the quorum was lost: {verdict}");
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn alone_every_node_is_drained_and_members_without_volumes_come_back() {
+    if may_break("drained nodes") {
+        drain_all(&guarded(MEMORY, PODS), 3, 1);
+    }
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_every_node_is_drained_twice_with_five_members_and_without_a_spare() {
+    if !may_break("drained nodes") {
+        return;
+    }
+    let usual = file(MEMORY, PODS);
+    for (text, members) in
+        [(usual.replace("members = 3", "members = 5"), 5), (usual.replace("preferred", "required"), 3)]
+    {
+        let place = Place::new("orders", &text);
+        place.apply(&[]);
+        place.guard_runs();
+        drain_all(&place, members, 2);
+    }
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_member_is_replaced_once_its_node_is_deleted_and_not_before() {
+    if !may_break("a node that is deleted") {
+        return;
+    }
+    let server = server();
+    let place = guarded(&bucket(&server), "repairs = [\"lost-node\", \"lost-volume\"]\nwait = \"10s\"");
+    let _granted = Identity::beside(&place, "deployer", &["apply.yaml", "guard.yaml"]);
+    let load = Load::start(&place);
+    let node_of = |member: &String| place.get("pod", member)["spec"]["nodeName"].as_str().map(str::to_owned);
+    let mut members: Vec<String> = (0..3).map(|one| place.member(one)).collect();
+    let nodes: Vec<_> = members.iter().map(node_of).collect();
+    let of_guard = place.guard_pod()["spec"]["nodeName"].as_str().map(str::to_owned);
+    let is_alone = |node: &Option<String>| nodes.iter().filter(|other| *other == node).count() == 1;
+    members.retain(|member| is_alone(&node_of(member)) && node_of(member) != of_guard);
+    let member = members.first().expect("a member with a node of its own");
+    let claim = place.uid("pvc", &place.claim(member));
+    let _node = Registered::as_it_is(&place, &node_of(member).expect("a node"));
+    let cut = Cut::node_of(&place, member);
+    place.tells("RepairBlocked", "nothing proves that its data is lost");
+    thread::sleep(Duration::from_secs(60));
+    assert_eq!(place.writes_of_guard(), ["create events"]);
+
+    place.mends("lost-node", 3, || drop(kubectl(&["delete", "node", &cut.0]).expect(0)));
+    assert_ne!(place.uid("pvc", &place.claim(member)), claim);
+    place.ends_well(3);
+    load.finish("a node is deleted");
+}

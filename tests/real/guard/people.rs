@@ -1,0 +1,102 @@
+//! A guard does what was approved and nothing else, and a person always wins.
+
+use serde_json::json;
+
+use super::{MEMORY, file, guarded};
+use crate::{
+    identities::Identity,
+    kubernetes::{Place, may_break, says},
+    load::Load,
+};
+
+const PODS: &str = "repairs = [\"lost-pod\"]";
+
+fn lose(place: &Place, member: &str) {
+    place.kubectl(&["delete", "pod", member]).expect(0);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn a_guard_reports_until_it_may_repair_and_gives_way_to_a_person() {
+    if !may_break("a guard") {
+        return;
+    }
+    let place = Place::new("orders", &file(MEMORY, &format!("{PODS}\nmode = \"report\"")));
+    let deployer = Identity::new(&place, "deployer", &["apply.yaml", "apply-guard.yaml"]);
+    let apply = || deployer.tool("apply", &["--auto-approve"]).expect(0);
+    apply();
+    place.guard_runs();
+    let load = Load::start(&place);
+    lose(&place, "orders-1");
+    place.tells("RepairNeeded", "The guard only reports it, because of `guard.mode`");
+    assert_eq!(place.metric("guard_repair_needed", "lost-pod"), Some(1.0));
+    assert_eq!(place.writes_of_guard(), ["create events"]);
+
+    place.write(&file(MEMORY, PODS));
+    says(&apply(), &["may remove a member that has lost its pod, and let it join again, without asking"]);
+    place.ends_well(3);
+
+    let is_at_work =
+        || place.get("lease", "orders-lock")["spec"]["holderIdentity"].to_string().contains("-guard@");
+    lose(&place, "orders-2");
+    place.until("the guard is at work", 60, is_at_work);
+    place.apply_amid_changes(&[]).expect(0);
+    place.is_settled(3);
+    says(&place.tool("status", &[]).expect(0), &["the guard is paused until"]);
+    says(&place.guard("resume", &[]).expect(0), &["no longer paused"]);
+
+    let digest = place.tool("plan", &["--restart", "--json"]).expect(0).json()["digest"].clone();
+    place.mends("lost-pod", 3, || lose(&place, "orders-0"));
+    let stale = place.tool("apply", &["--restart", "--expect", digest.as_str().expect("a digest")]);
+    says(&stale.expect(4), &["lost-pod"]);
+    load.finish("a guard and a person");
+
+    place.write(&file(MEMORY, PODS).split("[guard]").next().map(str::to_owned).unwrap_or_default());
+    apply();
+    assert_eq!(place.uid("deployment", "orders-guard") + &place.uid("role", "orders-guard"), "");
+    place.is_settled(3);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_guard_without_its_mandate_or_a_permission_writes_only_events() {
+    if !may_break("a guard") {
+        return;
+    }
+    let place = guarded(MEMORY, PODS);
+    let load = Load::start(&place);
+    let patch = |kind: &str, name: &str, body: serde_json::Value| {
+        let ours = "--field-manager=etcdctl-stack";
+        place.kubectl(&["patch", kind, name, ours, "--type=merge", "-p", &body.to_string()]).expect(0);
+    };
+    let saved = |name: &str| json!({ "data": place.get("configmap", name)["data"] });
+    let (mandate, journal) = (saved("orders-guard"), saved("orders-journal"));
+
+    patch("configmap", "orders-guard", json!({ "data": { "plan-semantics": "1" } }));
+    lose(&place, "orders-1");
+    place.tells("GuardStoodDown", "is for plan semantics 1");
+    assert_eq!(place.metric("guard_active", "mandate"), Some(0.0));
+
+    let edited = serde_json::from_str(&journal.to_string().replace("members = 3", "members = 5"));
+    patch("configmap", "orders-journal", edited.expect("JSON"));
+    patch("configmap", "orders-guard", mandate);
+    place.tells("GuardStoodDown", "is not the one that `ConfigMap/orders-guard` approves");
+    assert_eq!(place.writes_of_guard(), ["create events"]);
+
+    let rules = place.get("role", "orders-guard")["rules"].clone();
+    let fewer: Vec<_> =
+        rules.as_array().into_iter().flatten().filter(|rule| rule["verbs"][0] != "delete").collect();
+    patch("role", "orders-guard", json!({ "rules": fewer }));
+    patch("configmap", "orders-journal", journal);
+    place.tells("GuardStoodDown", "the guard may not delete pods");
+    assert_eq!(place.writes_of_guard(), ["create events", "create selfsubjectaccessreviews"]);
+
+    // Two guards.
+    place.kubectl(&["scale", "deployment", "orders-guard", "--replicas=2"]).expect(0);
+    place.mends("lost-pod", 3, || patch("role", "orders-guard", json!({ "rules": rules })));
+    place.mends("lost-pod", 3, || lose(&place, "orders-2"));
+    assert_eq!(place.proofs("lost-pod").len(), 2);
+    load.finish("guards that stand down");
+    place.tool("destroy", &["--auto-approve", "--allow-data-loss", "all"]).expect(0);
+    assert_eq!(place.uid("deployment", "orders-guard"), "");
+}

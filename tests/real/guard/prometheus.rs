@@ -1,0 +1,205 @@
+//! A real Prometheus, set up as its operator would from what `[monitoring]` creates.
+
+use std::{
+    collections::BTreeSet,
+    fs,
+    net::TcpListener,
+    path::{Path, PathBuf},
+    process::{Child, Command, Stdio},
+};
+
+use etcdctl_stack::{desired::desired, object::Kind, stack::parse_and_check};
+use serde_json::{Value, json};
+
+use super::file;
+use crate::{
+    kubernetes::{Place, may_break, run, wait_until},
+    monitoring::kinds,
+};
+
+const MONITORING: &str = "[monitoring]\npod_monitor = true\nrules = true\n";
+
+fn program(name: &str) -> Command {
+    Command::new(
+        Path::new(&std::env::var("CLUSTER_PROMETHEUS").expect("tests/cluster/enter sets it")).join(name),
+    )
+}
+
+/// JSON is YAML.
+fn write(folder: &Path, name: &str, content: &Value) -> PathBuf {
+    fs::write(folder.join(name), content.to_string()).expect("a writable folder");
+    folder.join(name)
+}
+
+struct Prometheus(Child, String);
+
+impl Drop for Prometheus {
+    fn drop(&mut self) {
+        let _gone = self.0.kill();
+        let _gone = self.0.wait();
+    }
+}
+
+impl Prometheus {
+    fn scraping(place: &Place, monitors: &[&str]) -> Self {
+        let folder = place.file.parent().expect("a folder");
+        let rules = write(folder, "rules.json", &place.get("prometheusrule", "orders")["spec"]);
+        let jobs: Vec<Value> = monitors.iter().map(|name| job(place, name)).collect();
+        let every = json!({ "scrape_interval": "1s", "evaluation_interval": "1s" });
+        let config = json!({ "global": every, "rule_files": [rules], "scrape_configs": jobs });
+        let address =
+            TcpListener::bind("127.0.0.1:0").and_then(|free| free.local_addr()).expect("a port").to_string();
+        let mut server = program("prometheus");
+        server.arg("--config.file").arg(write(folder, "prometheus.json", &config));
+        server.arg("--storage.tsdb.path").arg(folder.join("series")).args(["--web.listen-address", &address]);
+        Prometheus(server.stderr(Stdio::null()).spawn().expect("the server starts"), address)
+    }
+
+    /// The values of a query; `None` if it fails.
+    fn values(&self, query: &str) -> Option<Vec<String>> {
+        let url = format!("http://{}", self.1);
+        let answer = run(program("promtool").args(["query", "instant", "-o", "json", &url, query]));
+        let all: Vec<Value> = serde_json::from_str(&answer.stdout).ok()?;
+        all.iter().map(|one| one["value"][1].as_str().map(str::to_owned)).collect()
+    }
+}
+
+/// The pods and the port that a PodMonitor selects.
+fn job(place: &Place, name: &str) -> Value {
+    let spec = place.get("podmonitor", name)["spec"].clone();
+    let labels = spec["selector"]["matchLabels"].as_object().expect("labels").iter();
+    let labels: Vec<String> =
+        labels.map(|(key, value)| format!("{key}={}", value.as_str().unwrap_or(""))).collect();
+    let pods = place.kubectl(&["get", "pods", "-l", &labels.join(","), "-o", "json"]).expect(0).json();
+    let endpoint = &spec["podMetricsEndpoints"][0];
+    let target = |pod: &Value| {
+        let ports = pod["spec"]["containers"][0]["ports"].as_array()?;
+        let port = &ports.iter().find(|port| port["name"] == endpoint["port"])?["containerPort"];
+        let labels = json!({ "namespace": place.namespace, "pod": pod["metadata"]["name"] });
+        Some(json!({ "targets": [format!("{}:{port}", pod["status"]["podIP"].as_str()?)], "labels": labels }))
+    };
+    let targets: Vec<Value> = pods["items"].as_array().into_iter().flatten().filter_map(target).collect();
+    json!({ "job_name": name, "honor_labels": endpoint["honorLabels"] == true, "static_configs": targets })
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn prometheus_scrapes_a_guard() {
+    if !may_break("a guard") {
+        return;
+    }
+    let place = Place::new("orders", &file(MONITORING, "").replace("members = 3", "members = 1"));
+    kinds(&place);
+    place.apply(&[]);
+    place.guard_runs();
+    place.until("the guard has looked", 60, || place.metric("has_quorum", "") == Some(1.0));
+    let prometheus = Prometheus::scraping(&place, &["orders", "orders-guard"]);
+    let (served, printed) =
+        (place.metrics(), place.tool("status", &["--format", "prometheus"]).expect(0).stdout);
+    for text in [&served, &printed] {
+        let path = place.file.with_file_name("metrics.txt");
+        fs::write(&path, text).expect("a writable folder");
+        run(program("promtool").args(["check", "metrics"]).stdin(fs::File::open(path).expect("it is there")))
+            .expect(0);
+    }
+    let series = |text: &str| -> BTreeSet<String> {
+        let of_stack = text.lines().filter(|line| !line.contains("_guard_") && !line.starts_with('#'));
+        of_stack.filter_map(|line| Some(line.rsplit_once(' ')?.0.to_owned())).collect()
+    };
+    assert_eq!(series(&served), series(&printed));
+
+    let voters =
+        format!("etcdctl_stack_voters_healthy{{namespace=\"{}\",stack=\"orders\"}}", place.namespace);
+    wait_until("it is scraped", 60, || prometheus.values(&voters) == Some(vec!["1".to_owned()]));
+    wait_until("no alert is pending", 30, || prometheus.values("ALERTS") == Some(Vec::new()));
+    let dashboard: Value =
+        serde_json::from_str(include_str!("../../../deploy/grafana-dashboard.json")).expect("JSON");
+    let panels = dashboard["panels"].as_array().into_iter().flatten();
+    let queries = panels.flat_map(|panel| panel["targets"].as_array().into_iter().flatten());
+    let of_guard: Vec<&str> =
+        queries.filter_map(|one| one["expr"].as_str()).filter(|one| one.contains("etcdctl_stack_")).collect();
+    assert_eq!(of_guard.len(), 5);
+    for query in of_guard {
+        let query =
+            query.replace("$namespace", &place.namespace).replace("$stack", "orders").replace("> 0", ">= 0");
+        wait_until(&query, 30, || prometheus.values(&query).is_some_and(|values| !values.is_empty()));
+    }
+}
+
+/// What a healthy stack of three serves for three hours, a sample each minute.
+const HEALTHY: [(&str, &str); 16] = [
+    ("up{MEMBER}", "1x180"),
+    ("etcd_server_has_leader{MEMBER}", "1x180"),
+    ("etcd_server_is_learner{MEMBER}", "0x180"),
+    ("etcd_server_leader_changes_seen_total{MEMBER}", "1x180"),
+    ("etcd_mvcc_db_total_size_in_bytes{MEMBER}", "10x180"),
+    ("etcd_server_quota_backend_bytes{MEMBER}", "100x180"),
+    ("etcd_disk_wal_fsync_duration_seconds_bucket{MEMBER,le=\"0.004\"}", "0+9x180"),
+    ("etcd_disk_wal_fsync_duration_seconds_bucket{MEMBER,le=\"1\"}", "0+9x180"),
+    ("etcd_disk_wal_fsync_duration_seconds_bucket{MEMBER,le=\"+Inf\"}", "0+9x180"),
+    ("etcd_disk_backend_commit_duration_seconds_bucket{MEMBER,le=\"0.004\"}", "0+9x180"),
+    ("etcd_disk_backend_commit_duration_seconds_bucket{MEMBER,le=\"1\"}", "0+9x180"),
+    ("etcd_disk_backend_commit_duration_seconds_bucket{MEMBER,le=\"+Inf\"}", "0+9x180"),
+    ("etcdctl_stack_guard_info{STACK}", "1x180"),
+    ("etcdctl_stack_guard_active{STACK,reason=\"paused\"}", "0x180"),
+    ("etcdctl_stack_guard_repair_needed{STACK,repair=\"space\"}", "0x180"),
+    ("etcdctl_stack_certificate_expiry_timestamp_seconds{STACK,secret=\"orders-peer\"}", "2700000x180"),
+];
+
+/// Each alert, and the one series that makes it fire.
+const SICK: [(&str, &str, &str); 12] = [
+    ("EtcdNoQuorum", HEALTHY[1].0, "0x180"),
+    ("EtcdMemberMissing", HEALTHY[0].0, "0x180"),
+    ("EtcdLearnerLeft", HEALTHY[2].0, "1x180"),
+    ("EtcdManyLeaderChanges", HEALTHY[3].0, "0+1x180"),
+    ("EtcdDatabaseNearlyFull", HEALTHY[4].0, "90x180"),
+    ("EtcdSlowLog", HEALTHY[6].0, "0x180"),
+    ("EtcdSlowCommits", HEALTHY[9].0, "0x180"),
+    ("EtcdGuardMissing", HEALTHY[12].0, "1x10"),
+    ("EtcdGuardInactive", "etcdctl_stack_guard_active{STACK,reason=\"mandate\"}", "0x180"),
+    ("EtcdRepairOverdue", HEALTHY[14].0, "1x180"),
+    ("EtcdGuardBreakerOpen", "etcdctl_stack_guard_breaker_open{STACK,repair=\"space\"}", "1x180"),
+    ("EtcdCertificateExpiring", HEALTHY[15].0, "2500000x180"),
+];
+
+/// A rule test in which only this alert fires, or none.
+fn rule_test(sick: Option<(&str, &str, &str)>) -> Value {
+    let mut all = std::collections::BTreeMap::new();
+    for (series, values) in HEALTHY.into_iter().chain(sick.map(|(_, series, values)| (series, values))) {
+        for ordinal in 0..3 {
+            let member = format!("namespace=\"shop\",pod=\"orders-{ordinal}\"");
+            all.insert(
+                series.replace("MEMBER", &member).replace("STACK", "namespace=\"shop\",stack=\"orders\""),
+                values,
+            );
+        }
+    }
+    let input: Vec<Value> =
+        all.iter().map(|(series, values)| json!({ "series": series, "values": values })).collect();
+    let fires = sick.map(|(alert, ..)| json!({ "labels": format!("{{alertname=\"{alert}\"}}"), "value": 1 }));
+    let firing = "group by (alertname) (ALERTS{alertstate=\"firing\"})";
+    let test = json!({ "expr": firing, "eval_time": "2h", "exp_samples": Vec::from_iter(fires) });
+    json!({ "interval": "1m", "input_series": input, "promql_expr_test": [test] })
+}
+
+#[test]
+#[ignore = "needs promtool: make test-all"]
+fn promtool_fires_each_alert_for_its_cause_and_for_no_other() {
+    if !may_break("promtool") {
+        return;
+    }
+    let text = format!("[stack]\nname = \"orders\"\nnamespace = \"shop\"\n{}", file(MONITORING, ""));
+    let wanted = desired(&parse_and_check("stack.toml", &text).expect("a good file").stack);
+    let rules =
+        wanted.monitoring.iter().find(|object| object.key.kind == Kind::PrometheusRule).expect("rules");
+    let alerts = rules.body["spec"]["groups"][0]["rules"].as_array().into_iter().flatten();
+    let alerts: BTreeSet<&str> = alerts.filter_map(|alert| alert["alert"].as_str()).collect();
+    assert_eq!(alerts, SICK.iter().map(|(alert, ..)| *alert).collect());
+
+    let folder = tempfile::tempdir().expect("a folder");
+    let rules = write(folder.path(), "rules.json", &rules.body["spec"]);
+    run(program("promtool").args(["check", "rules"]).arg(&rules)).expect(0);
+    let tests: Vec<Value> = [None].into_iter().chain(SICK.map(Some)).map(rule_test).collect();
+    let tests = write(folder.path(), "tests.json", &json!({ "rule_files": [rules], "tests": tests }));
+    run(program("promtool").args(["test", "rules"]).arg(tests)).expect(0);
+}

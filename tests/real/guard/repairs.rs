@@ -1,0 +1,179 @@
+//! The repairs that need no node to themselves.
+
+use std::{fs, time::Duration};
+
+use etcdctl_stack::{certificate::Pair, desired::desired, pki, stack::parse_and_check};
+use jiff::SignedDuration;
+use k8s_openapi::ByteString;
+use serde_json::json;
+
+use super::{bucket, guarded};
+use crate::{
+    healed,
+    identities::Identity,
+    kubernetes::{Place, may_break, run, says},
+    load::Load,
+    s3::{server, store_keys, with_keys},
+};
+
+fn snapshots(place: &Place) -> usize {
+    with_keys(place, "backups", &["--json"]).expect(0).json().as_array().map_or(0, Vec::len)
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn a_wiped_volume_is_replaced_after_a_snapshot_and_not_a_second_time() {
+    if !may_break("a wiped volume") {
+        return;
+    }
+    let server = server();
+    let place = guarded(&bucket(&server), "repairs = [\"lost-volume\"]\nwait = \"3s\"");
+    let _granted = Identity::beside(&place, "deployer", &["apply.yaml", "guard.yaml"]);
+    let load = Load::start(&place);
+    let claim = || place.uid("pvc", "data-orders-1");
+    let first = claim();
+    place.mends("lost-volume", 3, || place.empty("orders-1"));
+    assert!(claim() != first && snapshots(&place) == 1);
+    let proofs = place.proofs("lost-volume");
+    assert!(proofs.last().is_some_and(|proof| proof.ends_with("also in a second pod")), "{proofs:?}");
+    says(&place.tool("history", &[]).expect(0), &["by the guard", "also in a second pod"]);
+    place.ends_well(3);
+
+    let second = claim();
+    place.empty("orders-1");
+    place.tells("BreakerOpened", "orders-1 has lost its volume twice within a day");
+    assert_eq!((claim(), place.metric("guard_breaker_open", "lost-volume")), (second, Some(1.0)));
+    let status = place.tool("status", &[]).expect(0).stdout.split_whitespace().collect::<Vec<_>>().join(" ");
+    let resume = status.split('`').find(|part| part.starts_with("etcdctl-stack guard resume"));
+    place.mends("lost-volume", 3, || drop(place.types(resume.expect("advice")).expect(0)));
+    place.ends_well(3);
+    load.finish("a volume is wiped twice");
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_no_claim_is_deleted_without_a_snapshot_or_a_view_of_the_nodes() {
+    if !may_break("a wiped volume") {
+        return;
+    }
+    let server = server();
+    let place = guarded(&bucket(&server), "repairs = [\"lost-volume\"]\nwait = \"3s\"");
+    store_keys(&place, "another");
+    place.restart_guard();
+    let (load, claim) = (Load::start(&place), place.uid("pvc", "data-orders-1"));
+    place.empty("orders-1");
+    place.tells("RepairBlocked", "deploy/guard.yaml");
+    let _granted = Identity::beside(&place, "deployer", &["apply.yaml", "guard.yaml"]);
+    place.tells("BreakerOpened", "failed 2 times in a row");
+    assert_eq!(place.uid("pvc", "data-orders-1"), claim);
+    assert_eq!(place.etcdctl(&["member", "list"]).expect(0).stdout.lines().count(), 3);
+
+    // A person takes over what the guard has begun.
+    place.apply(&["--replace", "orders-1", "--allow-data-loss", "data-orders-1"]);
+    place.is_settled(3);
+    load.finish("a bucket that refuses the guard");
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn kubectl_scales_from_three_to_five_and_back() {
+    if !may_break("a guard") {
+        return;
+    }
+    let place = guarded("", "sizes = [3, 5]\nskip_snapshot = true\nwait = \"3s\"");
+    let load = Load::start(&place);
+    let scale = |replicas: usize| {
+        place.kubectl(&["scale", "statefulset", "orders", &format!("--replicas={replicas}")]).expect(0);
+    };
+    let budget = || place.get("poddisruptionbudget", "orders")["spec"]["minAvailable"].clone();
+    load.during("3 to 5", || place.mends("sizes", 5, || scale(5)));
+    place.ends_well(5);
+    assert_eq!(budget(), 3);
+
+    let patch = ["patch", "statefulset", "orders", "-p", r#"{"spec":{"replicas":3}}"#];
+    load.during("5 to 3", || place.mends("sizes", 3, || drop(place.kubectl(&patch).expect(0))));
+    place.ends_well(3);
+    assert_eq!(budget(), 2);
+    assert_ne!(place.uid("pvc", "data-orders-4"), "", "the claims are kept");
+
+    load.during("3 to 2 is undone", || place.mends("replicas", 3, || scale(2)));
+    place.tells("ScaleRefused", "not one of `guard.sizes`");
+    place.ends_well(3);
+    let verdict = load.finish("kubectl scale");
+    assert!(verdict.longest_gap < Duration::from_secs(10), "the quorum was lost: {verdict}");
+}
+
+/// Replaces every leaf by one that has expired, and returns the certificates of the authorities.
+fn expire_leaves(place: &Place) -> impl Fn() -> Vec<String> {
+    let text = fs::read_to_string(&place.file).expect("a stack file");
+    let wanted = desired(&parse_and_check("stack.toml", &text).expect("a good file").stack);
+    let read = |secret: &str, key: &str| {
+        let bytes: ByteString =
+            serde_json::from_value(place.get("secret", secret)["data"][key].clone()).expect("base64");
+        String::from_utf8(bytes.0).expect("PEM")
+    };
+    for secret in &wanted.secrets {
+        let Some(authority) = secret.authority.as_ref().map(|key| key.name.as_str()) else { continue };
+        let authority =
+            Pair { certificate_pem: read(authority, "tls.crt"), key_pem: read(authority, "tls.key") };
+        let issued = healed::now() - SignedDuration::from_hours(24 * (i64::from(secret.request.days) + 1));
+        let leaf = pki::leaf(&secret.request, &authority, issued).expect("a leaf");
+        let mut live = place.get("secret", &secret.object.key.name);
+        live["data"]["tls.crt"] = json!(ByteString(leaf.certificate_pem.into_bytes()));
+        live["data"]["tls.key"] = json!(ByteString(leaf.key_pem.into_bytes()));
+        let old = live["metadata"].take();
+        live["metadata"] =
+            json!({ "name": old["name"], "labels": old["labels"], "annotations": old["annotations"] });
+        healed::apply(place, &live);
+    }
+    move || ["orders-client-ca", "orders-peer-ca"].map(|secret| read(secret, "tls.crt")).into()
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_expired_leaves_are_renewed_without_a_restart() {
+    if !may_break("a guard") {
+        return;
+    }
+    let place = guarded("", "repairs = [\"certificates\"]");
+    let members = || place.pods().into_iter().filter(|pod| !pod.0.contains("guard")).collect::<Vec<_>>();
+    let (pods, authorities) = (members(), expire_leaves(&place));
+    let before = authorities();
+    place.mends("certificates", 3, || place.restart_guard());
+    assert_eq!(place.proofs("certificates").concat().matches("expired").count(), 3);
+    place.until("members answer", 180, || place.status()["healthy"] == true);
+    place.ends_well(3);
+    assert_eq!((members(), authorities()), (pods, before));
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_full_database_takes_writes_again() {
+    if !may_break("a guard") {
+        return;
+    }
+    let server = server();
+    let sections = format!("[etcd]\nquota = \"32Mi\"\n{}", bucket(&server));
+    for (repair, saved) in [("space", 0), ("history", 1)] {
+        let place = guarded(&sections, &format!("repairs = [\"{repair}\"]\nwait = \"3s\""));
+        let load = Load::start(&place);
+        place.guard("pause", &[]).expect(0);
+        run(&mut place.filler(&["-keys", "400", "-size", "100000"]));
+        place.tells("RepairNeeded", "at least 80% of the quota is in use");
+        // Without the keys of the load.
+        for (from, to) in [("\u{1}", "load"), ("loae", "~")] {
+            place.etcdctl(&["del", from, to]).expect(0);
+        }
+        if repair == "space" {
+            let status = place.etcdctl(&["endpoint", "status", "-w", "json"]).expect(0).json();
+            place
+                .etcdctl(&["compact", "--physical", &status[0]["Status"]["header"]["revision"].to_string()])
+                .expect(0);
+        }
+        place.mends(repair, 3, || drop(place.guard("resume", &[]).expect(0)));
+        place.etcdctl(&["put", "key", "again"]).expect(0);
+        assert_eq!(snapshots(&place), saved);
+        place.ends_well(3);
+        load.finish(repair);
+    }
+}
