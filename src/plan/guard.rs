@@ -95,7 +95,7 @@ pub fn decide(desired: &Desired, observed: &Observed, waits: &mut Waits, now: Ti
         }
     }
     let (needs, concerns) = (proofs::needs(scene, waits), proofs::concerns(scene));
-    let begun = journal.unfinished().map(|run| run.intended.repairs.clone()).unwrap_or_default();
+    let mut begun = journal.unfinished().map(|run| run.intended.repairs.clone()).unwrap_or_default();
     waits.keep_only(scene, &needs, &concerns);
     decision.needed = needs.iter().map(|need| need.repair).chain(begun.keys().copied()).collect();
     decision.is_calm = decision.needed.is_empty() && concerns.iter().all(|concern| concern.wait.is_zero());
@@ -107,7 +107,7 @@ pub fn decide(desired: &Desired, observed: &Observed, waits: &mut Waits, now: Ti
         let is_due = decision.is_due(waits.until(&concern.key, concern.wait, now), now);
         decision.notices.extend(is_due.then(|| Notice::unproven(concern)));
     }
-    let due = decision.due(scene, waits, &needs, &begun);
+    let due = decision.due(scene, waits, &needs, &mut begun);
     if decision.inactive.is_none() && decision.task.is_none() {
         decision.choose(scene, &due, begun);
     }
@@ -143,24 +143,26 @@ impl Decision {
         false
     }
 
-    /// The needs that nothing holds up. A repair is made for all of its subjects, or for none.
+    /// The needs that nothing holds up. A repair is made for all of its subjects, or for none. What was begun
+    /// and may not go on is taken out.
     fn due<'a>(
         &mut self,
         scene: Scene<'_>,
         waits: &mut Waits,
         all: &'a [Need],
-        begun: &Proofs,
+        begun: &mut Proofs,
     ) -> Vec<&'a Need> {
         let mut due = Vec::new();
         for repair in Repair::ALL.iter().copied() {
             let needs: Vec<&Need> = all.iter().filter(|need| need.repair == repair).collect();
-            // What is under way goes on by its plan, whatever the cluster looks like in between.
-            let goes_on = begun.contains_key(&repair) && (repair.defragments() || repair == Repair::Sizes);
+            // A cluster that is being resized goes on by its plan, whatever it looks like in between.
+            let goes_on = repair == Repair::Sizes && begun.contains_key(&repair);
             let ends = needs.iter().map(|need| waits.until(&need.key(), need.wait, scene.now)).max();
             let Some(ends) = ends.filter(|_| scene.is_named(repair)) else { continue };
             let has_waited = self.is_due(ends, scene.now);
             if let Some(why) = needs.iter().find_map(|need| need.obstacle.as_ref()).filter(|_| !goes_on) {
                 self.notices.insert(Notice::blocked(repair, why, &needs));
+                begun.retain(|one, _| !(one.defragments() && repair.defragments()));
             } else if has_waited && self.is_within_limits(scene, repair, &needs) {
                 due.extend(needs);
             }
@@ -179,11 +181,13 @@ impl Decision {
         if begun.len() > 1 || !others.is_empty() {
             begun.remove(&Repair::Certificates);
         }
-        if self.task.is_none()
-            && !(others.is_empty() && begun.is_empty())
-            && begun.keys().all(|repair| self.is_within_limits(scene, *repair, &[]))
-        {
+        begun.retain(|repair, _| self.is_within_limits(scene, *repair, &[]));
+        if self.task.is_none() && !begun.is_empty() {
             self.task = self.try_to(scene, &others, begun);
+        }
+        // A repair that is stuck keeps no other one waiting.
+        if self.task.is_none() && !others.is_empty() {
+            self.task = self.try_to(scene, &others, Proofs::new());
         }
     }
 
@@ -215,9 +219,12 @@ fn request(scene: Scene<'_>, needs: &[&Need], begun: Proofs) -> (Scope, Intent) 
         scope.repairs.retain(|repair, _| *repair == Repair::LostVolume);
         scope.repairs.values_mut().for_each(|proof| proof.push_str("; only its pod is recreated for now"));
     }
-    // Members without volumes lose their data when they are scaled away.
-    if scope.has(Repair::Replicas) && scene.is_named(Repair::LostPod) && proofs::has_lost_pods(scene) {
-        scope.repairs.entry(Repair::LostPod).or_insert_with(|| "a scale has deleted pods".to_owned());
+    // Members without volumes lose their data when they are scaled away, and no other joins while one is dead.
+    if scope.any(Repair::scales) && scene.is_named(Repair::LostPod) && proofs::has_lost_pods(scene) {
+        scope
+            .repairs
+            .entry(Repair::LostPod)
+            .or_insert_with(|| "members have lost their pods during a scale".to_owned());
     }
     let shrinks = roster.members().skip(desired.stack.members.into()).any(|known| known.listed.is_some());
     let saves = |repair: Repair| {

@@ -178,6 +178,7 @@ fn volumes(world: &Simulator) -> Vec<Volume> {
         Volume {
             name: format!("volume-{ordinal}"),
             claim: Some(format!("ns/{}", state.names.claim(*ordinal).name)),
+            released: false,
             free: false,
             on_demand: true,
             emptied: true,

@@ -95,7 +95,11 @@ impl Simulator {
                 "subresource": "scale",
                 "fieldsV1": { "f:spec": { "f:replicas": {} } },
             }]);
-            state.scaled_by = Some("kubectl".into());
+            // A Scale leaves a zero out.
+            if replicas == 0 {
+                set.body["metadata"]["managedFields"] = json!([]);
+            }
+            state.scaled_by = (replicas > 0).then(|| "kubectl".into());
             state.status_due = state.now + CONTROLLER;
         });
     }

@@ -16,6 +16,7 @@ mod foreign;
 mod founding;
 mod gone;
 mod growth;
+mod guarded;
 mod in_pods;
 mod journals;
 mod kept;

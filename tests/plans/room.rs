@@ -46,6 +46,7 @@ fn volume(number: usize, free: bool) -> Volume {
     let here =
         json!({ "key": "kubernetes.io/hostname", "operator": "In", "values": [format!("node-{number}")] });
     Volume {
+        released: false,
         name: format!("volume-{number}"),
         claim: (!free).then(|| format!("etcd-orders/data-orders-{}", number - 1)),
         free,

@@ -296,6 +296,7 @@ pub fn volume(value: &Value) -> Volume {
         name: name(value),
         claim: claim
             .and_then(|claim| Some(format!("{}/{}", text(claim, "/namespace")?, text(claim, "/name")?))),
+        released: matches!(text(value, "/status/phase").as_deref(), Some("Released" | "Failed")),
         free: value.pointer("/status/phase") == Some(&json!("Available")) && claim.is_none(),
         on_demand: false,
         emptied: value.pointer("/spec/persistentVolumeReclaimPolicy") == Some(&json!("Delete")),

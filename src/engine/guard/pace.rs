@@ -12,7 +12,7 @@ use jiff::{SignedDuration, Timestamp};
 /// While all is well. An observation takes about 30 requests, and there may be hundreds of guards.
 const IDLE: Duration = Duration::from_secs(20 * 60);
 
-/// While it has stood down.
+/// While it has stood down, and at most after failures.
 const ASIDE: Duration = Duration::from_secs(2 * 60);
 
 /// While something is wrong: at first, and at most.
@@ -26,6 +26,8 @@ const BURST: usize = 15;
 pub enum Next {
     /// It has changed something.
     AtOnce,
+    /// Its task has failed. The journal limits that too, but it may be what cannot be written.
+    Failed,
     /// Something is wrong, and may be due for a repair at this time.
     Soon(Option<Timestamp>),
     /// It has stood down.
@@ -40,6 +42,8 @@ pub struct Pace {
     recent: VecDeque<Timestamp>,
     /// The last wait while something was wrong.
     worried: Option<Duration>,
+    /// The last wait after a failure, if the round before has failed.
+    rested: Option<Duration>,
 }
 
 impl Pace {
@@ -49,10 +53,12 @@ impl Pace {
         self.recent.push_back(now);
         let [first, longest] = WORRIED;
         let is_busy = self.recent.len() > BURST || next == Next::Aside;
-        let least = if is_busy { first } else { Duration::from_millis(200) };
+        let rested = self.rested.map_or(first, |last| (last * 2).min(ASIDE));
+        self.rested = (next == Next::Failed).then_some(rested);
+        let least = self.rested.unwrap_or(if is_busy { first } else { Duration::from_millis(200) });
         let worried = self.worried.take().map_or(first, |last| (last * 3 / 2).min(longest));
         let most = match next {
-            Next::AtOnce => least,
+            Next::AtOnce | Next::Failed => least,
             Next::Soon(due) => {
                 self.worried = Some(worried);
                 let due = due.map(|due| Duration::try_from(due.duration_since(now)).unwrap_or_default());
@@ -90,5 +96,18 @@ mod tests {
         let mut pace = Pace::default();
         let least: Vec<u64> = (0..20).map(|round| pace.after(Next::AtOnce, at(round)).0.as_secs()).collect();
         assert_eq!((least[BURST - 1], least[BURST]), (0, 5));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn no_change_wakes_a_guard_that_keeps_failing() {
+        let mut pace = Pace::default();
+        let mut least = |next| pace.after(next, Timestamp::UNIX_EPOCH).0.as_secs();
+        assert_eq!([Next::Failed; 7].map(&mut least), [5, 10, 20, 40, 80, 120, 120]);
+        assert_eq!([Next::AtOnce, Next::Failed].map(least), [0, 5]);
     }
 }

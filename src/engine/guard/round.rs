@@ -86,7 +86,7 @@ impl Guard<'_> {
         };
         let done = self.under_the_lock(&desired, &world).await;
         world.unlock().await;
-        done.map(|()| Next::AtOnce)
+        done
     }
 
     /// Observes and decides. `None` while a person's run is about to write another mandate.
@@ -158,9 +158,9 @@ impl Guard<'_> {
     }
 
     /// Decides again, now that nobody else can change anything, and does that.
-    async fn under_the_lock(&mut self, locked_for: &Desired, world: &LiveWorld) -> Result<(), StoodDown> {
+    async fn under_the_lock(&mut self, locked_for: &Desired, world: &LiveWorld) -> Result<Next, StoodDown> {
         let again = self.look().await?.filter(|(desired, _)| desired.stack == locked_for.stack);
-        let Some(task) = again.and_then(|(_, decision)| decision.task) else { return Ok(()) };
+        let Some(task) = again.and_then(|(_, decision)| decision.task) else { return Ok(Next::AtOnce) };
         let proofs = match &task {
             Task::Repair(proofs, _) => proofs.clone(),
             Task::OpenBreaker(..) => Default::default(),
@@ -179,7 +179,11 @@ impl Guard<'_> {
             self.tell(&notice).await;
         }
         self.status.get().count(proofs.into_keys(), ended.label());
-        Ok(())
+        if let (Task::OpenBreaker(repair, reason), Ended::Failed(why)) = (&task, &ended) {
+            let words = format!("{reason}, but its breaker was not opened: {why}");
+            self.tell_changes([Notice::about(Reason::RepairBlocked, *repair, &words)], false).await;
+        }
+        Ok(if matches!(ended, Ended::Failed(_)) { Next::Failed } else { Next::AtOnce })
     }
 
     /// Stops the run after its step if a person asks for that, and at once if the pod is to end.

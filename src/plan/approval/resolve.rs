@@ -45,8 +45,12 @@ pub fn resolve(
 ) -> (Intended, Vec<Blocked>) {
     let begun = intent.unfinished_run(&observed.live);
     let mut intended = begun.map(|run| run.intended.clone()).unwrap_or_default();
-    // A person who resumes a repair makes it their own run.
-    intended.repairs.clear();
+    // A person who resumes a repair makes it their own run. A member that is back needs none.
+    if !std::mem::take(&mut intended.repairs).is_empty() {
+        let is_back =
+            |old: &Replaced| old.id.and_then(|id| roster.with_id(id)).and_then(Known::answer).is_some();
+        intended.replace.retain(|_, old| !is_back(old));
+    }
     let mut blocked = Vec::new();
     for name in &intent.replace {
         if intended.replace.get(name).is_some_and(|old| is_pending(roster, name, old)) {

@@ -93,7 +93,7 @@ pub fn without_its_node<'a>(desired: &Desired, live: &'a Live, ordinal: usize) -
 
 fn bound<'a>(desired: &Desired, volumes: &'a [Volume], ordinal: usize) -> Option<&'a Volume> {
     let claim = format!("{}/{}", desired.names.namespace, desired.names.claim(ordinal).name);
-    volumes.iter().find(|volume| volume.claim.as_ref() == Some(&claim))
+    volumes.iter().find(|volume| !volume.released && volume.claim.as_ref() == Some(&claim))
 }
 
 /// Whether a node that does not exist yet could mount a volume: it is tied to a zone or a region at

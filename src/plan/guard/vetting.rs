@@ -20,7 +20,12 @@ pub fn objection(scene: Scene<'_>, scope: &Scope, plan: &Plan) -> Option<String>
         .or_else(|| plan.unread.first().map(ToString::to_string))
         .or_else(|| beyond().map(|step| format!("only a person may approve this step: {}", step.title)))
         .or_else(|| without_a_node(scene, scope, plan))
-        .or_else(|| (plan.steps.is_empty() && !plan.complete).then(|| "there is no quorum".to_owned()))
+        .or_else(|| (plan.steps.is_empty() && !plan.complete).then(|| waits_for(scene).to_owned()))
+}
+
+/// Why a plan has no steps, although something is left.
+fn waits_for(scene: Scene<'_>) -> &'static str {
+    if scene.roster.has_quorum() { "a member that was removed cannot join yet" } else { "there is no quorum" }
 }
 
 /// A removed member cannot come back, so it must be known that a new one has somewhere to run.
@@ -41,7 +46,9 @@ fn is_part_of(scene: Scene<'_>, scope: &Scope, plan: &Plan, repair: Repair, acti
     let Scene { desired, roster, .. } = scene;
     let names = &desired.names;
     let joins = repair.replaces() || matches!(repair, Repair::LostPod | Repair::Sizes);
-    let is_replaced = |ordinal: usize| joins && plan.intended.replace.contains_key(&names.member(ordinal));
+    let is_replaced = |ordinal: usize| {
+        joins && repair != Repair::Sizes && plan.intended.replace.contains_key(&names.member(ordinal))
+    };
     let is_new = |ordinal: usize| roster.at(ordinal).is_some_and(|known| known.record.is_none());
     match action {
         Action::Issue { object, writes: Writes::Another | Writes::ByNext, .. } => {

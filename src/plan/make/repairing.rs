@@ -19,12 +19,12 @@ use crate::{
             membership::{self, Moves},
             procedures::{State, Volume},
         },
-        model::given::Given,
+        model::{facts::replicas, given::Given},
         order, recorded_cluster,
         trust::{certificates::days_left, due_leaves::due_leaves},
     },
     value::{member::Alarm, object::ObjectKey, repair::Repair},
-    world::observed::journal::Replaced,
+    world::{observed::journal::Replaced, roster::Known},
 };
 
 pub fn plan(mut request: Request<'_>, scope: &Scope, snapshot: Snapshot) -> Plan {
@@ -69,6 +69,9 @@ fn narrow(request: &mut Request<'_>, scope: &Scope) {
     intended.replace.retain(|name, old| {
         desired.names.data_in_pods || intent.replace.contains(name) || !is_untouched(old)
     });
+    // Of the repairs that are left out, only one that has removed a member must be finished later.
+    let is_owed = |repair: Repair| repair.replaces() && !intended.replace.is_empty();
+    intended.repairs.retain(|repair, _| scope.has(*repair) || is_owed(*repair));
     let is_full = roster.reading.is_some_and(|reading| reading.alarms.iter().any(Alarm::is_of_space));
     intended.maintain = scope.any(Repair::defragments) && (is_full || !roster.has_quorum());
     if intended.maintain && !scope.has(Repair::History) {
@@ -118,6 +121,7 @@ fn removed_by_others(change: &Change) -> Option<Blocked> {
 fn members(plan: &mut Plan, given: Given<'_>, scope: &Scope, inputs: &Inputs<'_>, found: &mut Comparison) {
     let state = member_state::state(given, found, inputs.snapshot).map(|state| within(given, scope, state));
     let Moves { moves, voters, can_lose, complete } = membership::membership(given, state, inputs, found);
+    let complete = complete && unplaced(given).is_empty();
     let (checks, failed) = check::checks(given, &moves, &BTreeMap::new(), &mut found.warnings);
     // A member without a volume has its new pod already.
     found.blocked.extend(failed.into_iter().filter(|_| !given.desired.names.data_in_pods));
@@ -142,6 +146,7 @@ fn within(given: Given<'_>, scope: &Scope, mut state: State) -> State {
     }
     State {
         keeps_size: !scope.any(Repair::scales),
+        unplaced: unplaced(given),
         delete_claims: false,
         outdated: BTreeSet::new(),
         reloading: BTreeSet::new(),
@@ -150,6 +155,19 @@ fn within(given: Given<'_>, scope: &Scope, mut state: State) -> State {
         resizing: BTreeSet::new(),
         ..state
     }
+}
+
+/// Members without volumes that are to join again, but whose new pods do not run yet. Such a learner would
+/// keep every other from joining.
+fn unplaced(Given { desired, observed, roster, intended, .. }: Given<'_>) -> BTreeSet<usize> {
+    let has_pods = observed.live.object(&desired.names.stateful_set()).map_or(0, replicas);
+    let waits = |known: &&Known<'_>| {
+        let is_out =
+            |old: &Replaced| known.listed.is_none_or(|one| old.is_still(one.id, !one.name.is_empty()));
+        let runs = known.pod.is_some_and(|pod| pod.phase == "Running" && !pod.terminating);
+        desired.names.data_in_pods && !runs && intended.replace.get(&known.name).is_some_and(is_out)
+    };
+    roster.members().take(has_pods).filter(waits).map(|known| known.ordinal).collect()
 }
 
 /// A snapshot takes a while, and the member may have come back by then.

@@ -127,6 +127,7 @@ pub fn objects(given: Given<'_>) -> State {
         claims: claims_with_dormant_data(given).collect(),
         has_pods: given.roster.members().any(|known| known.pod.is_some()),
         hibernates: desired.stack.hibernate,
+        follows_replicas: desired.stack.sizes().is_some(),
         ..State::default()
     }
 }

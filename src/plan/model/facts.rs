@@ -124,6 +124,12 @@ pub fn scalers(stateful_set: &Object) -> Vec<Owned> {
     others.map(owned).collect()
 }
 
+/// Whether someone has scaled a StatefulSet to zero. A Scale leaves a zero out, so then nobody owns the field.
+pub fn was_scaled_to_zero(stateful_set: &Object) -> bool {
+    let (path, owners) = (Path::of(&["spec", "replicas"]), field::owners(&stateful_set.body));
+    replicas(stateful_set) == 0 && !owners.iter().any(|owner| owner.fields.contains(&path))
+}
+
 /// Whether the StatefulSet is gone, or starts no member.
 pub fn is_scaled_to_zero(desired: &Desired, live: &Live) -> bool {
     live.object(&desired.names.stateful_set()).map_or(0, replicas) == 0

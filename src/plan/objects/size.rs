@@ -15,7 +15,12 @@ pub fn with_live_size(desired: &Desired, live: &Live) -> Desired {
     let chosen = journal.and_then(|journal| journal.guard.size);
     // The pods of a decrease stop before their members can be removed, so the rest must be a quorum.
     let asked = set.filter(|set| chosen.is_some() && !scalers(set).is_empty()).map(replicas);
-    let asked = asked.filter(|asked| *asked >= quorum(members));
+    let is_ready = |ordinal: &usize| {
+        let name = desired.names.member(*ordinal);
+        live.pods.found().into_iter().flatten().any(|pod| pod.name == name && pod.ready)
+    };
+    let asked =
+        asked.filter(|asked| *asked >= members || (0..*asked).filter(is_ready).count() >= quorum(members));
     let has = match chosen {
         Some(size) => size.into(),
         None if members == 0 => set.map_or(0, replicas),

@@ -40,6 +40,9 @@ pub struct Volume {
     pub name: String,
     /// The claim that it is or was last bound to, as `NAMESPACE/NAME`.
     pub claim: Option<String>,
+    /// Whether that claim is gone. A new one may have the same name.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub released: bool,
     /// Whether it is available for a claim.
     pub free: bool,
     /// Whether more are created on demand, so that no claim needs a free one.

@@ -2,7 +2,7 @@
 
 use etcdctl_stack::{
     engine::guard::Ended,
-    observed::{Lookup, Members, Observed, guard::Pause},
+    observed::{Lookup, Members, Observed, Volume, guard::Pause},
     plan::guard::{Inactive, Reason},
     value::repair::Repair,
 };
@@ -240,10 +240,91 @@ fn no_claim_is_deleted_while_the_bucket_is_down() {
     guard.watches(&world, 30).says(Reason::BreakerOpened, "failed 2 times in a row");
     assert_eq!((claims(&world), world.members()), (before, 3));
 
-    let world = guarded(MEMORY, PODS);
+    // What is stopped keeps no other repair waiting.
+    world.scale(1);
+    guard.watches(&world, 2);
+    assert_eq!((world.read().replicas(), world.leader().is_some()), (3, true), "{}", guard.story(&world));
+}
+
+#[test]
+fn a_lost_pod_is_repaired_while_another_repair_waits_for_the_bucket() {
+    let (world, mut guard) = (guarded(MEMORY, "repairs = [\"lost-pod\", \"history\"]"), Guard::default());
     world.by_hand(|state| state.ailments.bucket_is_down = true);
+    Incident::Full.befalls(&world);
+    guard.watches(&world, 30).says(Reason::BreakerOpened, "history");
+    world.by_hand(|state| (state.ailments.size, state.alarms) = Default::default());
     world.lose_pod(1);
-    Guard::default().mends(&world, 3).unwrap();
+    guard.mends(&world, 3).unwrap();
+}
+
+#[test]
+fn a_person_does_not_inherit_the_replacement_of_a_member_that_is_back() {
+    let world = guarded("", ALL);
+    world.by_hand(|state| state.ailments.bucket_is_down = true);
+    delete_node(&world, 1);
+    Guard::default().watches(&world, 30).says(Reason::BreakerOpened, "lost-node");
+    world.by_hand(|state| state.ailments.stranded.clear());
+    world.let_time_pass(20);
+    assert_eq!(crate::drive::titles(&world.plan()), Vec::<&str>::new());
+}
+
+#[test]
+fn the_volume_of_a_former_claim_proves_nothing() {
+    let with_old_volume = |seen: &mut Observed| {
+        let Lookup::Found(volumes) = &mut seen.live.volumes else { return };
+        let nodes = serde_json::from_str(&volumes[1].nodes.to_string().replace("node-1", "deleted")).unwrap();
+        volumes.insert(0, Volume { released: true, nodes, ..volumes[1].clone() });
+    };
+    let world = guarded("", ALL);
+    world.hold(1);
+    let mut guard = Guard { blind: Some(with_old_volume), ..Guard::default() };
+    guard.watches(&world, 10).has_only_reported(&world, Reason::RepairBlocked, UNPROVEN);
+}
+
+#[test]
+fn a_pod_without_a_node_keeps_no_other_from_joining() {
+    for (waits, runs) in [(1, 3), (4, 0)] {
+        let (world, mut guard) = (guarded(&format!("{MEMORY}{FIVE}"), PODS), Guard::default());
+        world.lose_pod(waits);
+        world.hold(waits);
+        world.lose_pod(runs);
+        guard.watches(&world, 2);
+        assert_eq!(
+            (world.members(), world.voters(), world.runs(runs)),
+            (4, 4, true),
+            "{}",
+            guard.story(&world)
+        );
+        world.release(waits);
+        guard.mends(&world, 5).unwrap();
+    }
+}
+
+#[test]
+fn a_decrease_that_costs_the_quorum_is_set_back() {
+    let (world, mut guard) = (guarded("", "sizes = [3, 5]"), Guard::default());
+    world.scale(5);
+    guard.mends(&world, 5).unwrap();
+    world.hold(1);
+    world.scale(3);
+    guard.watches(&world, 3).says(Reason::ScaleRefused, "which leaves no quorum of 5 members");
+    assert_eq!((world.read().replicas(), world.voters(), world.leader().is_some()), (5, 5, true));
+}
+
+#[test]
+fn the_pod_of_a_new_member_is_recreated_too_before_its_volume_counts_as_lost() {
+    let (world, mut guard) = (guarded("", ALL), Guard::default());
+    let old = world.id_at(1);
+    world.wipe(1);
+    while world.id_at(1) == old {
+        guard.round(&world);
+    }
+    // The guard never sees it healthy.
+    world.wipe(1);
+    later(&world, 25);
+    guard.mends(&world, 3).unwrap();
+    let proofs = proofs(&world, Repair::LostVolume);
+    assert_eq!(proofs.iter().filter(|proof| proof.contains("only its pod is recreated")).count(), 2);
 }
 
 #[test]

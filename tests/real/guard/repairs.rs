@@ -101,6 +101,8 @@ fn kubectl_scales_from_three_to_five_and_back() {
     place.ends_well(3);
     let verdict = load.finish("kubectl scale");
     assert!(verdict.longest_gap < Duration::from_secs(10), "the quorum was lost: {verdict}");
+
+    place.mends("replicas", 3, || scale(0));
 }
 
 /// Replaces every leaf by one that has expired, and returns the certificates of the authorities.

@@ -108,7 +108,10 @@ impl LiveWorld {
         let save = async |client| snapshot::save(&client, confirmed, place, saved_at).await;
         let saved = self.download(via, save).await?;
         if self.snapshots.uploads {
-            let path = self.while_moving(self.upload(&saved.path)).await?;
+            // Deleted however this ends: the folder only has room for one.
+            let file = tempfile::TempPath::try_from_path(&saved.path)
+                .map_err(|error| Failure::Refused(error.to_string()))?;
+            let path = self.while_moving(self.upload(&file)).await?;
             return Ok(Snapshot { path, revision: saved.revision, sha256: saved.sha256, saved_at });
         }
         let stored = match self.bucket() {
@@ -129,7 +132,7 @@ impl LiveWorld {
         })
     }
 
-    /// Returns its address. The file is deleted in any case: the folder only has room for one.
+    /// Returns its address.
     async fn upload(&self, file: &Path) -> Result<String, Failure> {
         let backup = self.snapshots.desired.as_ref().and_then(|desired| desired.stack.backup.as_ref());
         let backup =
@@ -138,7 +141,6 @@ impl LiveWorld {
         let store =
             Store::of_job(&self.names.namespace, &self.names.stack, backup.bucket.clone(), &authority);
         let stored = Box::pin(store.keep(file, |_| {})).await;
-        drop(std::fs::remove_file(file));
         stored
             .map(|place| place.to_string())
             .map_err(|error| Failure::Refused(format!("the snapshot was not stored: {error}")))

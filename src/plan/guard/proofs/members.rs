@@ -30,7 +30,7 @@ pub fn lost(scene: Scene<'_>, waits: &mut Waits) -> Vec<Need> {
         }
         let need = Need { pod: Some(pod.uid.clone()), ..need };
         // Nothing is deleted for a member whose claim is a new one already.
-        Some(match waits.is_second_pod(&known.name, &pod.uid) {
+        Some(match waits.is_second_pod(known.id()?, &pod.uid) {
             _ if claim_doubt(scene, known) == Some(Doubt::Another) => need,
             true => Need { proof: format!("{}, also in a second pod", need.proof), ..need },
             false => Need { recreate: Some(known.ordinal), is_free: true, wait: Default::default(), ..need },

@@ -4,7 +4,7 @@ use super::{Need, Scene, no_quorum, too_frail};
 use crate::{
     plan::{
         data::unused::is_unused,
-        model::facts::{replicas, scalers},
+        model::facts::{replicas, scalers, was_scaled_to_zero},
     },
     value::{repair::Repair, shell::quoted},
     world::roster::Known,
@@ -13,7 +13,10 @@ use crate::{
 pub fn scaled(scene: Scene<'_>) -> Vec<Need> {
     let Scene { desired, observed, journal, .. } = scene;
     let Some(set) = observed.live.object(&desired.names.stateful_set()) else { return Vec::new() };
-    let Some(scaler) = scalers(set).into_iter().next() else { return Vec::new() };
+    let Some(scaler) = scalers(set).into_iter().next() else {
+        let need = || Need::new(scene, Repair::Replicas, "someone has set the replicas to 0".to_owned(), "");
+        return Vec::from_iter(was_scaled_to_zero(set).then(need));
+    };
     let (now, wanted) = (replicas(set), desired.stack.members);
     let scaled = format!("{} has set the replicas to {now}", scaler.manager);
     if now != usize::from(wanted) {
@@ -23,7 +26,7 @@ pub fn scaled(scene: Scene<'_>) -> Vec<Need> {
                 format!("--take {}", quoted(&scaler.to_string())),
             ),
             Some(sizes) if sizes.iter().any(|size| usize::from(*size) == now) => {
-                (format!("which is no quorum of {wanted} members"), String::new())
+                (format!("which leaves no quorum of {wanted} members"), String::new())
             }
             Some(_) => ("which is not one of `guard.sizes`".to_owned(), String::new()),
         };

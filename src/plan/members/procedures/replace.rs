@@ -58,7 +58,8 @@ pub fn dead(state: &State) -> Option<Box<dyn Move>> {
     // A corrupt member still votes, and the removal of the others may need that.
     let ours = state.members.keys().filter(useless).min_by_key(|ordinal| state.corrupt.contains(ordinal));
     // Someone has scaled them away. They leave as in any shrink, which also takes them out of the journal.
-    let has_no_pod = |ordinal: &&usize| **ordinal >= state.wanted.max(state.replicas);
+    let has_no_pod =
+        |ordinal: &&usize| state.follows_replicas && **ordinal >= state.wanted.max(state.replicas);
     let highest = state.members.keys().next_back().filter(useless).filter(has_no_pod);
     if let Some(ordinal) = highest.filter(|_| stranger.is_none() && state.corrupt.is_empty()) {
         return Some(saved_before(state, retire(*ordinal)));
@@ -70,7 +71,9 @@ pub fn dead(state: &State) -> Option<Box<dyn Move>> {
 /// Lets a member that was removed for replacement join again.
 pub fn rejoin(state: &State) -> Option<Box<dyn Move>> {
     let removed = |(ordinal, how): (&usize, &Replacing)| (*how == Replacing::Removed).then_some(*ordinal);
-    Some(grow::invite(state, state.replace.iter().find_map(removed)?))
+    let ordinal =
+        state.replace.iter().filter_map(removed).find(|ordinal| !state.unplaced.contains(ordinal))?;
+    Some(grow::invite(state, ordinal))
 }
 
 impl Move for Replace {

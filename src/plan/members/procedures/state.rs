@@ -131,6 +131,10 @@ pub struct State {
     pub without_claim: BTreeSet<usize>,
     /// Whether the replicas are left as they are, because the plan only lets members join again.
     pub keeps_size: bool,
+    /// Whether the size follows the replicas, so that pods stop before their members leave.
+    pub follows_replicas: bool,
+    /// Members that do not join again in this plan, because their pods have yet to start.
+    pub unplaced: BTreeSet<usize>,
     /// Whether the cluster is to hibernate.
     pub hibernates: bool,
 }
