@@ -112,7 +112,7 @@ pub fn decide(desired: &Desired, observed: &Observed, waits: &mut Waits, now: Ti
         decision.choose(scene, &due, begun);
     }
     if decision.inactive.is_some()
-        || !desired.stack.guard.as_ref().is_some_and(|guard| guard.allowed().count() > 0)
+        || desired.stack.guard.iter().flat_map(|guard| guard.allowed()).next().is_none()
     {
         decision.task = None;
     }

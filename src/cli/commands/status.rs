@@ -153,7 +153,7 @@ async fn several(
             samples,
         )
     };
-    let (all, samples): (Vec<(String, Result<ClusterStatus, String>)>, Vec<Vec<metrics::Sample>>) =
+    let (all, samples): (Vec<_>, Vec<Vec<metrics::Sample>>) =
         stream::iter(files).map(ask).buffered(AT_ONCE).unzip().await;
     let exits = all.iter().map(|(_, status)| match status {
         Ok(status) => exit(status, arguments),

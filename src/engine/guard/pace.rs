@@ -97,11 +97,6 @@ mod tests {
         let least: Vec<u64> = (0..20).map(|round| pace.after(Next::AtOnce, at(round)).0.as_secs()).collect();
         assert_eq!((least[BURST - 1], least[BURST]), (0, 5));
     }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
 
     #[test]
     fn no_change_wakes_a_guard_that_keeps_failing() {

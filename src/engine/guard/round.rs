@@ -189,13 +189,8 @@ impl Guard<'_> {
     /// Stops the run after its step if a person asks for that, and at once if the pod is to end.
     async fn listen(&self, stop: &Stop) -> std::convert::Infallible {
         let asked = async {
-            while !self
-                .reader
-                .lease_and_pause(&self.names)
-                .await
-                .1
-                .is_some_and(|pause| pause.until > self.handle.now())
-            {
+            let pause = async || self.reader.lease_and_pause(&self.names).await.1;
+            while pause().await.is_none_or(|pause| pause.until <= self.handle.now()) {
                 sleep(Duration::from_secs(1)).await;
             }
             stop.ask();

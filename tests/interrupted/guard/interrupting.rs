@@ -54,7 +54,9 @@ fn scaled(world: &Simulator, sizes: &[usize]) {
 fn of_members() -> Vec<Case> {
     vec![
         case("a follower's pod", Repair::LostPod, MEMORY, 3, |world| world.lose_pod(2)),
-        case("the leader's pod", Repair::LostPod, MEMORY, 3, |world| world.lose_pod(world.leader().unwrap())),
+        case("the leader's pod", Repair::LostPod, MEMORY, 3, |world| {
+            world.lose_pod(world.leader().expect("a leader"))
+        }),
         case("two pods of five", Repair::LostPod, &format!("{MEMORY}{FIVE}"), 5, |world| {
             world.lose_pod(1);
             world.lose_pod(3);

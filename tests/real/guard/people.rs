@@ -80,7 +80,7 @@ fn soak_a_guard_without_its_mandate_or_a_permission_writes_only_events() {
     let edited = serde_json::from_str(&journal.to_string().replace("members = 3", "members = 5"));
     patch("configmap", "orders-journal", edited.expect("JSON"));
     patch("configmap", "orders-guard", mandate);
-    place.tells("GuardStoodDown", "is not the one that `ConfigMap/orders-guard` approves");
+    place.tells("GuardStoodDown", "the stack file in the journal is not the one");
     assert_eq!(place.writes_of_guard(), ["create events"]);
 
     let rules = place.get("role", "orders-guard")["rules"].clone();

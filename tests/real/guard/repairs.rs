@@ -160,7 +160,8 @@ fn soak_a_full_database_takes_writes_again() {
         let place = guarded(&sections, &format!("repairs = [\"{repair}\"]\nwait = \"3s\""));
         let load = Load::start(&place);
         place.guard("pause", &[]).expect(0);
-        run(&mut place.filler(&["-keys", "400", "-size", "100000"]));
+        // A compaction frees a thousand revisions at a time, and etcd does not count the last of those.
+        run(&mut place.filler(&["-keys", "5000", "-size", "10000"]));
         place.tells("RepairNeeded", "at least 80% of the quota is in use");
         // Without the keys of the load.
         for (from, to) in [("\u{1}", "load"), ("loae", "~")] {
