@@ -170,6 +170,19 @@ fn members_get_a_volume_unless_their_data_was_meant_to_be_in_memory() {
 }
 
 #[test]
+fn members_that_had_no_volumes_get_a_guard() {
+    let repairs = |values: Value| {
+        let stack = parse_and_check("chart.toml", &stack_file("incubator/etcd", &values)).unwrap().stack;
+        stack.guard.map(|guard| json!(guard.repairs))
+    };
+    assert_eq!(repairs(json!({ "memoryMode": true })), Some(json!(["lost-pod"])));
+    let without = json!({ "persistentVolume": { "enabled": false } });
+    assert_eq!(repairs(without), Some(json!(["lost-volume", "lost-node"])));
+    assert_eq!(repairs(json!({ "persistentVolume": { "enabled": true } })), None);
+    assert_eq!(repairs(json!({ "replicas": 1 })), None);
+}
+
+#[test]
 fn no_value_can_break_the_stack_file() {
     let strange = [
         json!("\n[x]\u{7f}\"'"),
