@@ -165,8 +165,8 @@ fn flags_are_checked_before_connecting_to_a_cluster() {
         ),
         (&["plan", "good.toml", "--take", "spec.replicas"], "write it as `KIND/NAME:FIELD@MANAGER`"),
         (
-            &["plan", "good.toml", "--take", "Deployment/orders:spec.replicas@helm"],
-            "stacks have no objects of kind `Deployment`",
+            &["plan", "good.toml", "--take", "Ingress/orders:spec.replicas@helm"],
+            "stacks have no objects of kind `Ingress`",
         ),
         (&["plan", "good.toml", "--replace"], "a value is required"),
         (&["plan", ".", "--replace", "orders-1"], "--replace is for a single stack"),

@@ -191,7 +191,9 @@ fn pods_that_somebody_scaled_away_come_back() {
             let world = worlds[members - 1].clone();
             world.scale(replicas);
             world.let_time_pass(20);
-            let intent = Intent { take: BTreeSet::from([takes.clone()]), ..Intent::default() };
+            // Nobody owns a zero.
+            let take = (replicas > 0).then(|| takes.clone()).into_iter().collect();
+            let intent = Intent { take, ..Intent::default() };
             (format!("{members} to {replicas}"), world, Goal { members, intent, ..Goal::default() })
         }),
     );

@@ -46,6 +46,11 @@ pub fn spec(stack: &Stack, names: &Names, guard: &Guard) -> Value {
         pod["spec"]["volumes"] = json!([{ "name": "snapshots", "emptyDir": {} }]);
         tool::open_bucket(&mut pod, &mut container, backup, &pods);
     }
+    // Otherwise glibc keeps the large buffers of each snapshot, and the guard grows with every repair.
+    append(
+        &mut container["env"],
+        [json!({ "name": "GLIBC_TUNABLES", "value": "glibc.malloc.mmap_threshold=131072" })],
+    );
     let spec = &mut pod["spec"];
     (spec["serviceAccountName"], spec["serviceAccount"]) =
         (json!(pods.service_account), json!(pods.service_account));
