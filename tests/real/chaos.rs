@@ -3,7 +3,7 @@
 //! ones bring the cluster to what the file says, and nothing that was
 //! acknowledged is lost.
 //!
-//! Tests whose names begin with `alone_` break a node or the API server: no
+//! Tests whose names begin with `alone_` or `soak_` may break a node or the API server: no
 //! other test may run beside them.
 
 pub mod amid;
@@ -50,8 +50,8 @@ fn amid_operations(place: &Place, harm: impl Fn() -> String) {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
-fn a_follower_is_deleted_amid_each_operation() {
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_follower_is_deleted_amid_each_operation() {
     let place = Place::new("deleted", &members(3));
     amid_operations(&place, || {
         // The lowest one never leaves; a restart may be deleting it just now.
@@ -82,8 +82,8 @@ fn the_leader_is_killed_amid_each_operation() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
-fn the_leader_is_deleted_before_each_operation() {
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_the_leader_is_deleted_before_each_operation() {
     let place = Place::new("before", &members(3));
     place.apply(&[]);
     let load = Load::start(&place);

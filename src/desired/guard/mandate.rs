@@ -53,7 +53,9 @@ fn words(stack: &Stack, guard: &Guard, repair: Repair) -> String {
         Repair::Sizes => {
             let sizes: Vec<String> = guard.sizes.iter().map(u8::to_string).collect();
             let claims = match stack.storage.kind {
-                StorageKind::Volume => format!(", and delete old claims in the way, {limited}"),
+                StorageKind::Volume => {
+                    format!(", and delete the claims of former members for that, {limited}")
+                }
                 StorageKind::Memory | StorageKind::Node => String::new(),
             };
             format!("may resize the cluster to {} members when it is scaled{claims}", sizes.join(" or "))

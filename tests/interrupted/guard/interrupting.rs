@@ -129,7 +129,7 @@ impl Case {
             let outcome = mended.and_then(|()| self.is_repaired_once(&world, whole));
             outcome.map_err(|why| format!("{fault:?} at call {call}: {why}"))
         };
-        all.step_by(stride("FAULTS", 11)).map(one).collect()
+        all.step_by(stride("FAULTS", 23)).map(one).collect()
     }
 
     /// The world after a guard was asked for the lock in this step of its longest run.

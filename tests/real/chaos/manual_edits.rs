@@ -50,8 +50,8 @@ fn the_bootstrap_list_is_edited() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
-fn the_stateful_set_is_scaled() {
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_the_stateful_set_is_scaled() {
     let place = founded("scaled", 3);
     let load = Load::start(&place);
     for replicas in [1, 0, 5, 2] {

@@ -71,8 +71,8 @@ pub fn is_ready(node: &str) -> bool {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
-fn alone_a_node_is_cut_for_half_a_minute_amid_a_restart_and_a_growth() {
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_node_is_cut_for_half_a_minute_amid_a_restart_and_a_growth() {
     if !may_break("a node that is cut off") {
         return;
     }
@@ -105,8 +105,8 @@ fn alone_a_node_is_cut_for_half_a_minute_amid_a_restart_and_a_growth() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
-fn alone_a_node_is_cut_for_longer_than_the_eviction() {
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_node_is_cut_for_longer_than_the_eviction() {
     if !may_break("a node that is cut off") {
         return;
     }

@@ -65,8 +65,8 @@ fn two_of_three_volumes_are_wiped_and_the_third_keeps_the_data() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
-fn a_voter_is_wiped_while_the_window_of_another_is_open() {
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_voter_is_wiped_while_the_window_of_another_is_open() {
     if !may_break("a wiped volume") {
         return;
     }
