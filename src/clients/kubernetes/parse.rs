@@ -198,18 +198,24 @@ fn trouble(value: &Value) -> Option<Trouble> {
     let died = last_end(status);
     let last_words = died.and_then(|died| text(died, "/message")).map(|words| words.trim().to_owned());
     let exit_code = died.and_then(|died| died["exitCode"].as_i64());
+    // A process that keeps crashing runs for a moment each time, which does not bring its data back.
+    let restarting = || {
+        let (reason, message) = ("Restarting".to_owned(), "it has not passed its startup probe".to_owned());
+        let trouble = Trouble { reason, message, last_words: last_words.clone(), exit_code };
+        Some(trouble).filter(|trouble| status["started"] == false && trouble.shows_loss())
+    };
     if let Some(waiting) = status.pointer("/state/waiting") {
         let reason = text(waiting, "/reason").unwrap_or_default();
         // The first moments of every pod.
         if reason == "ContainerCreating" || reason == "PodInitializing" {
-            return None;
+            return restarting();
         }
         let of_memory = died.is_some_and(|died| died["reason"] == OUT_OF_MEMORY);
         let reason = if of_memory { OUT_OF_MEMORY.to_owned() } else { reason };
         let message = text(waiting, "/message").unwrap_or_default();
         return Some(Trouble { reason, message, last_words, exit_code });
     }
-    let ended = now?;
+    let Some(ended) = now else { return restarting() };
     let message = format!("exit code {}", ended["exitCode"]);
     Some(Trouble { reason: text(ended, "/reason").unwrap_or_default(), message, last_words, exit_code })
 }
@@ -333,6 +339,23 @@ mod tests {
         let of_memory = json!({ "terminated": { "reason": "OOMKilled", "exitCode": 137 } });
         let killed = trouble("OOMKilled", "back-off 10s", None, Some(137));
         assert_eq!(trouble_of(waits, of_memory), Some(killed));
+    }
+
+    #[test]
+    fn lost_data_is_remembered_until_the_next_process_has_started() {
+        let shows_loss = |state: &Value, started: bool, words: &str| {
+            let last = json!({ "terminated": { "reason": "Error", "exitCode": 1, "message": words } });
+            let status = json!({ "name": "etcd", "state": state, "lastState": last, "started": started });
+            pod(&json!({ "status": { "containerStatuses": [status] } })).trouble.map(|one| one.shows_loss())
+        };
+        let (runs, empty) = (json!({ "running": {} }), "couldn't find local name");
+        assert_eq!(shows_loss(&runs, false, empty), Some(true));
+        assert_eq!(
+            shows_loss(&json!({ "waiting": { "reason": "ContainerCreating" } }), false, empty),
+            Some(true)
+        );
+        assert_eq!(shows_loss(&runs, true, empty), None);
+        assert_eq!(shows_loss(&runs, false, "cannot fetch cluster info"), None);
     }
 
     #[test]
