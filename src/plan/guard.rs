@@ -155,7 +155,7 @@ impl Decision {
         let mut due = Vec::new();
         for repair in Repair::ALL.iter().copied() {
             let needs: Vec<&Need> = all.iter().filter(|need| need.repair == repair).collect();
-            // A cluster that is being resized goes on by its plan, whatever it looks like in between.
+            // A cluster that is being resized follows its plan, whatever it looks like in between.
             let goes_on = repair == Repair::Sizes && begun.contains_key(&repair);
             let ends = needs.iter().map(|need| waits.until(&need.key(), need.wait, scene.now)).max();
             let Some(ends) = ends.filter(|_| scene.is_named(repair)) else { continue };

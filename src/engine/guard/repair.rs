@@ -45,6 +45,16 @@ impl Ended {
         }
     }
 
+    /// The same, if the bootstrap list may still be open.
+    fn unsealed(self) -> Self {
+        const OPEN: &str = "the bootstrap list could not be sealed, and may stay open until the next run";
+        match self {
+            Ended::Failed(why) => Ended::Failed(format!("{why}; {OPEN}")),
+            Ended::Disturbed(why) => Ended::Disturbed(format!("{why}; {OPEN}")),
+            Ended::Completed | Ended::Yielded => Ended::Disturbed(OPEN.to_owned()),
+        }
+    }
+
     /// What people are told of it.
     pub(super) fn notices(&self, proofs: &Proofs) -> Vec<Notice> {
         let (reason, words) = match self {
@@ -115,9 +125,8 @@ async fn repair<W: World>(
         }
         Outcome::Stopped { reason, .. } => Ended::Failed(reason),
     };
-    if ended != Ended::Completed {
-        seal(plan, names, world, &options).await;
-    }
+    let is_sealed = ended == Ended::Completed || seal(plan, names, world, &options).await;
+    let ended = if is_sealed { ended } else { ended.unsealed() };
     let count = |journal: &mut Journal| match &ended {
         Ended::Completed => journal.guard.failures.retain(|repair, _| !proofs.contains_key(repair)),
         Ended::Failed(reason) => {
@@ -129,7 +138,7 @@ async fn repair<W: World>(
     Ok(ended)
 }
 
-/// The run applies the same stack file as the last one. If it goes on with that one, it keeps its digest, and
+/// The run applies the same stack file as the last one. If it resumes that one, it keeps its digest, and
 /// with that its snapshot.
 fn options(journal: &Journal, plan: &Plan, who: &str) -> Options {
     let resumed = journal.unfinished().filter(|run| resumes(&run.actions, &action_hashes(&plan.steps)));
@@ -156,15 +165,15 @@ async fn record<W: World>(world: &W, change: impl FnOnce(&mut Journal)) -> Resul
     world.write_journal(&after).await
 }
 
-/// Leaves no bootstrap list open for whoever comes next. The last one of every plan is the sealed one.
-async fn seal<W: World>(plan: &Plan, names: &Names, world: &W, options: &Options) {
+/// Leaves no bootstrap list open for whoever comes next, and says whether that worked. The last one of
+/// every plan is the sealed one.
+async fn seal<W: World>(plan: &Plan, names: &Names, world: &W, options: &Options) -> bool {
     let is_list =
         |action: &&Action| matches!(action, Action::Apply { object, .. } if object.key == names.bootstrap());
-    let Some(sealing) = plan.steps.iter().flat_map(|step| &step.actions).rfind(is_list) else { return };
+    let Some(sealing) = plan.steps.iter().flat_map(|step| &step.actions).rfind(is_list) else { return true };
     let list = world.object(&names.bootstrap()).await;
-    if list.found().is_none_or(|list| Window::read(names, list) != Some(Window::Sealed)) {
-        act_alone(sealing, names, world, options).await;
-    }
+    list.found().is_some_and(|list| Window::read(names, list) == Some(Window::Sealed))
+        || act_alone(sealing, names, world, options).await
 }
 
 /// The pods of the recorded members.

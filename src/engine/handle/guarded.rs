@@ -37,7 +37,8 @@ impl Handle {
     ///
     /// # Errors
     ///
-    /// [`Error::Locked`] if a breaker is open, and a person's run holds the lock.
+    /// [`Error::Locked`] if a breaker is open, and a person's run holds the lock, or a guard that does
+    /// not give it back.
     pub async fn resume_guard(&self, names: &Names) -> Result<(Vec<Repair>, Option<Pause>), Error> {
         let reader = self.reader();
         let journal = reader.journal(names).await?;
@@ -52,10 +53,11 @@ impl Handle {
 
     async fn close_breakers(&self, names: &Names) -> Result<Vec<Repair>, Error> {
         let writer = self.writer();
+        let began = tokio::time::Instant::now();
         let lock = loop {
             match writer.lock(names, &self.who, self.now(), LOCK_SECONDS, identity::is_dead).await {
                 Err(Error::Unrenewed { .. }) => {}
-                Err(Error::Locked { holder, .. }) if is_guard(&holder) => {
+                Err(Error::Locked { holder, .. }) if is_guard(&holder) && began.elapsed() < YIELDS_WITHIN => {
                     ask_guard_to_yield(&writer, names, &self.who, self.now()).await?;
                 }
                 lock => break lock?,

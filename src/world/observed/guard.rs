@@ -107,7 +107,7 @@ impl GuardRecord {
         }
     }
 
-    /// Closes every breaker, and returns their repairs. These begin to count anew, together with those
+    /// Closes every breaker, and returns their repairs. These begin to count again, together with those
     /// that share their limits.
     pub fn close_breakers(&mut self) -> Vec<Repair> {
         let closed: Vec<Repair> = std::mem::take(&mut self.breakers).into_keys().collect();
