@@ -204,8 +204,9 @@ fn later_steps_get_the_plan_as_outputs() {
 
 #[test]
 fn a_summary_stays_below_a_mebibyte_including_existing_text() {
+    // Plans that were alike would be shown once.
     let plans: Vec<_> =
-        (0..120).map(|index| saved(&format!("{}{index}.toml", "€".repeat(3000)), 100)).collect();
+        (0..120).map(|index| saved(&format!("{}{index}.toml", "€".repeat(3000)), 100 + index)).collect();
     let here = folder(&[]);
     for (index, plan) in plans.iter().enumerate() {
         fs::write(here.path().join(format!("plans/{index}.json")), plan.text()).expect("written");

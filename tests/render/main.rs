@@ -7,6 +7,7 @@ mod clusters;
 mod costs;
 mod drifts;
 mod ending;
+mod fleets;
 mod foreign;
 mod headers;
 mod histories;

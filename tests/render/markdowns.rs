@@ -68,7 +68,7 @@ pub fn body(plans: &[(Saved, State)], limit: Limit) -> Body {
 }
 
 #[track_caller]
-fn is_as_kept(name: &str, text: &str) {
+pub fn is_as_kept(name: &str, text: &str) {
     let file = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("tests/render/markdown/{name}.md"));
     if std::env::var("UPDATE").is_ok() {
         fs::create_dir_all(file.parent().expect("a folder")).expect("made");
@@ -124,7 +124,7 @@ pub fn foreign() -> Foreign {
     }
 }
 
-fn conflict() -> Plan {
+pub fn conflict() -> Plan {
     let fact = |label: &str, text: &str| Fact { label: label.into(), text: text.into() };
     let blocked = Blocked {
         contested: None,

@@ -14,6 +14,8 @@ pub enum Danger {
     Blocked,
     /// It deletes data, or something that cannot be created again.
     Loss,
+    /// The cluster is unavailable for a while.
+    Downtime,
     /// Members restart.
     Restart,
     /// Something changes.
@@ -38,9 +40,8 @@ impl Danger {
                 Danger::Loss
             }
             _ if plan.intended.end == Some(Ending::Destroy) && !plan.is_empty() => Danger::Loss,
-            _ if costs(|cost| matches!(cost, Cost::Restart { .. } | Cost::Downtime { .. })) => {
-                Danger::Restart
-            }
+            _ if costs(|cost| matches!(cost, Cost::Downtime { .. })) => Danger::Downtime,
+            _ if costs(|cost| matches!(cost, Cost::Restart { .. })) => Danger::Restart,
             _ if plan.is_empty() => Danger::None,
             _ if plan.voters.before == 0 && plan.with(Verb::Create) == plan.changes.len() => Danger::Create,
             _ => Danger::Update,
@@ -56,6 +57,7 @@ pub fn counted(dangers: &[Danger]) -> Vec<(Danger, String)> {
         (Danger::Error, "with errors"),
         (Danger::Blocked, "blocked"),
         (Danger::Loss, "with deletions"),
+        (Danger::Downtime, "with downtime"),
         (Danger::Restart, "with restarts"),
         (Danger::Update, "to change"),
         (Danger::Create, "to create"),

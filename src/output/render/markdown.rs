@@ -4,6 +4,7 @@
 //! ```text
 //! page     one plan, section by section
 //! many     several, a row each, and then each of them
+//! alike    plans that say the same about different stacks
 //! headline a plan in a line of numbers; how dangerous it is
 //! objects  a table of what changes, and what it costs
 //! alerts   what to watch out for: data that is deleted, reasons that block
@@ -18,6 +19,7 @@
 use crate::{output::plan_file::Saved, plan::Change};
 
 mod alerts;
+mod alike;
 mod changes;
 mod escape;
 mod footer;
@@ -89,6 +91,7 @@ pub struct Markdown {
 /// It is within the limit if that is 2,000 or more.
 pub fn markdown(told: &[Told<'_>], links: &Links<'_>, limit: Limit) -> Markdown {
     match told {
+        [] => Markdown { text: "✅ No stack was planned.\n".to_owned(), truncated: false },
         [one] => page::alone(one, links, limit),
         all => many::many(all, links, limit),
     }

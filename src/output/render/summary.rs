@@ -14,6 +14,9 @@ use crate::{
 /// A line for each file, and one that counts. A file without a plan comes with
 /// the reason.
 pub fn summary(plans: &[(&str, Result<&Plan, String>)], allowances: &Allowances, style: Style) -> String {
+    if plans.is_empty() {
+        return "No stack was planned.\n".to_owned();
+    }
     let row = |(file, plan): &(&'_ str, Result<&Plan, String>)| {
         (danger(plan, allowances), (*file).to_owned(), line(plan, allowances))
     };
@@ -51,7 +54,7 @@ fn symbol(danger: Danger, style: Style) -> String {
     match danger {
         Danger::Stopped | Danger::Error | Danger::Blocked => style.bad("✗"),
         Danger::Loss => style.bad("-"),
-        Danger::Restart | Danger::Update => style.mind("~"),
+        Danger::Downtime | Danger::Restart | Danger::Update => style.mind("~"),
         Danger::Create => style.good("+"),
         Danger::None => " ".to_owned(),
     }

@@ -38,17 +38,39 @@ pub fn body(parts: &[Part<'_>], run: &Run, name: &str, limit: Limit) -> Body {
         attempt: *attempt,
         truncated: false,
     };
-    let half = Limit { most: limit.most / 2, ..limit };
-    // A stack that the marker does not mention cannot be approved by this comment.
-    // The most dangerous ones come first, and are shown in the text.
-    while !half.holds(&marker.line()) && marker.stacks.pop().is_some() {
-        marker.truncated = true;
-    }
-    let (first, unmentioned) = (marker.line(), marker.truncated);
+    let unmentioned = shorten(&mut marker, limit);
+    let left = by_danger(&told).split_off(marker.stacks.len());
+    let left = left.iter().filter(|one| mention_one(one).plan.is_some() && has_changes(one.saved)).count();
+    let note = if left > 0 { cannot_be_approved(left) } else { String::new() };
     // `true` is shorter than the `false` that space was reserved for.
-    let rest = markdown(&told, &links, limit.after(&format!("{first}\n ")));
+    let rest = markdown(&told, &links, limit.after(&format!("{}\n {note}", marker.line())));
     marker.truncated = unmentioned || rest.truncated;
-    Body { text: format!("{}\n{}", marker.line(), rest.text), truncated: marker.truncated }
+    Body { text: format!("{}\n{}{note}", marker.line(), rest.text), truncated: marker.truncated }
+}
+
+/// Makes a marker leave room for the text, and says whether that has cost stacks. A stack that it does
+/// not mention cannot be approved by this comment, so the most dangerous ones stay.
+fn shorten(marker: &mut Marker, limit: Limit) -> bool {
+    let share = Limit { most: limit.most / 3 * 2, ..limit };
+    let all = marker.stacks.len();
+    // An approval only needs the file and the digest.
+    if !share.holds(&marker.line()) {
+        marker.stacks.iter_mut().for_each(|one| (one.stack, one.target) = (None, None));
+    }
+    while !share.holds(&marker.line()) && marker.stacks.pop().is_some() {}
+    marker.stacks.len() < all
+}
+
+fn has_changes(saved: &Saved) -> bool {
+    saved.made().is_some_and(|made| !made.plan.is_empty() || made.unfinished.is_some())
+}
+
+fn cannot_be_approved(plans: usize) -> String {
+    format!(
+        "⚠️ **{} cannot be approved here**: the digests do not fit into one comment. Post each subfolder or \
+         context with its own `--combine NAME`.\n",
+        count(plans, "plan")
+    )
 }
 
 /// The stacks by which the comment is found again, the most dangerous first.

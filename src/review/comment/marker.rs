@@ -33,9 +33,9 @@ pub struct Marker {
 pub struct Mentioned {
     /// The stack file, as it was named on the command line.
     pub file: String,
-    /// Its name; `None` if there is no plan.
+    /// Its name; `None` if there is no plan, or no room among hundreds of stacks.
     pub stack: Option<String>,
-    /// Context and namespace: `prod-eu/etcd-orders`.
+    /// Context and namespace, such as `prod-eu/etcd-orders`; left out like the name.
     pub target: Option<String>,
     /// The full digest; `None` if there is nothing to approve.
     pub plan: Option<String>,

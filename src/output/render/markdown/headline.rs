@@ -29,7 +29,7 @@ pub fn symbol(told: &Told<'_>) -> &'static str {
         (None, Danger::Stopped | Danger::Error | Danger::Blocked) => "⛔",
         (None, Danger::None) => "✅",
         (None, Danger::Loss) => "🔴",
-        (None, Danger::Restart | Danger::Update | Danger::Create) => "🟡",
+        (None, Danger::Downtime | Danger::Restart | Danger::Update | Danger::Create) => "🟡",
     }
 }
 

@@ -1,11 +1,14 @@
 //! Several plans: a row for each, the most dangerous first, followed by each plan
-//! with its share of the space.
+//! with its share of the space. Plans that are alike share one row, and one of them is shown.
+
+use std::collections::BTreeMap;
 
 use super::{
     Links, Markdown, Told,
     alerts::is_error,
+    alike::{DIFFERENCES, groups},
     by_danger,
-    escape::{clipped, words},
+    escape::{clipped, code, words},
     footer,
     headline::{self, danger},
     levels::fitting,
@@ -32,10 +35,17 @@ const ROWS: [usize; 4] = [50, 20, 5, 0];
 /// What a plan takes at the very least.
 const LEAST: usize = 200;
 
+/// How many stacks of a group are named in its row.
+const NAMED: usize = 3;
+
+/// Plans that are alike; never empty.
+type Group<'t, 'a> = Vec<&'t Told<'a>>;
+
 /// A text of several plans.
 pub fn many(told: &[Told<'_>], links: &Links<'_>, limit: Limit) -> Markdown {
     let told = by_danger(told);
-    let frame = |rows: usize, left_out: usize| frame(&told, links, rows, left_out);
+    let groups = groups(&told);
+    let frame = |rows: usize, left_out: usize| frame(&told, &groups, links, rows, left_out);
     // Space for the closing note is reserved at its longest.
     let rows = ROWS.into_iter().find(|rows| {
         let (before, after) = frame(*rows, told.len());
@@ -46,20 +56,27 @@ pub fn many(told: &[Told<'_>], links: &Links<'_>, limit: Limit) -> Markdown {
         return Markdown { text, truncated: true };
     };
     let (before, after) = frame(rows, told.len());
-    let (details, left_out, cut) = details(&told, links, limit.after(&(before + &after)));
+    let (details, left_out, cut) = details(&groups, links, limit.after(&(before + &after)));
     let (before, after) = frame(rows, left_out);
-    let truncated = cut || left_out > 0 || told.len() > rows;
+    let truncated = cut || left_out > 0 || groups.len() > rows;
     Markdown { text: format!("{before}{details}{after}"), truncated }
 }
 
 /// What comes before and after the plans.
-fn frame(told: &[Told<'_>], links: &Links<'_>, rows: usize, left_out: usize) -> (String, String) {
+fn frame(
+    told: &[Told<'_>],
+    groups: &[Group<'_, '_>],
+    links: &Links<'_>,
+    rows: usize,
+    left_out: usize,
+) -> (String, String) {
     let symbol = told.first().map_or("✅", headline::symbol);
     let head = format!("### {symbol} {}: {}\n\n", count(told.len(), "stack"), in_numbers(told));
     let mut table = "| | stack | plan | cost |\n|---|---|---|---|\n".to_owned();
-    table.extend(told.iter().take(rows).map(row));
-    if told.len() > rows {
-        table.push_str(&cells(&["", &format!("and {} more", told.len() - rows), "", ""]));
+    table.extend(groups.iter().take(rows).map(|group| row(group)));
+    let more: usize = groups.iter().skip(rows).map(Vec::len).sum();
+    if more > 0 {
+        table.push_str(&cells(&["", &format!("and {more} more"), "", ""]));
     }
     let note = match left_out {
         0 => String::new(),
@@ -82,8 +99,13 @@ fn in_numbers(told: &[Told<'_>]) -> String {
     parts.collect::<Vec<_>>().join(", ")
 }
 
-fn row(told: &Told<'_>) -> String {
-    let subject = headline::subject(told.saved);
+fn row(group: &[&Told<'_>]) -> String {
+    let told = group[0];
+    let named: Vec<String> = group.iter().take(NAMED).map(|one| code(one.saved.name())).collect();
+    let subject = match group.len() {
+        1 => headline::subject(told.saved),
+        all => format!("**{all} stacks**: {}{}", named.join(", "), if all > NAMED { ", …" } else { "" }),
+    };
     cells(&[headline::symbol(told), &subject, &headline::outcome(told), &remark(told)])
 }
 
@@ -110,53 +132,91 @@ fn remark(told: &Told<'_>) -> String {
     }
 }
 
-/// Each plan that has something to show, with its share of the space; how many do
+/// Each group that has something to show, with its share of the space; how many plans do
 /// not fit; and whether any of them is shortened.
-fn details(told: &[Told<'_>], links: &Links<'_>, limit: Limit) -> (String, usize, bool) {
-    let shown: Vec<&Told<'_>> =
-        told.iter().filter(|one| danger(one) != Danger::None || has_news(one)).collect();
+fn details(groups: &[Group<'_, '_>], links: &Links<'_>, limit: Limit) -> (String, usize, bool) {
+    let shown: Vec<&Group<'_, '_>> =
+        groups.iter().filter(|group| danger(group[0]) != Danger::None || has_news(group[0])).collect();
     let none = Links { head: None, base: None, run: None, plans: links.plans };
-    let weights: Vec<usize> = shown.iter().map(|one| weight(one)).collect();
+    // The plan of a group is read for all of its stacks, and their names take space too.
+    let weights: Vec<usize> =
+        shown.iter().map(|group| weight(group[0]) * (1 + group.len().ilog2() as usize)).collect();
     let (mut text, mut left_out, mut cut) = (String::new(), 0, false);
-    for (index, one) in shown.iter().enumerate() {
+    for (index, group) in shown.iter().enumerate() {
         let room = limit.after(&text).most;
         let all: usize = weights[index..].iter().sum();
         let share = if limit.most == usize::MAX { room } else { room / all * weights[index] };
-        match section(one, &none, Limit { most: share, ..limit }) {
+        match section(group, &none, Limit { most: share, ..limit }) {
             Some(section) => {
                 cut |= section.truncated;
                 text.push_str(&section.text);
             }
-            None => left_out += 1,
+            None => left_out += group.len(),
         }
     }
     (text, left_out, cut)
 }
 
-/// One plan, folded; `None` if there is no space for it.
-fn section(one: &Told<'_>, links: &Links<'_>, limit: Limit) -> Option<Markdown> {
-    let summary = summary(one);
-    let around = folded(&summary, "");
-    if limit.after(&around).most < LEAST {
+/// The first plan of a group, folded; `None` if there is no space for it.
+fn section(group: &[&Told<'_>], links: &Links<'_>, limit: Limit) -> Option<Markdown> {
+    let summary = summary(group);
+    let names = names(group);
+    let has_room = Limit { most: limit.most / 2, ..limit }.holds(&names);
+    let names = if has_room { names } else { format!("✂️ See {} for their names.\n\n", whole(links)) };
+    let before = if group.len() > 1 { names + &example(group[0]) } else { String::new() };
+    let room = limit.after(&folded(&summary, "")).after(&before);
+    if room.most < LEAST {
         return None;
     }
-    let page = Page { told: one, links, headline: false };
-    let Markdown { text, truncated } = fitting(&page, limit.after(&around))?;
-    Some(Markdown { text: folded(&summary, &text), truncated })
+    let Markdown { text, truncated } = fitting(&Page { told: group[0], links, headline: false }, room)?;
+    Some(Markdown {
+        text: folded(&summary, &(before + &text)),
+        truncated: truncated || group.len() > 1 && !has_room,
+    })
 }
 
-fn summary(told: &Told<'_>) -> String {
+/// The stacks of a group, by context.
+fn names(group: &[&Told<'_>]) -> String {
+    let mut contexts: BTreeMap<Option<&str>, Vec<&Saved>> = BTreeMap::new();
+    for Told { saved, .. } in group {
+        let live = saved.made().filter(|made| made.plan.against.is_none());
+        contexts.entry(live.map(|made| made.plan.target.context.as_str())).or_default().push(saved);
+    }
+    let line = |(context, all): (Option<&str>, Vec<&Saved>)| {
+        let is_unique = |name: &str| all.iter().filter(|other| other.name() == name).count() == 1;
+        let names = all.iter().map(|one| code(if is_unique(one.name()) { one.name() } else { &one.file }));
+        let context = context.map(|context| format!("in {}: ", code(context))).unwrap_or_default();
+        format!("- {context}{}\n", names.collect::<Vec<_>>().join(", "))
+    };
+    contexts.into_iter().map(line).collect::<String>() + "\n"
+}
+
+fn example(first: &Told<'_>) -> String {
+    match first.saved.made() {
+        Some(_) => format!(
+            "This is the plan of {}. The others differ only in {DIFFERENCES}.\n\n",
+            headline::subject(first.saved)
+        ),
+        None => String::new(),
+    }
+}
+
+fn summary(group: &[&Told<'_>]) -> String {
+    let told = group[0];
     let outcome = match danger(told) {
         Danger::Stopped => "failed",
         Danger::Error => "no plan",
         Danger::Blocked => "blocked",
         Danger::Loss => "deletions",
+        Danger::Downtime => "downtime",
         Danger::Restart => "restarts",
         Danger::Update => "changes",
         Danger::Create => "new",
         Danger::None => "no changes",
     };
-    format!("{} {}: {outcome}", headline::symbol(told), headline::subject_html(told.saved))
+    let subject =
+        if group.len() > 1 { count(group.len(), "stack") } else { headline::subject_html(told.saved) };
+    format!("{} {subject}: {outcome}", headline::symbol(told))
 }
 
 fn has_news(told: &Told<'_>) -> bool {
@@ -167,7 +227,7 @@ fn has_news(told: &Told<'_>) -> bool {
 fn weight(told: &Told<'_>) -> usize {
     match danger(told) {
         Danger::Stopped | Danger::Error | Danger::Blocked | Danger::Loss => 6,
-        Danger::Restart => 3,
+        Danger::Downtime | Danger::Restart => 3,
         Danger::Update => 2,
         Danger::Create | Danger::None => 1,
     }

@@ -1,0 +1,85 @@
+//! One comment for hundreds of stacks: plans that are alike are shown once.
+
+use etcdctl_stack::{
+    comment::{Marker, State},
+    plan::Plan,
+    plan_file::Saved,
+    render::Limit,
+};
+
+use crate::{
+    markdowns::{body, conflict, is_as_kept, saved},
+    worlds,
+};
+
+/// The plan of `orders`, for another stack.
+fn of(number: usize, plan: &Plan) -> (Saved, State) {
+    let name = format!("{}-{number:03}", ["billing", "search", "sessions", "users"][number % 4]);
+    let context = ["prod-eu", "prod-us"][number % 2];
+    let text =
+        serde_json::to_string(plan).expect("JSON").replace("orders", &name).replace("prod-eu", context);
+    let plan = serde_json::from_str(&text).expect("a plan");
+    (saved(&format!("stacks/{context}/{name}.toml"), plan), State::Planned)
+}
+
+/// A restart in which another member leads, and so goes last.
+fn with_other_leader() -> Plan {
+    let text = serde_json::to_string(&worlds::restart()).expect("JSON");
+    let text =
+        text.replace("orders-0", "orders-x").replace("orders-2", "orders-0").replace("orders-x", "orders-2");
+    serde_json::from_str(&text).expect("a plan")
+}
+
+fn rows(plans: &[Plan]) -> Vec<String> {
+    let plans: Vec<_> = plans.iter().enumerate().map(|(number, plan)| of(number, plan)).collect();
+    let text = body(&plans, Limit::GITHUB).text;
+    let rows = text.lines().skip_while(|line| !line.starts_with("|---")).skip(1);
+    rows.take_while(|line| !line.is_empty()).map(str::to_owned).collect()
+}
+
+#[test]
+fn a_shared_change_to_two_hundred_stacks_is_shown_once_and_each_can_be_approved() {
+    let plan = |number: usize| match number {
+        17 => conflict(),
+        40 => worlds::shrink(),
+        41..=46 => worlds::restart_alone(),
+        190.. => worlds::unchanged(),
+        _ if number.is_multiple_of(3) => with_other_leader(),
+        _ => worlds::restart(),
+    };
+    let body = body(&(0..200).map(|number| of(number, &plan(number))).collect::<Vec<_>>(), Limit::GITHUB);
+    assert!(!body.truncated);
+    assert_eq!(Marker::read(&body.text).expect("a marker").stacks.len(), 200);
+    is_as_kept("two-hundred", body.text.split_once('\n').expect("a marker").1);
+}
+
+#[test]
+fn whatever_a_reviewer_would_see_keeps_plans_apart() {
+    assert_eq!(rows(&[worlds::restart(), with_other_leader()]).len(), 1);
+    let edits: [fn(&mut Plan); 5] = [
+        |plan| plan.changes[0].fields[0].after = Some("elsewhere/etcd:v3.6.16".into()),
+        |plan| plan.changes[0].fields[0].before = Some("registry.k8s.io/etcd:v3.6.14".into()),
+        |plan| plan.warnings.push("look".into()),
+        |plan| drop(plan.steps.pop()),
+        |plan| plan.complete = false,
+    ];
+    for (number, edit) in edits.into_iter().enumerate() {
+        let mut other = worlds::restart();
+        edit(&mut other);
+        assert_eq!(rows(&[worlds::restart(), other]).len(), 2, "edit {number}");
+    }
+}
+
+#[test]
+fn a_comment_says_if_it_cannot_hold_all_digests() {
+    let fleet = |size: usize| {
+        body(&(0..size).map(|number| of(number, &worlds::restart())).collect::<Vec<_>>(), Limit::GITHUB)
+    };
+    assert!(!fleet(280).truncated);
+    let body = fleet(500);
+    let left = 500 - Marker::read(&body.text).expect("a marker").stacks.len();
+    assert!(
+        Limit::GITHUB.holds(&body.text)
+            && body.text.contains(&format!("{left} plans cannot be approved here"))
+    );
+}
