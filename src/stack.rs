@@ -365,6 +365,9 @@ pub struct Tls {
     pub accept_plain: bool,
     /// How members connect to each other.
     pub peers: PeerTls,
+    /// Whether members look each other's addresses up in DNS, if the file says so.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub check_peer_addresses: Option<bool>,
     /// Additional names for the server certificate.
     pub server: ExtraNames,
     /// Additional names for the peer certificate.

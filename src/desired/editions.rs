@@ -5,13 +5,14 @@
 //! its template until all members restart for another reason.
 //!
 //! To change a default, raise [`EDITION`](super::stateful_set::EDITION) and add a [`NewDefault`] that earlier editions lack. Undoing
-//! it must put the earlier number back too, because that is part of the template.
+//! it must put the earlier number back too, because that is part of the template. A change that shows
+//! in the template itself, such as a new argument, needs no new number.
 
 use serde_json::{Value, json};
 
 use super::{
     Desired, desired,
-    stateful_set::{EDITION_ANNOTATION, GO_MEMORY_LIMIT},
+    stateful_set::{EDITION_ANNOTATION, GO_MEMORY_LIMIT, SKIP_ADDRESSES, without_address_check},
 };
 use crate::{
     stack::Stack,
@@ -30,11 +31,18 @@ pub enum NewDefault {
     StartupProbe,
     /// Members read the name of their data folder when they start, which a restore relies on.
     DataFolder,
+    /// Members accept each other without looking up addresses, so that a new one joins at its first start.
+    PeerAddresses,
 }
 
 impl NewDefault {
-    const ALL: [NewDefault; 4] =
-        [NewDefault::Memory, NewDefault::Protection, NewDefault::StartupProbe, NewDefault::DataFolder];
+    const ALL: [NewDefault; 5] = [
+        NewDefault::Memory,
+        NewDefault::Protection,
+        NewDefault::StartupProbe,
+        NewDefault::DataFolder,
+        NewDefault::PeerAddresses,
+    ];
 
     /// What it is about, for a list.
     pub fn subject(self) -> &'static str {
@@ -43,11 +51,12 @@ impl NewDefault {
             NewDefault::Protection => "pod annotations",
             NewDefault::StartupProbe => "startup probe",
             NewDefault::DataFolder => "data folder",
+            NewDefault::PeerAddresses => "peer addresses",
         }
     }
 
     /// Whether a pod template was made before this change.
-    fn is_missing_from(self, template: &Value) -> bool {
+    fn is_missing_from(self, stack: &Stack, template: &Value) -> bool {
         let edition = template["metadata"]["annotations"][EDITION_ANNOTATION].as_str();
         let edition: u32 = edition.and_then(|number| number.parse().ok()).unwrap_or(0);
         let Some(etcd) = etcd_container(template, "/spec/containers") else { return false };
@@ -56,6 +65,12 @@ impl NewDefault {
             NewDefault::StartupProbe => edition < 1 && etcd["startupProbe"]["periodSeconds"] == 5,
             NewDefault::DataFolder => {
                 edition < 1 && items(&etcd["args"]).any(|argument| *argument == fixed_data_dir())
+            }
+            NewDefault::PeerAddresses => {
+                let is_default = stack.tls.check_peer_addresses.is_none();
+                is_default
+                    && without_address_check(stack).is_some()
+                    && !items(&etcd["args"]).any(skips_addresses)
             }
         }
     }
@@ -70,7 +85,10 @@ impl NewDefault {
             NewDefault::StartupProbe if stack.probes.has_default_startup => {
                 stack.probes.startup_threshold = 240
             }
-            NewDefault::StartupProbe | NewDefault::Protection | NewDefault::DataFolder => {}
+            NewDefault::StartupProbe
+            | NewDefault::Protection
+            | NewDefault::DataFolder
+            | NewDefault::PeerAddresses => {}
         }
     }
 
@@ -94,6 +112,12 @@ impl NewDefault {
                 let arguments = etcd["args"].as_array_mut().into_iter().flatten();
                 arguments.filter(is_data_dir).for_each(|argument| *argument = fixed_data_dir());
             }
+            NewDefault::PeerAddresses => {
+                etcd["args"]
+                    .as_array_mut()
+                    .into_iter()
+                    .for_each(|all| all.retain(|one| !skips_addresses(one)));
+            }
         }
     }
 }
@@ -101,7 +125,7 @@ impl NewDefault {
 /// The same desired state with the defaults of the release that made this pod template.
 pub fn with_defaults_of(wanted: Desired, template: &Value) -> Desired {
     let waiting: Vec<NewDefault> =
-        NewDefault::ALL.into_iter().filter(|one| one.is_missing_from(template)).collect();
+        NewDefault::ALL.into_iter().filter(|one| one.is_missing_from(&wanted.stack, template)).collect();
     if waiting.is_empty() {
         return wanted;
     }
@@ -125,6 +149,10 @@ fn without_variable(container: &mut Value, name: &str) {
     if let Some(variables) = container["env"].as_array_mut() {
         variables.retain(|variable| variable["name"] != name);
     }
+}
+
+fn skips_addresses(argument: &Value) -> bool {
+    argument.as_str().is_some_and(|argument| argument.ends_with(SKIP_ADDRESSES))
 }
 
 fn fixed_data_dir() -> Value {

@@ -50,6 +50,7 @@ const OF_ETCD: &[(&str, &[&str])] = &[
     (".args[--snapshot-count]", &["etcd.snapshot_count"]),
     (".args[--max-request-bytes]", &["etcd.max_request"]),
     (".args[--advertise-client-urls]", &["service.advertised_address", "ports.client", "tls.client.mode"]),
+    (".args[--peer-skip-client-san-verification]", &["tls.peer.check_addresses"]),
     (".args[--log-level]", &["etcd.log_level"]),
 ];
 

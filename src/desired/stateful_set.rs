@@ -25,6 +25,7 @@ mod container;
 mod listening;
 
 pub use arguments::SERVER_TLS;
+pub(super) use arguments::{SKIP_ADDRESSES, without_address_check};
 pub use container::{GO_MEMORY_LIMIT, for_data, image, locked_down};
 pub use listening::{Shows, accepted_clients, is_without_clients, without_clients};
 

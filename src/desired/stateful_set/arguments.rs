@@ -18,6 +18,9 @@ pub const SERVER_TLS: &str = "/etc/etcd/tls/server";
 /// Where the peer certificate is mounted.
 pub const PEER_TLS: &str = "/etc/etcd/tls/peer";
 
+/// The end of the argument that [`without_address_check`] returns.
+pub const SKIP_ADDRESSES: &str = "peer-skip-client-san-verification=true";
+
 /// The arguments in a fixed order, with the user's own last. The kubelet expands
 /// `$(POD_NAME)` and the others.
 pub fn arguments(stack: &Stack, names: &Names) -> Vec<String> {
@@ -80,7 +83,20 @@ fn tls(stack: &Stack) -> Vec<String> {
         format!("--peer-trusted-ca-file={PEER_TLS}/ca.crt"),
         "--peer-client-cert-auth=true".to_owned(),
     ]);
+    all.extend(without_address_check(stack));
     all
+}
+
+/// The argument with which members accept a peer by its certificate alone, if they do.
+///
+/// Otherwise they look its names up, and a pod is only in DNS once its process runs: a new member would
+/// be turned away, which ends it. Another program's authority may sign certificates for more than this
+/// stack, and then only that lookup keeps their holders out.
+pub fn without_address_check(stack: &Stack) -> Option<String> {
+    let checks = stack.tls.check_peer_addresses.unwrap_or(stack.tls.existing.peer.is_some());
+    let prefix = if stack.version < Version::new(3, 6, 0) { "experimental-" } else { "" };
+    let skips = !checks && stack.tls.peers != PeerTls::Off && !stack.version.is_before_3_5();
+    skips.then(|| format!("--{prefix}{SKIP_ADDRESSES}"))
 }
 
 fn options(stack: &Stack) -> Vec<String> {

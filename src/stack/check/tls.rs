@@ -20,7 +20,8 @@ use super::{
 pub(super) fn tls(stack: &str, section: TlsSection, f: &mut Finder) -> Tls {
     let TlsSection { server, peer, client, validity, users, ca, existing } = section;
     let ValiditySection { ca_days, leaf_days, renew_before_days } = validity.unwrap_or_default();
-    let PeerSection { mode: peers, extra_dns_names, extra_ip_addresses } = peer.unwrap_or_default();
+    let PeerSection { mode: peers, check_addresses, extra_dns_names, extra_ip_addresses } =
+        peer.unwrap_or_default();
     let peer = NamesSection { extra_dns_names, extra_ip_addresses };
     let ClientSection { mode: clients, accept_plain, extra_dns_names, extra_ip_addresses } =
         client.unwrap_or_default();
@@ -29,6 +30,7 @@ pub(super) fn tls(stack: &str, section: TlsSection, f: &mut Finder) -> Tls {
         clients: clients.unwrap_or(ClientTls::Mutual),
         accept_plain: accept_plain.unwrap_or(false),
         peers: peers.unwrap_or(PeerTls::Mutual),
+        check_peer_addresses: check_addresses,
         server: names(f, "tls.server", server.unwrap_or_default()),
         peer: names(f, "tls.peer", peer),
         client: names(f, "tls.client", client),
