@@ -11,8 +11,10 @@ mod connection;
 mod document;
 mod exit;
 mod files;
+mod fleet;
 mod process;
 mod pull_request;
+mod reviews;
 mod terminal;
 
 use crate::{clients::input, desired::SCHEDULED, value::limit};

@@ -20,6 +20,7 @@ mod since;
 pub mod status;
 mod unfinished;
 mod unread;
+pub mod waves;
 
 pub use crate::plan::{Consent, needed};
 pub use action::describe;

@@ -17,9 +17,11 @@ mod invisible;
 mod kubernetes;
 mod mask;
 mod memory;
+mod merged;
 mod places;
 mod raising;
 mod schema;
+mod shared;
 mod source;
 mod syntax;
 mod walk;
@@ -47,6 +49,7 @@ pub use import::from_values::{
 pub use import::starter::starter;
 pub use places::{Place, Places, Position};
 pub use schema::schema;
+pub use shared::{Extended, Shared, Unusable, is_shared, parse_extended};
 
 /// A stack file without errors.
 #[derive(Clone, Debug)]
@@ -62,29 +65,37 @@ pub struct Checked {
 /// Reads a stack file. `name` is what the file is called in findings and places.
 ///
 /// All mistakes are reported at once: a wrong key is left out, and the rest is
-/// checked as if the key were not there.
+/// checked as if the key were not there. A file with `extends` needs [`parse_extended`].
 pub fn parse_and_check(name: &str, text: &str) -> Result<Checked, Findings> {
-    match walk::too_large(name, text) {
-        Some(finding) => Err(Findings { all: vec![finding] }),
-        None => checked(name, text, Severity::Error),
-    }
+    parse_extended(name, text, |_| Err(Unusable::not_here())).map(|read| read.checked)
 }
 
 /// Reads the stack file in a journal or a saved plan. The release that stored it may have accepted
 /// values that can never work: those are only warnings here.
 pub fn parse_stored(name: &str, text: &str) -> Result<Checked, Findings> {
-    checked(name, text, Severity::Warning)
+    let (tree, mut finder) = walk::walk(name, text);
+    finder.unworkable = Severity::Warning;
+    checked(tree, finder, text)
 }
 
-fn checked(name: &str, text: &str, unworkable: Severity) -> Result<Checked, Findings> {
-    let (file, mut finder) = walk::walk(name, text);
-    finder.unworkable = unworkable;
-    let stack = check::check(file, &mut finder);
-    let (found, places) = finder.finish();
-    if found.iter().any(|finding| finding.severity == Severity::Error) {
-        return Err(Findings { all: found });
+/// Checks the valid part of a file that stands alone.
+fn checked(tree: Value, mut finder: finding::Finder, text: &str) -> Result<Checked, Findings> {
+    let stack = check::check(walk::typed(tree), &mut finder);
+    let (found, mut places) = finder.finish();
+    // Its lines are not those of the file that it is named after.
+    if merged::is_merged(text) {
+        places.keys.clear();
     }
-    Ok(Checked { stack, warnings: found, places })
+    Checked::unless_wrong(stack, found, places)
+}
+
+impl Checked {
+    fn unless_wrong(stack: Stack, found: Vec<Finding>, places: Places) -> Result<Self, Findings> {
+        match found.iter().any(|finding| finding.severity == Severity::Error) {
+            true => Err(Findings { all: found }),
+            false => Ok(Checked { stack, warnings: found, places }),
+        }
+    }
 }
 
 /// One etcd cluster, as its stack file describes it.
@@ -98,6 +109,9 @@ pub struct Stack {
     pub create_namespace: bool,
     /// The kubeconfig context that must be used; any if `None`.
     pub context: Option<String>,
+    /// Its place in the order of several stacks; last if `None`. No plan depends on it.
+    #[serde(skip)]
+    pub wave: Option<u16>,
     /// For the metadata of every object.
     pub labels: BTreeMap<String, String>,
     /// For the metadata of every object.

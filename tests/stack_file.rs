@@ -22,6 +22,8 @@ use serde_json::Value;
 
 #[path = "stack_file/limits.rs"]
 mod limits;
+#[path = "stack_file/shared.rs"]
+mod shared;
 
 fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))

@@ -200,9 +200,9 @@ impl Approving<'_> {
     }
 }
 
-/// A digest as it is compared: dashes are for people.
+/// A digest as it is compared: dashes are for people, and one from a file ends with a line break.
 fn digits(typed: &str) -> String {
-    typed.chars().filter(|c| *c != '-').map(|c| c.to_ascii_lowercase()).collect()
+    typed.trim().chars().filter(|c| *c != '-').map(|c| c.to_ascii_lowercase()).collect()
 }
 
 fn is_digest(typed: &str) -> bool {

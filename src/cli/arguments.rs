@@ -41,7 +41,8 @@ Exit codes:
   1    error: wrong usage, an invalid stack file, no connection; or you answered no
   2    --detailed-exitcode found changes or something that needs attention, `plan --drift`
        found drift, or `backups --max-age` found no recent backup
-  3    the plan is blocked, or needs an allowance that was not given
+  3    the plan is blocked, needs an allowance or an approval that was not given, or was held
+       back by an unhealthy wave
   4    the plan has changed since it was approved
   5    apply stopped part way; the next apply resumes
   6    another run holds the lock
@@ -77,7 +78,9 @@ pub struct Arguments {
 #[derive(Clone, Debug, Args)]
 #[command(next_help_heading = "Global options")]
 pub struct Global {
-    /// The kubeconfig context; defaults to the current one
+    /// The kubeconfig context; defaults to `stack.context`, then to the current one
+    ///
+    /// For a folder or several files, stacks with another `stack.context` are skipped.
     #[arg(long, global = true, env = "ESTACK_CONTEXT", value_name = "NAME")]
     pub context: Option<String>,
     /// The kubeconfig file; defaults to KUBECONFIG, then ~/.kube/config
@@ -100,17 +103,33 @@ pub struct Global {
 impl Global {
     /// The cluster that the options name.
     pub async fn cluster(&self) -> Result<Handle, kubernetes::Error> {
-        let (context, kubeconfig) = (self.context.clone(), self.kubeconfig.clone());
-        let handle =
-            self.connection.handle(&kubernetes::Connect { context, kubeconfig, heard: None }).await?;
-        Ok(handle.with_snapshots_in(super::files::snapshots::folder(None)))
+        self.connect(None).await
     }
 
-    /// The same, unless the stack is for another.
+    /// The cluster of a stack. An error if the options name another one.
     pub async fn cluster_for(&self, file: &StackFile) -> Result<Handle, kubernetes::Error> {
-        let cluster = self.cluster().await?;
+        let cluster = self.connect(file.checked.stack.context.as_deref()).await?;
         cluster.is_for(&file.checked.stack).map(|()| cluster)
     }
+
+    /// How to connect to the context that the options name, or else to this one.
+    pub fn options(&self, context: Option<&str>) -> kubernetes::Connect {
+        let context = self.context.as_deref().or(context).map(str::to_owned);
+        kubernetes::Connect { context, kubeconfig: self.kubeconfig.clone(), heard: None }
+    }
+
+    async fn connect(&self, context: Option<&str>) -> Result<Handle, kubernetes::Error> {
+        let handle = self.connection.handle(&self.options(context)).await?;
+        Ok(handle.with_snapshots_in(super::files::snapshots::folder(None)))
+    }
+}
+
+/// How folders are read.
+#[derive(Clone, Copy, Debug, Args)]
+pub struct Depth {
+    /// Include the subfolders of folders, except hidden ones and links
+    #[arg(long, short = 'R')]
+    pub recursive: bool,
 }
 
 /// When to use colour.
@@ -137,6 +156,7 @@ pub enum Command {
 Examples:
   etcdctl-stack plan orders.toml
   etcdctl-stack plan stacks/                              every stack in a folder
+  etcdctl-stack plan stacks/ -R --changed-since main      in subfolders too, what a branch changes
   etcdctl-stack plan orders.toml --detailed-exitcode      exit with 2 if there are changes
   etcdctl-stack plan stacks/ --drift                      what others changed since the last apply
   etcdctl-stack plan orders.toml --out plan.json          save the plan for `apply plan.json`
@@ -172,6 +192,8 @@ Examples:
   etcdctl-stack apply orders.toml --expect 7f3a-91c2       only if this is still the plan
   etcdctl-stack apply plan.json                            a plan saved with `plan --out`
   etcdctl-stack apply stacks/                              every stack in a folder
+  etcdctl-stack apply stacks/ -R --soak 10m                subfolders too, 10 minutes between waves
+  etcdctl-stack apply stacks/ --approved                   what was approved on the pull request
   etcdctl-stack apply orders.toml --auto-approve --json    events for programs
 
   replace a member with a broken disk: remove it, delete its data, let it join again
@@ -190,9 +212,9 @@ claims with --allow-data-loss instead. If the cluster becomes unavailable, apply
 The first Ctrl-C stops after the current step, the second stops waiting for that step, and
 the third aborts immediately.
 
-Exits with 0 if everything was applied, 3 if the plan is blocked or needs an allowance, 4 if
-the plan has changed since it was approved, 5 if apply stopped part way, 6 if another run
-holds the lock, and 130 or 143 after a signal.")]
+Exits with 0 if everything was applied; 3 if the plan is blocked, needs an allowance or an
+approval, or an unhealthy wave held it back; 4 if the plan has changed since it was approved;
+5 if apply stopped part way; 6 if another run holds the lock; and 130 or 143 after a signal.")]
     Apply(Applies),
     /// Show a saved plan
     ///

@@ -1,6 +1,9 @@
-//! The one Kubernetes cluster that a command works on.
+//! The Kubernetes clusters that a command works on.
 
-use std::sync::Arc;
+use std::{
+    collections::BTreeMap,
+    sync::{Arc, Mutex, PoisonError},
+};
 
 use jiff::Timestamp;
 use tokio::sync::OnceCell;
@@ -10,25 +13,39 @@ use crate::{
     engine::handle::Handle,
 };
 
-/// All stacks of a command share the connection, or the failure: a credential plugin takes about a
+type Connected = Arc<OnceCell<Result<Handle, Error>>>;
+
+/// All stacks of a context share the connection, or the failure: a credential plugin takes about a
 /// second, and may ask a person to log in.
 #[derive(Clone)]
 pub struct Connection {
-    /// The API server's time, once it has answered.
+    /// The time of the first API server, once it has answered. Each other one has a clock of its own.
     pub clock: Clock,
-    handle: Arc<OnceCell<Result<Handle, Error>>>,
+    /// By the context that was asked for; `None` is the current one.
+    handles: Arc<Mutex<BTreeMap<Option<String>, Connected>>>,
 }
 
 impl Connection {
     /// Connects, the first time.
     pub async fn handle(&self, options: &Connect) -> Result<Handle, Error> {
-        self.handle.get_or_init(|| Handle::connect(options, self.clock.clone())).await.clone()
+        let (connected, clock) = {
+            let mut all = self.handles.lock().unwrap_or_else(PoisonError::into_inner);
+            let clock = if all.is_empty() { self.clock.clone() } else { Clock::new(machine_time) };
+            let current = all.get(&None).and_then(|current| current.get()?.as_ref().ok());
+            if let Some(current) =
+                current.filter(|current| Some(current.context()) == options.context.as_deref())
+            {
+                return Ok(current.clone());
+            }
+            (all.entry(options.context.clone()).or_default().clone(), clock)
+        };
+        connected.get_or_init(|| Handle::connect(options, clock)).await.clone()
     }
 }
 
 impl Default for Connection {
     fn default() -> Self {
-        Connection { clock: Clock::new(machine_time), handle: Arc::default() }
+        Connection { clock: Clock::new(machine_time), handles: Arc::default() }
     }
 }
 

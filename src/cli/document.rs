@@ -59,7 +59,7 @@ fn asked(kind: Kind, field: &str, places: &Places) -> Option<&'static str> {
 
 fn span(key: &str, places: &Places) -> Option<Value> {
     let Position { line, column, .. } = places.keys.get(key)?.position;
-    Some(json!({ "file": places.file, "line": line, "column": column }))
+    Some(json!({ "file": places.file_of(key), "line": line, "column": column }))
 }
 
 #[cfg(test)]

@@ -9,6 +9,7 @@
 //! because a typed read would drop the fields that a newer server has.
 
 mod adopt;
+mod answers;
 mod changes;
 mod clock;
 mod connect;
@@ -44,6 +45,7 @@ mod volumes;
 mod webhook;
 mod write;
 
+pub use answers::Answers;
 pub(crate) use changes::Since;
 pub use clock::Clock;
 pub use connect::Connect;
@@ -95,6 +97,12 @@ impl Cluster {
     /// The same connection, whose answers correct this clock from now on.
     pub(crate) fn correcting(mut self, clock: &Clock) -> Self {
         self.http.clock = Some(clock.clone());
+        self
+    }
+
+    /// The same connection, which asks only once what stacks have in common.
+    pub(crate) fn sharing(mut self, answers: &Answers) -> Self {
+        self.http.answers = Some(answers.clone());
         self
     }
 

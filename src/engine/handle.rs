@@ -25,7 +25,7 @@ use super::{
 };
 use crate::{
     backup::snapshot,
-    clients::kubernetes::{Clock, Cluster, Connect, Error, Reader, Writer},
+    clients::kubernetes::{Answers, Clock, Cluster, Connect, Error, Reader, Writer},
     plan::{Action, Approval, Intent, NotApproved, Plan, SnapshotFile},
     report::{Allowances, Event, Report},
     stack::{Cloud, Stack},
@@ -110,6 +110,18 @@ impl Handle {
     #[must_use]
     pub fn with_snapshots_in(self, folder: Option<PathBuf>) -> Self {
         Handle { snapshots: folder, ..self }
+    }
+
+    /// A handle for one look at many stacks, which asks only once what they have in common. It does not
+    /// notice when that changes, so do not apply with it.
+    #[must_use]
+    pub fn sharing(self, answers: &Answers) -> Self {
+        Handle { cluster: self.cluster.sharing(answers), ..self }
+    }
+
+    /// The context's name; `in-cluster` for a service account.
+    pub fn context(&self) -> &str {
+        self.cluster.context()
     }
 
     /// The API server's time, once it has answered.

@@ -1,6 +1,6 @@
 //! A stack file that was read and checked, and what it adds to a plan.
 
-use std::{fs, path::Path};
+use std::{cell::LazyCell, collections::BTreeSet, fs, path::Path};
 
 use jiff::Timestamp;
 
@@ -9,23 +9,40 @@ use crate::{
     clients::input,
     desired::Names,
     plan::{Against, Fact, Intent, Plan, renamed},
-    stack::{Checked, parse_and_check},
+    stack::{Checked, Extended, Findings, is_shared, parse_extended},
     value::{limit, shell::quoted},
     world::observed::Observed,
 };
+
+pub(crate) mod shared;
 
 /// A stack file that was read and found good.
 #[derive(Clone, Debug)]
 pub struct StackFile {
     /// Its path, as advice should name it.
     pub file: String,
-    /// Its text.
+    /// Its text; with `extends`, merged with that of its shared files.
     pub text: String,
     /// What it says.
     pub checked: Checked,
 }
 
 impl StackFile {
+    /// Checks the text of the file at this path, together with the shared files that it extends.
+    ///
+    /// # Errors
+    ///
+    /// If any of them has a mistake, or cannot be read.
+    pub fn of(file: &str, text: &str) -> Result<Self, Findings> {
+        let Extended { text, checked, .. } = extended(file, text)?;
+        Ok(StackFile { file: file.to_owned(), text, checked })
+    }
+
+    /// The same for a file that may be anything else.
+    pub(crate) fn peek(path: &Path) -> Option<Self> {
+        StackFile::of(&path.display().to_string(), &input::peek(path, limit::STACK_FILE)?).ok()
+    }
+
     /// What the stack's objects are called.
     pub fn names(&self) -> Names {
         Names::of(&self.checked.stack)
@@ -49,19 +66,17 @@ impl StackFile {
         let Planned { plan, desired, observed } = planned;
         self.locate(plan);
         if plan.is_applicable() && intent.end.is_none() {
-            plan.warnings.extend(renamed(desired, &observed.live, |stack| self.has_beside(stack)));
+            let beside = LazyCell::new(|| self.beside());
+            plan.warnings.extend(renamed(desired, &observed.live, |stack| beside.contains(stack)));
         }
     }
 
-    /// Whether another file in this folder describes this stack, in the same namespace.
-    fn has_beside(&self, stack: &str) -> bool {
-        let folder = Path::new(&self.file).parent().filter(|folder| *folder != Path::new(""));
-        let files = fs::read_dir(folder.unwrap_or(Path::new("."))).into_iter().flatten().flatten();
-        let stacks = files.map(|file| file.path()).filter(|path| is_stack_file(path));
-        let checked =
-            stacks.filter_map(|path| parse_and_check("", &input::peek(path, limit::STACK_FILE)?).ok());
-        let namespace = &self.checked.stack.namespace;
-        checked.map(|checked| checked.stack).any(|one| one.name == stack && one.namespace == *namespace)
+    /// The stacks in the same namespace that the files in this folder describe.
+    fn beside(&self) -> BTreeSet<String> {
+        let files = fs::read_dir(folder_of(Path::new(&self.file))).into_iter().flatten().flatten();
+        let files = files.map(|file| file.path()).filter(|path| is_stack_file(path));
+        let stacks = files.filter_map(|path| Some(StackFile::peek(&path)?.checked.stack));
+        stacks.filter(|one| one.namespace == self.checked.stack.namespace).map(|one| one.name).collect()
     }
 
     /// Adds where the stack file sets the key that blocks the plan, and its name to commands.
@@ -76,7 +91,24 @@ impl StackFile {
     }
 }
 
+/// Reads the shared files of a stack file from disk, and checks all of them as one.
+pub(crate) fn extended(file: &str, text: &str) -> Result<Extended, Findings> {
+    parse_extended(file, text, |path| shared::read(Path::new(file), path))
+}
+
 /// Whether a file in a folder of stacks counts as one.
 pub(crate) fn is_stack_file(path: &Path) -> bool {
-    path.extension().is_some_and(|extension| extension == "toml")
+    path.extension().is_some_and(|extension| extension == "toml") && !is_shared_file(path)
+}
+
+/// Whether a file holds defaults for stacks.
+pub(crate) fn is_shared_file(path: &Path) -> bool {
+    is_shared(&path.file_name().unwrap_or_default().to_string_lossy(), || {
+        input::peek(path, limit::STACK_FILE)
+    })
+}
+
+/// The folder that a file is in.
+pub(crate) fn folder_of(file: &Path) -> &Path {
+    file.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."))
 }

@@ -22,6 +22,7 @@ mod marker;
 mod request;
 
 pub use approved::{Approval, Unapproved, approved};
+pub(crate) use approved::{is_same_file, marker_about};
 pub use body::{Body, body};
 pub use decide::{Decision, Missing, What, decide, same};
 pub use follow::Followed;

@@ -64,6 +64,15 @@ pub struct ScheduledBackup {
 }
 
 impl Backup {
+    /// Whether another stack has the same bucket and prefix, on the same server.
+    pub fn is_same_place(&self, other: &Backup) -> bool {
+        let prefix = |backup: &Backup| backup.bucket.path.trim_matches('/').to_owned();
+        let server =
+            |backup: &Backup| backup.endpoint.as_deref().map(|url| url.trim_end_matches('/').to_owned());
+        self.bucket.shares_bucket(&other.bucket)
+            && (prefix(self), server(self), &self.account) == (prefix(other), server(other), &other.account)
+    }
+
     /// The same place as the variables that other programs know.
     pub fn variables(&self) -> impl Iterator<Item = (&'static str, &str)> {
         let [of_aws, of_s3, of_google, of_azure] = ENDPOINT_VARIABLES;

@@ -44,6 +44,7 @@ type Texts = BTreeMap<String, String>;
 /// Checks the valid part of a file.
 pub(super) fn check(file: StackFile, f: &mut Finder) -> Stack {
     let StackFile {
+        extends: _,
         stack,
         cluster,
         image,
@@ -104,6 +105,7 @@ pub(super) fn check(file: StackFile, f: &mut Finder) -> Stack {
         namespace: stack.namespace,
         create_namespace: stack.create_namespace,
         context: stack.context,
+        wave: stack.wave,
         labels: stack.labels,
         annotations: stack.annotations,
         members: cluster.members,

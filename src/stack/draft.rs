@@ -167,7 +167,7 @@ pub fn quoted(text: &str) -> String {
 }
 
 /// A key in TOML.
-fn key(name: &str) -> String {
+pub fn key(name: &str) -> String {
     let is_bare = join("", name) == name;
     if is_bare { name.to_owned() } else { quoted(name) }
 }

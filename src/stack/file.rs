@@ -29,6 +29,12 @@ type Texts = BTreeMap<String, String>;
 #[serde(deny_unknown_fields)]
 #[schemars(title = "etcdctl-stack stack file")]
 pub(super) struct StackFile {
+    /// Shared files with defaults, as paths relative to this file, such as
+    /// `["../_company.toml"]`. Their names start with `_`. Later files override earlier
+    /// ones, and this file overrides all: tables are merged key by key, and lists and other
+    /// values are replaced whole. Must come before the first table.
+    #[expect(dead_code, reason = "it is read before files are merged")]
+    pub extends: Option<Vec<String>>,
     /// Name and namespace of the stack, and metadata for all of its objects.
     #[schemars(required)]
     pub stack: Option<StackSection>,
@@ -99,10 +105,14 @@ pub(super) struct StackSection {
     /// plan is blocked until it exists. Defaults to `true`.
     #[schemars(extend("default" = true))]
     pub create_namespace: Option<bool>,
-    /// The kubeconfig context that must be used for this stack. By default, any
-    /// context is accepted.
+    /// The kubeconfig context of this stack. By default, it is the one that `--context`
+    /// names, or the current one.
     #[schemars(length(min = 1))]
     pub context: Option<String>,
+    /// When this stack is applied together with others: lowest wave first, and only
+    /// while the stacks of earlier waves are healthy. Stacks without a wave go last.
+    #[schemars(range(min = 0, max = 1000))]
+    pub wave: Option<u16>,
     /// Labels for the objects of the stack, except pods, claims, the journal and the
     /// lock. Changing them does not restart any member.
     pub labels: Option<Texts>,

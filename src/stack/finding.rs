@@ -62,6 +62,11 @@ impl Finding {
         self
     }
 
+    /// The name of the file that it is in, which may be a shared one.
+    pub fn file(&self) -> &str {
+        &self.file.name
+    }
+
     /// Whether it is shown with the lines that it is about.
     fn is_quoted(&self) -> bool {
         self.is_placed() && self.first.iter().chain([&self.span]).all(|span| self.file.can_show(span))
@@ -162,7 +167,8 @@ pub(super) struct Finder {
     pub misread: Vec<Range<usize>>,
     /// How a value that can never work is reported.
     pub unworkable: Severity,
-    found: Vec<Finding>,
+    /// What was found so far.
+    pub found: Vec<Finding>,
     file: Arc<Source>,
 }
 
@@ -176,6 +182,16 @@ impl Finder {
             found: Vec::new(),
             file: Arc::new(file),
         }
+    }
+
+    /// Starts on the keys of several files, knowing what is wrong in each of them.
+    pub fn merged(places: Places, last: &Finder, found: Vec<Finding>) -> Self {
+        Self { places, misread: Vec::new(), unworkable: last.unworkable, found, file: last.file.clone() }
+    }
+
+    /// Adds what was found among several files, and is about this one.
+    pub fn adopt(&mut self, finding: Finding) {
+        self.found.push(Finding { file: self.file.clone(), ..finding });
     }
 
     /// Adds an error about the value of a key.

@@ -64,6 +64,9 @@ pub struct Places {
     pub file: String,
     /// Keys and where they are.
     pub keys: BTreeMap<String, Place>,
+    /// The keys that a shared file sets, and the name of that file.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub shared: BTreeMap<String, String>,
 }
 
 impl Places {
@@ -71,17 +74,37 @@ impl Places {
     /// key that is not in the file.
     pub fn of(&self, key: &str) -> Option<String> {
         let Position { line, column, .. } = self.keys.get(key)?.position;
-        Some(format!("{}:{line}:{column}", self.file))
+        Some(format!("{}:{line}:{column}", self.file_of(key)))
+    }
+
+    /// Returns the name of the file that sets a key.
+    pub fn file_of(&self, key: &str) -> &str {
+        self.shared.get(key).unwrap_or(&self.file)
     }
 
     /// Returns the place of a key or of the nearest table around it.
     pub(super) fn nearest(&self, key: &str) -> Option<&Place> {
+        self.keys.get(self.nearest_key(key)?)
+    }
+
+    /// Returns a key if it is in the file, or else the nearest table around it.
+    pub(super) fn nearest_key<'k>(&self, key: &'k str) -> Option<&'k str> {
         let mut path = key;
-        loop {
-            match self.keys.get(path) {
-                Some(place) => return Some(place),
-                None => path = &path[..path.rfind(['.', '['])?],
-            }
+        while !self.keys.contains_key(path) {
+            path = &path[..path.rfind(['.', '['])?];
+        }
+        Some(path)
+    }
+
+    /// Adds the keys of a file that overrides these. Its lists replace earlier ones whole.
+    pub(super) fn override_with(&mut self, later: &Places) {
+        let is_replaced =
+            |key: &str| key.match_indices('[').any(|(at, _)| later.keys.contains_key(&key[..at]));
+        self.keys.retain(|key, _| !is_replaced(key));
+        self.shared.retain(|key, _| !is_replaced(key) && !later.keys.contains_key(key));
+        self.keys.extend(later.keys.clone());
+        if later.file != self.file {
+            self.shared.extend(later.keys.keys().map(|key| (key.clone(), later.file.clone())));
         }
     }
 }

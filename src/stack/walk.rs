@@ -34,7 +34,7 @@ pub(super) fn too_large(name: &str, text: &str) -> Option<Finding> {
 }
 
 /// Reads the valid part of a text.
-pub(super) fn walk(name: &str, text: &str) -> (StackFile, Finder) {
+pub(super) fn walk(name: &str, text: &str) -> (Value, Finder) {
     // Otherwise the file would be a single line, and its secrets could not be found and hidden.
     let lone_return = invisible::lone_returns(text).next();
     let text = &*with_line_feeds(text);
@@ -42,7 +42,7 @@ pub(super) fn walk(name: &str, text: &str) -> (StackFile, Finder) {
     let mut recorder = Recorder { text, lines: Lines::of(text), keys: BTreeMap::new() };
     recorder.table("", tree.get_ref());
     let Recorder { lines, keys, .. } = recorder;
-    let places = Places { file: name.to_owned(), keys };
+    let places = Places { file: name.to_owned(), keys, shared: BTreeMap::new() };
     let whole = syntax_errors.is_empty();
     let masked = masked(text, &places, whole);
     let mut finder = Finder::new(places.clone(), Source::new(name, masked.clone(), lines.clone()));
@@ -59,8 +59,12 @@ pub(super) fn walk(name: &str, text: &str) -> (StackFile, Finder) {
     }
     let mut walk = Walk { text, finder, whole };
     let tree = walk.table("", &SCHEMA, tree.get_ref());
-    let file = serde_json::from_value(tree).expect("the walk left out what the schema refuses");
-    (file, walk.finder)
+    (tree, walk.finder)
+}
+
+/// The valid part of a file, or of several merged ones, with its types.
+pub(super) fn typed(tree: Value) -> StackFile {
+    serde_json::from_value(tree).expect("the walk left out what the schema refuses")
 }
 
 /// The text with LF for each CR that stands alone. All places stay the same.
@@ -197,6 +201,9 @@ impl<'a> Walk<'a> {
         let known = keys(schema);
         let near = nearest(name, &known);
         let (label, help) = match near {
+            None if name == "extends" => {
+                ("no such key in this table".to_owned(), Some("move it above the first table".to_owned()))
+            }
             Some(near) => (format!("did you mean `{near}`?"), None),
             None => ("no such key".to_owned(), Some(format!("valid keys: {}", listed(&known)))),
         };

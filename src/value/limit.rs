@@ -58,6 +58,8 @@ limits! {
     PROOF = MIB, None, "the proof of a snapshot";
     /// The name of the host, an id, or a line about a process.
     SYSTEM_FILE = 16 * MIB, None, "a file in /proc";
+    /// The paths that a branch changes, or one stack file.
+    GIT_OUTPUT = 64 * MIB, None, "the output of Git";
     /// `yes`, or the name of a stack.
     ANSWER = 4 * KIB, None, "an answer to a question";
     /// A list of 5,000 nodes, the most that Kubernetes supports, at 100 KiB each, from a server that

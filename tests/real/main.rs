@@ -24,7 +24,11 @@ mod ending;
 mod engine;
 mod examples;
 mod existing;
+mod fleets;
 mod foreign;
+#[path = "../forge/github.rs"]
+#[expect(dead_code, reason = "the tests of comments use the rest")]
+mod github;
 mod guard;
 mod healed;
 mod histories;
@@ -57,6 +61,9 @@ mod roles;
 mod root_volumes;
 mod s3;
 mod scheduled;
+#[path = "../forge/server.rs"]
+#[expect(dead_code, reason = "the tests of comments use the rest")]
+mod server;
 mod several;
 mod terminal;
 mod tls;

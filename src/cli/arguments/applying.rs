@@ -11,7 +11,10 @@ use clap::{
     builder::{PathBufValueParser, TypedValueParser as _},
 };
 
-use super::intents::{Allowed, Deletion, Intents};
+use super::{
+    Depth, Place,
+    intents::{Allowed, Deletion, Intents},
+};
 use crate::{value::object::Named, world::observed::journal::Ending};
 
 /// What `apply` takes: one stack, or several.
@@ -22,18 +25,35 @@ pub struct Applies {
     /// Defaults to stack.toml or the folder stacks/, whichever exists.
     #[arg(value_name = "FILE")]
     pub files: Vec<PathBuf>,
-    /// How many stacks to plan and apply in parallel
+    #[command(flatten)]
+    pub depth: Depth,
+    /// How many stacks of each context to plan and apply in parallel
     #[arg(long, env = "ESTACK_PARALLELISM", default_value_t = 4, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
     pub parallelism: u16,
+    /// How long a wave must stay healthy before the next one starts; see `stack.wave`
+    #[arg(long, default_value = "0s", value_name = "TIME", value_parser = time)]
+    pub soak: Duration,
+    /// Start later waves even if a stack has failed, is blocked or is unhealthy
+    #[arg(long, conflicts_with = "soak")]
+    pub keep_going: bool,
+    /// Carry out only the plans that were approved on the pull request, without asking
+    ///
+    /// Looks up each digest as `approved` does. Stacks without changes need no approval. A
+    /// comment is marked as applied once all of its plans are.
+    #[arg(long, conflicts_with_all = ["auto_approve", "expect"])]
+    pub approved: bool,
     #[command(flatten)]
     pub how: RunFlags,
     /// Record the live state in this file afterwards, as `record --out` does
     ///
-    /// Defaults to `state/NAME.json` if that file exists. Cannot print to standard output.
+    /// Defaults to `state/NAME.json` if that file exists. Cannot print to standard output. For
+    /// several stack files or a folder, name a folder.
     #[arg(long, value_name = "FILE", value_parser = PathBufValueParser::new().try_map(a_file))]
     pub record: Option<PathBuf>,
     #[command(flatten)]
     pub intents: Intents,
+    #[command(flatten)]
+    pub place: Place,
 }
 
 /// Standard output has the run, which a recording cannot be mixed with.

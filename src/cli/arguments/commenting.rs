@@ -4,14 +4,16 @@ use std::{path::PathBuf, time::Duration};
 
 use clap::{Args, ValueEnum};
 
-use super::applying::time;
+use super::{Depth, applying::time};
 
 #[derive(Debug, Args)]
 pub struct Comment {
     /// Saved plans, or folders of saved plans
     #[arg(required = true, value_name = "PLAN")]
     pub plans: Vec<PathBuf>,
-    /// Write a single comment for all plans, with this name
+    #[command(flatten)]
+    pub depth: Depth,
+    /// Write a single comment for all plans, with this name; plans that are alike are shown once
     #[arg(long, value_name = "NAME", num_args = 0..=1, default_missing_value = "all")]
     pub combine: Option<String>,
     /// The commit that was planned; defaults to that of the CI run

@@ -4,13 +4,15 @@ use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
 
-use super::Against;
+use super::{Against, Depth};
 
 #[derive(Debug, Args)]
 pub struct Status {
     /// Stack files, or folders of stack files; defaults to stack.toml or stacks/
     #[arg(value_name = "FILE")]
     pub files: Vec<PathBuf>,
+    #[command(flatten)]
+    pub depth: Depth,
     /// Exit with 2 if a cluster is not healthy, or if something needs attention
     #[arg(long)]
     pub detailed_exitcode: bool,
@@ -72,9 +74,16 @@ pub struct Check {
     /// Defaults to stack.toml or the folder stacks/, whichever exists.
     #[arg(value_name = "FILE")]
     pub files: Vec<PathBuf>,
+    #[command(flatten)]
+    pub depth: Depth,
     /// Print the findings as JSON
     #[arg(long)]
     pub json: bool,
+    /// Print each file merged with its shared files, and where each key is set
+    ///
+    /// Secret values are hidden. Findings go to standard error.
+    #[arg(long, conflicts_with = "json")]
+    pub print: bool,
 }
 
 #[derive(Debug, Args)]

@@ -7,7 +7,7 @@ use clap::{
     builder::{PathBufValueParser, TypedValueParser},
 };
 
-use super::{Against, End, Intents, intents::operations};
+use super::{Against, Depth, End, Intents, intents::operations};
 
 #[derive(Debug, Args)]
 pub struct Plan {
@@ -16,6 +16,15 @@ pub struct Plan {
     /// Defaults to stack.toml or the folder stacks/, whichever exists.
     #[arg(value_name = "FILE")]
     pub files: Vec<PathBuf>,
+    #[command(flatten)]
+    pub depth: Depth,
+    /// Plan only the stacks that differ from the merge base with this Git commit or branch
+    ///
+    /// A stack differs if its own file has changed, or if a shared file now gives it other
+    /// values. Git knows nothing about drift, due certificates or a failed apply: use this on
+    /// pull requests, and plan everything after the merge.
+    #[arg(long, value_name = "REF", conflicts_with = "drift")]
+    pub changed_since: Option<String>,
     /// Exit with 2 if there are changes or an unfinished apply
     #[arg(long)]
     pub detailed_exitcode: bool,
@@ -38,14 +47,14 @@ pub struct Plan {
     /// Save the plan for `apply`, `show` and `comment`
     ///
     /// For several stack files or a folder, name a folder: the plan of orders.toml is saved
-    /// there as orders.json. A saved plan holds the text of the stack file and the one-time
+    /// there as orders.json, and that of eu/orders.toml as eu/orders.json. A saved plan holds the text of the stack file and the one-time
     /// operations that were requested, but no secrets. It can be applied once, and only if
     /// the plan has not changed.
     #[arg(long, short, value_name = "FILE", conflicts_with = "drift", value_parser = PathBufValueParser::new().try_map(no_format))]
     pub out: Option<PathBuf>,
     #[command(flatten)]
     pub printed: Printed,
-    /// How many files to plan in parallel
+    /// How many stacks of each context to plan in parallel
     #[arg(long, env = "ESTACK_PARALLELISM", default_value_t = 10, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
     pub parallelism: u16,
     #[command(flatten)]

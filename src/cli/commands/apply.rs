@@ -32,7 +32,7 @@ const ABORTED: &str = "Aborted. The current step may be half done; the next appl
 pub async fn applies(mut arguments: Applies, global: &Global, output: &Output) -> Result<Exit, Exit> {
     arguments.files = stacks::named(arguments.files, output)?;
     match arguments.files.as_slice() {
-        [file] if !file.is_dir() => {
+        [file] if !file.is_dir() && !arguments.approved => {
             let file = file.clone();
             apply(&arguments.of(file), global, output).await
         }
@@ -52,7 +52,7 @@ pub async fn apply(arguments: &Arguments, global: &Global, output: &Output) -> R
     if let Some(restore) = intent.restore.take() {
         intent.restore = Some(snapshots::fetched(restore, &loaded.checked.stack, folder, output).await?);
     }
-    let cluster = global.cluster().await.map_err(|error| events.failed(&error))?;
+    let cluster = global.cluster_for(&loaded).await.map_err(|error| events.failed(&error))?;
     let cluster = &cluster.with_snapshots_in(snapshots::folder(folder));
     let refuse = |why: NotReady| not_ready(&why, None, approving, output);
     let mut proposal = cluster.propose(&loaded, intent, approval.as_ref()).await.map_err(refuse)?;

@@ -6,21 +6,28 @@ use crate::{
     cli::{
         arguments::{Check, Document},
         exit::Exit,
-        files::stacks::{self, Wanted},
+        files::{
+            folders::{self, Kind},
+            stacks::{self, Reported, Wanted},
+        },
+        fleet::{Refusal, clashes},
         terminal::output::Output,
     },
+    engine::stack_file::{extended, is_shared_file},
     output::render,
-    stack::{self, parse_and_check},
+    stack::{self, Stack},
 };
 
 /// Reports every mistake of every file.
 pub fn check(arguments: &Check, output: &Output) -> Result<Exit, Exit> {
-    let files = stacks::files(&stacks::named(arguments.files.clone(), output)?, output)?;
-    let mut exit = Exit::Success;
-    let (mut all, mut text) = (Vec::new(), String::new());
-    for path in files {
-        let name = path.display().to_string();
-        let content = match stacks::read(&path, Wanted::Stack, output) {
+    let named = stacks::named(arguments.files.clone(), output)?;
+    let files = folders::files(&named, Kind::Stacks, arguments.depth, output)?;
+    let style = if arguments.print { output.progress } else { output.answer };
+    let (mut exit, mut reported) = (Exit::Success, Reported::default());
+    let (mut all, mut text, mut merged, mut good) = (Vec::new(), String::new(), Vec::new(), Vec::new());
+    for file in &files {
+        let name = file.name();
+        let content = match stacks::read(&file.path, Wanted::Stack, output) {
             Ok(content) => content,
             Err(finding) => {
                 exit = Exit::Error;
@@ -28,17 +35,37 @@ pub fn check(arguments: &Check, output: &Output) -> Result<Exit, Exit> {
                 continue;
             }
         };
-        let (findings, verdict) = match parse_and_check(&name, &content) {
-            Ok(checked) => (checked.warnings, "ok".to_owned()),
+        let (findings, verdict) = match extended(&name, &content) {
+            Ok(read) => {
+                merged.extend(
+                    arguments.print.then(|| format!("# {}\n{}", name.escape_debug(), read.annotated())),
+                );
+                good.push((name.clone(), read.checked.stack));
+                (read.checked.warnings, "ok".to_owned())
+            }
+            Err(_) if is_shared_file(&file.path) => {
+                all.push(stacks::not_a_stack(&name, output));
+                exit = Exit::Error;
+                continue;
+            }
             Err(findings) => {
                 exit = Exit::Error;
-                let verdict = findings.to_string();
+                let verdict = stacks::verdict(&name, &findings);
                 (findings.all, verdict)
             }
         };
-        text.push_str(&stacks::diagnostics(&findings, output.answer));
-        text.push_str(&format!("{name}: {verdict}\n"));
+        let findings = reported.new_ones(&findings);
+        text.push_str(&format!("{}{name}: {verdict}\n", stacks::diagnostics(&findings, style)));
         all.extend(findings.iter().map(|finding| json!(finding)));
+    }
+    let good: Vec<(&str, &Stack)> = good.iter().map(|(file, stack)| (file.as_str(), stack)).collect();
+    for (file, Refusal { what, help }) in clashes::same_snapshots(&good) {
+        exit = output.error(&what, Some(help));
+        all.push(stacks::unplaced("stack::same_snapshots", file, what, help));
+    }
+    if arguments.print {
+        output.say(&text);
+        text = merged.join("\n");
     }
     let printed =
         if arguments.json { output.answer(&format!("{:#}\n", json!(all))) } else { output.answer(&text) };

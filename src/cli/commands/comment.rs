@@ -25,11 +25,11 @@ mod follow;
 mod outputs;
 mod write;
 
-use write::Wanted;
+pub use write::{Wanted, write};
 
 /// Writes plans into comments.
 pub async fn comment(arguments: &Arguments, output: &Output) -> Result<Exit, Exit> {
-    let plans = plan_file::plans(&arguments.plans, output)?;
+    let plans = plan_file::plans(&arguments.plans, arguments.depth, output)?;
     let mut place = Place::find(&arguments.place, output)?;
     let task = Task { arguments, plans, run: run(arguments, &place), output };
     task.check()?;
@@ -70,7 +70,7 @@ pub async fn comment(arguments: &Arguments, output: &Output) -> Result<Exit, Exi
 }
 
 /// The maximum length of a comment.
-fn limit(forge: &Forge) -> Limit {
+pub fn limit(forge: &Forge) -> Limit {
     match forge {
         Forge::GitHub(_) => Limit::GITHUB,
         Forge::GitLab(_) => Limit::GITLAB,
@@ -181,7 +181,7 @@ impl Task<'_> {
     /// Writes all; the page of the comment where it is one.
     async fn write(&self, forge: &Forge, state: &State) -> Result<Option<String>, Error> {
         let me = forge.me().await?;
-        write::write(forge, &me, &self.wanted(state, limit(forge)), self.output).await
+        write(forge, &me, &self.wanted(state, limit(forge)), self.output).await
     }
 
     /// What would be sent, as `METHOD URL` and a line of JSON.

@@ -1,8 +1,5 @@
 //! `plan --drift`: what others changed since the last apply.
 
-use std::path::{Path, PathBuf};
-
-use futures::{StreamExt, stream};
 use serde_json::{Value, json};
 
 use crate::{
@@ -10,7 +7,11 @@ use crate::{
         arguments::{Format, Global, Plan as Arguments},
         connection::machine_time,
         exit::Exit,
-        files::stacks,
+        files::folders,
+        fleet::{
+            self, Entry,
+            contexts::{self, Look},
+        },
         terminal::output::Output,
     },
     clients::kubernetes,
@@ -24,20 +25,25 @@ use crate::{
 /// Shows the drift of each stack. With `as_list`, JSON is a list even for a single
 /// one.
 pub async fn drift(
-    files: Vec<PathBuf>,
+    files: Vec<folders::Found>,
     as_list: bool,
     arguments: &Arguments,
     global: &Global,
     output: &Output,
-) -> Exit {
-    let one = async |file: PathBuf| {
-        let name = file.display().to_string();
-        let found = of(&file, global, output).await;
-        (name, found)
-    };
-    let parallel = usize::from(arguments.parallelism);
+) -> Result<Exit, Exit> {
+    let entries =
+        if as_list { fleet::of_contexts(files, global, output).await? } else { fleet::open(files, output) };
+    let all = contexts::each(&entries, arguments.parallelism, global, async |entry, look| {
+        of(entry, look, output).await
+    })
+    .await;
+    let failed = entries.iter().zip(&all).filter_map(|(entry, found)| Some((entry, found.as_ref().err()?)));
+    contexts::report(failed, output);
+    let found = all
+        .into_iter()
+        .map(|found| found.unwrap_or_else(|error| Err(no_drift(&error.to_string(), error.help()))));
     let mut all: Vec<(String, Result<Found, Value>)> =
-        stream::iter(files).map(one).buffer_unordered(parallel).collect().await;
+        entries.iter().map(|entry| entry.found.name()).zip(found).collect();
     all.sort_by(|a, b| a.0.cmp(&b.0));
     let exit = all.iter().map(|(_, found)| ended(found)).fold(Exit::Success, Exit::worse);
     let text = if arguments.printed.format() == Format::Json {
@@ -48,7 +54,7 @@ pub async fn drift(
         let shown = all.iter().filter_map(|(_, found)| found.as_ref().ok());
         shown.map(|found| render::drift(&found.stack, &found.since, &found.drift, output.answer)).collect()
     };
-    exit.worse(output.answer(&text))
+    Ok(exit.worse(output.answer(&text)))
 }
 
 /// The drift of one stack.
@@ -58,30 +64,46 @@ struct Found {
     drift: Drift,
 }
 
-/// The drift of one stack. If it cannot be found out, prints why, and returns that
-/// in the shape of a finding.
-async fn of(file: &Path, global: &Global, output: &Output) -> Result<Found, Value> {
-    let loaded = stacks::open(file, output).map_err(|findings| json!(findings))?;
-    let stopped = |reason: &str, help: Option<&str>| {
-        output.error(&format!("{}: {reason}", loaded.file), help);
-        json!([{ "severity": "error", "code": "plan::no_drift", "summary": reason, "detail": help }])
+/// The drift of one stack. If its file or its journal does not tell, prints why, and returns that in the
+/// shape of a finding.
+async fn of(
+    entry: &Entry,
+    look: &Look<'_>,
+    output: &Output,
+) -> Result<Result<Found, Value>, kubernetes::Error> {
+    let loaded = match &entry.loaded {
+        Ok(loaded) => loaded,
+        Err(findings) => return Ok(Err(json!(findings))),
     };
-    let failed = |error: kubernetes::Error| stopped(&error.to_string(), error.help());
-    let reader = global.cluster_for(&loaded).await.map_err(failed)?.reader();
-    let journal = reader.journal(&loaded.names()).await.map_err(failed)?;
-    let since = last_apply(&journal).map_err(|(reason, help)| stopped(&reason, Some(help)))?;
+    let stopped = |reason: &str, help: &str| {
+        output.error(&format!("{}: {reason}", loaded.file), Some(help));
+        Ok(Err(no_drift(reason, Some(help))))
+    };
+    let reader = look.cluster_for(loaded).await?.reader();
+    // All stacks of a context share this answer, and so do not each wait for a server that is gone.
+    reader.target().await?;
+    let since = match last_apply(&reader.journal(&loaded.names()).await?) {
+        Ok(since) => since,
+        Err((reason, help)) => return stopped(&reason, help),
+    };
     if since.destroyed {
-        return Ok(Found { stack: loaded.names().stack, since, drift: Drift::default() });
+        return Ok(Ok(Found { stack: loaded.names().stack, since, drift: Drift::default() }));
     }
-    let applied = applied(&loaded, &since).map_err(|reason| {
-        stopped(&reason, Some("`plan` compares the cluster with the current stack file instead"))
-    })?;
+    let applied = match applied(loaded, &since) {
+        Ok(applied) => applied,
+        Err(reason) => {
+            return stopped(&reason, "`plan` compares the cluster with the current stack file instead");
+        }
+    };
     // The operations of an unfinished run do not matter here.
     let intent = Intent { abandon: true, ..Intent::default() };
-    let planned =
-        with_kept_defaults(&reader, &applied.checked.stack, &intent, machine_time).await.map_err(failed)?;
+    let planned = with_kept_defaults(&reader, &applied.checked.stack, &intent, machine_time).await?;
     let drift = plan::drift(&planned.desired, &planned.observed, since.finished_at);
-    Ok(Found { stack: loaded.names().stack, since, drift })
+    Ok(Ok(Found { stack: loaded.names().stack, since, drift }))
+}
+
+fn no_drift(reason: &str, help: Option<&str>) -> Value {
+    json!([{ "severity": "error", "code": "plan::no_drift", "summary": reason, "detail": help }])
 }
 
 /// The stack as it was applied.

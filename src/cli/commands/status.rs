@@ -1,18 +1,22 @@
 //! `status`: the health of clusters and their members.
 
-use std::{
-    path::{Path, PathBuf},
-    time::Duration,
-};
+use std::{path::Path, time::Duration};
 
-use futures::{StreamExt, stream};
+use jiff::Timestamp;
 use serde_json::{Value, json};
 
 use crate::{
     cli::{
         arguments::{Global, Status as Arguments, StatusFormat as Format},
         exit::Exit,
-        files::{recording, stacks},
+        files::{
+            folders::{self, Found, Kind},
+            recording, stacks,
+        },
+        fleet::{
+            self, Entry,
+            contexts::{self, Look},
+        },
         terminal::{output::Output, signal::Signals},
     },
     clients::kubernetes,
@@ -29,13 +33,13 @@ use crate::{
     },
 };
 
-/// How many clusters are asked at once.
-const AT_ONCE: usize = 10;
+/// How many stacks of a context are asked at once.
+pub const AT_ONCE: u16 = 10;
 
 /// Shows the cluster of one file, once or until interrupted, or those of several.
 pub async fn status(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let named = stacks::named(arguments.files.clone(), output)?;
-    let files = stacks::files(&named, output)?;
+    let files = folders::files(&named, Kind::Stacks, arguments.depth, output)?;
     if arguments.format() == Format::Markdown {
         let what = "the status is printed as text, JSON, HTML or metrics, not as Markdown";
         return Err(output.error(what, Some("choose another `--format`")));
@@ -46,8 +50,8 @@ pub async fn status(arguments: &Arguments, global: &Global, output: &Output) -> 
             return Err(output.error(&what, Some("leave out `--watch`")));
         }
     }
-    match files.as_slice() {
-        [file] if files == named => status_of_one(file, arguments, global, output).await,
+    match folders::only(&files, &named) {
+        Some(file) => status_of_one(&file.path, arguments, global, output).await,
         _ if arguments.watch || arguments.against.against.is_some() => {
             let what =
                 "--watch and --against are for a single stack, but you named several files or a folder";
@@ -66,7 +70,8 @@ async fn status_of_one(
     let loaded = stacks::load(file, output)?;
     let target = stacks::target(&loaded, global);
     if let Some(path) = &arguments.against.against {
-        let planned = recording::plan(&loaded, path, &Intent::default(), output).map_err(|_| Exit::Error)?;
+        let planned = recording::plan(&loaded, Path::new(""), path, &Intent::default(), output)
+            .map_err(|_| Exit::Error)?;
         return show(&planned, arguments, &target, output);
     }
     let cluster = global.cluster_for(&loaded).await.map_err(|error| output.cluster_error(&error))?;
@@ -79,7 +84,7 @@ async fn status_of_one(
             if redraws {
                 picture = match planned {
                     Ok(planned) => {
-                        render::status(&status_of(&planned, &target, &output), &target, output.answer)
+                        render::status(&status_of(&planned, &target, output.now()), &target, output.answer)
                     }
                     Err(error) => output.error_text(&error.to_string(), error.help()) + "\n",
                 };
@@ -116,8 +121,8 @@ async fn read(loaded: &StackFile, cluster: &Handle) -> Result<Planned, kubernete
     Ok(planned)
 }
 
-fn status_of(planned: &Planned, target: &str, output: &Output) -> ClusterStatus {
-    let mut status = status::of(&planned.plan, &planned.desired, &planned.observed, output.now());
+fn status_of(planned: &Planned, target: &str, now: Timestamp) -> ClusterStatus {
+    let mut status = status::of(&planned.plan, &planned.desired, &planned.observed, now);
     status.attention.iter_mut().for_each(|note| *note = note.replace(" FILE", &format!(" {target}")));
     status
 }
@@ -126,35 +131,34 @@ fn samples_of(planned: &Planned) -> Vec<metrics::Sample> {
     metrics::of_stack(&planned.desired, &planned.observed)
 }
 
+/// The status and the metrics of one stack among several, or why there are none.
+pub async fn of_entry(
+    entry: &Entry,
+    look: &Look<'_>,
+    global: &Global,
+) -> Result<(ClusterStatus, Vec<metrics::Sample>), String> {
+    let loaded = entry.loaded.as_ref().map_err(|_| "the file cannot be used; see above")?;
+    let cluster = look.cluster_for(loaded).await.map_err(|error| error.to_string())?;
+    let planned = read(loaded, &cluster).await.map_err(|error| error.to_string())?;
+    Ok((status_of(&planned, &stacks::target(loaded, global), cluster.now()), samples_of(&planned)))
+}
+
 /// Asks all clusters, and shows a line for each.
 async fn several(
-    files: Vec<PathBuf>,
+    files: Vec<Found>,
     arguments: &Arguments,
     global: &Global,
     output: &Output,
 ) -> Result<Exit, Exit> {
-    let ask = async |file: PathBuf| {
-        let planned = match stacks::load(&file, output) {
-            Ok(loaded) => match global.cluster_for(&loaded).await {
-                Ok(cluster) => {
-                    read(&loaded, &cluster).await.map(|planned| (planned, stacks::target(&loaded, global)))
-                }
-                Err(error) => Err(error),
-            }
-            .map_err(|error| error.to_string()),
-            Err(_) => Err("the file cannot be used; see above".to_owned()),
-        };
-        let samples = planned.iter().flat_map(|(planned, _)| samples_of(planned)).collect();
-        (
-            (
-                file.display().to_string(),
-                planned.map(|(planned, target)| status_of(&planned, &target, output)),
-            ),
-            samples,
-        )
+    let entries = fleet::of_contexts(files, global, output).await?;
+    let asked =
+        contexts::each(&entries, AT_ONCE, global, async |entry, look| of_entry(entry, look, global).await)
+            .await;
+    let split = |(entry, asked): (&Entry, Result<_, String>)| match asked {
+        Ok((status, samples)) => ((entry.found.name(), Ok(status)), samples),
+        Err(reason) => ((entry.found.name(), Err(reason)), Vec::new()),
     };
-    let (all, samples): (Vec<_>, Vec<Vec<metrics::Sample>>) =
-        stream::iter(files).map(ask).buffered(AT_ONCE).unzip().await;
+    let (all, samples): (Vec<_>, Vec<Vec<metrics::Sample>>) = entries.iter().zip(asked).map(split).unzip();
     let exits = all.iter().map(|(_, status)| match status {
         Ok(status) => exit(status, arguments),
         Err(_) => Exit::Error,
@@ -197,7 +201,7 @@ fn exit(status: &ClusterStatus, arguments: &Arguments) -> Exit {
 
 /// Prints the status.
 fn show(planned: &Planned, arguments: &Arguments, target: &str, output: &Output) -> Result<Exit, Exit> {
-    let status = status_of(planned, target, output);
+    let status = status_of(planned, target, output.now());
     let text = if arguments.format() == Format::Html {
         render::clusters_html(&[(target, Ok(&status))], output.now())
     } else if arguments.format() == Format::Prometheus {

@@ -1,21 +1,21 @@
 //! Saved plans on disk.
 
 use std::{
-    collections::{BTreeMap, BTreeSet},
+    collections::BTreeMap,
     fs,
     path::{Path, PathBuf},
 };
 
 use super::{
     disk::{self, Readers},
-    stacks::{self, Wanted},
+    folders::{self, Found, Kind},
+    stacks::{self, Reported, Wanted},
 };
 use crate::{
-    cli::{exit::Exit, terminal::output::Output},
+    cli::{arguments::Depth, exit::Exit, terminal::output::Output},
     clients::input,
     engine::stack_file::StackFile,
-    output::plan_file::{Made, Saved},
-    stack::parse_and_check,
+    output::plan_file::{Made, Saved, Unreadable},
     value::limit,
 };
 
@@ -30,21 +30,21 @@ pub enum Out {
 
 impl Out {
     /// Where the plan of this stack file goes.
-    pub fn of(&self, stack_file: &str) -> PathBuf {
+    pub fn of(&self, stack_file: &Found) -> PathBuf {
         match self {
             Out::File(file) => file.clone(),
-            Out::Folder(folder) => folder.join(name(Path::new(stack_file))),
+            Out::Folder(folder) => folder.join(name(stack_file)),
         }
     }
 
-    /// Creates the folder, and refuses two plans with the same file name before
+    /// Creates the folders, and refuses two plans with the same file name before
     /// anything is planned.
-    pub fn is_good(&self, stack_files: &[PathBuf], output: &Output) -> Result<(), Exit> {
+    pub fn is_good(&self, stack_files: &[&Found], output: &Output) -> Result<(), Exit> {
         let Out::Folder(folder) = self else { return Ok(()) };
-        let mut from: BTreeMap<PathBuf, &Path> = BTreeMap::new();
+        let mut from: BTreeMap<PathBuf, &Found> = BTreeMap::new();
         for file in stack_files {
             if let Some(other) = from.insert(name(file), file) {
-                let (other, file, name) = (other.display(), file.display(), name(file));
+                let (other, file, name) = (other.name(), file.name(), name(file));
                 let what = format!(
                     "the plans of `{other}` and `{file}` would both be saved as `{}`",
                     name.display()
@@ -52,15 +52,18 @@ impl Out {
                 return Err(output.error(&what, Some("nothing was planned. Save them to different folders")));
             }
         }
-        fs::create_dir_all(folder).map_err(|error| {
-            let what = format!("cannot create folder `{}`: {error}", folder.display());
-            output.error(&what, Some("for several files or a folder, --out must name a folder"))
+        let subfolders = stack_files.iter().map(|file| folder.join(&file.below));
+        std::iter::once(folder.clone()).chain(subfolders).try_for_each(|folder| {
+            fs::create_dir_all(&folder).map_err(|error| {
+                let what = format!("cannot create folder `{}`: {error}", folder.display());
+                output.error(&what, Some("for several files or a folder, --out must name a folder"))
+            })
         })
     }
 }
 
-fn name(stack_file: &Path) -> PathBuf {
-    PathBuf::from(stack_file.file_name().unwrap_or_default()).with_extension("json")
+fn name(stack_file: &Found) -> PathBuf {
+    stack_file.below.join(stack_file.path.file_name().unwrap_or_default()).with_extension("json")
 }
 
 /// Saves a plan that only its owner can read.
@@ -77,31 +80,15 @@ pub fn read(path: &Path, output: &Output) -> Result<Saved, Exit> {
 }
 
 /// Reads the plans that were named, the `*.json` of folders too, each once.
-pub fn plans(named: &[PathBuf], output: &Output) -> Result<Vec<Saved>, Exit> {
-    let mut files = Vec::new();
-    for path in named {
-        match path.is_dir() {
-            true => files.extend(folder(path, output)?),
-            false => files.push(path.clone()),
-        }
-    }
-    let mut seen = BTreeSet::new();
-    files.retain(|file| seen.insert(fs::canonicalize(file).unwrap_or_else(|_| file.clone())));
-    files.iter().map(|file| read(file, output)).collect()
+pub fn plans(named: &[PathBuf], depth: Depth, output: &Output) -> Result<Vec<Saved>, Exit> {
+    folders::files(named, Kind::Plans, depth, output)?.iter().map(|file| read(&file.path, output)).collect()
 }
 
-/// The saved plans of a folder.
-pub fn folder(path: &Path, output: &Output) -> Result<Vec<PathBuf>, Exit> {
-    let failed = |error| output.error(&format!("cannot read folder `{}`: {error}", path.display()), None);
-    let entries = fs::read_dir(path).and_then(Iterator::collect::<Result<Vec<_>, _>>).map_err(failed)?;
-    let is_plan = |path: &PathBuf| path.extension().is_some_and(|extension| extension == "json");
-    let mut files: Vec<PathBuf> = entries.into_iter().map(|entry| entry.path()).filter(is_plan).collect();
-    files.sort();
-    if files.is_empty() {
-        let help = "create one with `etcdctl-stack plan FILE --out PLAN`; its name must end in `.json`";
-        return Err(output.error(&format!("folder `{}` contains no saved plans", path.display()), Some(help)));
-    }
-    Ok(files)
+/// What a file holds, if it may be a saved plan. Nothing is reported.
+pub fn peek(path: &Path) -> Option<Result<Saved, Unreadable>> {
+    input::peek(path, limit::SAVED_PLAN)
+        .filter(|text| Saved::looks_like_one(text))
+        .map(|text| Saved::read(&text))
 }
 
 fn parse(path: &Path, text: &str, output: &Output) -> Result<Saved, Exit> {
@@ -114,16 +101,18 @@ fn parse(path: &Path, text: &str, output: &Output) -> Result<Saved, Exit> {
 /// file in it.
 pub fn stack_or_plan(path: &Path, output: &Output) -> Result<(StackFile, Option<Made>), Exit> {
     let text = stacks::read(path, Wanted::Stack, output).map_err(|_| Exit::Error)?;
+    let checked = |file: &str, text: &str| {
+        stacks::checked(file, text, &mut Reported::default(), output).map_err(|_| Exit::Error)
+    };
     if !Saved::looks_like_one(&text) {
-        let file = path.display().to_string();
-        return stacks::checked(file, text, output).map(|loaded| (loaded, None)).map_err(|_| Exit::Error);
+        return Ok((checked(&path.display().to_string(), &text)?, None));
     }
     let Saved { file, content, .. } = parse(path, &text, output)?;
     let crate::output::plan_file::Content::Plan(made) = content else {
         let what = format!("`{}` contains no plan: `{file}` could not be planned", path.display());
         return Err(output.error(&what, Some("`etcdctl-stack show PLAN` says why")));
     };
-    let loaded = stacks::checked(file, made.stack.clone(), output).map_err(|_| Exit::Error)?;
+    let loaded = checked(&file, &made.stack)?;
     edited(&loaded, output);
     Ok((loaded, Some(*made)))
 }
@@ -131,7 +120,7 @@ pub fn stack_or_plan(path: &Path, output: &Output) -> Result<(StackFile, Option<
 /// Points out that the stack file has been edited since: the approved version is applied.
 fn edited(loaded: &StackFile, output: &Output) {
     let now = input::peek(&loaded.file, limit::STACK_FILE);
-    let means = |text: &str| parse_and_check(&loaded.file, text).ok().map(|checked| checked.stack);
+    let means = |text: &str| StackFile::of(&loaded.file, text).ok().map(|file| file.checked.stack);
     if now.is_some_and(|now| now != loaded.text && means(&now).as_ref() != Some(&loaded.checked.stack)) {
         output.say(&format!(
             "`{}` was edited after this plan was saved; the edits are not part of this plan.",

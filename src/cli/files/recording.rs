@@ -22,9 +22,12 @@ use crate::{
         stack_file::StackFile,
     },
     plan::{Against, Intent},
-    value::limit,
+    value::{limit, shell::quoted},
     world::recording::Recording,
 };
+
+/// Where recordings are kept by default.
+pub const USUAL_FOLDER: &str = "state";
 
 /// Records the live state of one stack.
 pub async fn record(arguments: &Record, global: &Global, output: &Output) -> Result<Exit, Exit> {
@@ -66,11 +69,12 @@ pub async fn after_apply(loaded: &StackFile, cluster: &Handle, asked: Option<&Pa
 
 /// The default file for a stack, relative to the current folder.
 fn usual(loaded: &StackFile) -> PathBuf {
-    Path::new("state").join(file_name(loaded))
+    in_folder(Path::new(USUAL_FOLDER), Path::new(""), loaded)
 }
 
-fn file_name(loaded: &StackFile) -> String {
-    format!("{}.json", loaded.checked.stack.name)
+/// The recording of a stack whose file was found in this subfolder.
+pub fn in_folder(folder: &Path, below: &Path, loaded: &StackFile) -> PathBuf {
+    folder.join(below).join(format!("{}.json", loaded.checked.stack.name))
 }
 
 /// The live state, or what could not be read of it.
@@ -123,8 +127,14 @@ fn is_of_the_same_stack(one: &Recording, other: &Recording) -> bool {
 
 /// Plans a stack against a recording: a file, or the stack's file in a folder. If it
 /// cannot, prints and returns why.
-pub fn plan(loaded: &StackFile, path: &Path, intent: &Intent, output: &Output) -> Result<Planned, String> {
-    let file = if path.is_dir() { path.join(file_name(loaded)) } else { path.to_owned() };
+pub fn plan(
+    loaded: &StackFile,
+    below: &Path,
+    path: &Path,
+    intent: &Intent,
+    output: &Output,
+) -> Result<Planned, String> {
+    let file = if path.is_dir() { in_folder(path, below, loaded) } else { path.to_owned() };
     let recording = read(loaded, &file).map_err(|(reason, help)| {
         output.error(&reason, Some(&help));
         reason
@@ -135,7 +145,14 @@ pub fn plan(loaded: &StackFile, path: &Path, intent: &Intent, output: &Output) -
 
 fn read(loaded: &StackFile, file: &Path) -> Result<Recording, (String, String)> {
     let shown = file.display();
-    let write_it = || format!("create one with `etcdctl-stack record {}`", loaded.file);
+    let out = (file != usual(loaded)).then(|| format!(" --out {}", quoted(&shown.to_string())));
+    let write_it = || {
+        format!(
+            "create one with `etcdctl-stack record {}{}`",
+            quoted(&loaded.file),
+            out.as_deref().unwrap_or_default()
+        )
+    };
     let text = input::text(file, limit::RECORDING).map_err(|error| match error.kind() {
         ErrorKind::NotFound => (format!("there is no recording `{shown}`"), write_it()),
         _ => (format!("cannot read `{shown}`: {error}"), write_it()),

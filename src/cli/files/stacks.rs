@@ -2,7 +2,6 @@
 
 use std::{
     collections::BTreeSet,
-    fs,
     io::{self, ErrorKind},
     path::{Path, PathBuf},
 };
@@ -13,12 +12,12 @@ use serde_json::{Value, json};
 use crate::{
     cli::{arguments::Global, exit::Exit, terminal::output::Output},
     clients::input,
-    engine::stack_file::{StackFile, is_stack_file},
+    engine::stack_file::{StackFile, is_shared_file},
     output::{
         plan_file::Saved,
         render::{self, Style},
     },
-    stack::{Finding, parse_and_check},
+    stack::{Finding, Findings},
     value::limit,
 };
 
@@ -42,47 +41,6 @@ pub fn named(named: Vec<PathBuf>, output: &Output) -> Result<Vec<PathBuf>, Exit>
         }
         _ => Err(output.error("this folder has both `stack.toml` and `stacks/`", Some("name one of them"))),
     }
-}
-
-/// Whether a folder holds stack files.
-pub fn has_stacks(folder: &Path) -> bool {
-    let files = fs::read_dir(folder).into_iter().flatten().flatten();
-    files.into_iter().any(|file| is_stack_file(&file.path()))
-}
-
-/// The files that were named, and those in the folders that were named, each
-/// once.
-pub fn files(named: &[PathBuf], output: &Output) -> Result<Vec<PathBuf>, Exit> {
-    let mut all = Vec::new();
-    for path in named {
-        if !path.is_dir() {
-            all.push(path.clone());
-            continue;
-        }
-        let unreadable = |error: std::io::Error| {
-            output.error(&format!("cannot read folder `{}`: {error}", path.display()), None)
-        };
-        let mut found = Vec::new();
-        for entry in fs::read_dir(path).map_err(unreadable)? {
-            let file = entry.map_err(unreadable)?.path();
-            if is_stack_file(&file) {
-                found.push(file);
-            }
-        }
-        if found.is_empty() {
-            let help = "the name of a stack file ends in `.toml`";
-            return Err(
-                output.error(&format!("folder `{}` contains no stack files", path.display()), Some(help))
-            );
-        }
-        found.sort();
-        all.extend(found);
-    }
-    let mut seen = BTreeSet::new();
-    // `one.toml` and `./one.toml` are one file. One that does not exist has only
-    // its name.
-    all.retain(|file| seen.insert(fs::canonicalize(file).unwrap_or_else(|_| file.clone())));
-    Ok(all)
 }
 
 /// What a file is read for.
@@ -114,8 +72,13 @@ pub fn read(path: &Path, wanted: Wanted, output: &Output) -> Result<String, Valu
 
 /// A finding about a file that has no text to point at.
 fn unusable(file: &str, what: String, help: &str) -> Value {
+    unplaced("stack::unreadable", file, what, help)
+}
+
+/// A finding about a whole file.
+pub fn unplaced(code: &str, file: &str, what: String, help: &str) -> Value {
     json!({
-        "code": "stack::unreadable",
+        "code": code,
         "severity": "error",
         "summary": what,
         "detail": help,
@@ -155,35 +118,73 @@ fn unreadable(error: &io::Error, wanted: Wanted) -> (String, Option<&'static str
 
 /// Reads and checks a file; prints its findings.
 pub fn load(path: &Path, output: &Output) -> Result<StackFile, Exit> {
-    open(path, output).map_err(|_| Exit::Error)
+    open(path, &mut Reported::default(), output).map_err(|_| Exit::Error)
 }
 
 /// The same. Returns the findings of a file that cannot be used, for programs.
-pub fn open(path: &Path, output: &Output) -> Result<StackFile, Vec<Value>> {
+pub fn open(path: &Path, reported: &mut Reported, output: &Output) -> Result<StackFile, Vec<Value>> {
     let text = read(path, Wanted::Stack, output).map_err(|finding| vec![finding])?;
-    checked(path.display().to_string(), text, output)
+    checked(&path.display().to_string(), &text, reported, output)
 }
 
 /// Checks the text of a stack file.
-pub fn checked(file: String, text: String, output: &Output) -> Result<StackFile, Vec<Value>> {
-    if Saved::looks_like_one(&text) {
+pub fn checked(
+    file: &str,
+    text: &str,
+    reported: &mut Reported,
+    output: &Output,
+) -> Result<StackFile, Vec<Value>> {
+    if Saved::looks_like_one(text) {
         let what = format!("`{file}` is not a stack file: it is JSON");
         let help = "if it is a saved plan, use `etcdctl-stack show` or `etcdctl-stack apply`";
         output.error(&what, Some(help));
-        return Err(vec![unusable(&file, what, help)]);
+        return Err(vec![unusable(file, what, help)]);
     }
-    match parse_and_check(&file, &text) {
-        Ok(checked) => {
-            if !checked.warnings.is_empty() {
-                output.say(&diagnostics(&checked.warnings, output.progress));
+    match StackFile::of(file, text) {
+        Ok(loaded) => {
+            let warnings = reported.new_ones(&loaded.checked.warnings);
+            if !warnings.is_empty() {
+                output.say(&diagnostics(&warnings, output.progress));
             }
-            Ok(StackFile { file, text, checked })
+            Ok(loaded)
         }
+        Err(_) if is_shared_file(Path::new(file)) => Err(vec![not_a_stack(file, output)]),
         Err(findings) => {
-            let shown = diagnostics(&findings.all, output.progress);
-            output.say(&format!("{shown}{file}: {findings}. Nothing was changed."));
+            let shown = diagnostics(&reported.new_ones(&findings.all), output.progress);
+            output.say(&format!("{shown}{file}: {}. Nothing was changed.", verdict(file, &findings)));
             Err(findings.all.iter().map(|finding| json!(finding)).collect())
         }
+    }
+}
+
+/// Reports a shared file that was named in the place of a stack file.
+pub fn not_a_stack(file: &str, output: &Output) -> Value {
+    let what = format!("`{file}` is not a stack file: its name starts with `_`, and it has no `stack.name`");
+    let help = "name the stack files that extend it, or their folder";
+    output.error(&what, Some(help));
+    unusable(file, what, help)
+}
+
+/// How many findings there are, and in which shared files: those may have been shown for another stack.
+pub fn verdict(file: &str, findings: &Findings) -> String {
+    let shared: BTreeSet<&str> = findings.all.iter().map(Finding::file).filter(|its| *its != file).collect();
+    match shared.is_empty() {
+        true => findings.to_string(),
+        false => format!("{findings} (see {})", Vec::from_iter(shared).join(", ")),
+    }
+}
+
+/// The findings that were shown. One in a shared file is the same for all of its stacks.
+#[derive(Debug, Default)]
+pub struct Reported(BTreeSet<(String, usize, String)>);
+
+impl Reported {
+    /// Those that were not shown for an earlier file.
+    pub fn new_ones(&mut self, findings: &[Finding]) -> Vec<Finding> {
+        let key = |one: &Finding| (one.file().to_owned(), one.span.start, one.message.clone());
+        let new: Vec<Finding> = findings.iter().filter(|one| !self.0.contains(&key(one))).cloned().collect();
+        self.0.extend(new.iter().map(key));
+        new
     }
 }
 

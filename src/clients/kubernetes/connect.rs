@@ -48,6 +48,13 @@ pub struct Connect {
     pub heard: Option<Heard>,
 }
 
+impl Connect {
+    /// Whether there is no kubeconfig and this is a pod: every context then means the pod's own cluster.
+    pub(crate) fn is_in_cluster(&self) -> bool {
+        kubeconfig::is_in_cluster(self)
+    }
+}
+
 /// The connection, and the name of the context.
 pub async fn connect(options: &Connect) -> Result<(Http, String), Error> {
     let mut login = Login::find(options).await?;
@@ -64,7 +71,8 @@ pub async fn connect(options: &Connect) -> Result<(Http, String), Error> {
         };
         renewed.boxed()
     });
-    Ok((Http { session: Arc::new(session), server, plugin, heard: options.heard, clock: None }, context))
+    let (session, heard) = (Arc::new(session), options.heard);
+    Ok((Http { session, server, plugin, heard, clock: None, answers: None }, context))
 }
 
 /// Clients with new credentials.

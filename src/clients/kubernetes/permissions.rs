@@ -137,6 +137,10 @@ async fn ask_about(http: &Http, asked: Permission, name: Option<&String>) -> Res
         } },
     });
     let path = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews";
-    let answer = http.ask(Method::POST, path, Content::Json(&review)).await?;
-    Ok(Permission { allowed: answer.body["status"]["allowed"] == true, ..asked })
+    let is_allowed = async {
+        Ok::<_, Error>(
+            http.ask(Method::POST, path, Content::Json(&review)).await?.body["status"]["allowed"] == true,
+        )
+    };
+    Ok(Permission { allowed: http.once(review.to_string(), is_allowed).await?, ..asked })
 }

@@ -14,7 +14,7 @@ impl Reader {
     /// Lists the quotas of a namespace, if that is allowed.
     pub(super) async fn quotas(&self, namespace: &str) -> Result<Lookup<Vec<Quota>>, Error> {
         let path = format!("/api/v1/namespaces/{namespace}/resourcequotas");
-        self.http.optional(&path, "quotas", |one| Some(quota(one))).await
+        self.http.once(&path, self.http.optional(&path, "quotas", |one| Some(quota(one)))).await
     }
 }
 

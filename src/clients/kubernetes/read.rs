@@ -1,7 +1,10 @@
 //! Reads everything in parallel: one round trip for the stack, and one for its
 //! surroundings.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
 
 use futures::future::join_all;
 use serde_json::Value;
@@ -128,8 +131,8 @@ impl Reader {
     pub async fn unknown_kinds(&self, desired: &Desired) -> Result<BTreeSet<Kind>, Error> {
         let kinds: BTreeSet<Kind> = desired.monitoring.iter().map(|object| object.key.kind).collect();
         let Some(first) = kinds.first() else { return Ok(kinds) };
-        let known = match self.http.get(&path::group(*first)).await {
-            Ok(answer) => answer.body["resources"].as_array().cloned().unwrap_or_default(),
+        let known = match self.common(&path::group(*first)).await {
+            Ok(body) => body["resources"].as_array().cloned().unwrap_or_default(),
             Err(Error::NotFound(_)) => Vec::new(),
             Err(error) if error.is_fatal() => return Err(error),
             // Then reading the objects says what is wrong.
@@ -202,7 +205,7 @@ impl Reader {
 
     /// Every user can read it, and little depends on it.
     async fn minor_version(&self) -> Option<String> {
-        let version = self.http.get("/version").await.ok()?.body;
+        let version = self.common("/version").await.ok()?;
         let number = |field: &str| version[field].as_str().map(|text| text.trim_end_matches('+').to_owned());
         Some(format!("{}.{}", number("major")?, number("minor")?))
     }
@@ -285,16 +288,30 @@ impl Reader {
 
     /// The body of an object; `None` if the server says that it does not exist.
     pub(super) async fn get(&self, key: &ObjectKey) -> Result<Option<Value>, Error> {
-        match self.http.get(&path::object(key)).await {
-            Ok(answer) => Ok(Some(answer.body)),
+        let path = path::object(key);
+        let found = match key.kind {
+            Kind::Namespace => self.common(&path).await,
+            _ => self.http.get(&path).await.map(|answer| answer.body),
+        };
+        match found {
+            Ok(body) => Ok(Some(body)),
             Err(Error::NotFound(_)) => Ok(None),
             Err(error) => Err(error),
         }
     }
 
+    /// Reads what is the same for many stacks.
+    async fn common(&self, path: &str) -> Result<Value, Error> {
+        self.http.once(path, async { Ok(self.http.get(path).await?.body) }).await
+    }
+
     /// Lists a kind of the whole cluster, if that is possible.
-    async fn list<T>(&self, kind: Kind, what: &str, parse: fn(&Value) -> T) -> Result<Lookup<Vec<T>>, Error> {
-        self.http.optional(&path::collection(kind, None), what, |item| Some(parse(item))).await
+    async fn list<T>(&self, kind: Kind, what: &str, parse: fn(&Value) -> T) -> Result<Lookup<Vec<T>>, Error>
+    where
+        T: Clone + Send + Sync + 'static,
+    {
+        let path = path::collection(kind, None);
+        self.http.once(&path, self.http.optional(&path, what, |item| Some(parse(item)))).await
     }
 
     /// Lists the pod templates that the StatefulSet's controller keeps, if that
@@ -319,11 +336,23 @@ impl Reader {
         let path = path::collection(Kind::PersistentVolumeClaim, Some(&names.namespace));
         let wanted: Vec<String> =
             (0..crate::desired::ORDINALS).map(|ordinal| names.claim(ordinal).name).collect();
-        let list = self.http.items(&path).await?;
+        let owned = |body: &Value| OwnedClaim {
+            claim: parse::claim(body),
+            stack: body["metadata"]["labels"][STACK_LABEL].as_str().map(str::to_owned),
+        };
+        let parsed = |all: Vec<Value>| all.iter().map(owned).collect::<Arc<[OwnedClaim]>>();
+        let list = async { Ok::<_, Error>(self.http.items(&path).await?.map(parsed)) };
+        let list = self.http.once(&path, list).await?;
         let stacks = list.found().map(|all| other_stacks(names, all)).unwrap_or_default();
-        let is_wanted = |claim: &Claim| wanted.contains(&claim.name);
-        Ok((list.map(|all| all.iter().map(parse::claim).filter(is_wanted).collect()), stacks))
+        let is_wanted = |claim: &&Claim| wanted.contains(&claim.name);
+        Ok((list.map(|all| all.iter().map(|one| &one.claim).filter(is_wanted).cloned().collect()), stacks))
     }
+}
+
+/// A claim, and the stack that its label names.
+struct OwnedClaim {
+    claim: Claim,
+    stack: Option<String>,
 }
 
 /// The URL that lists the pods of a stack.
@@ -337,11 +366,10 @@ pub(super) fn pods_of(names: &Names) -> String {
 }
 
 /// The number of claims with data of each other stack.
-fn other_stacks(names: &Names, claims: &[Value]) -> BTreeMap<String, usize> {
+fn other_stacks(names: &Names, claims: &[OwnedClaim]) -> BTreeMap<String, usize> {
     let mut stacks = BTreeMap::new();
-    for claim in claims.iter().filter(|claim| parse::claim(claim).cluster_id.is_some()) {
-        let stack = claim["metadata"]["labels"][STACK_LABEL].as_str();
-        if let Some(stack) = stack.filter(|stack| *stack != names.stack) {
+    for OwnedClaim { stack, .. } in claims.iter().filter(|one| one.claim.cluster_id.is_some()) {
+        if let Some(stack) = stack.as_deref().filter(|stack| *stack != names.stack) {
             *stacks.entry(stack.to_owned()).or_default() += 1;
         }
     }

@@ -40,6 +40,8 @@ pub struct Http {
     pub(super) heard: Option<Heard>,
     /// Follows the server's time.
     pub(super) clock: Option<super::Clock>,
+    /// What is not asked again.
+    pub(super) answers: Option<super::Answers>,
 }
 
 /// Called with the date of each answer, and the time since the request.
@@ -63,7 +65,7 @@ impl Http {
         let clients = super::session::Clients::new(client.clone(), client, None);
         let session = Arc::new(Session::new(clients, |_| unreachable!("no test answers 401")));
         let server = "https://in-process.invalid/".to_owned();
-        Http { session, server, plugin: None, heard: None, clock: None }
+        Http { session, server, plugin: None, heard: None, clock: None, answers: None }
     }
 
     /// Reads.

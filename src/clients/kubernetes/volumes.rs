@@ -1,5 +1,7 @@
 //! Volumes that must exist before a claim can be bound.
 
+use std::sync::Arc;
+
 use serde_json::Value;
 
 use super::{Error, Reader, parse};
@@ -26,9 +28,10 @@ impl Reader {
         if desired.claim.is_none() {
             return Ok(Lookup::Absent);
         }
+        let classes = self.http.optional(CLASSES, "StorageClasses", |one| Some(one.clone()));
         let class = match desired.stack.storage.class.as_deref() {
             Some("") => String::new(),
-            named => match self.http.optional(CLASSES, "StorageClasses", |one| Some(one.clone())).await? {
+            named => match self.http.once("whole StorageClasses", classes).await? {
                 Lookup::Found(classes) => match classes.iter().find(|class| is_meant(class, named)) {
                     Some(class) if class["provisioner"] == NOBODY => {
                         class["metadata"]["name"].as_str().unwrap_or_default().to_owned()
@@ -39,21 +42,44 @@ impl Reader {
                 Lookup::Failed(reason) => return Ok(Lookup::Failed(reason)),
             },
         };
-        let is_of_it =
-            |volume: &Value| volume["spec"]["storageClassName"].as_str().unwrap_or_default() == class;
-        self.http.optional(VOLUMES, "volumes", |one| is_of_it(one).then(|| parse::volume(one))).await
+        self.volumes_with(|listed| listed.class == class).await
     }
 
     async fn provisioned(&self, namespace: &str) -> Result<Lookup<Vec<Volume>>, Error> {
-        let here = |one: &Value| {
-            let is_here = one["spec"]["claimRef"]["namespace"] == namespace;
-            is_here.then(|| Volume { on_demand: true, ..parse::volume(one) })
-        };
-        Ok(match self.http.optional(VOLUMES, "volumes", here).await? {
-            Lookup::Found(here) if here.is_empty() => Lookup::Absent,
-            other => other,
-        })
+        let here = self.volumes_with(|listed| listed.namespace.as_deref() == Some(namespace)).await?;
+        Ok(
+            match here
+                .map(|all| all.into_iter().map(|one| Volume { on_demand: true, ..one }).collect::<Vec<_>>())
+            {
+                Lookup::Found(here) if here.is_empty() => Lookup::Absent,
+                other => other,
+            },
+        )
     }
+
+    async fn volumes_with(&self, is_wanted: impl Fn(&Listed) -> bool) -> Result<Lookup<Vec<Volume>>, Error> {
+        let listed = |one: &Value| Listed {
+            class: one["spec"]["storageClassName"].as_str().unwrap_or_default().to_owned(),
+            namespace: one["spec"]["claimRef"]["namespace"].as_str().map(str::to_owned),
+            volume: parse::volume(one),
+        };
+        let all = async {
+            Ok::<_, Error>(
+                self.http.optional(VOLUMES, "volumes", |one| Some(listed(one))).await?.map(Arc::new),
+            )
+        };
+        let wanted = |all: Arc<Vec<Listed>>| {
+            all.iter().filter(|one| is_wanted(one)).map(|one| one.volume.clone()).collect()
+        };
+        Ok(self.http.once(VOLUMES, all).await?.map(wanted))
+    }
+}
+
+/// A volume, its class, and the namespace of its claim.
+struct Listed {
+    volume: Volume,
+    class: String,
+    namespace: Option<String>,
 }
 
 fn is_meant(class: &Value, name: Option<&str>) -> bool {

@@ -82,7 +82,7 @@ fn comment<'a>(file: &str, notes: &'a [Note], me: &str) -> Result<(&'a Note, Mar
     let is_mine = |note: &&Note| note.author == me && !note.is_hidden;
     let about = |note: &'a Note| {
         let marker = Marker::read(&note.body)?;
-        let its = marker.stacks.iter().filter(|one| plain(&one.file) == plain(file));
+        let its = marker.stacks.iter().filter(|one| is_same_file(&one.file, file));
         let [mentioned] = its.collect::<Vec<_>>()[..] else { return None };
         let mentioned = mentioned.clone();
         Some((note, marker, mentioned))
@@ -95,9 +95,14 @@ fn comment<'a>(file: &str, notes: &'a [Note], me: &str) -> Result<(&'a Note, Mar
     }
 }
 
+/// The first line of the comment about a file, if there is exactly one.
+pub(crate) fn marker_about(file: &str, notes: &[Note], me: &str) -> Option<Marker> {
+    comment(file, notes, me).ok().map(|(_, marker, _)| marker)
+}
+
 /// `./orders.toml` is `orders.toml`.
-fn plain(file: &str) -> &str {
-    file.trim_start_matches("./")
+pub(crate) fn is_same_file(one: &str, other: &str) -> bool {
+    one.trim_start_matches("./") == other.trim_start_matches("./")
 }
 
 /// Who approved the current state of the request after the comment was written.

@@ -35,12 +35,13 @@ pub(super) struct Names {
     pub namespace: String,
     pub create_namespace: bool,
     pub context: Option<String>,
+    pub wave: Option<u16>,
     pub labels: Texts,
     pub annotations: Texts,
 }
 
 pub(super) fn stack(section: StackSection, is_inherited: bool, f: &mut Finder) -> Names {
-    let StackSection { name, namespace, create_namespace, context, labels: given, annotations: notes } =
+    let StackSection { name, namespace, create_namespace, context, wave, labels: given, annotations: notes } =
         section;
     if let Some(name) = &name {
         stack_name(f, name, if is_inherited { 52 } else { 40 });
@@ -58,6 +59,7 @@ pub(super) fn stack(section: StackSection, is_inherited: bool, f: &mut Finder) -
         namespace: namespace.unwrap_or_default(),
         create_namespace: create_namespace.unwrap_or(true),
         context,
+        wave,
         labels: given.unwrap_or_default(),
         annotations: notes.unwrap_or_default(),
     };

@@ -4,9 +4,11 @@
 //! reason, but never quote the file.
 
 use std::{
+    collections::BTreeMap,
     ffi::{OsStr, OsString},
     io::ErrorKind,
     path::{Path, PathBuf},
+    sync::{Mutex, PoisonError},
 };
 
 use kube::config::{Context, Kubeconfig, KubeconfigError};
@@ -32,9 +34,14 @@ pub fn read(options: &Connect) -> Result<Option<Kubeconfig>, Error> {
     match place(options) {
         Some(Place::File(path)) => file(&path).map(Some).map_err(|error| broken(&path, &error)),
         Some(Place::List(list)) => merged(&list).map(Some),
-        None if std::env::var_os("KUBERNETES_SERVICE_HOST").is_some() => Ok(None),
+        None if is_in_cluster(options) => Ok(None),
         None => Err(nothing_found()),
     }
+}
+
+/// Whether there is no kubeconfig and this is a pod.
+pub fn is_in_cluster(options: &Connect) -> bool {
+    place(options).is_none() && std::env::var_os("KUBERNETES_SERVICE_HOST").is_some()
 }
 
 /// The files of the kubeconfig; none if one of them is a pipe, which can be read only once.
@@ -53,11 +60,19 @@ pub fn read_again(files: &[PathBuf]) -> Option<Kubeconfig> {
     rest.iter().try_fold(file(first).ok()?, |merged, path| merged.merge(file(path).ok()?).ok())
 }
 
+/// What was read from pipes: each context needs it, and a pipe can be read only once.
+static PIPED: Mutex<BTreeMap<PathBuf, Vec<u8>>> = Mutex::new(BTreeMap::new());
+
 /// Reads one file, or a pipe.
 fn file(path: &Path) -> Result<Kubeconfig, KubeconfigError> {
     let unreadable = |error| KubeconfigError::ReadConfig(error, path.to_owned());
-    match input::screen(path, limit::KUBECONFIG).map_err(unreadable)? {
-        Some(bytes) => Kubeconfig::from_yaml(&input::decode(bytes).map_err(unreadable)?),
+    let mut piped = PIPED.lock().unwrap_or_else(PoisonError::into_inner);
+    if !piped.contains_key(path) {
+        let bytes = input::screen(path, limit::KUBECONFIG).map_err(unreadable)?;
+        piped.extend(bytes.map(|bytes| (path.to_owned(), bytes)));
+    }
+    match piped.get(path) {
+        Some(bytes) => Kubeconfig::from_yaml(&input::decode(bytes.clone()).map_err(unreadable)?),
         None => Kubeconfig::read_from(path),
     }
 }

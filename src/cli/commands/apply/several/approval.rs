@@ -1,0 +1,136 @@
+//! Plans several stacks and has the plans approved: by one question, by a flag, or on a pull request.
+
+use std::collections::BTreeSet;
+
+use super::stacks::{Stack, State};
+use crate::{
+    cli::{
+        approval::can_ask,
+        arguments::{Applies as Arguments, Global},
+        commands::plan::{self, PlanOfFile},
+        exit::Exit,
+        reviews::Reviews,
+        terminal::{consent, output::Output},
+    },
+    output::plan_file::Saved,
+    plan::Plan,
+};
+
+/// Decides which stacks are applied, and with which digests.
+pub struct Approver<'a> {
+    arguments: &'a Arguments,
+    global: &'a Global,
+    output: &'a Output,
+    /// With `--approved`, once a stack has changes.
+    reviews: Option<Reviews>,
+    /// The plans that were approved there.
+    reviewed: Vec<Saved>,
+}
+
+impl<'a> Approver<'a> {
+    /// Asks nobody yet.
+    pub fn new(arguments: &'a Arguments, global: &'a Global, output: &'a Output) -> Self {
+        Approver { arguments, global, output, reviews: None, reviewed: Vec::new() }
+    }
+
+    /// Gives each of these stacks its state. They are in the order of their waves.
+    pub async fn approve(&mut self, stacks: Vec<&Stack>) -> Result<(), Exit> {
+        let (plans, files): (Vec<&Stack>, Vec<&Stack>) =
+            stacks.into_iter().partition(|stack| stack.saved.is_some());
+        let ready = if files.is_empty() { Vec::new() } else { self.plan(files).await? };
+        if self.asks() && !ready.is_empty() {
+            let plans: Vec<&Plan> = ready.iter().map(|(_, made)| &made.plan).collect();
+            if !consent::says(&consent::question_for_several(&plans), "yes", self.output) {
+                self.output.say("None of these stacks was changed.");
+                return Err(Exit::Error);
+            }
+        }
+        for (stack, made) in ready {
+            stack.set(self.state(stack, made.plan.digest.as_ref().map(|digest| digest.0.clone())).await?);
+            self.reviewed.extend(self.arguments.approved.then(|| made.saved()));
+        }
+        for stack in plans {
+            match stack.saved.as_ref().is_some_and(|saved| !saved.has_work) && self.arguments.approved {
+                true => stack.set(State::Unchanged),
+                false => stack.set(self.state(stack, None).await?),
+            }
+        }
+        Ok(())
+    }
+
+    fn asks(&self) -> bool {
+        !self.arguments.how.auto_approve && !self.arguments.approved
+    }
+
+    /// Shows the plans, and returns those that can be applied now.
+    async fn plan<'s>(&self, stacks: Vec<&'s Stack>) -> Result<Vec<(&'s Stack, PlanOfFile<'s>)>, Exit> {
+        let Approver { arguments, global, output, .. } = *self;
+        if self.asks() && !can_ask() {
+            let help = "pass --auto-approve or --approved, or apply plans that `plan --out` saved";
+            return Err(
+                output.error("apply asks for approval, but there is no terminal to ask on", Some(help))
+            );
+        }
+        let plans =
+            plan::plan_together(stacks.iter().map(|stack| &stack.entry), arguments, global, output).await?;
+        let allowances = arguments.intents.allowances();
+        let (mut ready, mut later, mut created) = (Vec::new(), Vec::new(), BTreeSet::new());
+        for (stack, made) in stacks.into_iter().zip(plans) {
+            let Ok(made) = made else {
+                stack.set(State::Refused(Exit::Error, "could not be planned"));
+                continue;
+            };
+            let Plan { namespace_exists, namespace, target, .. } = &made.plan;
+            match plan::exit(&made.plan, &allowances, false) {
+                Exit::Success if !made.has_work() => stack.set(State::Unchanged),
+                Exit::Success
+                    if *namespace_exists || created.insert((target.context.clone(), namespace.clone())) =>
+                {
+                    ready.push((stack, made));
+                }
+                // The API server can only check it once its namespace exists.
+                Exit::Success => later.push(stack.label.as_str()),
+                Exit::Blocked if made.plan.is_applicable() => {
+                    stack.set(State::Refused(Exit::Blocked, "needs an allowance"))
+                }
+                Exit::Blocked => stack.set(State::Refused(Exit::Blocked, "is blocked")),
+                exit => stack.set(State::Refused(exit, "could not be read completely")),
+            }
+        }
+        if !later.is_empty() {
+            let what = format!(
+                "These stacks will be planned again once their new namespaces exist: {}.",
+                later.join(", ")
+            );
+            output.say(&output.progress.wrap("", 0, &what));
+        }
+        Ok(ready)
+    }
+
+    /// The state of a stack whose plan was shown with this digest.
+    async fn state(&mut self, stack: &Stack, shown: Option<String>) -> Result<State, Exit> {
+        if !self.arguments.approved {
+            return Ok(State::Approved(shown));
+        }
+        let reviews = match &mut self.reviews {
+            Some(reviews) => reviews,
+            none => none.insert(Reviews::connect(&self.arguments.place, self.output).await?),
+        };
+        // Its run compares the two: the rest of an interrupted run has another digest.
+        Ok(match reviews.digest(&stack.stack_file(), self.output).await? {
+            Some(digest) => State::Approved(Some(digest)),
+            None => State::Refused(Exit::Blocked, "is not approved"),
+        })
+    }
+
+    /// Tells the pull request what was applied.
+    pub async fn finish(mut self, stacks: &[Stack]) {
+        let Some(reviews) = self.reviews else { return };
+        let files = |state: State| -> Vec<String> {
+            stacks.iter().filter(|stack| stack.state() == state).map(Stack::stack_file).collect()
+        };
+        let applied = files(State::Ended(Exit::Success));
+        self.reviewed.retain(|saved| applied.contains(&saved.file));
+        reviews.mark(&self.reviewed, &files(State::Unchanged), self.output).await;
+    }
+}

@@ -1,0 +1,49 @@
+//! Whether earlier waves are healthy, and stay so. Stacks without changes count too: otherwise running
+//! the command again would skip a broken canary.
+
+use std::time::Duration;
+
+use jiff::SignedDuration;
+use tokio::time::{Instant, sleep_until};
+
+use super::stacks::Stack;
+use crate::{
+    cli::{arguments::Global, commands::status, fleet::contexts, terminal::output::Output},
+    report::waves,
+};
+
+/// How often the stacks are looked at.
+const EVERY: Duration = Duration::from_secs(5);
+
+/// Watches these stacks for so long, and looks at least once. An error says which is not healthy.
+pub async fn soak(earlier: &[Stack], time: Duration, global: &Global, output: &Output) -> Result<(), String> {
+    let stacks: Vec<&Stack> =
+        earlier.iter().filter(|stack| stack.saved.as_ref().is_none_or(|saved| !saved.ends)).collect();
+    let Some(wave) = stacks.last().map(|stack| stack.wave) else { return Ok(()) };
+    if !time.is_zero() {
+        let time = SignedDuration::try_from(time).unwrap_or(SignedDuration::MAX);
+        output.say(&format!("Checking that {wave} stays healthy for {time:#}."));
+    }
+    let (began, mut before) = (Instant::now(), Vec::new());
+    loop {
+        let is_last = began.elapsed() >= time;
+        let all = contexts::each(stacks.iter().copied(), status::AT_ONCE, global, async |stack, look| {
+            status::of_entry(&stack.entry, look, global).await.map(|(status, _)| status)
+        });
+        let mut now = Vec::new();
+        for (index, (stack, status)) in stacks.iter().zip(all.await).enumerate() {
+            let status =
+                status.map_err(|reason| format!("{} cannot be checked: {reason}", stack.describe()))?;
+            if let Some(objection) = waves::objection(&status, before.get(index)) {
+                return Err(format!("{} {objection}", stack.describe()));
+            }
+            now.push(status);
+        }
+        if is_last {
+            output.say(&format!("All stacks up to {wave} are healthy."));
+            return Ok(());
+        }
+        before = now;
+        sleep_until(Instant::now() + EVERY.min(time.saturating_sub(began.elapsed()))).await;
+    }
+}

@@ -1,0 +1,163 @@
+//! The run of one stack among several: another process of this program, with `--expect`. It has its own
+//! lock, journal and exit code, and no run can stop another.
+
+use std::{
+    ffi::OsString,
+    io,
+    path::{Path, PathBuf},
+    process::{ExitStatus, Stdio},
+};
+
+use serde_json::{Value, json};
+use tokio::{
+    io::{AsyncBufReadExt, AsyncRead, BufReader},
+    process::{Child, Command},
+    sync::watch,
+};
+
+use crate::cli::{
+    arguments::{Applies as Arguments, Global},
+    exit::Exit,
+    process,
+    terminal::output::Output,
+};
+
+/// What one process is to apply.
+pub struct Job<'a> {
+    /// The stack file, or the saved plan.
+    pub file: &'a Path,
+    /// The approved digest. A saved plan is its own approval.
+    pub digest: Option<&'a str>,
+    /// Where to record the result, unless that is the default.
+    pub record: Option<PathBuf>,
+}
+
+/// How an unfinished apply ended, and what to do.
+pub fn describe(exit: Exit) -> &'static str {
+    match exit.code() {
+        4 => {
+            "nothing was changed, because the plan has changed since it was shown; run `plan` to see the \
+             new one"
+        }
+        5 => "stopped part way; apply it again to resume",
+        6 => "nothing was changed, because another run holds the lock",
+        128.. => "interrupted; apply it again to resume",
+        _ => "not applied; see the errors above",
+    }
+}
+
+/// Another process of this program, for one stack and exactly this plan.
+pub fn command(
+    one: &Job<'_>,
+    arguments: &Arguments,
+    global: &Global,
+    output: &Output,
+) -> io::Result<Command> {
+    let program = process::this_program().map_or_else(std::env::current_exe, Ok)?;
+    let Arguments { how, intents, .. } = arguments;
+    let color = if output.progress.color { "always" } else { "never" };
+    let mut flags: Vec<OsString> = ["apply", "--color", color].map(OsString::from).to_vec();
+    let mut flag = |name: &str, value: Option<OsString>| {
+        flags.extend(value.into_iter().flat_map(|value| [OsString::from(name), value]));
+    };
+    let time = |time: std::time::Duration| OsString::from(format!("{}ms", time.as_millis()));
+    flag("--context", global.context.as_ref().map(OsString::from));
+    flag("--kubeconfig", global.kubeconfig.as_ref().map(OsString::from));
+    flag("--expect", one.digest.map(OsString::from));
+    flag("--record", one.record.as_ref().map(OsString::from));
+    flag("--step-timeout", Some(time(how.step_timeout)));
+    flag("--lock-timeout", Some(time(how.lock_timeout)));
+    flag("--snapshot-dir", how.snapshot_dir.as_ref().map(OsString::from));
+    // Claims can only be named for a single stack, so here it was `all`.
+    let all = !intents.allowed.deletion.allow_data_loss.is_empty();
+    flag("--allow-data-loss", all.then(|| "all".into()));
+    flags.extend(intents.allowed.allow_downtime.then(|| "--allow-downtime".into()));
+    flags.extend(intents.allowed.allow_rollback.then(|| "--allow-rollback".into()));
+    flags.extend(how.json.then(|| "--json".into()));
+    // A flag and its value come as one text.
+    flags.extend(intents.flags().into_iter().map(|flag| flag.replacen(' ', "=", 1).into()));
+    let mut command = Command::new(program);
+    command.args(flags).arg("--").arg(one.file).stdin(Stdio::null()).stderr(Stdio::piped());
+    command.stdout(if how.json { Stdio::piped() } else { Stdio::null() });
+    Ok(command)
+}
+
+/// Runs one apply, and prints its output with the name of its stack.
+pub async fn apply(
+    command: io::Result<Command>,
+    label: &str,
+    mut signalled: watch::Receiver<Option<u8>>,
+    output: &Output,
+) -> io::Result<Exit> {
+    let room = output.progress.width.saturating_sub(label.chars().count() + 2);
+    let mut child = command?.env("COLUMNS", room.to_string()).spawn()?;
+    let said = lines(child.stderr.take(), |line| output.say(&format!("{label}  {line}")));
+    let events = lines(child.stdout.take(), |line| {
+        // Every event is an object; anything else did not come from apply.
+        if let Ok(Value::Object(mut event)) = serde_json::from_str(&line) {
+            event.insert("@stack".to_owned(), json!(label.trim_end()));
+            output.answer(&format!("{}\n", Value::Object(event)));
+        }
+    });
+    let ended = async {
+        loop {
+            tokio::select! {
+                status = child.wait() => return status,
+                Ok(()) = signalled.changed() => forward_signal(&child, *signalled.borrow()),
+            }
+        }
+    };
+    let ((), (), status) = tokio::join!(said, events, ended);
+    status.map(exit)
+}
+
+/// Passes on each line as it arrives.
+async fn lines(from: Option<impl AsyncRead + Unpin>, mut tell: impl FnMut(String)) {
+    let Some(from) = from else { return };
+    let mut lines = BufReader::new(from).lines();
+    while let Ok(Some(line)) = lines.next_line().await {
+        tell(line);
+    }
+}
+
+fn forward_signal(child: &Child, number: Option<u8>) {
+    if let (Some(id), Some(number)) = (child.id(), number) {
+        process::forward_signal(id, number);
+    }
+}
+
+fn exit(status: ExitStatus) -> Exit {
+    match status.code().and_then(|code| u8::try_from(code).ok()) {
+        Some(0) => Exit::Success,
+        Some(3) => Exit::Blocked,
+        Some(code) => Exit::Command(code),
+        None => Exit::Error,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use clap::Parser as _;
+
+    use super::*;
+    use crate::cli::arguments;
+
+    #[test]
+    fn each_run_accepts_the_flags_that_it_is_given() {
+        let all = arguments::Arguments::parse_from([
+            "x",
+            "apply",
+            "stacks",
+            "--rotate-ca",
+            "peer",
+            "--retire-ca",
+            "client",
+        ]);
+        let arguments::Command::Apply(applies) = &all.command else { panic!("it is apply") };
+        let one =
+            Job { file: Path::new("a.toml"), digest: Some("7f3a91c2"), record: Some("state/a.json".into()) };
+        let child = command(&one, applies, &all.global, &Output::new(&all.global)).expect("this program");
+        let typed = [child.as_std().get_program()].into_iter().chain(child.as_std().get_args());
+        arguments::Arguments::try_parse_from(typed).expect("a good command line");
+    }
+}

@@ -1,0 +1,196 @@
+//! The stacks that are applied together: their order, and how far each has come.
+
+use std::{cell::RefCell, fmt, path::Path};
+
+use crate::{
+    cli::{
+        arguments::{Applies as Arguments, Global},
+        commands::plan,
+        exit::Exit,
+        files::{
+            folders::{self, Found, Kind},
+            plan_file,
+        },
+        fleet::{self, Entry, clashes, contexts},
+        terminal::output::Output,
+    },
+    clients::input,
+    engine::stack_file::StackFile,
+    output::plan_file::Saved,
+    stack::parse_stored,
+    value::limit,
+};
+
+/// When a stack is applied; the earliest first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Wave {
+    /// Its file cannot be used, so it may be the canary.
+    Unknown,
+    /// `stack.wave`.
+    Number(u16),
+    /// It has none.
+    Last,
+}
+
+impl fmt::Display for Wave {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Wave::Unknown => f.write_str("an unknown wave"),
+            Wave::Number(number) => write!(f, "wave {number}"),
+            Wave::Last => f.write_str("the last wave"),
+        }
+    }
+}
+
+/// How far a stack has come.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum State {
+    /// It has yet to be planned, in the first round or once another stack has created its namespace.
+    Later,
+    /// There is nothing to do.
+    Unchanged,
+    /// It cannot be applied, as these words after its name say.
+    Refused(Exit, &'static str),
+    /// It is to be applied, with this digest. A saved plan needs none.
+    Approved(Option<String>),
+    /// Its run is over.
+    Ended(Exit),
+}
+
+impl State {
+    /// What it adds to the exit code of the command.
+    pub fn exit(&self) -> Option<Exit> {
+        match self {
+            State::Refused(exit, _) | State::Ended(exit) => Some(*exit),
+            State::Later | State::Unchanged | State::Approved(_) => None,
+        }
+    }
+}
+
+/// What a saved plan says of itself.
+pub struct SavedPlan {
+    /// The stack file that it was made from, if it can be read.
+    pub file: Option<String>,
+    /// Whether `apply` has anything to do.
+    pub has_work: bool,
+    /// Whether it destroys or releases its stack.
+    pub ends: bool,
+}
+
+/// One of them.
+pub struct Stack {
+    /// Its file.
+    pub entry: Entry,
+    /// What its lines begin with.
+    pub label: String,
+    /// When it is applied.
+    pub wave: Wave,
+    /// `None` for a stack file.
+    pub saved: Option<SavedPlan>,
+    state: RefCell<State>,
+}
+
+impl AsRef<Entry> for Stack {
+    fn as_ref(&self) -> &Entry {
+        &self.entry
+    }
+}
+
+impl Stack {
+    fn new(entry: Entry, saved: Option<SavedPlan>) -> Self {
+        let Found { path, below } = &entry.found;
+        let name = match entry.stack().filter(|_| saved.is_none()) {
+            Some(stack) => stack.name.as_ref(),
+            None => path.file_stem().unwrap_or_default(),
+        };
+        let wave = entry.stack().map_or(Wave::Unknown, |stack| stack.wave.map_or(Wave::Last, Wave::Number));
+        Stack {
+            label: below.join(name).display().to_string(),
+            wave,
+            entry,
+            saved,
+            state: RefCell::new(State::Later),
+        }
+    }
+
+    /// How far it has come.
+    pub fn state(&self) -> State {
+        self.state.borrow().clone()
+    }
+
+    /// Records how far it has come.
+    pub fn set(&self, state: State) {
+        self.state.replace(state);
+    }
+
+    /// Whether it has a run to come.
+    pub fn is_waiting(&self) -> bool {
+        matches!(self.state(), State::Later | State::Approved(_))
+    }
+
+    /// Its name in a sentence.
+    pub fn describe(&self) -> String {
+        match self.wave {
+            Wave::Number(_) => format!("`{}` of {}", self.label, self.wave),
+            Wave::Unknown | Wave::Last => format!("`{}`", self.label),
+        }
+    }
+
+    /// The stack file that it is about, by the name that a comment has for it.
+    pub fn stack_file(&self) -> String {
+        self.saved.as_ref().and_then(|saved| saved.file.clone()).unwrap_or_else(|| self.entry.found.name())
+    }
+
+    /// Whether it has a wave. A mistake in the only file that has one must not set all other stacks free.
+    pub fn may_have_wave(&self) -> bool {
+        let text = || input::peek(Path::new(&self.stack_file()), limit::STACK_FILE).unwrap_or_default();
+        match self.wave {
+            Wave::Unknown => ["wave", "extends"].iter().any(|key| text().contains(key)),
+            wave => wave != Wave::Last,
+        }
+    }
+}
+
+/// Reads the stack files and saved plans of a command, and sorts them by wave.
+pub async fn open(arguments: &Arguments, global: &Global, output: &Output) -> Result<Vec<Stack>, Exit> {
+    let (mut files, mut plans) = (Vec::new(), Vec::new());
+    for found in folders::files(&arguments.files, Kind::Either, arguments.depth, output)? {
+        match plan_file::peek(&found.path) {
+            Some(saved) => plans.push(of_plan(found, saved.ok())),
+            None => files.push(found),
+        }
+    }
+    files.sort_by_cached_key(Found::name);
+    let entries = fleet::open(files, output);
+    clashes::any(&entries).map_err(|why| why.print(output))?;
+    let mut all: Vec<Stack> = entries.into_iter().map(|entry| Stack::new(entry, None)).chain(plans).collect();
+    contexts::check(&all, global).await.map_err(|why| why.print(output))?;
+    contexts::select(&mut all, global, output).map_err(|why| why.print(output))?;
+    let labels: Vec<String> = all.iter().map(|stack| stack.label.clone()).collect();
+    // As with one name in two contexts.
+    for stack in
+        all.iter_mut().filter(|stack| labels.iter().filter(|label| **label == stack.label).count() > 1)
+    {
+        stack.label = stack.entry.found.path.with_extension("").display().to_string();
+    }
+    all.sort_by_key(|stack| stack.wave);
+    Ok(all)
+}
+
+/// What is wrong with a saved plan is left to its run to say.
+fn of_plan(found: Found, saved: Option<Saved>) -> Stack {
+    let made = saved.as_ref().and_then(Saved::made);
+    let loaded = saved.as_ref().zip(made).and_then(|(Saved { file, .. }, made)| {
+        Some(StackFile {
+            file: file.clone(),
+            text: made.stack.clone(),
+            checked: parse_stored(file, &made.stack).ok()?,
+        })
+    });
+    let saved = SavedPlan {
+        has_work: made.is_none_or(|made| plan::has_work(&made.plan, made.unfinished.as_ref())),
+        ends: made.is_some_and(|made| made.intent.end.is_some()),
+        file: saved.as_ref().map(|saved| saved.file.clone()),
+    };
+    Stack::new(Entry { found, loaded: loaded.ok_or_else(Vec::new) }, Some(saved))
+}

@@ -1,0 +1,240 @@
+//! The plan of one file as the command line asks for it: made, saved, and printed.
+
+use std::{
+    io::{self, IsTerminal},
+    path::Path,
+};
+
+use jiff::Timestamp;
+use serde_json::{Value, json};
+
+use super::{exit, has_work};
+use crate::{
+    cli::{
+        arguments::{Format, Global, Intents},
+        document,
+        exit::Exit,
+        files::{
+            folders::Found,
+            plan_file::{self, Out},
+            recording, snapshots, stacks,
+        },
+        fleet::{Entry, contexts::Look},
+        terminal::output::Output,
+    },
+    clients::kubernetes,
+    engine::stack_file::StackFile,
+    output::{
+        plan_file::{Content, Made, Saved},
+        render::{self, About, Detail, Hint, Style, View},
+    },
+    plan::{Intent, Plan, Remedy},
+    report::{Allowances, Unfinished, unfinished},
+};
+
+/// What was typed apart from the files.
+pub struct Asked<'a> {
+    pub global: &'a Global,
+    /// The recording to plan against, instead of the cluster.
+    pub against: Option<&'a Path>,
+    pub format: Format,
+    pub parallelism: u16,
+    pub detailed: bool,
+    pub intent: Intent,
+    pub allowances: Allowances,
+    /// Where plans are saved.
+    pub out: Option<Out>,
+    /// Whether a reader is told what to type next.
+    pub hints: bool,
+}
+
+/// A file and its plan. What the plan was made from is not kept: there may be hundreds.
+pub struct PlanOfFile<'e> {
+    pub loaded: &'e StackFile,
+    pub plan: Plan,
+    /// The run that it resumes.
+    pub unfinished: Option<Unfinished>,
+    /// What was requested once.
+    intent: Intent,
+    remedy: Option<Remedy>,
+    /// When the last run began.
+    last_run: Option<Timestamp>,
+    /// By the clock of its own API server.
+    made_at: Timestamp,
+}
+
+impl PlanOfFile<'_> {
+    /// Whether `apply` has anything to do.
+    pub fn has_work(&self) -> bool {
+        has_work(&self.plan, self.unfinished.as_ref())
+    }
+
+    /// As it is saved.
+    pub fn saved(&self) -> Saved {
+        let made = Made {
+            stack: self.loaded.text.clone(),
+            intent: self.intent.clone(),
+            plan: self.plan.clone(),
+            unfinished: self.unfinished.clone(),
+            last_run: self.last_run,
+        };
+        saved(self.loaded.file.clone(), Content::Plan(Box::new(made)), self.made_at)
+    }
+}
+
+fn saved(file: String, content: Content, made_at: Timestamp) -> Saved {
+    Saved { tool_version: env!("CARGO_PKG_VERSION").to_owned(), made_at, file, content }
+}
+
+/// Why a file has no plan.
+pub enum Failed {
+    /// It cannot be used. The reason was printed; this is the same for programs.
+    File(Vec<Value>),
+    /// The API server could not be asked.
+    Cluster(kubernetes::Error),
+}
+
+impl Failed {
+    /// In a line.
+    pub fn reason(&self) -> String {
+        match self {
+            Failed::File(_) => "the file cannot be used; see above".to_owned(),
+            Failed::Cluster(error) => error.to_string(),
+        }
+    }
+
+    fn diagnostics(&self) -> Vec<Value> {
+        match self {
+            Failed::File(findings) => findings.clone(),
+            Failed::Cluster(error) => vec![no_plan(&error.to_string())],
+        }
+    }
+}
+
+/// Why there is no plan, for programs.
+pub fn no_plan(reason: &str) -> Value {
+    json!({ "severity": "error", "code": "plan::no_plan", "summary": reason, "detail": null })
+}
+
+impl<'a> Asked<'a> {
+    /// Plans of the live cluster, to be shown and not saved.
+    pub fn of(intents: &Intents, parallelism: u16, global: &'a Global) -> Self {
+        Asked {
+            global,
+            against: None,
+            format: Format::Text,
+            parallelism,
+            detailed: false,
+            intent: intents.intent(),
+            allowances: intents.allowances(),
+            out: None,
+            hints: false,
+        }
+    }
+
+    /// Makes the plan of a file.
+    pub async fn plan<'e>(
+        &self,
+        entry: &'e Entry,
+        look: &Look<'_>,
+        output: &Output,
+    ) -> Result<PlanOfFile<'e>, Failed> {
+        let loaded = entry.loaded.as_ref().map_err(|findings| Failed::File(findings.clone()))?;
+        let mut intent = self.intent.clone();
+        if let Some(restore) = intent.restore.take() {
+            let fetched = snapshots::fetched(restore, &loaded.checked.stack, None, output).await;
+            let reason = "there is no snapshot to restore; see above";
+            intent.restore = Some(fetched.map_err(|_| Failed::File(vec![no_plan(reason)]))?);
+        }
+        let (mut planned, now) = match self.against {
+            Some(path) => {
+                let planned = recording::plan(loaded, &entry.found.below, path, &intent, output);
+                (planned.map_err(|reason| Failed::File(vec![no_plan(&reason)]))?, output.now())
+            }
+            None => {
+                let cluster = look.cluster_for(loaded).await.map_err(Failed::Cluster)?;
+                (cluster.plan(loaded, &intent).await.map_err(Failed::Cluster)?, cluster.now())
+            }
+        };
+        snapshots::announce(&mut planned.plan, &loaded.checked.stack, None);
+        let live = &planned.observed.live;
+        Ok(PlanOfFile {
+            loaded,
+            unfinished: unfinished(&planned.plan, live, now),
+            remedy: (self.format == Format::Text).then(|| planned.remedy(&intent, now)).flatten(),
+            last_run: live.journal.found().and_then(|journal| Some(journal.run.as_ref()?.started_at)),
+            made_at: now,
+            intent,
+            plan: planned.plan,
+        })
+    }
+
+    /// The plan of a file, or why there is none, as it is saved.
+    pub fn saved(&self, file: &Found, made: &Result<PlanOfFile<'_>, Failed>) -> Saved {
+        match made {
+            Ok(made) => made.saved(),
+            Err(failed) => {
+                saved(file.name(), Content::NoPlan(failed.diagnostics()), self.global.connection.clock.now())
+            }
+        }
+    }
+
+    /// Saves the plan if that was requested.
+    pub fn save(
+        &self,
+        file: &Found,
+        made: &Result<PlanOfFile<'_>, Failed>,
+        output: &Output,
+    ) -> Result<(), Exit> {
+        match &self.out {
+            Some(out) => plan_file::write(&out.of(file), &self.saved(file, made), output),
+            None => Ok(()),
+        }
+    }
+
+    /// How to name a saved plan to `apply`: the plan does not say how to connect.
+    fn saved_target(&self, path: &Path) -> String {
+        let Global { context, kubeconfig, .. } = self.global;
+        render::target(&path.display().to_string(), context.as_deref(), kubeconfig.as_deref())
+    }
+
+    fn about<'b>(&'b self, made: &'b PlanOfFile<'_>) -> About<'b> {
+        About { file: &made.loaded.file, permissions: &self.allowances, unfinished: made.unfinished.as_ref() }
+    }
+
+    /// A plan as a person reads it.
+    pub fn shown(&self, file: &Found, made: &PlanOfFile<'_>, style: Style) -> String {
+        let target = stacks::target(made.loaded, self.global);
+        let saved = self.out.as_ref().map(|out| self.saved_target(&out.of(file)));
+        let whole_digest = !io::stdout().is_terminal();
+        let asked = render::asked(&made.intent);
+        let hint = match &saved {
+            Some(saved) => Hint::Saved { target: saved },
+            None => Hint::File { whole_digest, target: &target, asked: &asked },
+        };
+        let hint = self.hints.then_some(hint);
+        let (about, detail) = (self.about(made), Detail::asked(self.global.verbose));
+        let remedy = made.remedy.as_ref().map(|one| render::remedy(one, &target, style));
+        render::plan(&made.plan, View { about, detail, made_namespace: false, hint }, style)
+            + &remedy.unwrap_or_default()
+    }
+
+    /// The plan as JSON, with the warnings of its file, or why there is none.
+    pub fn json(&self, file: &Found, made: &Result<PlanOfFile<'_>, Failed>) -> Value {
+        match made {
+            Ok(made) => {
+                let StackFile { text, checked, .. } = made.loaded;
+                document::json(&made.plan, self.about(made), text, checked, made.made_at)
+            }
+            Err(failed) => render::json_without_plan(&file.name(), &failed.diagnostics()),
+        }
+    }
+
+    /// The exit code for a file.
+    pub fn ended(&self, made: &Result<PlanOfFile<'_>, Failed>) -> Exit {
+        match made {
+            Ok(made) => exit(&made.plan, &self.allowances, self.detailed && made.has_work()),
+            Err(_) => Exit::Error,
+        }
+    }
+}

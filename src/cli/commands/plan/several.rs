@@ -1,0 +1,151 @@
+//! The plans of several stacks, with a summary.
+
+use std::path::PathBuf;
+
+use serde_json::{Value, json};
+
+use super::asked::{Asked, Failed, PlanOfFile, no_plan};
+use crate::{
+    cli::{
+        arguments::{Applies, Format, Global, Plan as Arguments},
+        document,
+        exit::Exit,
+        files::folders::Found,
+        fleet::{self, Entry, Refusal, changed::Changes, clashes, contexts},
+        terminal::output::Output,
+    },
+    output::{
+        plan_file::Saved,
+        render::{self, Style},
+    },
+    plan::Plan,
+};
+
+/// Files, each with its plan or why there is none.
+type Plans<'e> = Vec<(&'e Entry, Result<PlanOfFile<'e>, Failed>)>;
+
+/// Plans the files that the flags select.
+pub async fn many(
+    files: Vec<Found>,
+    named: &[PathBuf],
+    arguments: &Arguments,
+    asked: &Asked<'_>,
+    output: &Output,
+) -> Result<Exit, Exit> {
+    if let Some(out) = &asked.out {
+        out.is_good(&Vec::from_iter(&files), output)?;
+    }
+    let names: Vec<String> = files.iter().map(Found::name).collect();
+    let mut entries = fleet::open(files, output);
+    if let Err(refusal) = select(&mut entries, named, arguments, asked.global, output).await {
+        return Err(not_asked(&refusal, &names, asked.format, output));
+    }
+    entries.sort_by_cached_key(|entry| entry.found.name());
+    let made = each(&entries, asked, output).await;
+    let exit = made.iter().map(|(_, made)| asked.ended(made)).fold(Exit::Success, Exit::worse);
+    for (entry, made) in &made {
+        asked.save(&entry.found, made, output)?;
+    }
+    let printed = match asked.format {
+        Format::Json => print_json(&made, asked, output),
+        Format::Text => output.answer_on(&as_text(&made, asked, output.answer)),
+        Format::Markdown | Format::Html => {
+            let plans: Vec<Saved> =
+                made.into_iter().map(|(entry, made)| asked.saved(&entry.found, &made)).collect();
+            output.answer_on(&match asked.format {
+                Format::Html => render::plans_html(&plans, output.now()),
+                _ => document::markdown(&plans),
+            })
+        }
+    };
+    Ok(exit.worse(printed.err().unwrap_or(Exit::Success)))
+}
+
+/// The rules for several stacks hold for all of them, also for those that are skipped.
+async fn select(
+    entries: &mut Vec<Entry>,
+    named: &[PathBuf],
+    arguments: &Arguments,
+    global: &Global,
+    output: &Output,
+) -> Result<(), Refusal> {
+    clashes::any(&*entries)?;
+    if arguments.against.against.is_none() {
+        contexts::check(entries, global).await?;
+    }
+    let Some(other) = &arguments.changed_since else { return contexts::select(entries, global, output) };
+    let changes = Changes::since(other, named)?;
+    changes.warn_of_deleted(entries, arguments.depth, output);
+    contexts::select(entries, global, output)?;
+    let all = entries.len();
+    entries.retain(|entry| changes.include(entry));
+    output.say(&format!(
+        "Skipped {} without changes since {other}.",
+        render::count(all - entries.len(), "stack")
+    ));
+    Ok(())
+}
+
+async fn each<'e>(
+    entries: impl IntoIterator<Item = &'e Entry>,
+    asked: &Asked<'_>,
+    output: &Output,
+) -> Plans<'e> {
+    let made = contexts::each(entries, asked.parallelism, asked.global, async |entry, look| {
+        (entry, asked.plan(entry, look, output).await)
+    });
+    let made = made.await;
+    let failed = made.iter().filter_map(|(entry, made)| match made {
+        Err(Failed::Cluster(error)) => Some((*entry, error)),
+        _ => None,
+    });
+    contexts::report(failed, output);
+    made
+}
+
+/// Plans several stacks that are to be applied together, and shows the plans.
+pub async fn plan_together<'e>(
+    entries: impl IntoIterator<Item = &'e Entry>,
+    arguments: &Applies,
+    global: &Global,
+    output: &Output,
+) -> Result<Vec<Result<PlanOfFile<'e>, Failed>>, Exit> {
+    let asked = Asked::of(&arguments.intents, arguments.parallelism, global);
+    let made = each(entries, &asked, output).await;
+    if arguments.how.json {
+        // Each run prints its own plan for programs.
+        output.say(&as_text(&made, &asked, output.progress));
+    } else {
+        output.answer_on(&as_text(&made, &asked, output.answer))?;
+    }
+    Ok(made.into_iter().map(|(_, made)| made).collect())
+}
+
+fn not_asked(refusal: &Refusal, files: &[String], format: Format, output: &Output) -> Exit {
+    let exit = refusal.print(output);
+    if format == Format::Json {
+        let without = |file: &String| render::json_without_plan(file, &[no_plan(&refusal.what)]);
+        output.answer(&format!("{:#}\n", json!(files.iter().map(without).collect::<Vec<Value>>())));
+    }
+    exit
+}
+
+/// Prints an array plan by plan: as one value, it would take several times the memory of the plans.
+fn print_json(made: &Plans<'_>, asked: &Asked<'_>, output: &Output) -> Result<(), Exit> {
+    for (index, (entry, made)) in made.iter().enumerate() {
+        let plan = format!("{:#}", asked.json(&entry.found, made)).replace('\n', "\n  ");
+        output.answer_on(&format!("{}\n  {plan}", if index == 0 { '[' } else { ',' }))?;
+    }
+    output.answer_on(if made.is_empty() { "[]\n" } else { "\n]\n" })
+}
+
+fn as_text(made: &Plans<'_>, asked: &Asked<'_>, style: Style) -> String {
+    let plans = made.iter().filter_map(|(entry, made)| Some((&entry.found, made.as_ref().ok()?)));
+    let mut text: String =
+        plans.map(|(file, made)| format!("{}\n", asked.shown(file, made, style))).collect();
+    let files: Vec<String> = made.iter().map(|(entry, _)| entry.found.name()).collect();
+    let plans = made.iter().map(|(_, made)| made.as_ref().map(|made| &made.plan).map_err(Failed::reason));
+    let rows: Vec<(&str, Result<&Plan, String>)> = files.iter().map(String::as_str).zip(plans).collect();
+    text.push_str(&render::summary(&rows, &asked.allowances, style));
+    text
+}

@@ -1,0 +1,124 @@
+//! The files that a command line names, directly or by their folders.
+
+use std::{
+    collections::BTreeSet,
+    fs, io,
+    path::{Path, PathBuf},
+};
+
+use crate::{
+    cli::{arguments::Depth, exit::Exit, terminal::output::Output},
+    engine::stack_file::{is_shared_file, is_stack_file},
+};
+
+/// A file, and where it was found.
+#[derive(Clone, Debug)]
+pub struct Found {
+    /// The file.
+    pub path: PathBuf,
+    /// Its subfolder of the folder that was named, if any. Its plan and its recording are in a subfolder
+    /// of that name too.
+    pub below: PathBuf,
+}
+
+impl Found {
+    /// A file that was named itself.
+    pub fn named(path: &Path) -> Self {
+        Found { path: path.to_owned(), below: PathBuf::new() }
+    }
+
+    /// Its name in messages and plans.
+    pub fn name(&self) -> String {
+        self.path.display().to_string()
+    }
+}
+
+/// Which files of a folder count.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Kind {
+    /// Stack files.
+    Stacks,
+    /// Saved plans.
+    Plans,
+    /// Stack files, or saved plans if there is no stack file.
+    Either,
+}
+
+/// The only file, if exactly one was named. A folder counts as several even while it holds one: what
+/// reads the JSON must not depend on how many there are.
+pub fn only<'a>(found: &'a [Found], named: &[PathBuf]) -> Option<&'a Found> {
+    found.first().filter(|first| found.len() == 1 && named == [first.path.clone()])
+}
+
+/// The files that were named, and those in the folders that were named, each once.
+pub fn files(named: &[PathBuf], kind: Kind, depth: Depth, output: &Output) -> Result<Vec<Found>, Exit> {
+    let mut all = Vec::new();
+    for path in named {
+        match path.is_dir() {
+            true => all.extend(folder(path, kind, depth, output)?),
+            // As the shell puts it among `stacks/*.toml`.
+            false if named.len() > 1 && is_shared_file(path) => {}
+            false => all.push(Found::named(path)),
+        }
+    }
+    if let (true, Some(shared)) = (all.is_empty(), named.first()) {
+        all.push(Found::named(shared));
+    }
+    let mut seen = BTreeSet::new();
+    // `one.toml` and `./one.toml` are one file. One that does not exist has only its name.
+    all.retain(|Found { path, .. }| seen.insert(fs::canonicalize(path).unwrap_or_else(|_| path.clone())));
+    Ok(all)
+}
+
+fn folder(path: &Path, kind: Kind, depth: Depth, output: &Output) -> Result<Vec<Found>, Exit> {
+    let unreadable = |(folder, error): (PathBuf, io::Error)| {
+        output.error(&format!("cannot read folder `{}`: {error}", folder.display()), None)
+    };
+    let found = of_kind(listed(path, Path::new(""), depth).map_err(unreadable)?, kind);
+    if !found.is_empty() {
+        return Ok(found);
+    }
+    let deeper = listed(path, Path::new(""), Depth { recursive: true }).unwrap_or_default();
+    let (what, help) = match kind {
+        Kind::Stacks => ("stack files", "the name of a stack file ends in `.toml`"),
+        Kind::Plans | Kind::Either => (
+            "saved plans",
+            "create one with `etcdctl-stack plan FILE --out PLAN`; its name must end in `.json`",
+        ),
+    };
+    let (what, help) = match (of_kind(deeper, kind).is_empty(), kind) {
+        (true, _) => (what, help),
+        (false, Kind::Either) => ("stack files or saved plans", "add --recursive to include its subfolders"),
+        (false, _) => (what, "add --recursive to include its subfolders"),
+    };
+    Err(output.error(&format!("folder `{}` contains no {what}", path.display()), Some(help)))
+}
+
+fn of_kind(files: Vec<Found>, kind: Kind) -> Vec<Found> {
+    let (stacks, mut plans): (Vec<_>, Vec<_>) = files.into_iter().partition(|one| is_stack_file(&one.path));
+    plans.retain(|one| one.path.extension().is_some_and(|extension| extension == "json"));
+    if kind == Kind::Plans || kind == Kind::Either && stacks.is_empty() { plans } else { stacks }
+}
+
+/// Everything in a folder, sorted; or the folder that cannot be read.
+fn listed(folder: &Path, below: &Path, depth: Depth) -> Result<Vec<Found>, (PathBuf, io::Error)> {
+    let failed = |error| (folder.to_owned(), error);
+    let mut entries =
+        fs::read_dir(folder).and_then(Iterator::collect::<Result<Vec<_>, _>>).map_err(failed)?;
+    entries.sort_by_key(fs::DirEntry::file_name);
+    let mut all = Vec::new();
+    for entry in entries {
+        // This does not follow a link, which could lead out of the repository or in a circle.
+        if !depth.recursive || !entry.file_type().map_err(failed)?.is_dir() {
+            all.push(Found { path: entry.path(), below: below.to_owned() });
+        } else if !is_hidden(Path::new(&entry.file_name())) {
+            all.extend(listed(&entry.path(), &below.join(entry.file_name()), depth)?);
+        }
+    }
+    Ok(all)
+}
+
+/// Whether a subfolder, or one that it is in, is left out.
+pub fn is_hidden(below: &Path) -> bool {
+    below.iter().any(|name| name.as_encoded_bytes().starts_with(b"."))
+}

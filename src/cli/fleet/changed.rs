@@ -1,0 +1,107 @@
+//! `--changed-since`: the stacks that a branch changes, and those whose files it deletes.
+
+use std::{
+    collections::BTreeSet,
+    fs,
+    path::{Path, PathBuf},
+};
+
+use super::{Entry, Refusal, clashes, git::Base};
+use crate::{
+    cli::{arguments::Depth, files::folders::is_hidden, terminal::output::Output},
+    clients::input,
+    engine::stack_file::{folder_of, shared::normalized},
+    stack::{Shared, Stack, Unusable, is_shared, parse_extended},
+    value::limit,
+};
+
+/// How the working tree differs from its merge base with another commit.
+pub struct Changes<'a> {
+    base: Base,
+    /// The files and folders of the command, as they were typed.
+    named: &'a [PathBuf],
+    /// Tracked files that differ, or are gone.
+    changed: BTreeSet<PathBuf>,
+    /// The files that the base has among those of the command.
+    known: BTreeSet<PathBuf>,
+}
+
+impl<'a> Changes<'a> {
+    /// Asks Git.
+    pub fn since(other: &str, named: &'a [PathBuf]) -> Result<Self, Refusal> {
+        let first =
+            named.first().map_or(Path::new("."), |path| if path.is_dir() { path } else { folder_of(path) });
+        let base = Base::find(first, other)?;
+        let places: Vec<PathBuf> = named.iter().map(|path| absolute(path)).collect();
+        Ok(Changes { changed: base.changed()?, known: base.files(&places)?, base, named })
+    }
+
+    /// Whether the file of a stack is new or edited, or its shared files now make another stack of it.
+    pub fn include(&self, entry: &Entry) -> bool {
+        let file = absolute(&entry.found.path);
+        !self.known.contains(&file)
+            || self.changed.contains(&file)
+            || fs::canonicalize(&file).is_ok_and(|target| self.changed.contains(&target))
+            || !has_same_defaults(entry, &file, &self.base)
+    }
+
+    /// Names the stacks that had a file, and that none of these describes now.
+    pub fn warn_of_deleted(&self, entries: &[Entry], depth: Depth, output: &Output) {
+        let is_read = |below: &&Path| *below == Path::new("") || depth.recursive && !is_hidden(below);
+        // A file may only have been renamed.
+        let is_left =
+            |stack: &Stack| !entries.iter().filter_map(Entry::stack).any(|one| clashes::is_same(one, stack));
+        for file in self.known.intersection(&self.changed).filter(|file| !file.exists()) {
+            let typed = self.named.iter().find_map(|folder| {
+                let rest = file.strip_prefix(absolute(folder)).ok()?;
+                rest.parent().filter(is_read).map(|_| folder.join(rest))
+            });
+            if let Some((typed, stack)) = typed.zip(deleted(&self.base, file).filter(is_left)) {
+                warn(&typed, &stack, output);
+            }
+        }
+    }
+}
+
+/// The path by which Git knows a file or folder. A file may itself be a link.
+fn absolute(path: &Path) -> PathBuf {
+    let real = |path: &Path| fs::canonicalize(path).unwrap_or_else(|_| path.to_owned());
+    match path.file_name().filter(|_| !path.is_dir()) {
+        Some(name) => real(folder_of(path)).join(name),
+        None => real(path),
+    }
+}
+
+/// Whether the earlier shared files give an unchanged file the same stack. A file that cannot be used
+/// is never skipped.
+fn has_same_defaults(entry: &Entry, file: &Path, base: &Base) -> bool {
+    let Ok(loaded) = &entry.loaded else { return false };
+    let text = input::peek(file, limit::STACK_FILE);
+    text.is_some_and(|text| text == loaded.text || earlier(base, file, &text).as_ref() == entry.stack())
+}
+
+/// The stack of a file that is gone.
+fn deleted(base: &Base, file: &Path) -> Option<Stack> {
+    let name = file.file_name()?.to_str().filter(|name| name.ends_with(".toml"))?;
+    let text = base.text(file).filter(|text| !is_shared(name, || Some(text.clone())))?;
+    earlier(base, file, &text)
+}
+
+/// What a text means with the earlier shared files.
+fn earlier(base: &Base, file: &Path, text: &str) -> Option<Stack> {
+    let read = |path: &str| {
+        let text = base.text(&normalized(&folder_of(file).join(path)));
+        let missing = || Unusable { why: "it did not exist".to_owned(), help: String::new() };
+        text.map(|text| Shared { name: path.to_owned(), text }).ok_or_else(missing)
+    };
+    parse_extended("", text, read).ok().map(|read| read.checked.stack)
+}
+
+fn warn(file: &Path, Stack { name, namespace, .. }: &Stack, output: &Output) {
+    let what = format!(
+        "`{}` was deleted, but that does not delete stack `{name}` in namespace `{namespace}`. If it is still \
+         running, bring the file back and run `etcdctl-stack destroy` or `release` with it first",
+        file.display()
+    );
+    output.say(&output.progress.wrap("warning: ", 2, &what));
+}

@@ -1,0 +1,59 @@
+//! Two stack files that cannot both be right.
+
+use super::Refusal;
+use crate::stack::Stack;
+
+/// Whether two files describe one stack. Those with different contexts are in different clusters.
+pub fn is_same(one: &Stack, other: &Stack) -> bool {
+    is_namesake(one, other) && !are_apart(one, other)
+}
+
+fn is_namesake(one: &Stack, other: &Stack) -> bool {
+    one.name == other.name && one.namespace == other.namespace
+}
+
+fn are_apart(one: &Stack, other: &Stack) -> bool {
+    matches!((&one.context, &other.context), (Some(one), Some(other)) if one != other)
+}
+
+/// Two files for the same stack: each plan would undo what the other one did.
+pub fn same_stack(stacks: &[(&str, &Stack)]) -> Option<Refusal> {
+    let (first, second, Stack { name, namespace, .. }) = pairs(stacks, is_same).next()?;
+    Some(Refusal {
+        what: format!("`{first}` and `{second}` both describe stack `{name}` in namespace `{namespace}`"),
+        help: "nothing was planned. Keep one of them, or rename one of the stacks",
+    })
+}
+
+/// Stacks in different clusters whose snapshots would have the same names, with the later file of each pair.
+pub fn same_snapshots<'a>(stacks: &'a [(&'a str, &'a Stack)]) -> impl Iterator<Item = (&'a str, Refusal)> {
+    let shares = |one: &Stack, other: &Stack| {
+        let (Some(its), Some(theirs)) = (&one.backup, &other.backup) else { return false };
+        is_namesake(one, other) && are_apart(one, other) && its.is_same_place(theirs)
+    };
+    pairs(stacks, shares).map(|(first, second, Stack { name, namespace, .. })| {
+        let what = format!(
+            "`{first}` and `{second}` keep the snapshots of two stacks `{name}` in namespace `{namespace}` in \
+             the same place, so each could restore or delete those of the other"
+        );
+        (second, Refusal { what, help: "give each cluster its own prefix in `backup.bucket`" })
+    })
+}
+
+/// Each file that clashes with an earlier one: that one, itself, and its stack.
+fn pairs<'a>(
+    stacks: &'a [(&'a str, &'a Stack)],
+    clash: fn(&Stack, &Stack) -> bool,
+) -> impl Iterator<Item = (&'a str, &'a str, &'a Stack)> {
+    stacks.iter().enumerate().filter_map(move |(index, (file, stack))| {
+        let (other, _) = stacks[..index].iter().find(|(_, other)| clash(stack, other))?;
+        Some((*other, *file, *stack))
+    })
+}
+
+/// The first reason not to plan these together.
+pub fn any<'a>(entries: impl IntoIterator<Item = &'a super::Entry>) -> Result<(), Refusal> {
+    let loaded = entries.into_iter().flat_map(|entry| &entry.loaded);
+    let stacks: Vec<(&str, &Stack)> = loaded.map(|one| (one.file.as_str(), &one.checked.stack)).collect();
+    same_stack(&stacks).or_else(|| Some(same_snapshots(&stacks).next()?.1)).map_or(Ok(()), Err)
+}

@@ -1,0 +1,128 @@
+//! Stacks in several Kubernetes clusters. No context waits for another, or fails because of it.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use futures::{StreamExt, future::join_all, stream};
+
+use super::{Entry, Refusal};
+use crate::{
+    cli::{arguments::Global, terminal::output::Output},
+    clients::kubernetes::{Answers, Error},
+    engine::{handle::Handle, stack_file::StackFile},
+    output::render::count,
+};
+
+/// Leaves out the stacks of other contexts than the one that `--context` names, and says how many.
+pub fn select(entries: &mut Vec<impl AsRef<Entry>>, global: &Global, output: &Output) -> Result<(), Refusal> {
+    let Some(wanted) = global.context.as_deref() else { return Ok(()) };
+    let all = entries.len();
+    entries.retain(|entry| entry.as_ref().context().is_none_or(|its| its == wanted));
+    if entries.is_empty() && all > 0 {
+        let what = format!("none of these stacks is for context `{wanted}`");
+        return Err(Refusal {
+            what,
+            help: "leave out --context and ESTACK_CONTEXT: each stack names its own",
+        });
+    }
+    if entries.len() < all {
+        output.say(&format!(
+            "Skipped {} of other contexts than `{wanted}`.",
+            count(all - entries.len(), "stack")
+        ));
+    }
+    Ok(())
+}
+
+/// Refuses stacks that could end up in a cluster that they are not meant for.
+pub async fn check(entries: &[impl AsRef<Entry>], global: &Global) -> Result<(), Refusal> {
+    let entries: Vec<&Entry> = entries.iter().map(AsRef::as_ref).collect();
+    let named: BTreeSet<&str> = entries.iter().filter_map(|entry| entry.context()).collect();
+    let is_in_cluster = global.options(None).is_in_cluster();
+    if is_in_cluster && global.context.is_none() && named.len() > 1 {
+        let what = format!("these stacks are for {} contexts, but this pod has no kubeconfig", named.len());
+        return Err(Refusal {
+            what,
+            help: "set KUBECONFIG, or name the context of this pod's own cluster with --context",
+        });
+    }
+    let unnamed = entries.iter().find(|entry| entry.stack().is_some_and(|stack| stack.context.is_none()));
+    let Some(unnamed) = unnamed.filter(|_| !named.is_empty()) else { return Ok(()) };
+    // If all are in the same cluster anyway, it does not matter that only some say so.
+    let default = match &global.context {
+        Some(context) => Some(context.clone()),
+        None if is_in_cluster => return Ok(()),
+        None => global.cluster().await.ok().map(|cluster| cluster.context().to_owned()),
+    };
+    let other = entries.iter().find_map(|entry| {
+        Some((entry.found.name(), entry.context().filter(|its| Some(*its) != default.as_deref())?))
+    });
+    let Some((file, context)) = other else { return Ok(()) };
+    Err(Refusal {
+        what: format!("`{file}` is for context `{context}`, but `{}` names no context", unnamed.found.name()),
+        help: "set `stack.context` for all of these stacks, for example in a shared file",
+    })
+}
+
+/// One look at the stacks of a context.
+pub struct Look<'a> {
+    global: &'a Global,
+    answers: Answers,
+}
+
+impl<'a> Look<'a> {
+    /// Starts with nothing known.
+    pub fn new(global: &'a Global) -> Self {
+        Look { global, answers: Answers::default() }
+    }
+
+    /// The cluster of a stack, which asks only once what its stacks have in common.
+    pub async fn cluster_for(&self, file: &StackFile) -> Result<Handle, Error> {
+        Ok(self.global.cluster_for(file).await?.sharing(&self.answers))
+    }
+}
+
+/// Works on all entries, on so many of each context at a time. The results are in the same order.
+pub async fn each<'e, E: AsRef<Entry> + 'e, T>(
+    entries: impl IntoIterator<Item = &'e E>,
+    parallelism: u16,
+    global: &Global,
+    work: impl AsyncFn(&'e E, &Look<'_>) -> T,
+) -> Vec<T> {
+    let entries: Vec<&E> = entries.into_iter().collect();
+    // Stacks without a context are in the same cluster as all others.
+    let are_all_named =
+        entries.iter().filter_map(|entry| entry.as_ref().stack()).all(|stack| stack.context.is_some());
+    let mut contexts: BTreeMap<Option<&str>, Vec<(usize, &E)>> = BTreeMap::new();
+    for (index, entry) in entries.into_iter().enumerate() {
+        contexts.entry(entry.as_ref().context().filter(|_| are_all_named)).or_default().push((index, entry));
+    }
+    let of_context = async |entries: Vec<(usize, &'e E)>| {
+        let look = Look::new(global);
+        let one = async |(index, entry)| (index, work(entry, &look).await);
+        stream::iter(entries).map(one).buffer_unordered(parallelism.into()).collect::<Vec<(usize, T)>>().await
+    };
+    let mut all: Vec<(usize, T)> =
+        join_all(contexts.into_values().map(of_context)).await.into_iter().flatten().collect();
+    all.sort_by_key(|(index, _)| *index);
+    all.into_iter().map(|(_, result)| result).collect()
+}
+
+/// Prints errors of API servers: each once, however many stacks it has failed.
+pub fn report<'a>(failed: impl IntoIterator<Item = (&'a Entry, &'a Error)>, output: &Output) {
+    let mut kinds: BTreeMap<(Option<&str>, String), (&Error, Vec<String>)> = BTreeMap::new();
+    for (entry, error) in failed {
+        kinds
+            .entry((entry.context(), error.to_string()))
+            .or_insert((error, Vec::new()))
+            .1
+            .push(entry.found.name());
+    }
+    for ((context, what), (error, files)) in kinds {
+        let whose = match (files.as_slice(), context) {
+            ([file], _) => file.clone(),
+            (all, Some(context)) => format!("{} in context `{context}`", count(all.len(), "stack")),
+            (all, None) => count(all.len(), "stack"),
+        };
+        output.error(&format!("{whose}: {what}"), error.help());
+    }
+}

@@ -1,0 +1,97 @@
+//! What a Git repository held where the current branch began. Runs `git`.
+
+use std::{
+    cell::RefCell,
+    collections::{BTreeMap, BTreeSet},
+    ffi::OsStr,
+    fs, io,
+    os::unix::ffi::OsStrExt as _,
+    path::{Path, PathBuf},
+    process::{Command, Stdio},
+};
+
+use super::Refusal;
+use crate::{clients::input, value::limit};
+
+/// The merge base of `HEAD` and another commit. All paths are absolute.
+pub struct Base {
+    root: PathBuf,
+    commit: String,
+    texts: RefCell<BTreeMap<PathBuf, Option<String>>>,
+}
+
+impl Base {
+    /// Finds it, in the repository that a folder is in.
+    pub fn find(folder: &Path, other: &str) -> Result<Self, Refusal> {
+        let refusal =
+            |help| move |why: String| Refusal { what: format!("cannot compare with `{other}`: {why}"), help };
+        let no_repository = refusal("--changed-since needs `git`, and stack files in a Git repository");
+        let root = line(folder, &["rev-parse", "--show-toplevel"]).map_err(no_repository)?;
+        let root = fs::canonicalize(root).map_err(|error| no_repository(error.to_string()))?;
+        if line(&root, &["rev-parse", "--is-shallow-repository"]).map_err(no_repository)? == "true" {
+            let help = "run `git fetch --unshallow`; in CI, set `fetch-depth: 0` or `GIT_DEPTH: 0`";
+            return Err(refusal(help)("this is a shallow clone".to_owned()));
+        }
+        let commit = line(
+            &root,
+            &["rev-parse", "--verify", "--quiet", "--end-of-options", &format!("{other}^{{commit}}")],
+        )
+        .map_err(|_| "there is no such commit or branch".to_owned())
+        .map_err(refusal("fetch it first; a branch of the server is named like `origin/main`"))?;
+        let commit = line(&root, &["merge-base", &commit, "HEAD"])
+            .map_err(|_| "it has no history in common with HEAD".to_owned())
+            .map_err(refusal("name the branch that this one will be merged into"))?;
+        Ok(Base { root, commit, texts: RefCell::default() })
+    }
+
+    /// The tracked files that differ in the working tree, or are gone from it.
+    pub fn changed(&self) -> Result<BTreeSet<PathBuf>, Refusal> {
+        self.paths(&["diff", "--name-only", "--no-renames", "-z", &self.commit, "--"].map(OsStr::new))
+    }
+
+    /// The files that it has in or at these paths.
+    pub fn files(&self, within: &[PathBuf]) -> Result<BTreeSet<PathBuf>, Refusal> {
+        let options = ["ls-tree", "-r", "--name-only", "-z", &self.commit, "--"].map(OsStr::new);
+        self.paths(&options.into_iter().chain(within.iter().map(|path| path.as_os_str())).collect::<Vec<_>>())
+    }
+
+    /// The text that a file had; `None` if it had none.
+    pub fn text(&self, file: &Path) -> Option<String> {
+        let read = || {
+            let name = format!("{}:{}", self.commit, file.strip_prefix(&self.root).ok()?.to_str()?);
+            input::decode(git(&self.root, &["cat-file", "blob", &name]).ok()?).ok()
+        };
+        self.texts.borrow_mut().entry(file.to_owned()).or_insert_with(read).clone()
+    }
+
+    fn paths(&self, arguments: &[&OsStr]) -> Result<BTreeSet<PathBuf>, Refusal> {
+        let help = "all stack files must be in one Git repository";
+        let names = git(&self.root, arguments).map_err(|what| Refusal { what, help })?;
+        let names = names.split(|byte| *byte == 0).filter(|name| !name.is_empty());
+        Ok(names.map(|name| self.root.join(OsStr::from_bytes(name))).collect())
+    }
+}
+
+fn line(folder: &Path, arguments: &[&str]) -> Result<String, String> {
+    git(folder, arguments).map(|line| String::from_utf8_lossy(&line).trim_end_matches('\n').to_owned())
+}
+
+/// The output of Git, or the first line of its complaint.
+fn git(folder: &Path, arguments: &[impl AsRef<OsStr>]) -> Result<Vec<u8>, String> {
+    let run = || -> io::Result<Result<Vec<u8>, String>> {
+        // A file, because a second pipe could fill up while the first one is read.
+        let errors = tempfile::NamedTempFile::new()?;
+        let mut command = Command::new("git");
+        command.arg("--literal-pathspecs").args(arguments).current_dir(folder);
+        let mut child =
+            command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(errors.reopen()?).spawn()?;
+        let answer = child.stdout.take().map_or(Ok(Vec::new()), |from| input::all(from, limit::GIT_OUTPUT));
+        let (status, answer) = (child.wait()?, answer?);
+        if status.success() {
+            return Ok(Ok(answer));
+        }
+        let said = input::text(errors.path(), limit::GIT_OUTPUT)?;
+        Ok(Err(format!("git says: {}", said.lines().next().unwrap_or("nothing"))))
+    };
+    run().unwrap_or_else(|error| Err(format!("cannot run `git`: {error}")))
+}

@@ -1,0 +1,103 @@
+//! What was approved on pull requests, and the comments that say when it is applied.
+
+use std::collections::{BTreeMap, btree_map::Entry};
+
+use super::{
+    arguments::Place as Arguments,
+    commands::comment::{Wanted, limit, write},
+    exit::Exit,
+    pull_request::{Place, failed},
+    terminal::output::Output,
+};
+use crate::{
+    output::plan_file::Saved,
+    review::{
+        comment::{
+            self, Approval, Marker, Mentioned, Missing, Note, Part, Request, Review, Run, State, Unapproved,
+            body, is_same_file,
+        },
+        forge::Forge,
+    },
+};
+
+/// The pull requests of a job, each read once.
+pub struct Reviews {
+    place: Place,
+    forge: Forge,
+    me: String,
+    requests: BTreeMap<u64, (Request, Vec<Note>, Vec<Review>)>,
+    /// The comments that approvals were found in, by request and name.
+    comments: BTreeMap<(u64, String), Marker>,
+}
+
+impl Reviews {
+    /// Connects to the forge of the job.
+    pub async fn connect(arguments: &Arguments, output: &Output) -> Result<Self, Exit> {
+        let place = Place::find(arguments, output)?;
+        if !place.has_token() {
+            return Err(place.without_token(output));
+        }
+        let forge = place.connect(arguments).map_err(|error| failed(&error, output))?;
+        let me = forge.me().await.map_err(|error| failed(&error, output))?;
+        Ok(Reviews { place, forge, me, requests: BTreeMap::new(), comments: BTreeMap::new() })
+    }
+
+    /// The approved digest of a stack file. Prints who approved it, or why nobody did.
+    pub async fn digest(&mut self, file: &str, output: &Output) -> Result<Option<String>, Exit> {
+        let Reviews { place, forge, me, requests, comments } = self;
+        let failed = |error| failed(&error, output);
+        let number = place.resolve(forge, Some(file), output).await?;
+        let (request, notes, reviews) = match requests.entry(number) {
+            Entry::Occupied(read) => read.into_mut(),
+            Entry::Vacant(unread) => unread.insert((
+                forge.request().await.map_err(failed)?,
+                forge.notes(me).await.map_err(failed)?,
+                forge.reviews().await.map_err(failed)?,
+            )),
+        };
+        match comment::approved(file, request, notes, me, reviews) {
+            Ok(Approval { digest, by }) => {
+                output.say(&format!("{file}: approved by {by}"));
+                comments.extend(
+                    comment::marker_about(file, notes, me).map(|its| ((number, its.name.clone()), its)),
+                );
+                Ok(Some(digest))
+            }
+            Err(Unapproved { reason, help }) => {
+                output.error(&format!("{file} is not approved: {reason}"), Some(help));
+                Ok(None)
+            }
+        }
+    }
+
+    /// Says in each comment that its plans are applied, once all of them are: an edit ends the approval of
+    /// the rest. `unchanged` are the stack files that needed nothing.
+    pub async fn mark(mut self, applied: &[Saved], unchanged: &[String], output: &Output) {
+        for ((number, name), marker) in self.comments {
+            let done = || applied.iter().map(|one| &one.file).chain(unchanged);
+            let is_open =
+                |one: &Mentioned| one.plan.is_some() && !done().any(|file| is_same_file(file, &one.file));
+            let is_in_it =
+                |saved: &&Saved| marker.stacks.iter().any(|one| is_same_file(&one.file, &saved.file));
+            let plans: Vec<&Saved> = applied.iter().filter(is_in_it).collect();
+            let Some(started_at) = plans.iter().map(|saved| saved.made_at).min() else { continue };
+            if marker.stacks.iter().any(is_open) {
+                continue;
+            }
+            let state = |saved: &&Saved| State::Applied {
+                steps: saved.made().map_or(0, |made| made.plan.steps.len()),
+            };
+            let states: Vec<State> = plans.iter().map(state).collect();
+            let parts: Vec<Part<'_>> =
+                plans.iter().zip(&states).map(|(saved, state)| Part { saved, state }).collect();
+            let (url, attempt) = (self.place.run_url.clone(), self.place.attempt);
+            let run = Run { head: marker.head, base: marker.base, url, artifact: None, started_at, attempt };
+            let text = body(&parts, &run, &name, limit(&self.forge)).text;
+            let wanted = Marker::read(&text).map(|marker| Wanted { marker, text, missing: Missing::Leave });
+            self.forge.at(number);
+            if let Err(error) = write(&self.forge, &self.me, wanted.as_slice(), output).await {
+                output.say(&format!("{name}: cannot update the comment: {error}"));
+            }
+        }
+    }
+}

@@ -1,0 +1,67 @@
+//! Asks once what the stacks of a cluster have in common: nodes, classes, namespaces, permissions.
+
+use std::{
+    any::Any,
+    collections::HashMap,
+    sync::{Arc, Mutex, PoisonError},
+};
+
+use tokio::sync::OnceCell;
+
+use super::request::Http;
+
+/// What one API server has answered, failures included. Answers never expire, so use new ones
+/// for each look at the stacks, and none for a run. Clones share them.
+#[derive(Clone, Default)]
+pub struct Answers(Arc<Mutex<HashMap<String, Arc<dyn Any + Send + Sync>>>>);
+
+impl Answers {
+    async fn once<T: Clone + Send + Sync + 'static>(
+        &self,
+        question: String,
+        ask: impl Future<Output = T>,
+    ) -> T {
+        let cell = {
+            let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+            all.entry(question).or_insert_with(|| Arc::new(OnceCell::<T>::new())).clone()
+        };
+        let cell = cell.downcast::<OnceCell<T>>().expect("a question has one type of answer");
+        cell.get_or_init(|| ask).await.clone()
+    }
+}
+
+impl Http {
+    /// The answer that an earlier caller got to this question, if answers are shared.
+    pub(super) async fn once<T: Clone + Send + Sync + 'static>(
+        &self,
+        question: impl Into<String>,
+        ask: impl Future<Output = T>,
+    ) -> T {
+        // Otherwise every caller would have room for the request twice.
+        let ask = Box::pin(ask);
+        match &self.answers {
+            Some(answers) => answers.once(question.into(), ask).await,
+            None => ask.await,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::cell::Cell;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn callers_at_the_same_time_and_later_ones_share_one_request() {
+        let (answers, asked) = (Answers::default(), Cell::new(0));
+        let ask = |question: &str| {
+            answers.once(question.to_owned(), async {
+                tokio::task::yield_now().await;
+                asked.replace(asked.get() + 1)
+            })
+        };
+        assert_eq!(tokio::join!(ask("nodes"), ask("nodes")), (0, 0));
+        assert_eq!((ask("classes").await, ask("nodes").await), (1, 0));
+    }
+}

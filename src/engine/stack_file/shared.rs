@@ -1,0 +1,80 @@
+//! Finds the shared files of a stack file on disk.
+//!
+//! A pull request chooses these paths, and error messages quote the files. So a path stays inside the
+//! repository, and follows no link.
+
+use std::{
+    fs,
+    io::{self, ErrorKind},
+    path::{Component, Path, PathBuf},
+};
+
+use super::folder_of;
+use crate::{
+    clients::input,
+    stack::{Shared, Unusable},
+    value::limit,
+};
+
+/// Reads the file that `stack_file` names as `path`.
+pub(crate) fn read(stack_file: &Path, path: &str) -> Result<Shared, Unusable> {
+    let (name, found) = find(stack_file, path)?;
+    let text = input::text(found, limit::STACK_FILE).map_err(|error| unreadable(&name, &error))?;
+    Ok(Shared { name, text })
+}
+
+/// What that file is called in messages, and where it is.
+fn find(stack_file: &Path, path: &str) -> Result<(String, PathBuf), Unusable> {
+    let name = normalized(&folder_of(stack_file).join(path)).display().to_string();
+    let unreadable = |error: io::Error| unreadable(&name, &error);
+    let folder = fs::canonicalize(folder_of(stack_file)).map_err(unreadable)?;
+    let (found, (root, outside)) = (normalized(&folder.join(path)), root(&folder));
+    if !found.starts_with(&root) {
+        return Err(outside);
+    }
+    for part in found.ancestors().take_while(|part| *part != root) {
+        let kind = fs::symlink_metadata(part).map_err(unreadable)?.file_type();
+        if kind.is_symlink() || part == found && !kind.is_file() {
+            let why =
+                if kind.is_symlink() { "its path has a symbolic link" } else { "it is not a regular file" };
+            return Err(Unusable { why: why.to_owned(), help: "name the file itself".to_owned() });
+        }
+    }
+    Ok((name, found))
+}
+
+/// The folder that shared files must be in, and the error for one that is not.
+fn root(folder: &Path) -> (PathBuf, Unusable) {
+    let outside = |why: &str, help: &str| Unusable { why: why.to_owned(), help: help.to_owned() };
+    if let Some(repository) = folder.ancestors().find(|above| above.join(".git").exists()) {
+        return (
+            repository.to_owned(),
+            outside("it is outside the repository", "move it into the repository"),
+        );
+    }
+    let here = fs::canonicalize(".").ok().filter(|here| folder.starts_with(here));
+    let help = "without a Git repository, run the command in a folder that contains both files";
+    (here.unwrap_or_else(|| folder.to_owned()), outside("it is outside the current folder", help))
+}
+
+fn unreadable(name: &str, error: &io::Error) -> Unusable {
+    let (why, help) = match error.kind() {
+        ErrorKind::NotFound => ("does not exist".to_owned(), "the path starts at the folder of this file"),
+        ErrorKind::InvalidData => (format!("cannot be read: {error}"), "save it as UTF-8 text"),
+        _ => (format!("cannot be read: {error}"), "check that this is the right file"),
+    };
+    Unusable { why: format!("`{name}` {why}"), help: help.to_owned() }
+}
+
+/// A path without `.`, and with `..` only at its start: one file has one name for all stacks.
+pub(crate) fn normalized(path: &Path) -> PathBuf {
+    let mut plain = PathBuf::new();
+    for part in path.components() {
+        match (part, plain.components().next_back()) {
+            (Component::CurDir, _) | (Component::ParentDir, Some(Component::RootDir)) => {}
+            (Component::ParentDir, Some(Component::Normal(_))) => drop(plain.pop()),
+            _ => plain.push(part),
+        }
+    }
+    plain
+}

@@ -1,0 +1,28 @@
+//! Whether a stack is well enough for later waves to start.
+
+use super::status::{ClusterStatus, MemberStatus, State};
+
+/// Why it is not, in words that follow its name. `before` is its status at the previous look: a member that
+/// has crashed in between may be healthy again by now.
+pub fn objection(now: &ClusterStatus, before: Option<&ClusterStatus>) -> Option<String> {
+    let of_members =
+        now.members.iter().filter_map(|one| Some(format!("{} {}", one.name, one.problem.as_ref()?)));
+    let mut problems =
+        of_members.chain(now.problems.clone()).chain(now.describe_alarms()).chain(now.unread.clone());
+    let mut because =
+        |what: &str| Some(problems.next().map_or(what.to_owned(), |problem| format!("{what}: {problem}")));
+    let has_restarted = |member: &&MemberStatus| {
+        let mut earlier = before.into_iter().flat_map(|before| &before.members);
+        earlier.any(|earlier| earlier.name == member.name && earlier.restarts < member.restarts)
+    };
+    match now.state {
+        State::Absent => Some("does not exist".to_owned()),
+        State::Unknown => because("cannot be checked"),
+        State::Unhealthy => because("is not healthy"),
+        State::Healthy | State::Hibernating => now
+            .members
+            .iter()
+            .find(has_restarted)
+            .map(|member| format!("is not stable: {} has restarted", member.name)),
+    }
+}

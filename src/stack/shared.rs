@@ -1,0 +1,187 @@
+//! Shared defaults: a stack file and the files that it `extends`, checked as one.
+//!
+//! Each file is walked by itself, so that its mistakes have their own lines. The rules for several keys
+//! then see the merged tree, and each of their findings goes to the file that set its key.
+
+use serde_json::{Value, json};
+
+use super::{
+    Checked, Finding, Findings, Places, check, checked,
+    finding::{Finder, holds},
+    merged, walk,
+};
+
+/// What only a stack file can set.
+const OF_ONE_STACK: [(&str, &str); 3] = [
+    ("extends", "list all shared files in `extends` of the stack file"),
+    ("stack.name", "set it in each stack file"),
+    ("inherited", "set it in the stack file of the adopted cluster"),
+];
+
+/// A shared file that was read.
+#[derive(Clone, Debug)]
+pub struct Shared {
+    /// What it is called in findings and places.
+    pub name: String,
+    /// Its text.
+    pub text: String,
+}
+
+/// Why a shared file cannot be read.
+#[derive(Clone, Debug)]
+pub struct Unusable {
+    /// The reason, as a clause: `it does not exist`.
+    pub why: String,
+    /// What to do.
+    pub help: String,
+}
+
+impl Unusable {
+    /// For a text that is not in a folder.
+    pub(super) fn not_here() -> Self {
+        let help = "use the merged text, which `etcdctl-stack check --print FILE` prints".to_owned();
+        Unusable { why: "only a file on disk can extend others".to_owned(), help }
+    }
+}
+
+/// A stack file without errors, together with its shared files.
+#[derive(Clone, Debug)]
+pub struct Extended {
+    /// A text that means the same without any other file. Without `extends`, the file's own.
+    pub text: String,
+    /// What it says.
+    pub checked: Checked,
+    tree: Value,
+}
+
+impl Extended {
+    /// The merged file for people: with the origin of each key, and without secrets.
+    pub fn annotated(&self) -> String {
+        merged::annotated(&self.tree, &self.checked.places)
+    }
+}
+
+/// Whether a file with this name and text holds defaults, rather than a stack.
+pub fn is_shared(file_name: &str, text: impl FnOnce() -> Option<String>) -> bool {
+    let has_name = |text: String| walk::walk(file_name, &text).1.given("stack.name");
+    has_shared_name(file_name) && !text().is_some_and(has_name)
+}
+
+fn has_shared_name(file_name: &str) -> bool {
+    file_name.starts_with('_') && file_name.ends_with(".toml")
+}
+
+/// One file: its valid part, and what is wrong with the rest.
+type Layer = (Value, Finder);
+
+/// Reads a stack file like [`parse_and_check`](super::parse_and_check). `read` gets each path in its `extends`.
+pub fn parse_extended(
+    name: &str,
+    text: &str,
+    read: impl Fn(&str) -> Result<Shared, Unusable>,
+) -> Result<Extended, Findings> {
+    fits(name, text)?;
+    let (tree, mut finder) = walk::walk(name, text);
+    if !finder.given("extends") {
+        let checked = checked(tree.clone(), finder, text)?;
+        return Ok(Extended { text: text.to_owned(), checked, tree });
+    }
+    let paths = tree["extends"].as_array().into_iter().flatten().filter_map(Value::as_str);
+    let mut layers: Vec<Layer> = Vec::new();
+    for (index, path) in paths.enumerate() {
+        let is_new = |shared: &Shared| layers.iter().all(|(_, known)| known.places.file != shared.name);
+        match is_well_named(path).and_then(|()| read(path)) {
+            Ok(shared) if is_new(&shared) => layers.push(layer(&shared)),
+            Ok(_) => refuse(&mut finder, index, path, unusable("it is listed twice", "list it once")),
+            Err(why) => refuse(&mut finder, index, path, why),
+        }
+    }
+    let has_all = finder.right(&["extends"]);
+    layers.push((tree, finder));
+    // What the rest lacks or contradicts may be set in what could not be read.
+    if !has_all || layers.iter().any(|(_, finder)| finder.found.iter().any(|one| one.key.is_empty())) {
+        layers.iter_mut().for_each(|(_, finder)| finder.found.retain(|one| !is_missing_key(one)));
+        return Err(Findings { all: findings(layers) });
+    }
+    let extended = merge(name, layers)?;
+    fits(name, &extended.text).map(|()| extended)
+}
+
+fn fits(name: &str, text: &str) -> Result<(), Findings> {
+    walk::too_large(name, text).map_or(Ok(()), |finding| Err(Findings { all: vec![finding] }))
+}
+
+fn unusable(why: &str, help: &str) -> Unusable {
+    Unusable { why: why.to_owned(), help: help.to_owned() }
+}
+
+/// Any other name could make an error message quote a file that holds credentials.
+fn is_well_named(path: &str) -> Result<(), Unusable> {
+    if path.starts_with('/') || path.contains('\\') {
+        return Err(unusable(
+            "it is not a relative path with `/`",
+            "start at the folder of this file, as in \"../_company.toml\"",
+        ));
+    }
+    match path.rsplit('/').next().is_some_and(has_shared_name) {
+        true => Ok(()),
+        false => Err(unusable(
+            "the name of a shared file starts with `_` and ends in `.toml`",
+            "move the shared keys into a file such as `_defaults.toml`",
+        )),
+    }
+}
+
+fn refuse(finder: &mut Finder, index: usize, path: &str, Unusable { why, help }: Unusable) {
+    let message = format!("cannot extend `{}`", path.escape_debug());
+    finder.error("stack::extends", &format!("extends[{index}]"), message).label(why).help(help);
+}
+
+fn layer(Shared { name, text }: &Shared) -> Layer {
+    let (mut tree, mut finder) = walk::walk(name, text);
+    for (key, help) in OF_ONE_STACK {
+        if finder.given(key) {
+            finder.found.retain(|one| !holds(key, &one.key));
+            let message = format!("a shared file cannot set `{key}`");
+            finder.key_error("stack::not_shared", key, message).label("only for a stack file").help(help);
+        }
+    }
+    // Its keys would contradict those of each stack in another way.
+    tree.as_object_mut().map(|tables| tables.shift_remove("inherited"));
+    (tree, finder)
+}
+
+fn is_missing_key(finding: &Finding) -> bool {
+    finding.code == "stack::missing_key"
+}
+
+/// Checks files as one. The last is the stack file.
+fn merge(name: &str, mut layers: Vec<Layer>) -> Result<Extended, Findings> {
+    let (mut tree, mut places) = (json!({}), Places { file: name.to_owned(), ..Places::default() });
+    for (part, finder) in &mut layers {
+        merged::add(&mut tree, part.take());
+        places.override_with(&finder.places);
+    }
+    tree.as_object_mut().map(|tables| tables.shift_remove("extends"));
+    let file_of = |key: &str| places.file_of(places.nearest_key(key).unwrap_or(key));
+    for (_, Finder { found, places: own, .. }) in &mut layers {
+        // A key is missing if no file has it, and then from the last one that has its table.
+        found.retain(|one| {
+            !is_missing_key(one) || !places.keys.contains_key(&one.key) && file_of(&one.key) == own.file
+        });
+    }
+    let known: Vec<Finding> = layers.iter().flat_map(|(_, finder)| finder.found.clone()).collect();
+    let (_, last) = layers.last().expect("the stack file is a layer");
+    let (count, mut whole) = (known.len(), Finder::merged(places.clone(), last, known));
+    let stack = check::check(walk::typed(tree.clone()), &mut whole);
+    for finding in whole.found.split_off(count) {
+        let its = layers.iter_mut().rfind(|(_, finder)| finder.places.file == file_of(&finding.key));
+        its.expect("each key is from a layer").1.adopt(finding);
+    }
+    let checked = Checked::unless_wrong(stack, findings(layers), places)?;
+    Ok(Extended { text: merged::text(&tree), checked, tree })
+}
+
+fn findings(layers: Vec<Layer>) -> Vec<Finding> {
+    layers.into_iter().flat_map(|(_, finder)| finder.finish().0).collect()
+}

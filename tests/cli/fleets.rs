@@ -1,0 +1,276 @@
+//! Folders of stacks: shared files on disk, subfolders, contexts, and what a branch changes.
+
+use std::{fs, net::TcpListener, path::Path, process::Command};
+
+use serde_json::{Value, json};
+use tempfile::TempDir;
+
+use crate::{err, out, tool};
+
+/// A Git repository with `stacks/_all.toml`, and the stack `orders` in `stacks/eu` and `stacks/us`.
+struct Fleet(TempDir);
+
+impl Fleet {
+    fn new() -> Self {
+        let fleet = Fleet(tempfile::tempdir().expect("a folder"));
+        fleet.write("stacks/_all.toml", "[stack]\nnamespace = \"etcd-orders\"\n");
+        for context in ["eu", "us"] {
+            fleet.write(
+                &format!("stacks/{context}/_here.toml"),
+                &format!("[stack]\ncontext = \"{context}\"\n"),
+            );
+            fleet.stack(&format!("{context}/orders"), "");
+        }
+        // Nothing listens there once this is dropped.
+        let closed = TcpListener::bind("127.0.0.1:0").and_then(|port| port.local_addr()).expect("a port");
+        let context = |name: &str| json!({ "name": name, "context": { "cluster": "none" } });
+        let clusters = json!([{ "name": "none", "cluster": { "server": format!("http://{closed}") } }]);
+        let kubeconfig = json!({ "current-context": "eu", "contexts": [context("eu"), context("us")], "clusters": clusters });
+        fleet.write(".kube/config", &kubeconfig.to_string());
+        fleet.git(&["init", "--initial-branch=main"]);
+        fleet
+    }
+
+    fn path(&self) -> &Path {
+        self.0.path()
+    }
+
+    fn write(&self, file: &str, text: &str) {
+        let file = self.path().join(file);
+        fs::create_dir_all(file.parent().expect("a folder"))
+            .and_then(|()| fs::write(file, text))
+            .expect("written");
+    }
+
+    fn stack(&self, path: &str, rest: &str) {
+        let name = path.rsplit('/').next().unwrap_or_default();
+        let text =
+            format!("extends = [\"../_all.toml\", \"_here.toml\"]\n[stack]\nname = \"{name}\"\n{rest}");
+        self.write(&format!("stacks/{path}.toml"), &text);
+    }
+
+    fn git(&self, arguments: &[&str]) {
+        let mut git = Command::new("git");
+        git.args(["-c", "user.name=test", "-c", "user.email=test@example.com"]).args(arguments);
+        let ended = git.current_dir(self.path()).env("HOME", self.path()).output().expect("git is there");
+        assert!(ended.status.success(), "{}", err(&ended));
+    }
+
+    fn commit(&self) {
+        self.git(&["add", "--all"]);
+        self.git(&["commit", "--message", "stacks"]);
+    }
+
+    fn command(&self, line: &str) -> Command {
+        let mut command = tool(self.path(), &line.split(' ').collect::<Vec<_>>());
+        command.env("PATH", std::env::var_os("PATH").unwrap_or_default()).env("COLUMNS", "400");
+        command
+    }
+
+    /// The exit code, and both streams.
+    fn run(&self, line: &str) -> (i32, String) {
+        let ended = self.command(line).output().expect("the tool starts");
+        (ended.status.code().unwrap_or(-1), out(&ended) + &err(&ended))
+    }
+
+    #[track_caller]
+    fn says(&self, line: &str, code: i32, words: &str) -> String {
+        let (is, said) = self.run(line);
+        assert!(is == code && said.contains(words), "{line}: {is}\n{said}");
+        said
+    }
+
+    /// The files that have a plan, or a reason for none.
+    fn planned(&self, flags: &str) -> Vec<String> {
+        let ended = self
+            .command(&format!("plan stacks -R --json --against nowhere {flags}"))
+            .output()
+            .expect("it starts");
+        let all: Vec<Value> = serde_json::from_str(&out(&ended)).expect("an array");
+        all.iter().filter_map(|plan| Some(plan["stack"]["file"].as_str()?.replace("stacks/", ""))).collect()
+    }
+}
+
+#[test]
+fn subfolders_are_only_read_on_request_and_shared_files_are_no_stacks() {
+    let fleet = Fleet::new();
+    fleet.write("stacks/.old/broken.toml", "?");
+    std::os::unix::fs::symlink(".", fleet.path().join("stacks/circle")).expect("a link");
+    fleet.says("check stacks", 1, "add --recursive");
+    assert_eq!(
+        fleet.run("check stacks -R"),
+        (0, "stacks/eu/orders.toml: ok\nstacks/us/orders.toml: ok\n".into())
+    );
+    assert_eq!(
+        fleet.run("check stacks/eu/_here.toml stacks/eu/orders.toml"),
+        (0, "stacks/eu/orders.toml: ok\n".into())
+    );
+    fleet.says("plan stacks/_all.toml", 1, "is not a stack file");
+    fleet.write("stacks/_named.toml", "[stack]\nname = \"a\"\nnamespace = \"a\"\n");
+    fleet.says("check stacks", 0, "stacks/_named.toml: ok");
+    fleet.says("check stacks/us --print", 0, "namespace = \"etcd-orders\"  # stacks/_all.toml:2");
+}
+
+#[test]
+fn a_mistake_in_a_shared_file_is_shown_once() {
+    let fleet = Fleet::new();
+    fleet.write("stacks/_all.toml", "[stack]\nnamespace = \"etcd\"\n[storage]\nsize = \"lots\"\n");
+    for line in ["check stacks -R", "plan stacks -R", "status stacks -R", "apply stacks -R --auto-approve"] {
+        let said = fleet.says(line, 1, "stacks/us/orders.toml: 1 error (see stacks/_all.toml)");
+        assert_eq!(said.matches("stacks/_all.toml:4:8").count(), 1, "{said}");
+    }
+}
+
+#[test]
+fn a_shared_file_is_inside_the_repository_and_behind_no_link() {
+    let (fleet, outside) = (Fleet::new(), tempfile::tempdir().expect("a folder"));
+    fs::write(outside.path().join("_x.toml"), "TOPSECRET").expect("written");
+    let link = |to: &Path, at: &str| std::os::unix::fs::symlink(to, fleet.path().join(at)).expect("a link");
+    link(outside.path(), "stacks/out");
+    link(&outside.path().join("_x.toml"), "stacks/_x.toml");
+    let beside = format!("../../{}/_x.toml", outside.path().file_name().unwrap_or_default().display());
+    for (path, why) in [
+        ("_none.toml", "`stacks/_none.toml` does not exist"),
+        ("_x.toml", "symbolic link"),
+        ("out/_x.toml", "symbolic link"),
+        (&beside, "outside the repository"),
+        ("../.kube/config", "starts with `_`"),
+    ] {
+        fleet.write("stacks/a.toml", &format!("extends = [\"{path}\"]\n"));
+        assert!(!fleet.says("check stacks/a.toml", 1, why).contains("TOPSECRET"));
+    }
+}
+
+#[test]
+fn plans_and_recordings_keep_the_subfolders_of_their_stacks() {
+    let fleet = Fleet::new();
+    let recording =
+        fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/state/quickstart.json")).expect("shipped");
+    let recorded: Value = serde_json::from_str(&recording).expect("JSON");
+    let name = recorded["stack"].as_str().expect("a name");
+    fleet.write("stacks/_all.toml", &format!("[stack]\nnamespace = {}\n", recorded["namespace"]));
+    for context in ["eu", "us"] {
+        fs::remove_file(fleet.path().join(format!("stacks/{context}/orders.toml"))).expect("it is there");
+        fleet.stack(&format!("{context}/{name}"), "labels = { team = \"db\" }\n");
+        fleet.write(&format!("state/{context}/{name}.json"), &recording);
+    }
+    fleet.says("plan stacks -R --against state --out plans", 0, "2 stacks: 2 to change");
+    // A saved plan needs no other file.
+    fs::remove_dir_all(fleet.path().join("stacks")).expect("it is there");
+    fleet.says(&format!("show plans/us/{name}.json --json"), 0, &format!("stacks/us/{name}.toml"));
+    fleet.says(
+        "comment plans -R --combine --dry-run --on github --repository a/b --number 7",
+        0,
+        "**2 stacks**",
+    );
+}
+
+#[test]
+fn each_stack_is_asked_in_its_own_context_and_one_that_is_gone_is_reported_once() {
+    let fleet = Fleet::new();
+    fleet.stack("us/search", "");
+    let said = fleet.says("plan stacks -R", 1, "error: 2 stacks in context `us`: ");
+    assert_eq!(said.lines().filter(|line| line.starts_with("error: ")).count(), 2, "{said}");
+    assert_eq!(fleet.planned("--context eu"), ["eu/orders.toml"]);
+    fleet.says("status stacks -R --context eu", 1, "Skipped 2 stacks of other contexts than `eu`.");
+    fleet.says("plan stacks -R --context asia", 1, "none of these stacks is for context `asia`");
+    fleet.says("plan stacks/us/orders.toml --context eu", 1, "is for context `us`, but you are using `eu`");
+}
+
+#[test]
+fn no_stack_ends_up_in_a_cluster_that_it_is_not_meant_for() {
+    let fleet = Fleet::new();
+    fleet.write("stacks/free.toml", "[stack]\nname = \"free\"\nnamespace = \"etcd\"\n");
+    for line in
+        ["plan stacks -R", "apply stacks -R --auto-approve", "apply stacks -R --auto-approve --context eu"]
+    {
+        fleet.says(
+            line,
+            1,
+            "`stacks/us/orders.toml` is for context `us`, but `stacks/free.toml` names no context",
+        );
+    }
+    // Both are in the current context.
+    fleet.says("plan stacks stacks/eu", 1, "2 stacks: 2 with errors");
+    fs::remove_dir_all(fleet.path().join(".kube")).expect("it is there");
+    let ended = fleet
+        .command("apply stacks/eu stacks/us --auto-approve")
+        .env("KUBERNETES_SERVICE_HOST", "127.0.0.1")
+        .output();
+    assert!(err(&ended.expect("it starts")).contains("for 2 contexts, but this pod has no kubeconfig"));
+}
+
+#[test]
+fn stacks_of_one_name_cannot_share_a_place_for_snapshots() {
+    let fleet = Fleet::new();
+    fleet.write("stacks/_all.toml", "[stack]\nnamespace = \"etcd\"\n[backup]\nbucket = \"s3://backups/etcd\"\nendpoint = \"http://127.0.0.1:1\"\n");
+    fleet.says("check stacks -R --json", 1, "stack::same_snapshots");
+    fleet.says("plan stacks -R --against nowhere", 1, "its own prefix");
+    fleet.stack("us/orders", "[backup]\nbucket = \"s3://backups/us\"\n");
+    fleet.says("check stacks -R", 0, "ok");
+}
+
+#[test]
+fn a_branch_selects_the_stacks_whose_file_or_meaning_it_changes() {
+    let fleet = Fleet::new();
+    fleet.stack("us/search", "[cluster]\nmembers = 1\n");
+    fleet.commit();
+    fleet.git(&["switch", "--create", "branch"]);
+    let changed = || fleet.planned("--changed-since main");
+    assert_eq!(changed(), [""; 0]);
+    fleet.says(
+        "plan stacks -R --changed-since main --detailed-exitcode",
+        0,
+        "Skipped 3 stacks without changes since main.",
+    );
+    // A key that only moves changes no stack.
+    fleet.write("stacks/_all.toml", "# Nothing.\n");
+    for context in ["eu", "us"] {
+        fleet.write(
+            &format!("stacks/{context}/_here.toml"),
+            &format!("[stack]\ncontext = \"{context}\"\nnamespace = \"etcd-orders\"\n"),
+        );
+    }
+    assert_eq!(changed(), [""; 0]);
+    fleet.write("stacks/_all.toml", "[cluster]\nmembers = 5\n");
+    fleet.commit();
+    assert_eq!(changed(), ["eu/orders.toml", "us/orders.toml"]);
+    fleet.git(&["reset", "--hard", "main"]);
+    fleet.stack("us/orders", "# Only a comment.\n");
+    fleet.stack("eu/untracked", "");
+    assert_eq!(changed(), ["eu/untracked.toml", "us/orders.toml"]);
+    // What main has gained since is not a change of the branch.
+    fleet.git(&["switch", "main"]);
+    fleet.commit();
+    fleet.git(&["switch", "branch"]);
+    assert_eq!(changed(), [""; 0]);
+}
+
+#[test]
+fn a_deleted_file_is_reported_and_a_missing_history_is_an_error() {
+    let fleet = Fleet::new();
+    fleet.stack("us/search", "");
+    fleet.commit();
+    let line = "plan stacks -R --against nowhere --changed-since main";
+    fleet.git(&["mv", "stacks/us/orders.toml", "stacks/us/renamed.toml"]);
+    fleet.git(&["rm", "stacks/us/search.toml"]);
+    let said =
+        fleet.says(line, 1, "`stacks/us/search.toml` was deleted, but that does not delete stack `search`");
+    assert_eq!(said.matches("was deleted").count(), 1, "{said}");
+    fleet.says("plan stacks -R --changed-since nothing", 1, "there is no such commit or branch");
+    fleet.git(&["clone", "--depth=1", &format!("file://{}", fleet.path().display()), "shallow"]);
+    fleet.says("plan shallow/stacks -R --changed-since main", 1, "this is a shallow clone");
+    fs::remove_dir_all(fleet.path().join(".git")).expect("it is there");
+    fleet.says(line, 1, "stack files in a Git repository");
+}
+
+#[test]
+fn a_mistake_in_the_file_of_the_canary_holds_all_others_back() {
+    let fleet = Fleet::new();
+    fleet.stack("eu/orders", "wave = 1\nmistake = true\n");
+    let recording = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/saved/1.4.json");
+    fs::copy(recording, fleet.path().join("other.json")).expect("copied");
+    let line = "apply stacks/eu other.json --auto-approve";
+    fleet.says(line, 1, "Held back 1 stack, because `orders` could not be planned.");
+    assert!(!fleet.run(&format!("{line} --keep-going")).1.contains("Held back"));
+}
