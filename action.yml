@@ -7,6 +7,14 @@ inputs:
     default: install
   kubeconfig:
     description: The text of a kubeconfig, for `plan`, `apply` and `drift`
+  recursive:
+    description: "`true` to include the subfolders of stacks/"
+  combine:
+    description: "`true` to post one comment for all stacks, for `plan`"
+  changed-since:
+    description: For `plan`, only plan the stacks that differ from this commit. Needs a checkout with `fetch-depth` 0
+  soak:
+    description: For `apply`, how long each wave must stay healthy before the next one starts, such as `10m`
   sha256:
     description: The checksum that the release archive must have. By default, the one that the release lists
   release:
@@ -48,6 +56,8 @@ runs:
       shell: bash
       id: plan
       env:
+        RECURSIVE: ${{ inputs.recursive == 'true' || '' }}
+        SINCE: ${{ inputs.changed-since }}
         CREDENTIALS: ${{ inputs.kubeconfig }}
       run: |
         umask 077
@@ -59,7 +69,7 @@ runs:
         # Plans that were committed to the branch must not be posted.
         rm -rf plans
         code=0
-        etcdctl-stack plan stacks/ --out plans/ || code=$?
+        etcdctl-stack plan stacks/ --out plans/ ${RECURSIVE:+--recursive} ${SINCE:+"--changed-since=$SINCE"} || code=$?
         echo "::$token::"
         echo "code=$code" >> "$GITHUB_OUTPUT"
     # GitHub Enterprise Server, whose API is at /api/v3, only supports v3 of this action. And github.com
@@ -77,16 +87,19 @@ runs:
       shell: bash
       env:
         GITHUB_TOKEN: ${{ github.token }}
+        RECURSIVE: ${{ inputs.recursive == 'true' || '' }}
+        COMBINE: ${{ inputs.combine == 'true' || '' }}
         HEAD: ${{ github.event.pull_request.head.sha }}
         BASE: ${{ github.event.pull_request.base.sha }}
         RUN_URL: ${{ github.server_url }}/${{ github.repository }}/actions/runs/${{ github.run_id }}
         ARTIFACT_URL: ${{ steps.upload.outputs.artifact-url }}
       run: |
-        if ! compgen -G 'plans/*' > /dev/null; then
+        if [ -z "$(find plans -name '*.json' -print -quit 2> /dev/null)" ]; then
           echo 'no plan was made'
           exit 0
         fi
-        etcdctl-stack comment plans/ --head "$HEAD" --base "$BASE" --run-url "$RUN_URL" ${ARTIFACT_URL:+--artifact-url "$ARTIFACT_URL"}
+        etcdctl-stack comment plans/ --head "$HEAD" --base "$BASE" --run-url "$RUN_URL" ${ARTIFACT_URL:+--artifact-url "$ARTIFACT_URL"} \
+          ${RECURSIVE:+--recursive} ${COMBINE:+--combine}
     # 1: an error. 3: the plan is blocked, or deletes data or causes downtime that nobody allowed yet.
     - name: Exit like the plan
       if: inputs.command == 'plan'
@@ -105,9 +118,11 @@ runs:
     - name: Plan against the recordings
       if: inputs.command == 'plan-offline'
       shell: bash
+      env:
+        RECURSIVE: ${{ inputs.recursive == 'true' || '' }}
       run: |
         code=0
-        etcdctl-stack plan stacks/ --against base/state/ --format markdown > "$RUNNER_TEMP/plan.md" || code=$?
+        etcdctl-stack plan stacks/ ${RECURSIVE:+--recursive} --against base/state/ --format markdown > "$RUNNER_TEMP/plan.md" || code=$?
         # GitHub drops summaries larger than 1 MiB.
         head -c 1000000 "$RUNNER_TEMP/plan.md" >> "$GITHUB_STEP_SUMMARY"
         exit "$code"
@@ -118,7 +133,8 @@ runs:
       env:
         GITHUB_TOKEN: ${{ github.token }}
         CREDENTIALS: ${{ inputs.kubeconfig }}
-        RUN_URL: ${{ github.server_url }}/${{ github.repository }}/actions/runs/${{ github.run_id }}
+        RECURSIVE: ${{ inputs.recursive == 'true' || '' }}
+        SOAK: ${{ inputs.soak }}
       run: |
         umask 077
         printf '%s' "$CREDENTIALS" > "$RUNNER_TEMP/kubeconfig"
@@ -126,29 +142,7 @@ runs:
         token=$(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')
         echo "::stop-commands::$token"
         failed=0
-        for file in stacks/*.toml; do
-          plan="$RUNNER_TEMP/$(basename "$file" .toml).json"
-          events="$plan.events"
-          code=0
-          etcdctl-stack plan "$file" --out "$plan" --detailed-exitcode || code=$?
-          case $code in
-            0) continue ;; # nothing to do
-            2) ;;          # changes
-            *) failed=1; continue ;;
-          esac
-          if ! digest=$(etcdctl-stack approved "$file"); then
-            failed=1
-            continue
-          fi
-          # Editing the comment would invalidate the approval. So an apply that stopped part way is
-          # reported by this job only, and the next run can resume it.
-          if etcdctl-stack apply "$file" --expect "$digest" --lock-timeout 10m --json | tee "$events"; then
-            etcdctl-stack comment "$plan" --events "$events" --run-url "$RUN_URL" || echo "no comment on $file"
-            etcdctl-stack record "$file" || echo "no recording of $file"
-          else
-            failed=1
-          fi
-        done
+        etcdctl-stack apply stacks/ --approved --lock-timeout 10m --record state/ ${RECURSIVE:+--recursive} ${SOAK:+"--soak=$SOAK"} || failed=1
         echo "::$token::"
         exit "$failed"
     # Plans for forks are made from these files: commit them to state/ with your next change.
@@ -163,6 +157,7 @@ runs:
       if: inputs.command == 'drift'
       shell: bash
       env:
+        RECURSIVE: ${{ inputs.recursive == 'true' || '' }}
         CREDENTIALS: ${{ inputs.kubeconfig }}
       run: |
         umask 077
@@ -171,7 +166,7 @@ runs:
         token=$(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')
         echo "::stop-commands::$token"
         code=0
-        etcdctl-stack plan stacks/ --drift || code=$?
+        etcdctl-stack plan stacks/ --drift ${RECURSIVE:+--recursive} || code=$?
         echo "::$token::"
         # 2: something drifted. 1: something could not be read.
         if [ "$code" -eq 2 ]; then

@@ -81,35 +81,9 @@ apply:
     - if: $CI_PIPELINE_SOURCE == "push" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
       changes: ["stacks/**/*"]
   script:
-    - |
-      export KUBECONFIG="$APPLY_KUBECONFIG"
-      set -o pipefail
-      work=$(mktemp -d)
-      failed=0
-      for file in stacks/*.toml; do
-        plan="$work/$(basename "$file" .toml).json"
-        events="$plan.events"
-        code=0
-        etcdctl-stack plan "$file" --out "$plan" --detailed-exitcode || code=$?
-        case $code in
-          0) continue ;; # nothing to do
-          2) ;;          # changes
-          *) failed=1; continue ;;
-        esac
-        if ! digest=$(etcdctl-stack approved "$file"); then
-          failed=1
-          continue
-        fi
-        # Editing the comment would invalidate the approval. So an apply that stopped part way is
-        # reported by this job only, and the next run can resume it.
-        if etcdctl-stack apply "$file" --expect "$digest" --lock-timeout 10m --json | tee "$events"; then
-          etcdctl-stack comment "$plan" --events "$events" --run-url "$CI_JOB_URL" || echo "no comment on $file"
-          etcdctl-stack record "$file" || echo "no recording of $file"
-        else
-          failed=1
-        fi
-      done
-      exit "$failed"
+    - export KUBECONFIG="$APPLY_KUBECONFIG"
+    # To resume after a failure, run the job again.
+    - etcdctl-stack apply stacks/ --approved --lock-timeout 10m --record state/
   # Plans for forks are made from these files: commit them to state/ with your next change.
   artifacts:
     when: always

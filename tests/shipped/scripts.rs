@@ -110,27 +110,19 @@ pub struct Ran {
     pub calls: Vec<Vec<String>>,
 }
 
-/// Writes its arguments down and ends as `CODE_<command>` says, in the case of
-/// one stack as `FAILS` says. A plan leaves a file, and an approval is printed.
+/// Writes its arguments down and ends as `CODE_<command>` says. A plan leaves its folder.
 const TOOL: &str = r#"#!/bin/bash
 printf '%s\0' "$@" end-of-call >> "$CALLS"
 code="CODE_$1"; code="${!code:-0}"
-[ -n "$FAILS" ] && [ "$FAILS" = "$1 $2" ] && code=3
-case $1 in
-  approved) if [ "$code" = 0 ]; then printf '%s\n' "$DIGEST"; fi ;;
-  plan)
-    while [ $# -gt 0 ]; do
-      if [ "$1" = --out ]; then case $2 in */) mkdir -p "$2" ;; *) echo '{}' > "$2" ;; esac; fi
-      shift
-    done ;;
-esac
+while [ $# -gt 0 ]; do
+  if [ "$1" = --out ]; then mkdir -p "$2"; fi
+  shift
+done
 exit "$code"
 "#;
 
 /// Stands for a download.
 const CURL: &str = "#!/bin/bash\nwhile [ $# -gt 0 ]; do [ \"$1\" = --output ] && cp \"$STUBS/archive\" \"$2\"; shift; done\n";
-
-pub const DIGEST: &str = "7f3a91c27f3a91c27f3a91c27f3a91c27f3a91c27f3a91c27f3a91c27f3a91c2";
 
 impl Runner {
     /// A checkout with these stack files.
@@ -183,7 +175,7 @@ impl Runner {
         let files = ["GITHUB_OUTPUT", "GITHUB_PATH", "GITHUB_STEP_SUMMARY"].map(|name| (name, name));
         bash.envs(own.into_iter().chain(files).map(|(name, file)| (name, self.path(file))));
         bash.env("GITHUB_ACTION_PATH", env!("CARGO_MANIFEST_DIR"));
-        bash.env("DIGEST", DIGEST).envs(env.iter().copied());
+        bash.envs(env.iter().copied());
         let output = bash.output().expect("bash is there");
         let said = [output.stdout, output.stderr].concat();
         Ran {

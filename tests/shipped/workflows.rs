@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use crate::{
     read,
-    scripts::{self, DIGEST, GITHUB, GITLAB, Ran, Runner, Script},
+    scripts::{self, GITHUB, GITLAB, Ran, Runner, Script},
 };
 
 const SHA: &str = "0123456789abcdef0123456789abcdef01234567";
@@ -18,6 +18,7 @@ fn usual(name: &str) -> String {
     match name {
         "HEAD" | "BASE" | "CI_COMMIT_SHA" | "CI_MERGE_REQUEST_DIFF_BASE_SHA" => SHA.to_owned(),
         "CODE" => "0".to_owned(),
+        "SOAK" => "10m".to_owned(),
         _ => URL.to_owned(),
     }
 }
@@ -49,12 +50,9 @@ fn our_program_takes_every_command_line_of_the_workflows() {
     let mut seen = Vec::new();
     for script in scripts::all() {
         let runner = Runner::new(&["orders.toml"]);
-        // 2 of `plan --detailed-exitcode` leads to an apply.
-        for code in ["0", "2"] {
-            seen.extend(run_with(&runner, &script, usual, &[("CODE_plan", code)]).calls);
-        }
+        seen.extend(run_with(&runner, &script, usual, &[]).calls);
     }
-    assert!(seen.len() > 20, "{seen:?}");
+    assert!(seen.len() >= 10, "{seen:?}");
     for call in seen {
         let mut tool = Command::new(env!("CARGO_BIN_EXE_etcdctl-stack"));
         let output = tool.args(&call).arg("--help").env_clear().output().expect("the tool starts");
@@ -117,37 +115,15 @@ fn the_action_refuses_an_unknown_command_and_a_missing_secret() {
 
 const APPLIES: [&str; 2] = ["github-apply.yaml apply: Apply", "gitlab-ci.yaml apply"];
 
+/// One command for all stacks, or waves would not hold.
 #[test]
-fn what_was_approved_is_applied_and_nothing_else() {
+fn only_what_was_approved_is_applied_and_a_failure_fails_the_job() {
     for name in APPLIES {
-        let runner = Runner::new(&["a.toml", "b.toml"]);
-        let ran = run(&runner, name, &[("CODE_plan", "2"), ("FAILS", "approved stacks/a.toml")]);
-        let applied: Vec<&Vec<String>> = ran.calls.iter().filter(|call| call[0] == "apply").collect();
-        assert_eq!(applied.len(), 1, "{name}: {:?}", ran.calls);
-        assert_eq!(applied[0][..4], ["apply", "stacks/b.toml", "--expect", DIGEST]);
-        assert_eq!(ran.code, 1, "a stack that is not approved fails the job");
-    }
-}
-
-#[test]
-fn nothing_is_asked_about_a_stack_that_is_as_its_file_wants() {
-    for name in APPLIES {
-        let ran = run(&Runner::new(&["a.toml"]), name, &[]);
-        assert_eq!((ran.code, commands(&ran)), (0, vec!["plan stacks/a.toml".to_owned()]), "{name}");
-    }
-}
-
-#[test]
-fn a_plan_that_cannot_be_applied_fails_the_job_and_keeps_no_other_from_it() {
-    for name in APPLIES {
-        let runner = Runner::new(&["a.toml", "b.toml"]);
-        let ran = run(&runner, name, &[("CODE_plan", "2"), ("FAILS", "plan stacks/a.toml")]);
-        let begun: Vec<String> = commands(&ran).into_iter().filter(|one| one.starts_with("apply")).collect();
-        assert_eq!((ran.code, begun), (1, vec!["apply stacks/b.toml".to_owned()]), "{name}");
-        // One that stops part way, too. Its comment stays, or its approval would end.
-        let ran = run(&runner, name, &[("CODE_plan", "2"), ("FAILS", "apply stacks/a.toml")]);
-        let comments = ran.calls.iter().filter(|call| call[0] == "comment").count();
-        assert_eq!((ran.code, comments), (1, 1), "{name}");
+        let runner = Runner::new(&["_shared.toml", "a.toml", "b.toml"]);
+        let ran = run(&runner, name, &[]);
+        assert_eq!((ran.code, ran.calls.len()), (0, 1), "{name}: {:?}", ran.calls);
+        assert_eq!(ran.calls[0][..3], ["apply", "stacks/", "--approved"]);
+        assert_ne!(run(&runner, name, &[("CODE_apply", "3")]).code, 0, "{name}");
     }
 }
 
@@ -173,7 +149,13 @@ fn enterprise_server_gets_its_comment_without_an_artifact() {
         }
     }
     let runner = Runner::new(&["a.toml"]);
-    let comment = || run(&runner, "github-plan.yaml plan: Comment", &[("ARTIFACT_URL", "")]);
+    let comment = || {
+        run(
+            &runner,
+            "github-plan.yaml plan: Comment",
+            &[("ARTIFACT_URL", ""), ("RECURSIVE", ""), ("COMBINE", "")],
+        )
+    };
     assert_eq!(comment().calls, [["comment", "plans/", "--head", SHA, "--base", SHA, "--run-url", URL]]);
     fs::remove_dir_all(runner.path("work/plans")).expect("a folder of ours");
     let ran = comment();
