@@ -65,6 +65,7 @@ mod scheduled;
 #[expect(dead_code, reason = "the tests of comments use the rest")]
 mod server;
 mod several;
+mod synced;
 mod terminal;
 mod tls;
 mod transfers;
