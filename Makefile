@@ -86,14 +86,16 @@ test-all: named
 soak: named
 	tests/run soak
 
+# For 500 stacks.
+bench: export VOLUMES ?= 172
 bench: named release cluster-up
 	tests/cluster/enter tests/bench/plan $(CARGO_TARGET_DIR)/release/etcdctl-stack
-	tests/cluster/enter tests/bench/many $(CARGO_TARGET_DIR)/release/etcdctl-stack
 	tests/cluster/enter tests/bench/waits $(CARGO_TARGET_DIR)/release/etcdctl-stack
 	tests/bench/memory
 	tests/cluster/load-tool release
 	tests/cluster/enter tests/bench/snapshots $(CARGO_TARGET_DIR)/release/etcdctl-stack
 	tests/cluster/enter tests/bench/guard $(CARGO_TARGET_DIR)/release/etcdctl-stack
+	tests/cluster/enter tests/bench/many $(CARGO_TARGET_DIR)/release/etcdctl-stack
 
 pictures:
 	tests/pictures/take
