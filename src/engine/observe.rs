@@ -61,7 +61,8 @@ impl Planned {
 
     /// The desired state with the defaults of this release, if the plan restarts every member.
     fn renewed(&self, stack: &Stack, intent: &Intent) -> Option<Desired> {
-        new_defaults::renewed(&desired(stack), &self.desired, &self.plan, &self.observed.live, intent)
+        let wanted = (!self.desired.waiting.is_empty()).then(|| desired(stack))?;
+        new_defaults::renewed(&wanted, &self.desired, &self.plan, &self.observed.live, intent)
     }
 }
 

@@ -1,6 +1,7 @@
 //! JSON that is the same bytes for the same value: keys sorted, no spaces that
 //! nobody asked for. The model holds no floats, whose spelling would differ.
 
+use serde::{Serialize, Serializer};
 use serde_json::Value;
 use sha2::{Digest as _, Sha256};
 
@@ -28,7 +29,24 @@ pub fn canonical(value: &Value) -> Value {
 /// SHA-256 of the value as canonical JSON without spaces, 64 hexadecimal
 /// digits.
 pub fn sha256(value: &Value) -> String {
-    sha256_of_text(&canonical(value).to_string())
+    hex(&Sha256::digest(serde_json::to_vec(&Sorted(value)).expect("a value is JSON")))
+}
+
+/// Serializes like [`canonical`], without a copy.
+struct Sorted<'a>(&'a Value);
+
+impl Serialize for Sorted<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        match self.0 {
+            Value::Object(fields) => {
+                let mut sorted: Vec<_> = fields.iter().collect();
+                sorted.sort_by_key(|(key, _)| *key);
+                serializer.collect_map(sorted.into_iter().map(|(key, value)| (key, Sorted(value))))
+            }
+            Value::Array(items) => serializer.collect_seq(items.iter().map(Sorted)),
+            other => other.serialize(serializer),
+        }
+    }
 }
 
 /// SHA-256 of a text as it is, 64 hexadecimal digits: what `sha256sum` prints.

@@ -10,7 +10,7 @@
 //! shown           spec.containers[name="etcd"].image
 //! ```
 
-use std::{collections::BTreeMap, fmt};
+use std::{collections::BTreeMap, fmt, sync::Arc};
 
 use serde_json::{Map, Value};
 
@@ -23,15 +23,15 @@ pub mod takeover;
 /// The name of our field manager.
 pub const OURS: &str = "etcdctl-stack";
 
-/// One step of a path.
+/// One step of a path. Paths share their steps: an object has hundreds, and a plan reads them often.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Part {
     /// A field of an object, or a key of a map.
-    Field(String),
+    Field(Arc<str>),
     /// The list item whose keys have these values, as JSON.
-    Item(BTreeMap<String, String>),
+    Item(Arc<BTreeMap<String, String>>),
     /// The item of a set that is this value, as JSON.
-    Member(String),
+    Member(Arc<str>),
     /// The item at this position.
     Place(usize),
 }
@@ -114,19 +114,21 @@ pub fn owners(body: &Value) -> Vec<Owner> {
 /// Every field of one manager: leaves, and list items that it added.
 fn fields(set: &Value) -> Vec<Path> {
     let mut found = Vec::new();
-    collect(set, &Path::default(), &mut found);
+    collect(set, &mut Path::default(), &mut found);
     found.sort();
     found
 }
 
-fn collect(set: &Value, at: &Path, found: &mut Vec<Path>) {
+fn collect(set: &Value, at: &mut Path, found: &mut Vec<Path>) {
     let Some(children) = set.as_object() else { return };
     if (children.is_empty() || children.contains_key(".")) && !at.0.is_empty() {
         found.push(at.clone());
     }
     for (key, below) in children {
         if let Some(part) = part(key) {
-            collect(below, &at.child(part), found);
+            at.0.push(part);
+            collect(below, at, found);
+            at.0.pop();
         }
     }
 }
@@ -136,12 +138,14 @@ fn collect(set: &Value, at: &Path, found: &mut Vec<Path>) {
 fn part(key: &str) -> Option<Part> {
     let (kind, rest) = key.split_once(':')?;
     match kind {
-        "f" => Some(Part::Field(rest.to_owned())),
+        "f" => Some(Part::Field(rest.into())),
         "k" => {
             let keys: Map<String, Value> = serde_json::from_str(rest).ok()?;
-            Some(Part::Item(keys.iter().map(|(key, value)| (key.clone(), value.to_string())).collect()))
+            Some(Part::Item(Arc::new(
+                keys.into_iter().map(|(key, value)| (key, value.to_string())).collect(),
+            )))
         }
-        "v" => Some(Part::Member(rest.to_owned())),
+        "v" => Some(Part::Member(rest.into())),
         "i" => rest.parse().ok().map(Part::Place),
         _ => None,
     }
@@ -150,11 +154,7 @@ fn part(key: &str) -> Option<Part> {
 impl Path {
     /// The path with these field names, such as `spec.replicas`.
     pub fn of(fields: &[&str]) -> Path {
-        Path(fields.iter().map(|field| Part::Field((*field).to_owned())).collect())
-    }
-
-    fn child(&self, part: Part) -> Path {
-        Path(self.0.iter().cloned().chain([part]).collect())
+        Path(fields.iter().map(|field| Part::Field((*field).into())).collect())
     }
 
     /// Whether this is the other field or below it.
@@ -176,28 +176,20 @@ impl Path {
     /// Its parts as strings to match: a list item is its key in brackets, such as
     /// `[etcd]`.
     pub fn words(&self) -> Vec<String> {
-        let bare = |value: &String| serde_json::from_str(value).unwrap_or_else(|_| value.clone());
-        let word = |part: &Part| match part {
-            Part::Field(name) => name.clone(),
-            Part::Item(keys) => {
-                let keys: Vec<String> = keys
-                    .get("name")
-                    .map_or_else(|| keys.values().map(bare).collect(), |name| vec![bare(name)]);
-                format!("[{}]", keys.join(","))
-            }
-            Part::Member(value) => format!("[{}]", bare(value)),
-            Part::Place(index) => format!("[{index}]"),
-        };
-        self.0.iter().map(word).collect()
+        self.0.iter().map(Part::word).collect()
+    }
+
+    /// The last of its [words](Path::words).
+    pub fn last_word(&self) -> Option<String> {
+        self.0.last().map(Part::word)
     }
 
     /// Its parts as JSON: a list item is an object with the keys that identify
     /// it.
     pub fn keys(&self) -> Vec<Value> {
-        let parsed =
-            |text: &String| serde_json::from_str(text).unwrap_or_else(|_| Value::from(text.as_str()));
+        let parsed = |text: &str| serde_json::from_str(text).unwrap_or_else(|_| Value::from(text));
         let key = |part: &Part| match part {
-            Part::Field(name) => Value::from(name.as_str()),
+            Part::Field(name) => Value::from(&**name),
             Part::Item(keys) => keys.iter().map(|(key, value)| (key.clone(), parsed(value))).collect(),
             Part::Member(value) => [("value".to_owned(), parsed(value))].into_iter().collect(),
             Part::Place(index) => Value::from(*index),
@@ -223,7 +215,7 @@ impl Path {
                 _ => value.as_array()?.iter().position(|item| part.identifies_item(item))?.to_string(),
             };
             value = part.of(value)?;
-            pointer = format!("{pointer}/{token}");
+            pointer.extend(["/", &token]);
         }
         Some(pointer)
     }
@@ -238,7 +230,7 @@ impl Path {
         };
         let child = match body {
             Value::Object(fields) => match first {
-                Part::Field(name) => fields.get_mut(name),
+                Part::Field(name) => fields.get_mut(&**name),
                 _ => None,
             },
             Value::Array(items) => position(items).and_then(|index| items.get_mut(index)),
@@ -258,7 +250,7 @@ impl Path {
             }
         }
         match (body, first) {
-            (Value::Object(fields), Part::Field(name)) => drop(fields.remove(name)),
+            (Value::Object(fields), Part::Field(name)) => drop(fields.remove(&**name)),
             (Value::Array(items), _) => {
                 if let Some(index) = position(items) {
                     items.remove(index);
@@ -270,10 +262,24 @@ impl Path {
 }
 
 impl Part {
+    fn word(&self) -> String {
+        let bare = |value: &str| serde_json::from_str(value).unwrap_or_else(|_| value.to_owned());
+        match self {
+            Part::Field(name) => name.to_string(),
+            Part::Item(keys) => {
+                let all = || keys.values().map(|value| bare(value)).collect();
+                let keys: Vec<String> = keys.get("name").map_or_else(all, |name| vec![bare(name)]);
+                format!("[{}]", keys.join(","))
+            }
+            Part::Member(value) => format!("[{}]", bare(value)),
+            Part::Place(index) => format!("[{index}]"),
+        }
+    }
+
     /// The value of this part.
     fn of<'a>(&self, value: &'a Value) -> Option<&'a Value> {
         match self {
-            Part::Field(name) => value.get(name),
+            Part::Field(name) => value.get(&**name),
             Part::Item(_) | Part::Member(_) => {
                 value.as_array()?.iter().find(|item| self.identifies_item(item))
             }
@@ -296,6 +302,14 @@ impl Part {
 }
 
 fn is_written(value: &Value, json: &str) -> bool {
+    // Most keys are names, which JSON writes as they are.
+    let name = json
+        .strip_prefix('"')
+        .and_then(|rest| rest.strip_suffix('"'))
+        .filter(|name| !name.contains(['\\', '"']));
+    if let Some((name, text)) = name.zip(value.as_str()) {
+        return name == text;
+    }
     let written = value.to_string();
     written == json
 }

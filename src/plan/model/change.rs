@@ -4,7 +4,10 @@
 //! is left is a real difference. List items are matched by the key that names them,
 //! command line arguments by their flag.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    borrow::Cow,
+    collections::{BTreeMap, BTreeSet},
+};
 
 use serde_json::{Value, json};
 
@@ -54,6 +57,9 @@ pub struct Part {
 
 /// Every field that differs, sorted by path.
 pub fn differences(before: &Value, after: &Value) -> Vec<Difference> {
+    if before == after {
+        return Vec::new();
+    }
     let whole = |body: &Value| Part { pointer: String::new(), value: stable(body) };
     let mut found = Vec::new();
     compare("", Some(whole(before)), Some(whole(after)), &mut found);
@@ -110,10 +116,9 @@ fn missing(path: &str, owned: &Value, stored: &Value) -> Option<String> {
     if owned == stored {
         return None;
     }
-    let part = |value: &Value| Part { pointer: String::new(), value: value.clone() };
-    match (named(path, &part(owned)), named(path, &part(stored))) {
-        (Some(owned), Some(stored)) => owned.iter().find_map(|(name, part)| {
-            missing(name, &part.value, stored.get(name).map_or(&Value::Null, |stored| &stored.value))
+    match (children(path, owned), children(path, stored)) {
+        (Some(owned), Some(stored)) => owned.iter().find_map(|(name, (_, value))| {
+            missing(name, value, stored.get(name).map_or(&Value::Null, |(_, stored)| stored))
         }),
         // Items without a name are compared by position.
         _ if let (Some(owned), Some(stored)) = (owned.as_array(), stored.as_array())
@@ -148,23 +153,30 @@ fn compare(path: &str, before: Option<Part>, after: Option<Part>, found: &mut Ve
 
 /// The named parts of a value by full path; `None` if it has none.
 fn named(path: &str, whole: &Part) -> Option<BTreeMap<String, Part>> {
-    let pointer = |token: &str| format!("{}/{token}", whole.pointer);
-    match &whole.value {
-        Value::Object(fields) if !fields.is_empty() => {
-            let part = |(key, value): (&String, &Value)| {
-                let pointer = pointer(&token(key));
-                (join(path, key), Part { pointer, value: value.clone() })
-            };
-            Some(fields.iter().map(part).collect())
-        }
+    let part = |(name, (at, value)): (String, Child<'_>)| {
+        (name, Part { pointer: format!("{}/{}", whole.pointer, token(&at)), value: value.into_owned() })
+    };
+    Some(children(path, &whole.value)?.into_iter().map(part).collect())
+}
+
+/// The key or the position of a part, and its value.
+type Child<'a> = (Cow<'a, str>, Cow<'a, Value>);
+
+/// The same without copies.
+fn children<'a>(path: &str, whole: &'a Value) -> Option<BTreeMap<String, Child<'a>>> {
+    match whole {
+        Value::Object(fields) if !fields.is_empty() => Some(
+            fields.iter().map(|(key, value)| (join(path, key), (key.into(), Cow::Borrowed(value)))).collect(),
+        ),
         Value::Array(items) if !items.is_empty() => {
-            let part = |(index, item): (usize, &Value)| {
+            let child = |(index, item): (usize, &'a Value)| {
                 let (name, value) = item_name(item)?;
-                Some((format!("{path}[{name}]"), Part { pointer: pointer(&index.to_string()), value }))
+                Some((format!("{path}[{name}]"), (index.to_string().into(), value)))
             };
-            let parts: BTreeMap<String, Part> = items.iter().enumerate().map(part).collect::<Option<_>>()?;
+            let all: BTreeMap<String, Child<'_>> =
+                items.iter().enumerate().map(child).collect::<Option<_>>()?;
             // Items with the same name can only be told apart by position.
-            (parts.len() == items.len()).then_some(parts)
+            (all.len() == items.len()).then_some(all)
         }
         _ => None,
     }
@@ -181,13 +193,13 @@ fn join(path: &str, key: &str) -> String {
 /// What names a list item: the merge key in Kubernetes' own lists, or the flag of a
 /// command line argument, whose value is then the item.
 /// <https://kubernetes.io/docs/reference/using-api/server-side-apply/#merge-strategy>
-fn item_name(item: &Value) -> Option<(String, Value)> {
+fn item_name(item: &Value) -> Option<(String, Cow<'_, Value>)> {
     if let Some(flag) = item.as_str() {
         let (name, value) = flag.strip_prefix("--")?.split_once('=')?;
-        return Some((format!("--{name}"), json!(value)));
+        return Some((format!("--{name}"), Cow::Owned(json!(value))));
     }
     let key = KEYS.iter().find_map(|key| item.get(key)).or_else(|| item.pointer("/metadata/name"))?;
-    Some((words(key), item.clone()))
+    Some((words(key), Cow::Borrowed(item)))
 }
 
 /// Keys that name items in Kubernetes' own lists, the most telling first.

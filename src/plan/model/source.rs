@@ -4,6 +4,8 @@
 //! The server's answer says who owns each field. What admission adds and what the server
 //! fills in have no owner; a table of defaults tells them apart.
 
+use std::cell::LazyCell;
+
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -62,7 +64,7 @@ pub struct Sides<'a> {
 /// Every field that differs, with who caused it.
 pub fn differences(sides: &Sides<'_>) -> Vec<FieldChange> {
     let Sides { before, after, .. } = sides;
-    let owners = (Owned::of(before), Owned::of(after));
+    let owners = LazyCell::new(|| (Owned::of(before), Owned::of(after)));
     let found = change::differences(before, after).into_iter();
     found.map(|one| sides.with_source(one, &owners)).collect()
 }

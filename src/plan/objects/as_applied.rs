@@ -24,7 +24,11 @@ use crate::{
 /// What the API server would say about every object, if that is known for all of them.
 pub fn as_applied(desired: &Desired, live: &Live) -> Option<BTreeMap<ObjectKey, Proposal>> {
     let answer = |sent: Object| Some((sent.key.clone(), answer(&sent, live)?));
-    questions(desired, live).into_iter().map(answer).collect()
+    // A cluster that sleeps has fewer pods than members, but is not about to get one.
+    let is_next = |sent: &Object| matches!(sent.key.kind, Kind::Pod | Kind::PersistentVolumeClaim);
+    let asked =
+        questions(desired, live).into_iter().filter(|sent| !(desired.stack.hibernate && is_next(sent)));
+    asked.map(answer).collect()
 }
 
 /// Whether the members' own Secret was last written before any of their pods was created. They have

@@ -89,11 +89,10 @@ fn grows(desired: &Desired, set: &Object) -> bool {
 }
 
 fn has_another_template(desired: &Desired, set: &Object) -> bool {
-    let template = |object: &Object| object.body["spec"]["template"].clone();
     let (wanted, within) = (&desired.stateful_set, Path::of(&["spec", "template"]));
     let owners = field::owners(&set.body);
     let mut ours = owners.iter().filter(|owner| owner.is_us()).flat_map(Owner::leaves);
     // Something is added or changed, or something is removed.
-    change::broken_at(&template(wanted), &template(set)).is_some()
+    !change::is_kept(&wanted.body["spec"]["template"], &set.body["spec"]["template"])
         || ours.any(|path| path.is_within(&within) && !is_still_wanted(path, wanted, set))
 }

@@ -6,7 +6,7 @@ use crate::value::{field::Path, object::Object};
 
 /// Whether the field is still wanted, with the value that it has.
 pub fn is_still_wanted(path: &Path, wanted: &Object, live: &Object) -> bool {
-    let name = path.words().pop().unwrap_or_default();
+    let name = path.last_word().unwrap_or_default();
     path.get(&wanted.body)
         .zip(path.get(&live.body))
         .is_some_and(|(sent, stored)| is_same(&name, sent, stored))

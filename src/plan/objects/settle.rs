@@ -1,6 +1,6 @@
 //! The desired state, adjusted to what a live cluster keeps.
 
-use std::collections::BTreeSet;
+use std::{cell::LazyCell, collections::BTreeSet};
 
 use serde_json::Value;
 
@@ -21,7 +21,7 @@ use crate::{
 /// version or a size that the file does not name. Fields that are left to other managers are not ours to set;
 /// quantities are spelled as on the server; and objects that the server does not know are left out.
 pub fn settle(desired: &Desired, live: &Live) -> Desired {
-    let wanted = with_running_version(&with_live_size(desired, live), live);
+    let wanted = with_running_version(with_live_size(desired, live), live);
     let kept = match running_template(desired, live) {
         Some(template) => with_defaults_of(wanted, template),
         None => wanted,
@@ -31,7 +31,7 @@ pub fn settle(desired: &Desired, live: &Live) -> Desired {
 
 /// The same with the defaults of this release, for members that all restart anyway.
 pub fn settle_with_new_defaults(desired: &Desired, live: &Live) -> Desired {
-    with_live_fields(with_running_version(&with_live_size(desired, live), live), live)
+    with_live_fields(with_running_version(with_live_size(desired, live), live), live)
 }
 
 /// The pod template that this tool gave the members. If the StatefulSet is gone, its pods tell.
@@ -69,11 +69,11 @@ fn with_live_fields(mut settled: Desired, live: &Live) -> Desired {
 /// Someone may have protected the stack's objects before this tool did, with other options. These
 /// are left to them, unless the stack file names the annotation.
 fn leave_protection(object: &mut Object, live: &Object) {
-    let owners = field::owners(&live.body);
+    let owners = LazyCell::new(|| field::owners(&live.body));
     for (name, ours) in PROTECTION.into_iter().filter(|_| live.label(STACK_LABEL).is_some()) {
         let path = Path::of(&["metadata", "annotations", name]);
-        let is_theirs = owners.iter().any(|owner| !owner.is_us() && owner.fields.contains(&path));
-        if is_theirs && object.annotation(name) == Some(ours) && live.annotation(name) != Some(ours) {
+        let is_theirs = || owners.iter().any(|owner| !owner.is_us() && owner.fields.contains(&path));
+        if object.annotation(name) == Some(ours) && live.annotation(name) != Some(ours) && is_theirs() {
             path.remove(&mut object.body);
         }
     }
@@ -81,7 +81,7 @@ fn leave_protection(object: &mut Object, live: &Object) {
 
 /// Removes from an object what is left to other managers.
 fn leave(tolerate: &BTreeSet<Owned>, object: &mut Object, live: &Object) {
-    let owners = field::owners(&live.body);
+    let owners = LazyCell::new(|| field::owners(&live.body));
     for one in tolerate.iter().filter(|one| one.is_of(&object.key)) {
         let owner = owners.iter().filter(|owner| owner.manager == one.manager && !owner.is_us());
         let path = owner.flat_map(|owner| &owner.fields).find(|path| path.is_shown_as(&one.field));
@@ -107,9 +107,9 @@ pub fn left(desired: &Desired, live: &Object) -> Vec<Owned> {
     desired.stack.ownership.tolerate.iter().filter(is_left).cloned().collect()
 }
 
-fn with_running_version(desired: &Desired, live: &Live) -> Desired {
+fn with_running_version(desired: Desired, live: &Live) -> Desired {
     let stack = &desired.stack;
-    match running_version(desired, live).map(Version::usable) {
+    match running_version(&desired, live).map(Version::usable) {
         Some(version) if !stack.version_pinned && version != stack.version => {
             let mut stack = stack.clone();
             if stack.image.tag == format!("v{}", stack.version) {
@@ -118,6 +118,6 @@ fn with_running_version(desired: &Desired, live: &Live) -> Desired {
             stack.version = version;
             desired::desired(&stack)
         }
-        _ => desired.clone(),
+        _ => desired,
     }
 }

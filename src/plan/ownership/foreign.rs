@@ -12,7 +12,7 @@
 //! balancer.
 //! <https://kubernetes.io/docs/tasks/access-application-cluster/create-external-load-balancer/#garbage-collecting-load-balancers>
 
-use std::collections::BTreeSet;
+use std::{cell::LazyCell, collections::BTreeSet};
 
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -93,7 +93,7 @@ pub fn foreign(desired: &Desired, live: &Live) -> Vec<Foreign> {
 fn foreign_fields_of(desired: &Desired, sent: &Object, live: &Object) -> Vec<Foreign> {
     let owners = field::owners(&live.body);
     let (ours, others): (Vec<&Owner>, Vec<&Owner>) = owners.iter().partition(|owner| owner.manager == OURS);
-    let ours = Ours::of(&ours);
+    let ours = LazyCell::new(|| Ours::of(&ours));
     let others = others.into_iter().filter(|owner| owner.subresource.as_deref() != Some("status"));
     let added = |owner: &'_ Owner| {
         let whole = owner.leaves().filter(|path| !ours.have(path)).map(|path| ours.rolled_up(owner, path));
