@@ -49,7 +49,7 @@ pub use import::from_values::{
 pub use import::starter::starter;
 pub use places::{Place, Places, Position};
 pub use schema::schema;
-pub use shared::{Extended, Shared, Unusable, is_shared, parse_extended};
+pub use shared::{Extended, Shared, Unusable, is_shared, may_have_wave, parse_extended};
 
 /// A stack file without errors.
 #[derive(Clone, Debug)]

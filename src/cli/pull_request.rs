@@ -44,6 +44,8 @@ pub struct Place {
     token: Option<Token>,
     /// The push that started the job, if it may have merged several requests.
     push: Option<Push>,
+    /// The request that `commit` was merged by, once that was asked.
+    merged: Option<Option<u64>>,
 }
 
 type Environment<'a> = &'a dyn Fn(&str) -> Option<String>;
@@ -122,24 +124,29 @@ impl Place {
     }
 
     /// The number of the request: the one that is known, or else the last one in the job's push
-    /// that changed the stack file, or else the one that the job's commit was merged by.
+    /// that changed one of these files, or else the one that the job's commit was merged by.
     pub async fn resolve(
         &mut self,
         forge: &mut Forge,
-        file: Option<&str>,
+        files: &[String],
         output: &Output,
     ) -> Result<u64, Exit> {
         let help = "pass its number with --number";
-        let known = match (self.number, &mut self.push, &*forge, file) {
-            (None, Some(push), Forge::GitHub(forge), Some(file)) => {
-                push.changed(forge, file).await.map_err(|error| failed(&error, output))?
+        let known = match (self.number, &mut self.push, &*forge) {
+            (None, Some(push), Forge::GitHub(forge)) if !files.is_empty() => {
+                push.changed(forge, files).await.map_err(|error| failed(&error, output))?
             }
             (number, ..) => number,
         };
         let number = match (known, &self.commit) {
             (Some(number), _) => number,
             (None, Some(commit)) => {
-                let found = forge.merged(commit).await.map_err(|error| failed(&error, output))?;
+                let found = match self.merged {
+                    Some(found) => found,
+                    None => *self
+                        .merged
+                        .insert(forge.merged(commit).await.map_err(|error| failed(&error, output))?),
+                };
                 let none = || {
                     format!(
                         "cannot tell which pull request this is: none, or more than one, was merged as {commit}"
@@ -199,6 +206,7 @@ fn github(env: Environment<'_>, event: &Value) -> Result<Place, (String, String)
         is_read_only: is_fork || env("GITHUB_ACTOR").is_some_and(|actor| actor == "dependabot[bot]"),
         token: token(env("GITHUB_TOKEN").or_else(|| env("GH_TOKEN")))?,
         push: env("GITHUB_SHA").and_then(|commit| Push::of(event, &commit)),
+        merged: None,
         repository,
     })
 }
@@ -218,6 +226,7 @@ fn gitlab(env: Environment<'_>) -> Result<Place, (String, String)> {
         attempt: 1,
         token: token(env("GITLAB_TOKEN"))?,
         push: None,
+        merged: None,
     })
 }
 

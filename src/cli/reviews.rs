@@ -42,11 +42,12 @@ impl Reviews {
         Ok(Reviews { place, forge, me, requests: BTreeMap::new(), comments: BTreeMap::new() })
     }
 
-    /// The approved digest of a stack file. Prints who approved it, or why nobody did.
-    pub async fn digest(&mut self, file: &str, output: &Output) -> Result<Option<String>, Exit> {
+    /// The approved digest of a stack file, which is followed by its shared files. Prints who approved it,
+    /// or why nobody did.
+    pub async fn digest(&mut self, files: &[String], output: &Output) -> Result<Option<String>, Exit> {
         let Reviews { place, forge, me, requests, comments } = self;
         let failed = |error| failed(&error, output);
-        let number = place.resolve(forge, Some(file), output).await?;
+        let (file, number) = (&files[0], place.resolve(forge, files, output).await?);
         let (request, notes, reviews) = match requests.entry(number) {
             Entry::Occupied(read) => read.into_mut(),
             Entry::Vacant(unread) => unread.insert((
@@ -75,8 +76,7 @@ impl Reviews {
     pub async fn mark(mut self, applied: &[Saved], unchanged: &[String], output: &Output) {
         for ((number, name), marker) in self.comments {
             let done = || applied.iter().map(|one| &one.file).chain(unchanged);
-            let is_open =
-                |one: &Mentioned| one.plan.is_some() && !done().any(|file| is_same_file(file, &one.file));
+            let is_open = |one: &Mentioned| !done().any(|file| is_same_file(file, &one.file));
             let is_in_it =
                 |saved: &&Saved| marker.stacks.iter().any(|one| is_same_file(&one.file, &saved.file));
             let plans: Vec<&Saved> = applied.iter().filter(is_in_it).collect();

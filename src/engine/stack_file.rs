@@ -96,6 +96,12 @@ pub(crate) fn extended(file: &str, text: &str) -> Result<Extended, Findings> {
     parse_extended(file, text, |path| shared::read(Path::new(file), path))
 }
 
+/// Whether a file that cannot be used may be meant to have a wave.
+pub(crate) fn may_have_wave(file: &Path) -> bool {
+    let text = input::peek(file, limit::STACK_FILE).unwrap_or_default();
+    crate::stack::may_have_wave(&text, |path| shared::read(file, path))
+}
+
 /// Whether a file in a folder of stacks counts as one.
 pub(crate) fn is_stack_file(path: &Path) -> bool {
     path.extension().is_some_and(|extension| extension == "toml") && !is_shared_file(path)

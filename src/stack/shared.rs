@@ -67,6 +67,22 @@ pub fn is_shared(file_name: &str, text: impl FnOnce() -> Option<String>) -> bool
     has_shared_name(file_name) && !text().is_some_and(has_name)
 }
 
+/// Whether a file that has mistakes may be meant to have a wave, of its own or from a shared file.
+pub fn may_have_wave(text: &str, read: impl Fn(&str) -> Result<Shared, Unusable>) -> bool {
+    let says_so = |text: &str| {
+        let (_, finder) = walk::walk("", text);
+        let mut keys = finder.places.keys.keys().filter_map(|key| key.strip_prefix("stack."));
+        // A syntax error can hide keys.
+        let is_key = |line: &str| ["wave", "stack.wave"].iter().any(|key| line.trim_start().starts_with(key));
+        keys.any(|key| walk::nearest(key, &["wave"]).is_some()) || text.lines().any(is_key)
+    };
+    let (tree, finder) = walk::walk("", text);
+    let mut paths = tree["extends"].as_array().into_iter().flatten().filter_map(Value::as_str);
+    let may_give =
+        |path: &str| is_well_named(path).and_then(|()| read(path)).map_or(true, |one| says_so(&one.text));
+    says_so(text) || finder.given("extends") && !tree["extends"].is_array() || paths.any(may_give)
+}
+
 fn has_shared_name(file_name: &str) -> bool {
     file_name.starts_with('_') && file_name.ends_with(".toml")
 }

@@ -247,6 +247,21 @@ fn a_branch_selects_the_stacks_whose_file_or_meaning_it_changes() {
 }
 
 #[test]
+fn a_link_that_leads_elsewhere_is_a_change_and_a_skipped_stack_keeps_no_plan() {
+    let fleet = Fleet::new();
+    let link = |to: &str| std::os::unix::fs::symlink(to, fleet.path().join("stacks/live")).expect("a link");
+    link("eu");
+    fleet.commit();
+    fleet.write("plans/orders.json", "{}");
+    let line = "plan stacks/live --against nowhere --changed-since main --out plans";
+    fleet.says(line, 0, "Skipped 1 stack ");
+    assert!(!fleet.path().join("plans/orders.json").exists());
+    fs::remove_file(fleet.path().join("stacks/live")).expect("it is there");
+    link("us");
+    fleet.says(line, 1, "Skipped 0 stacks");
+}
+
+#[test]
 fn a_deleted_file_is_reported_and_a_missing_history_is_an_error() {
     let fleet = Fleet::new();
     fleet.stack("us/search", "");
@@ -257,6 +272,8 @@ fn a_deleted_file_is_reported_and_a_missing_history_is_an_error() {
     let said =
         fleet.says(line, 1, "`stacks/us/search.toml` was deleted, but that does not delete stack `search`");
     assert_eq!(said.matches("was deleted").count(), 1, "{said}");
+    fleet.git(&["rm", "stacks/eu/orders.toml"]);
+    fleet.says("plan stacks/eu --changed-since main", 0, "`stacks/eu/orders.toml` was deleted");
     fleet.says("plan stacks -R --changed-since nothing", 1, "there is no such commit or branch");
     fleet.git(&["clone", "--depth=1", &format!("file://{}", fleet.path().display()), "shallow"]);
     fleet.says("plan shallow/stacks -R --changed-since main", 1, "this is a shallow clone");
@@ -273,4 +290,24 @@ fn a_mistake_in_the_file_of_the_canary_holds_all_others_back() {
     let line = "apply stacks/eu other.json --auto-approve";
     fleet.says(line, 1, "Held back 1 stack, because `orders` could not be planned.");
     assert!(!fleet.run(&format!("{line} --keep-going")).1.contains("Held back"));
+}
+
+#[test]
+fn without_waves_a_mistake_or_a_missing_plan_holds_nothing_back() {
+    let fleet = Fleet::new();
+    fleet.says("plan stacks -R --out plans", 1, "2 with errors");
+    let (_, said) = fleet.run("apply plans -R");
+    assert_eq!(said.matches("contains no plan").count(), 2, "{said}");
+    fs::copy(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/saved/1.4.json"), fleet.path().join("other.json"))
+        .expect("copied");
+    for (rest, holds) in
+        [("annotations = { sync-wave = 1 }\n", false), ("wav = 1\n", true), ("[x\nwave = 1\n", true)]
+    {
+        fleet.stack("eu/orders", rest);
+        assert_eq!(
+            fleet.run("apply stacks/eu other.json --auto-approve").1.contains("Held back"),
+            holds,
+            "{rest}"
+        );
+    }
 }

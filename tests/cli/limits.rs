@@ -243,7 +243,11 @@ const SAFE: [(&str, &str, &str); 6] = [
     ("src/cli/commands/image.rs", "fs::read(", "the running program"),
     ("src/backup/image/libraries.rs", "fs::read(", "the libraries of the running program"),
     ("src/backup/image/libraries.rs", ".output()", "a line for each of those libraries"),
-    ("src/cli/commands/apply/several/process.rs", "BufReader", "the output of this same program, line by line"),
+    (
+        "src/cli/commands/apply/several/process.rs",
+        "BufReader",
+        "the output of this same program, line by line",
+    ),
     ("src/clients/kubernetes/connect/kubeconfig.rs", "read_from(", "after `input::screen`"),
     ("src/backup/bucket.rs", ".bytes().await", "limited in `bucket::replies`"),
 ];

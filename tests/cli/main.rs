@@ -227,7 +227,12 @@ fn many_stacks_run_the_credential_plugin_no_more_often_than_one() {
     fs::write(folder.path().join("other.toml"), "[stack]\nname = \"b\"\nnamespace = \"b\"\n")
         .expect("written");
     let output = run(folder.path(), &["plan", "good.toml", "other.toml", "--kubeconfig", "kubeconfig"]);
-    assert_eq!(one_line(&err(&output)).matches("2 stacks: cannot reach the API server").count(), 1, "{}", err(&output));
+    assert_eq!(
+        one_line(&err(&output)).matches("2 stacks: cannot reach the API server").count(),
+        1,
+        "{}",
+        err(&output)
+    );
     assert_eq!(fs::read_to_string(folder.path().join("runs")).expect("it ran"), "ran\n");
 }
 

@@ -111,16 +111,21 @@ fn one_name_in_two_clusters_is_two_stacks_and_a_cluster_that_is_gone_fails_only_
     fleet
         .env
         .push(("KUBECONFIG", format!("{}:stacks/second.yaml", std::env::var("KUBECONFIG").expect("set"))));
-    // It has a node on paper, where no pod ever starts.
+    // It has a node and a class on paper, but no pod ever starts there.
     let mut node = kubectl(&["get", "node", "node-1", "-o", "json"]).expect(0).json();
     node["metadata"] = json!({ "name": "paper", "labels": node["metadata"]["labels"] });
     node["spec"] = json!({});
-    fleet.write("node.json", &node.to_string());
+    let default = json!({ "storageclass.kubernetes.io/is-default-class": "true" });
+    let class = json!({
+        "apiVersion": "storage.k8s.io/v1", "kind": "StorageClass", "provisioner": "example.com/paper",
+        "metadata": { "name": "paper", "annotations": default },
+    });
+    fleet.write("node.json", &format!("{node}\n{class}"));
     second
         .kubectl(&["create", "-f", &fleet.place.file.with_file_name("stacks/node.json").to_string_lossy()])
         .expect(0);
     fleet.stack("here", "orders", "context = \"etcdctl-stack-test\"\n");
-    fleet.stack("there", "orders", "context = \"second\"\n[storage]\nkind = \"node\"\n");
+    fleet.stack("there", "orders", "context = \"second\"\n");
 
     fleet.tool("plan stacks -R --out plans").expect(0);
     let cluster = |folder: &str| {
@@ -146,7 +151,9 @@ fn one_name_in_two_clusters_is_two_stacks_and_a_cluster_that_is_gone_fails_only_
     fleet.stack("here", "orders", "context = \"etcdctl-stack-test\"\nlabels = { round = \"2\" }\n");
     let applied = fleet.tool("apply stacks -R --auto-approve").expect(1);
     says(&applied, &["error: 2 stacks in context `second`: ", "3 stacks: 2 with errors, 1 to change"]);
-    assert_eq!(applied.stderr.matches("error: ").count(), 1, "{}", applied.stderr);
+    for once in ["error: ", "stack::single_member"] {
+        assert_eq!(applied.stderr.matches(once).count(), 1, "{}", applied.stderr);
+    }
     assert_eq!(round(&fleet.place.get("statefulset", "orders")), "2");
     says(
         &fleet.tool("plan stacks -R --context etcdctl-stack-test --detailed-exitcode").expect(0),
@@ -159,7 +166,7 @@ fn one_name_in_two_clusters_is_two_stacks_and_a_cluster_that_is_gone_fails_only_
 #[ignore = "needs a real Kubernetes: make test-all"]
 fn a_bad_image_in_a_shared_file_stops_at_the_canary_also_on_the_second_run() {
     let fleet = Fleet::new("waves");
-    fleet.stack("eu", "canary", "wave = 1\n");
+    fleet.stack("eu", "canary", "wave = 1\n[cluster]\nmembers = 3\n");
     fleet.stack("eu", "orders", "wave = 2\n");
     fleet.stack("us", "search", "");
     let created = fleet.tool("apply stacks -R --auto-approve --soak 1s").expect(0);
@@ -170,13 +177,11 @@ fn a_bad_image_in_a_shared_file_stops_at_the_canary_also_on_the_second_run() {
     let before = fleet.versions("orders,search");
 
     fleet.share("[image]\nrepository = \"localhost/missing\"\npull_policy = \"Never\"\n");
-    for _ in 0..2 {
-        let failed =
-            fleet.tool("apply stacks -R --auto-approve --allow-downtime --step-timeout 10s --json").expect(5);
-        says(
-            &failed,
-            &["Held back 2 stacks, because `eu/canary` of wave 1 has failed.", "wave 2: eu/orders"],
-        );
+    // The second run finds the canary short of a member, or tries that member again.
+    for codes in [&[5][..], &[3, 5]] {
+        let failed = fleet.tool("apply stacks -R --auto-approve --allow-downtime --step-timeout 10s --json");
+        assert!(codes.contains(&failed.code), "{failed:?}");
+        says(&failed, &["Held back 2 stacks, because `eu/canary` of wave 1 ", "wave 2: eu/orders"]);
         assert_eq!(failed.stdout.matches("apply::held_back").count(), 2, "{}", failed.stdout);
         assert_eq!(fleet.versions("orders,search"), before);
     }

@@ -71,6 +71,17 @@ fn whatever_a_reviewer_would_see_keeps_plans_apart() {
 }
 
 #[test]
+fn hidden_values_keep_plans_apart() {
+    let with = |value: &str| {
+        let mut plan = worlds::restart();
+        plan.changes[0].fields =
+            vec![worlds::field("spec.template.spec.containers[etcd].env[GOGC]", None, Some(value.into()))];
+        plan
+    };
+    assert_eq!(rows(&[with("50"), with("900"), with("50")]).len(), 2);
+}
+
+#[test]
 fn a_comment_says_if_it_cannot_hold_all_digests() {
     let fleet = |size: usize| {
         body(&(0..size).map(|number| of(number, &worlds::restart())).collect::<Vec<_>>(), Limit::GITHUB)

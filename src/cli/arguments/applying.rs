@@ -111,6 +111,9 @@ pub struct RunFlags {
     /// Print events to standard output as JSON, one per line
     #[arg(long)]
     pub json: bool,
+    /// Do not repeat the warnings of the stack file: the command for several stacks has shown them.
+    #[arg(long, hide = true)]
+    pub warned: bool,
 }
 
 #[derive(Debug, Args)]

@@ -42,7 +42,7 @@ pub async fn applies(mut arguments: Applies, global: &Global, output: &Output) -
 
 /// Carries out the plan of one file.
 pub async fn apply(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
-    let (loaded, saved) = plan_file::stack_or_plan(&arguments.file, output)?;
+    let (loaded, saved) = plan_file::stack_or_plan(&arguments.file, arguments.how.warned, output)?;
     let approving = Approving { arguments, saved: saved.as_ref() };
     let approval = approving.given(output)?;
     let events = Events::of(arguments, output);

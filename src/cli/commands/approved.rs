@@ -14,7 +14,9 @@ pub async fn approved(arguments: &Arguments, output: &Output) -> Result<Exit, Ex
     let mut reviews = Reviews::connect(&arguments.place, output).await?;
     let mut digests = Vec::new();
     for file in &files {
-        digests.push(reviews.digest(file, output).await?.map(|digest| format!("{digest}\n")));
+        digests.push(
+            reviews.digest(std::slice::from_ref(file), output).await?.map(|digest| format!("{digest}\n")),
+        );
     }
     // Several files are applied only if all of them are approved.
     let all: Option<String> = digests.into_iter().collect();

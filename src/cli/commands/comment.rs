@@ -50,7 +50,7 @@ pub async fn comment(arguments: &Arguments, output: &Output) -> Result<Exit, Exi
             Err(place.without_token(output))
         };
     }
-    let file = if let [only] = &task.plans[..] { Some(only.file.as_str()) } else { None };
+    let file = if let [only] = &task.plans[..] { std::slice::from_ref(&only.file) } else { &[] };
     place.resolve(&mut forge, file, output).await?;
     let written = match follows {
         true => follow::follow(&task, &forge).await,

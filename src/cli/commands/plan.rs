@@ -28,7 +28,8 @@ pub use several::plan_together;
 /// Makes a plan for each file.
 pub async fn plan(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let named = stacks::named(arguments.files.clone(), output)?;
-    let files = folders::files(&named, Kind::Stacks, arguments.depth, output)?;
+    let kind = if arguments.changed_since.is_some() { Kind::Remaining } else { Kind::Stacks };
+    let files = folders::files(&named, kind, arguments.depth, output)?;
     let only = folders::only(&files, &named).cloned();
     if arguments.drift && matches!(arguments.printed.format(), Format::Markdown | Format::Html) {
         return Err(output.error("`--drift` is only printed as text or JSON", Some("leave out `--format`")));

@@ -38,6 +38,8 @@ impl Found {
 pub enum Kind {
     /// Stack files.
     Stacks,
+    /// Stack files, of which a folder may have none left.
+    Remaining,
     /// Saved plans.
     Plans,
     /// Stack files, or saved plans if there is no stack file.
@@ -61,7 +63,8 @@ pub fn files(named: &[PathBuf], kind: Kind, depth: Depth, output: &Output) -> Re
             false => all.push(Found::named(path)),
         }
     }
-    if let (true, Some(shared)) = (all.is_empty(), named.first()) {
+    // Then the error is that it is no stack file.
+    if let Some(shared) = named.first().filter(|first| all.is_empty() && !first.is_dir()) {
         all.push(Found::named(shared));
     }
     let mut seen = BTreeSet::new();
@@ -79,14 +82,16 @@ fn folder(path: &Path, kind: Kind, depth: Depth, output: &Output) -> Result<Vec<
         return Ok(found);
     }
     let deeper = listed(path, Path::new(""), Depth { recursive: true }).unwrap_or_default();
+    let has_deeper = !of_kind(deeper, kind).is_empty();
     let (what, help) = match kind {
-        Kind::Stacks => ("stack files", "the name of a stack file ends in `.toml`"),
+        Kind::Remaining if !has_deeper => return Ok(found),
+        Kind::Stacks | Kind::Remaining => ("stack files", "the name of a stack file ends in `.toml`"),
         Kind::Plans | Kind::Either => (
             "saved plans",
             "create one with `etcdctl-stack plan FILE --out PLAN`; its name must end in `.json`",
         ),
     };
-    let (what, help) = match (of_kind(deeper, kind).is_empty(), kind) {
+    let (what, help) = match (!has_deeper, kind) {
         (true, _) => (what, help),
         (false, Kind::Either) => ("stack files or saved plans", "add --recursive to include its subfolders"),
         (false, _) => (what, "add --recursive to include its subfolders"),

@@ -99,10 +99,14 @@ fn parse(path: &Path, text: &str, output: &Output) -> Result<Saved, Exit> {
 
 /// Reads what `apply` is given: a stack file, or a saved plan with the stack
 /// file in it.
-pub fn stack_or_plan(path: &Path, output: &Output) -> Result<(StackFile, Option<Made>), Exit> {
+pub fn stack_or_plan(
+    path: &Path,
+    is_warned: bool,
+    output: &Output,
+) -> Result<(StackFile, Option<Made>), Exit> {
     let text = stacks::read(path, Wanted::Stack, output).map_err(|_| Exit::Error)?;
     let checked = |file: &str, text: &str| {
-        stacks::checked(file, text, &mut Reported::default(), output).map_err(|_| Exit::Error)
+        stacks::checked(file, text, &mut Reported::unless(is_warned), output).map_err(|_| Exit::Error)
     };
     if !Saved::looks_like_one(&text) {
         return Ok((checked(&path.display().to_string(), &text)?, None));

@@ -143,7 +143,7 @@ pub fn checked(
     match StackFile::of(file, text) {
         Ok(loaded) => {
             let warnings = reported.new_ones(&loaded.checked.warnings);
-            if !warnings.is_empty() {
+            if !warnings.is_empty() && !reported.is_warned {
                 output.say(&diagnostics(&warnings, output.progress));
             }
             Ok(loaded)
@@ -176,14 +176,24 @@ pub fn verdict(file: &str, findings: &Findings) -> String {
 
 /// The findings that were shown. One in a shared file is the same for all of its stacks.
 #[derive(Debug, Default)]
-pub struct Reported(BTreeSet<(String, usize, String)>);
+pub struct Reported {
+    shown: BTreeSet<(String, usize, String)>,
+    /// Whether another process has shown the warnings.
+    is_warned: bool,
+}
 
 impl Reported {
+    /// Nothing yet, unless another process has shown the warnings.
+    pub fn unless(is_warned: bool) -> Self {
+        Reported { is_warned, ..Reported::default() }
+    }
+
     /// Those that were not shown for an earlier file.
     pub fn new_ones(&mut self, findings: &[Finding]) -> Vec<Finding> {
         let key = |one: &Finding| (one.file().to_owned(), one.span.start, one.message.clone());
-        let new: Vec<Finding> = findings.iter().filter(|one| !self.0.contains(&key(one))).cloned().collect();
-        self.0.extend(new.iter().map(key));
+        let new: Vec<Finding> =
+            findings.iter().filter(|one| !self.shown.contains(&key(one))).cloned().collect();
+        self.shown.extend(new.iter().map(key));
         new
     }
 }

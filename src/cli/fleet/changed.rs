@@ -40,8 +40,8 @@ impl<'a> Changes<'a> {
     pub fn include(&self, entry: &Entry) -> bool {
         let file = absolute(&entry.found.path);
         !self.known.contains(&file)
-            || self.changed.contains(&file)
-            || fs::canonicalize(&file).is_ok_and(|target| self.changed.contains(&target))
+            || entry.found.path.ancestors().any(|part| self.changed.contains(&as_entry(part)))
+            || self.changed.contains(&real(&file))
             || !has_same_defaults(entry, &file, &self.base)
     }
 
@@ -63,13 +63,18 @@ impl<'a> Changes<'a> {
     }
 }
 
-/// The path by which Git knows a file or folder. A file may itself be a link.
+/// The path by which Git knows a file, or what is in a folder.
 fn absolute(path: &Path) -> PathBuf {
-    let real = |path: &Path| fs::canonicalize(path).unwrap_or_else(|_| path.to_owned());
-    match path.file_name().filter(|_| !path.is_dir()) {
-        Some(name) => real(folder_of(path)).join(name),
-        None => real(path),
-    }
+    if path.is_dir() { real(path) } else { as_entry(path) }
+}
+
+/// The path of a file or folder itself, even if it is a link.
+fn as_entry(path: &Path) -> PathBuf {
+    path.file_name().map_or_else(|| real(path), |name| real(folder_of(path)).join(name))
+}
+
+fn real(path: &Path) -> PathBuf {
+    fs::canonicalize(path).unwrap_or_else(|_| path.to_owned())
 }
 
 /// Whether the earlier shared files give an unchanged file the same stack. A file that cannot be used

@@ -27,15 +27,15 @@ impl Push {
         (commits.len() > 1 && event["after"] == last).then_some(Push { branch, commits, merged: Vec::new() })
     }
 
-    /// The last request that changed a file, if any did.
+    /// The last request that changed one of these files, if any did.
     ///
     /// # Errors
     ///
     /// When the requests cannot be read.
-    pub async fn changed(&mut self, forge: &GitHub, file: &str) -> Result<Option<u64>, Error> {
+    pub async fn changed(&mut self, forge: &GitHub, files: &[String]) -> Result<Option<u64>, Error> {
         // A job may run in a folder of the repository.
-        let file = Path::new(file.trim_start_matches("./"));
-        let is_it = |path: &String| Path::new(path).ends_with(file);
+        let is_it =
+            |path: &String| files.iter().any(|file| Path::new(path).ends_with(file.trim_start_matches("./")));
         loop {
             if let Some((number, _)) = self.merged.iter().find(|(_, files)| files.iter().any(is_it)) {
                 return Ok(Some(*number));

@@ -84,19 +84,20 @@ struct Rollout<'a> {
 impl Rollout<'_> {
     /// An error is how the command ends, apart from what each stack has ended with.
     async fn waves(&self, approver: &mut Approver<'_>) -> Result<(), Exit> {
-        let mut before = 0;
+        // One listener for all waves: a signal between two runs must not be lost.
+        let (mut before, mut signals) = (0, Signals::listen());
         for wave in self.stacks.chunk_by(|one, other| one.wave == other.wave) {
             let (earlier, rest) = self.stacks.split_at(before);
             before += wave.len();
             if self.stops && !earlier.is_empty() && rest.iter().any(Stack::is_waiting) && !self.is_held() {
-                self.check_health(earlier).await?;
+                self.check_health(earlier, &mut signals).await?;
             }
             loop {
                 wave.iter().for_each(|stack| self.notice(stack));
                 if self.is_held() {
                     return Ok(());
                 }
-                self.carry_out(wave).await?;
+                self.carry_out(wave, &mut signals).await?;
                 let later: Vec<&Stack> = wave.iter().filter(|stack| stack.state() == State::Later).collect();
                 if later.is_empty() || self.is_held() {
                     break;
@@ -128,8 +129,7 @@ impl Rollout<'_> {
         }
     }
 
-    async fn check_health(&self, earlier: &[Stack]) -> Result<(), Exit> {
-        let mut signals = Signals::listen();
+    async fn check_health(&self, earlier: &[Stack], signals: &mut Signals) -> Result<(), Exit> {
         tokio::select! {
             ended = health::soak(earlier, self.arguments.soak, self.global, self.output) => {
                 ended.map_err(|reason| self.hold(reason)).map_err(|()| Exit::Blocked)
@@ -145,7 +145,7 @@ impl Rollout<'_> {
 
     /// Runs an apply for each that is approved, a few of each context at a time. After a signal no new one
     /// starts, and each that is running stops in its own way.
-    async fn carry_out(&self, wave: &[Stack]) -> Result<(), Exit> {
+    async fn carry_out(&self, wave: &[Stack], signals: &mut Signals) -> Result<(), Exit> {
         let Rollout { arguments, global, output, .. } = *self;
         let ready: Vec<&Stack> =
             wave.iter().filter(|stack| matches!(stack.state(), State::Approved(_))).collect();
@@ -161,8 +161,12 @@ impl Rollout<'_> {
             if self.is_held() {
                 return;
             }
-            let job =
-                Job { file: &stack.entry.found.path, digest: digest.as_deref(), record: self.record(stack) };
+            let job = Job {
+                file: &stack.entry.found.path,
+                digest: digest.as_deref(),
+                is_warned: stack.saved.is_none(),
+                record: self.record(stack),
+            };
             let (label, command) =
                 (padded(&stack.label, width), process::command(&job, arguments, global, output));
             let ended = process::apply(command, &label, heard.clone(), output).await;
@@ -170,15 +174,16 @@ impl Rollout<'_> {
             stack.set(State::Ended(ended.unwrap_or_else(failed)));
             self.notice(stack);
         });
-        let (mut signals, mut ended) = (Signals::listen(), Ok(()));
+        let mut ended = Ok(());
         tokio::pin!(runs);
         loop {
             tokio::select! {
-                _ = &mut runs => return ended,
+                biased;
                 number = signals.next() => {
                     ended = Err(self.interrupted(number));
                     signalled.send_replace(Some(number));
                 }
+                _ = &mut runs => return ended,
             }
         }
     }

@@ -1,6 +1,6 @@
 //! The plans of several stacks, with a summary.
 
-use std::path::PathBuf;
+use std::{fs, path::PathBuf};
 
 use serde_json::{Value, json};
 
@@ -37,7 +37,7 @@ pub async fn many(
     }
     let names: Vec<String> = files.iter().map(Found::name).collect();
     let mut entries = fleet::open(files, output);
-    if let Err(refusal) = select(&mut entries, named, arguments, asked.global, output).await {
+    if let Err(refusal) = select(&mut entries, named, arguments, asked, output).await {
         return Err(not_asked(&refusal, &names, asked.format, output));
     }
     entries.sort_by_cached_key(|entry| entry.found.name());
@@ -66,7 +66,7 @@ async fn select(
     entries: &mut Vec<Entry>,
     named: &[PathBuf],
     arguments: &Arguments,
-    global: &Global,
+    Asked { global, out, .. }: &Asked<'_>,
     output: &Output,
 ) -> Result<(), Refusal> {
     clashes::any(&*entries)?;
@@ -77,12 +77,17 @@ async fn select(
     let changes = Changes::since(other, named)?;
     changes.warn_of_deleted(entries, arguments.depth, output);
     contexts::select(entries, global, output)?;
-    let all = entries.len();
-    entries.retain(|entry| changes.include(entry));
-    output.say(&format!(
-        "Skipped {} without changes since {other}.",
-        render::count(all - entries.len(), "stack")
-    ));
+    let skipped: Vec<Entry> = entries.extract_if(.., |entry| !changes.include(entry)).collect();
+    output.say(&format!("Skipped {} without changes since {other}.", render::count(skipped.len(), "stack")));
+    // An earlier plan would otherwise be posted, or applied, with the new ones.
+    for earlier in
+        skipped.iter().filter_map(|entry| Some(out.as_ref()?.of(&entry.found))).filter(|file| file.exists())
+    {
+        fs::remove_file(&earlier).map_err(|error| Refusal {
+            what: format!("cannot remove the earlier plan `{}`: {error}", earlier.display()),
+            help: "save the plans to an empty folder",
+        })?;
+    }
     Ok(())
 }
 

@@ -1,17 +1,18 @@
 //! Plans that say the same about different stacks, as after a change to a shared file.
 //!
-//! Plans are compared by their whole text, so whatever a reviewer would see keeps them apart. The only
+//! Plans are compared by their whole text, and by the values that it hides or summarizes. The only
 //! exceptions are in [`DIFFERENCES`].
+
+use serde_json::json;
 
 use super::{Links, Told, headline, levels::fitting, limit::Limit, page::Page};
 use crate::{
     output::plan_file::Content,
-    plan::{Cost, Outcome, Plan},
+    plan::{Change, Cost, Outcome, Plan, Source, Verb},
 };
 
 /// What plans of one group may differ in.
-pub const DIFFERENCES: &str =
-    "names, the state of etcd, the order of restarts, passed checks, and fields that others keep";
+pub const DIFFERENCES: &str = "their names (also inside values), the state of etcd, the order of restarts, passed checks, and fields that others keep";
 
 /// Groups plans, and keeps their order within each group and among the first of each.
 pub fn groups<'t, 'a>(told: &'t [Told<'a>]) -> Vec<Vec<&'t Told<'a>>> {
@@ -41,9 +42,11 @@ impl Gist {
             without_differences(&mut made.plan);
             (names[1], names[2]) = (made.plan.namespace.clone(), made.plan.stack.clone());
         }
+        let unseen = saved.made().map(|made| unseen(&made.plan)).unwrap_or_default();
         let bare = Told { saved: &saved, news: told.news.clone() };
         let page = fitting(&Page { told: &bare, links: &Links::default(), headline: true }, Limit::NONE);
-        let text = format!("{:?}{}", headline::danger(told), page.map(|page| page.text).unwrap_or_default());
+        let text =
+            format!("{:?}{unseen}{}", headline::danger(told), page.map(|page| page.text).unwrap_or_default());
         Gist { text, names }
     }
 
@@ -70,6 +73,20 @@ impl Gist {
 /// The rest of a text that begins with this word.
 fn after<'t>(text: &'t str, word: &str) -> Option<&'t str> {
     text.strip_prefix(word).filter(|rest| !word.is_empty() && !rest.starts_with(char::is_alphanumeric))
+}
+
+/// What the stack asks for, whether or not the text shows it. This is only compared.
+fn unseen(plan: &Plan) -> String {
+    let of_change = |change: &Change| match change.verb {
+        Verb::Create => change.wanted.to_string(),
+        _ => change
+            .fields
+            .iter()
+            .filter(|field| field.source == Source::Stack)
+            .map(|field| json!([field.before, field.after]).to_string())
+            .collect(),
+    };
+    plan.changes.iter().map(of_change).collect()
 }
 
 fn without_differences(plan: &mut Plan) {

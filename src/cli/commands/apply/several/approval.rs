@@ -9,6 +9,7 @@ use crate::{
         arguments::{Applies as Arguments, Global},
         commands::plan::{self, PlanOfFile},
         exit::Exit,
+        files::plan_file,
         reviews::Reviews,
         terminal::{consent, output::Output},
     },
@@ -117,9 +118,10 @@ impl<'a> Approver<'a> {
             none => none.insert(Reviews::connect(&self.arguments.place, self.output).await?),
         };
         // Its run compares the two: the rest of an interrupted run has another digest.
-        Ok(match reviews.digest(&stack.stack_file(), self.output).await? {
-            Some(digest) => State::Approved(Some(digest)),
-            None => State::Refused(Exit::Blocked, "is not approved"),
+        Ok(match reviews.digest(&stack.sources(), self.output).await {
+            Ok(Some(digest)) => State::Approved(Some(digest)),
+            Ok(None) => State::Refused(Exit::Blocked, "is not approved"),
+            Err(exit) => State::Refused(exit, "has an approval that cannot be looked up"),
         })
     }
 
@@ -131,6 +133,10 @@ impl<'a> Approver<'a> {
         };
         let applied = files(State::Ended(Exit::Success));
         self.reviewed.retain(|saved| applied.contains(&saved.file));
+        let saved = stacks
+            .iter()
+            .filter(|stack| stack.saved.is_some() && stack.state() == State::Ended(Exit::Success));
+        self.reviewed.extend(saved.filter_map(|stack| plan_file::peek(&stack.entry.found.path)?.ok()));
         reviews.mark(&self.reviewed, &files(State::Unchanged), self.output).await;
     }
 }

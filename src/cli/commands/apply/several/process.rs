@@ -28,6 +28,8 @@ pub struct Job<'a> {
     pub file: &'a Path,
     /// The approved digest. A saved plan is its own approval.
     pub digest: Option<&'a str>,
+    /// Whether the warnings of its file were shown.
+    pub is_warned: bool,
     /// Where to record the result, unless that is the default.
     pub record: Option<PathBuf>,
 }
@@ -68,11 +70,12 @@ pub fn command(
     flag("--step-timeout", Some(time(how.step_timeout)));
     flag("--lock-timeout", Some(time(how.lock_timeout)));
     flag("--snapshot-dir", how.snapshot_dir.as_ref().map(OsString::from));
-    // Claims can only be named for a single stack, so here it was `all`.
-    let all = !intents.allowed.deletion.allow_data_loss.is_empty();
-    flag("--allow-data-loss", all.then(|| "all".into()));
+    let deletion = &intents.allowed.deletion;
+    deletion.allow_data_loss.iter().for_each(|claim| flag("--allow-data-loss", Some(claim.into())));
+    deletion.allow_delete.iter().for_each(|object| flag("--allow-delete", Some(object.to_string().into())));
     flags.extend(intents.allowed.allow_downtime.then(|| "--allow-downtime".into()));
     flags.extend(intents.allowed.allow_rollback.then(|| "--allow-rollback".into()));
+    flags.extend(one.is_warned.then(|| "--warned".into()));
     flags.extend(how.json.then(|| "--json".into()));
     // A flag and its value come as one text.
     flags.extend(intents.flags().into_iter().map(|flag| flag.replacen(' ', "=", 1).into()));
@@ -152,12 +155,22 @@ mod tests {
             "peer",
             "--retire-ca",
             "client",
+            "--allow-data-loss",
+            "data-a-3,data-a-4",
+            "--allow-delete",
+            "Secret/a-reader",
         ]);
         let arguments::Command::Apply(applies) = &all.command else { panic!("it is apply") };
-        let one =
-            Job { file: Path::new("a.toml"), digest: Some("7f3a91c2"), record: Some("state/a.json".into()) };
+        let one = Job {
+            file: Path::new("a.toml"),
+            digest: Some("7f3a91c2"),
+            is_warned: true,
+            record: Some("state/a.json".into()),
+        };
         let child = command(&one, applies, &all.global, &Output::new(&all.global)).expect("this program");
         let typed = [child.as_std().get_program()].into_iter().chain(child.as_std().get_args());
-        arguments::Arguments::try_parse_from(typed).expect("a good command line");
+        let its = arguments::Arguments::try_parse_from(typed).expect("a good command line").command;
+        let arguments::Command::Apply(its) = its else { panic!("it is apply") };
+        assert_eq!(its.intents.allowances(), applies.intents.allowances());
     }
 }

@@ -1,6 +1,6 @@
 //! The stacks that are applied together: their order, and how far each has come.
 
-use std::{cell::RefCell, fmt, path::Path};
+use std::{cell::RefCell, collections::BTreeSet, fmt, path::Path};
 
 use crate::{
     cli::{
@@ -14,11 +14,9 @@ use crate::{
         fleet::{self, Entry, clashes, contexts},
         terminal::output::Output,
     },
-    clients::input,
-    engine::stack_file::StackFile,
+    engine::stack_file::{StackFile, may_have_wave},
     output::plan_file::Saved,
     stack::parse_stored,
-    value::limit,
 };
 
 /// When a stack is applied; the earliest first.
@@ -141,11 +139,16 @@ impl Stack {
         self.saved.as_ref().and_then(|saved| saved.file.clone()).unwrap_or_else(|| self.entry.found.name())
     }
 
+    /// That file and the shared files that it gets values from.
+    pub fn sources(&self) -> Vec<String> {
+        let shared = self.entry.loaded.iter().flat_map(|loaded| loaded.checked.places.shared.values());
+        std::iter::once(self.stack_file()).chain(BTreeSet::from_iter(shared.cloned())).collect()
+    }
+
     /// Whether it has a wave. A mistake in the only file that has one must not set all other stacks free.
     pub fn may_have_wave(&self) -> bool {
-        let text = || input::peek(Path::new(&self.stack_file()), limit::STACK_FILE).unwrap_or_default();
         match self.wave {
-            Wave::Unknown => ["wave", "extends"].iter().any(|key| text().contains(key)),
+            Wave::Unknown => may_have_wave(Path::new(&self.stack_file())),
             wave => wave != Wave::Last,
         }
     }
@@ -187,6 +190,8 @@ fn of_plan(found: Found, saved: Option<Saved>) -> Stack {
             checked: parse_stored(file, &made.stack).ok()?,
         })
     });
+    // If there is no plan because a cluster was gone, the stack file still says when and where that counts.
+    let loaded = loaded.or_else(|| StackFile::peek(Path::new(&saved.as_ref()?.file)));
     let saved = SavedPlan {
         has_work: made.is_none_or(|made| plan::has_work(&made.plan, made.unfinished.as_ref())),
         ends: made.is_some_and(|made| made.intent.end.is_some()),
