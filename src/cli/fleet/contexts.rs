@@ -109,20 +109,16 @@ pub async fn each<'e, E: AsRef<Entry> + 'e, T>(
 
 /// Prints errors of API servers: each once, however many stacks it has failed.
 pub fn report<'a>(failed: impl IntoIterator<Item = (&'a Entry, &'a Error)>, output: &Output) {
-    let mut kinds: BTreeMap<(Option<&str>, String), (&Error, Vec<String>)> = BTreeMap::new();
+    let mut kinds: BTreeMap<_, Vec<(&Entry, &Error)>> = BTreeMap::new();
     for (entry, error) in failed {
-        kinds
-            .entry((entry.context(), error.to_string()))
-            .or_insert((error, Vec::new()))
-            .1
-            .push(entry.found.name());
+        kinds.entry((entry.context(), error.to_string())).or_default().push((entry, error));
     }
-    for ((context, what), (error, files)) in kinds {
-        let whose = match (files.as_slice(), context) {
-            ([file], _) => file.clone(),
+    for ((context, what), all) in kinds {
+        let whose = match (all.as_slice(), context) {
+            ([(entry, _)], _) => entry.found.name(),
             (all, Some(context)) => format!("{} in context `{context}`", count(all.len(), "stack")),
             (all, None) => count(all.len(), "stack"),
         };
-        output.error(&format!("{whose}: {what}"), error.help());
+        output.error(&format!("{whose}: {what}"), all[0].1.help());
     }
 }
