@@ -108,7 +108,7 @@ impl Global {
 
     /// The cluster of a stack. An error if the options name another one.
     pub async fn cluster_for(&self, file: &StackFile) -> Result<Handle, kubernetes::Error> {
-        let cluster = self.connect(file.checked.stack.context.as_deref()).await?;
+        let cluster = self.connect(self.connection.chosen(file.checked.stack.context.as_deref())).await?;
         cluster.is_for(&file.checked.stack).map(|()| cluster)
     }
 

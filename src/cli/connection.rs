@@ -2,7 +2,10 @@
 
 use std::{
     collections::BTreeMap,
-    sync::{Arc, Mutex, PoisonError},
+    sync::{
+        Arc, Mutex, PoisonError,
+        atomic::{AtomicBool, Ordering},
+    },
 };
 
 use jiff::Timestamp;
@@ -23,20 +26,26 @@ pub struct Connection {
     pub clock: Clock,
     /// By the context that was asked for; `None` is the current one.
     handles: Arc<Mutex<BTreeMap<Option<String>, Connected>>>,
+    /// Whether stack files cannot choose their context.
+    stays: Arc<AtomicBool>,
 }
 
 impl Connection {
+    /// Keeps all stacks in the context of the command. One that names another is then an error.
+    pub fn stay(&self) {
+        self.stays.store(true, Ordering::Relaxed);
+    }
+
+    /// The context that a stack file names, if it may choose one.
+    pub fn chosen<'a>(&self, named: Option<&'a str>) -> Option<&'a str> {
+        named.filter(|_| !self.stays.load(Ordering::Relaxed))
+    }
+
     /// Connects, the first time.
     pub async fn handle(&self, options: &Connect) -> Result<Handle, Error> {
         let (connected, clock) = {
             let mut all = self.handles.lock().unwrap_or_else(PoisonError::into_inner);
             let clock = if all.is_empty() { self.clock.clone() } else { Clock::new(machine_time) };
-            let current = all.get(&None).and_then(|current| current.get()?.as_ref().ok());
-            if let Some(current) =
-                current.filter(|current| Some(current.context()) == options.context.as_deref())
-            {
-                return Ok(current.clone());
-            }
             (all.entry(options.context.clone()).or_default().clone(), clock)
         };
         connected.get_or_init(|| Handle::connect(options, clock)).await.clone()
@@ -45,7 +54,7 @@ impl Connection {
 
 impl Default for Connection {
     fn default() -> Self {
-        Connection { clock: Clock::new(machine_time), handles: Arc::default() }
+        Connection { clock: Clock::new(machine_time), handles: Arc::default(), stays: Arc::default() }
     }
 }
 

@@ -119,11 +119,6 @@ impl Handle {
         Handle { cluster: self.cluster.sharing(answers), ..self }
     }
 
-    /// The context's name; `in-cluster` for a service account.
-    pub fn context(&self) -> &str {
-        self.cluster.context()
-    }
-
     /// The API server's time, once it has answered.
     pub fn now(&self) -> Timestamp {
         self.clock.now()

@@ -184,14 +184,15 @@ fn no_stack_ends_up_in_a_cluster_that_it_is_not_meant_for() {
     for line in
         ["plan stacks -R", "apply stacks -R --auto-approve", "apply stacks -R --auto-approve --context eu"]
     {
-        fleet.says(
-            line,
-            1,
-            "`stacks/us/orders.toml` is for context `us`, but `stacks/free.toml` names no context",
-        );
+        fleet.says(line, 1, "for 2 contexts, but `stacks/free.toml` names none");
     }
-    // Both are in the current context.
-    fleet.says("plan stacks stacks/eu", 1, "2 stacks: 2 with errors");
+    // With one context among them, each is asked in the current one, and only a mismatch fails for that.
+    assert!(!fleet.says("plan stacks stacks/eu", 1, "2 stacks: 2 with errors").contains("you are using"));
+    fleet.says(
+        "plan stacks stacks/us",
+        1,
+        "stacks/us/orders.toml: the stack file is for context `us`, but you are using `eu`",
+    );
     fs::remove_dir_all(fleet.path().join(".kube")).expect("it is there");
     let ended = fleet
         .command("apply stacks/eu stacks/us --auto-approve")

@@ -32,7 +32,7 @@ pub async fn drift(
     output: &Output,
 ) -> Result<Exit, Exit> {
     let entries =
-        if as_list { fleet::of_contexts(files, global, output).await? } else { fleet::open(files, output) };
+        if as_list { fleet::of_contexts(files, global, output)? } else { fleet::open(files, output) };
     let all = contexts::each(&entries, arguments.parallelism, global, async |entry, look| {
         of(entry, look, output).await
     })

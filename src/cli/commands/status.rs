@@ -150,7 +150,7 @@ async fn several(
     global: &Global,
     output: &Output,
 ) -> Result<Exit, Exit> {
-    let entries = fleet::of_contexts(files, global, output).await?;
+    let entries = fleet::of_contexts(files, global, output)?;
     let asked =
         contexts::each(&entries, AT_ONCE, global, async |entry, look| of_entry(entry, look, global).await)
             .await;

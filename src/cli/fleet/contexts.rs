@@ -33,34 +33,28 @@ pub fn select(entries: &mut Vec<impl AsRef<Entry>>, global: &Global, output: &Ou
     Ok(())
 }
 
-/// Refuses stacks that could end up in a cluster that they are not meant for.
-pub async fn check(entries: &[impl AsRef<Entry>], global: &Global) -> Result<(), Refusal> {
-    let entries: Vec<&Entry> = entries.iter().map(AsRef::as_ref).collect();
-    let named: BTreeSet<&str> = entries.iter().filter_map(|entry| entry.context()).collect();
-    let is_in_cluster = global.options(None).is_in_cluster();
-    if is_in_cluster && global.context.is_none() && named.len() > 1 {
-        let what = format!("these stacks are for {} contexts, but this pod has no kubeconfig", named.len());
-        return Err(Refusal {
-            what,
-            help: "set KUBECONFIG, or name the context of this pod's own cluster with --context",
-        });
-    }
-    let unnamed = entries.iter().find(|entry| entry.stack().is_some_and(|stack| stack.context.is_none()));
-    let Some(unnamed) = unnamed.filter(|_| !named.is_empty()) else { return Ok(()) };
-    // If all are in the same cluster anyway, it does not matter that only some say so.
-    let default = match &global.context {
-        Some(context) => Some(context.clone()),
-        None if is_in_cluster => return Ok(()),
-        None => global.cluster().await.ok().map(|cluster| cluster.context().to_owned()),
+/// Refuses stacks that could end up in a cluster that they are not meant for. If only some name a context,
+/// and all of those the same one, the command stays in the current context: it cannot choose for the others.
+pub fn check(entries: &[impl AsRef<Entry>], global: &Global) -> Result<(), Refusal> {
+    let entries = || entries.iter().map(AsRef::as_ref);
+    let named: BTreeSet<&str> = entries().filter_map(Entry::context).collect();
+    let unnamed = entries().find(|entry| entry.stack().is_some_and(|stack| stack.context.is_none()));
+    let (what, help) = match unnamed {
+        Some(unnamed) if named.len() > 1 => (
+            format!("`{}` names none", unnamed.found.name()),
+            "set `stack.context` for all of them, for example in a shared file",
+        ),
+        Some(_) => {
+            global.connection.stay();
+            return Ok(());
+        }
+        None if named.len() > 1 && global.context.is_none() && global.options(None).is_in_cluster() => (
+            "this pod has no kubeconfig".to_owned(),
+            "set KUBECONFIG, or name the context of this pod's own cluster with --context",
+        ),
+        None => return Ok(()),
     };
-    let other = entries.iter().find_map(|entry| {
-        Some((entry.found.name(), entry.context().filter(|its| Some(*its) != default.as_deref())?))
-    });
-    let Some((file, context)) = other else { return Ok(()) };
-    Err(Refusal {
-        what: format!("`{file}` is for context `{context}`, but `{}` names no context", unnamed.found.name()),
-        help: "set `stack.context` for all of these stacks, for example in a shared file",
-    })
+    Err(Refusal { what: format!("these stacks are for {} contexts, but {what}", named.len()), help })
 }
 
 /// One look at the stacks of a context.
@@ -88,13 +82,9 @@ pub async fn each<'e, E: AsRef<Entry> + 'e, T>(
     global: &Global,
     work: impl AsyncFn(&'e E, &Look<'_>) -> T,
 ) -> Vec<T> {
-    let entries: Vec<&E> = entries.into_iter().collect();
-    // Stacks without a context are in the same cluster as all others.
-    let are_all_named =
-        entries.iter().filter_map(|entry| entry.as_ref().stack()).all(|stack| stack.context.is_some());
     let mut contexts: BTreeMap<Option<&str>, Vec<(usize, &E)>> = BTreeMap::new();
     for (index, entry) in entries.into_iter().enumerate() {
-        contexts.entry(entry.as_ref().context().filter(|_| are_all_named)).or_default().push((index, entry));
+        contexts.entry(global.connection.chosen(entry.as_ref().context())).or_default().push((index, entry));
     }
     let of_context = async |entries: Vec<(usize, &'e E)>| {
         let look = Look::new(global);

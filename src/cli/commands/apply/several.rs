@@ -51,7 +51,7 @@ pub async fn several(arguments: &Arguments, global: &Global, output: &Output) ->
         let what = "--record is for a single stack, unless it names a folder";
         return Err(output.error(what, Some("name a folder, such as state/")));
     }
-    let stacks = stacks::open(arguments, global, output).await?;
+    let stacks = stacks::open(arguments, global, output)?;
     let stops = stacks.iter().any(Stack::may_have_wave) && !arguments.keep_going;
     let rollout = Rollout { stacks: &stacks, stops, reason: RefCell::default(), arguments, global, output };
     let mut approver = Approver::new(arguments, global, output);

@@ -37,7 +37,7 @@ pub async fn many(
     }
     let names: Vec<String> = files.iter().map(Found::name).collect();
     let mut entries = fleet::open(files, output);
-    if let Err(refusal) = select(&mut entries, named, arguments, asked, output).await {
+    if let Err(refusal) = select(&mut entries, named, arguments, asked, output) {
         return Err(not_asked(&refusal, &names, asked.format, output));
     }
     entries.sort_by_cached_key(|entry| entry.found.name());
@@ -62,7 +62,7 @@ pub async fn many(
 }
 
 /// The rules for several stacks hold for all of them, also for those that are skipped.
-async fn select(
+fn select(
     entries: &mut Vec<Entry>,
     named: &[PathBuf],
     arguments: &Arguments,
@@ -71,7 +71,7 @@ async fn select(
 ) -> Result<(), Refusal> {
     clashes::any(&*entries)?;
     if arguments.against.against.is_none() {
-        contexts::check(entries, global).await?;
+        contexts::check(entries, global)?;
     }
     let Some(other) = &arguments.changed_since else { return contexts::select(entries, global, output) };
     let changes = Changes::since(other, named)?;

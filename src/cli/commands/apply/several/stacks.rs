@@ -155,7 +155,7 @@ impl Stack {
 }
 
 /// Reads the stack files and saved plans of a command, and sorts them by wave.
-pub async fn open(arguments: &Arguments, global: &Global, output: &Output) -> Result<Vec<Stack>, Exit> {
+pub fn open(arguments: &Arguments, global: &Global, output: &Output) -> Result<Vec<Stack>, Exit> {
     let (mut files, mut plans) = (Vec::new(), Vec::new());
     for found in folders::files(&arguments.files, Kind::Either, arguments.depth, output)? {
         match plan_file::peek(&found.path) {
@@ -167,7 +167,7 @@ pub async fn open(arguments: &Arguments, global: &Global, output: &Output) -> Re
     let entries = fleet::open(files, output);
     clashes::any(&entries).map_err(|why| why.print(output))?;
     let mut all: Vec<Stack> = entries.into_iter().map(|entry| Stack::new(entry, None)).chain(plans).collect();
-    contexts::check(&all, global).await.map_err(|why| why.print(output))?;
+    contexts::check(&all, global).map_err(|why| why.print(output))?;
     contexts::select(&mut all, global, output).map_err(|why| why.print(output))?;
     let labels: Vec<String> = all.iter().map(|stack| stack.label.clone()).collect();
     // As with one name in two contexts.
