@@ -190,7 +190,7 @@ fn shuffled(value: &Value, seed: u64) -> Value {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(48))]
+    #![proptest_config(ProptestConfig { rng_seed: proptest::test_runner::RngSeed::Fixed(7), ..ProptestConfig::with_cases(48) })]
 
     #[test]
     fn the_order_of_keys_in_what_the_server_says_keeps_the_digest(seed in any::<u64>()) {

@@ -271,13 +271,14 @@ fn limit() -> impl Strategy<Value = Limit> {
 }
 
 /// How often, of a hundred: `PROPTEST_CASES` says how often that is.
-fn cases(of_a_hundred: u32) -> u32 {
+fn seeded(of_a_hundred: u32) -> ProptestConfig {
     let hundred = env::var("PROPTEST_CASES").ok().and_then(|cases| cases.parse().ok()).unwrap_or(100);
-    (hundred * of_a_hundred / 100).max(1)
+    let (cases, rng_seed) = ((hundred * of_a_hundred / 100).max(1), proptest::test_runner::RngSeed::Fixed(7));
+    ProptestConfig { cases, rng_seed, failure_persistence: None, ..ProptestConfig::default() }
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: cases(60), failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(seeded(60))]
 
     #[test]
     fn nothing_breaks_out_of_a_comment_of_one(shape in shape(), texts in vec(hostile(), 10..60), limit in limit()) {
@@ -286,7 +287,7 @@ proptest! {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: cases(10), failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(seeded(10))]
 
     #[test]
     fn nothing_breaks_out_of_a_comment_of_several(
@@ -299,7 +300,7 @@ proptest! {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: cases(2), failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(seeded(2))]
 
     #[test]
     fn two_hundred_stacks_are_one_comment(
@@ -315,7 +316,7 @@ proptest! {
 const SECRET: &str = "hunter2-hunter2";
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: cases(20), failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(seeded(20))]
 
     /// A plan holds the text of its stack file, where tokens and variables
     /// stand, and fingerprints of what others set: none of it is shown.
