@@ -94,9 +94,9 @@ fn what_is_no_recording_of_the_stack_is_refused_with_what_to_do() {
         assert!(words.iter().all(|word| text.contains(word)), "{text}");
     }
     let text = fs::read_to_string(folder.path().join("state/quickstart.json")).expect("written");
-    let newer = text.replace("\"format_version\":\"1.1\"", "\"format_version\":\"2.0\"");
+    let newer = text.replacen("\"format_version\":\"1.", "\"format_version\":\"2.", 1);
     fs::write(folder.path().join("state/quickstart.json"), newer).expect("written");
-    assert!(err(&run(folder.path(), &PLAN)).contains("format 2.0"));
+    assert!(err(&run(folder.path(), &PLAN)).contains("format 2."));
 }
 
 #[test]
