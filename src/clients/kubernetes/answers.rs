@@ -32,16 +32,18 @@ impl Answers {
 
 impl Http {
     /// The answer that an earlier caller got to this question, if answers are shared.
-    pub(super) async fn once<T: Clone + Send + Sync + 'static>(
+    pub(super) fn once<T: Clone + Send + Sync + 'static>(
         &self,
         question: impl Into<String>,
         ask: impl Future<Output = T>,
-    ) -> T {
-        // Otherwise every caller would have room for the request twice.
-        let ask = Box::pin(ask);
-        match &self.answers {
-            Some(answers) => answers.once(question.into(), ask).await,
-            None => ask.await,
+    ) -> impl Future<Output = T> {
+        // Outside the future, or each of its callers would have room for the request on its stack.
+        let (question, ask) = (question.into(), Box::pin(ask));
+        async move {
+            match &self.answers {
+                Some(answers) => answers.once(question, ask).await,
+                None => ask.await,
+            }
         }
     }
 }
