@@ -6,6 +6,8 @@ use std::{
     path::Path,
 };
 
+use crate::engine::stack_file::folder_of;
+
 /// Who may read a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Readers {
@@ -17,8 +19,7 @@ pub enum Readers {
 
 /// Writes or replaces a file. It gets its name only once it is complete and on disk.
 pub fn write(path: &Path, text: &str, readers: Readers) -> io::Result<()> {
-    let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
-    let mut file = tempfile::Builder::new().prefix(".etcdctl-stack-").tempfile_in(folder)?;
+    let mut file = tempfile::Builder::new().prefix(".etcdctl-stack-").tempfile_in(folder_of(path))?;
     file.write_all(text.as_bytes())?;
     if let Some(permissions) = permissions(readers) {
         file.as_file().set_permissions(permissions)?;
