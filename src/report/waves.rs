@@ -3,7 +3,7 @@
 use super::status::{ClusterStatus, MemberStatus, State};
 
 /// Why it is not, in words that follow its name. `before` is its status at the previous look: a member that
-/// has crashed in between may be healthy again by now.
+/// crashed in between may already have recovered.
 pub fn objection(now: &ClusterStatus, before: Option<&ClusterStatus>) -> Option<String> {
     let of_members =
         now.members.iter().filter_map(|one| Some(format!("{} {}", one.name, one.problem.as_ref()?)));
