@@ -87,30 +87,21 @@ pub fn holding<'a>(
 /// A member's volume, if it is tied to one node, and that node does not exist.
 pub fn without_its_node<'a>(desired: &Desired, live: &'a Live, ordinal: usize) -> Option<&'a Volume> {
     let (nodes, volume) = (live.nodes.found()?, bound(desired, live.volumes.found()?, ordinal)?);
-    let is_reached = |node: &Node| node.traits.is_none() || selects_node(&volume.nodes, node);
-    (!reaches_new_nodes(volume) && !nodes.iter().any(is_reached)).then_some(volume)
+    let name = volume.only_node()?;
+    // A node that has just registered lacks the labels of its storage driver.
+    let is_it = |node: &Node| node.name == name || node.traits.is_none() || selects_node(&volume.nodes, node);
+    (!nodes.iter().any(is_it)).then_some(volume)
 }
 
-fn bound<'a>(desired: &Desired, volumes: &'a [Volume], ordinal: usize) -> Option<&'a Volume> {
+/// The volume of a member's claim.
+pub fn bound<'a>(desired: &Desired, volumes: &'a [Volume], ordinal: usize) -> Option<&'a Volume> {
     let claim = format!("{}/{}", desired.names.namespace, desired.names.claim(ordinal).name);
     volumes.iter().find(|volume| !volume.released && volume.claim.as_ref() == Some(&claim))
 }
 
-/// Whether a node that does not exist yet could mount a volume: it is tied to a zone or a region at
-/// most. Each CSI driver has a label of its own for these, such as `topology.gke.io/zone`.
-pub fn reaches_new_nodes(volume: &Volume) -> bool {
-    let is_area = |one: &Value| {
-        one["key"].as_str().is_some_and(|key| key.ends_with("/zone") || key.ends_with("/region"))
-    };
-    let is_wide = |term: &Value| {
-        items(&term["matchFields"]).next().is_none() && items(&term["matchExpressions"]).all(is_area)
-    };
-    volume.nodes.is_null() || items(&volume.nodes["nodeSelectorTerms"]).any(is_wide)
-}
-
-/// Whether a new member would find a volume on such a node.
+/// Whether a new member would find a volume on a node that does not exist yet.
 pub fn new_node_has_a_volume(desired: &Desired, live: &Live) -> bool {
-    let is_usable = |volume: &Volume| volume.free && fits(desired, volume) && reaches_new_nodes(volume);
+    let is_usable = |volume: &Volume| volume.free && fits(desired, volume) && volume.reaches_new_nodes();
     live.volumes.found().filter(|all| are_limited(all)).is_none_or(|all| all.iter().any(is_usable))
 }
 

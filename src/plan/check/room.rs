@@ -72,7 +72,7 @@ pub fn volume_out_of_place(given: Given<'_>, ordinal: usize) -> Option<(Check, O
             return Some((check(Check::VOLUMES, Outcome::Unchecked, reason.clone()), None));
         }
     };
-    let can_follow = placement::reaches_new_nodes(volume);
+    let can_follow = volume.reaches_new_nodes();
     if can_follow && desired.stack.placement.autoscaler {
         return Some((check("nodes", Outcome::Unchecked, waits(member)), None));
     }

@@ -282,6 +282,27 @@ fn the_volume_of_a_former_claim_proves_nothing() {
 }
 
 #[test]
+fn only_a_volume_that_names_a_node_which_does_not_exist_is_lost_with_it() {
+    fn tie(seen: &mut Observed, key: &str, value: &str) {
+        let Lookup::Found(volumes) = &mut seen.live.volumes else { return };
+        let there = json!({ "key": key, "operator": "In", "values": [value] });
+        volumes[1].nodes = json!({ "nodeSelectorTerms": [{ "matchExpressions": [there] }] });
+    }
+    let volumes: [fn(&mut Observed); 3] = [
+        |seen| tie(seen, "csi.hetzner.cloud/location", "fsn1"),
+        |seen| tie(seen, "example.com/storage-network", "blue"),
+        // The node is there, but its driver has not labelled it yet.
+        |seen| tie(seen, "topology.topolvm.io/node", "node-1"),
+    ];
+    let healthy = guarded("", ALL);
+    for volume in volumes {
+        let (world, mut guard) = (healthy.clone(), Guard { blind: Some(volume), ..Guard::default() });
+        delete_node(&world, 1);
+        guard.watches(&world, 10).has_only_reported(&world, Reason::RepairBlocked, UNPROVEN);
+    }
+}
+
+#[test]
 fn a_pod_without_a_node_keeps_no_other_from_joining() {
     for (waits, runs) in [(1, 3), (4, 0)] {
         let (world, mut guard) = (guarded(&format!("{MEMORY}{FIVE}"), PODS), Guard::default());
