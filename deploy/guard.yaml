@@ -2,7 +2,8 @@
 # whether a new member would have somewhere to run. Only the repairs `lost-volume` and `lost-node` need it.
 # A stack cannot grant this itself, because it is about the whole Kubernetes cluster:
 #   kubectl apply -f deploy/guard.yaml
-# For another stack, add a subject. Its ServiceAccount is the stack's name with `-guard`.
+# For another stack, add a subject, whose ServiceAccount is the stack's name with `-guard`, or run the
+# two commands that `plan` prints.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata: { name: etcdctl-stack-guard }

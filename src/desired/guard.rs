@@ -11,10 +11,12 @@ use crate::value::object::{Kind, Object};
 mod deployment;
 mod mandate;
 mod role;
+mod view;
 
 pub(crate) use deployment::{PORT, SNAPSHOTS, pod_labels};
 pub use mandate::approved;
 pub(crate) use role::{Rule, rules_to_repair};
+pub(crate) use view::{VIEW, how_to_grant, repairs_with_a_view};
 
 /// In the order in which they are created.
 pub(super) fn objects(desired: &Desired) -> Vec<Object> {

@@ -22,7 +22,7 @@ use crate::{
     desired::Names,
     plan::guard::Waits,
     report::guard::GuardStatus,
-    world::observed::guard::GUARD_USER,
+    world::observed::guard::{ClusterView, GUARD_USER},
 };
 
 mod pace;
@@ -65,6 +65,8 @@ struct Guard<'a> {
     ends: watch::Receiver<bool>,
     waits: Waits,
     told: Told,
+    /// What it may list outside its namespace, as last checked.
+    view: ClusterView,
     since: Since,
     pulse: Pulse,
 }
@@ -92,6 +94,7 @@ pub(crate) async fn run(
         ends: ends.clone(),
         waits: Waits::default(),
         told: Told::default(),
+        view: ClusterView::default(),
         since: Since::default(),
         pulse: Pulse::default(),
     };

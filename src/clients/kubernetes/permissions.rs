@@ -8,9 +8,12 @@ use serde_json::json;
 
 use super::{Error, Reader, content::Content, request::Http};
 use crate::{
-    desired::{Desired, Names, guard::Rule},
+    desired::{
+        Desired, Names,
+        guard::{Rule, VIEW, repairs_with_a_view},
+    },
     value::object::Kind,
-    world::observed::Permission,
+    world::observed::{Permission, guard::ClusterView},
 };
 
 /// A permission, without the answer.
@@ -98,6 +101,72 @@ impl Reader {
         .map(|(verb, group, resource)| permission(verb, group, resource, Some(&names.namespace)));
         join_all(needed.map(|asked| ask(&self.http, asked))).await.into_iter().collect()
     }
+}
+
+impl Reader {
+    /// Whether the stack's guard may list nodes, if one of its repairs depends on that. That is the one
+    /// request that a plan can afford.
+    pub(crate) async fn view_of_guard(&self, desired: &Desired) -> ClusterView {
+        view(desired, &VIEW[..1], |asked| ask_for_guard(&self.http, &desired.names, asked)).await
+    }
+
+    /// The same for everything that it lists.
+    pub(crate) async fn whole_view_of_guard(&self, desired: &Desired) -> ClusterView {
+        view(desired, &VIEW, |asked| ask_for_guard(&self.http, &desired.names, asked)).await
+    }
+
+    /// The same, asked by the guard.
+    pub(crate) async fn own_view(&self, desired: &Desired) -> ClusterView {
+        view(desired, &VIEW, |asked| ask(&self.http, asked)).await
+    }
+}
+
+async fn view<Answer: Future<Output = Result<Permission, Error>>>(
+    desired: &Desired,
+    listed: &[(&str, &str)],
+    ask: impl Fn(Permission) -> Answer,
+) -> ClusterView {
+    if repairs_with_a_view(&desired.stack).next().is_none() {
+        return ClusterView::NotAsked;
+    }
+    let answers = listed.iter().map(|(group, resource)| ask(permission("list", group, resource, None)));
+    match join_all(answers).await.into_iter().collect::<Result<Vec<_>, _>>() {
+        Ok(all) if all.iter().all(|one| one.allowed) => ClusterView::Granted,
+        Ok(all) => {
+            ClusterView::Lacks(all.into_iter().filter(|one| !one.allowed).map(|one| one.resource).collect())
+        }
+        Err(Error::Forbidden(_)) => ClusterView::Unknown("not allowed to create access reviews".to_owned()),
+        Err(error) => ClusterView::Unknown(error.to_string()),
+    }
+}
+
+/// Asks about the guard's ServiceAccount, which need not exist yet. Whoever only administers a namespace
+/// must ask within it, and then a RoleBinding counts too, although it lets nobody list nodes.
+async fn ask_for_guard(http: &Http, names: &Names, asked: Permission) -> Result<Permission, Error> {
+    let namespace = &names.namespace;
+    let account = names.guard(Kind::ServiceAccount).name;
+    let review = async |kind: &str, path: String, within: Option<&String>| {
+        let review = json!({
+            "apiVersion": "authorization.k8s.io/v1",
+            "kind": kind,
+            "spec": {
+                "user": format!("system:serviceaccount:{namespace}:{account}"),
+                "groups": ["system:authenticated", "system:serviceaccounts", format!("system:serviceaccounts:{namespace}")],
+                "resourceAttributes":
+                    { "verb": asked.verb, "group": asked.group, "resource": asked.resource, "namespace": within },
+            },
+        });
+        let path = format!("/apis/authorization.k8s.io/v1/{path}");
+        Ok(http.ask(Method::POST, &path, Content::Json(&review)).await?.body["status"]["allowed"] == true)
+    };
+    let allowed = match review("SubjectAccessReview", "subjectaccessreviews".to_owned(), None).await {
+        Err(Error::Forbidden(_)) => {
+            let path = format!("namespaces/{namespace}/localsubjectaccessreviews");
+            review("LocalSubjectAccessReview", path, Some(namespace)).await
+        }
+        answer => answer,
+    }?;
+    Ok(Permission { allowed, ..asked })
 }
 
 /// Checks every permission in parallel. A user who can do everything in the

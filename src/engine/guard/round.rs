@@ -10,7 +10,7 @@ use crate::{
     clients::kubernetes::{Error, Since},
     desired::{
         Desired, Names,
-        guard::{SNAPSHOTS, approved, rules_to_repair},
+        guard::{SNAPSHOTS, approved, repairs_with_a_view, rules_to_repair},
     },
     engine::{
         execute::{LiveWorld, Stop},
@@ -21,7 +21,7 @@ use crate::{
     report::Event,
     stack::Stack,
     value::{object::Kind, repair::Repair},
-    world::observed::Lookup,
+    world::observed::{Lookup, guard::ClusterView},
 };
 
 /// How long a step may go on after a person has asked for the lock. Its pod may be waiting for a node.
@@ -62,6 +62,8 @@ impl Guard<'_> {
             return Ok(match decision.inactive {
                 _ if !decision.is_calm => Next::Soon(decision.again_at),
                 Some(_) => Next::Aside,
+                // Nothing wakes it when the permission is granted.
+                None if matches!(self.view, ClusterView::Lacks(_)) => Next::Aside,
                 None => Next::Idle,
             });
         };
@@ -96,7 +98,8 @@ impl Guard<'_> {
         self.since = self.reader.since_now(&self.names).await?;
         let (desired, observed, pulse) = from_beside(&self.reader, &stack).await?;
         let now = self.handle.now();
-        let decision = decide(&desired, &observed, &mut self.waits, now);
+        let mut decision = decide(&desired, &observed, &mut self.waits, now);
+        self.check_view(&desired, &mut decision).await;
         let set = observed.live.object(&self.names.stateful_set());
         (self.told.about, self.pulse) = (set.and_then(|set| set.uid()).map(str::to_owned), pulse);
         // The stack file may have changed between the two reads of the journal.
@@ -107,6 +110,18 @@ impl Guard<'_> {
             text.zip(mandate).is_some_and(|(text, mandate)| approved(text, mandate) == Ok(stack));
         self.status.get().observe(desired.clone(), observed, &decision, now);
         Ok((is_approved || decision.task.is_none()).then_some((desired, decision)))
+    }
+
+    /// Says which repairs could not be made, long before they are needed. During a fault, the lists
+    /// themselves show whether a permission is gone.
+    async fn check_view(&mut self, desired: &Desired, decision: &mut Decision) {
+        if decision.is_calm || self.view != ClusterView::Granted {
+            self.view = self.reader.own_view(desired).await;
+        }
+        if let ClusterView::Lacks(lacks) = &self.view {
+            let notice = |repair| Notice::without_view(repair, lacks, &desired.names);
+            decision.notices.extend(repairs_with_a_view(&desired.stack).map(notice));
+        }
     }
 
     /// The stack that was last applied, if its mandate allows this program to act on it.

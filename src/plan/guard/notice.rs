@@ -6,7 +6,11 @@ use super::{
     Scene,
     proofs::{Concern, Need},
 };
-use crate::{value::repair::Repair, world::observed::guard::Breaker};
+use crate::{
+    desired::{Names, guard::how_to_grant},
+    value::repair::Repair,
+    world::observed::guard::Breaker,
+};
 
 /// One thing to know, which becomes an Event.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -57,6 +61,16 @@ impl Notice {
     /// The guard does nothing, for this reason.
     pub fn stood_down(message: String) -> Self {
         Notice { reason: Reason::GuardStoodDown, repair: None, message }
+    }
+
+    /// The guard could not make this repair, because it may not list these resources.
+    pub(crate) fn without_view(repair: Repair, lacks: &[String], names: &Names) -> Self {
+        let words = format!(
+            "it cannot be made, because the guard may not list {}. {}",
+            lacks.join(", "),
+            how_to_grant(names)
+        );
+        Notice::about(Reason::RepairBlocked, repair, &words)
     }
 
     /// Whether all is well as far as this notice goes.

@@ -86,6 +86,21 @@ pub struct Pause {
     pub by: String,
 }
 
+/// Whether a guard may list what it needs outside its namespace before it replaces a member.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum ClusterView {
+    /// Nobody has asked, or no repair depends on it.
+    #[default]
+    NotAsked,
+    /// It may.
+    Granted,
+    /// It may not list these resources.
+    Lacks(Vec<String>),
+    /// The API server did not say, for this reason.
+    Unknown(String),
+}
+
 impl GuardRecord {
     /// Whether there is nothing to record.
     pub fn is_empty(&self) -> bool {
