@@ -199,8 +199,6 @@ pub fn says(question: &str, yes: &str, output: &Output) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use std::collections::BTreeMap;
-
     use jiff::Timestamp;
 
     use super::*;
@@ -208,7 +206,7 @@ mod tests {
         desired::desired,
         plan::{Cost, Intent, Step, plan},
         stack::parse_and_check,
-        world::observed::{Live, Lookup, Members, Observed, Target, journal::StepCount},
+        world::{observed::journal::StepCount, recording::Recording},
     };
 
     fn names() -> Names {
@@ -220,31 +218,7 @@ mod tests {
     fn deletes(claim: &str) -> Plan {
         let text = "[stack]\nname = \"orders\"\nnamespace = \"etcd-orders\"\n";
         let desired = desired(&parse_and_check("orders.toml", text).unwrap().stack);
-        let live = Live {
-            pause: None,
-            target: Target { context: "here".into(), cluster_uid: Lookup::Absent },
-            kubernetes: None,
-            objects: BTreeMap::new(),
-            secrets: BTreeMap::new(),
-            passwords: BTreeMap::new(),
-            pods: Lookup::Absent,
-            revisions: Lookup::Absent,
-            claims: Lookup::Absent,
-            storage_classes: Lookup::Absent,
-            nodes: Lookup::Absent,
-            volumes: Lookup::Absent,
-            quotas: Lookup::Absent,
-            rights: Vec::new(),
-            journal: Lookup::Absent,
-            lease: Lookup::Absent,
-            has_snapshot: false,
-            former: Lookup::Absent,
-            unknown_kinds: Default::default(),
-            snapshots: Default::default(),
-            neighbours: Default::default(),
-        };
-        let (proposals, handshakes) = Default::default();
-        let observed = Observed { live, proposals, members: Members::NotRunning, handshakes };
+        let observed = Recording::read(include_str!("../../../state/quickstart.json")).unwrap().observed();
         let step = Step {
             title: "delete it".into(),
             actions: Vec::new(),
