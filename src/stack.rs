@@ -265,6 +265,9 @@ pub struct Ownership {
     pub take: BTreeSet<Owned>,
     /// Fields that are left alone.
     pub tolerate: BTreeSet<Owned>,
+    /// Finalizers that other programs remove by themselves.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub finalizers: BTreeSet<String>,
 }
 
 /// Where the image comes from unless the stack file says otherwise.

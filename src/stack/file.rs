@@ -420,6 +420,9 @@ pub(super) struct OwnershipSection {
     pub take: Option<Vec<FieldSection>>,
     /// Fields to leave to another tool or user, whatever their value.
     pub tolerate: Option<Vec<FieldSection>>,
+    /// Finalizers of other programs that remove them by themselves. Any other finalizer
+    /// on a member's pod or PVC blocks a plan that would delete that pod or PVC.
+    pub finalizers: Option<Vec<String>>,
 }
 
 /// Names that the cluster had before this tool adopted it.

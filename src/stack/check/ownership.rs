@@ -2,17 +2,23 @@
 
 use std::collections::BTreeSet;
 
+use super::text;
 use crate::{
     stack::{
         Ownership,
         file::{FieldSection, OwnershipSection},
         finding::Finder,
+        syntax,
     },
     value::field::Owned,
 };
 
 pub(super) fn ownership(section: OwnershipSection, f: &mut Finder) -> Ownership {
-    let OwnershipSection { take, tolerate } = section;
+    let OwnershipSection { take, tolerate, finalizers } = section;
+    let finalizers = finalizers.unwrap_or_default();
+    for (index, name) in finalizers.iter().enumerate() {
+        text(f, &format!("ownership.finalizers[{index}]"), name, "a valid finalizer", syntax::label_key);
+    }
     let take = fields("ownership.take", take.unwrap_or_default(), f);
     let tolerate = fields("ownership.tolerate", tolerate.unwrap_or_default(), f);
     for (index, one) in &tolerate {
@@ -32,7 +38,7 @@ pub(super) fn ownership(section: OwnershipSection, f: &mut Finder) -> Ownership 
         }
     }
     let only = |all: Vec<(usize, Owned)>| all.into_iter().map(|(_, one)| one).collect::<BTreeSet<_>>();
-    Ownership { take: only(take), tolerate: only(tolerate) }
+    Ownership { take: only(take), tolerate: only(tolerate), finalizers: finalizers.into_iter().collect() }
 }
 
 /// The valid fields, each with its position in the list.
