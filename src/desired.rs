@@ -59,6 +59,7 @@ pub use keys::keys;
 pub use names::{Names, ORDINALS};
 pub use protection::{PROTECTION, is_protection, missing_protection, protected};
 pub use stateful_set::EDITION_ANNOTATION;
+pub(crate) use stateful_set::pod as pod_from;
 pub use stateful_set::{Shows, accepted_clients, is_without_clients, with_replicas, without_clients};
 
 pub use crate::value::object::{MANAGED_BY, STACK_LABEL};
