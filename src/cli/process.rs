@@ -65,6 +65,14 @@ pub fn this_program() -> Option<PathBuf> {
     Some(PathBuf::from("/proc/self/exe")).filter(|path| cfg!(target_os = "linux") && path.exists())
 }
 
+/// What this program is called in the list of processes.
+pub const NAME: &str = "etcdctl-stack";
+
+/// Gives this process that name. Linux calls one that was started as [`this_program`] `exe`.
+pub fn take_name() {
+    drop(std::fs::write("/proc/self/comm", NAME));
+}
+
 /// Lets this process, and what it becomes, be hung up on when its parent ends.
 /// Says whether the parent is still the one of this id.
 #[cfg(target_os = "linux")]

@@ -3,6 +3,7 @@
 pub mod consent;
 pub mod events;
 pub mod output;
+pub mod parent;
 pub mod progress;
 pub mod signal;
 pub mod transfers;

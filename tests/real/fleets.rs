@@ -14,6 +14,8 @@ use crate::{
     server::Server,
 };
 
+mod stopping;
+
 /// Stacks of one member in `stacks/`, in one namespace.
 struct Fleet {
     place: Place,
@@ -47,12 +49,17 @@ impl Fleet {
         self.write(&format!("{folder}/{name}.toml"), &text);
     }
 
-    fn tool(&self, line: &str) -> Ended {
+    fn command(&self, line: &str) -> Command {
         let mut tool = Command::new(&self.place.program);
         tool.args(line.split(' '))
             .current_dir(self.place.file.parent().expect("a folder"))
             .stdin(Stdio::null());
-        run(tool.env("NO_COLOR", "1").envs(self.env.iter().cloned()))
+        tool.env("NO_COLOR", "1").envs(self.env.iter().cloned());
+        tool
+    }
+
+    fn tool(&self, line: &str) -> Ended {
+        run(&mut self.command(line))
     }
 
     /// What any write to these stacks would change.

@@ -114,6 +114,9 @@ pub struct RunFlags {
     /// Do not repeat the warnings of the stack file: the command for several stacks has shown them.
     #[arg(long, hide = true)]
     pub warned: bool,
+    /// The command for several stacks has started this run, and asks it to stop on standard input.
+    #[arg(long, hide = true)]
+    pub child: bool,
 }
 
 #[derive(Debug, Args)]

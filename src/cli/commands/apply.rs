@@ -7,7 +7,14 @@ use crate::{
         arguments::{Applies, Apply as Arguments, Global},
         exit::Exit,
         files::{plan_file, recording, snapshots, stacks},
-        terminal::{consent, events::Events, output::Output, progress::Progress, signal::Signals},
+        process,
+        terminal::{
+            consent,
+            events::Events,
+            output::Output,
+            parent::{Parent, Requests},
+            progress::Progress,
+        },
     },
     clients::kubernetes,
     engine::{
@@ -42,6 +49,10 @@ pub async fn applies(mut arguments: Applies, global: &Global, output: &Output) -
 
 /// Carries out the plan of one file.
 pub async fn apply(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
+    let parent = arguments.how.child.then(Parent::follow).unwrap_or_default();
+    if arguments.how.child {
+        process::take_name();
+    }
     let (loaded, saved) = plan_file::stack_or_plan(&arguments.file, arguments.how.warned, output)?;
     let approving = Approving { arguments, saved: saved.as_ref() };
     let approval = approving.given(output)?;
@@ -66,7 +77,7 @@ pub async fn apply(arguments: &Arguments, global: &Global, output: &Output) -> R
         snapshots: snapshots::folder(folder),
     };
     let applying = Applying { cluster, loaded: &loaded, arguments, global, settings, output };
-    let Ended { report, signal } = applying.run(&ready).await?;
+    let Ended { report, signal } = applying.run(&ready, &parent).await?;
     if report.outcome == Outcome::Completed {
         recording::after_apply(&loaded, cluster, arguments.record.as_deref(), output).await;
     }
@@ -158,7 +169,7 @@ struct Ended {
 }
 
 impl Applying<'_> {
-    async fn run(&self, ready: &Ready<'_>) -> Result<Ended, Exit> {
+    async fn run(&self, ready: &Ready<'_>, parent: &Parent) -> Result<Ended, Exit> {
         let events = Events::of(self.arguments, self.output);
         let waits = |error: &kubernetes::Error| {
             self.output.say(&format!("Waiting: {error}"));
@@ -170,9 +181,9 @@ impl Applying<'_> {
             locked.prefer_bucket();
         }
         // Until here nothing is in progress, and a signal may end the process.
-        let mut signals = Signals::listen();
+        let mut requests = Requests::listen(parent);
         events.line(&render::lock_json(render::Lock::Held, self.cluster.who(), self.output.now()));
-        let ended = self.steps(&locked, ready.planned(), &mut signals).await;
+        let ended = self.steps(&locked, ready.planned(), &mut requests).await;
         locked.unlock().await;
         ended
     }
@@ -181,7 +192,7 @@ impl Applying<'_> {
         &self,
         locked: &Locked<'_, P>,
         approved: &Planned,
-        signals: &mut Signals,
+        requests: &mut Requests,
     ) -> Result<Ended, Exit>
     where
         P: AsyncFn(&Intent) -> Result<Planned, kubernetes::Error>,
@@ -199,9 +210,11 @@ impl Applying<'_> {
                 tokio::select! {
                     ended = &mut running => break ended,
                     never = &mut refreshing => match never {},
-                    signal = signals.next() => {
+                    signal = requests.next() => {
                         stopped_by = signal;
-                        match stop.ask() {
+                        let times = stop.ask();
+                        requests.skip_echo().await;
+                        match times {
                             1 => progress.say(STOPPING),
                             2 => progress.say(NOT_WAITING),
                             _ => {

@@ -1,7 +1,15 @@
 //! The signals that ask to stop: Ctrl-C, Ctrl-\, SIGTERM, and a terminal that
 //! closes. None may end the process before it has cleaned up.
 
+use std::time::Duration;
+
 use tokio::signal::unix::{SignalKind, signal};
+
+/// The number of SIGTERM.
+pub const TERMINATE: u8 = 15;
+
+/// Nobody presses a key twice within this time.
+const ECHO: Duration = Duration::from_millis(50);
 
 /// The signals that ask to stop, by number.
 pub struct Signals {
@@ -27,10 +35,20 @@ impl Signals {
     pub async fn next(&mut self) -> u8 {
         tokio::select! {
             () = arrives(&mut self.interrupt) => 2,
-            () = arrives(&mut self.terminate) => 15,
+            () = arrives(&mut self.terminate) => TERMINATE,
             () = arrives(&mut self.hang_up) => 1,
             () = arrives(&mut self.quit) => 3,
         }
+    }
+
+    /// Drops those that follow another at once, and says whether there were any. `timeout` sends its signal
+    /// to the command, and then to the process group.
+    pub async fn skip_echo(&mut self) -> bool {
+        let (end, mut has_arrived) = (tokio::time::Instant::now() + ECHO, false);
+        while tokio::time::timeout_at(end, self.next()).await.is_ok() {
+            has_arrived = true;
+        }
+        has_arrived
     }
 }
 

@@ -181,6 +181,7 @@ impl Rollout<'_> {
                 biased;
                 number = signals.next() => {
                     ended = Err(self.interrupted(number));
+                    signals.skip_echo().await;
                     signalled.send_replace(Some(number));
                 }
                 _ = &mut runs => return ended,

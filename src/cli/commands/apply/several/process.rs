@@ -1,17 +1,18 @@
 //! The run of one stack among several: another process of this program, with `--expect`. It has its own
-//! lock, journal and exit code, and no run can stop another.
+//! lock, journal and exit code, and no run can stop another. It stops after its step once this process is gone.
 
 use std::{
     ffi::OsString,
     io,
+    os::unix::process::ExitStatusExt as _,
     path::{Path, PathBuf},
     process::{ExitStatus, Stdio},
 };
 
 use serde_json::{Value, json};
 use tokio::{
-    io::{AsyncBufReadExt, AsyncRead, BufReader},
-    process::{Child, Command},
+    io::{AsyncBufReadExt, AsyncRead, AsyncWriteExt as _, BufReader},
+    process::Command,
     sync::watch,
 };
 
@@ -58,7 +59,7 @@ pub fn command(
     let program = process::this_program().map_or_else(std::env::current_exe, Ok)?;
     let Arguments { how, intents, .. } = arguments;
     let color = if output.progress.color { "always" } else { "never" };
-    let mut flags: Vec<OsString> = ["apply", "--color", color].map(OsString::from).to_vec();
+    let mut flags: Vec<OsString> = ["apply", "--child", "--color", color].map(OsString::from).to_vec();
     let mut flag = |name: &str, value: Option<OsString>| {
         flags.extend(value.into_iter().flat_map(|value| [OsString::from(name), value]));
     };
@@ -80,7 +81,13 @@ pub fn command(
     // A flag and its value come as one text.
     flags.extend(intents.flags().into_iter().map(|flag| flag.replacen(' ', "=", 1).into()));
     let mut command = Command::new(program);
-    command.args(flags).arg("--").arg(one.file).stdin(Stdio::null()).stderr(Stdio::piped());
+    command
+        .arg0(process::NAME)
+        .args(flags)
+        .arg("--")
+        .arg(one.file)
+        .stdin(Stdio::piped())
+        .stderr(Stdio::piped());
     command.stdout(if how.json { Stdio::piped() } else { Stdio::null() });
     Ok(command)
 }
@@ -102,11 +109,17 @@ pub async fn apply(
             output.answer(&format!("{}\n", Value::Object(event)));
         }
     });
+    // It stays open until the run has ended: `wait` would close it, which asks the run to stop.
+    let mut requests = child.stdin.take().expect("it is piped");
     let ended = async {
         loop {
             tokio::select! {
                 status = child.wait() => return status,
-                Ok(()) = signalled.changed() => forward_signal(&child, *signalled.borrow()),
+                Ok(()) = signalled.changed() => {
+                    let line = signalled.borrow().map(|signal| format!("{signal}\n")).unwrap_or_default();
+                    // This fails only when the run has ended.
+                    drop(requests.write_all(line.as_bytes()).await);
+                }
             }
         }
     };
@@ -123,18 +136,16 @@ async fn lines(from: Option<impl AsyncRead + Unpin>, mut tell: impl FnMut(String
     }
 }
 
-fn forward_signal(child: &Child, number: Option<u8>) {
-    if let (Some(id), Some(number)) = (child.id(), number) {
-        process::forward_signal(id, number);
-    }
-}
-
 fn exit(status: ExitStatus) -> Exit {
     match status.code().and_then(|code| u8::try_from(code).ok()) {
         Some(0) => Exit::Success,
         Some(3) => Exit::Blocked,
         Some(code) => Exit::Command(code),
-        None => Exit::Error,
+        // A run that has yet to take its lock does not handle the signals that ask it to stop.
+        None => match status.signal() {
+            Some(signal @ (1 | 2 | 3 | 15)) => Exit::Signal(signal as u8),
+            _ => Exit::Error,
+        },
     }
 }
 
