@@ -2,6 +2,8 @@
 
 use std::io::{self, IsTerminal};
 
+use serde_json::json;
+
 use super::{
     arguments::Apply as Arguments,
     automated,
@@ -9,10 +11,11 @@ use super::{
     terminal::{consent, events::Events, output::Output},
 };
 use crate::{
-    engine::observe::Planned,
+    engine::{observe::Planned, stack_file::StackFile},
     output::{plan_file::Made, render},
     plan::{Approval, NotApproved, Plan, SavedApproval},
     report::{Allowances, Approved, command, repairs_since_last_apply, short_name},
+    value::canonical::sha256,
 };
 
 /// The code for programs when nothing is done.
@@ -21,6 +24,11 @@ const NOT_APPROVED: &str = "apply::not_approved";
 /// Whether someone is there to answer.
 pub fn can_ask() -> bool {
     io::stdin().is_terminal() && !automated()
+}
+
+/// A hash of what a plan is about: the stack as its file describes it, and the Kubernetes cluster.
+pub fn subject(loaded: &StackFile, plan: &Plan) -> String {
+    sha256(&json!([loaded.checked.stack, plan.target.context, plan.target.cluster_uid.found()]))
 }
 
 /// How a plan is approved: by a person who is asked, by its digest, or because it
@@ -38,6 +46,28 @@ impl Approving<'_> {
     pub fn asks(&self) -> bool {
         let how = &self.arguments.how;
         can_ask() && !how.auto_approve && how.expect.is_none() && self.saved.is_none()
+    }
+
+    /// Whether any plan is approved, and not only the one that was shown.
+    pub fn takes_any_plan(&self) -> bool {
+        let how = &self.arguments.how;
+        how.auto_approve && how.expect.is_none() && self.saved.is_none()
+    }
+
+    /// Refuses a file that was edited during a rollout, which earlier waves have not tried, and a current
+    /// context that was switched meanwhile.
+    pub fn check_subject(&self, loaded: &StackFile, plan: &Plan, output: &Output) -> Result<(), Exit> {
+        if self.arguments.how.subject.as_ref().is_none_or(|shown| *shown == subject(loaded, plan)) {
+            return Ok(());
+        }
+        let what = format!(
+            "the plan has changed: since the command began, `{}` or a shared file was edited, or the kubeconfig \
+             leads to another cluster. The context is now `{}`",
+            loaded.file, plan.target.context
+        );
+        let help = "nothing was changed. Review the new plan above, and run the command again";
+        Events::of(self.arguments, output).stop(NOT_APPROVED, &what, Some(help));
+        Err(Exit::Mismatch)
     }
 
     /// The approval that was given beforehand, if any.

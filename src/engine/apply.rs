@@ -63,6 +63,14 @@ pub struct Locked<'a, P> {
     world: LiveWorld,
 }
 
+/// The plan that was made under the lock. It is not blocked.
+pub(crate) enum Replanned {
+    /// The approved one, or what is left of it.
+    Approved(Planned),
+    /// Another one. Its allowances have not been checked.
+    Changed(Planned),
+}
+
 /// Why none of the steps was carried out.
 pub enum Refused {
     /// The API server failed, or could not be reached.
@@ -165,16 +173,32 @@ where
         stop: &Stop,
         events: &mut dyn FnMut(Event),
     ) -> Result<Report, Refused> {
-        let planned = self.still_approved(approved).await?;
-        for (index, step) in approved.plan.steps.iter().take(self.steps_before()).enumerate() {
+        let Replanned::Approved(planned) = self.plan_again(approved).await? else {
+            return Err(Refused::Changed);
+        };
+        Ok(self.carry_out(approved, &planned, &self.runner.options.approved, stop, events).await)
+    }
+
+    /// Carries out a plan that was made under the lock, and records it with this digest. `first` is the plan
+    /// that the lock was taken for.
+    pub(crate) async fn carry_out(
+        &self,
+        first: &Planned,
+        planned: &Planned,
+        digest: &str,
+        stop: &Stop,
+        events: &mut dyn FnMut(Event),
+    ) -> Report {
+        for (index, step) in first.plan.steps.iter().take(self.steps_before()).enumerate() {
             events(Event::StepComplete { number: index + 1, title: step.title.clone(), milliseconds: 0 });
         }
         let (plan, names) = (&planned.plan, &planned.desired.names);
-        let mut report = execute(plan, names, &self.world, &self.runner.options, stop, events).await;
+        let options = Options { approved: digest.to_owned(), ..self.runner.options.clone() };
+        let mut report = execute(plan, names, &self.world, &options, stop, events).await;
         if report.outcome == Outcome::Completed {
             self.check_again(plan, &mut report).await;
         }
-        Ok(report)
+        report
     }
 
     /// Releases the lock.
@@ -182,9 +206,8 @@ where
         self.world.unlock().await;
     }
 
-    /// Plans again while holding the lock. The run only continues if the remaining steps
-    /// are the same.
-    async fn still_approved(&self, approved: &Planned) -> Result<Planned, Refused> {
+    /// Plans again while holding the lock, and compares.
+    pub(crate) async fn plan_again(&self, approved: &Planned) -> Result<Replanned, Refused> {
         let mut attempt = 0;
         let planned = loop {
             let planned = (self.runner.plan)(&self.runner.intent).await.map_err(Refused::Cluster)?;
@@ -201,13 +224,13 @@ where
         if !compare::is_same(approved, &planned, self.steps_before())
             && !compare::is_less(approved, &planned, now)
         {
-            return Err(Refused::Changed);
+            return Ok(Replanned::Changed(planned));
         }
         if let Some(differs) = compare::broken_prediction(approved, &planned) {
             return Err(Refused::Prediction(differs));
         }
         match self.runner.permissions.missing(&planned.plan).is_empty() {
-            true => Ok(planned),
+            true => Ok(Replanned::Approved(planned)),
             false => Err(Refused::NotAllowed(Box::new(planned))),
         }
     }

@@ -281,10 +281,20 @@ impl<'a> Proposal<'a> {
     }
 }
 
-impl Ready<'_> {
+impl<'a> Ready<'a> {
     /// The plan, and what it is based on.
     pub fn planned(&self) -> &Planned {
         &self.proposal.planned
+    }
+
+    /// The digest that its run records.
+    pub(crate) fn digest(&self) -> &str {
+        &self.digest
+    }
+
+    /// A later plan for the same request, which no earlier approval covers.
+    pub(crate) fn instead(&self, planned: Planned) -> Proposal<'a> {
+        Proposal { planned, file: self.proposal.file, intent: self.proposal.intent.clone(), approval: None }
     }
 }
 

@@ -14,6 +14,7 @@ use crate::{
     server::Server,
 };
 
+mod changed;
 mod stopping;
 
 /// Stacks of one member in `stacks/`, in one namespace.

@@ -86,6 +86,9 @@ pub struct Apply {
 #[derive(Clone, Debug, Args)]
 pub struct RunFlags {
     /// Do not ask for approval
+    ///
+    /// If the plan changes before the lock is taken, the new plan is shown and carried out, as long as
+    /// it needs no other allowances. With --expect or a saved plan, a changed plan is still refused.
     #[arg(long)]
     pub auto_approve: bool,
     /// Carry out only the plan with this digest, without asking
@@ -117,6 +120,12 @@ pub struct RunFlags {
     /// The command for several stacks has started this run, and asks it to stop on standard input.
     #[arg(long, hide = true)]
     pub child: bool,
+    /// The digest of the plan that this command has shown. Another plan is shown again.
+    #[arg(long, hide = true, value_name = "DIGEST")]
+    pub shown: Option<String>,
+    /// The stack and the Kubernetes cluster that this plan was for. Any other is refused.
+    #[arg(long, hide = true, value_name = "HASH")]
+    pub subject: Option<String>,
 }
 
 #[derive(Debug, Args)]

@@ -8,32 +8,21 @@ use crate::{
         exit::Exit,
         files::{plan_file, recording, snapshots, stacks},
         process,
-        terminal::{
-            consent,
-            events::Events,
-            output::Output,
-            parent::{Parent, Requests},
-            progress::Progress,
-        },
+        terminal::{consent, events::Events, output::Output, parent::Parent},
     },
-    clients::kubernetes,
     engine::{
-        apply::{Locked, Refused},
-        execute::Stop,
-        handle::{Handle, NotReady, Proposal, Ready, Settings},
+        handle::{NotReady, Proposal, Ready, Settings},
         observe::Planned,
         stack_file::StackFile,
     },
     output::render::{self, About, Detail, View},
-    plan::Intent,
-    report::{Outcome, Report, reasons, unfinished},
+    report::{Outcome, unfinished},
 };
 
+mod running;
 mod several;
 
-const STOPPING: &str = "Stopping after the current step. Press Ctrl-C again to stop waiting for it.";
-const NOT_WAITING: &str = "Not waiting any longer. Press Ctrl-C again to abort immediately.";
-const ABORTED: &str = "Aborted. The current step may be half done; the next apply checks and resumes.";
+use running::{Applying, Ended};
 
 /// Carries out the plan of each file.
 pub async fn applies(mut arguments: Applies, global: &Global, output: &Output) -> Result<Exit, Exit> {
@@ -65,18 +54,18 @@ pub async fn apply(arguments: &Arguments, global: &Global, output: &Output) -> R
     }
     let cluster = global.cluster_for(&loaded).await.map_err(|error| events.failed(&error))?;
     let cluster = &cluster.with_snapshots_in(snapshots::folder(folder));
-    let refuse = |why: NotReady| not_ready(&why, None, approving, output);
-    let mut proposal = cluster.propose(&loaded, intent, approval.as_ref()).await.map_err(refuse)?;
-    snapshots::announce(&mut proposal.planned.plan, &loaded.checked.stack, folder);
-    show(&proposal, &loaded, approving, global, output)?;
-    let Some(ready) = proposal.ready().map_err(refuse)? else { return Ok(Exit::Success) };
+    let proposal = cluster.propose(&loaded, intent, approval.as_ref()).await;
+    let proposal = proposal.map_err(|why| not_ready(&why, None, approving, output))?;
+    let Some(ready) = present(proposal, Turn::First, &loaded, approving, global, output)? else {
+        return Ok(Exit::Success);
+    };
     let settings = Settings {
         allowances: approving.allowances(&ready.planned().plan, output)?,
         step_timeout: how.step_timeout,
         lock_timeout: how.lock_timeout,
         snapshots: snapshots::folder(folder),
     };
-    let applying = Applying { cluster, loaded: &loaded, arguments, global, settings, output };
+    let applying = Applying { cluster, loaded: &loaded, approving, global, settings, output };
     let Ended { report, signal } = applying.run(&ready, &parent).await?;
     if report.outcome == Outcome::Completed {
         recording::after_apply(&loaded, cluster, arguments.record.as_deref(), output).await;
@@ -88,9 +77,34 @@ pub async fn apply(arguments: &Arguments, global: &Global, output: &Output) -> R
     })
 }
 
+/// Which plan of a run.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Turn {
+    /// The one before the lock is taken.
+    First,
+    /// Another one, made under the lock.
+    Changed,
+}
+
+/// Shows a plan, and checks everything but its allowances. `None` if its stack has ended already.
+fn present<'a>(
+    mut proposal: Proposal<'a>,
+    turn: Turn,
+    loaded: &StackFile,
+    approving: Approving<'_>,
+    global: &Global,
+    output: &Output,
+) -> Result<Option<Ready<'a>>, Exit> {
+    let folder = approving.arguments.how.snapshot_dir.as_deref();
+    snapshots::announce(&mut proposal.planned.plan, &loaded.checked.stack, folder);
+    show(&proposal, turn, loaded, approving, global, output)?;
+    proposal.ready().map_err(|why| not_ready(&why, None, approving, output))
+}
+
 /// Shows the plan. An error if another one was approved, or if this one is blocked.
 fn show(
     proposal: &Proposal<'_>,
+    turn: Turn,
     loaded: &StackFile,
     approving: Approving<'_>,
     global: &Global,
@@ -101,15 +115,23 @@ fn show(
     let (given, allowances) = (arguments.intents.allowances(), approving.possible_allowances());
     let unfinished = unfinished(plan, &planned.observed.live, now);
     let about = About { file: &loaded.file, permissions: &allowances, unfinished: unfinished.as_ref() };
-    let style = if arguments.how.json { output.progress } else { output.answer };
+    // The parent of a run has shown its plan, and passes on only standard error.
+    let is_shown = |digest: String| arguments.how.shown.as_ref().is_none_or(|shown| *shown == digest);
+    let is_news = arguments.how.child && (turn == Turn::Changed || !proposal.digest().is_ok_and(is_shown));
+    let style = if arguments.how.json || is_news { output.progress } else { output.answer };
+    if is_news && turn == Turn::First {
+        output.say("The plan of this stack is now:");
+    }
     let mut text = render::plan(plan, view(about, global.verbose), style);
     if let Some(remedy) =
         planned.remedy(&arguments.intents.intent(), now).filter(|_| !plan.is_applicable() || plan.is_empty())
     {
         text.push_str(&render::remedy(&remedy, &stacks::target(loaded, global), style));
     }
-    if arguments.how.json {
+    if arguments.how.json || is_news {
         output.say(&text);
+    }
+    if arguments.how.json {
         let lines = render::planned_json(plan, about, now).into_iter();
         text = lines.map(|line| format!("{line}\n")).collect();
     }
@@ -117,6 +139,7 @@ fn show(
         return Err(Exit::Error);
     }
     proposal.digest().map_err(|why| not_ready(&why, Some(planned), approving, output))?;
+    approving.check_subject(loaded, plan, output)?;
     let refuse = |what: &str, help: Option<&str>| {
         Events::of(arguments, output).stop("apply::not_in_the_plan", what, help)
     };
@@ -149,132 +172,4 @@ fn not_ready(why: &NotReady, shown: Option<&Planned>, approving: Approving<'_>, 
 /// Apply continues on its own, so the plan suggests no command.
 fn view(about: About<'_>, verbose: u8) -> View<'_> {
     View { about, detail: Detail::asked(verbose), made_namespace: false, hint: None }
-}
-
-/// One apply after it was approved.
-struct Applying<'a> {
-    cluster: &'a Handle,
-    loaded: &'a StackFile,
-    arguments: &'a Arguments,
-    global: &'a Global,
-    settings: Settings,
-    output: &'a Output,
-}
-
-/// How the steps ended.
-struct Ended {
-    report: Report,
-    /// The signal that asked to stop; Ctrl-C's where none did.
-    signal: u8,
-}
-
-impl Applying<'_> {
-    async fn run(&self, ready: &Ready<'_>, parent: &Parent) -> Result<Ended, Exit> {
-        let events = Events::of(self.arguments, self.output);
-        let waits = |error: &kubernetes::Error| {
-            self.output.say(&format!("Waiting: {error}"));
-            events.line(&render::lock_json(render::Lock::Waiting, &error.to_string(), self.output.now()));
-        };
-        let locked =
-            self.cluster.lock(ready, &self.settings, waits).await.map_err(|error| events.failed(&error))?;
-        if !snapshots::is_named(self.arguments.how.snapshot_dir.as_deref()) {
-            locked.prefer_bucket();
-        }
-        // Until here nothing is in progress, and a signal may end the process.
-        let mut requests = Requests::listen(parent);
-        events.line(&render::lock_json(render::Lock::Held, self.cluster.who(), self.output.now()));
-        let ended = self.steps(&locked, ready.planned(), &mut requests).await;
-        locked.unlock().await;
-        ended
-    }
-
-    async fn steps<P>(
-        &self,
-        locked: &Locked<'_, P>,
-        approved: &Planned,
-        requests: &mut Requests,
-    ) -> Result<Ended, Exit>
-    where
-        P: AsyncFn(&Intent) -> Result<Planned, kubernetes::Error>,
-    {
-        let stop = Stop::default();
-        let progress = Progress::new(self.output, self.arguments.how.json);
-        let reader = self.cluster.reader();
-        let mut stopped_by = 2;
-        let ended = {
-            let mut show = |event| progress.event(&event);
-            let running = locked.run(approved, &stop, &mut show);
-            let refreshing = progress.refresh(&reader, &approved.desired);
-            tokio::pin!(running, refreshing);
-            loop {
-                tokio::select! {
-                    ended = &mut running => break ended,
-                    never = &mut refreshing => match never {},
-                    signal = requests.next() => {
-                        stopped_by = signal;
-                        let times = stop.ask();
-                        requests.skip_echo().await;
-                        match times {
-                            1 => progress.say(STOPPING),
-                            2 => progress.say(NOT_WAITING),
-                            _ => {
-                                progress.say(ABORTED);
-                                return Err(Exit::Signal(signal));
-                            }
-                        }
-                    }
-                }
-            }
-        };
-        match ended {
-            Ok(report) => {
-                progress.end(&report, &approved.plan, &stacks::target(self.loaded, self.global));
-                Ok(Ended { report, signal: stopped_by })
-            }
-            Err(refused) => {
-                drop(progress);
-                Err(self.refused(&refused, locked.steps_before()))
-            }
-        }
-    }
-
-    /// Says why none of the steps was carried out.
-    fn refused(&self, refused: &Refused, steps_before: usize) -> Exit {
-        let events = Events::of(self.arguments, self.output);
-        match refused {
-            Refused::Cluster(error) => events.failed(error),
-            Refused::Blocked(planned) => {
-                let plan = &planned.plan;
-                let about = About {
-                    file: &self.loaded.file,
-                    permissions: &self.settings.allowances,
-                    unfinished: None,
-                };
-                let view = View { made_namespace: steps_before > 0, ..view(about, 0) };
-                self.output.say(&render::plan(plan, view, self.output.progress));
-                let what = format!("the plan can no longer be applied: {}", reasons(plan).join("; "));
-                events.stopped("apply::plan_changed", &what, None);
-                match steps_before {
-                    0 => plan::exit(plan, &self.settings.allowances, false),
-                    _ => Exit::Stopped,
-                }
-            }
-            Refused::Changed => {
-                let what = "the plan changed after it was approved but before apply got the lock";
-                events.stop("apply::plan_changed", what, Some("run `plan` again to see what changed"));
-                Exit::Mismatch
-            }
-            Refused::Prediction(differs) => {
-                let help = "only the namespace was created; plan again, now that the API server can check the objects \
-                            in it";
-                events.stop("apply::prediction", differs, Some(help));
-                Exit::Mismatch
-            }
-            Refused::NotAllowed(planned) => {
-                consent::is_given(&self.settings.allowances, &planned.plan, self.output)
-                    .err()
-                    .unwrap_or(Exit::Blocked)
-            }
-        }
-    }
 }

@@ -157,7 +157,8 @@ impl Progress {
         self.output.draw(&picture);
     }
 
-    fn erase(&self) {
+    /// Makes room for other output.
+    pub fn erase(&self) {
         if self.form == Form::Live {
             self.output.draw("");
         }

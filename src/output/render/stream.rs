@@ -7,6 +7,7 @@
 //! planned_change, foreign_field, conflict         one for each
 //! diagnostic                                      reasons that block the plan, and warnings
 //! change_summary                                  the plan in numbers, and its digest
+//! the same again, after `lock`                    if --auto-approve takes a plan that has changed
 //! lock, step_start, step_progress, step_transfer,
 //! step_saved, step_complete, step_errored         as they come
 //! diagnostic                                      if a step takes another way, or the cluster stays down

@@ -157,13 +157,13 @@ impl Rollout<'_> {
         }
         let (signalled, heard) = watch::channel(None);
         let runs = contexts::each(ready, arguments.parallelism, global, async |stack, _| {
-            let State::Approved(digest) = stack.state() else { return };
+            let State::Approved(terms) = stack.state() else { return };
             if self.is_held() {
                 return;
             }
             let job = Job {
                 file: &stack.entry.found.path,
-                digest: digest.as_deref(),
+                terms: &terms,
                 is_warned: stack.saved.is_none(),
                 record: self.record(stack),
             };

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use super::stacks::{Stack, State};
+use super::stacks::{Stack, State, Terms};
 use crate::{
     cli::{
-        approval::can_ask,
+        approval::{can_ask, subject},
         arguments::{Applies as Arguments, Global},
         commands::plan::{self, PlanOfFile},
         exit::Exit,
@@ -47,13 +47,18 @@ impl<'a> Approver<'a> {
             }
         }
         for (stack, made) in ready {
-            stack.set(self.state(stack, made.plan.digest.as_ref().map(|digest| digest.0.clone())).await?);
+            let shown = made.plan.digest.as_ref().map(|digest| digest.0.clone()).unwrap_or_default();
+            let terms = match self.arguments.how.auto_approve {
+                true => Terms::Any { shown, subject: subject(made.loaded, &made.plan) },
+                false => Terms::Digest(shown),
+            };
+            stack.set(self.state(stack, terms).await?);
             self.reviewed.extend(self.arguments.approved.then(|| made.saved()));
         }
         for stack in plans {
             match stack.saved.as_ref().is_some_and(|saved| !saved.has_work) && self.arguments.approved {
                 true => stack.set(State::Unchanged),
-                false => stack.set(self.state(stack, None).await?),
+                false => stack.set(self.state(stack, Terms::Saved).await?),
             }
         }
         Ok(())
@@ -108,10 +113,10 @@ impl<'a> Approver<'a> {
         Ok(ready)
     }
 
-    /// The state of a stack whose plan was shown with this digest.
-    async fn state(&mut self, stack: &Stack, shown: Option<String>) -> Result<State, Exit> {
+    /// The state of a stack that is applied on these terms, unless a pull request decides.
+    async fn state(&mut self, stack: &Stack, terms: Terms) -> Result<State, Exit> {
         if !self.arguments.approved {
-            return Ok(State::Approved(shown));
+            return Ok(State::Approved(terms));
         }
         let reviews = match &mut self.reviews {
             Some(reviews) => reviews,
@@ -119,7 +124,7 @@ impl<'a> Approver<'a> {
         };
         // Its run compares the two: the rest of an interrupted run has another digest.
         Ok(match reviews.digest(&stack.sources(), self.output).await {
-            Ok(Some(digest)) => State::Approved(Some(digest)),
+            Ok(Some(digest)) => State::Approved(Terms::Digest(digest)),
             Ok(None) => State::Refused(Exit::Blocked, "is not approved"),
             Err(exit) => State::Refused(exit, "has an approval that cannot be looked up"),
         })

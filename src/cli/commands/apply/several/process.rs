@@ -1,4 +1,4 @@
-//! The run of one stack among several: another process of this program, with `--expect`. It has its own
+//! The run of one stack among several: another process of this program. It has its own
 //! lock, journal and exit code, and no run can stop another. It stops after its step once this process is gone.
 
 use std::{
@@ -16,6 +16,7 @@ use tokio::{
     sync::watch,
 };
 
+use super::stacks::Terms;
 use crate::cli::{
     arguments::{Applies as Arguments, Global},
     exit::Exit,
@@ -27,8 +28,8 @@ use crate::cli::{
 pub struct Job<'a> {
     /// The stack file, or the saved plan.
     pub file: &'a Path,
-    /// The approved digest. A saved plan is its own approval.
-    pub digest: Option<&'a str>,
+    /// What was approved.
+    pub terms: &'a Terms,
     /// Whether the warnings of its file were shown.
     pub is_warned: bool,
     /// Where to record the result, unless that is the default.
@@ -49,7 +50,7 @@ pub fn describe(exit: Exit) -> &'static str {
     }
 }
 
-/// Another process of this program, for one stack and exactly this plan.
+/// Another process of this program, for one stack.
 pub fn command(
     one: &Job<'_>,
     arguments: &Arguments,
@@ -66,7 +67,14 @@ pub fn command(
     let time = |time: std::time::Duration| OsString::from(format!("{}ms", time.as_millis()));
     flag("--context", global.context.as_ref().map(OsString::from));
     flag("--kubeconfig", global.kubeconfig.as_ref().map(OsString::from));
-    flag("--expect", one.digest.map(OsString::from));
+    match one.terms {
+        Terms::Saved => {}
+        Terms::Digest(digest) => flag("--expect", Some(digest.into())),
+        Terms::Any { shown, subject } => {
+            flag("--shown", Some(shown.into()));
+            flag("--subject", Some(subject.into()));
+        }
+    }
     flag("--record", one.record.as_ref().map(OsString::from));
     flag("--step-timeout", Some(time(how.step_timeout)));
     flag("--lock-timeout", Some(time(how.lock_timeout)));
@@ -76,6 +84,7 @@ pub fn command(
     deletion.allow_delete.iter().for_each(|object| flag("--allow-delete", Some(object.to_string().into())));
     flags.extend(intents.allowed.allow_downtime.then(|| "--allow-downtime".into()));
     flags.extend(intents.allowed.allow_rollback.then(|| "--allow-rollback".into()));
+    flags.extend(matches!(one.terms, Terms::Any { .. }).then(|| "--auto-approve".into()));
     flags.extend(one.is_warned.then(|| "--warned".into()));
     flags.extend(how.json.then(|| "--json".into()));
     // A flag and its value come as one text.
@@ -174,7 +183,7 @@ mod tests {
         let arguments::Command::Apply(applies) = &all.command else { panic!("it is apply") };
         let one = Job {
             file: Path::new("a.toml"),
-            digest: Some("7f3a91c2"),
+            terms: &Terms::Any { shown: "7f3a91c2".into(), subject: "1b02".into() },
             is_warned: true,
             record: Some("state/a.json".into()),
         };

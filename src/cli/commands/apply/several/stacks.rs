@@ -49,10 +49,21 @@ pub enum State {
     Unchanged,
     /// It cannot be applied, as these words after its name say.
     Refused(Exit, &'static str),
-    /// It is to be applied, with this digest. A saved plan needs none.
-    Approved(Option<String>),
+    /// It is to be applied.
+    Approved(Terms),
     /// Its run is over.
     Ended(Exit),
+}
+
+/// Which plan the run of a stack may carry out.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Terms {
+    /// The saved plan, which is its own approval.
+    Saved,
+    /// The one with this digest.
+    Digest(String),
+    /// `--auto-approve`: the one that was shown, or a later one with the same subject.
+    Any { shown: String, subject: String },
 }
 
 impl State {

@@ -1,0 +1,202 @@
+//! One apply after its plan was approved: the lock, the plan that is made under it, and its steps.
+
+use super::{Turn, present, view};
+use crate::{
+    cli::{
+        approval::Approving,
+        arguments::Global,
+        commands::plan,
+        exit::Exit,
+        files::{snapshots, stacks},
+        terminal::{
+            consent,
+            events::Events,
+            output::Output,
+            parent::{Parent, Requests},
+            progress::Progress,
+        },
+    },
+    clients::kubernetes,
+    engine::{
+        apply::{Locked, Refused, Replanned},
+        execute::Stop,
+        handle::{Handle, Ready, Settings},
+        observe::Planned,
+        stack_file::StackFile,
+    },
+    output::render::{self, About, View},
+    plan::{Intent, Plan},
+    report::{Approved, Report, reasons},
+};
+
+const STOPPING: &str = "Stopping after the current step. Press Ctrl-C again to stop waiting for it.";
+const NOT_WAITING: &str = "Not waiting any longer. Press Ctrl-C again to abort immediately.";
+const ABORTED: &str = "Aborted. The current step may be half done; the next apply checks and resumes.";
+
+const CHANGED: &str = "the plan changed after it was approved but before apply got the lock";
+
+/// What a run works with.
+pub struct Applying<'a> {
+    pub cluster: &'a Handle,
+    pub loaded: &'a StackFile,
+    pub approving: Approving<'a>,
+    pub global: &'a Global,
+    pub settings: Settings,
+    pub output: &'a Output,
+}
+
+/// How the steps ended.
+pub struct Ended {
+    pub report: Report,
+    /// The signal that asked to stop; Ctrl-C's where none did.
+    pub signal: u8,
+}
+
+impl Applying<'_> {
+    /// Takes the lock, and carries out the plan.
+    pub async fn run(&self, ready: &Ready<'_>, parent: &Parent) -> Result<Ended, Exit> {
+        let events = Events::of(self.approving.arguments, self.output);
+        let waits = |error: &kubernetes::Error| {
+            self.output.say(&format!("Waiting: {error}"));
+            events.line(&render::lock_json(render::Lock::Waiting, &error.to_string(), self.output.now()));
+        };
+        let locked =
+            self.cluster.lock(ready, &self.settings, waits).await.map_err(|error| events.failed(&error))?;
+        if !snapshots::is_named(self.approving.arguments.how.snapshot_dir.as_deref()) {
+            locked.prefer_bucket();
+        }
+        // Until here nothing is in progress, and a signal may end the process.
+        let mut requests = Requests::listen(parent);
+        events.line(&render::lock_json(render::Lock::Held, self.cluster.who(), self.output.now()));
+        let ended = self.steps(&locked, ready, &mut requests).await;
+        locked.unlock().await;
+        ended
+    }
+
+    async fn steps<P>(
+        &self,
+        locked: &Locked<'_, P>,
+        ready: &Ready<'_>,
+        requests: &mut Requests,
+    ) -> Result<Ended, Exit>
+    where
+        P: AsyncFn(&Intent) -> Result<Planned, kubernetes::Error>,
+    {
+        let stop = Stop::default();
+        let progress = Progress::new(self.output, self.approving.arguments.how.json);
+        let reader = self.cluster.reader();
+        let mut stopped_by = 2;
+        let (report, plan) = {
+            let running = self.carry_out(locked, ready, &stop, &progress);
+            let refreshing = progress.refresh(&reader, &ready.planned().desired);
+            tokio::pin!(running, refreshing);
+            loop {
+                tokio::select! {
+                    ended = &mut running => break ended?,
+                    never = &mut refreshing => match never {},
+                    signal = requests.next() => {
+                        stopped_by = signal;
+                        let times = stop.ask();
+                        requests.skip_echo().await;
+                        match times {
+                            1 => progress.say(STOPPING),
+                            2 => progress.say(NOT_WAITING),
+                            _ => {
+                                progress.say(ABORTED);
+                                return Err(Exit::Signal(signal));
+                            }
+                        }
+                    }
+                }
+            }
+        };
+        progress.end(&report, &plan, &stacks::target(self.loaded, self.global));
+        Ok(Ended { report, signal: stopped_by })
+    }
+
+    /// Plans again, and carries that out if it is approved. Returns the plan that the report is about.
+    async fn carry_out<P>(
+        &self,
+        locked: &Locked<'_, P>,
+        ready: &Ready<'_>,
+        stop: &Stop,
+        progress: &Progress,
+    ) -> Result<(Report, Plan), Exit>
+    where
+        P: AsyncFn(&Intent) -> Result<Planned, kubernetes::Error>,
+    {
+        let (first, mut show) = (ready.planned(), |event| progress.event(&event));
+        let replanned = locked.plan_again(first).await;
+        progress.erase();
+        match replanned.map_err(|refused| self.refused(&refused, locked.steps_before()))? {
+            Replanned::Approved(planned) => {
+                let report = locked.carry_out(first, &planned, ready.digest(), stop, &mut show).await;
+                Ok((report, first.plan.clone()))
+            }
+            Replanned::Changed(planned) => {
+                let new = self.approve_changed(ready, planned)?;
+                let report = locked.carry_out(first, new.planned(), new.digest(), stop, &mut show).await;
+                Ok((report, new.planned().plan.clone()))
+            }
+        }
+    }
+
+    /// Says how the plan has changed. If any plan is approved, the new one is checked as the first one was.
+    fn approve_changed<'r>(&self, ready: &Ready<'r>, planned: Planned) -> Result<Ready<'r>, Exit> {
+        let Applying { loaded, approving, global, output, .. } = *self;
+        let events = Events::of(approving.arguments, output);
+        let how = render::mismatch(Approved::Plan(&ready.planned().plan), &planned.plan, output.progress);
+        if !approving.takes_any_plan() {
+            let help = "run `plan` again, and approve the new plan";
+            output.error(CHANGED, None);
+            output.say(&format!("{how}{}", output.progress.wrap("  help: ", 8, help)));
+            events.stopped("apply::plan_changed", CHANGED, Some(help));
+            return Err(Exit::Mismatch);
+        }
+        let what = "The plan changed before apply got the lock. --auto-approve takes the new one.";
+        output.say(&format!("{}\n{how}", output.progress.wrap("", 0, what)));
+        let new = present(ready.instead(planned), Turn::Changed, loaded, approving, global, output)?;
+        let new = new.ok_or(Exit::Success)?;
+        consent::is_given(&self.settings.allowances, &new.planned().plan, output)?;
+        Ok(new)
+    }
+
+    /// Says why none of the steps was carried out.
+    fn refused(&self, refused: &Refused, steps_before: usize) -> Exit {
+        let events = Events::of(self.approving.arguments, self.output);
+        match refused {
+            Refused::Cluster(error) => events.failed(error),
+            Refused::Blocked(planned) => {
+                let plan = &planned.plan;
+                let about = About {
+                    file: &self.loaded.file,
+                    permissions: &self.settings.allowances,
+                    unfinished: None,
+                };
+                let view = View { made_namespace: steps_before > 0, ..view(about, 0) };
+                self.output.say(&render::plan(plan, view, self.output.progress));
+                let what = format!("the plan can no longer be applied: {}", reasons(plan).join("; "));
+                events.stopped("apply::plan_changed", &what, None);
+                match steps_before {
+                    0 => plan::exit(plan, &self.settings.allowances, false),
+                    _ => Exit::Stopped,
+                }
+            }
+            Refused::Changed => {
+                events.stop("apply::plan_changed", CHANGED, None);
+                Exit::Mismatch
+            }
+            Refused::Prediction(differs) => {
+                let help = "only the namespace was created; plan again, now that the API server can check the objects \
+                            in it";
+                events.stop("apply::prediction", differs, Some(help));
+                Exit::Mismatch
+            }
+            Refused::NotAllowed(planned) => {
+                consent::is_given(&self.settings.allowances, &planned.plan, self.output)
+                    .err()
+                    .unwrap_or(Exit::Blocked)
+            }
+        }
+    }
+}
