@@ -89,14 +89,16 @@ pub enum Event {
     },
 }
 
-/// How a cluster gets back the data that it had before an unfinished restore.
+/// How a cluster that is down gets back to where it was.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum WayBack {
-    /// `--abandon`: its members have not been told of other data yet.
+    /// `--abandon`, in a restore: its members have not been told of other data yet.
     Abandon,
     /// `--restore previous`.
     Previous,
+    /// An edit of the stack file, if it names the wrong image. Resuming does not help then.
+    Revert,
 }
 
 /// The end of a run.

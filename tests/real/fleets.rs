@@ -190,6 +190,7 @@ fn a_bad_image_in_a_shared_file_stops_at_the_canary_also_on_the_second_run() {
         let failed = fleet.tool("apply stacks -R --auto-approve --allow-downtime --step-timeout 10s --json");
         assert!(codes.contains(&failed.code), "{failed:?}");
         says(&failed, &["Held back 2 stacks, because `eu/canary` of wave 1 ", "wave 2: eu/orders"]);
+        assert!(failed.code != 5 || failed.stdout.contains("correct or revert"), "{}", failed.stdout);
         assert_eq!(failed.stdout.matches("apply::held_back").count(), 2, "{}", failed.stdout);
         assert_eq!(fleet.versions("orders,search"), before);
     }

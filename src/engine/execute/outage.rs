@@ -1,11 +1,15 @@
-//! Says so if a run ends while the cluster is down.
+//! What a run that ends early leaves behind: a member that comes back by itself, one that cannot, or a
+//! cluster that is down.
 
 use super::{Run, World};
 use crate::{
     desired::ORDINALS,
-    plan::Plan,
+    plan::{Action, Plan, Step},
     report::{Event, WayBack},
-    world::rules::outage::{Outage, outage},
+    world::{
+        observed::{Lookup, Trouble},
+        rules::outage::{Outage, outage},
+    },
 };
 
 impl<W: World> Run<'_, W> {
@@ -13,17 +17,80 @@ impl<W: World> Run<'_, W> {
     pub(super) async fn report_outage(&mut self, plan: &Plan, done: usize) {
         let instead_of = plan.intended.restore.as_ref().and_then(|restored| restored.instead_of.as_deref());
         let acted = self.has_begun.then_some(self.acted.len());
+        let step = plan.steps.get(done).filter(|_| self.has_begun);
+        let returning = match step.filter(|_| self.stop.is_immediate()) {
+            Some(step) => self.returning(step).await,
+            None => Vec::new(),
+        };
+        let is_passing = !returning.is_empty() && instead_of.is_none();
+        let of_image = if step.is_some() && !is_passing { self.without_image().await } else { None };
+        let lacks_image = of_image.is_some();
+        for text in returning.into_iter().chain(of_image) {
+            (self.events)(Event::StepNote { number: self.number, text });
+        }
         match outage(&plan.steps, done, acted, instead_of.is_some()) {
             Some(Outage::Certain) => {}
-            Some(Outage::Possible) if self.has_no_quorum().await => {}
+            Some(Outage::Possible) if !is_passing && self.has_no_quorum().await => {}
             Some(Outage::Possible) | None => return,
         }
         let way_back = match (instead_of, self.journal.folder.as_deref()) {
-            (None, _) => None,
+            (None, _) => lacks_image.then_some(WayBack::Revert),
             (Some(old), Some(used)) if used != old => self.journal.previous().map(|_| WayBack::Previous),
             (Some(_), _) => Some(WayBack::Abandon),
         };
         (self.events)(Event::ClusterDown { way_back });
+    }
+
+    /// A sentence for each member that this step has taken away, and that needs no further run.
+    async fn returning(&self, step: &Step) -> Vec<String> {
+        let mut all = Vec::new();
+        for (index, action) in step.actions.iter().enumerate() {
+            let restarted = match action {
+                Action::Restart { ordinal, .. } => std::slice::from_ref(ordinal),
+                Action::RestartTogether { ordinals } => ordinals.as_slice(),
+                Action::Defragment { ordinal, name, .. } if self.world.status(*ordinal).await.is_err() => {
+                    all.push(format!(
+                        "{name} may still be defragmenting, and serves nothing until it is done"
+                    ));
+                    continue;
+                }
+                _ => continue,
+            };
+            for ordinal in restarted {
+                if self.is_restarting(*ordinal, self.acted.contains(&index)).await {
+                    let name = self.names.member(*ordinal);
+                    all.push(format!("{name} is restarting: Kubernetes starts it again by itself"));
+                }
+            }
+        }
+        all
+    }
+
+    /// Whether a pod is on its way back, and nothing is known to stop it.
+    async fn is_restarting(&self, ordinal: usize, is_deleted: bool) -> bool {
+        match self.world.pod(ordinal).await {
+            Lookup::Found(pod) => pod.terminating || is_deleted && !pod.ready && pod.trouble.is_none(),
+            Lookup::Absent => {
+                !self.world.events(ordinal).await.iter().any(|event| event.reason.starts_with("FailedCreate"))
+            }
+            Lookup::Failed(_) => false,
+        }
+    }
+
+    /// What to do, if a pod cannot get its image.
+    async fn without_image(&self) -> Option<String> {
+        let lacks = |trouble: &Trouble| {
+            trouble.is_of_image()
+                || ["ErrImageNeverPull", "InvalidImageName"].contains(&trouble.reason.as_str())
+        };
+        let pods = futures::future::join_all((0..ORDINALS).map(|ordinal| self.world.pod(ordinal))).await;
+        let pod =
+            pods.iter().filter_map(Lookup::found).find(|pod| pod.trouble.as_ref().is_some_and(lacks))?;
+        Some(format!(
+            "{} cannot get its image. If the stack file or a shared file names the wrong one, correct or revert \
+             that file before you apply again",
+            pod.name
+        ))
     }
 
     /// Whether the API server answers, but no member does for a quorum.
@@ -33,5 +100,37 @@ impl<W: World> Run<'_, W> {
         }
         let answers = futures::future::join_all((0..ORDINALS).map(|via| self.world.members(via))).await;
         answers.iter().all(Result::is_err)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::engine::execute::fake::Fake;
+
+    #[test]
+    fn a_pod_is_only_said_to_come_back_if_nothing_stops_it() {
+        let fake = Fake::of(1);
+        let step = Step::new("restart", vec![Action::RestartTogether { ordinals: vec![0] }]);
+        let told = |terminating: bool, reason: Option<&str>| {
+            let trouble = reason.map(|reason| Trouble {
+                reason: reason.to_owned(),
+                message: String::new(),
+                last_words: None,
+                exit_code: None,
+            });
+            if let Some(pod) = fake.state().pods.get_mut(&0) {
+                (pod.ready, pod.terminating, pod.trouble) = (false, terminating, trouble);
+            }
+            fake.run(async |run| {
+                run.acted.push(0);
+                (run.returning(&step).await.len(), run.without_image().await.is_some())
+            })
+        };
+        assert_eq!([told(true, None), told(false, None)], [(1, false); 2]);
+        assert_eq!(told(false, Some("CrashLoopBackOff")), (0, false));
+        for reason in ["ImagePullBackOff", "ErrImageNeverPull", "InvalidImageName"] {
+            assert_eq!(told(false, Some(reason)), (0, true), "{reason}");
+        }
     }
 }

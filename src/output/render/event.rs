@@ -125,11 +125,18 @@ pub fn cluster_down(way_back: Option<WayBack>, target: &str, style: Style) -> St
 
 /// What each way out of an outage is for, and its flags.
 pub(super) fn ways_out(way_back: Option<WayBack>) -> impl Iterator<Item = (&'static str, &'static str)> {
-    let back = way_back.map(|way| match way {
-        WayBack::Abandon => ("To start the members with the data that they had", " --abandon"),
-        WayBack::Previous => ("To return to the data that they had", " --restore previous"),
-    });
-    [("To resume", "")].into_iter().chain(back)
+    let resume = ("To resume", "");
+    match way_back {
+        None => vec![resume],
+        Some(WayBack::Abandon) => {
+            vec![resume, ("To start the members with the data that they had", " --abandon")]
+        }
+        Some(WayBack::Previous) => {
+            vec![resume, ("To return to the data that they had", " --restore previous")]
+        }
+        Some(WayBack::Revert) => vec![("Correct or revert the image in the stack file, and then run", "")],
+    }
+    .into_iter()
 }
 
 /// Which parts of an interrupted step were done, and which were not.

@@ -96,5 +96,13 @@ fn runs_finish_their_step_and_no_more_after_a_kill_of_their_parent_or_a_signal_t
     };
     let said = restart().ends_with(130);
     assert!(!said.contains("Not waiting") && !said.contains("in the middle of a step"), "{said}");
-    assert!(fleet.place.is_ready("orders-0"));
+    fleet.tool("apply stacks -R --auto-approve --allow-downtime").expect(0);
+
+    let apply = restart();
+    apply.interrupt_group();
+    let said = apply.ends_with(130);
+    // The step may have ended first.
+    if said.contains("in the middle of a step") {
+        assert!(!said.contains("stays down"), "{said}");
+    }
 }
