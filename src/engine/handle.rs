@@ -287,6 +287,11 @@ impl<'a> Ready<'a> {
         &self.proposal.planned
     }
 
+    /// What was requested once.
+    pub(crate) fn intent(&self) -> &Intent {
+        &self.proposal.intent
+    }
+
     /// The digest that its run records.
     pub(crate) fn digest(&self) -> &str {
         &self.digest

@@ -57,6 +57,7 @@ pub use crate::report::reasons;
 pub use detail::Detail;
 pub use drift::{drift, drift_json, json_without_drift};
 pub use event::cluster_down;
+pub(crate) use event::{cluster_down_with, report_with};
 pub use event::{event, report};
 pub use flags::asked;
 pub use history::history;

@@ -19,6 +19,7 @@ use crate::{
     report::{Outcome, unfinished},
 };
 
+mod resume;
 mod running;
 mod several;
 

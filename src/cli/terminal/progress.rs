@@ -164,18 +164,18 @@ impl Progress {
         }
     }
 
-    /// Shows the end.
-    pub fn end(self, report: &Report, plan: &Plan, target: &str) {
+    /// Shows the end. `flags` are those that a command needs to resume.
+    pub fn end(self, report: &Report, plan: &Plan, target: &str, flags: &str) {
         if self.form == Form::Json {
             let lines = render::report_json(report, plan, self.output.now()).into_iter();
             let _printed = self.output.answer(&lines.map(|line| format!("{line}\n")).collect::<String>());
         } else {
             let style = self.output.resized().progress;
-            self.say(&render::report(report, plan.intended.end, target, style));
+            self.say(&render::report_with(report, plan.intended.end, target, flags, style));
             self.outage
                 .get()
                 .into_iter()
-                .for_each(|way_back| self.say(&render::cluster_down(way_back, target, style)));
+                .for_each(|way_back| self.say(&render::cluster_down_with(way_back, target, flags, style)));
         }
     }
 }

@@ -71,6 +71,17 @@ pub(super) fn seconds(milliseconds: u64) -> String {
 
 /// The end of a run, with what to do next.
 pub fn report(report: &Report, end: Option<Ending>, target: &str, style: Style) -> String {
+    report_with(report, end, target, "", style)
+}
+
+/// The same for a run that needs these flags to resume.
+pub(crate) fn report_with(
+    report: &Report,
+    end: Option<Ending>,
+    target: &str,
+    flags: &str,
+    style: Style,
+) -> String {
     let words = words(end);
     let Report { outcome, done, left } = report;
     let steps = format!("{} done, {} left", count(*done, "step"), left.len());
@@ -109,34 +120,45 @@ pub fn report(report: &Report, end: Option<Ending>, target: &str, style: Style) 
     };
     let mut text = format!("{how}\n");
     if let Some(command) = command {
-        text.push_str(&next(left, command, target, style));
+        let flags = if command == words.resume { flags } else { "" };
+        text.push_str(&next(left, command, &format!("{target}{flags}"), style));
     }
     text
 }
 
 /// The last lines of a run that leaves the cluster down. The commands are never wrapped.
 pub fn cluster_down(way_back: Option<WayBack>, target: &str, style: Style) -> String {
+    cluster_down_with(way_back, target, "", style)
+}
+
+/// The same for a run that needs these flags to resume.
+pub(crate) fn cluster_down_with(
+    way_back: Option<WayBack>,
+    target: &str,
+    resume: &str,
+    style: Style,
+) -> String {
     let mut text = format!("{}\n", style.bad("The cluster is down, and stays down until you act."));
-    for (purpose, flags) in ways_out(way_back) {
+    for (purpose, flags) in ways_out(way_back, resume) {
         let _infallible = writeln!(text, "  {purpose}:\n    etcdctl-stack apply {target}{flags}");
     }
     text
 }
 
-/// What each way out of an outage is for, and its flags.
-pub(super) fn ways_out(way_back: Option<WayBack>) -> impl Iterator<Item = (&'static str, &'static str)> {
-    let resume = ("To resume", "");
-    match way_back {
-        None => vec![resume],
-        Some(WayBack::Abandon) => {
-            vec![resume, ("To start the members with the data that they had", " --abandon")]
+/// What each way out of an outage is for, and its flags. `resume` are those of the run.
+pub(super) fn ways_out(way_back: Option<WayBack>, resume: &str) -> Vec<(&'static str, &str)> {
+    let back = match way_back {
+        None => None,
+        Some(WayBack::Abandon) => Some(("To start the members with the data that they had", " --abandon")),
+        Some(WayBack::Previous) => Some((
+            "To return to the data that they had",
+            " --restore previous --allow-downtime --allow-rollback",
+        )),
+        Some(WayBack::Revert) => {
+            return vec![("Correct or revert the image in the stack file, and then run", resume)];
         }
-        Some(WayBack::Previous) => {
-            vec![resume, ("To return to the data that they had", " --restore previous")]
-        }
-        Some(WayBack::Revert) => vec![("Correct or revert the image in the stack file, and then run", "")],
-    }
-    .into_iter()
+    };
+    [("To resume", resume)].into_iter().chain(back).collect()
 }
 
 /// Which parts of an interrupted step were done, and which were not.

@@ -366,7 +366,8 @@ pub fn event_json(event: &Event, elapsed: Duration, now: Timestamp) -> Value {
             return diagnostic(Diagnostic { severity: Severity::Warning, ..note }, now);
         }
         Event::ClusterDown { way_back } => {
-            let ways: Vec<String> = ways_out(way_back)
+            let ways: Vec<String> = ways_out(way_back, " ALLOWANCES")
+                .into_iter()
                 .map(|(purpose, flags)| format!("{purpose}: `apply FILE{flags}`"))
                 .collect();
             return stopped_json("apply::cluster_down", "the cluster is down", Some(&ways.join(". ")), now);

@@ -10,7 +10,10 @@ use std::{
 use serde_json::Value;
 
 use super::Fleet;
-use crate::kubernetes::{run, wait_until};
+use crate::{
+    kubernetes::{run, wait_until},
+    typing::after,
+};
 
 /// A command in a process group of its own.
 pub struct Running {
@@ -96,13 +99,15 @@ fn runs_finish_their_step_and_no_more_after_a_kill_of_their_parent_or_a_signal_t
     };
     let said = restart().ends_with(130);
     assert!(!said.contains("Not waiting") && !said.contains("in the middle of a step"), "{said}");
-    fleet.tool("apply stacks -R --auto-approve --allow-downtime").expect(0);
 
     let apply = restart();
     apply.interrupt_group();
     let said = apply.ends_with(130);
     // The step may have ended first.
-    if said.contains("in the middle of a step") {
-        assert!(!said.contains("stays down"), "{said}");
+    assert!(!said.contains("stays down"), "{said}");
+    for next in after(&said, "Next: etcdctl-stack ") {
+        let line = next.trim_end_matches("to resume").trim();
+        assert!(line.ends_with(" --allow-downtime"), "{said}");
+        fleet.tool(&format!("{line} --auto-approve")).expect(0);
     }
 }

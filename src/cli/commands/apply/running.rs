@@ -1,6 +1,6 @@
 //! One apply after its plan was approved: the lock, the plan that is made under it, and its steps.
 
-use super::{Turn, present, view};
+use super::{Turn, present, resume, view};
 use crate::{
     cli::{
         approval::Approving,
@@ -110,7 +110,9 @@ impl Applying<'_> {
                 }
             }
         };
-        progress.end(&report, &plan, &stacks::target(self.loaded, self.global));
+        let folder = self.approving.arguments.how.snapshot_dir.as_deref();
+        let flags = resume::flags(&plan, &report, ready.intent(), folder);
+        progress.end(&report, &plan, &stacks::target(self.loaded, self.global), &flags);
         Ok(Ended { report, signal: stopped_by })
     }
 

@@ -1,0 +1,49 @@
+//! What the command that resumes a run needs besides its file. The journal remembers the one-time
+//! operations, but no allowances and nothing about how they are carried out.
+
+use std::path::Path;
+
+use crate::{
+    output::render,
+    plan::{Consent, Cost, Intent, Plan, needed},
+    report::{Outcome, Report},
+};
+
+/// The flags, each with a space before it.
+pub fn flags(plan: &Plan, report: &Report, intent: &Intent, snapshot_dir: Option<&Path>) -> String {
+    // A finished plan is followed by a new one, and an allowance to delete what is gone would be refused.
+    let left = if report.outcome == Outcome::Completed { 0 } else { report.left.len() };
+    let is_left = |cost: Cost| plan.steps.iter().rev().take(left).any(|step| step.costs.contains(&cost));
+    let mut consent: Consent = needed(plan);
+    consent.data_loss.retain(|claim| is_left(Cost::DataLoss { claim: claim.clone() }));
+    consent.delete.retain(|object| is_left(Cost::Deletion { object: object.clone() }));
+    let how =
+        Intent { skip_snapshot: intent.skip_snapshot, stop_first: intent.stop_first, ..Intent::default() };
+    let folder =
+        snapshot_dir.map(|folder| format!("--snapshot-dir {}", render::quoted(&folder.to_string_lossy())));
+    let all = render::asked(&how).into_iter().chain(folder).chain(consent.flags());
+    all.map(|flag| format!(" {flag}")).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{output::plan_file::Saved, plan::Step};
+
+    #[test]
+    fn a_claim_is_only_named_while_it_is_still_to_be_deleted() {
+        let saved = Saved::read(include_str!("../../../../tests/saved/1.4.json")).unwrap();
+        let step = |cost: Cost| Step { costs: vec![cost], ..Step::new("", Vec::new()) };
+        let claim = |name: &str| step(Cost::DataLoss { claim: name.to_owned() });
+        let steps = vec![step(Cost::Downtime { member: "a-0".into() }), claim("data-a-2"), claim("data-a-1")];
+        let plan = Plan { steps, ..saved.made().unwrap().plan.clone() };
+        let intent = Intent { restart: true, skip_snapshot: true, ..Intent::default() };
+        let after = |outcome| {
+            let report = Report { outcome, done: 2, left: vec![String::new()] };
+            flags(&plan, &report, &intent, Some(Path::new("my snapshots")))
+        };
+        let how = " --skip-snapshot --snapshot-dir 'my snapshots'";
+        assert_eq!(after(Outcome::Interrupted), format!("{how} --allow-data-loss data-a-1 --allow-downtime"));
+        assert_eq!(after(Outcome::Completed), format!("{how} --allow-downtime"));
+    }
+}
