@@ -98,8 +98,8 @@ pub(crate) fn extended(file: &str, text: &str) -> Result<Extended, Findings> {
 
 /// Whether a file that cannot be used may be meant to have a wave.
 pub(crate) fn may_have_wave(file: &Path) -> bool {
-    let text = input::peek(file, limit::STACK_FILE).unwrap_or_default();
-    crate::stack::may_have_wave(&text, |path| shared::read(file, path))
+    let text = input::peek(file, limit::STACK_FILE);
+    text.is_none_or(|text| crate::stack::may_have_wave(&text, |path| shared::read(file, path)))
 }
 
 /// Whether a file in a folder of stacks counts as one.

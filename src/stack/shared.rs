@@ -80,7 +80,11 @@ pub fn may_have_wave(text: &str, read: impl Fn(&str) -> Result<Shared, Unusable>
     let mut paths = tree["extends"].as_array().into_iter().flatten().filter_map(Value::as_str);
     let may_give =
         |path: &str| is_well_named(path).and_then(|()| read(path)).map_or(true, |one| says_so(&one.text));
-    says_so(text) || finder.given("extends") && !tree["extends"].is_array() || paths.any(may_give)
+    // Nothing is known of a file that has lost all of its keys.
+    finder.places.keys.is_empty()
+        || says_so(text)
+        || finder.given("extends") && !tree["extends"].is_array()
+        || paths.any(may_give)
 }
 
 fn has_shared_name(file_name: &str) -> bool {

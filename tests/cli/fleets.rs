@@ -312,3 +312,25 @@ fn without_waves_a_mistake_or_a_missing_plan_holds_nothing_back() {
         );
     }
 }
+
+#[test]
+fn a_file_that_says_nothing_may_be_the_canary() {
+    let fleet = Fleet::new();
+    fs::copy(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/saved/1.4.json"), fleet.path().join("other.json"))
+        .expect("copied");
+    for (file, bytes) in [("a.toml", &b"\xff\xfe\xfd"[..]), ("a.toml", b""), ("a.json", b"{ \"format_ver")] {
+        fs::write(fleet.path().join(file), bytes).expect("written");
+        fleet.says(&format!("apply {file} other.json --auto-approve"), 1, "Held back 1 stack");
+    }
+    fleet.says("apply missing.toml other.json --auto-approve", 1, "Held back 1 stack");
+}
+
+#[test]
+fn stacks_that_are_held_back_come_with_the_ways_around() {
+    let fleet = Fleet::new();
+    fleet.stack("eu/orders", "wave = 1\n");
+    fs::copy(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/saved/1.4.json"), fleet.path().join("other.json"))
+        .expect("copied");
+    let line = "apply stacks/eu other.json --auto-approve --soak 1m";
+    fleet.says(line, 1, "To apply them anyway, pass --keep-going instead of --soak");
+}

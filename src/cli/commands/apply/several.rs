@@ -11,6 +11,7 @@
 
 use std::{
     cell::RefCell,
+    collections::BTreeSet,
     path::{Path, PathBuf},
 };
 
@@ -36,6 +37,8 @@ mod stacks;
 use approval::Approver;
 use process::Job;
 use stacks::{Stack, State, Wave};
+
+const INTERRUPTED: &str = "the command was interrupted";
 
 /// Applies the stacks of all these files, or of these folders.
 pub async fn several(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
@@ -139,7 +142,7 @@ impl Rollout<'_> {
     }
 
     fn interrupted(&self, signal: u8) -> Exit {
-        self.hold("the command was interrupted".to_owned());
+        self.hold(INTERRUPTED.to_owned());
         Exit::Signal(signal)
     }
 
@@ -201,6 +204,23 @@ impl Rollout<'_> {
         }
     }
 
+    /// How to go on with the stacks that were held back.
+    fn help(&self, reason: &str) -> String {
+        if reason == INTERRUPTED {
+            return "nothing was changed in them. Run the command again to continue".to_owned();
+        }
+        let instead = if self.arguments.soak.is_zero() { "" } else { " instead of --soak" };
+        let contexts: BTreeSet<_> = self.stacks.iter().filter_map(|stack| stack.entry.context()).collect();
+        let of_one = match contexts.len() {
+            0 | 1 => "",
+            _ => ", or --context NAME for only the stacks of one cluster",
+        };
+        format!(
+            "nothing was changed in them. Fix that or revert the change, and run the command again. To apply \
+             them anyway, pass --keep-going{instead}{of_one}"
+        )
+    }
+
     /// Says which runs have failed, and which were held back.
     fn report(&self) {
         let say = |text: String| self.output.say(&self.output.progress.wrap("", 2, &text));
@@ -222,7 +242,7 @@ impl Rollout<'_> {
                 &format!("{}: {}", wave[0].wave, labels.join(", ")),
             ));
         }
-        let help = "nothing was changed in them. Once that is fixed, run the command again to continue";
+        let help = &self.help(&reason);
         self.output.say(&self.output.progress.wrap("  help: ", 8, help));
         for stack in held.iter().filter(|_| self.arguments.how.json) {
             let what = format!("held back, because {reason}");

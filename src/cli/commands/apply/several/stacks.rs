@@ -159,6 +159,7 @@ impl Stack {
     /// Whether it has a wave. A mistake in the only file that has one must not set all other stacks free.
     pub fn may_have_wave(&self) -> bool {
         match self.wave {
+            Wave::Unknown if self.saved.as_ref().is_some_and(|saved| saved.file.is_none()) => true,
             Wave::Unknown => may_have_wave(Path::new(&self.stack_file())),
             wave => wave != Wave::Last,
         }
