@@ -77,7 +77,7 @@ pub fn open(files: Vec<Found>, output: &Output) -> Vec<Entry> {
 /// The same for a command that asks the clusters, without the stacks that `--context` leaves out.
 pub fn of_contexts(files: Vec<Found>, global: &Global, output: &Output) -> Result<Vec<Entry>, Exit> {
     let mut entries = open(files, output);
-    let checked = contexts::check(&entries, global);
+    let checked = contexts::check(&entries, global, output);
     checked.and_then(|()| contexts::select(&mut entries, global, output)).map_err(|why| why.print(output))?;
     Ok(entries)
 }

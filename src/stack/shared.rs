@@ -27,6 +27,14 @@ pub struct Shared {
     pub text: String,
 }
 
+impl Shared {
+    /// Whether it has no key and no table, and no mistake that could hide one. A bare `[stack]` says nothing.
+    pub(crate) fn is_empty(&self) -> bool {
+        let (_, finder) = walk::walk(&self.name, &self.text);
+        finder.places.keys.keys().all(|key| key == "stack") && finder.found.iter().all(is_missing_key)
+    }
+}
+
 /// Why a shared file cannot be read.
 #[derive(Clone, Debug)]
 pub struct Unusable {

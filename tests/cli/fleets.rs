@@ -225,7 +225,7 @@ fn a_branch_selects_the_stacks_whose_file_or_meaning_it_changes() {
         "Skipped 3 stacks without changes since main.",
     );
     // A key that only moves changes no stack.
-    fleet.write("stacks/_all.toml", "# Nothing.\n");
+    fleet.write("stacks/_all.toml", "[cluster]\nmembers = 3\n");
     for context in ["eu", "us"] {
         fleet.write(
             &format!("stacks/{context}/_here.toml"),
@@ -333,4 +333,28 @@ fn stacks_that_are_held_back_come_with_the_ways_around() {
         .expect("copied");
     let line = "apply stacks/eu other.json --auto-approve --soak 1m";
     fleet.says(line, 1, "To apply them anyway, pass --keep-going instead of --soak");
+}
+
+#[test]
+fn a_shared_file_that_sets_nothing_is_an_error_of_the_stacks_that_extend_it() {
+    let fleet = Fleet::new();
+    for text in ["", "# context = \"us\"\n", "[stack]\n"] {
+        fleet.write("stacks/us/_here.toml", text);
+        let said = fleet.says("plan stacks -R", 1, "`stacks/us/_here.toml` sets no key");
+        assert!(!said.contains("you are using"), "{said}");
+    }
+    fleet.write("stacks/us/_here.toml", "?");
+    assert!(!fleet.says("check stacks -R", 1, "stack::syntax").contains("sets no key"));
+}
+
+#[test]
+fn stacks_without_a_context_are_named_with_the_one_that_they_get() {
+    let fleet = Fleet::new();
+    fleet.write("stacks/eu/_here.toml", "[stack]\nnamespace = \"other\"\n");
+    let words = "some stacks name a context (`us`), but `stacks/eu/orders.toml` names none, and will get";
+    for line in ["plan stacks -R", "status stacks -R", "apply stacks -R --auto-approve"] {
+        fleet.says(line, 1, &format!("{words} the current context, `eu`"));
+    }
+    fleet.says("plan stacks -R --context us", 1, &format!("{words} `us` from --context"));
+    fleet.says("check stacks -R --json", 0, "stack::no_context");
 }

@@ -10,7 +10,7 @@ use crate::{
             folders::{self, Kind},
             stacks::{self, Reported, Wanted},
         },
-        fleet::{Refusal, clashes},
+        fleet::{Refusal, clashes, contexts},
         terminal::output::Output,
     },
     engine::stack_file::{extended, is_shared_file},
@@ -62,6 +62,12 @@ pub fn check(arguments: &Check, output: &Output) -> Result<Exit, Exit> {
     for (file, Refusal { what, help }) in clashes::same_snapshots(&good) {
         exit = output.error(&what, Some(help));
         all.push(stacks::unplaced("stack::same_snapshots", file, what, help));
+    }
+    if let Some((file, what)) = contexts::mixed(&good, "whichever context is current") {
+        output.warning(&what, contexts::NAME_ALL);
+        let mut finding = stacks::unplaced("stack::no_context", file, what, contexts::NAME_ALL);
+        finding["severity"] = json!("warning");
+        all.push(finding);
     }
     if arguments.print {
         output.say(&text);

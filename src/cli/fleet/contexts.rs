@@ -10,6 +10,7 @@ use crate::{
     clients::kubernetes::{Answers, Error},
     engine::{handle::Handle, stack_file::StackFile},
     output::render::count,
+    stack::Stack,
 };
 
 /// Leaves out the stacks of other contexts than the one that `--context` names, and says how many.
@@ -35,26 +36,77 @@ pub fn select(entries: &mut Vec<impl AsRef<Entry>>, global: &Global, output: &Ou
 
 /// Refuses stacks that could end up in a cluster that they are not meant for. If only some name a context,
 /// and all of those the same one, the command stays in the current context: it cannot choose for the others.
-pub fn check(entries: &[impl AsRef<Entry>], global: &Global) -> Result<(), Refusal> {
-    let entries = || entries.iter().map(AsRef::as_ref);
-    let named: BTreeSet<&str> = entries().filter_map(Entry::context).collect();
-    let unnamed = entries().find(|entry| entry.stack().is_some_and(|stack| stack.context.is_none()));
-    let (what, help) = match unnamed {
-        Some(unnamed) if named.len() > 1 => (
-            format!("`{}` names none", unnamed.found.name()),
-            "set `stack.context` for all of them, for example in a shared file",
-        ),
-        Some(_) => {
-            global.connection.stay();
-            return Ok(());
-        }
-        None if named.len() > 1 && global.context.is_none() && global.options(None).is_in_cluster() => (
-            "this pod has no kubeconfig".to_owned(),
-            "set KUBECONFIG, or name the context of this pod's own cluster with --context",
-        ),
-        None => return Ok(()),
+pub fn check(entries: &[impl AsRef<Entry>], global: &Global, output: &Output) -> Result<(), Refusal> {
+    let loaded = entries.iter().flat_map(|entry| &entry.as_ref().loaded);
+    let stacks: Vec<(&str, &Stack)> = loaded.map(|one| (one.file.as_str(), &one.checked.stack)).collect();
+    let Contexts { named, unnamed } = Contexts::of(&stacks);
+    let refuse = |what: String, help| {
+        Err(Refusal { what: format!("these stacks are for {} contexts, but {what}", named.len()), help })
     };
-    Err(Refusal { what: format!("these stacks are for {} contexts, but {what}", named.len()), help })
+    if unnamed.is_empty() {
+        if named.len() > 1 && global.context.is_none() && global.options(None).is_in_cluster() {
+            let help = "set KUBECONFIG, or name the context of this pod's own cluster with --context";
+            return refuse("this pod has no kubeconfig".to_owned(), help);
+        }
+        return Ok(());
+    }
+    global.connection.stay();
+    if named.is_empty() {
+        return Ok(());
+    }
+    let gets = match (&global.context, global.options(None).context_name()) {
+        (Some(given), _) => format!("`{given}` from --context"),
+        (None, Some(current)) => format!("the current context, `{current}`"),
+        (None, None) => "the current context".to_owned(),
+    };
+    if named.len() > 1 {
+        return refuse(format!("{}, and would get {gets}", names_none(&unnamed)), NAME_ALL);
+    }
+    let what = mixed(&stacks, &gets).map(|(_, what)| what).unwrap_or_default();
+    output.warning(&format!("{what}. No other context is used"), NAME_ALL);
+    Ok(())
+}
+
+/// What to do if only some stacks name a context.
+pub const NAME_ALL: &str = "set `stack.context` for all of them, for example in a shared file";
+
+/// The contexts that stacks name, and the files that name none.
+struct Contexts<'a> {
+    named: BTreeSet<&'a str>,
+    unnamed: Vec<&'a str>,
+}
+
+impl<'a> Contexts<'a> {
+    fn of(stacks: &[(&'a str, &'a Stack)]) -> Self {
+        Contexts {
+            named: stacks.iter().filter_map(|(_, stack)| stack.context.as_deref()).collect(),
+            unnamed: stacks
+                .iter()
+                .filter(|(_, stack)| stack.context.is_none())
+                .map(|(file, _)| *file)
+                .collect(),
+        }
+    }
+}
+
+/// If only some stacks name a context: the first file that does not, and a sentence about all of them.
+pub fn mixed<'a>(stacks: &[(&'a str, &'a Stack)], gets: &str) -> Option<(&'a str, String)> {
+    let Contexts { named, unnamed } = Contexts::of(stacks);
+    let first = *unnamed.first().filter(|_| !named.is_empty())?;
+    let (contexts, none) = (listed(&Vec::from_iter(named)), names_none(&unnamed));
+    Some((first, format!("some stacks name a context ({contexts}), but {none}, and will get {gets}")))
+}
+
+fn names_none(files: &[&str]) -> String {
+    format!("{} {} none", listed(files), if files.len() == 1 { "names" } else { "name" })
+}
+
+fn listed(names: &[&str]) -> String {
+    const SHOWN: usize = 10;
+    let shown: Vec<String> = names.iter().take(SHOWN).map(|name| format!("`{name}`")).collect();
+    let more =
+        names.len().checked_sub(SHOWN).filter(|more| *more > 0).map(|more| format!(" and {more} more"));
+    shown.join(", ") + &more.unwrap_or_default()
 }
 
 /// One look at the stacks of a context.

@@ -107,7 +107,17 @@ impl Output {
         Exit::Error
     }
 
-    /// The same as text, without a line break at its end.
+    /// Prints a warning and what to do about it.
+    pub fn warning(&self, what: &str, help: &str) {
+        let style = self.progress;
+        self.say(&format!(
+            "{}\n{}",
+            style.wrap(&style.mind("warning: "), 2, what),
+            style.wrap("  help: ", 8, help)
+        ));
+    }
+
+    /// An error as text, without a line break at its end.
     pub fn error_text(&self, what: &str, help: Option<&str>) -> String {
         let style = self.progress;
         let mut text = style.wrap(&style.bad("error: "), 2, what);

@@ -53,6 +53,11 @@ impl Connect {
     pub(crate) fn is_in_cluster(&self) -> bool {
         kubeconfig::is_in_cluster(self)
     }
+
+    /// The name of the context, without connecting. `None` if the kubeconfig has no such context, or is missing.
+    pub(crate) fn context_name(&self) -> Option<String> {
+        kubeconfig::choose(&kubeconfig::read(self).ok()??, self.context.as_deref()).ok()
+    }
 }
 
 /// The connection, and the name of the context.

@@ -20,7 +20,13 @@ use crate::{
 pub(crate) fn read(stack_file: &Path, path: &str) -> Result<Shared, Unusable> {
     let (name, found) = find(stack_file, path)?;
     let text = input::text(found, limit::STACK_FILE).map_err(|error| unreadable(&name, &error))?;
-    Ok(Shared { name, text })
+    let shared = Shared { name, text };
+    // A failed redirect or a bad merge leaves such a file, and every stack would fall back to the defaults.
+    if shared.is_empty() {
+        let help = "bring back what it held, or remove it from `extends`".to_owned();
+        return Err(Unusable { why: format!("`{}` sets no key", shared.name), help });
+    }
+    Ok(shared)
 }
 
 /// What that file is called in messages, and where it is.

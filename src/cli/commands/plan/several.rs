@@ -71,7 +71,7 @@ fn select(
 ) -> Result<(), Refusal> {
     clashes::any(&*entries)?;
     if arguments.against.against.is_none() {
-        contexts::check(entries, global)?;
+        contexts::check(entries, global, output)?;
     }
     let Some(other) = &arguments.changed_since else { return contexts::select(entries, global, output) };
     let changes = Changes::since(other, named)?;

@@ -179,7 +179,7 @@ pub fn open(arguments: &Arguments, global: &Global, output: &Output) -> Result<V
     let entries = fleet::open(files, output);
     clashes::any(&entries).map_err(|why| why.print(output))?;
     let mut all: Vec<Stack> = entries.into_iter().map(|entry| Stack::new(entry, None)).chain(plans).collect();
-    contexts::check(&all, global).map_err(|why| why.print(output))?;
+    contexts::check(&all, global, output).map_err(|why| why.print(output))?;
     contexts::select(&mut all, global, output).map_err(|why| why.print(output))?;
     let labels: Vec<String> = all.iter().map(|stack| stack.label.clone()).collect();
     // As with one name in two contexts.
