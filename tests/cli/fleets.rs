@@ -358,3 +358,14 @@ fn stacks_without_a_context_are_named_with_the_one_that_they_get() {
     fleet.says("plan stacks -R --context us", 1, &format!("{words} `us` from --context"));
     fleet.says("check stacks -R --json", 0, "stack::no_context");
 }
+
+#[test]
+fn check_finds_two_files_for_one_stack() {
+    let fleet = Fleet::new();
+    fs::copy(fleet.path().join("stacks/eu/orders.toml"), fleet.path().join("stacks/eu/copy.toml"))
+        .expect("copied");
+    for line in ["check stacks -R", "plan stacks -R"] {
+        fleet.says(line, 1, "`stacks/eu/copy.toml` and `stacks/eu/orders.toml` both describe stack `orders`");
+    }
+    fleet.says("check stacks -R --json", 1, "stack::same_stack");
+}

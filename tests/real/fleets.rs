@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 
 use crate::{
     github::{GitHub, HEAD, Review},
-    kubernetes::{Ended, Place, kubectl, run, says, wait_until},
+    kubernetes::{Ended, Place, kubeconfig, kubectl, run, says, wait_until},
     server::Server,
 };
 
@@ -168,6 +168,27 @@ fn one_name_in_two_clusters_is_two_stacks_and_a_cluster_that_is_gone_fails_only_
         &["Skipped 2 stacks"],
     );
     fleet.tool("plan stacks/here --drift").expect(0);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn two_names_for_one_cluster_do_not_make_two_stacks() {
+    let mut fleet = Fleet::new("aliases");
+    let config = kubeconfig(&fleet.place, |config| {
+        let current = config["contexts"].as_array().into_iter().flatten();
+        let mut current = current.filter(|one| one["name"] == config["current-context"]);
+        let context = current.next().expect("a current context")["context"].clone();
+        config["contexts"] =
+            json!([{ "name": "eu", "context": context }, { "name": "us", "context": context }]);
+    });
+    fleet.env.push(("KUBECONFIG", config));
+    for context in ["eu", "us"] {
+        fleet.stack(context, "orders", &format!("context = \"{context}\"\n"));
+    }
+    for line in ["plan stacks -R", "apply stacks -R --auto-approve"] {
+        says(&fleet.tool(line).expect(1), &["contexts `eu` and `us` lead to the same Kubernetes cluster"]);
+    }
+    kubectl(&["get", "namespace", &fleet.place.namespace]).expect(1);
 }
 
 #[test]

@@ -59,9 +59,11 @@ pub fn check(arguments: &Check, output: &Output) -> Result<Exit, Exit> {
         all.extend(findings.iter().map(|finding| json!(finding)));
     }
     let good: Vec<(&str, &Stack)> = good.iter().map(|(file, stack)| (file.as_str(), stack)).collect();
-    for (file, Refusal { what, help }) in clashes::same_snapshots(&good) {
+    let twice = clashes::same_stack(&good).map(|clash| ("stack::same_stack", clash));
+    let snapshots = clashes::same_snapshots(&good).map(|clash| ("stack::same_snapshots", clash));
+    for (code, (file, Refusal { what, help })) in twice.chain(snapshots) {
         exit = output.error(&what, Some(help));
-        all.push(stacks::unplaced("stack::same_snapshots", file, what, help));
+        all.push(stacks::unplaced(code, file, what, help));
     }
     if let Some((file, what)) = contexts::mixed(&good, "whichever context is current") {
         output.warning(&what, contexts::NAME_ALL);

@@ -1,7 +1,7 @@
 //! Two stack files that cannot both be right.
 
 use super::Refusal;
-use crate::stack::Stack;
+use crate::{engine::stack_file::StackFile, plan::Plan, stack::Stack};
 
 /// Whether two files describe one stack. Those with different contexts are in different clusters.
 pub fn is_same(one: &Stack, other: &Stack) -> bool {
@@ -16,12 +16,40 @@ fn are_apart(one: &Stack, other: &Stack) -> bool {
     matches!((&one.context, &other.context), (Some(one), Some(other)) if one != other)
 }
 
-/// Two files for the same stack: each plan would undo what the other one did.
-pub fn same_stack(stacks: &[(&str, &Stack)]) -> Option<Refusal> {
-    let (first, second, Stack { name, namespace, .. }) = pairs(stacks, is_same).next()?;
-    Some(Refusal {
-        what: format!("`{first}` and `{second}` both describe stack `{name}` in namespace `{namespace}`"),
-        help: "nothing was planned. Keep one of them, or rename one of the stacks",
+/// Files for the same stack, with the later one of each pair: each plan would undo what the other one did.
+pub fn same_stack<'a>(stacks: &'a [(&'a str, &'a Stack)]) -> impl Iterator<Item = (&'a str, Refusal)> {
+    pairs(stacks, is_same).map(|(first, second, stack)| {
+        let help = "keep one of them, or rename one of the stacks. If they are for two clusters, set `stack.context` in both";
+        (second, Refusal { what: both_describe(first, second, stack), help })
+    })
+}
+
+fn both_describe(first: &str, second: &str, Stack { name, namespace, .. }: &Stack) -> String {
+    format!("`{first}` and `{second}` both describe stack `{name}` in namespace `{namespace}`")
+}
+
+/// Two files for the same stack whose contexts only have different names. Each comes with its plan.
+pub fn same_journal(planned: &[(&StackFile, &Plan)]) -> Option<Refusal> {
+    // Not everyone may read `kube-system`, which identifies a cluster.
+    fn uids<'a>(file: &StackFile, plan: &'a Plan) -> [Option<&'a str>; 2] {
+        [
+            plan.target.cluster_uid.found().map(String::as_str),
+            plan.inventory.uid(&file.names().stateful_set()),
+        ]
+    }
+    planned.iter().enumerate().find_map(|(index, (second, its))| {
+        let (first, theirs) = planned[..index].iter().find(|(first, theirs)| {
+            is_namesake(&first.checked.stack, &second.checked.stack)
+                && uids(first, theirs).into_iter().zip(uids(second, its)).any(|(a, b)| a.is_some() && a == b)
+        })?;
+        let what = format!(
+            "{}: contexts `{}` and `{}` lead to the same Kubernetes cluster",
+            both_describe(&first.file, &second.file, &second.checked.stack),
+            theirs.target.context,
+            its.target.context
+        );
+        let help = "nothing was changed. Correct the context or the kubeconfig, keep one of the files, or rename a stack";
+        Some(Refusal { what, help })
     })
 }
 
@@ -55,5 +83,5 @@ fn pairs<'a>(
 pub fn any<'a>(entries: impl IntoIterator<Item = &'a super::Entry>) -> Result<(), Refusal> {
     let loaded = entries.into_iter().flat_map(|entry| &entry.loaded);
     let stacks: Vec<(&str, &Stack)> = loaded.map(|one| (one.file.as_str(), &one.checked.stack)).collect();
-    same_stack(&stacks).or_else(|| Some(same_snapshots(&stacks).next()?.1)).map_or(Ok(()), Err)
+    same_stack(&stacks).chain(same_snapshots(&stacks)).next().map_or(Ok(()), |(_, refusal)| Err(refusal))
 }

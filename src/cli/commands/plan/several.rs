@@ -41,7 +41,8 @@ pub async fn many(
         return Err(not_asked(&refusal, &names, asked.format, output));
     }
     entries.sort_by_cached_key(|entry| entry.found.name());
-    let made = each(&entries, asked, output).await;
+    let made =
+        each(&entries, asked, output).await.map_err(|why| not_asked(&why, &names, asked.format, output))?;
     let exit = made.iter().map(|(_, made)| asked.ended(made)).fold(Exit::Success, Exit::worse);
     for (entry, made) in &made {
         asked.save(&entry.found, made, output)?;
@@ -95,7 +96,7 @@ async fn each<'e>(
     entries: impl IntoIterator<Item = &'e Entry>,
     asked: &Asked<'_>,
     output: &Output,
-) -> Plans<'e> {
+) -> Result<Plans<'e>, Refusal> {
     let made = contexts::each(entries, asked.parallelism, asked.global, async |entry, look| {
         (entry, asked.plan(entry, look, output).await)
     });
@@ -105,7 +106,10 @@ async fn each<'e>(
         _ => None,
     });
     contexts::report(failed, output);
-    made
+    // A recording may stand in for several clusters.
+    let live = made.iter().flat_map(|(_, made)| made).filter(|_| asked.against.is_none());
+    let planned: Vec<_> = live.map(|made| (made.loaded, &made.plan)).collect();
+    clashes::same_journal(&planned).map_or(Ok(made), Err)
 }
 
 /// Plans several stacks that are to be applied together, and shows the plans.
@@ -116,7 +120,7 @@ pub async fn plan_together<'e>(
     output: &Output,
 ) -> Result<Vec<Result<PlanOfFile<'e>, Failed>>, Exit> {
     let asked = Asked::of(&arguments.intents, arguments.parallelism, global);
-    let made = each(entries, &asked, output).await;
+    let made = each(entries, &asked, output).await.map_err(|why| why.print(output))?;
     if arguments.how.json {
         // Each run prints its own plan for programs.
         output.say(&as_text(&made, &asked, output.progress));
