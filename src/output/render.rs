@@ -61,6 +61,7 @@ pub(crate) use event::{cluster_down_with, report_with};
 pub use event::{event, report};
 pub use flags::asked;
 pub use history::history;
+pub(crate) use html::in_contexts as clusters_in_contexts_html;
 pub use html::{clusters as clusters_html, plans as plans_html};
 pub use json::{json, json_without_plan, schema};
 pub use markdown::{Limit, Links, Markdown, News, Told, Unit, by_danger, markdown};

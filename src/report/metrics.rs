@@ -2,10 +2,11 @@
 
 use jiff::Timestamp;
 
-use super::status::{changed_by_others, last_backup};
+use super::status::{ClusterStatus, State, changed_by_others, last_backup};
 use crate::{
     desired::Desired,
     plan::running_quota,
+    stack::Stack,
     value::member::{Role, Status, quorum},
     world::{
         observed::{Members, Observed},
@@ -35,6 +36,8 @@ macro_rules! metrics {
 }
 
 metrics! {
+    READABLE: "readable", "Whether this stack file and the state of its cluster could be read.";
+    EXISTS: "exists", "Whether the cluster has been created, and is still there.";
     HAS_QUORUM: "has_quorum", "Whether a quorum of the voters answers.";
     VOTERS: "voters", "How many members vote.";
     VOTERS_HEALTHY: "voters_healthy", "How many voters are healthy.";
@@ -62,7 +65,7 @@ metrics! {
 pub struct Sample {
     /// What it means.
     pub metric: Metric,
-    /// What it is about: always a namespace and a stack.
+    /// What it is about: a namespace and a stack, unless its file cannot be used.
     pub labels: Vec<(&'static str, String)>,
     /// The number.
     pub value: f64,
@@ -85,6 +88,29 @@ impl Sample {
 
 pub(super) fn seconds(time: Timestamp) -> f64 {
     time.as_second() as f64
+}
+
+/// What `status` prints for a file: the samples of its stack, if that could be asked, and whether it could.
+pub(crate) fn of_file(
+    file: &str,
+    stack: Option<&Stack>,
+    asked: Option<(&ClusterStatus, &[Sample])>,
+) -> Vec<Sample> {
+    let flag = |metric, is: bool| match stack {
+        Some(stack) => Sample::new(metric, &stack.namespace, &stack.name, u8::from(is).into()),
+        None => Sample { metric, labels: Vec::new(), value: u8::from(is).into() },
+    };
+    let known = asked.map(|(status, _)| status).filter(|status| status.state != State::Unknown);
+    let mut all = vec![flag(READABLE, known.is_some()).with("file", file)];
+    all.extend(known.map(|status| flag(EXISTS, status.state != State::Absent)));
+    // A stack that has left snapshots has lost its quorum. One that is new has never had any.
+    let is_new = known.is_some_and(|status| status.state == State::Absent && status.snapshot.is_none());
+    let samples = asked.into_iter().flat_map(|(_, samples)| samples);
+    all.extend(samples.filter(|sample| !is_new || sample.metric != HAS_QUORUM).cloned());
+    match stack.and_then(|stack| stack.context.as_ref()) {
+        Some(context) => all.into_iter().map(|sample| sample.with("context", context)).collect(),
+        None => all,
+    }
 }
 
 /// Everything that is known about a stack.

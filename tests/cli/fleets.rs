@@ -369,3 +369,25 @@ fn check_finds_two_files_for_one_stack() {
     }
     fleet.says("check stacks -R --json", 1, "stack::same_stack");
 }
+
+#[test]
+fn the_status_of_a_file_has_its_context_even_if_it_cannot_be_read() {
+    let fleet = Fleet::new();
+    fleet.write("stacks/bro\"ken.toml", "?");
+    let printed = |line: &str| out(&fleet.command(line).output().expect("it starts"));
+    let series = |line: &str| {
+        Vec::from_iter(printed(line).lines().filter(|line| !line.starts_with('#')).map(str::to_owned))
+    };
+    let of = |context: &str| {
+        format!(
+            r#"etcdctl_stack_readable{{namespace="etcd-orders",stack="orders",file="stacks/{context}/orders.toml",context="{context}"}} 0"#
+        )
+    };
+    let broken = r#"etcdctl_stack_readable{file="stacks/bro\"ken.toml"} 0"#.to_owned();
+    assert_eq!(series("status stacks -R --format prometheus"), [broken, of("eu"), of("us")]);
+    assert_eq!(series("status stacks/us/orders.toml --format prometheus"), [of("us")]);
+    let all: Vec<Value> = serde_json::from_str(&printed("status stacks -R --json")).expect("an array");
+    assert_eq!(Value::from_iter(all.iter().map(|one| one["context"].clone())), json!([null, "eu", "us"]));
+    let page = printed("status stacks -R --format html");
+    assert!(page.contains(">Context</th>") && page.contains("<td>us</td>"), "{page}");
+}

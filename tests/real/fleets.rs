@@ -189,6 +189,9 @@ fn two_names_for_one_cluster_do_not_make_two_stacks() {
         says(&fleet.tool(line).expect(1), &["contexts `eu` and `us` lead to the same Kubernetes cluster"]);
     }
     kubectl(&["get", "namespace", &fleet.place.namespace]).expect(1);
+    let metrics = fleet.tool("status stacks -R --format prometheus").expect(0);
+    says(&metrics, &[r#"stack="orders",context="eu"} 0"#, r#"file="stacks/us/orders.toml",context="us"} 1"#]);
+    assert!(!metrics.stdout.contains("has_quorum"), "{}", metrics.stdout);
 }
 
 #[test]

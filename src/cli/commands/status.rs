@@ -31,6 +31,7 @@ use crate::{
         metrics,
         status::{self, ClusterStatus, State},
     },
+    stack::Stack,
 };
 
 /// How many stacks of a context are asked at once.
@@ -67,14 +68,18 @@ async fn status_of_one(
     global: &Global,
     output: &Output,
 ) -> Result<Exit, Exit> {
-    let loaded = stacks::load(file, output)?;
+    let loaded = stacks::load(file, output).inspect_err(|_| unread(file, None, arguments, output))?;
+    let failed = |error: &kubernetes::Error| {
+        unread(file, Some(&loaded.checked.stack), arguments, output);
+        output.cluster_error(error)
+    };
     let target = stacks::target(&loaded, global);
     if let Some(path) = &arguments.against.against {
         let planned = recording::plan(&loaded, Path::new(""), path, &Intent::default(), output)
             .map_err(|_| Exit::Error)?;
-        return show(&planned, arguments, &target, output);
+        return show(&loaded, &planned, arguments, &target, output);
     }
-    let cluster = global.cluster_for(&loaded).await.map_err(|error| output.cluster_error(&error))?;
+    let cluster = global.cluster_for(&loaded).await.map_err(|error| failed(&error))?;
     let mut signals = Signals::listen();
     let redraws = arguments.watch && output.redraws && arguments.format() == Format::Text;
     let mut picture = String::new();
@@ -93,9 +98,9 @@ async fn status_of_one(
                 output.draw(&picture);
             } else {
                 let exit = match planned {
-                    Ok(planned) => show(&planned, arguments, &target, &output)?,
+                    Ok(planned) => show(&loaded, &planned, arguments, &target, &output)?,
                     // One failure is no reason to stop watching.
-                    Err(error) => output.cluster_error(&error),
+                    Err(error) => failed(&error),
                 };
                 if !arguments.watch {
                     return Ok(exit);
@@ -131,12 +136,11 @@ fn samples_of(planned: &Planned) -> Vec<metrics::Sample> {
     metrics::of_stack(&planned.desired, &planned.observed)
 }
 
-/// The status and the metrics of one stack among several, or why there are none.
-pub async fn of_entry(
-    entry: &Entry,
-    look: &Look<'_>,
-    global: &Global,
-) -> Result<(ClusterStatus, Vec<metrics::Sample>), String> {
+/// The status and the metrics of a stack, or why there are none.
+type Asked = Result<(ClusterStatus, Vec<metrics::Sample>), String>;
+
+/// Asks one stack among several.
+pub async fn of_entry(entry: &Entry, look: &Look<'_>, global: &Global) -> Asked {
     let loaded = entry.loaded.as_ref().map_err(|_| "the file cannot be used; see above")?;
     let cluster = look.cluster_for(loaded).await.map_err(|error| error.to_string())?;
     let planned = read(loaded, &cluster).await.map_err(|error| error.to_string())?;
@@ -154,40 +158,50 @@ async fn several(
     let asked =
         contexts::each(&entries, AT_ONCE, global, async |entry, look| of_entry(entry, look, global).await)
             .await;
-    let split = |(entry, asked): (&Entry, Result<_, String>)| match asked {
-        Ok((status, samples)) => ((entry.found.name(), Ok(status)), samples),
-        Err(reason) => ((entry.found.name(), Err(reason)), Vec::new()),
-    };
-    let (all, samples): (Vec<_>, Vec<Vec<metrics::Sample>>) = entries.iter().zip(asked).map(split).unzip();
-    let exits = all.iter().map(|(_, status)| match status {
-        Ok(status) => exit(status, arguments),
+    let all: Vec<(String, &Entry, Asked)> =
+        entries.iter().zip(asked).map(|(entry, asked)| (entry.found.name(), entry, asked)).collect();
+    let exits = all.iter().map(|(.., asked)| match asked {
+        Ok((status, _)) => exit(status, arguments),
         Err(_) => Exit::Error,
     });
     let exit = exits.fold(Exit::Success, Exit::worse);
-    let rows = || -> Vec<(&str, Result<&ClusterStatus, String>)> {
-        all.iter().map(|(file, status)| (file.as_str(), status.as_ref().map_err(Clone::clone))).collect()
-    };
-    let text = if arguments.format() == Format::Json {
-        let value = |(file, status): &(String, Result<ClusterStatus, String>)| match status {
-            Ok(status) => {
-                let mut value = json!(status);
-                value["file"] = json!(file);
+    let rows = all.iter().map(|(file, entry, asked)| {
+        (file.as_str(), asked.as_ref().map(|(status, _)| status).map_err(Clone::clone), entry.context())
+    });
+    let text = match arguments.format() {
+        Format::Json => {
+            let values = rows.map(|(file, status, context)| {
+                let unknown = |reason| json!({ "state": State::Unknown, "unread": [reason] });
+                let mut value = status.map_or_else(unknown, |status| json!(status));
+                (value["file"], value["context"]) = (json!(file), json!(context));
                 value
-            }
-            Err(reason) => json!({ "file": file, "state": State::Unknown, "unread": [reason] }),
-        };
-        format!("{:#}\n", json!(all.iter().map(value).collect::<Vec<Value>>()))
-    } else if arguments.format() == Format::Html {
-        render::clusters_html(&rows(), output.now())
-    } else if arguments.format() == Format::Prometheus {
-        for (file, reason) in all.iter().filter_map(|(file, status)| Some((file, status.as_ref().err()?))) {
-            output.error(&format!("{file}: {reason}"), None);
+            });
+            format!("{:#}\n", Value::from_iter(values))
         }
-        render::prometheus(&samples.concat())
-    } else {
-        render::statuses(&rows(), output.answer)
+        Format::Html => render::clusters_in_contexts_html(&Vec::from_iter(rows), output.now()),
+        Format::Prometheus => {
+            let mut samples = Vec::new();
+            for (file, entry, asked) in &all {
+                if let Err(reason) = asked {
+                    output.error(&format!("{file}: {reason}"), None);
+                }
+                let asked = asked.as_ref().ok().map(|(status, samples)| (status, samples.as_slice()));
+                samples.extend(metrics::of_file(file, entry.stack(), asked));
+            }
+            render::prometheus(&samples)
+        }
+        Format::Text | Format::Markdown => {
+            render::statuses(&Vec::from_iter(rows.map(|(file, status, _)| (file, status))), output.answer)
+        }
     };
     output.answer_on(&text).map(|()| exit)
+}
+
+/// Prints the metric which says that a single stack could not be read, if metrics were asked for.
+fn unread(file: &Path, stack: Option<&Stack>, arguments: &Arguments, output: &Output) {
+    if arguments.format() == Format::Prometheus {
+        output.answer(&render::prometheus(&metrics::of_file(&file.display().to_string(), stack, None)));
+    }
 }
 
 /// An error if nothing is known about the members.
@@ -200,14 +214,26 @@ fn exit(status: &ClusterStatus, arguments: &Arguments) -> Exit {
 }
 
 /// Prints the status.
-fn show(planned: &Planned, arguments: &Arguments, target: &str, output: &Output) -> Result<Exit, Exit> {
+fn show(
+    loaded: &StackFile,
+    planned: &Planned,
+    arguments: &Arguments,
+    target: &str,
+    output: &Output,
+) -> Result<Exit, Exit> {
+    let (stack, context) = (&loaded.checked.stack, loaded.checked.stack.context.as_deref());
     let status = status_of(planned, target, output.now());
     let text = if arguments.format() == Format::Html {
-        render::clusters_html(&[(target, Ok(&status))], output.now())
+        render::clusters_in_contexts_html(&[(target, Ok(&status), context)], output.now())
     } else if arguments.format() == Format::Prometheus {
-        render::prometheus(&samples_of(planned))
+        render::prometheus(&metrics::of_file(
+            &loaded.file,
+            Some(stack),
+            Some((&status, &samples_of(planned))),
+        ))
     } else if arguments.format() == Format::Json {
-        let value = json!(status);
+        let mut value = json!(status);
+        value["context"] = json!(context);
         if arguments.watch { format!("{value}\n") } else { format!("{value:#}\n") }
     } else {
         let between = if arguments.watch { "\n" } else { "" };

@@ -17,6 +17,7 @@ mod members;
 mod plans;
 
 pub use clusters::clusters;
+pub(crate) use clusters::in_contexts;
 pub use plans::plans;
 
 const STYLE: &str = include_str!("html/style.css");

@@ -21,16 +21,25 @@ use crate::{
 /// Text for a page has no colour, and no width.
 const PLAIN: Style = Style { color: false, width: usize::MAX };
 
-/// One stack: its file, and its status or why there is none.
-type Row<'a> = (&'a str, Result<&'a ClusterStatus, String>);
+/// A file, and the status of its stack or why there is none.
+type OfFile<'a> = (&'a str, Result<&'a ClusterStatus, String>);
+
+/// The same, and the context that the file names.
+type Row<'a> = (&'a str, Result<&'a ClusterStatus, String>, Option<&'a str>);
 
 /// The clusters as a page, those that need somebody first.
-pub fn clusters(all: &[Row<'_>], made_at: Timestamp) -> String {
+pub fn clusters(all: &[OfFile<'_>], made_at: Timestamp) -> String {
+    let rows: Vec<Row<'_>> = all.iter().map(|(file, status)| (*file, status.clone(), None)).collect();
+    in_contexts(&rows, made_at)
+}
+
+/// The same with their contexts.
+pub(crate) fn in_contexts(all: &[Row<'_>], made_at: Timestamp) -> String {
     let mut sorted: Vec<&Row<'_>> = all.iter().collect();
     sorted.sort_by_key(|row| tone(row));
     let needy = all.iter().filter(|row| tone(row) < Tone::Calm).count();
     let title = match all {
-        [(_, Ok(one))] => format!("{} · etcd", one.stack),
+        [(_, Ok(one), _)] => format!("{} · etcd", one.stack),
         _ => count(all.len(), "etcd cluster"),
     };
     let content = html! {
@@ -48,7 +57,7 @@ pub fn clusters(all: &[Row<'_>], made_at: Timestamp) -> String {
     page(&title, made_at, &content)
 }
 
-fn tone((_, status): &Row<'_>) -> Tone {
+fn tone((_, status, _): &Row<'_>) -> Tone {
     match status {
         Err(_) => Tone::Bad,
         Ok(status) => match status.state {
@@ -62,25 +71,30 @@ fn tone((_, status): &Row<'_>) -> Tone {
 }
 
 fn fleet(all: &[&Row<'_>]) -> Markup {
+    let has_contexts = all.iter().any(|row| row.2.is_some());
     html! {
         div.wide tabindex="0" role="region" aria-label="All clusters" {
             table {
                 thead { tr {
-                    @for title in ["Cluster", "State", "Members", "etcd", "Database", "Last backup", "Stack file"] {
+                    th scope="col" { "Cluster" }
+                    @if has_contexts { th scope="col" { "Context" } }
+                    @for title in ["State", "Members", "etcd", "Database", "Last backup", "Stack file"] {
                         th scope="col" { (title) }
                     }
                 } }
-                tbody { @for (index, row) in all.iter().enumerate() { (line(index, row)) } }
+                tbody { @for (index, row) in all.iter().enumerate() { (line(index, row, has_contexts)) } }
             }
         }
     }
 }
 
-fn line(index: usize, row: &Row<'_>) -> Markup {
+fn line(index: usize, row: &Row<'_>, has_contexts: bool) -> Markup {
+    let context = html! { @if has_contexts { td { (row.2.unwrap_or("-")) } } };
     let anchor = format!("#c{index}");
     let Ok(status) = &row.1 else {
         return html! { tr {
             th scope="row" { a href=(anchor) { (row.0) } }
+            (context)
             td colspan="6" { (badge(Tone::Bad, "unknown")) }
         } };
     };
@@ -93,6 +107,7 @@ fn line(index: usize, row: &Row<'_>) -> Markup {
     };
     html! { tr {
         th scope="row" { a href=(anchor) { (status.stack) } " " small { (status.namespace) } }
+        (context)
         // The rest is in its own section.
         td { (badge(tone(row), health(status, PLAIN).split(':').next().unwrap_or_default())) }
         td { (members(status)) }
@@ -120,12 +135,14 @@ fn fullest(members: &[MemberStatus]) -> Markup {
 }
 
 fn cluster_section(index: usize, row: &Row<'_>, is_alone: bool) -> Markup {
-    let (file, status) = row;
+    let (file, status, context) = row;
+    let context = context.map(|context| format!("context {context}"));
     let status = match status {
         Ok(status) => status,
         Err(reason) => {
             return html! { section id={ "c" (index) } {
                 h2 { (file) " " (badge(Tone::Bad, "unknown")) }
+                @if let Some(context) = &context { p { (context) } }
                 (notes(Tone::Bad, std::slice::from_ref(reason)))
             } };
         }
@@ -139,7 +156,7 @@ fn cluster_section(index: usize, row: &Row<'_>, is_alone: bool) -> Markup {
         .chain(status.unread.iter().cloned())
         .collect();
     let mind: Vec<String> = status.notes.iter().chain(&status.attention).cloned().collect();
-    let about: Vec<String> = [Some(format!("namespace {}", status.namespace))]
+    let about: Vec<String> = [context, Some(format!("namespace {}", status.namespace))]
         .into_iter()
         .chain([status.cluster_id.map(|id| format!("cluster {id}")), tolerated_failures(status, PLAIN)])
         .flatten()
