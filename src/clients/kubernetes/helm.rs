@@ -15,9 +15,11 @@ use crate::{
     world::observed::{HelmRelease, PartOfRelease},
 };
 
+mod hooks;
 mod manifest;
 mod stored;
 
+use hooks::Hooks;
 use manifest::Manifest;
 use stored::{OWNER, revisions};
 
@@ -46,6 +48,11 @@ impl Reader {
             part.objects.extend(manifest.of_etcd());
             (part.shared, part.switch) = (manifest.shared(), manifest.switch());
         }
+        for (release, manifest) in releases.iter().zip(&manifests) {
+            let Hooks { of_etcd, others } = Hooks::of(release, manifest.own_chart());
+            part.hooks.extend(of_etcd);
+            part.other_hooks.extend(others);
+        }
         let runs = last.other_programs();
         let is_larger = !runs.is_empty() || !part.is_current || last.subchart().is_some();
         let part = (is_larger && !last.may_hide_etcd()).then_some(part);
@@ -68,7 +75,7 @@ impl Writer {
         Ok(())
     }
 
-    /// Removes these objects of a stack from the manifest of each revision.
+    /// Removes these objects of a stack from the manifest of each revision, and the hooks of etcd's chart.
     pub(crate) async fn take_out(
         &self,
         names: &Names,
@@ -85,7 +92,11 @@ impl Writer {
         }
         for revision in all {
             let mut stored = revision.release()?;
-            let Some(rest) = Manifest::of(&stored, names).without(objects) else { continue };
+            let manifest = Manifest::of(&stored, names);
+            let Some(rest) = manifest.without(objects) else { continue };
+            if let Some(chart) = manifest.own_chart().map(str::to_owned) {
+                hooks::remove(&mut stored, &chart);
+            }
             stored["manifest"] = rest.into();
             let patch = revision.patch(&stored)?;
             self.http.send(Method::PATCH, &path::patch(&revision.key), Content::Merge(&patch)).await?;

@@ -84,4 +84,10 @@ pub struct PartOfRelease {
     pub is_current: bool,
     /// The value that switches the subchart off, such as `etcd.enabled`.
     pub switch: Option<String>,
+    /// The hooks of etcd's own chart, which are taken out too. Empty if they were not read.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub hooks: BTreeSet<String>,
+    /// Hooks that stay, and that an uninstall or a rollback runs. Empty if they were not read.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub other_hooks: BTreeSet<String>,
 }

@@ -52,6 +52,18 @@ fn etcd_is_taken_out_of_a_larger_release_before_any_object_changes() {
 }
 
 #[test]
+fn the_plan_names_the_hooks_that_go_and_those_that_stay() {
+    let mut release = parent(true);
+    if let Some(part) = &mut release.part {
+        (part.hooks, part.other_hooks) = (["Job/wipe".to_owned()].into(), ["Job/tidy".to_owned()].into());
+    }
+    let plan = owned_by(None, None, Some(release)).plan();
+    assert!(titles(&plan)[2].contains("and the hooks of etcd's chart (Job/wipe) out of every revision"));
+    let warns = |warning: &String| warning.contains("runs: Job/tidy.") && warning.contains("`--no-hooks`");
+    assert!(plan.warnings.iter().any(warns), "{:?}", plan.warnings);
+}
+
+#[test]
 fn a_mark_only_has_to_be_removed_by_hand_if_its_tool_cannot_be_asked() {
     for (label, keep, unmark) in [
         ("argocd.argoproj.io/instance", "Prune=false,Delete=false", "argocd.argoproj.io/instance-"),

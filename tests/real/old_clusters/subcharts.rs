@@ -31,6 +31,14 @@ spec:
             - { name: ETCDCTL_PASSWORD, PASSWORD_FROM }
 ";
 
+/// A hook that needs no pod: Helm deletes whatever has its name, creates it, and deletes it again.
+fn hook(secret: &str) -> String {
+    format!(
+        "apiVersion: v1\nkind: Secret\nmetadata:\n  name: {secret}\n  annotations:\n    \
+         helm.sh/hook: pre-rollback,pre-delete\n    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded\n"
+    )
+}
+
 /// Writes the chart `shop`, which has etcd under the alias `store`. Gives its folder.
 pub fn parent(place: &Place, etcd: &[(&str, &str)]) -> String {
     let chart = place.file.with_file_name("shop");
@@ -66,6 +74,9 @@ fn the_parent_reaches_etcd(place: &Place) {
 fn adopted_out_of_a_parent(driver: &str, etcd: &[(&str, &str)], members: usize) {
     let place = place();
     let chart = parent(&place, etcd);
+    for (folder, secret) in [("charts/etcd/templates", "kv-root"), ("templates", "scratch")] {
+        fs::write(format!("{chart}/{folder}/hook.yaml"), hook(secret)).expect("a writable folder");
+    }
     let helm = |rest: &str| {
         place.types(&format!("HELM_DRIVER={driver} helm --namespace {} {rest}", place.namespace))
     };
@@ -83,6 +94,7 @@ fn adopted_out_of_a_parent(driver: &str, etcd: &[(&str, &str)], members: usize) 
     let adoption = Adoption::begin(&place);
     let plan = adoption.apply();
     assert!(!plan.stdout.contains("open-sesame"));
+    says(&plan, &["the hooks of etcd's chart (Secret/kv-root)", "runs: Secret/scratch"]);
     let etcd_pods = || place.pods().into_iter().filter(|pod| pod.0.starts_with("kv-")).collect::<Vec<_>>();
     let pods = etcd_pods();
     adoption.load.lap("etcd is adopted out of its parent");

@@ -138,6 +138,13 @@ impl<'a> Manifest<'a> {
         beside.all(|one| one.field("/kind").ends_with("Job")).then_some(chart)
     }
 
+    /// The folder of a chart that is there only for etcd: such a subchart, or the chart of a release that
+    /// runs nothing else but jobs.
+    pub fn own_chart(&self) -> Option<&str> {
+        let is_alone = self.others().all(|one| one.field("/kind").ends_with("Job"));
+        self.subchart().or_else(|| self.etcd()?.chart().filter(|_| is_alone))
+    }
+
     fn others(&self) -> impl Iterator<Item = &Document<'a>> {
         self.documents.iter().filter(|one| one.runs() && !self.is_etcd(one))
     }
@@ -240,6 +247,7 @@ mod tests {
         let manifest = Manifest::of(&release, &names);
         assert_eq!(manifest.without(&manifest.of_etcd()), Some(all[2..].concat()));
         assert_eq!(Vec::from_iter(manifest.shared()), ["ServiceAccount/shop"]);
+        assert_eq!(manifest.own_chart(), None);
     }
 
     #[test]

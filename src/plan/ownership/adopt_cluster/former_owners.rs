@@ -3,6 +3,8 @@
 //! Helm only acts when it is told to, so the plan itself makes it let go. Argo CD and Flux act all the
 //! time, on what is in Git. They let go first, once the objects are safe from being pruned.
 
+use std::collections::BTreeSet;
+
 use super::{is_new, theirs};
 use crate::{
     desired::{Desired, KEPT_FROM_HELM, PROTECTION},
@@ -27,15 +29,23 @@ pub fn helm_lets_go(live: &Live) -> Option<Step> {
             format!("set Helm release `{release}` aside, so that `helm uninstall` cannot delete the cluster");
         return Some(Step::new(title, vec![Action::SetAside { namespace, release }]));
     };
+    let hooks = match part.hooks.is_empty() {
+        true => String::new(),
+        false => format!(" and the hooks of etcd's chart ({})", listed(&part.hooks)),
+    };
     let title = format!(
-        "take {} out of every revision of Helm release `{release}`, so that no upgrade, rollback or uninstall \
+        "take {}{hooks} out of every revision of Helm release `{release}`, so that no upgrade, rollback or uninstall \
          touches them",
-        Vec::from_iter(part.objects.iter().cloned()).join(", ")
+        listed(&part.objects)
     );
     let is_due = !part.objects.is_empty();
     is_due.then(|| {
         Step::new(title, vec![Action::TakeOutOfRelease { namespace, release, objects: part.objects }])
     })
+}
+
+fn listed(objects: &BTreeSet<String>) -> String {
+    Vec::from_iter(objects.iter().map(String::as_str)).join(", ")
 }
 
 /// What people must know about the former owner once the cluster is adopted.
@@ -99,7 +109,14 @@ fn of_parent(
             KEPT_FROM_HELM.1
         )
     });
-    upgrade.into_iter().chain(shared).collect()
+    let hooks = (!part.other_hooks.is_empty()).then(|| {
+        format!(
+            "Helm release `{name}` keeps hooks that `helm uninstall` or `helm rollback` runs: {}. If one of them \
+             deletes or changes something of etcd, such as a Secret or a claim, add `--no-hooks` to those commands",
+            listed(&part.other_hooks)
+        )
+    });
+    upgrade.into_iter().chain(shared).chain(hooks).collect()
 }
 
 /// Why Argo CD or Flux would undo the plan, with everything that makes it let go.

@@ -1,0 +1,70 @@
+//! The hooks of a revision of a Helm release. Helm stores them beside the manifest, and runs the stored ones
+//! when it uninstalls the release or rolls it back. <https://helm.sh/docs/topics/charts_hooks/>
+
+use std::collections::BTreeSet;
+
+use serde_json::Value;
+
+use crate::value::object::items;
+
+/// When Helm runs a hook that was rendered earlier. An upgrade renders its own.
+const STORED: [&str; 4] = ["pre-delete", "post-delete", "pre-rollback", "post-rollback"];
+
+/// The hooks of a revision, as `Kind/name`.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub struct Hooks {
+    /// Those of etcd's chart.
+    pub of_etcd: BTreeSet<String>,
+    /// Others that an uninstall or a rollback runs.
+    pub others: BTreeSet<String>,
+}
+
+impl Hooks {
+    /// `chart` is the folder of etcd's own chart, if it has one.
+    pub fn of(release: &Value, chart: Option<&str>) -> Self {
+        let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
+        let mut hooks = Hooks::default();
+        for hook in items(&release["hooks"]) {
+            let name = format!("{}/{}", text(&hook["kind"]), text(&hook["name"]));
+            if chart.is_some_and(|chart| is_in(chart, hook)) {
+                hooks.of_etcd.insert(name);
+            } else if items(&hook["events"]).any(|event| STORED.iter().any(|one| event == one)) {
+                hooks.others.insert(name);
+            }
+        }
+        hooks
+    }
+}
+
+/// Removes the hooks of this chart.
+pub fn remove(release: &mut Value, chart: &str) {
+    if let Some(hooks) = release.get_mut("hooks").and_then(Value::as_array_mut) {
+        hooks.retain(|hook| !is_in(chart, hook));
+    }
+}
+
+fn is_in(chart: &str, hook: &Value) -> bool {
+    hook["path"].as_str().and_then(|path| path.split_once("/templates/")).is_some_and(|(its, _)| its == chart)
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn the_hooks_of_etcd_go_and_others_that_helm_runs_later_are_named() {
+        let hook = |chart: &str, name: &str, event: &str| json!({ "kind": "Job", "name": name, "path": format!("{chart}/templates/job.yaml"), "events": [event] });
+        let stay =
+            [hook("shop", "migrate", "pre-upgrade"), hook("shop/charts/store-ui", "tidy", "post-rollback")];
+        let mut release =
+            json!({ "hooks": [hook("shop/charts/store", "wipe", "pre-delete"), stay[0], stay[1]] });
+        let names = |all: &[&str]| BTreeSet::from_iter(all.iter().map(|name| format!("Job/{name}")));
+        let expected = Hooks { of_etcd: names(&["wipe"]), others: names(&["tidy"]) };
+        assert_eq!(Hooks::of(&release, Some("shop/charts/store")), expected);
+        assert_eq!(Hooks::of(&release, None).others, names(&["tidy", "wipe"]));
+        remove(&mut release, "shop/charts/store");
+        assert_eq!(release, json!({ "hooks": stay }));
+    }
+}
