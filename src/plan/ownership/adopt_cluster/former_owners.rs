@@ -62,7 +62,14 @@ pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<Str
         )
     });
     let from_git = Mark::of(set).map(|mark| {
-        format!("{mark} has applied this cluster. Never let it go back to a commit that has etcd: it would apply that again")
+        let takes = match mark.applier {
+            Applier::HelmRelease => {
+                ". Unlike Helm, Flux takes existing objects over, unless `disableTakeOwnership` is set under \
+                 `spec.install` and `spec.upgrade`"
+            }
+            Applier::Application | Applier::Kustomization => "",
+        };
+        format!("{mark} has applied this cluster. Never let it go back to a commit that has etcd: it would apply that again{takes}")
     });
     unfound
         .into_iter()
@@ -93,7 +100,7 @@ fn of_parent(
     let upgrade = part.is_current.then(|| {
         format!(
             "from now on, upgrade Helm release `{name}` only with etcd switched off: {how}. Helm refuses any other \
-             upgrade. If the chart then asks for an external etcd, it is still Service `{}` on port {}, with the \
+             upgrade, but Flux does not. If the chart then asks for an external etcd, it is still Service `{}` on port {}, with the \
              same credentials",
             old_address(desired, live),
             desired.names.ports.client
