@@ -12,6 +12,11 @@
 #                     read approvals. A job token cannot.
 stages: [plan, apply]
 
+workflow:
+  # By default, a new pipeline also cancels an apply that has not started yet, and that merge is never applied.
+  auto_cancel:
+    on_new_commit: interruptible
+
 variables:
   TOOL_URL: https://github.com/OWNER/etcdctl-stack/releases/download/v0.1.0/etcdctl-stack-x86_64-unknown-linux-musl.tar.gz
   TOOL_SHA256: "SHA256-OF-x86_64-unknown-linux-musl"
@@ -74,6 +79,7 @@ apply:
   stage: apply
   # One job at a time; the others wait.
   resource_group: etcdctl-stack-apply
+  interruptible: false
   environment:
     name: etcd
     action: start

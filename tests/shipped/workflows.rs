@@ -266,6 +266,14 @@ fn two_applies_never_run_at_once() {
     assert_eq!(groups, ["apply"]);
 }
 
+/// GitLab's default cancels every job of a pipeline in which nothing has started.
+#[test]
+fn a_later_push_does_not_cancel_an_apply_that_waits() {
+    let file = scripts::workflow(GITLAB);
+    assert_eq!(file["workflow"]["auto_cancel"]["on_new_commit"], "interruptible");
+    assert_eq!(file["apply"]["interruptible"], false);
+}
+
 /// A fork's job has no part in what the others get.
 #[test]
 fn a_pull_request_is_planned_by_one_job_or_by_the_other() {
