@@ -5,7 +5,11 @@
 //! is shown.
 //! <https://kubernetes.io/docs/reference/access-authn-authz/authentication/#client-go-credential-plugins>
 
-use std::{io, process::Stdio, time::Duration};
+use std::{
+    io::{self, IsTerminal as _},
+    process::Stdio,
+    time::Duration,
+};
 
 use jiff::Timestamp;
 use kube::{
@@ -52,20 +56,30 @@ impl Plugin {
     pub fn take_from(user: &mut AuthInfo) -> Option<Self> {
         let has_password = user.username.is_some() && user.password.is_some();
         let has_token = user.token.is_some() || user.token_file.is_some() || user.auth_provider.is_some();
-        user.exec.take().filter(|_| !has_password && !has_token).map(Plugin)
+        let has_certificate = (user.client_certificate.is_some() || user.client_certificate_data.is_some())
+            && (user.client_key.is_some() || user.client_key_data.is_some());
+        user.exec.take().filter(|_| !has_password && !has_token && !has_certificate).map(Plugin)
     }
 
     /// Runs it. Dropping the future kills it.
     pub async fn run(&self) -> Result<Issued, Error> {
         let not_run = |error: io::Error| self.failed(&format!("cannot be run: {error}"));
-        let mut child = self.command().spawn().map_err(not_run)?;
+        let has_terminal = io::stdin().is_terminal();
+        let mut child = self.command(has_terminal).spawn().map_err(not_run)?;
         drop(child.stdin.take());
         let (printed, said) = tokio::try_join!(read(child.stdout.take()), read(child.stderr.take()))
             .map_err(|error| self.failed(&format!("printed something that cannot be read: {error}")))?;
         let status = child.wait().await.map_err(not_run)?;
         if !status.success() {
             let said = String::from_utf8_lossy(&said);
-            let said = if said.trim().is_empty() { "it printed no error" } else { said.trim() };
+            let said = match (said.trim(), &self.0.interactive_mode) {
+                ("", Some(ExecInteractiveMode::Never)) => "it printed no error",
+                ("", Some(ExecInteractiveMode::Always)) if !has_terminal => {
+                    "its `interactiveMode` is `Always`, but standard input is not a terminal"
+                }
+                ("", _) => "see above for anything that it printed",
+                (said, _) => said,
+            };
             return Err(self.failed(&format!("failed with {status}: {said}")));
         }
         // kubectl accepts YAML too. The parser's error would quote the output.
@@ -74,23 +88,29 @@ impl Plugin {
         printed.status.ok_or_else(|| self.failed("returned no credentials"))
     }
 
-    fn command(&self) -> Command {
+    fn command(&self, has_terminal: bool) -> Command {
         let Plugin(exec) = self;
-        let is_interactive = exec.interactive_mode != Some(ExecInteractiveMode::Never);
+        // Without a terminal it may still print an address to log in at, which cannot wait until it ends.
+        let may_prompt = exec.interactive_mode != Some(ExecInteractiveMode::Never);
+        let is_interactive = may_prompt && has_terminal;
         let mut spec = json!({ "interactive": is_interactive });
         if exec.provide_cluster_info {
             spec["cluster"] = json!(exec.cluster);
         }
         let info = json!({ "kind": "ExecCredential", "apiVersion": exec.api_version, "spec": spec });
         let variables = exec.env.iter().flatten().filter_map(|one| one.get("name").zip(one.get("value")));
-        let terminal = || if is_interactive { Stdio::inherit() } else { Stdio::piped() };
+        let ours = |is_shared: bool| if is_shared { Stdio::inherit() } else { Stdio::piped() };
         let mut command = Command::new(self.name());
         command.args(exec.args.iter().flatten()).envs(variables);
         command.env("KUBERNETES_EXEC_INFO", info.to_string());
         for name in exec.drop_env.iter().flatten() {
             command.env_remove(name);
         }
-        command.stdin(terminal()).stderr(terminal()).stdout(Stdio::piped()).kill_on_drop(true);
+        command
+            .stdin(ours(is_interactive))
+            .stderr(ours(may_prompt))
+            .stdout(Stdio::piped())
+            .kill_on_drop(true);
         command
     }
 
@@ -154,6 +174,30 @@ mod tests {
             r#"echo "$KUBERNETES_EXEC_INFO" | grep -q '"interactive":false' && echo "status: {token: $WHO}""#,
         );
         assert_eq!(plugin.run().await.unwrap().token.as_deref(), Some("me"));
+    }
+
+    #[test]
+    fn a_plugin_is_only_told_to_ask_at_a_terminal() {
+        let asks = |mode: ExecInteractiveMode, has_terminal: bool| {
+            let plugin = Plugin(ExecConfig { interactive_mode: Some(mode), ..script("").0 });
+            let command = plugin.command(has_terminal);
+            let mut values = command.as_std().get_envs().filter_map(|(_, value)| value?.to_str());
+            values.any(|value| value.contains(r#""interactive":true"#))
+        };
+        use ExecInteractiveMode::{Always, IfAvailable, Never};
+        let table = [(IfAvailable, true), (IfAvailable, false), (Always, false), (Never, true)];
+        assert_eq!(table.map(|(mode, has_terminal)| asks(mode, has_terminal)), [true, false, false, false]);
+    }
+
+    #[test]
+    fn a_client_certificate_with_its_key_comes_before_a_plugin() {
+        let runs = |key: Option<&str>| {
+            let (client_certificate, client_key) = (Some("me.crt".to_owned()), key.map(str::to_owned));
+            let mut user =
+                AuthInfo { client_certificate, client_key, exec: Some(script("").0), ..AuthInfo::default() };
+            (Plugin::take_from(&mut user).is_some(), user.exec.is_some())
+        };
+        assert_eq!([runs(Some("me.key")), runs(None)], [(false, false), (true, false)]);
     }
 
     #[tokio::test]
