@@ -17,7 +17,11 @@ mod pull_request;
 mod reviews;
 mod terminal;
 
-use crate::{clients::input, desired::SCHEDULED, value::limit};
+use crate::{
+    clients::{input, kubernetes::Connect},
+    desired::SCHEDULED,
+    value::limit,
+};
 use arguments::{
     Arguments, Attached, Command,
     advice::{advise, with_one_dash},
@@ -125,6 +129,16 @@ fn runtime(command: impl Future<Output = Result<Exit, Exit>>, output: &Output) -
     let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build();
     let runtime = runtime.map_err(|error| output.error(&format!("cannot start: {error}"), None))?;
     let ended = runtime.block_on(command);
+    for user in Connect::users_with_unsaved_tokens() {
+        let what = format!(
+            "the new OIDC refresh token of user `{user}` could not be saved in the kubeconfig, and the provider \
+             may no longer accept the old one"
+        );
+        output.warning(
+            &what,
+            "make the kubeconfig a writable file, and log in again if the next command is refused",
+        );
+    }
     // A credential plugin that hangs must not keep us.
     runtime.shutdown_background();
     ended

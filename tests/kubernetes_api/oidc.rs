@@ -114,7 +114,33 @@ async fn an_expired_token_is_refreshed_and_only_the_tokens_change_in_the_kubecon
     }
     let expected = before.replace(&id_token(0, 1), &valid(1)).replace("refresh/0", "refresh/1");
     assert_eq!((fs::read_to_string(&file).unwrap(), refreshes(&server)), (expected, 1));
+    assert!(!link.with_added_extension("lock").exists());
     assert!(link.is_symlink() && fs::metadata(&file).unwrap().permissions().mode() & 0o777 == 0o640);
+}
+
+#[tokio::test]
+async fn a_kubeconfig_that_cannot_be_replaced_is_written_in_place_even_if_kubectl_has_left_its_lock() {
+    let (_server, options) = expired(Provider::default(), |_| ()).await;
+    let file = options.kubeconfig.as_ref().unwrap();
+    let (other_name, lock) = (file.with_file_name("other"), file.with_added_extension("lock"));
+    fs::hard_link(file, &other_name).unwrap();
+    fs::write(&lock, "").unwrap();
+    read(&options).await.unwrap();
+    assert!(fs::read_to_string(other_name).unwrap().contains("refresh/1") && lock.exists());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_tool_warns_of_a_refresh_token_that_it_cannot_save() {
+    let (_server, options) = expired(Provider::default(), |_| ()).await;
+    let file = options.kubeconfig.as_ref().unwrap();
+    let stack = file.with_file_name("stack.toml");
+    fs::write(&stack, "[stack]\nname = \"a\"\nnamespace = \"a\"\n").unwrap();
+    fs::set_permissions(file, fs::Permissions::from_mode(0o400)).unwrap();
+    let mut tool = tokio::process::Command::new(env!("CARGO_BIN_EXE_etcdctl-stack"));
+    tool.env_clear().env("COLUMNS", "400").arg("history").arg(stack).arg("--kubeconfig").arg(file);
+    let said = String::from_utf8(tool.output().await.unwrap().stderr).unwrap();
+    says(&said, &["refresh token of user `a` could not be saved"]);
+    assert!(!said.contains("TOPSECRET"), "{said}");
 }
 
 #[tokio::test]

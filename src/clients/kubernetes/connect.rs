@@ -54,6 +54,11 @@ impl Connect {
         kubeconfig::is_in_cluster(self)
     }
 
+    /// The users whose new OIDC refresh token could not be saved in the kubeconfig, since this process began.
+    pub(crate) fn users_with_unsaved_tokens() -> impl Iterator<Item = String> {
+        oidc::unsaved().into_iter()
+    }
+
     /// The name of the context, without connecting. `None` if the kubeconfig has no such context, or is missing.
     pub(crate) fn context_name(&self) -> Option<String> {
         kubeconfig::choose(&kubeconfig::read(self).ok()??, self.context.as_deref()).ok()

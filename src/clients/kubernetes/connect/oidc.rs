@@ -7,7 +7,12 @@
 mod provider;
 mod saved;
 
-use std::{collections::HashMap, path::PathBuf, time::Duration};
+use std::{
+    collections::{BTreeSet, HashMap},
+    path::PathBuf,
+    sync::{Mutex, PoisonError},
+    time::Duration,
+};
 
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
 use jiff::Timestamp;
@@ -26,6 +31,14 @@ type Settings = HashMap<String, String>;
 
 const ID_TOKEN: &str = "id-token";
 const REFRESH_TOKEN: &str = "refresh-token";
+
+/// The users whose kubeconfig still has a refresh token that the provider has replaced.
+static UNSAVED: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
+
+/// Those users, of all connections.
+pub fn unsaved() -> BTreeSet<String> {
+    UNSAVED.lock().unwrap_or_else(PoisonError::into_inner).clone()
+}
 
 /// One user's tokens during a run.
 #[derive(Default)]
@@ -86,7 +99,15 @@ impl Oidc {
         let tokens = provider::refresh(&newest).await?;
         newest.extend(tokens.refresh_token.map(|token| (REFRESH_TOKEN.to_owned(), token)));
         newest.extend(tokens.id_token.clone().map(|token| (ID_TOKEN.to_owned(), token)));
-        let left = saved.and_then(|saved| saved.replace(&stored, &newest)).unwrap_or(stored);
+        let left = match &saved {
+            Some(saved) => saved.replace(&stored, &newest).await.unwrap_or(stored),
+            None => stored,
+        };
+        let mut unsaved = UNSAVED.lock().unwrap_or_else(PoisonError::into_inner);
+        match setting(&left, REFRESH_TOKEN) == setting(&newest, REFRESH_TOKEN) {
+            true => unsaved.remove(&self.user),
+            false => unsaved.insert(self.user.clone()),
+        };
         self.refreshed = Some((left, newest.clone()));
         tokens.id_token.map(|_| newest).ok_or_else(|| "the provider returned no `id_token`".to_owned())
     }

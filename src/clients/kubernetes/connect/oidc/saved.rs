@@ -1,8 +1,8 @@
 //! A user's OIDC tokens in the kubeconfig. Only their text is replaced, so comments and layout stay.
 
 use std::{
-    fs::{self, File, TryLockError},
-    io::Write as _,
+    fs::{self, File, Metadata, TryLockError},
+    io::{self, ErrorKind, Write as _},
     os::unix::fs::{MetadataExt as _, fchown},
     path::PathBuf,
     time::Duration,
@@ -16,9 +16,14 @@ use crate::{clients::input, value::limit};
 /// Where a user's settings are in its entry.
 const SETTINGS: &str = "/user/auth-provider/config";
 
+/// How long kubectl may hold its lock.
+const KUBECTL_EDITS: Duration = Duration::from_secs(2);
+
 /// The file that has a user. No other run refreshes a token in it meanwhile.
 pub struct Saved {
     path: PathBuf,
+    /// The file that kubectl creates while it edits this one. It does not follow links for that.
+    kubectl_lock: PathBuf,
     user: String,
     /// The lock is on the folder, because the file is replaced.
     _lock: Option<File>,
@@ -27,8 +32,10 @@ pub struct Saved {
 impl Saved {
     /// Waits for the first of these files that has the user.
     pub async fn lock(files: &[PathBuf], user: &str) -> Option<Self> {
-        let candidate =
-            |path| Some(Saved { path: fs::canonicalize(path).ok()?, user: user.into(), _lock: None });
+        let candidate = |path: &PathBuf| {
+            let kubectl_lock = path.with_added_extension("lock");
+            Some(Saved { path: fs::canonicalize(path).ok()?, kubectl_lock, user: user.into(), _lock: None })
+        };
         let saved = files.iter().filter_map(candidate).find(|saved| saved.settings().is_some())?;
         let folder = File::open(saved.path.parent()?).ok();
         // A file system without locks is no reason to fail.
@@ -46,21 +53,57 @@ impl Saved {
     }
 
     /// Replaces the tokens, and returns what the file says then; `None` if it cannot be written.
-    pub fn replace(&self, old: &Settings, new: &Settings) -> Option<Settings> {
+    pub async fn replace(&self, old: &Settings, new: &Settings) -> Option<Settings> {
+        let is_locked = self.keep_kubectl_out().await;
+        let written = self.write_tokens(old, new);
+        if is_locked {
+            drop(fs::remove_file(&self.kubectl_lock));
+        }
+        written.and_then(|()| self.settings())
+    }
+
+    /// Creates kubectl's lock, and says whether it has. One that was left behind must not cost the token.
+    async fn keep_kubectl_out(&self) -> bool {
+        let began = tokio::time::Instant::now();
+        loop {
+            match File::create_new(&self.kubectl_lock) {
+                Err(error) if error.kind() == ErrorKind::AlreadyExists && began.elapsed() < KUBECTL_EDITS => {
+                    tokio::time::sleep(Duration::from_millis(50)).await;
+                }
+                created => return created.is_ok(),
+            }
+        }
+    }
+
+    fn write_tokens(&self, old: &Settings, new: &Settings) -> Option<()> {
         let mut text = self.text()?;
         for key in [REFRESH_TOKEN, ID_TOKEN] {
             let tokens = setting(old, key).zip(setting(new, key));
             text = tokens.and_then(|(old, new)| replaced(&text, key, old, new)).unwrap_or(text);
         }
         let before = fs::metadata(&self.path).ok().filter(|file| !file.permissions().readonly())?;
-        let mut file = tempfile::NamedTempFile::new_in(self.path.parent()?).ok()?;
-        file.write_all(text.as_bytes()).ok()?;
+        // Nobody reads half of a file that is renamed. But its other names would keep the spent token, and
+        // a file that is mounted by itself cannot be renamed over.
+        let is_renamed = before.nlink() == 1 && self.write_anew(&text, &before).is_ok();
+        (is_renamed || self.write_in_place(&text).is_ok()).then_some(())
+    }
+
+    fn write_anew(&self, text: &str, before: &Metadata) -> io::Result<()> {
+        let mut file = tempfile::NamedTempFile::new_in(self.path.parent().ok_or(ErrorKind::NotFound)?)?;
+        file.write_all(text.as_bytes())?;
         // Under sudo, the file would otherwise belong to root.
         drop(fchown(file.as_file(), Some(before.uid()), Some(before.gid())));
-        file.as_file().set_permissions(before.permissions()).ok()?;
-        file.as_file().sync_all().ok()?;
-        file.persist(&self.path).ok()?;
-        self.settings()
+        file.as_file().set_permissions(before.permissions())?;
+        file.as_file().sync_all()?;
+        Ok(file.persist(&self.path).map(drop)?)
+    }
+
+    /// The file is cut to its length last, so that it is never empty.
+    fn write_in_place(&self, text: &str) -> io::Result<()> {
+        let mut file = File::options().write(true).open(&self.path)?;
+        file.write_all(text.as_bytes())?;
+        file.set_len(text.len() as u64)?;
+        file.sync_all()
     }
 
     fn text(&self) -> Option<String> {
