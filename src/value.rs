@@ -16,3 +16,4 @@ pub mod repair;
 pub mod shell;
 pub mod transfer;
 pub mod version;
+pub mod vitals;

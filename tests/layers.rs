@@ -26,6 +26,7 @@ const VALUES: &[&str] = &[
     "shell",
     "transfer",
     "version",
+    "vitals",
 ];
 
 /// The groups at the top of `src/`, each with those of its modules that have rules of their own. A
@@ -179,7 +180,8 @@ const VALUES_NAMED_BY: &[(&str, &[&str])] = &[
             "repair",
         ],
     ),
-    ("etcd", &["access", "certificate", "member", "version", "limit", "transfer"]),
+    ("etcd", &["access", "certificate", "member", "version", "limit", "transfer", "vitals"]),
+    ("vitals", &["member"]),
     ("pki", &["canonical", "certificate"]),
 ];
 

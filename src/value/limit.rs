@@ -69,7 +69,8 @@ limits! {
     KUBERNETES_LIST = 1000, Some("pages"), "a list from Kubernetes";
     /// The tool's scripts print little.
     COMMAND_OUTPUT = 16 * MIB, None, "the output of a command in a pod";
-    /// The default of tonic, which enforces it. A snapshot comes in messages of 32 KiB.
+    /// The default of tonic, which enforces it. A snapshot comes in messages of 32 KiB, and
+    /// the metrics take 200 KiB.
     ETCD_REPLY = 4 * MIB, None, "a message from etcd";
     /// A page has 100 comments, and one on GitLab can have 1 MB.
     FORGE_REPLY = 128 * MIB, None, "a reply from GitHub or GitLab";

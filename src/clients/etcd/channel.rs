@@ -52,6 +52,13 @@ impl Route {
         self.lazily(&endpoint.initial_stream_window_size(WINDOW).initial_connection_window_size(WINDOW))
     }
 
+    /// A connection for one request of HTTP/1.1.
+    pub(super) async fn for_http(&self) -> io::Result<Box<dyn Stream>> {
+        let stream = (self.dial)().await?;
+        let Some(tls) = &self.tls else { return Ok(stream) };
+        Ok(Box::new(tls.connect_for_http(stream).await?))
+    }
+
     fn lazily(&self, endpoint: &Endpoint) -> Channel {
         let Route { dial, tls, .. } = self.clone();
         endpoint.connect_with_connector_lazy(tower::service_fn(move |_: Uri| connect(dial(), tls.clone())))

@@ -17,17 +17,16 @@ use std::{io, sync::Arc, time::Duration};
 
 use bytes::{Bytes, BytesMut};
 use futures::{StreamExt, stream};
-use http::{HeaderValue, Method, Request, Response, StatusCode};
-use http_body_util::{BodyExt, Full, StreamBody, combinators::BoxBody};
-use hyper::{
-    body::{Frame, Incoming},
-    client::conn::http1,
-};
-use hyper_util::rt::TokioIo;
+use http::{HeaderValue, Method, Request, StatusCode};
+use http_body_util::{BodyExt, StreamBody};
+use hyper::body::Frame;
 use prost::Message as _;
 use tokio::io::{AsyncRead, AsyncReadExt};
 
-use super::{Dial, Error};
+use super::{
+    Dial, Error,
+    http::{ask, get, in_time},
+};
 use crate::{
     clients::{
         input::{self, Cut},
@@ -90,8 +89,6 @@ fn message(index: u64) -> Vec<u8> {
     Message { kind: 7, to: 1, from: 2, term: 1, snapshot }.encode_to_vec()
 }
 
-type Body = BoxBody<Bytes, io::Error>;
-
 /// Sends a snapshot of this many bytes to the peer port that `dial` connects to, and marks it as
 /// arrived. It takes as long as the link needs.
 ///
@@ -148,9 +145,8 @@ pub async fn send_mark(dial: &Dial, mark: Mark) -> Result<(), Error> {
 }
 
 async fn cluster_id(dial: &Dial) -> Result<HeaderValue, Error> {
-    let nothing = Full::new(Bytes::new()).map_err(|never| match never {}).boxed();
-    let request = Request::builder().uri("/members").header("host", "receiver").body(nothing);
-    let answer = in_time(HELLO, ask(dial, request)).await.map_err(|error| match error {
+    let hello = async { ask(dial().await, get("receiver", "/members")).await };
+    let answer = in_time(HELLO, hello).await.map_err(|error| match error {
         Error::Ambiguous(reason) => Error::Unreachable(reason),
         other => other,
     })?;
@@ -181,7 +177,7 @@ async fn post(
         .header("x-min-cluster-version", "3.0.0")
         .header("content-length", all)
         .body(BodyExt::boxed(StreamBody::new(pieces)));
-    let answer = ask(dial, request).await?;
+    let answer = ask(dial().await, request).await?;
     let status = answer.status();
     let words = match input::body(answer.into_body(), limit::ETCD_REPLY).await {
         Err(Cut::Exceeded(exceeded)) => exceeded.to_string().into_bytes(),
@@ -192,26 +188,6 @@ async fn post(
         true => Ok(()),
         false => Err(Error::Ambiguous(format!("the receiver answered {status}: {words}"))),
     }
-}
-
-async fn in_time<T>(time: Duration, answer: impl Future<Output = Result<T, Error>>) -> Result<T, Error> {
-    let late = || Error::Ambiguous(format!("no answer within {} s", time.as_secs()));
-    tokio::time::timeout(time, answer).await.unwrap_or_else(|_| Err(late()))
-}
-
-/// One request, over a connection of its own.
-async fn ask(dial: &Dial, request: http::Result<Request<Body>>) -> Result<Response<Incoming>, Error> {
-    let request = request.map_err(|error| Error::Unusable(error.to_string()))?;
-    let unreachable = |error: &dyn std::fmt::Display| Error::Unreachable(error.to_string());
-    let stream = dial().await.map_err(|error| unreachable(&error))?;
-    let opened = http1::handshake(TokioIo::new(stream)).await;
-    let (mut sender, connection) = opened.map_err(|error| unreachable(&error))?;
-    // It ends with the answer's body.
-    tokio::spawn(connection);
-    sender.send_request(request).await.map_err(|error| {
-        let cause = std::error::Error::source(&error).map(ToString::to_string);
-        Error::Ambiguous(cause.unwrap_or_else(|| error.to_string()))
-    })
 }
 
 fn pieces(

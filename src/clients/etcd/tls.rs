@@ -183,6 +183,11 @@ impl Tls {
         self.connector.connect(self.name.clone(), stream).await
     }
 
+    /// The same without asking for HTTP/2, so that the member speaks HTTP/1.1.
+    pub async fn connect_for_http(&self, stream: Box<dyn Stream>) -> io::Result<TlsStream<Box<dyn Stream>>> {
+        self.connector.with_alpn(vec![b"http/1.1".to_vec()]).connect(self.name.clone(), stream).await
+    }
+
     /// What the member said in the last handshake.
     pub fn heard(&self) -> Hello {
         self.ear.heard.lock().unwrap_or_else(PoisonError::into_inner).clone()

@@ -1,0 +1,45 @@
+//! Plain HTTP requests to a member, each over a connection of its own.
+
+use std::{io, time::Duration};
+
+use bytes::Bytes;
+use http::{Request, Response};
+use http_body_util::{BodyExt, Full, combinators::BoxBody};
+use hyper::{body::Incoming, client::conn::http1};
+use hyper_util::rt::TokioIo;
+
+use super::{Error, Stream};
+
+pub(super) type Body = BoxBody<Bytes, io::Error>;
+
+/// A request for a page.
+pub(super) fn get(host: &str, path: &str) -> http::Result<Request<Body>> {
+    let nothing = Full::default().map_err(|never| match never {}).boxed();
+    Request::builder().uri(path).header("host", host).body(nothing)
+}
+
+/// Sends the one request of a connection.
+pub(super) async fn ask(
+    stream: io::Result<Box<dyn Stream>>,
+    request: http::Result<Request<Body>>,
+) -> Result<Response<Incoming>, Error> {
+    let request = request.map_err(|error| Error::Unusable(error.to_string()))?;
+    let unreachable = |error: &dyn std::fmt::Display| Error::Unreachable(error.to_string());
+    let opened = http1::handshake(TokioIo::new(stream.map_err(|error| unreachable(&error))?)).await;
+    let (mut sender, connection) = opened.map_err(|error| unreachable(&error))?;
+    // It ends with the answer's body.
+    tokio::spawn(connection);
+    sender.send_request(request).await.map_err(|error| {
+        let cause = std::error::Error::source(&error).map(ToString::to_string);
+        Error::Ambiguous(cause.unwrap_or_else(|| error.to_string()))
+    })
+}
+
+/// The answer, unless it takes longer than this.
+pub(super) async fn in_time<T>(
+    time: Duration,
+    answer: impl Future<Output = Result<T, Error>>,
+) -> Result<T, Error> {
+    let late = || Error::Ambiguous(format!("no answer within {} s", time.as_secs()));
+    tokio::time::timeout(time, answer).await.unwrap_or_else(|_| Err(late()))
+}

@@ -1,0 +1,100 @@
+//! What a member's metrics and log say that its status does not: whom it reaches, and how much it has logged.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde_json::Value;
+
+use super::member::Id;
+
+/// What one member says about its connections and its write-ahead log.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Vitals {
+    /// The members that it counts as connected; `None` if it does not say.
+    ///
+    /// That alone proves nothing. A member that has joined counts the one that welcomed it twice, and
+    /// only takes one of them back. A late error can also mark a working connection as lost.
+    /// (`server/etcdserver/api/rafthttp/peer_status.go`)
+    pub connected: Option<BTreeSet<Id>>,
+    /// The members that its log has just called unreachable, each with the error.
+    pub unreached: BTreeMap<Id, String>,
+    /// A size in bytes that its write-ahead log has reached since it started. It may have been larger.
+    pub log_bytes: u64,
+}
+
+impl Vitals {
+    /// Reads the page `/metrics`.
+    pub(crate) fn of_metrics(page: &str) -> Self {
+        let peer = |(labels, count): (&str, f64)| {
+            let id = labels.split_once("Remote=\"")?.1.split_once('"')?.0;
+            Some((id.parse::<Id>().ok()?, count > 0.0))
+        };
+        let peers: Vec<(Id, bool)> = series(page, "etcd_network_active_peers").filter_map(peer).collect();
+        let connected = peers.iter().filter(|(_, is_active)| *is_active).map(|(id, _)| *id);
+        let total = |name: &str| series(page, name).next().map(|(_, value)| value);
+        // etcd frees no log between two snapshots, so the longest such stretch is at least the average.
+        let stretches =
+            total("etcd_debugging_snap_save_total_duration_seconds_count").map(|saved| saved + 1.0);
+        let average = total("etcd_disk_wal_write_bytes_total").zip(stretches).map(|(all, count)| all / count);
+        Vitals {
+            connected: (!peers.is_empty()).then(|| connected.collect()),
+            unreached: BTreeMap::new(),
+            log_bytes: average.map_or(0, |bytes| bytes as u64),
+        }
+    }
+
+    /// Whether it says that it cannot reach this member.
+    pub(crate) fn lacks(&self, id: Id) -> bool {
+        self.unreached.contains_key(&id) || self.connected.as_ref().is_some_and(|all| !all.contains(&id))
+    }
+}
+
+/// How many seconds of a log show every member that is unreachable: etcd repeats that every five.
+pub(crate) const RECENT_SECONDS: u32 = 7;
+
+/// The members that a log calls unreachable, each with the latest error.
+pub(crate) fn unreached(log: &str) -> BTreeMap<Id, String> {
+    let complaint = |line: &str| {
+        let entry: Value = serde_json::from_str(line).ok()?;
+        (entry["msg"] == "prober detected unhealthy status").then_some(())?;
+        let id = entry["remote-peer-id"].as_str()?.parse().ok()?;
+        Some((id, entry["error"].as_str()?.to_owned()))
+    };
+    log.lines().filter_map(complaint).collect()
+}
+
+/// The labels and the value of each series with this name.
+fn series<'a>(page: &'a str, name: &'a str) -> impl Iterator<Item = (&'a str, f64)> {
+    page.lines().filter_map(move |line| {
+        let (labels, value) = line.strip_prefix(name)?.rsplit_once(' ')?;
+        (labels.is_empty() || labels.starts_with('{')).then_some((labels, value.parse().ok()?))
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_page_of_metrics_names_the_connected_members_and_bounds_the_log() {
+        let page = "# HELP etcd_network_active_peers The current number of active peer connections.\n\
+                    etcd_network_active_peers{Local=\"a0\",Remote=\"a1\"} 2\n\
+                    etcd_network_active_peers{Local=\"a0\",Remote=\"a2\"} 0\n\
+                    etcd_disk_wal_write_bytes_total_of_something_else 5\n\
+                    etcd_disk_wal_write_bytes_total 3e+06\n\
+                    etcd_debugging_snap_save_total_duration_seconds_count 2\n";
+        let vitals = Vitals::of_metrics(page);
+        let connected = Some([Id(0xa1)].into());
+        assert_eq!(vitals, Vitals { connected, unreached: BTreeMap::new(), log_bytes: 1_000_000 });
+        assert_eq!([0xa1, 0xa2, 0xa3].map(|id| vitals.lacks(Id(id))), [false, true, true]);
+        assert!(!Vitals::of_metrics("404 page not found").lacks(Id(0xa1)));
+    }
+
+    #[test]
+    fn a_log_names_the_members_that_probes_do_not_reach() {
+        let log = r#"{"level":"warn","msg":"prober found high clock drift","remote-peer-id":"a1"}
+{"level":"warn","msg":"prober detected unhealthy status","remote-peer-id":"a1","rtt":"0s"}
+{"level":"warn","msg":"prober detected unhealthy status","remote-peer-id":"a2","error":"dial tcp: i/o timeout"}
+{"level":"warn","msg":"prober det"#;
+        assert_eq!(unreached(log), [(Id(0xa2), "dial tcp: i/o timeout".to_owned())].into());
+    }
+}
