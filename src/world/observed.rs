@@ -18,6 +18,7 @@ use crate::value::{
     object::{Kind, Object, ObjectKey},
     quantity::Quantity,
     version::Version,
+    vitals::Vitals,
 };
 
 mod dormant;
@@ -34,7 +35,7 @@ mod stop_hook;
 mod trouble;
 mod unread;
 
-pub use event::Event;
+pub use event::{Event, Eviction};
 pub use former::{Former, GitOps, HelmRelease, PartOfRelease};
 pub use inventory::Inventory;
 pub use journal::DormantCluster;
@@ -139,6 +140,9 @@ pub struct Live {
     /// The last pause of the guard, which may be over.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub pause: Option<guard::Pause>,
+    /// Whether the guard may list nodes and volumes. It is never stored.
+    #[serde(skip)]
+    pub guard_view: guard::ClusterView,
     /// What another tool still has around a cluster that can be adopted.
     pub former: Lookup<Former>,
     /// Kinds of the stack that this Kubernetes does not know, because the program that defines
@@ -255,6 +259,13 @@ pub struct Pod {
     /// running again.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub killed_for_memory: Option<Timestamp>,
+    /// The last eviction of a pod with this name. It is only looked up while the pod is not Ready, and
+    /// never stored.
+    #[serde(skip)]
+    pub evicted: Option<Eviction>,
+    /// The finalizers that other programs are known to have set on it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub finalizers: Vec<String>,
     /// The template that it was created from: its `controller-revision-hash`.
     pub revision: Option<String>,
     /// The UID of the controller that owns it.
@@ -313,6 +324,12 @@ pub struct Claim {
     /// Whether it is known that only one pod at a time can use it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_exclusive: bool,
+    /// The finalizers that other programs are known to have set on it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub finalizers: Vec<String>,
+    /// The name of its volume. It is never stored.
+    #[serde(skip)]
+    pub volume: Option<String>,
 }
 
 impl Claim {
@@ -332,6 +349,8 @@ impl Claim {
             growing: None,
             prunable: false,
             is_exclusive: false,
+            finalizers: Vec::new(),
+            volume: None,
             folder: None,
         }
     }
@@ -464,6 +483,10 @@ pub struct EtcdReading {
     /// etcd's own users and roles; absent if the stack has nothing to do with them, so
     /// that they were not read.
     pub auth: Lookup<Auth>,
+    /// Whom each voter reaches, or why that is unknown, by pod name. Only `status` and a plan that stops
+    /// members read it, and it is never stored.
+    #[serde(skip)]
+    pub vitals: BTreeMap<String, Result<Vitals, String>>,
 }
 
 impl EtcdReading {
@@ -500,7 +523,8 @@ impl EtcdReading {
 pub struct Observed {
     /// What was read.
     pub live: Live,
-    /// The server's answer about each object.
+    /// The server's answer about each object. About the missing pod of a member, it is the one that the
+    /// StatefulSet last got.
     pub proposals: BTreeMap<ObjectKey, Proposal>,
     /// What etcd reports.
     pub members: Members,

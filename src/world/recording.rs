@@ -257,6 +257,7 @@ impl Recording {
             journal: self.journal.as_ref().map_or(Lookup::Absent, |past| Lookup::Found(past.journal())),
             lease: Lookup::Absent,
             pause: None,
+            guard_view: Default::default(),
             has_snapshot: true,
             former: self.former.clone().map_or(Lookup::Absent, Lookup::Found),
             unknown_kinds: self.unknown_kinds.clone(),

@@ -80,6 +80,7 @@ impl Simulator {
         };
         Live {
             pause: None,
+            guard_view: Default::default(),
             target: Target { context: "simulator".into(), cluster_uid: Lookup::Found("c".into()) },
             kubernetes: None,
             objects,
@@ -208,6 +209,7 @@ impl State {
                 statuses,
                 alarms: if linearizable { self.alarms.clone() } else { Vec::new() },
                 due: 0,
+                vitals: BTreeMap::new(),
                 auth: if linearizable { Lookup::Found(self.auth()) } else { Lookup::Absent },
             }),
             None => Members::Failed("nobody answers".into()),
@@ -296,6 +298,8 @@ impl State {
                 .collect(),
             mounts_no_claim: false,
             killed_for_memory: None,
+            evicted: None,
+            finalizers: Vec::new(),
             stop_hook: pod.armed.then(|| StopHook {
                 container: "etcd".to_owned(),
                 command: "etcdctl member remove".to_owned(),
@@ -360,6 +364,8 @@ impl State {
             growing: None,
             prunable: claim.prunable,
             is_exclusive: false,
+            finalizers: Vec::new(),
+            volume: None,
         })
     }
 }

@@ -275,6 +275,7 @@ pub fn empty(desired: &Desired) -> Observed {
     };
     let live = Live {
         pause: None,
+        guard_view: Default::default(),
         target: Target { context: "test".into(), cluster_uid: Lookup::Found("u".into()) },
         kubernetes: None,
         objects,
@@ -371,6 +372,8 @@ pub fn pod(desired: &Desired, ordinal: usize) -> Pod {
         stop_hook: None,
         mounts_no_claim: false,
         killed_for_memory: None,
+        evicted: None,
+        finalizers: Vec::new(),
         restarts: 0,
         revision: Some(TEMPLATE.into()),
         owner: None,
@@ -393,6 +396,8 @@ pub fn claim(desired: &Desired, ordinal: usize) -> Claim {
         growing: None,
         prunable: false,
         is_exclusive: false,
+        finalizers: Vec::new(),
+        volume: None,
         folder: None,
     }
 }
@@ -429,7 +434,15 @@ pub fn reading(desired: &Desired, voters: usize) -> EtcdReading {
     };
     let statuses = members.iter().map(|member| (member.name.clone(), Ok(status(member)))).collect();
     let membership = Membership { cluster_id: CLUSTER, members };
-    EtcdReading { membership, linearizable: true, statuses, alarms: Vec::new(), due: 7, auth: Lookup::Absent }
+    EtcdReading {
+        membership,
+        linearizable: true,
+        statuses,
+        alarms: Vec::new(),
+        due: 7,
+        auth: Lookup::Absent,
+        vitals: BTreeMap::new(),
+    }
 }
 
 fn journal(desired: &Desired, members: usize) -> Journal {

@@ -34,6 +34,7 @@ fn empty() -> Observed {
     let target = Target { context: "test".into(), cluster_uid: Lookup::Found("u".into()) };
     let live = Live {
         pause: None,
+        guard_view: Default::default(),
         kubernetes: None,
         target,
         objects: keys.into_iter().map(|key| (key, Lookup::Absent)).collect(),
@@ -72,6 +73,7 @@ fn running() -> Observed {
     observed.live.pods = Lookup::Found((0..3).map(pod).collect());
     let statuses = (0..3).map(|ordinal| (name(ordinal), Ok(status(ordinal)))).collect();
     observed.members = Members::Read(EtcdReading {
+        vitals: BTreeMap::new(),
         membership: Membership { cluster_id: CLUSTER, members: (0..3).map(listed).collect() },
         linearizable: true,
         statuses,
@@ -106,6 +108,8 @@ fn pod(ordinal: usize) -> Pod {
         stop_hook: None,
         mounts_no_claim: false,
         killed_for_memory: None,
+        evicted: None,
+        finalizers: Vec::new(),
         restarts: 0,
         revision: None,
         owner: None,

@@ -58,10 +58,19 @@ pub fn pod(value: &Value) -> Pod {
             .and_then(|count| i32::try_from(count).ok())
             .unwrap_or(0),
         killed_for_memory: killed_for_memory(value),
+        evicted: None,
+        finalizers: foreign_finalizers(value),
         revision: text(value, "/metadata/labels/controller-revision-hash"),
         owner: controller(value),
         trouble: trouble(value),
     }
+}
+
+/// The finalizers that Kubernetes itself does not remove in the course of a deletion.
+fn foreign_finalizers(value: &Value) -> Vec<String> {
+    const OWN: [&str; 3] = ["kubernetes.io/pvc-protection", "foregroundDeletion", "orphan"];
+    let all = items(&value["metadata"]["finalizers"]).filter_map(Value::as_str);
+    all.filter(|one| !OWN.contains(one)).map(str::to_owned).collect()
 }
 
 /// Whether a pod has a claim that is named after it.
@@ -251,6 +260,8 @@ pub fn claim(value: &Value) -> Claim {
             .map(str::to_owned),
         prunable: !missing_protection(value).is_empty(),
         is_exclusive: items(&value["spec"]["accessModes"]).any(|mode| mode == "ReadWriteOncePod"),
+        finalizers: foreign_finalizers(value),
+        volume: text(value, "/spec/volumeName"),
     }
 }
 

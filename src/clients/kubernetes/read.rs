@@ -104,6 +104,7 @@ impl Reader {
             journal,
             lease,
             pause,
+            guard_view: Default::default(),
             has_snapshot: false,
             former: Lookup::Absent,
             unknown_kinds: Default::default(),
@@ -407,7 +408,7 @@ fn reports_trouble(event: &Value) -> bool {
 }
 
 /// When an event was last seen: RFC 3339 in UTC, which sorts as text.
-fn last_seen(event: &Value) -> &str {
+pub(super) fn last_seen(event: &Value) -> &str {
     let times = ["/series/lastObservedTime", "/lastTimestamp", "/eventTime", "/metadata/creationTimestamp"];
     times.iter().find_map(|pointer| event.pointer(pointer)?.as_str()).unwrap_or_default()
 }
@@ -417,7 +418,7 @@ fn not_read<T>() -> Lookup<T> {
     Lookup::Failed("they were not read".to_owned())
 }
 
-fn one<B, T>(found: Result<Option<B>, Error>, parse: impl FnOnce(B) -> T) -> Lookup<T> {
+pub(super) fn one<B, T>(found: Result<Option<B>, Error>, parse: impl FnOnce(B) -> T) -> Lookup<T> {
     match found {
         Ok(Some(body)) => Lookup::Found(parse(body)),
         Ok(None) => Lookup::Absent,

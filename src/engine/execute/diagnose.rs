@@ -218,6 +218,8 @@ mod tests {
             stop_hook: None,
             mounts_no_claim: false,
             killed_for_memory: None,
+            evicted: None,
+            finalizers: Vec::new(),
             restarts: 3,
             revision: None,
             owner: None,
@@ -316,6 +318,8 @@ mod tests {
             growing: None,
             prunable: false,
             is_exclusive: false,
+            finalizers: Vec::new(),
+            volume: None,
             folder: None,
         };
         assert_eq!(describe_claim(&claim("Bound", false)), None);

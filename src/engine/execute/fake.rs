@@ -174,6 +174,8 @@ fn pod(name: &str, ordinal: usize) -> Pod {
         stop_hook: None,
         mounts_no_claim: false,
         killed_for_memory: None,
+        evicted: None,
+        finalizers: Vec::new(),
         restarts: 0,
         revision: None,
         owner: None,
@@ -200,6 +202,8 @@ fn claim(name: &str, ordinal: usize) -> Claim {
         growing: None,
         prunable: false,
         is_exclusive: false,
+        finalizers: Vec::new(),
+        volume: None,
         folder: None,
     }
 }

@@ -19,7 +19,7 @@ use crate::{
 
 /// How long members may take to become healthy: an election, and the five seconds of
 /// connection that etcd requires before it changes membership.
-const SETTLE: Duration = Duration::from_secs(30);
+pub(super) const SETTLE: Duration = Duration::from_secs(30);
 
 /// Why a precondition does not hold, and what is wrong with each voter.
 struct Objection {
@@ -140,7 +140,7 @@ impl<W: World> Run<'_, W> {
 
     /// Each voter's status, and the entry that it must have applied by now. Voters that
     /// had not are asked again, so none is called slow because of a write a moment ago.
-    async fn reading(&self, membership: &Membership, alarms: Vec<Alarm>) -> EtcdReading {
+    pub(super) async fn reading(&self, membership: &Membership, alarms: Vec<Alarm>) -> EtcdReading {
         let ask = async |ordinal: usize| (ordinal, self.world.status(ordinal).await);
         let first = join_all(self.voters(membership).into_iter().map(ask)).await;
         let due = committed(first.iter().filter_map(|(_, status)| status.as_ref().ok()));
@@ -159,11 +159,12 @@ impl<W: World> Run<'_, W> {
             alarms,
             due,
             auth: Lookup::Absent,
+            vitals: Default::default(),
         }
     }
 
     /// The alarms that are raised.
-    async fn raised(&mut self) -> Result<Vec<Alarm>, String> {
+    pub(super) async fn raised(&mut self) -> Result<Vec<Alarm>, String> {
         match self.answered {
             Some(via) => self.world.alarms(via).await.map_err(|failure| failure.to_string()),
             None => Err("no voter answers".to_owned()),

@@ -354,6 +354,8 @@ mod tests {
             stop_hook: None,
             mounts_no_claim: false,
             killed_for_memory: None,
+            evicted: None,
+            finalizers: Vec::new(),
             restarts: 3,
             revision: None,
             owner: None,

@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeMap, time::Duration};
 
-use futures::future::join_all;
+use futures::{FutureExt as _, future::join_all};
 
 use crate::{
     clients::{
@@ -91,31 +91,21 @@ pub async fn ask_as_client(
     desired: &Desired,
     pods: impl Future<Output = Result<Lookup<Vec<Pod>>, kubernetes::Error>>,
 ) -> (Members, Said, Clients) {
-    let (pods, credentials, password) =
-        tokio::join!(pods, reader.credentials(&desired.names), reader.root_password(&desired.names));
+    let pods = pods.shared();
+    let found = pods.clone().map(|pods| pods.ok().and_then(|pods| pods.found().cloned()).unwrap_or_default());
+    let operator = operator(reader, &desired.names, found).await;
     let without = |members: Members| (members, Vec::new(), Clients::new());
-    let pods = match pods {
+    let pods = match pods.await {
         Ok(Lookup::Found(pods)) if pods.is_empty() => return without(Members::NotRunning),
         Ok(Lookup::Found(pods)) => pods,
         Ok(Lookup::Absent) => return without(Members::NotRunning),
         Ok(Lookup::Failed(reason)) => return without(Members::Failed(reason)),
         Err(error) => return without(Members::Failed(error.to_string())),
     };
-    let is_plain = |pod: &Pod| pod.plain.contains(&Side::Client);
-    let credentials = match credentials {
-        Lookup::Found(credentials) => Some(credentials),
-        Lookup::Absent if pods.iter().all(is_plain) => None,
-        Lookup::Absent => {
-            let reason = format!("`{}` does not exist", desired.names.operator_secret());
-            return without(Members::Failed(reason));
-        }
-        Lookup::Failed(reason) => return without(Members::Failed(reason)),
+    let operator = match operator {
+        Ok(operator) => operator,
+        Err(reason) => return without(Members::Failed(reason)),
     };
-    let password = match password {
-        Err(reason) if pods.iter().any(is_plain) => return without(Members::Failed(reason)),
-        password => password.unwrap_or_default(),
-    };
-    let operator = Operator { credentials, password };
     let known = pods.iter().filter_map(|pod| Some((desired.names.ordinal_named(&pod.name)?, pod)));
     let known: Vec<(usize, &Pod)> = known.collect();
     let client = |(ordinal, pod): &(usize, &Pod)| {
@@ -152,6 +142,37 @@ pub async fn ask_as_client(
         look_again(reading, &clients).await;
     }
     (members, said, clients)
+}
+
+/// A client for each of these pods. Nothing is dialled yet.
+pub async fn connect(reader: &Reader, names: &Names, pods: &[Pod]) -> Result<Clients, String> {
+    let operator = operator(reader, names, async { pods.to_vec() }).await?;
+    let client = |pod: &Pod| {
+        let client = tunnel::client(reader, names, names.ordinal_named(&pod.name)?, pod, &operator);
+        Some((pod.name.clone(), client.ok()?))
+    };
+    Ok(pods.iter().filter_map(client).collect())
+}
+
+/// How to log in to the pods, or what is missing for that. The Secrets are read beside the pods.
+async fn operator(
+    reader: &Reader,
+    names: &Names,
+    pods: impl Future<Output = Vec<Pod>>,
+) -> Result<Operator, String> {
+    let (pods, credentials, password) =
+        tokio::join!(pods, reader.credentials(names), reader.root_password(names));
+    let is_plain = |pod: &Pod| pod.plain.contains(&Side::Client);
+    let credentials = match credentials {
+        Lookup::Found(credentials) => Some(credentials),
+        Lookup::Absent if pods.iter().all(is_plain) => None,
+        Lookup::Absent => return Err(format!("`{}` does not exist", names.operator_secret())),
+        Lookup::Failed(reason) => return Err(reason),
+    };
+    match password {
+        Err(reason) if pods.iter().any(is_plain) => Err(reason),
+        password => Ok(Operator { credentials, password: password.unwrap_or_default() }),
+    }
 }
 
 /// Asks voters again that had not yet applied what was committed, until they have or take
@@ -248,7 +269,8 @@ fn reading(desired: &Desired, answers: Vec<Answer>, alarms: Result<Vec<Alarm>, S
     let statuses: BTreeMap<String, Result<Status, String>> =
         answers.into_iter().map(|answer| (desired.names.member(answer.ordinal), answer.status)).collect();
     let due = committed(statuses.values().flatten());
-    Members::Read(EtcdReading { membership, linearizable, statuses, alarms, due, auth: Lookup::Absent })
+    let (auth, vitals) = (Lookup::Absent, BTreeMap::new());
+    Members::Read(EtcdReading { membership, linearizable, statuses, alarms, due, auth, vitals })
 }
 
 #[cfg(test)]
@@ -286,6 +308,7 @@ mod tests {
                 alarms: Vec::new(),
                 due: Default::default(),
                 auth: Lookup::Absent,
+                vitals: BTreeMap::new(),
             };
             has_member_before_3_5(&reading, is_adopted)
         };

@@ -2,6 +2,8 @@
 
 use std::fmt;
 
+use jiff::Timestamp;
+
 /// An event about a pod, its StatefulSet or its claim.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Event {
@@ -20,4 +22,13 @@ impl fmt::Display for Event {
         }
         write!(f, "{}: {}", self.reason, self.message)
     }
+}
+
+/// The kubelet has ended a pod.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Eviction {
+    /// When.
+    pub at: Timestamp,
+    /// Why, in the kubelet's words.
+    pub message: String,
 }

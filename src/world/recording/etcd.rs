@@ -49,7 +49,7 @@ impl Etcd {
     /// What was read; `None` if no pod runs.
     pub fn of(members: &Members) -> Option<Etcd> {
         let Members::Read(reading) = members else { return None };
-        let EtcdReading { membership, linearizable, statuses, alarms, due: _, auth } = reading;
+        let EtcdReading { membership, linearizable, statuses, alarms, due: _, auth, vitals: _ } = reading;
         let answer = |status: &Result<Status, String>| status.as_ref().map(answer).map_err(Clone::clone);
         Some(Etcd {
             cluster_id: membership.cluster_id,
@@ -72,6 +72,7 @@ impl Etcd {
             alarms,
             due: 0,
             auth: auth.map_or(Lookup::Absent, Lookup::Found),
+            vitals: BTreeMap::new(),
         })
     }
 }

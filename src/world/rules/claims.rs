@@ -66,6 +66,8 @@ mod tests {
             growing: None,
             prunable: false,
             is_exclusive: false,
+            finalizers: Vec::new(),
+            volume: None,
             folder: None,
         };
         let recorded = RecordedMember { peer_url: String::new(), id: Id(1), claim_uid: "its-own".to_owned() };
