@@ -126,7 +126,9 @@ async fn read_and_plan(
     let now = reader.corrected(clock());
     let pods = reader.pods(&wanted.names).shared();
     let objects = async {
-        let mut live = live(reader, stack, &wanted, target, pods.clone()).await?;
+        let live = live(reader, stack, &wanted, target, pods.clone());
+        let (live, guard_view) = join(live, reader.view_of_guard(&wanted)).await;
+        let mut live = Live { guard_view, ..live? };
         live.has_snapshot = has_snapshot(&live, stack).await;
         if intent.end == Some(Ending::Destroy) {
             live.neighbours = reader.neighbours(&wanted.names, &ours(&wanted, &live)).await?;
@@ -205,6 +207,7 @@ pub async fn for_status(reader: &Reader, planned: &mut Planned) -> Result<(), ku
     if observed.live.nodes.found().is_none() {
         observed.live.nodes = reader.nodes().await?;
     }
+    observed.live.guard_view = reader.whole_view_of_guard(desired).await;
     ask_peers(reader, desired, observed).await;
     Ok(())
 }

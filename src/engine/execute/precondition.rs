@@ -38,10 +38,7 @@ impl<W: World> Run<'_, W> {
             Precondition::ClaimIsNot { ordinal, uid } => self.require_other_claim(*ordinal, uid).await,
             Precondition::ClaimsStay { ordinals } => self.claims_stay(ordinals).await,
             Precondition::SnapshotStaged { pod } => self.still_staged(pod).await,
-            Precondition::StillDown { ordinal } => match self.world.status(*ordinal).await {
-                Ok(_) => Err(Halt::because(format!("{} answers again", self.names.member(*ordinal)))),
-                Err(_) => Ok(()),
-            },
+            Precondition::StillDown { ordinal } => self.still_down(*ordinal).await,
             Precondition::SameData => self.same_data().await,
             Precondition::NobodyMarkedRemoved => self.nobody_marked_removed().await,
             Precondition::NothingOfOthers => self.require_no_foreign_objects().await,
@@ -65,6 +62,18 @@ impl<W: World> Run<'_, W> {
                 }
             }
         }
+    }
+
+    /// A pod without any trouble is starting on its volume, which may be back.
+    async fn still_down(&mut self, ordinal: usize) -> Result<(), Halt> {
+        let name = self.names.member(ordinal);
+        if self.world.status(ordinal).await.is_ok() {
+            return Err(Halt::because(format!("{name} answers again")));
+        }
+        if !self.names.data_in_pods && self.pod(ordinal).await?.is_some_and(|pod| pod.trouble.is_none()) {
+            return Err(Halt::because(format!("{name} is starting again")));
+        }
+        Ok(())
     }
 
     async fn stateful_set(&mut self) -> Result<Option<Object>, Halt> {
