@@ -1,7 +1,7 @@
 //! The names of all objects and members. They can never change, because they are
 //! in peer URLs, claims and certificates, and a new name would mean moving data.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::STACK_LABEL;
 use crate::{
@@ -38,6 +38,8 @@ pub struct Names {
     pub inherited: Inherited,
     /// Whether members keep their data in their pods.
     pub data_in_pods: bool,
+    /// The finalizers of other programs that remove them by themselves.
+    pub trusted_finalizers: BTreeSet<String>,
 }
 
 impl Names {
@@ -55,6 +57,7 @@ impl Names {
             existing: tls.existing.clone(),
             inherited: inherited.clone(),
             data_in_pods: storage.kind != StorageKind::Volume,
+            trusted_finalizers: stack.ownership.finalizers.clone(),
         }
     }
 
@@ -79,6 +82,7 @@ impl Names {
             existing: Existing::default(),
             inherited: Inherited::default(),
             data_in_pods: false,
+            trusted_finalizers: BTreeSet::new(),
         }
     }
 

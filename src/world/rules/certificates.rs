@@ -1,0 +1,98 @@
+//! Whether the certificates in the Secrets would work for a member that starts now.
+
+use std::fmt;
+
+use jiff::Timestamp;
+
+use crate::{
+    value::{certificate::Facts, object::ObjectKey},
+    world::observed::SecretFacts,
+};
+
+/// What is wrong within one Secret.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Flaw {
+    Missing,
+    Unusable(String),
+    Expired,
+}
+
+/// The certificate in a Secret, or why etcd could not use it.
+pub fn usable(held: Option<&SecretFacts>, now: Timestamp) -> Result<&Facts, Flaw> {
+    let unusable = |why: &str| Err(Flaw::Unusable(why.to_owned()));
+    let held = held.ok_or(Flaw::Missing)?;
+    match &held.certificate {
+        None => unusable("it holds no certificate"),
+        Some(Err(reason)) => unusable(reason),
+        Some(Ok(facts)) if !facts.key_matches => unusable("the private key does not match the certificate"),
+        Some(Ok(_)) if held.trusts.is_empty() => unusable("it has no authorities"),
+        Some(Ok(facts)) if facts.signed_by.is_none() => {
+            unusable("none of its authorities signed the certificate")
+        }
+        Some(Ok(facts)) if facts.not_after < now => Err(Flaw::Expired),
+        Some(Ok(facts)) => Ok(facts),
+    }
+}
+
+impl fmt::Display for Flaw {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Flaw::Missing => "it does not exist",
+            Flaw::Unusable(why) => why,
+            Flaw::Expired => "the certificate has expired",
+        })
+    }
+}
+
+/// A Secret with its contents.
+pub type Held<'a> = (&'a ObjectKey, &'a SecretFacts);
+
+/// Two Secrets that are each in order, but whose holders would refuse each other.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Misfit {
+    /// The Secret whose certificate is refused.
+    pub presented: ObjectKey,
+    /// The Secret whose authorities did not sign it.
+    pub trusting: ObjectKey,
+    /// Whether the Secrets alone prove it. Otherwise a chain of intermediate authorities may join the two.
+    pub is_certain: bool,
+}
+
+/// Why this tool and the members would refuse each other. `is_mutual` says whether members check the
+/// certificates of clients.
+pub fn misfit(server: Held<'_>, operator: Held<'_>, is_mutual: bool) -> Option<Misfit> {
+    let trusts = |held: &SecretFacts, key: &String| held.trusts.iter().any(|one| one.key_sha256 == *key);
+    let is_refused = |[(_, presented), (_, trusting)]: &[Held<'_>; 2]| {
+        leaf(presented).and_then(|leaf| leaf.signed_by.as_ref()).is_some_and(|key| !trusts(trusting, key))
+    };
+    let directions = is_mutual.then_some([operator, server]).into_iter().chain([[server, operator]]);
+    let [(presented, _), (trusting, _)] = directions.into_iter().find(is_refused)?;
+    let share_one = server.1.trusts.iter().any(|one| trusts(operator.1, &one.key_sha256));
+    let is_certain = !share_one && is_signed_directly(server.1) && is_signed_directly(operator.1);
+    Some(Misfit { presented: presented.clone(), trusting: trusting.clone(), is_certain })
+}
+
+fn leaf(held: &SecretFacts) -> Option<&Facts> {
+    held.certificate.as_ref()?.as_ref().ok()
+}
+
+/// Whether no intermediate authority stands between the certificate and one that is stored with it.
+fn is_signed_directly(held: &SecretFacts) -> bool {
+    leaf(held).is_some_and(|leaf| {
+        let mut signers = held.trusts.iter().filter(|one| leaf.signed_by.as_ref() == Some(&one.key_sha256));
+        signers.any(|signer| signer.name.contains(&leaf.issuer))
+    })
+}
+
+impl Misfit {
+    /// What to do about it.
+    pub const HELP: &str = "give both Secrets certificates from one authority, or add each authority to the \
+                            trusted ones of the other Secret. A restart does not help";
+}
+
+impl fmt::Display for Misfit {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Misfit { presented, trusting, .. } = self;
+        write!(f, "no authority in `{trusting}` signed the certificate in `{presented}`")
+    }
+}

@@ -1,0 +1,167 @@
+//! The question before every step that stops or removes a member: can it come back, and can the
+//! others carry on without it?
+//!
+//! A plan asks it for all its steps, and a run again before each one. `health` asks whether the others
+//! are well now; this asks what would go wrong next. A member that is down has nothing to lose, so
+//! nothing here holds up its repair.
+
+use std::{collections::BTreeSet, fmt};
+
+use jiff::Timestamp;
+
+use super::{
+    admission::{self, Admission},
+    certificates::{self, Flaw, Misfit},
+    finalizers::Hold,
+    health,
+    links::{self, Gap},
+};
+use crate::{
+    value::object::ObjectKey,
+    world::observed::{Claim, EtcdReading, Pod, Proposal, SecretFacts},
+};
+
+/// What a step begins to do to a member, and the steps after it finish.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Stop {
+    pub ordinal: usize,
+    pub name: String,
+    pub deletes_pod: bool,
+    pub deletes_claim: bool,
+    /// Whether it is to start again.
+    pub returns: bool,
+    /// Whether the others are to serve meanwhile.
+    pub others_serve: bool,
+}
+
+/// What is known when the question is asked.
+pub struct Evidence<'a> {
+    pub reading: Option<&'a EtcdReading>,
+    /// The member's pod and claim.
+    pub pod: Option<&'a Pod>,
+    pub claim: Option<&'a Claim>,
+    /// The answer to a dry-run of the next pod.
+    pub admission: Option<&'a Proposal>,
+    /// The Secrets that the next pod mounts, except those of which nothing is known. `None` if it does not exist.
+    pub mounted: Vec<(ObjectKey, Option<&'a SecretFacts>)>,
+    /// Why this tool could not connect to the next pod.
+    pub misfit: Option<Misfit>,
+    /// The finalizers that their programs remove by themselves.
+    pub trusted_finalizers: &'a BTreeSet<String>,
+    pub now: Timestamp,
+}
+
+/// Why the answer is no.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Obstacle {
+    /// Between members that stay.
+    Cut(Gap),
+    /// The API server's words about the next pod.
+    Refused(String),
+    Held(Hold),
+    Flawed(ObjectKey, Flaw),
+    Misfit(Misfit),
+}
+
+/// Everything that stands against a stop, whether or not the member [serves](Evidence::serves).
+pub fn obstacles(stop: &Stop, evidence: &Evidence<'_>) -> Vec<Obstacle> {
+    let mut all = Vec::new();
+    if let Some(reading) = evidence.reading.filter(|_| stop.others_serve) {
+        all.extend(
+            links::cuts(reading).into_iter().filter(|cut| !cut.touches(&stop.name)).map(Obstacle::Cut),
+        );
+    }
+    let pod = evidence.pod.filter(|_| stop.deletes_pod).and_then(Hold::of_pod);
+    let claim = evidence.claim.filter(|_| stop.deletes_claim).and_then(Hold::of_claim);
+    let untrusted = |hold: Hold| hold.only(|one| !evidence.trusted_finalizers.contains(one));
+    all.extend(pod.into_iter().chain(claim).filter_map(untrusted).map(Obstacle::Held));
+    if stop.needs_a_pod() {
+        if let Some(Admission::Refused(words)) = evidence.admission.map(admission::of_successor) {
+            all.push(Obstacle::Refused(words.to_owned()));
+        }
+        for (key, held) in &evidence.mounted {
+            all.extend(
+                certificates::usable(*held, evidence.now)
+                    .err()
+                    .map(|flaw| Obstacle::Flawed(key.clone(), flaw)),
+            );
+        }
+        all.extend(evidence.misfit.clone().map(Obstacle::Misfit));
+    }
+    all
+}
+
+impl Stop {
+    /// Whether anything depends on its outcome. Nothing does if the whole cluster stops for good, or sleeps.
+    pub fn is_binding(&self) -> bool {
+        self.returns || self.others_serve
+    }
+
+    /// Whether a new pod has to start.
+    pub fn needs_a_pod(&self) -> bool {
+        self.deletes_pod && self.returns
+    }
+}
+
+impl Evidence<'_> {
+    /// Whether the member serves clients, so that a step that cannot end would cost something. If it
+    /// cannot be asked, its pod tells.
+    pub fn serves(&self) -> bool {
+        let Some(pod) = self.pod.filter(|pod| !pod.terminating) else { return false };
+        let Some(reading) = self.reading else { return pod.ready };
+        let Some(member) = reading.membership.members.iter().find(|member| member.name == pod.name) else {
+            return false;
+        };
+        match reading.statuses.get(&pod.name) {
+            Some(Ok(_)) => {
+                links::answering(reading).any(|(name, _)| *name == pod.name)
+                    && health::complaint(reading, member, &pod.name).is_none()
+            }
+            _ => pod.ready,
+        }
+    }
+}
+
+impl Obstacle {
+    /// What would come of the stop, as a sentence about this member.
+    pub fn consequence(&self, name: &str) -> String {
+        match self {
+            Obstacle::Cut(_) => format!("the other members may not carry on without {name}"),
+            Obstacle::Held(_) => format!("{name} would stop, but not be deleted"),
+            Obstacle::Refused(_) | Obstacle::Flawed(..) => format!("{name} would not come back"),
+            Obstacle::Misfit(_) => format!("this tool could not connect to {name} again"),
+        }
+    }
+
+    /// What to do about it.
+    pub fn help(&self) -> &'static str {
+        match self {
+            Obstacle::Cut(_) => "check routes, firewalls, NetworkPolicies and DNS between their pods",
+            Obstacle::Refused(_) => "fix what refuses the pod",
+            Obstacle::Held(_) => {
+                "if the program that set a finalizer removes it by itself, list it in `ownership.finalizers`; \
+                 otherwise remove it"
+            }
+            Obstacle::Flawed(..) => "restore or renew that Secret",
+            Obstacle::Misfit(_) => Misfit::HELP,
+        }
+    }
+
+    /// The command that removes it, if there is one.
+    pub fn command(&self, namespace: &str) -> Option<String> {
+        let Obstacle::Held(hold) = self else { return None };
+        Some(hold.command(namespace))
+    }
+}
+
+impl fmt::Display for Obstacle {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Obstacle::Cut(cut) => cut.fmt(f),
+            Obstacle::Refused(words) => write!(f, "the API server would refuse a new pod: {words}"),
+            Obstacle::Held(hold) => hold.fmt(f),
+            Obstacle::Flawed(key, flaw) => write!(f, "`{key}` cannot be used: {flaw}"),
+            Obstacle::Misfit(misfit) => misfit.fmt(f),
+        }
+    }
+}
