@@ -20,6 +20,7 @@
 //! order         changes and membership as steps
 //! empty         a plan that does nothing
 //! ending        the whole stack is deleted or released
+//! stops         whether members can come back, and the others carry on without them
 //! make          from what was observed to a plan
 //! offline       the same without a cluster
 //! remedy        what to do next about a cluster that is not well
@@ -57,6 +58,7 @@ mod offline;
 mod order;
 mod ownership;
 mod remedy;
+pub(crate) mod stops;
 mod trust;
 
 pub use crate::world::observed::journal::Ending;
@@ -74,7 +76,6 @@ pub use compare::predict::predict;
 pub(crate) use data::vanished::snapshot as snapshot_of_vanished;
 pub use ending::destroy::takes_claims_along;
 pub use ending::end_of_stack::deletes;
-pub use make::plan;
 pub use model::blocked::{Blocked, Check, Contested, DATA_GONE, Fact, MISSING_RIGHTS, NO_QUORUM, Outcome};
 pub use model::change::{broken_at, differences, keys, stable};
 pub(crate) use model::code::Code;
@@ -102,6 +103,15 @@ pub(crate) use trust::access::had_auth;
 pub use trust::access::{AccessChange, Subject, gives_root};
 pub use trust::certificates::days_left;
 pub use trust::loaded_authorities::{Outlived, outlived};
+
+/// Makes the plan that turns what was observed into what is desired.
+///
+/// `desired` has been through [`settle()`], and `observed` holds an answer for each of [`questions()`].
+pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, now: jiff::Timestamp) -> Plan {
+    let mut plan = make::plan(desired, observed, intent, now);
+    stops::check(&mut plan, desired, observed, now);
+    plan
+}
 
 /// What would change, in what order, and why it is blocked.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

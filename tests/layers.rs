@@ -67,7 +67,7 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
     ("bucket", &["stack", "snapshot", "input", "progress"]),
     ("store", &["stack", "snapshot", "bucket"]),
     ("image", &["desired"]),
-    ("observe", &["stack", "desired", "observed", "plan", "kubernetes", "etcd", "tunnel", "store"]),
+    ("observe", &["stack", "desired", "observed", "rules", "plan", "kubernetes", "etcd", "tunnel", "store"]),
     (
         "execute",
         &[
@@ -201,6 +201,7 @@ const WITHIN_PLAN: &[&str] = &[
     "order",
     "empty",
     "ending",
+    "stops",
     "make",
     "offline",
     "remedy",

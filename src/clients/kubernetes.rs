@@ -24,6 +24,7 @@ mod helm;
 mod journal;
 mod lease;
 mod list;
+mod member;
 mod neighbours;
 mod parse;
 mod path;

@@ -2,6 +2,7 @@
 //! concurrently where possible.
 
 mod beside;
+mod further;
 mod members;
 mod snapshots;
 mod their_cluster;
@@ -184,6 +185,9 @@ async fn completed(
         observed.proposals.extend(reader.ask(&[pod]).await);
         made = plan(&desired, &observed, intent, now);
     }
+    if further::read(reader, &desired, &mut observed, &made).await {
+        made = plan(&desired, &observed, intent, now);
+    }
     if made.binds_volumes() {
         observed.live.volumes = reader.volumes(&desired).await?;
         made = plan(&desired, &observed, intent, now);
@@ -209,6 +213,7 @@ pub async fn for_status(reader: &Reader, planned: &mut Planned) -> Result<(), ku
     }
     observed.live.guard_view = reader.whole_view_of_guard(desired).await;
     ask_peers(reader, desired, observed).await;
+    further::vitals(reader, &desired.names, observed).await;
     Ok(())
 }
 

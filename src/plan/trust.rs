@@ -3,6 +3,7 @@
 pub mod access;
 pub mod certificates;
 pub mod due_leaves;
+pub mod fit;
 pub mod loaded_authorities;
 pub mod lost_authority;
 pub mod rotation;

@@ -4,6 +4,7 @@ use etcdctl_stack::{
     plan::{Change, Confidence, Digest, Plan, Verb},
     render::{self, About, Hint},
     report::{Allowances, in_numbers},
+    value::vitals::Vitals,
 };
 use jiff::Timestamp;
 use serde_json::{Value, json};
@@ -86,6 +87,10 @@ fn programs_count_what_people_do() {
 fn a_smaller_stack_is_shown_as_in_the_readme() {
     let mut world = World::of(5, "[cluster]\nmembers = 3\n[storage]\non_scale_down = \"delete\"\n");
     world.live.target.context = "prod-eu".into();
+    let connected = Some(world.listed().iter().map(|member| member.id).collect());
+    let vitals = Vitals { connected, ..Vitals::default() };
+    world.reading().vitals =
+        (0..5).map(|ordinal| (format!("orders-{ordinal}"), Ok(vitals.clone()))).collect();
     world.reading().statuses.values_mut().flatten().for_each(|status| status.db_size = 1_288_490_189);
     world.live.rights = vec![world.live.rights[0].clone(); 30];
     let permissions = Allowances::default();

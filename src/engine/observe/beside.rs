@@ -9,6 +9,7 @@ use futures::{
 };
 
 use super::{
+    further::ask_for_vitals,
     has_snapshot, live,
     members::{Clients, ask_as_client, note},
 };
@@ -30,7 +31,7 @@ pub async fn from_beside(reader: &Reader, stack: &Stack) -> Result<(Desired, Obs
     let wanted = desired(stack);
     let target = Target { context: String::new(), cluster_uid: Lookup::Failed("it was not read".to_owned()) };
     let pods = reader.pods(&wanted.names).shared();
-    let (live, (members, said, clients)) =
+    let (live, (mut members, said, clients)) =
         join(live(reader, stack, &wanted, target, pods.clone()), ask_as_client(reader, &wanted, pods)).await;
     let mut live = live?;
     live.has_snapshot = has_snapshot(&live, stack).await;
@@ -38,6 +39,9 @@ pub async fn from_beside(reader: &Reader, stack: &Stack) -> Result<(Desired, Obs
     if may_replace(&desired, &live) {
         let (nodes, volumes) = join(reader.nodes(), reader.volumes(&desired)).await;
         (live.nodes, live.volumes) = (nodes?, volumes?);
+    }
+    if let Members::Read(reading) = &mut members {
+        ask_for_vitals(reader, &desired.names, reading, &clients).await;
     }
     let proposals = predict(&desired, &live, &Intent::default());
     let mut observed = Observed { live, proposals, members, handshakes: Handshakes::new() };

@@ -18,7 +18,7 @@ use crate::{
         objects::changes_by_moves,
         order::{self, StepsAround},
         ownership::{adopt, foreign, inventory},
-        trust::access,
+        trust::{access, fit},
     },
     value::object::ObjectKey,
     world::{
@@ -73,6 +73,7 @@ impl<'a> Request<'a> {
         let stays_full = restore::stays_full(self.desired, &self.roster, self.intent);
         found.warnings.extend(stays_full.filter(|_| self.unresolved.is_empty()));
         found.blocked.extend(self.unresolved.iter().cloned());
+        found.blocked.extend(fit::locked_out(self.desired, self.observed));
         found.unread.extend(Unread::of("the other tool's objects", &self.observed.live.former));
         found
     }

@@ -11,7 +11,7 @@ use jiff::{SignedDuration, Timestamp};
 
 use super::{
     certificates::{Judge, Verdict},
-    rotation,
+    fit, rotation,
 };
 use crate::{
     desired::Desired,
@@ -82,11 +82,12 @@ impl<'a> Mounted<'a> {
         let Some(authority) = request(names.authority(side)) else {
             let held = live.secrets.get(&names.mounted(side))?;
             let presented = live.secrets.get(&names.presented(side))?.certificate.as_ref()?.as_ref().ok()?;
+            let fits = side == Side::Peer || fit::misfit(judge.desired, observed).is_none();
             return Some(Mounted {
                 authorities: &held.trusts,
                 is_renewed: false,
                 names: held.trusts.iter().map(|one| one.name.clone()).collect(),
-                is_good: presented.signed_by.is_some() && presented.not_after > judge.now,
+                is_good: presented.signed_by.is_some() && presented.not_after > judge.now && fits,
                 is_provided: true,
             });
         };

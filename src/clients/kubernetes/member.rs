@@ -1,0 +1,81 @@
+//! What Kubernetes knows about one member beyond its pod: its log, its evictions, and what admission
+//! would say about its next pod.
+
+use std::collections::BTreeMap;
+
+use http::Method;
+use serde_json::{Value, json};
+
+use super::{Reader, content::Content, dry_run, path, quoted, read, secret};
+use crate::{
+    desired::{Names, pod_from},
+    value::{
+        member::Id,
+        object::{CONTAINER, Object, ObjectKey, items},
+        vitals::{self, RECENT_SECONDS},
+    },
+    world::observed::{Event, Eviction, Lookup, Proposal, SecretFacts},
+};
+
+/// More than a member logs in a few seconds, unless something else is wrong with it.
+const LOG_BYTES: u32 = 1 << 20;
+
+impl Reader {
+    /// Asks whether the pod that the StatefulSet would create for this member now is admitted. The
+    /// template is sent as it is, with values that no plan may hold, so the answer has no object.
+    pub(crate) async fn ask_for_successor(&self, names: &Names, ordinal: usize) -> Proposal {
+        let key = names.stateful_set();
+        let set = match self.get(&key).await {
+            Ok(Some(body)) => Object { key, body },
+            Ok(None) => return Proposal::Failed(format!("`{key}` does not exist")),
+            Err(error) => return Proposal::Failed(error.to_string()),
+        };
+        let mut pod = pod_from(&set, names, ordinal);
+        // Some policies refuse a pod without a controller.
+        pod.body["metadata"]["ownerReferences"] = json!([{
+            "apiVersion": "apps/v1", "kind": "StatefulSet", "name": set.key.name, "uid": set.uid(), "controller": true,
+        }]);
+        let path = format!("{}?dryRun=All", path::collection(pod.key.kind, Some(&names.namespace)));
+        let answer = self.http.ask(Method::POST, &path, Content::Json(&pod.body)).await;
+        let mut answers =
+            [(pod.key.clone(), answer.map_or_else(dry_run::refused, |_| Proposal::Exists))].into();
+        self.name_webhooks(&mut answers).await;
+        answers.into_values().next().unwrap_or(Proposal::Exists)
+    }
+
+    /// The members that this one has just logged as unreachable; none if its log cannot be read.
+    pub(crate) async fn unreached_by(&self, pod: &ObjectKey) -> BTreeMap<Id, String> {
+        let query = format!("container={CONTAINER}&sinceSeconds={RECENT_SECONDS}&limitBytes={LOG_BYTES}");
+        match self.http.get(&format!("{}/log?{query}", path::object(pod))).await.map(|answer| answer.body) {
+            Ok(Value::String(log)) => vitals::unreached(&log),
+            // A single line is read as JSON.
+            Ok(line) => vitals::unreached(&line.to_string()),
+            Err(_) => BTreeMap::new(),
+        }
+    }
+
+    /// The last eviction of a pod of this name. The pod itself is replaced within seconds.
+    pub(crate) async fn last_eviction(&self, pod: &ObjectKey) -> Option<Eviction> {
+        let (namespace, name) = (pod.namespace.as_deref()?, &pod.name);
+        let selector = format!("involvedObject.kind%3DPod%2CinvolvedObject.name%3D{name}%2Creason%3DEvicted");
+        let answer =
+            self.http.get(&format!("/api/v1/namespaces/{namespace}/events?fieldSelector={selector}")).await;
+        let eviction = |event: &Value| {
+            let message = quoted::without_values(event["message"].as_str()?.trim(), &Content::None);
+            Some(Eviction { at: read::last_seen(event).parse().ok()?, message })
+        };
+        items(&answer.ok()?.body["items"]).filter_map(eviction).max_by_key(|one| one.at)
+    }
+
+    /// Why the StatefulSet last failed to create this pod: a quota, a policy, a webhook.
+    pub(crate) async fn events_of_no_pod(&self, set: &Object, pod: &str) -> Vec<Event> {
+        let mut events = self.events(&set.key, set.uid().unwrap_or_default()).await;
+        events.retain(|event| event.message.contains(pod));
+        events
+    }
+
+    /// What a Secret with a certificate contains now.
+    pub(crate) async fn secret_facts(&self, names: &Names, key: &ObjectKey) -> Lookup<SecretFacts> {
+        read::one(self.certificate(names, key).await, |body| secret::facts(&body))
+    }
+}

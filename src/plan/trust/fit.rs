@@ -1,0 +1,34 @@
+//! Whether this tool's certificate and that of the members fit together. Another program may renew each at
+//! its own time.
+
+use crate::{
+    desired::Desired,
+    plan::{Blocked, Code},
+    world::{
+        observed::Observed,
+        roster::Roster,
+        rules::certificates::{self, Misfit},
+    },
+};
+
+/// Why they do not, if the Secrets prove it, or members that serve cannot be asked.
+pub fn misfit(desired: &Desired, observed: &Observed) -> Option<Misfit> {
+    let names = &desired.names;
+    let (server, operator) = (names.server_secret(), names.operator_secret());
+    // A plan issues the stack's own certificates again.
+    (desired.uses_tls() && names.provided().contains_key(&server)).then_some(())?;
+    let held = |key| Some((key, observed.live.secrets.get(key)?));
+    let misfit = certificates::misfit(held(&server)?, held(&operator)?, desired.checks_certificates())?;
+    (misfit.is_certain || Roster::of(names, observed).serves_unseen()).then_some(misfit)
+}
+
+/// The same as a reason to do nothing at all, if no member answers.
+pub fn locked_out(desired: &Desired, observed: &Observed) -> Option<Blocked> {
+    let misfit =
+        misfit(desired, observed).filter(|_| Roster::of(&desired.names, observed).reading.is_none())?;
+    let reason = format!("this tool cannot connect to the members: {misfit}");
+    Some(Blocked {
+        key: Some("tls.existing".into()),
+        ..Blocked::because(Code::ExistingCertificate, reason, Misfit::HELP)
+    })
+}
