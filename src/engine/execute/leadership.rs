@@ -1,14 +1,21 @@
 //! Transfers leadership before a leader stops: otherwise the cluster is unavailable until
 //! the others have held an election.
 
+use std::time::Duration;
+
+use futures::future::join_all;
+
 use super::{
     Failure, Halt, Run, World,
     until::{Deadline, Probe, SOON, or_later, waited},
 };
 use crate::{
     clients::etcd::Change,
-    value::member::{Id, Member, Membership, Role, complaint},
+    value::member::{Id, Member, Membership, Role, Status, complaint},
 };
+
+/// How long a voter may take to follow a new leader, which sends a heartbeat at once.
+const FOLLOWS_WITHIN: Duration = Duration::from_secs(10);
 
 /// The member that is about to stop.
 pub(super) struct Stopping<'a> {
@@ -21,12 +28,13 @@ pub(super) struct Stopping<'a> {
 }
 
 impl<W: World> Run<'_, W> {
-    /// Returns once a remaining voter reports a leader other than the member that stops.
+    /// Returns once another member leads, and the voters that followed this one follow it.
     pub(super) async fn transfer_leadership(
         &mut self,
         going: &Stopping<'_>,
         to: &[usize],
     ) -> Result<(), Halt> {
+        let mut followers = None;
         let moved = self.until(Deadline::Refusals, SOON, async |run| {
             let membership = run.list_but(going.ordinal).await?;
             let leader = match run.answered {
@@ -34,7 +42,16 @@ impl<W: World> Run<'_, W> {
                 None => Err(Failure::NotNow("no voter answers".to_owned())),
             };
             let reason = match leader {
-                Ok(leader) if leader == going.id => run.request_transfer(going, &membership, to).await?,
+                Ok(leader) if leader == going.id => {
+                    if followers.is_none() {
+                        followers = Some(run.followers(going, &membership).await);
+                    }
+                    let reason = run.request_transfer(going, &membership, to).await?;
+                    if run.has_new_leader(followers.as_deref().unwrap_or_default()).await {
+                        return Ok(Probe::Done(()));
+                    }
+                    reason
+                }
                 Ok(Id(0)) => "the cluster has no leader".to_owned(),
                 Ok(_) => return Ok(Probe::Done(())),
                 Err(failure) => failure.to_string(),
@@ -43,7 +60,59 @@ impl<W: World> Run<'_, W> {
             run.say(wanted.clone());
             Ok(Probe::NotYet(wanted))
         });
-        moved.await?.map_err(|wanted| waited(self.patience(), &wanted))
+        moved.await?.map_err(|wanted| waited(self.patience(), &wanted))?;
+        self.until_all_follow(going, &followers.unwrap_or_default()).await
+    }
+
+    /// The other voters that follow this member.
+    async fn followers(&self, going: &Stopping<'_>, membership: &Membership) -> Vec<usize> {
+        let others = self.voters(membership).into_iter().filter(|one| Some(*one) != going.ordinal);
+        let statuses = self.statuses(&others.collect::<Vec<_>>()).await.into_iter();
+        statuses.filter(|(_, status)| status.leader == going.id).map(|(ordinal, _)| ordinal).collect()
+    }
+
+    /// The statuses of those that answer.
+    async fn statuses(&self, ordinals: &[usize]) -> Vec<(usize, Status)> {
+        let asked = ordinals.iter().map(async |one| Some((*one, self.world.status(*one).await.ok()?)));
+        join_all(asked).await.into_iter().flatten().collect()
+    }
+
+    /// Whether one of the followers leads now. The voter that is asked for the list may be the one
+    /// that never hears of it.
+    async fn has_new_leader(&self, followers: &[usize]) -> bool {
+        self.statuses(followers).await.iter().any(|(_, status)| status.leader == status.member_id)
+    }
+
+    /// Fails if a follower does not find the new leader, and gives leadership back first. That is the
+    /// only proof that the members who stay reach each other.
+    async fn until_all_follow(&mut self, going: &Stopping<'_>, followers: &[usize]) -> Result<(), Halt> {
+        let followed = self.until(Deadline::After(FOLLOWS_WITHIN), SOON, async |run| {
+            let statuses = run.statuses(followers).await;
+            let leader = statuses.iter().find(|(_, status)| status.leader == status.member_id);
+            let follows = |ordinal: &usize| {
+                let own = statuses.iter().find(|(one, _)| one == ordinal);
+                own.zip(leader).is_some_and(|((_, own), (_, leader))| own.leader == leader.member_id)
+            };
+            let Some(lost) = followers.iter().find(|one| !follows(one)) else { return Ok(Probe::Done(())) };
+            run.say(format!("{} to follow the new leader", run.names.member(*lost)));
+            Ok(Probe::NotYet((*lost, leader.map(|(ordinal, _)| *ordinal))))
+        });
+        let Err((lost, leader)) = followed.await? else { return Ok(()) };
+        let (name, lost) = (going.name, self.names.member(lost));
+        let mut details = vec![format!("{name} was not stopped")];
+        if let Some(leader) = leader {
+            let is_back = or_later(self.world.change(leader, &Change::MoveLeader(going.id)).await)?.is_ok();
+            details.extend(is_back.then(|| format!("{name} is the leader again")));
+            details.push(format!(
+                "help: check {lost}, and the network between it and {}",
+                self.names.member(leader)
+            ));
+        }
+        let reason = format!(
+            "the other members may not carry on without {name}: {lost} did not follow the new leader within {} s",
+            FOLLOWS_WITHIN.as_secs()
+        );
+        Err(Halt::Stopped { reason, details })
     }
 
     /// Asks the leader to transfer leadership. Returns what to wait for then.
