@@ -53,6 +53,7 @@ mod live;
 mod maintain;
 mod marked_removed;
 mod moving;
+mod nudge;
 mod outage;
 mod precondition;
 mod protect;

@@ -15,13 +15,14 @@ use crate::{
 impl<W: World> Run<'_, W> {
     /// A member's status, once it answers.
     pub(super) async fn answer(&mut self, ordinal: usize) -> Result<Status, Halt> {
-        let name = self.names.member(ordinal);
+        let (name, mut since) = (self.names.member(ordinal), self.world.now());
         let answer = self.until(Deadline::Step, HALF_A_SECOND, async |run| {
             let reason = match or_later(run.world.status(ordinal).await)? {
                 Ok(status) => return Ok(Probe::Done(status)),
                 Err(reason) => reason,
             };
             run.fail_if_lost_again(ordinal).await?;
+            run.nudge(ordinal, &mut since).await?;
             run.say(format!("{name} to answer: {reason}"));
             Ok(Probe::NotYet(reason))
         });
@@ -92,7 +93,7 @@ impl<W: World> Run<'_, W> {
     }
 
     /// The member that answered last, then those in the journal, then all others.
-    fn asking_order(&self) -> Vec<usize> {
+    pub(super) fn asking_order(&self) -> Vec<usize> {
         let recorded = self.journal.members.keys().filter_map(|name| self.names.ordinal_named(name));
         let mut all: Vec<usize> = Vec::new();
         for ordinal in self.answered.into_iter().chain(recorded).chain(0..ORDINALS) {

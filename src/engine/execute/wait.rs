@@ -9,6 +9,7 @@ use crate::plan::Wait;
 impl<W: World> Run<'_, W> {
     /// Returns once it holds. Fails when the step's time is over.
     pub(super) async fn wait(&mut self, wait: &Wait) -> Result<(), Halt> {
+        let mut since = self.world.now();
         let holds = self.until(Deadline::Step, HALF_A_SECOND, async |run| {
             if let Wait::Founded { .. } = wait {
                 run.record_bootstrap_claim().await?;
@@ -19,6 +20,11 @@ impl<W: World> Run<'_, W> {
             }
             if let Wait::Joined { .. } | Wait::Voting { .. } = wait {
                 run.fail_if_lost_again(ordinal).await?;
+            }
+            if let Wait::Joined { .. } | Wait::Voting { .. } | Wait::Restarted { .. } | Wait::Back { .. } =
+                wait
+            {
+                run.nudge(ordinal, &mut since).await?;
             }
             let pod = run.describe_pod(ordinal).await;
             run.say(format!("{missing}{pod}"));
