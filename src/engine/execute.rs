@@ -8,6 +8,7 @@
 //!
 //! ```text
 //! precondition       what must hold before a step; `health` is about the voters
+//! may_stop           whether its members can come back, and the others carry on
 //! act                each action; most have a file of their own
 //! wait, awaited      what must hold after it; `diagnose` says why it does not
 //! deliver, moving    a snapshot on its way
@@ -24,9 +25,9 @@ use std::{
 
 use crate::{
     desired::Names,
-    plan::{Action, Plan, Precondition, Step},
+    plan::{Action, Plan, Precondition, Step, stops::stops},
     report::{Event, Outcome, Report, describe},
-    world::observed::Journal,
+    world::{observed::Journal, rules::stopping},
 };
 
 mod act;
@@ -52,6 +53,7 @@ mod leadership;
 mod live;
 mod maintain;
 mod marked_removed;
+mod may_stop;
 mod moving;
 mod nudge;
 mod outage;
@@ -261,7 +263,7 @@ impl<'a, W: World> Run<'a, W> {
                 of: self.options.steps_before + plan.steps.len(),
                 title: step.title.clone(),
             });
-            self.step(step).await?;
+            self.step(step, &stops(self.names, &plan.steps[index..])).await?;
             (*done, self.has_begun) = (index + 1, false);
             let milliseconds = self.world.now().duration_since(began).as_millis();
             (self.events)(Event::StepComplete {
@@ -273,10 +275,16 @@ impl<'a, W: World> Run<'a, W> {
         self.finish(plan.complete, !plan.restarts().is_empty()).await
     }
 
-    async fn step(&mut self, step: &Step) -> Result<(), Halt> {
+    async fn step(&mut self, step: &Step, stops: &[stopping::Stop]) -> Result<(), Halt> {
         let are_several = several_restarts::are_in(step);
-        for precondition in step.before.iter().filter(|_| !are_several) {
-            self.precondition(precondition).await?;
+        loop {
+            for precondition in step.before.iter().filter(|_| !are_several) {
+                self.precondition(precondition).await?;
+            }
+            // What held before a wait may no longer hold after it.
+            if !self.may_stop(stops).await? {
+                break;
+            }
         }
         self.has_begun = true;
         let mut awaited = Vec::new();

@@ -123,7 +123,10 @@ impl<W: World> Run<'_, W> {
     async fn why_not_emptied(&mut self, ordinal: usize, claim_uid: &str) -> Result<Option<String>, Halt> {
         let holder = self.names.holder(ordinal);
         Ok(match self.claim(ordinal).await? {
-            Some(claim) if claim.uid != claim_uid && !claim.terminating => None,
+            Some(claim) if claim.uid != claim_uid && !claim.terminating => {
+                let is_missing = self.pod(ordinal).await?.is_none();
+                is_missing.then(|| format!("the pod of {} to be recreated", self.names.member(ordinal)))
+            }
             Some(_) => match self.pod(ordinal).await? {
                 Some(pod) if pod.terminating => Some(leaving(&pod)),
                 _ => Some(format!("{holder} to be deleted")),

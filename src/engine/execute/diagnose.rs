@@ -3,6 +3,7 @@
 
 use std::time::Duration;
 
+use futures::future::join;
 use jiff::Timestamp;
 
 use super::{Halt, Run, World};
@@ -10,7 +11,7 @@ use crate::{
     desired::ORDINALS,
     world::{
         observed::{Claim, Event, Lookup, Node, Pod, Trouble},
-        rules::memory,
+        rules::{finalizers::Hold, memory},
     },
 };
 
@@ -21,6 +22,9 @@ impl<W: World> Run<'_, W> {
     }
 
     async fn summarize_pod(&self, ordinal: usize) -> String {
+        if let Some(hold) = self.holds(ordinal).await.first() {
+            return hold.to_string();
+        }
         let pod = match self.world.pod(ordinal).await {
             Lookup::Found(pod) => pod,
             Lookup::Absent => {
@@ -47,6 +51,12 @@ impl<W: World> Run<'_, W> {
             }
             None => state(&pod),
         }
+    }
+
+    /// What keeps a member's pod and claim from being deleted.
+    async fn holds(&self, ordinal: usize) -> Vec<Hold> {
+        let (pod, claim) = join(self.world.pod(ordinal), self.world.claim(ordinal)).await;
+        Hold::on_deletion(pod.found(), claim.found()).collect()
     }
 
     /// Says that a pod's node is not Ready, if that is the case.
@@ -77,6 +87,12 @@ impl<W: World> Run<'_, W> {
         if let Lookup::Found(claim) = self.world.claim(ordinal).await {
             details.extend(describe_claim(&claim));
         }
+        let holds = self.holds(ordinal).await;
+        details.extend(
+            holds
+                .iter()
+                .map(|hold| format!("{hold}; to remove that: {}", hold.command(&self.names.namespace))),
+        );
         details.extend(events.into_iter().take(3).map(|event| format!("event: {event}")));
         details.extend(self.describe_members().await);
         Halt::Stopped { reason, details }

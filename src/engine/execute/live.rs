@@ -31,8 +31,12 @@ use crate::{
         object::{Kind, Object, ObjectKey},
         quantity::Quantity,
         transfer::{Mark, Transfer},
+        vitals::Vitals,
     },
-    world::observed::{self, Claim, Conflict, Journal, Lookup, Neighbours, Node, Pod, journal::Snapshot},
+    world::observed::{
+        self, Claim, Conflict, Journal, Lookup, Neighbours, Node, Pod, Proposal, SecretFacts,
+        journal::Snapshot,
+    },
 };
 
 mod members;
@@ -96,15 +100,6 @@ impl LiveWorld {
     pub async fn unlock(self) {
         let (lock, _) = self.lock.into_inner();
         drop(self.writer.unlock(lock).await);
-    }
-
-    /// Why the StatefulSet does not create this pod: a quota, a policy, a webhook.
-    async fn events_of_no_pod(&self, pod: &str) -> Vec<observed::Event> {
-        let key = self.names.stateful_set();
-        let Lookup::Found(found) = self.reader.object(&key).await else { return Vec::new() };
-        let mut events = self.reader.events(&key, found.uid().unwrap_or_default()).await;
-        events.retain(|event| event.message.contains(pod));
-        events
     }
 
     /// An authority to sign with.
@@ -211,7 +206,10 @@ impl World for LiveWorld {
         let (pod, claim) = (self.names.pod(ordinal), self.names.claim(ordinal));
         let mut told = match self.reader.pod(&self.names, ordinal).await {
             Lookup::Found(found) => self.reader.events(&pod, &found.uid).await,
-            Lookup::Absent => self.events_of_no_pod(&pod.name).await,
+            Lookup::Absent => match self.reader.object(&self.names.stateful_set()).await {
+                Lookup::Found(set) => self.reader.events_of_no_pod(&set, &pod.name).await,
+                Lookup::Absent | Lookup::Failed(_) => Vec::new(),
+            },
             Lookup::Failed(_) => Vec::new(),
         };
         if let Lookup::Found(found) = self.reader.claim(&self.names, ordinal).await
@@ -222,6 +220,14 @@ impl World for LiveWorld {
             told.extend(events.into_iter().map(of_it));
         }
         told
+    }
+
+    async fn secret(&self, key: &ObjectKey) -> Lookup<SecretFacts> {
+        self.reader.secret_facts(&self.names, key).await
+    }
+
+    async fn successor(&self, ordinal: usize) -> Proposal {
+        self.reader.ask_for_successor(&self.names, ordinal).await
     }
 
     async fn create(&self, object: &Object) -> Result<(), Failure> {
@@ -381,6 +387,14 @@ impl World for LiveWorld {
 
     async fn status(&self, ordinal: usize) -> Result<Status, Failure> {
         self.ask(ordinal, async |member| member.status().await).await?.map_err(Failure::from)
+    }
+
+    async fn vitals(&self, ordinal: usize) -> Result<Vitals, Failure> {
+        self.client(ordinal).await?.vitals().await.map_err(Failure::from)
+    }
+
+    async fn unreached(&self, ordinal: usize) -> BTreeMap<Id, String> {
+        self.reader.unreached_by(&self.names.pod(ordinal)).await
     }
 
     async fn members(&self, via: usize) -> Result<Membership, Failure> {

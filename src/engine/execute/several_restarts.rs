@@ -75,7 +75,7 @@ mod tests {
             ..Step::new("restart", [1, 2].map(restart).into())
         };
         // No pod comes back here, so the other one must go on serving.
-        assert!(fake.run(async |run| run.step(&step).await).is_err());
+        assert!(fake.run(async |run| run.step(&step, &[]).await).is_err());
         assert_eq!(fake.state().log, ["delete orders-2"]);
     }
 
@@ -92,7 +92,7 @@ mod tests {
             actions.push(Action::Restart { ordinal, name, pod_uid, why, hand_over: Vec::new() });
         }
         let step = Step { before, after, ..Step::new("restart", actions) };
-        let ended = fake.run(async |run| run.step(&step).await);
+        let ended = fake.run(async |run| run.step(&step, &[]).await);
         assert!(ended.is_ok(), "{ended:?}");
     }
 }

@@ -20,8 +20,12 @@ use crate::{
         object::{Object, ObjectKey},
         quantity::Quantity,
         transfer::Transfer,
+        vitals::Vitals,
     },
-    world::observed::{Claim, Conflict, Event, Journal, Lookup, Neighbours, Node, Pod, journal::Snapshot},
+    world::observed::{
+        Claim, Conflict, Event, Journal, Lookup, Neighbours, Node, Pod, Proposal, SecretFacts,
+        journal::Snapshot,
+    },
 };
 
 /// What a run reads and changes. Members are named by ordinal.
@@ -45,6 +49,15 @@ pub trait World {
     /// Warnings about a member's pod, newest first, then about its claim while it has no
     /// volume. Without a pod, why none is created.
     async fn events(&self, ordinal: usize) -> Vec<Event>;
+
+    /// What a Secret with a certificate contains.
+    async fn secret(&self, key: &ObjectKey) -> Lookup<SecretFacts> {
+        Lookup::Failed(format!("`{key}` cannot be read"))
+    }
+    /// The answer to a dry-run of the pod that the StatefulSet would create for a member now.
+    async fn successor(&self, _ordinal: usize) -> Proposal {
+        Proposal::Failed("there are no dry-runs".to_owned())
+    }
 
     /// Creates an object.
     async fn create(&self, object: &Object) -> Result<(), Failure>;
@@ -128,6 +141,14 @@ pub trait World {
     async fn handshake(&self, ordinal: usize, side: Side) -> Option<Handshake>;
     /// A member's own status.
     async fn status(&self, ordinal: usize) -> Result<Status, Failure>;
+    /// What a member's metrics say.
+    async fn vitals(&self, _ordinal: usize) -> Result<Vitals, Failure> {
+        Ok(Vitals::default())
+    }
+    /// The members that one has just logged as unreachable, each with the error.
+    async fn unreached(&self, _ordinal: usize) -> BTreeMap<Id, String> {
+        BTreeMap::new()
+    }
     /// The member list, confirmed by a quorum, from one voter.
     async fn members(&self, via: usize) -> Result<Membership, Failure>;
     /// The member list as one voter has applied it, which may be outdated.

@@ -1,0 +1,104 @@
+//! Asks `rules::stopping` again just before a step, with what the cluster says now.
+
+use futures::future::{OptionFuture, join_all};
+
+use super::{
+    Halt, Run, World,
+    health::SETTLE,
+    until::{Deadline, Probe, SECOND},
+};
+use crate::{
+    value::certificate::Side,
+    world::{
+        observed::{EtcdReading, Lookup},
+        rules::{
+            certificates, links,
+            stopping::{Evidence, Obstacle, Stop, obstacles},
+        },
+    },
+};
+
+impl<W: World> Run<'_, W> {
+    /// Returns once nothing stands against these stops, and says whether it had to wait for that.
+    pub(super) async fn may_stop(&mut self, stops: &[Stop]) -> Result<bool, Halt> {
+        let mut has_waited = false;
+        let clear = self.until(Deadline::After(SETTLE.min(self.patience())), SECOND, async |run| {
+            let Some((name, obstacle)) = run.first_obstacle(stops).await? else { return Ok(Probe::Done(())) };
+            has_waited = true;
+            run.say(format!("it to be safe to stop {name}: {obstacle}"));
+            let command = obstacle.command(&run.names.namespace).map(|command| format!("run: {command}"));
+            Ok(Probe::NotYet(Halt::Stopped {
+                reason: format!("{}: {obstacle}", obstacle.consequence(name)),
+                details: [format!("{name} was not stopped"), format!("help: {}", obstacle.help())]
+                    .into_iter()
+                    .chain(command)
+                    .collect(),
+            }))
+        });
+        clear.await??;
+        Ok(has_waited)
+    }
+
+    async fn first_obstacle<'s>(&mut self, stops: &'s [Stop]) -> Result<Option<(&'s str, Obstacle)>, Halt> {
+        let mut members = Vec::new();
+        for stop in stops.iter().filter(|stop| stop.is_binding()) {
+            let Some(pod) = self.pod(stop.ordinal).await? else { continue };
+            // The repair of a member that is plainly down need not wait for the others to answer.
+            if pod.ready || self.world.status(stop.ordinal).await.is_ok_and(|status| status.leader.0 != 0) {
+                let claim = if stop.deletes_claim { self.claim(stop.ordinal).await? } else { None };
+                members.push((stop, pod, claim));
+            }
+        }
+        if members.is_empty() {
+            return Ok(None);
+        }
+        let reading = self.reading_with_links(members.iter().any(|(stop, ..)| stop.others_serve)).await?;
+        let returning = members.iter().find(|(stop, ..)| stop.needs_a_pod());
+        let admission =
+            OptionFuture::from(returning.map(|(stop, ..)| self.world.successor(stop.ordinal))).await;
+        let keys = [self.names.server_secret(), self.names.peer_secret(), self.names.operator_secret()];
+        let secrets =
+            join_all(keys.iter().filter(|_| returning.is_some()).map(|key| self.world.secret(key))).await;
+        let held = |index: usize| Some((&keys[index], secrets.get(index)?.found()?));
+        let uses_tls = returning.is_some_and(|(_, pod, _)| !pod.plain.contains(&Side::Client));
+        let misfit =
+            held(0).zip(held(2)).and_then(|(server, operator)| certificates::misfit(server, operator, true));
+        let mounted = keys[..2].iter().zip(&secrets).filter(|(_, held)| !matches!(held, Lookup::Failed(_)));
+        let mut evidence = Evidence {
+            reading: reading.as_ref(),
+            pod: None,
+            claim: None,
+            admission: admission.as_ref(),
+            mounted: mounted.map(|(key, held)| (key.clone(), held.found())).collect(),
+            misfit: misfit.filter(|misfit| misfit.is_certain && uses_tls),
+            trusted_finalizers: &self.names.trusted_finalizers,
+            now: self.world.now(),
+        };
+        Ok(members.iter().find_map(|(stop, pod, claim)| {
+            (evidence.pod, evidence.claim) = (Some(pod), claim.as_ref());
+            let first = obstacles(stop, &evidence).into_iter().next();
+            first.filter(|_| evidence.serves()).map(|obstacle| (stop.name.as_str(), obstacle))
+        }))
+    }
+
+    /// What the voters say, if one of them returns the list.
+    async fn reading_with_links(&mut self, needs_links: bool) -> Result<Option<EtcdReading>, Halt> {
+        let Ok(membership) = self.try_list(None).await? else { return Ok(None) };
+        let alarms = self.raised().await.unwrap_or_default();
+        let mut reading = self.reading(&membership, alarms).await;
+        let ordinal = |name: &String| self.names.ordinal_named(name);
+        let asked = links::answering(&reading)
+            .filter(|_| needs_links)
+            .filter_map(|(name, _)| Some((name, ordinal(name)?)));
+        let vitals = asked.map(async |(name, ordinal)| {
+            (name.clone(), self.world.vitals(ordinal).await.map_err(|failure| failure.to_string()))
+        });
+        reading.vitals = join_all(vitals).await.into_iter().collect();
+        for name in links::witnesses(&reading) {
+            if let (Some(ordinal), Some(Ok(vitals))) = (ordinal(&name), reading.vitals.get_mut(&name)) {
+                vitals.unreached = self.world.unreached(ordinal).await;
+            }
+        }
+        Ok(Some(reading))
+    }
+}
