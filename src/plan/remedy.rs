@@ -26,6 +26,8 @@ use crate::{
 
 mod causes;
 mod caveats;
+mod last_copy;
+mod surroundings;
 
 /// What to do next.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -44,6 +46,13 @@ pub enum Remedy {
         /// Its arguments.
         arguments: Vec<String>,
         /// What must hold.
+        purpose: String,
+    },
+    /// Save a snapshot of one member with `connect`, which needs no quorum.
+    Save {
+        /// Its name, which the file gets too.
+        member: String,
+        /// Why, and what comes after that.
         purpose: String,
     },
     /// Change the stack file.
@@ -92,14 +101,23 @@ pub fn remedy(desired: &Desired, observed: &Observed, plain: &Plan, now: Timesta
         restore: None,
         now,
     };
+    if let Some(remedy) = last_copy::to_keep(given).filter(|_| intended.restore.is_none()) {
+        return Some(remedy);
+    }
     if let Some(snapshot) = vanished::snapshot(desired, live).filter(|_| intended.restore.is_none()) {
         return Some(going_back(given, snapshot));
     }
-    let first = causes::silent_nodes(given)
+    let first = surroundings::misfit(given)
+        .or_else(|| causes::silent_nodes(given))
+        .or_else(|| surroundings::hold(given))
+        .or_else(|| surroundings::refused_pod(given, plain))
         .or_else(|| causes::closed_nodes(given))
         .or_else(|| causes::inherited_alarm(given))
         .or_else(|| causes::in_stack_file(given, plain));
-    first.or_else(|| without_quorum(given, plain)).or_else(|| repair(given, plain))
+    first
+        .or_else(|| without_quorum(given, plain))
+        .or_else(|| repair(given, plain))
+        .or_else(|| surroundings::cut(given))
 }
 
 /// What helps if the members can never be a quorum again.

@@ -21,10 +21,12 @@ use crate::{
             journal::{Ending, Run},
         },
         roster::Roster,
+        rules::links,
     },
 };
 
 mod attention;
+mod disks;
 mod member;
 mod schedule;
 
@@ -48,6 +50,8 @@ pub struct ClusterStatus {
     pub quorum: Option<usize>,
     /// Voters that are healthy; `None` unless etcd lists them.
     pub voters_up: Option<usize>,
+    /// How many more voters can fail, whichever they are; `None` unless etcd lists them.
+    pub can_lose: Option<usize>,
     /// Whether a quorum just responded, whether or not its members are healthy;
     /// `None` unless etcd lists them.
     pub has_quorum: Option<bool>,
@@ -204,7 +208,11 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
         members.iter_mut().for_each(|member| (member.db_size, member.db_size_in_use) = (None, None));
     }
     let voters = reading.map(|reading| reading.membership.voters());
-    let up = members.iter().filter(|one| one.role == Some(Role::Voter) && one.healthy == Some(true)).count();
+    let healthy = members.iter().filter(|one| one.role == Some(Role::Voter) && one.healthy == Some(true));
+    let healthy: Vec<&str> = healthy.map(|one| one.name.as_str()).collect();
+    let (cuts, doubts): (Vec<_>, Vec<_>) =
+        reading.into_iter().flat_map(links::gaps).partition(|gap| gap.is_cut);
+    let (up, can_lose) = (healthy.len(), voters.map(|voters| links::can_lose(&healthy, voters, &cuts)));
     let alarms = reading.map(|reading| reading.alarms.clone()).unwrap_or_default();
     let recorded = recorded_cluster(desired, live).ok().flatten();
     let (drift, changed_by_others) = changed_by_others(desired, observed).unzip();
@@ -212,6 +220,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     // Members still answer without a Service, but nobody finds them.
     let (services, others): (Vec<_>, Vec<_>) = gone.partition(|key| key.kind == Kind::Service);
     let mut problems = problems(desired, observed, &roster, &members, up);
+    problems.extend(cuts.iter().map(ToString::to_string));
     problems.extend(services.into_iter().map(deleted));
     let sleeps = desired.stack.hibernate && observed.members == Members::NotRunning;
     let state = match reading {
@@ -226,6 +235,8 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     let learner = members.iter().any(|member| member.role == Some(Role::Learner));
     let is_unfinished = live.journal.found().and_then(Journal::unfinished).is_some();
     let busy = live.lease.found().filter(|holder| holder.until > now).map(|holder| holder.identity.as_str());
+    let next = next(plan, state, learner || recorded.is_none() || is_unfinished, busy.is_some());
+    let remedy = plan::remedy(desired, observed, plan, now).or_else(|| resuming(plan, next));
     let mut status = ClusterStatus {
         attention: interrupted(live)
             .filter(|_| busy.is_none())
@@ -239,11 +250,13 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
         healthy: (!matches!(state, State::Unknown | State::Hibernating)).then_some(state == State::Healthy),
         quorum: voters.map(quorum),
         voters_up: voters.map(|_| up),
+        can_lose,
         has_quorum: reading.map(|reading| reading.linearizable),
         members,
         problems,
-        notes: notes(plan, learner, busy)
+        notes: notes(plan, learner, busy, remedy.as_ref())
             .into_iter()
+            .chain(doubts.iter().map(ToString::to_string))
             .chain(restart)
             .chain(new_defaults::waiting(desired))
             .collect(),
@@ -253,8 +266,8 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
         auth: reading.and_then(|reading| reading.auth.found()).map(|auth| auth.enabled),
         pending: pending(plan, &unread),
         changed_by_others: changed_by_others.filter(|_| unread.is_empty()),
-        next: next(plan, state, learner || recorded.is_none() || is_unfinished, busy.is_some()),
-        remedy: plan::remedy(desired, observed, plan, now),
+        next,
+        remedy,
         snapshot: plan::snapshot_of_vanished(desired, live).cloned(),
         against: plan.against.clone(),
         unread,
@@ -268,6 +281,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     let lost = plan.blocked.iter().filter(|stop| stop.is(Code::DataGone) || stop.is(Code::ClaimLost));
     status.attention.extend(lost.filter(|_| state != State::Unhealthy).map(|stop| stop.reason.clone()));
     status.attention.extend(attention::attention(&status));
+    status.attention.extend(disks::attention(desired, &roster));
     status.attention.extend(plan::guard_notices(desired, live, now));
     let jobs = [("backup", desired.names.backup()), ("defragmentation", desired.names.defragment())];
     let jobs = jobs.iter().filter(|_| !desired.stack.hibernate);
@@ -402,7 +416,7 @@ fn interrupted(live: &Live) -> Option<String> {
     Some(format!("the last run, by {}, did not finish{asked}", short_name(&run.who)))
 }
 
-fn notes(plan: &Plan, learner: bool, busy: Option<&str>) -> Vec<String> {
+fn notes(plan: &Plan, learner: bool, busy: Option<&str>, remedy: Option<&Remedy>) -> Vec<String> {
     let note = match (learner, busy) {
         (true, Some(holder)) => Some(format!("a learner is joining: {holder} holds the lock")),
         (true, None) => Some("a learner is left over from an unfinished apply: apply again".to_owned()),
@@ -411,6 +425,7 @@ fn notes(plan: &Plan, learner: bool, busy: Option<&str>) -> Vec<String> {
     };
     // Whoever was woken up needs to know what not to do now.
     let safe = plan.blocked.iter().find(|blocked| blocked.is(Code::NoQuorum) || blocked.is(Code::DataGone));
+    let safe = safe.filter(|_| !matches!(remedy, Some(Remedy::Save { .. })));
     note.into_iter().chain(safe.and_then(|blocked| blocked.help.clone())).collect()
 }
 
@@ -429,6 +444,13 @@ fn next(plan: &Plan, state: State, unfinished: bool, busy: bool) -> Option<Next>
         State::Unhealthy if !plan.is_empty() || !plan.blocked.is_empty() => Some(Next::Plan),
         State::Healthy | State::Unhealthy | State::Hibernating => None,
     }
+}
+
+/// The command that resumes a run, if it needs allowances.
+fn resuming(plan: &Plan, next: Option<Next>) -> Option<Remedy> {
+    let flags = plan::needed(plan).flags();
+    let purpose = "resumes the run that did not finish".to_owned();
+    (next == Some(Next::ApplyAgain) && !flags.is_empty()).then_some(Remedy::Apply { flags, purpose })
 }
 
 fn certificates(live: &Live, now: Timestamp) -> Vec<CertificateStatus> {

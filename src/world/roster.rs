@@ -6,10 +6,13 @@
 
 use crate::{
     desired::{Names, ORDINALS},
-    value::member::{Id, Member, Status, same_address},
+    value::{
+        crash_log::DISK_FULL,
+        member::{Id, Member, Status, same_address},
+    },
     world::{
-        observed::{Claim, EtcdReading, Members, Node, Observed, Pod, journal::RecordedMember},
-        rules::health,
+        observed::{Claim, EtcdReading, Members, Node, Observed, Pod, Proposal, journal::RecordedMember},
+        rules::{finalizers::Hold, health, links},
     },
 };
 
@@ -34,6 +37,8 @@ pub struct Known<'a> {
     pub status: Option<&'a Result<Status, String>>,
     /// Its pod.
     pub pod: Option<&'a Pod>,
+    /// Why the API server last refused to create its pod, if it has none.
+    pub refusal: Option<&'a str>,
     /// The node of its pod.
     pub node: Option<&'a Node>,
     /// The claim with its data.
@@ -51,6 +56,7 @@ impl<'a> Roster<'a> {
             Members::NotRunning | Members::Failed(_) => None,
         };
         let journal = live.journal.found();
+        let replicas = live.object(&names.stateful_set()).and_then(|set| set.replicas()).unwrap_or(0);
         let known = |ordinal: usize| {
             let name = names.member(ordinal);
             let pod = live.pod(&name);
@@ -63,6 +69,12 @@ impl<'a> Roster<'a> {
                 listed: listed.find(|member| is_only_at(member, &url)),
                 status: reading.and_then(|reading| reading.statuses.get(&name)),
                 pod,
+                refusal: match observed.proposals.get(&names.pod(ordinal)) {
+                    Some(Proposal::Rejected { message, .. }) if pod.is_none() && ordinal < replicas => {
+                        Some(message)
+                    }
+                    _ => None,
+                },
                 node: live.nodes.found().into_iter().flatten().find(|one| Some(&one.name) == node),
                 claim: live.claim(&names.claim(ordinal).name).filter(|_| is_used),
                 record: journal.and_then(|journal| journal.members.get(&name)),
@@ -119,6 +131,13 @@ impl<'a> Roster<'a> {
         self.with_id(self.reading?.leader()?)
     }
 
+    /// The voter that answers and has applied the most.
+    pub(crate) fn newest_voter(&self) -> Option<&Known<'a>> {
+        let (_, status) =
+            links::answering(self.reading?).max_by_key(|(_, status)| status.raft_applied_index)?;
+        self.with_id(status.member_id)
+    }
+
     /// What is wrong with a listed member, in words that follow its name.
     pub fn complaint(&self, known: &Known<'_>) -> Option<String> {
         health::complaint(self.reading?, known.listed?, &known.name)
@@ -136,7 +155,7 @@ impl Known<'_> {
     pub fn named(name: &str) -> Self {
         let name = name.to_owned();
         let (listed, status, pod, node, claim, record) = (None, None, None, None, None, None);
-        Known { ordinal: usize::MAX, name, listed, status, pod, node, claim, record }
+        Known { ordinal: usize::MAX, name, listed, status, pod, refusal: None, node, claim, record }
     }
 
     /// Its ID in etcd's list.
@@ -152,6 +171,17 @@ impl Known<'_> {
     /// What its process logged before it died, while its pod does not run.
     pub(crate) fn last_words(&self) -> Option<&str> {
         self.pod?.trouble.as_ref()?.last_words.as_deref()
+    }
+
+    /// Whether it does not answer, because its volume is full.
+    pub(crate) fn is_out_of_disk(&self) -> bool {
+        self.answer().is_none() && self.pod.and_then(|pod| pod.trouble.as_ref()?.meaning()) == Some(DISK_FULL)
+    }
+
+    /// What keeps its pod from going or coming, if that is another program or the API server.
+    pub(crate) fn held_up(&self) -> Option<String> {
+        let hold = Hold::on_deletion(self.pod, self.claim).next().map(|hold| hold.to_string());
+        hold.or_else(|| Some(format!("the StatefulSet could not create its pod: {}", self.refusal?)))
     }
 
     /// Its own status, if it answers.

@@ -1,7 +1,7 @@
 //! What to do next about a cluster that is not well.
 
 use super::style::{Style, plain};
-use crate::plan::Remedy;
+use crate::{plan::Remedy, value::shell::quoted};
 
 /// As whole lines. A command has one to itself, however long: it is meant to be copied.
 pub fn remedy(remedy: &Remedy, target: &str, style: Style) -> String {
@@ -20,8 +20,13 @@ pub fn remedy(remedy: &Remedy, target: &str, style: Style) -> String {
             command(format!("etcdctl-stack apply {target}{flags}"), purpose)
         }
         Remedy::Kubectl { arguments, purpose } => {
-            command(format!("kubectl{connection} {}", arguments.join(" ")), purpose)
+            let words: Vec<String> = arguments.iter().map(|word| quoted(word)).collect();
+            command(format!("kubectl{connection} {}", words.join(" ")), purpose)
         }
+        Remedy::Save { member, purpose } => command(
+            format!("etcdctl-stack connect {target} --member {member} -- etcdctl snapshot save {member}.db"),
+            purpose,
+        ),
         Remedy::Edit { set, purpose } => {
             let set: Vec<String> = set.iter().map(|(key, value)| format!("`{key}` to \"{value}\"")).collect();
             words(

@@ -93,10 +93,10 @@ fn header(status: &ClusterStatus, style: Style) -> Vec<String> {
 /// How many more voters can fail, if etcd lists any.
 pub(super) fn tolerated_failures(status: &ClusterStatus, style: Style) -> Option<String> {
     let quorum = status.quorum?;
-    Some(match status.voters_up?.checked_sub(quorum) {
-        None if status.has_quorum != Some(true) => style.bad("no quorum"),
-        None | Some(0) => style.mind(&format!("quorum {quorum}, can lose 0")),
-        Some(spare) => format!("quorum {quorum}, can lose {spare}"),
+    Some(match status.can_lose? {
+        _ if status.voters_up? < quorum && status.has_quorum != Some(true) => style.bad("no quorum"),
+        0 => style.mind(&format!("quorum {quorum}, can lose 0")),
+        spare => format!("quorum {quorum}, can lose {spare}"),
     })
 }
 

@@ -8,7 +8,11 @@ use crate::{
         Blocked, Code,
         model::{blocked::saves, given::Given},
     },
-    value::{crash_log, member::quorum, repair::Repair},
+    value::{
+        crash_log,
+        member::{Role, quorum},
+        repair::Repair,
+    },
     world::{
         observed::journal::Replaced,
         roster::{Known, Roster},
@@ -57,14 +61,19 @@ pub fn warning(given: Given<'_>) -> Option<String> {
 /// Why a cluster without a quorum will never have one again.
 pub fn beyond_repair(given: Given<'_>) -> Option<Blocked> {
     let roster = given.roster;
-    let voters = || roster.members().filter(|known| known.record.is_some());
+    // A learner may have all the data, but it has no vote. Nor has a member that was removed.
+    let votes = |known: &&Known<'_>| match roster.reading {
+        Some(_) => known.listed.is_some_and(|member| member.role == Role::Voter),
+        None => known.record.is_some(),
+    };
+    let voters = || roster.members().filter(votes);
     let (have, lost): (Vec<_>, Vec<_>) = voters().partition(|known| has_data(known));
     let (all, needed) = (have.len() + lost.len(), quorum(have.len() + lost.len()));
     if !given.desired.names.data_in_pods || roster.has_quorum() || all == 0 || have.len() >= needed {
         return None;
     }
     let names: Vec<&str> = lost.iter().map(|known| known.name.as_str()).collect();
-    let help = match have.iter().find(|known| known.answer().is_some()) {
+    let help = match roster.newest_voter() {
         Some(known) => {
             format!(
                 "save the data of {} with {}, and restore it into a new stack with volumes (`--restore SNAPSHOT`)",

@@ -286,7 +286,7 @@ pub fn cannot_return(desired: &Desired, live: &Live, previous: &DormantCluster) 
 /// What to know before it begins. `saves` says whether the plan saves a snapshot.
 pub fn warning(given: Given<'_>, saves: bool) -> Option<String> {
     let (live, roster, restored) = (&given.observed.live, given.roster, given.restore?);
-    let folder = restored.instead_of.as_ref()?;
+    let folder = restored.instead_of.as_ref().filter(|_| !given.desired.names.data_in_pods)?;
     let journal = live.journal.found()?;
     journal.cluster_id?;
     if let Some(known) = roster.members().find(|known| known.claim.is_some_and(|claim| claim.terminating)) {

@@ -20,7 +20,10 @@ use crate::{
     world::{
         observed::{EtcdReading, Live, Pod, Trouble},
         roster::{Known, Roster},
-        rules::health::{CORRUPT, Health, TooFew, Voter},
+        rules::{
+            health::{CORRUPT, Health, TooFew, Voter},
+            links,
+        },
     },
 };
 
@@ -244,10 +247,15 @@ fn unknown_member_leads(roster: &Roster<'_>, one: &Moved) -> Option<Blocked> {
 fn too_few(Given { roster, intended, .. }: Given<'_>, few: &TooFew, health: &Health) -> Blocked {
     let sick = || health.voters.iter().filter(|voter| voter.complaint.is_some());
     let pods = || sick().filter_map(|voter| roster.at(voter.ordinal?)?.pod);
-    let held_up: Vec<String> = pods()
-        .filter_map(|pod| Some(format!("{}: {}", pod.name, pod.trouble.as_ref()?.describe())))
-        .collect();
+    let cause = |known: &Known<'_>| {
+        let why = known.held_up().or_else(|| Some(known.pod?.trouble.as_ref()?.describe()))?;
+        Some(format!("{}: {why}", known.name))
+    };
+    let held_up: Vec<String> = sick().filter_map(|voter| cause(roster.at(voter.ordinal?)?)).collect();
+    let cuts: Vec<String> =
+        roster.reading.iter().flat_map(|reading| links::cuts(reading)).map(|cut| cut.to_string()).collect();
     let help = match held_up.is_empty() {
+        true if !cuts.is_empty() => format!("first fix the network ({})", cuts.join("; ")),
         _ if intended.maintain && (held_up.is_empty() || !intended.replace.is_empty()) => {
             "check the pods named here. To replace a member that is lost, use \
              `--abandon` and `--replace`, without `--maintain`"
@@ -275,6 +283,11 @@ pub fn warnings(given: Given<'_>, state: &State) -> Vec<String> {
     let Some(reading) = roster.reading.filter(|reading| reading.linearizable) else { return Vec::new() };
     let say = |known: &Known<'_>| {
         let (name, what) = (&known.name, roster.complaint(known)?);
+        let cut =
+            || links::cuts(reading).into_iter().find(|cut| cut.touches(name)).map(|cut| cut.to_string());
+        if let Some(cause) = known.held_up().or_else(cut) {
+            return Some(format!("{name} {what}: {cause}"));
+        }
         Some(match known.pod.and_then(|pod| pod.trouble.as_ref()) {
             Some(trouble) => format!("{name} {what}: its pod is not running ({})", trouble.describe()),
             None if what == CORRUPT => {

@@ -85,7 +85,7 @@ pub fn state(given: Given<'_>, found: &Comparison, snapshot: Snapshot) -> Result
     let sleeps = state.hibernates && !state.has_pods;
     if !sleeps && !state.quorum && (!blocked.is_empty() || procedures::next(&state).is_none()) {
         match &observed.members {
-            Members::Read(reading) => blocked.push(reasons::no_quorum(roster, reading)),
+            Members::Read(reading) => blocked.push(reasons::no_quorum(given, reading)),
             Members::NotRunning if state.gone.is_some() || (state.replicas == 0 && !blocked.is_empty()) => {}
             Members::NotRunning => blocked.push(reasons::not_running(desired, &state, id)),
             // Reported once, as something that could not be read.

@@ -17,7 +17,10 @@ use crate::{
         objects::immutable,
     },
     value::quantity::Quantity,
-    world::observed::{Claim, Live, Lookup, Observed},
+    world::{
+        observed::{Claim, Live, Lookup, Observed},
+        roster::Known,
+    },
 };
 
 /// Members that stay, each with its claim.
@@ -39,6 +42,11 @@ fn is_small(claim: &Claim, size: Quantity) -> bool {
 fn may_grow(live: &Live, claim: &Claim) -> bool {
     let Lookup::Found(classes) = &live.storage_classes else { return true };
     classes.iter().any(|class| claim.class.as_ref() == Some(&class.name) && class.expandable)
+}
+
+/// Whether a member cannot start because its volume is full, and that volume cannot grow.
+pub fn is_full_for_good(live: &Live, known: &Known<'_>) -> bool {
+    known.is_out_of_disk() && known.claim.is_some_and(|claim| !may_grow(live, claim))
 }
 
 /// Members whose volumes must grow, and can.
@@ -84,12 +92,12 @@ pub fn refused(given: Given<'_>, state: &State) -> Vec<Blocked> {
     };
     let stuck = of(&|claim| is_small(claim, size) && !may_grow(live, claim));
     let large = of(&|claim| claim.requested.is_some_and(|has| has > size));
-    let grow = (!stuck.is_empty()).then(|| cannot_grow(desired, size, &stuck));
-    let shrink = (!large.is_empty()).then(|| cannot_shrink(desired, size, &large));
+    let grow = (!stuck.is_empty()).then(|| cannot_grow(given, size, &stuck));
+    let shrink = (!large.is_empty()).then(|| cannot_shrink(given, size, &large));
     grow.into_iter().chain(shrink).collect()
 }
 
-fn cannot_grow(desired: &Desired, size: Quantity, stuck: &[&(usize, &Claim)]) -> Blocked {
+fn cannot_grow(given: Given<'_>, size: Quantity, stuck: &[&(usize, &Claim)]) -> Blocked {
     let classes: BTreeSet<String> = stuck
         .iter()
         .map(|(_, claim)| match &claim.class {
@@ -108,16 +116,16 @@ fn cannot_grow(desired: &Desired, size: Quantity, stuck: &[&(usize, &Claim)]) ->
     );
     let help = "set `allowVolumeExpansion` on the class, if its driver supports that; or restore the old \
                 size";
-    sized(Blocked::because(Code::VolumeCannotGrow, reason, with_replace(desired, help, stuck)))
+    sized(Blocked::because(Code::VolumeCannotGrow, reason, with_replace(given, help, stuck)))
 }
 
-fn cannot_shrink(desired: &Desired, size: Quantity, large: &[&(usize, &Claim)]) -> Blocked {
+fn cannot_shrink(given: Given<'_>, size: Quantity, large: &[&(usize, &Claim)]) -> Blocked {
     let reason = format!(
         "`storage.size` is {size}, but {}: a volume can never shrink",
         listed(large, |claim| claim.requested)
     );
     let largest = large.iter().filter_map(|(_, claim)| claim.requested).max().unwrap_or(size);
-    let help = with_replace(desired, &format!("set `storage.size` to \"{largest}\""), large);
+    let help = with_replace(given, &format!("set `storage.size` to \"{largest}\""), large);
     sized(Blocked::because(Code::VolumeCannotShrink, reason, help))
 }
 
@@ -131,9 +139,9 @@ fn listed(claims: &[&(usize, &Claim)], size: impl Fn(&Claim) -> Option<Quantity>
 }
 
 /// A member that rejoins gets a volume as the file says. A single member has no copy to
-/// rejoin from.
-fn with_replace(desired: &Desired, help: &str, claims: &[&(usize, &Claim)]) -> String {
-    if desired.stack.members < 2 {
+/// rejoin from, and none can join without a quorum.
+fn with_replace(Given { desired, roster, .. }: Given<'_>, help: &str, claims: &[&(usize, &Claim)]) -> String {
+    if desired.stack.members < 2 || !roster.has_quorum() {
         return help.to_owned();
     }
     let flags: Vec<String> =

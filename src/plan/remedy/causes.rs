@@ -11,12 +11,13 @@ use crate::{
             cluster_health,
             member_state::{current_revision, lost_claim},
             procedures::Space,
+            volumes::is_full_for_good,
         },
         model::given::Given,
         ownership::field_owner::REPLICAS,
     },
     value::{
-        crash_log::{DISK_FULL, NOT_WRITABLE},
+        crash_log::NOT_WRITABLE,
         field::Owned,
         member::{Alarm, Role},
         quantity::Quantity,
@@ -150,7 +151,8 @@ pub fn in_stack_file(given: Given<'_>, plain: &Plan) -> Option<Remedy> {
         why.push(format!("{} runs out of memory", pod.name));
     }
     let has_no_room = |known: &&Known<'_>| {
-        known.pod.and_then(|pod| pod.trouble.as_ref()?.meaning()) == Some(DISK_FULL)
+        known.is_out_of_disk()
+            && !is_full_for_good(&observed.live, known)
             && known.claim.and_then(|claim| claim.requested).is_some_and(|has| has >= stack.storage.size)
     };
     if let Some(known) = down().find(has_no_room) {
@@ -199,6 +201,7 @@ pub fn to_replace(given: Given<'_>) -> BTreeSet<String> {
                 role == Role::Learner && is_full
                     || is_lost(&observed.live, known)
                     || is_stranded(known)
+                    || is_full_for_good(&observed.live, known)
                     || corrupt.contains(&known.ordinal)
                     || lost_claim(given, known.ordinal, member.id).is_some()
             }

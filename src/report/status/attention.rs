@@ -9,7 +9,7 @@ use crate::{
 };
 
 /// From this share of the quota on, a database needs room.
-const NEARLY_FULL: i64 = 80;
+pub(super) const NEARLY_FULL: i64 = 80;
 /// Free space that is worth a defragmentation, in bytes.
 const WORTH_IT: i64 = 100 << 20;
 /// A certificate with fewer days left should have been renewed.

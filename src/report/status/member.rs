@@ -20,7 +20,9 @@ use crate::{
 pub fn members(desired: &Desired, observed: &Observed) -> Vec<MemberStatus> {
     let roster = &Roster::of(&desired.names, observed);
     let stateful_set = observed.live.object(&desired.names.stateful_set());
-    let ours = roster.members().filter(|known| known.pod.is_some() || listed(roster, known).is_some());
+    let ours = roster
+        .members()
+        .filter(|known| known.pod.is_some() || known.refusal.is_some() || listed(roster, known).is_some());
     let mut all: Vec<MemberStatus> =
         ours.map(|known| member(roster.reading, known, listed(roster, known), stateful_set)).collect();
     for other in roster.unknown() {
@@ -104,6 +106,10 @@ fn problem(
     listed: Option<&Member>,
     comes_back: bool,
 ) -> Option<String> {
+    let held_up = known.held_up().filter(|_| known.answer().is_none() && known.silent_node().is_none());
+    if let Some(cause) = held_up {
+        return Some(format!("is down: {cause}"));
+    }
     let stopped = known.pod.and_then(|pod| stopped(pod, known.node, comes_back));
     let Some(reading) = reading else { return stopped };
     let Some(member) = listed else {
@@ -134,6 +140,9 @@ fn stopped(pod: &Pod, node: Option<&Node>, comes_back: bool) -> Option<String> {
         Some(trouble) if trouble.reason == "Completed" => {
             Some("has exited and is being restarted".to_owned())
         }
+        Some(trouble) if pod.mounts_no_claim && trouble.shows_emptiness() => Some(
+            "is not running: its data was lost with its last pod, and it cannot start without it".to_owned(),
+        ),
         Some(trouble) => Some(format!("is not running: {}", trouble.describe())),
         None if pod.phase == "Pending" => Some("is starting".to_owned()),
         None => None,

@@ -19,7 +19,10 @@ use crate::{
     world::{
         observed::{EtcdReading, Lookup},
         roster::{Known, Roster},
-        rules::claims::{Doubt, doubt},
+        rules::{
+            claims::{Doubt, doubt},
+            links,
+        },
     },
 };
 
@@ -429,28 +432,43 @@ pub fn against_bootstrap(given: Given<'_>) -> Vec<Blocked> {
 
 /// Says who does not answer and why, and what not to do now: a member that still answers
 /// would stop doing so once it restarts.
-pub fn no_quorum(roster: &Roster<'_>, reading: &EtcdReading) -> Blocked {
+pub fn no_quorum(Given { desired, roster, .. }: Given<'_>, reading: &EtcdReading) -> Blocked {
     let voters = reading.membership.members.iter().filter(|member| member.role == Role::Voter);
     let (mut answer, mut silent) = (Vec::new(), Vec::new());
     for member in voters {
         match roster.with_id(member.id) {
             Some(known) if known.answer().is_some() => answer.push(known.name.as_str()),
-            Some(Known { name, pod: None, .. }) => silent.push(format!("{name} (no pod)")),
-            Some(Known { name, pod: Some(pod), .. }) => silent.push(match &pod.trouble {
-                Some(trouble) => format!("{name} ({})", trouble.describe()),
-                None => name.clone(),
-            }),
+            Some(known) => {
+                let of_pod = || {
+                    known.pod.map_or(Some("no pod".to_owned()), |pod| Some(pod.trouble.as_ref()?.describe()))
+                };
+                let why = known.held_up().or_else(of_pod).map(|why| format!(" ({why})"));
+                silent.push(format!("{}{}", known.name, why.unwrap_or_default()));
+            }
             None => silent.push(format!("{} (no pod)", member.peer_urls.join(", "))),
         }
     }
     let voters = answer.len() + silent.len();
-    let help = format!(
-        "bring members back with their volumes: once {} members answer in total, the cluster recovers by itself. \
-         Until then, do not delete any claim, and do not restart {}, which would stop answering: save its \
-         data with {}",
-        quorum(voters),
+    let (with, holder) =
+        if desired.names.data_in_pods { ("in their pods", "pod") } else { ("with their volumes", "claim") };
+    let meanwhile = format!(
+        "Until then, do not delete any {holder}, and do not restart {}, which would stop answering: save its data with {}",
         answer.join(" or "),
         answer.first().map(|name| saves(name)).unwrap_or_default(),
+    );
+    if answer.len() >= quorum(voters) {
+        let cuts: Vec<String> = links::cuts(reading).iter().map(ToString::to_string).collect();
+        let unproven = "they cannot reach each other, or their disks are too slow for an election".to_owned();
+        let why = if cuts.is_empty() { unproven } else { cuts.join("; ") };
+        return Blocked::because(
+            Code::NoQuorum,
+            format!("the cluster has no quorum, although {} of {voters} members answer: {why}", answer.len()),
+            format!("once they reach each other, the cluster recovers by itself. {meanwhile}"),
+        );
+    }
+    let help = format!(
+        "bring members back {with}: once {} members answer in total, the cluster recovers by itself. {meanwhile}",
+        quorum(voters),
     );
     Blocked::because(
         Code::NoQuorum,

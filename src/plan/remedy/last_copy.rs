@@ -1,0 +1,99 @@
+//! Clusters that will not serve again as they are, and whose data is one mistake from being lost.
+
+use super::Remedy;
+use crate::{
+    plan::{
+        data::{lost_in_pods, restore::own_claim},
+        members::volumes::is_full_for_good,
+        model::given::Given,
+    },
+    value::{member::quorum, quantity::Quantity},
+    world::{observed::Claim, roster::Known},
+};
+
+/// What keeps the data, which comes before anything else.
+pub fn to_keep(given: Given<'_>) -> Option<Remedy> {
+    if given.roster.has_quorum() {
+        return None;
+    }
+    on_held_claims(given).or_else(|| in_pods(given)).or_else(|| on_full_volumes(given))
+}
+
+/// Claims that are being deleted, and that only a finalizer keeps.
+fn on_held_claims(Given { observed, roster, .. }: Given<'_>) -> Option<Remedy> {
+    let stopped = roster.members().filter(|known| known.pod.is_none_or(|pod| pod.terminating));
+    let claims = stopped.filter_map(|known| own_claim(&observed.live, known));
+    let held: Vec<&Claim> =
+        claims.filter(|claim| claim.terminating && !claim.finalizers.is_empty()).collect();
+    let volumes: Vec<&str> = held.iter().filter_map(|claim| claim.volume.as_deref()).collect();
+    volumes.first()?;
+    let keep = ["-p", r#"{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}"#];
+    Some(Remedy::Kubectl {
+        arguments: ["patch", "pv"].into_iter().chain(volumes).chain(keep).map(str::to_owned).collect(),
+        purpose: format!(
+            "keeps the volumes of {}. They still have the data, but are being deleted, and only the finalizer `{}` holds \
+             that up. Do not remove it before this; afterwards, see \"A finalizer holds a pod or a claim\" in \
+             docs/runbooks.md",
+            held.iter().map(|claim| claim.name.as_str()).collect::<Vec<_>>().join(", "),
+            held[0].finalizers.join("`, `"),
+        ),
+    })
+}
+
+/// Too many members have lost their data with their pods.
+fn in_pods(given: Given<'_>) -> Option<Remedy> {
+    let stop = lost_in_pods::beyond_repair(given)?;
+    Some(match given.roster.newest_voter() {
+        Some(Known { name, .. }) => Remedy::Save {
+            member: name.clone(),
+            purpose: format!(
+                "saves the data that is left, because this cluster cannot recover. Then restore {name}.db into a new stack \
+                 with volumes (`apply --restore {name}.db`), or start over without data: `destroy --skip-snapshot`, then `apply`"
+            ),
+        },
+        None => Remedy::ByHand { what: stop.help? },
+    })
+}
+
+/// Too many members cannot start on their full volumes, which cannot grow.
+fn on_full_volumes(Given { desired, observed, roster, .. }: Given<'_>) -> Option<Remedy> {
+    let voters = roster.members().filter(|known| known.record.is_some()).count();
+    let full = roster.members().filter(|known| is_full_for_good(&observed.live, known));
+    let full: Vec<&str> = full.map(|known| known.name.as_str()).collect();
+    if full.is_empty() || voters.saturating_sub(full.len()) >= quorum(voters) {
+        return None;
+    }
+    let why = format!("the volumes of {} are full and cannot grow", full.join(", "));
+    let claims: Vec<&str> = roster.members().filter_map(|known| Some(known.claim?.name.as_str())).collect();
+    let then = |file: &str| {
+        format!(
+            "Then move to larger volumes: run `kubectl -n {} delete statefulset/{} pvc/{}`, set `storage.size` to at \
+             least \"{}\", and run `apply --restore {file}`",
+            desired.names.namespace,
+            desired.names.stateful_set().name,
+            claims.join(" pvc/"),
+            desired.stack.storage.size.max(larger(roster.members())),
+        )
+    };
+    Some(match roster.newest_voter() {
+        Some(Known { name, .. }) => Remedy::Save {
+            member: name.clone(),
+            purpose: format!(
+                "saves the data of {name}, because {why}. {}. Writes that never reached {name} are lost with the old volumes",
+                then(&format!("{name}.db"))
+            ),
+        },
+        None => Remedy::ByHand {
+            what: format!(
+                "save a database as \"Copying a member's database\" in docs/runbooks.md describes, because {why}. {}",
+                then("SNAPSHOT")
+            ),
+        },
+    })
+}
+
+/// Twice the largest claim.
+fn larger<'a>(members: impl Iterator<Item = &'a Known<'a>>) -> Quantity {
+    let largest = members.filter_map(|known| known.claim?.requested).map(|size| size.bytes()).max();
+    Quantity::in_mebibytes(2 * largest.unwrap_or(0))
+}

@@ -1,0 +1,44 @@
+//! What members have on their disks besides their databases, and what the kubelet has done about it.
+
+use super::attention::NEARLY_FULL;
+use crate::{
+    desired::Desired,
+    stack::StorageKind,
+    value::quantity::Quantity,
+    world::roster::{Known, Roster},
+};
+
+/// etcd reserves the next file of its log before it needs it.
+const RESERVED: u64 = 64_000_000;
+
+/// Evictions, and the fullest disk if it is nearly full.
+pub fn attention(desired: &Desired, roster: &Roster<'_>) -> Vec<String> {
+    let eviction = |known: &Known<'_>| {
+        let eviction = known.pod?.evicted.as_ref()?;
+        let at = eviction.at.strftime("%Y-%m-%d %H:%M UTC");
+        Some(format!("{} was evicted on {at}: {}", known.name, eviction.message))
+    };
+    roster.members().filter_map(eviction).chain(large_log(desired, roster)).collect()
+}
+
+fn large_log(desired: &Desired, roster: &Roster<'_>) -> Option<String> {
+    let storage = &desired.stack.storage;
+    // The disk of a node has no size of its own.
+    let vitals = &roster.reading.filter(|_| storage.kind != StorageKind::Node)?.vitals;
+    let usage = |known: &Known<'_>| {
+        let log = vitals.get(&known.name)?.as_ref().ok()?.log_bytes;
+        let size = known.claim.and_then(|claim| claim.capacity).unwrap_or(storage.size);
+        let database = u64::try_from(known.answer()?.db_size).ok()?;
+        let share = ((log + RESERVED + database) * 100).checked_div(size.bytes())?;
+        // A large database has a warning of its own.
+        (log > database).then(|| (share, known.name.clone(), log, size))
+    };
+    let (share, name, log, size) = roster.members().filter_map(usage).max()?;
+    (share >= NEARLY_FULL.unsigned_abs()).then(|| {
+        format!(
+            "the write-ahead log of {name} has reached {}, so its data can fill its {size} of storage, whatever the quota: \
+             raise `storage.size`, or lower `etcd.snapshot_count`",
+            Quantity::in_mebibytes(log)
+        )
+    })
+}
