@@ -63,8 +63,11 @@ impl State {
         self.claims.get_mut(&ordinal)?.data.as_mut()
     }
 
-    fn connected(&self, one: usize, other: usize) -> bool {
-        let is_cut = self.cut.contains(&one) || self.cut.contains(&other) || self.is_refused(one, other);
+    pub fn connected(&self, one: usize, other: usize) -> bool {
+        let is_cut = self.cut.contains(&one)
+            || self.cut.contains(&other)
+            || self.is_refused(one, other)
+            || self.obstacles.is_severed(one, other);
         one == other || !is_cut && self.finds(one, other) && self.finds(other, one)
     }
 
@@ -179,6 +182,7 @@ impl State {
     /// Sends the leader's log to every listed member that it reaches.
     pub fn replicate(&mut self) {
         let Some(Leader { ordinal: leader, .. }) = self.leader else { return };
+        self.stall(self.data(leader).expect("leads").log.index);
         self.publish_names(leader);
         let log = self.data(leader).expect("leads").log.clone();
         for ordinal in 0..self.urls.len() {
@@ -196,7 +200,7 @@ impl State {
                 self.die(ordinal, &words);
             } else {
                 self.data_mut(ordinal).expect("has data").log = log.clone();
-                self.pods.get_mut(&ordinal).expect("runs").served = true;
+                self.pods.get_mut(&ordinal).expect("runs").served |= !self.is_stalled(ordinal, log.index);
                 let leader = self.leader.as_mut().expect("leads");
                 leader.matched.insert(id, log.index);
             }
@@ -208,6 +212,7 @@ impl State {
         let nameless = |member: &&Listed| {
             member.name.is_empty()
                 && self.is_up(member)
+                && !member.ordinal.is_some_and(|ordinal| self.is_stalled(ordinal, log.index))
                 && member.ordinal.is_some_and(|ordinal| self.connected(leader, ordinal))
         };
         let ids: Vec<Id> = log.members.iter().filter(nameless).map(|member| member.id).collect();
@@ -250,7 +255,7 @@ impl State {
         self.found_by_clients |= self.objects.contains_key(&self.names.client_service());
         let reached =
             (0..self.urls.len()).any(|ordinal| self.served_by(ordinal).is_ok() && self.is_open(ordinal));
-        if self.found_by_clients && reached && self.takes_a_write().is_ok() {
+        if self.found_by_clients && reached && !self.obstacles.is_idle && self.takes_a_write().is_ok() {
             let key = self.fresh();
             self.propose(|log| log.keys.push(key));
             self.acknowledged.push(key);

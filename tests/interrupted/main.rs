@@ -12,6 +12,7 @@
 //! view         all of it as plan sees it
 //! hands        what people, nodes and disks do meanwhile
 //! ailments     damaged files, too little memory, full databases, lost nodes
+//! obstacles    cut networks, webhooks, finalizers, and a cluster without writes
 //! incidents    those and others, as faults that can be combined
 //! rules        what no run may ever do
 //! drive        plan and apply until nothing is left
@@ -46,6 +47,7 @@ mod incidents;
 mod inventory;
 mod manual_edits;
 mod meanwhile;
+mod obstacles;
 mod operations;
 mod peers;
 mod physics;
@@ -55,6 +57,7 @@ mod restoring;
 mod rotation;
 mod rules;
 mod simulator;
+mod stopping;
 mod store;
 mod trusting;
 mod upgrading;

@@ -76,9 +76,12 @@ impl State {
         let is_gone = |pod: &Pod| pod.leaves.is_some_and(|leaves| leaves <= now);
         let lost = self.pods.iter().filter(|(_, pod)| is_gone(pod) && pod.without_volume);
         lost.for_each(|(ordinal, _)| drop(self.claims.remove(ordinal)));
-        self.pods.retain(|ordinal, pod| !is_gone(pod) || self.ailments.silent.contains(ordinal));
-        let pods = &self.pods;
-        self.claims.retain(|ordinal, claim| !claim.terminating || pods.contains_key(ordinal));
+        let stays =
+            |ordinal| self.ailments.silent.contains(&ordinal) || self.obstacles.held_pods.contains(&ordinal);
+        self.pods.retain(|ordinal, pod| !is_gone(pod) || stays(*ordinal));
+        let stays =
+            |ordinal| self.pods.contains_key(&ordinal) || self.obstacles.held_claims.contains(&ordinal);
+        self.claims.retain(|ordinal, claim| !claim.terminating || stays(*ordinal));
         self.claims.values_mut().filter(|claim| claim.grows <= now).for_each(Claim::grow);
         self.project();
         self.refusing = self.refusing();
@@ -174,6 +177,9 @@ impl State {
                 self.stateful_set().and_then(|set| set.body.pointer("/spec/volumeClaimTemplates/0"));
             let prunable = template.is_some_and(|template| !missing_protection(template).is_empty());
             self.claims.insert(ordinal, Claim { prunable, ..Claim::new(claim, self.template_size(), now) });
+        }
+        if self.obstacles.refuses_pods {
+            return;
         }
         let pod = Pod {
             uid,

@@ -17,7 +17,7 @@ use etcdctl_stack::{
     observed::{Journal, Neighbours, Password, SecretFacts},
     plan::Plan,
     quantity::Quantity,
-    report::Report,
+    report::{Event, Report},
 };
 use futures::FutureExt;
 use jiff::{SignedDuration, Timestamp};
@@ -166,6 +166,9 @@ pub struct Leader {
     pub matched: BTreeMap<Id, u64>,
 }
 
+/// Something that a test does to the world.
+pub type Happening = fn(&mut State);
+
 /// Everything, as it is now.
 #[derive(Clone)]
 pub struct State {
@@ -197,6 +200,9 @@ pub struct State {
     pub format: crate::versions::Format,
     pub folders: crate::folders::Folders,
     pub ailments: crate::ailments::Ailments,
+    pub obstacles: crate::obstacles::Obstacles,
+    /// What happens as the step with this number begins.
+    pub before_step: Option<(usize, Happening)>,
     pub journal: Option<Journal>,
     /// Whether a run has deleted the journal and is continuing.
     pub over: bool,
@@ -259,6 +265,8 @@ impl Simulator {
             format: Default::default(),
             folders: Default::default(),
             ailments: Default::default(),
+            obstacles: Default::default(),
+            before_step: None,
             journal: None,
             over: false,
             neighbours: Neighbours::default(),
@@ -298,10 +306,14 @@ impl Simulator {
         };
         self.state.borrow_mut().over = false;
         let stop = Stop::default();
-        let mut quiet = |_| {};
+        let mut listen = |event| {
+            let mut state = self.state.borrow_mut();
+            let begins = |(step, _): &mut (usize, _)| matches!(event, Event::StepStart { number, .. } if number == *step);
+            state.before_step.take_if(begins).into_iter().for_each(|(_, happen)| happen(&mut state));
+        };
         // Nothing here really waits, so a future that is not done when first
         // polled has crashed.
-        let run = execute(plan, &self.desired.names, self, &options, &stop, &mut quiet).now_or_never();
+        let run = execute(plan, &self.desired.names, self, &options, &stop, &mut listen).now_or_never();
         run.map_or(Ended::Crashed, Ended::Report)
     }
 

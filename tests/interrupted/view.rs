@@ -12,11 +12,15 @@ use etcdctl_stack::{
         Pod, Proposal, Revision, Snapshots, StopHook, StorageClass, Target, Traits, Trouble,
     },
     plan::{Intent, Plan, adoptions, plan, questions},
+    value::vitals::Vitals,
 };
 
 use serde_json::Value;
 
-use crate::simulator::{Log, Phase, Simulator, State};
+use crate::{
+    obstacles::finalizers,
+    simulator::{Log, Phase, Simulator, State},
+};
 
 impl Simulator {
     /// The plan for the current world.
@@ -54,6 +58,7 @@ impl Simulator {
                 };
                 (key, answer)
             })
+            .chain(state.pods.keys().map(|ordinal| (state.names.pod(*ordinal), state.admission())))
             .collect();
         let (members, handshakes) = (state.members_read(), state.handshakes());
         Observed { live, proposals, members, handshakes }
@@ -201,15 +206,16 @@ impl State {
             let via = asked().find(|ordinal| self.pods[ordinal].served)?;
             Some((*via, self.data(*via)?.log.clone()))
         };
+        let vitals = |ordinal| Vitals { unreached: self.unreached(ordinal), ..self.vitals(ordinal) };
         let linearizable = confirmed.is_some();
         match confirmed.or_else(told) {
             Some((via, log)) => Members::Read(EtcdReading {
                 membership: self.membership(&log, via),
                 linearizable,
                 statuses,
+                vitals: asked().map(|ordinal| (self.names.member(*ordinal), Ok(vitals(*ordinal)))).collect(),
                 alarms: if linearizable { self.alarms.clone() } else { Vec::new() },
                 due: 0,
-                vitals: BTreeMap::new(),
                 auth: if linearizable { Lookup::Found(self.auth()) } else { Lookup::Absent },
             }),
             None => Members::Failed("nobody answers".into()),
@@ -240,7 +246,9 @@ impl State {
         let reached = |other: usize| {
             role == Role::Learner
                 || ordinal == other
-                || !(self.cut.contains(&ordinal) || self.cut.contains(&other))
+                || !(self.cut.contains(&ordinal)
+                    || self.cut.contains(&other)
+                    || self.obstacles.is_severed(ordinal, other))
         };
         let leader = self.leader.as_ref().filter(|leader| reached(leader.ordinal)).map(|leader| leader.id);
         let minor = |minor: u16| format!("3.{minor}.0");
@@ -299,7 +307,7 @@ impl State {
             mounts_no_claim: false,
             killed_for_memory: None,
             evicted: None,
-            finalizers: Vec::new(),
+            finalizers: finalizers(&self.obstacles.held_pods, ordinal),
             stop_hook: pod.armed.then(|| StopHook {
                 container: "etcd".to_owned(),
                 command: "etcdctl member remove".to_owned(),
@@ -364,7 +372,7 @@ impl State {
             growing: None,
             prunable: claim.prunable,
             is_exclusive: false,
-            finalizers: Vec::new(),
+            finalizers: finalizers(&self.obstacles.held_claims, ordinal),
             volume: None,
         })
     }

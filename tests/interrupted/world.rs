@@ -11,11 +11,13 @@ use etcdctl_stack::{
     member::{Alarm, DataHash, Id, Membership, Status},
     object::{Kind, Object, ObjectKey},
     observed::{
-        self, Conflict, Event, Journal, Lookup, Neighbours, Node, Pod, SecretFacts, journal::Snapshot,
+        self, Conflict, Event, Journal, Lookup, Neighbours, Node, Pod, Proposal, SecretFacts,
+        journal::Snapshot,
     },
     plan::SnapshotFile,
     quantity::Quantity,
     snapshot::Confirmed,
+    value::vitals::Vitals,
 };
 use jiff::{SignedDuration, Timestamp};
 use serde_json::json;
@@ -115,6 +117,22 @@ impl World for Simulator {
         let held = state.held.contains(&ordinal) && state.pods.contains_key(&ordinal);
         let (reason, message) = ("FailedScheduling".to_owned(), "no node is available".to_owned());
         held.then_some(Event { claim: None, reason, message }).into_iter().collect()
+    }
+
+    async fn secret(&self, key: &ObjectKey) -> Lookup<SecretFacts> {
+        self.read().secrets.get(key).cloned().map_or(Lookup::Absent, Lookup::Found)
+    }
+
+    async fn successor(&self, _ordinal: usize) -> Proposal {
+        self.read().admission()
+    }
+
+    async fn vitals(&self, ordinal: usize) -> Result<Vitals, Failure> {
+        Ok(self.read().vitals(ordinal))
+    }
+
+    async fn unreached(&self, ordinal: usize) -> BTreeMap<Id, String> {
+        self.read().unreached(ordinal)
     }
 
     async fn create(&self, object: &Object) -> Result<(), Failure> {

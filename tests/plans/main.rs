@@ -51,6 +51,7 @@ mod rotation;
 mod saved;
 mod sources;
 mod staging;
+mod stopping;
 mod told;
 mod tolerated;
 mod upgrading;

@@ -1,0 +1,87 @@
+//! What lets a member stop but not come back, or keeps the others from carrying on without it: a cut
+//! between two members, a webhook that is down, finalizers, a Secret that is gone.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use etcdctl_stack::{member::Id, observed::Proposal, value::vitals::Vitals};
+
+use crate::simulator::State;
+
+pub const FINALIZER: &str = "example.com/hold";
+
+#[derive(Clone, Debug, Default)]
+pub struct Obstacles {
+    /// Pairs of members that cannot reach each other, the lower ordinal first.
+    pub severed: BTreeSet<(usize, usize)>,
+    /// Whether the later member of each pair still counts the earlier one as connected, as etcd does.
+    pub overcounts: bool,
+    /// Whether logs may be read.
+    pub shows_logs: bool,
+    /// Whether the API server refuses every pod.
+    pub refuses_pods: bool,
+    /// The members whose pods, and whose claims, have a finalizer.
+    pub held_pods: BTreeSet<usize>,
+    pub held_claims: BTreeSet<usize>,
+    /// Whether no client writes.
+    pub is_idle: bool,
+    /// In an idle cluster, the entry at which each process got its copy. It only serves after the next one.
+    pub stalled: BTreeMap<usize, u64>,
+}
+
+impl Obstacles {
+    pub fn is_severed(&self, one: usize, other: usize) -> bool {
+        self.severed.contains(&(one.min(other), one.max(other)))
+    }
+}
+
+/// The finalizers of a member's pod or claim.
+pub fn finalizers(held: &BTreeSet<usize>, ordinal: usize) -> Vec<String> {
+    held.contains(&ordinal).then(|| FINALIZER.to_owned()).into_iter().collect()
+}
+
+impl State {
+    /// The other members that run, with their IDs.
+    fn peers(&self, ordinal: usize) -> impl Iterator<Item = (usize, Id)> {
+        let running = (0..self.urls.len()).filter(move |other| *other != ordinal && self.runs(*other));
+        running.filter_map(|other| Some((other, self.data(other)?.id)))
+    }
+
+    /// What a member's metrics say.
+    pub fn vitals(&self, ordinal: usize) -> Vitals {
+        let counts =
+            |other: usize| self.connected(ordinal, other) || self.obstacles.overcounts && other < ordinal;
+        let connected = self.peers(ordinal).filter(|(other, _)| counts(*other)).map(|(_, id)| id);
+        Vitals { connected: Some(connected.collect()), ..Vitals::default() }
+    }
+
+    /// Whom its log calls unreachable.
+    pub fn unreached(&self, ordinal: usize) -> BTreeMap<Id, String> {
+        let lost = self
+            .peers(ordinal)
+            .filter(|(other, _)| self.obstacles.shows_logs && !self.connected(ordinal, *other));
+        lost.map(|(_, id)| (id, "i/o timeout".to_owned())).collect()
+    }
+
+    /// The answer to a dry-run of a pod that exists.
+    pub fn admission(&self) -> Proposal {
+        match self.obstacles.refuses_pods {
+            true => Proposal::Failed("failed calling webhook \"policy.example.com\"".to_owned()),
+            false => Proposal::Exists,
+        }
+    }
+
+    /// Notes which processes wait for another entry before they serve.
+    pub fn stall(&mut self, index: u64) {
+        let is_starting = |ordinal: &usize| self.runs(*ordinal) && !self.pods[ordinal].served;
+        let starting: Vec<usize> =
+            (0..self.urls.len()).filter(|_| self.obstacles.is_idle).filter(is_starting).collect();
+        self.obstacles.stalled.retain(|ordinal, _| starting.contains(ordinal));
+        for ordinal in starting {
+            self.obstacles.stalled.entry(ordinal).or_insert(index);
+        }
+    }
+
+    pub fn is_stalled(&self, ordinal: usize, index: u64) -> bool {
+        self.obstacles.stalled.get(&ordinal) == Some(&index)
+    }
+}
