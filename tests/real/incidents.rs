@@ -3,5 +3,7 @@
 
 mod damage;
 mod deletions;
+mod idle;
+mod obstacles;
 mod on_call;
 mod two_faults;

@@ -1,0 +1,195 @@
+//! What would keep a member from coming back, or the others from carrying on without it. Clients write
+//! throughout, and nothing stops.
+
+use std::{fs, process::Command};
+
+use serde_json::json;
+
+use super::on_call::OnCall;
+use crate::{
+    changing::{members, steady},
+    kubernetes::{Place, fault, kubectl, may_break, run, says, wait_until},
+};
+
+const HOLD: &str = r#"{"metadata":{"finalizers":["example.com/hold"]}}"#;
+const LET_GO: &str = r#"{"metadata":{"$deleteFromPrimitiveList/finalizers":["example.com/hold"]}}"#;
+
+/// Runs kubectl when it is dropped, so that a test that fails leaves nothing behind.
+struct Afterwards(Vec<String>);
+
+impl Afterwards {
+    fn kubectl(arguments: &[&str]) -> Self {
+        Afterwards(arguments.iter().map(|word| (*word).to_owned()).collect())
+    }
+}
+
+impl Drop for Afterwards {
+    fn drop(&mut self) {
+        run(Command::new("kubectl").args(&self.0));
+    }
+}
+
+fn hold(place: &Place, object: &str) -> Afterwards {
+    place.kubectl(&["patch", object, "-p", HOLD]).expect(0);
+    Afterwards::kubectl(&["-n", &place.namespace, "patch", object, "-p", LET_GO])
+}
+
+/// A webhook for the pods of this namespace whose Service does not exist.
+fn webhook_that_is_down(place: &Place) -> Afterwards {
+    let name = &place.namespace;
+    let webhook = json!({
+        "apiVersion": "admissionregistration.k8s.io/v1", "kind": "ValidatingWebhookConfiguration",
+        "metadata": { "name": name },
+        "webhooks": [{
+            "name": "policy.example.com", "failurePolicy": "Fail", "sideEffects": "None", "admissionReviewVersions": ["v1"],
+            "clientConfig": { "service": { "namespace": name, "name": "policy" } },
+            "namespaceSelector": { "matchLabels": { "kubernetes.io/metadata.name": name } },
+            "rules": [{ "operations": ["CREATE"], "apiGroups": [""], "apiVersions": ["v1"], "resources": ["pods"] }],
+        }],
+    });
+    let file = place.file.with_file_name("webhook.json");
+    fs::write(&file, webhook.to_string()).expect("a writable folder");
+    kubectl(&["create", "-f", &file.to_string_lossy()]).expect(0);
+    let afterwards = Afterwards::kubectl(&["delete", "validatingwebhookconfiguration", name]);
+    let probe = ["run", "probe", "--image=none", "--dry-run=server"];
+    wait_until("the webhook is in force", 30, || place.kubectl(&probe).code != 0);
+    afterwards
+}
+
+#[track_caller]
+fn is_refused(place: &Place, flags: &[&str], words: &[&str]) {
+    let refused = place.tool("apply", &[&["--auto-approve"], flags].concat()).expect(3);
+    println!("{}{}", refused.stdout, refused.stderr);
+    says(&refused, words);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn no_member_stops_under_a_webhook_that_is_down_a_finalizer_or_a_cut() {
+    if !may_break("a cut between two pods") {
+        return;
+    }
+    let place = Place::new("stays", &steady(3));
+    let person = OnCall::of(&place);
+    let (pods, leader) = (place.pods(), place.leader());
+    let replace = ["--replace", &leader, "--allow-data-loss", "all"];
+    says(&place.tool("plan", &replace).expect(0), &["links between members ok", "Pod dry-run ok"]);
+
+    let webhook = webhook_that_is_down(&place);
+    is_refused(&place, &["--restart"], &["plan::pod_refused", "policy.example.com"]);
+    is_refused(&place, &replace, &["plan::pod_refused"]);
+    drop(webhook);
+
+    let held = [hold(&place, "pod/stays-1"), hold(&place, &format!("pvc/data-{leader}"))];
+    is_refused(&place, &["--restart"], &["pod `stays-1` is held by the finalizer `example.com/hold`"]);
+    is_refused(&place, &replace, &["plan::finalizer", &format!("patch pvc data-{leader}")]);
+    drop(held);
+
+    let followers: Vec<String> = (0..3).map(|one| place.member(one)).filter(|one| *one != leader).collect();
+    fault(&["sever", &place.namespace, &followers[0], &followers[1]]);
+    let cut = format!("{} and {} cannot reach each other", followers[0], followers[1]);
+    person.sees(&[&cut, "can lose 0", "Next: reconnect"]);
+    is_refused(&place, &replace, &["plan::members_cut", &cut]);
+    fault(&["mend", &place.namespace, &followers[0], &followers[1]]);
+    person.sees(&["· healthy", "can lose 1"]);
+
+    assert_eq!((place.pods(), place.leader()), (pods, leader));
+    assert_eq!(person.ends("a webhook, finalizers and a cut", 3), 0);
+}
+
+/// No metric shows the cut yet, so only the transfer of leadership can.
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_leader_stays_if_its_followers_were_cut_off_from_each_other_a_moment_ago() {
+    if !may_break("a cut between two pods") {
+        return;
+    }
+    let place = Place::new("fresh", &steady(3));
+    let mut person = OnCall::of(&place);
+    let (pods, leader) = (place.pods(), place.leader());
+    let followers: Vec<String> = (0..3).map(|one| place.member(one)).filter(|one| *one != leader).collect();
+    fault(&["sever", &place.namespace, &followers[0], &followers[1]]);
+    let stopped = place.tool("apply", &["--auto-approve", "--replace", &leader, "--allow-data-loss", "all"]);
+    println!("{}{}", stopped.stdout, stopped.stderr);
+    says(&stopped, &[&format!("the other members may not carry on without {leader}")]);
+    assert_eq!((place.pods(), place.leader()), (pods, leader));
+    fault(&["mend", &place.namespace, &followers[0], &followers[1]]);
+    person.follows(&["Next: etcdctl-stack apply", "--allow-data-loss"]);
+    assert_eq!(person.ends("a cut just before a replacement", 3), 0);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_status_names_what_keeps_a_deleted_pod_from_coming_back() {
+    let place = Place::new("held", &steady(3));
+    let mut person = OnCall::of(&place);
+    let (webhook, _held) = (webhook_that_is_down(&place), hold(&place, "pod/held-1"));
+    place.kubectl(&["delete", "pod", "held-1", "--wait=false"]).expect(0);
+    person.follows(&["is held by the finalizer `example.com/hold`", "Next: kubectl"]);
+    person.sees(&["held-1 is down: the StatefulSet could not create its pod", "policy.example.com"]);
+    says(&place.tool("plan", &[]), &["could not create its pod"]);
+    drop(webhook);
+    person.sees(&["· healthy"]);
+    assert_eq!(person.ends("a finalizer and a webhook", 3), 0);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_claims_that_outlive_their_namespace_are_said_to_have_the_data() {
+    let place = Place::new("last", &members(1));
+    let mut person = OnCall::of(&place);
+    let volume = place.get("pvc", "data-last-0")["spec"]["volumeName"].as_str().expect("a volume").to_owned();
+    let policy =
+        || kubectl(&["get", "pv", &volume, "-o", "jsonpath={.spec.persistentVolumeReclaimPolicy}"]).stdout;
+    let as_before = json!({ "spec": { "persistentVolumeReclaimPolicy": policy() } }).to_string();
+    let _held =
+        (Afterwards::kubectl(&["patch", "pv", &volume, "-p", &as_before]), hold(&place, "pvc/data-last-0"));
+    kubectl(&["patch", "pv", &volume, "-p", r#"{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}"#])
+        .expect(0);
+    person.load.stop();
+    kubectl(&["delete", "namespace", &place.namespace, "--wait=false"]).expect(0);
+    person.follows(&["Next: kubectl patch pv", "still have the data"]);
+    says(&place.tool("plan", &[]), &["still have the data"]);
+    assert_eq!(policy(), "Retain");
+}
+
+/// Two authorities, and a function that stores a certificate from one of them in a Secret.
+const ISSUE: &str = r#"
+set -e
+cd "$FOLDER"
+request() { openssl req -newkey rsa:2048 -nodes -keyout "$1.key" -subj "/CN=$1" "${@:2}" 2> /dev/null; }
+for name in a b; do [ -e $name.crt ] || request $name -x509 -days 30 -out $name.crt; done
+names=DNS:localhost,IP:127.0.0.1
+for ordinal in 0 1 2; do names=$names,DNS:fit-$ordinal.fit-peer.$NAMESPACE.svc; done
+printf 'extendedKeyUsage=serverAuth,clientAuth\nsubjectAltName=%s\n' "$names" > leaf.ext
+for name in "${@:1}"; do
+    request "$name" -out leaf.csr
+    openssl x509 -req -in leaf.csr -CA "$0.crt" -CAkey "$0.key" -days 30 -extfile leaf.ext -out tls.crt 2> /dev/null
+    kubectl -n "$NAMESPACE" create secret generic "$name" --dry-run=client -o yaml \
+        --from-file=tls.crt --from-file=tls.key="$name.key" --from-file=ca.crt="$0.crt" | kubectl apply -f - > /dev/null
+done
+"#;
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_new_authority_for_this_tool_alone_restarts_nobody() {
+    let existing = "[tls.existing]\nclient_secret = \"server\"\npeer_secret = \"peer\"\noperator_secret = \"operator\"\n";
+    let place = Place::new("fit", &format!("{}{existing}", members(3)));
+    kubectl(&["create", "namespace", &place.namespace]).expect(0);
+    let issue = |arguments: &[&str]| {
+        let mut script = Command::new("bash");
+        script.args(["-c", ISSUE]).args(arguments).env("NAMESPACE", &place.namespace);
+        run(script.env("FOLDER", place.file.with_file_name(""))).expect(0);
+    };
+    issue(&["a", "server", "peer", "operator"]);
+    let person = OnCall::of(&place);
+    let pods = place.pods();
+    issue(&["b", "operator"]);
+    person.sees(&["unknown: could not be checked", "/server` signed the certificate in", "/operator`"]);
+    let refused = place.tool("apply", &["--auto-approve", "--allow-downtime"]);
+    println!("{}{}", refused.stdout, refused.stderr);
+    says(&refused, &["plan::existing_certificate", "A restart does not help"]);
+    issue(&["a", "operator"]);
+    assert_eq!(place.pods(), pods);
+    assert_eq!(person.ends("a certificate from another authority", 3), 0);
+}
