@@ -49,6 +49,8 @@ rules:
   - { apiGroups: [apps], resources: [controllerrevisions], verbs: [list] }
   # Optional: shows what the scheduler and the kubelet report if a member does not start.
   - { apiGroups: [""], resources: [events], verbs: [list] }
+  # Optional: confirms that two members cannot reach each other, and says why.
+  - { apiGroups: [""], resources: [pods/log], verbs: [get] }
   # Optional: tells you in advance if the members would exceed a quota.
   - { apiGroups: [""], resources: [resourcequotas], verbs: [list] }
 ---
