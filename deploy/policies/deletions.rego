@@ -22,3 +22,8 @@ deny contains msg if {
 	some claim in input.summary.needs.data_loss
 	msg := sprintf("the data of claim %s is deleted", [claim])
 }
+
+deny contains msg if {
+	some claim in input.summary.needs.at_risk
+	msg := sprintf("an autoscaler may delete the data of claim %s", [claim])
+}

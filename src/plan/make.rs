@@ -19,6 +19,7 @@ use crate::{
 };
 
 mod changing;
+mod emptied_nodes;
 mod repairing;
 mod request;
 mod restoring;
@@ -31,6 +32,7 @@ use request::Request;
 /// answer for each of [`questions`](super::questions()).
 pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, now: Timestamp) -> Plan {
     let mut plan = plan_for_intent(desired, &addresses::corrected(desired, observed), intent, now);
+    emptied_nodes::add_risk(&mut plan, desired, &observed.live, intent);
     // A reviewer would have to notice that a step is missing.
     if intent.skip_snapshot && !plan.needs().data_loss.is_empty() {
         plan.warnings

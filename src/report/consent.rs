@@ -60,6 +60,7 @@ impl Allowances {
     pub fn missing(&self, plan: &Plan) -> Consent {
         let mut missing = needed(plan);
         missing.data_loss.retain(|claim| !self.data_loss.allows(claim));
+        missing.at_risk.retain(|claim| !self.data_loss.allows(claim));
         missing.delete.retain(|object| !self.delete.allows(object));
         if self.downtime {
             missing.downtime.clear();
@@ -70,7 +71,8 @@ impl Allowances {
 
     /// Claims and other objects that were named, but that the plan does not delete.
     pub fn beside_the_plan(&self, plan: &Plan) -> (Vec<String>, Vec<Named>) {
-        let needs = plan.needs();
+        let mut needs = plan.needs();
+        needs.data_loss.extend(plan.on_emptied_nodes());
         (self.data_loss.not_among(&needs.data_loss), self.delete.not_among(&needs.delete))
     }
 }

@@ -78,6 +78,13 @@ pub enum Cost {
         /// The object.
         object: Named,
     },
+    /// This claim is kept, but its volume is lost if an autoscaler removes the node that the step empties.
+    EmptiedNode {
+        /// The claim's name.
+        claim: String,
+        /// Whether a snapshot is in a bucket by then. If not, the risk needs an allowance.
+        in_bucket: bool,
+    },
 }
 
 /// Voters after a step.

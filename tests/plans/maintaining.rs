@@ -11,6 +11,8 @@ use etcdctl_stack::{
 
 use crate::worlds::{NOW, World, codes, reasons, stack, titles};
 
+mod emptied_nodes;
+
 #[test]
 fn members_are_defragmented_one_by_one_the_leader_last() {
     let mut world = World::founded();

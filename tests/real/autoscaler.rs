@@ -86,3 +86,29 @@ fn soak_members_are_replaced_and_move_to_a_pool_whose_nodes_come_later() {
     pools.grow_during(&place, &[], "new", 3);
     assert_eq!(place.etcdctl(&["get", "order", "--print-value-only"]).expect(0).stdout.trim(), "first");
 }
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn hibernating_on_local_volumes_needs_an_allowance() {
+    if !may_break("local volumes") {
+        return;
+    }
+    let file = |more: &str| format!("[placement]\nautoscaler = true\n[cluster]\nmembers = 1\n{more}");
+    let place = Place::new("emptied", &file(""));
+    place.apply(&[]);
+    let allow = ["--allow-data-loss", "data-emptied-0"];
+    says(&place.tool("destroy", &["--auto-approve"]).expect(3), &["kubectl annotate", &allow.join(" ")]);
+    // The bucket is never reached: the snapshot is to go to a folder, or no pod gets its image.
+    let bucket = "[backup]\nbucket = \"s3://backups\"\nendpoint = \"http://127.0.0.1:9\"\nsecret = \"bucket\"\n\
+                  image = \"example.test/missing:1\"\n[image]\npull_policy = \"Never\"\n";
+    crate::s3::store_keys(&place, crate::s3::SECRET);
+    place.write(&file(&format!("hibernate = true\n{bucket}")));
+    let apply = |more: &[&str]| {
+        crate::s3::with_keys(&place, "apply", &[&["--auto-approve", "--allow-downtime"], more].concat())
+    };
+    says(&apply(&[]), &["no pod can save the snapshot in the bucket"]);
+    assert!(place.is_ready("emptied-0"));
+    says(&apply(&["--snapshot-dir", "kept"]).expect(3), &["kubectl annotate", &allow.join(" ")]);
+    apply(&["--snapshot-dir", "kept", allow[0], allow[1]]).expect(0);
+    place.kubectl(&["get", "pod", "emptied-0"]).expect(1);
+}

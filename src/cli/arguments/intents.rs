@@ -132,7 +132,7 @@ pub struct Allowed {
 #[derive(Clone, Debug, Default, Args)]
 #[command(next_help_heading = "Allowances")]
 pub struct Deletion {
-    /// Allow the data of these claims to be deleted: the names from the plan, or `all`
+    /// Allow the data of these claims to be deleted or put at risk: the names from the plan, or `all`
     #[arg(long, value_name = "CLAIM,...|all", value_delimiter = ',')]
     pub allow_data_loss: Vec<String>,
     /// Allow these objects to be deleted, although they cannot be recreated as they are

@@ -46,6 +46,9 @@ pub fn announce(plan: &mut Plan, stack: &Stack, given: Option<&Path>) {
     if !plan.steps.iter().any(Step::saves_snapshot) {
         return;
     }
+    if is_named(given) {
+        plan.saves_to_folder();
+    }
     let in_folder = folder(given).map(|folder| {
         let fate = why_not_kept(&folder, &env::temp_dir(), crate::cli::automated() && !is_named(given));
         (folder.display().to_string(), fate)
@@ -53,6 +56,7 @@ pub fn announce(plan: &mut Plan, stack: &Stack, given: Option<&Path>) {
     let to = match (stack.bucket_for_pods().filter(|_| !is_named(given)), in_folder) {
         (None, None) => return,
         (Some(bucket), None) => format!("`{bucket}` by a pod"),
+        (Some(bucket), _) if plan.relies_on_bucket() => format!("`{bucket}` by a pod"),
         (Some(bucket), Some((folder, fate))) => {
             let fate =
                 fate.map_or(" on the machine that applies this plan".to_owned(), |fate| format!(", {fate}"));

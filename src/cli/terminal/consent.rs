@@ -7,7 +7,7 @@ use crate::{
     cli::exit::Exit,
     clients::input,
     desired::{Names, ORDINALS},
-    plan::{Needs, Plan},
+    plan::{Consent, Needs, Plan},
     report::{Allowances, Unfinished, Which, needed},
     value::{limit, object::Named},
     world::observed::journal::Ending,
@@ -47,7 +47,9 @@ fn explain_unneeded(
     let objects = if unfinished.is_some() { Vec::new() } else { objects };
     if !claims.is_empty() {
         let what = format!("--allow-data-loss names {}, which the plan does not delete", claims.join(", "));
-        let help = match needed(plan).data_loss.as_slice() {
+        let Consent { data_loss, at_risk, .. } = needed(plan);
+        let help = match data_loss.as_slice() {
+            [] if !at_risk.is_empty() => format!("the plan risks the data of {}", at_risk.join(", ")),
             [] => "leave it out: the plan deletes no data".to_owned(),
             claims => format!("the plan deletes the data of {}", claims.join(", ")),
         };
@@ -96,16 +98,29 @@ pub fn asked(allowances: &Allowances, plan: &Plan, output: &Output) -> Result<()
         (ending(end, &goes, &plan.stack), plan.stack.as_str())
     } else if goes.is_empty() && missing.rollback {
         (rolling_back(plan), plan.stack.as_str())
+    } else if goes.is_empty() && !missing.at_risk.is_empty() {
+        let question = format!("{} Type the stack's name, `{}`, to confirm:", restarting(plan), plan.stack);
+        (question.trim_start().to_owned(), plan.stack.as_str())
     } else if goes.is_empty() {
         (format!("Apply this plan?{} Only `yes` will be accepted:", restarting(plan)), "yes")
     } else {
         (deleting(&goes, plan), plan.stack.as_str())
     };
-    if says(&question, yes, output) {
+    if says(&format!("{}{question}", risking(&missing.at_risk)), yes, output) {
         return Ok(());
     }
     output.say("Nothing was changed.");
     Err(Exit::Error)
+}
+
+/// What an autoscaler can do to these claims, as a sentence before a question; empty if there are none.
+fn risking(claims: &[String]) -> String {
+    match claims {
+        [] => String::new(),
+        claims => {
+            format!("The autoscaler may delete the data of {} with the empty nodes. ", claims.join(", "))
+        }
+    }
 }
 
 /// The question for a plan after which clients see older data.
@@ -152,9 +167,11 @@ pub fn question_for_several(plans: &[&Plan]) -> String {
     let down: Vec<&str> = down.map(|(plan, _)| plan.stack.as_str()).collect();
     let older = plans.iter().zip(&needs).filter(|(_, needs)| needs.rollback);
     let older: Vec<&str> = older.map(|(plan, _)| plan.stack.as_str()).collect();
+    let at_risk: Vec<String> = needs.iter().flat_map(|needs| needs.at_risk.clone()).collect();
     let costs = [
         ("They permanently delete the data of", data.join(", ")),
         ("They permanently delete", listed(&objects)),
+        ("The autoscaler may delete the data of", at_risk.join(", ")),
         ("They restart", restarted.join(", ")),
         ("Clients of these stacks may see older data:", older.join(", ")),
         ("These stacks will be unavailable:", down.join(", ")),

@@ -100,7 +100,11 @@ pub fn in_total(plan: &Plan) -> String {
         }
         all => format!("Restarts {all} members, one by one{}.", while_down("each restarts")),
     };
+    let at_risk = plan.on_emptied_nodes().len();
+    let risk = format!("The autoscaler may delete the data of {}.", count(at_risk, "member"));
     let data = match plan.needs().data_loss.len() {
+        0 if at_risk > 0 && plan.needs().rollback => format!("Clients may see older data. {risk}"),
+        0 if at_risk > 0 => risk,
         0 if plan.needs().rollback => "Clients may see older data; no data is deleted.".to_owned(),
         0 if plan.steps.iter().any(|step| step.actions.contains(&Action::Compact)) => {
             "Deletes the old values of keys.".to_owned()

@@ -39,6 +39,7 @@ impl Danger {
             {
                 Danger::Loss
             }
+            _ if !plan.needs().at_risk.is_empty() => Danger::Loss,
             _ if plan.intended.end == Some(Ending::Destroy) && !plan.is_empty() => Danger::Loss,
             _ if costs(|cost| matches!(cost, Cost::Downtime { .. })) => Danger::Downtime,
             _ if costs(|cost| matches!(cost, Cost::Restart { .. })) => Danger::Restart,

@@ -200,6 +200,10 @@ pub(super) fn diagnostics(plan: &Plan, missing: &Consent) -> Vec<Diagnostic> {
         let what = format!("the plan deletes the data of claim `{claim}`");
         Diagnostic::error("plan::needs_data_loss", what, Some(help))
     });
+    let at_risk = missing.at_risk.iter().map(|claim| {
+        let what = format!("the autoscaler may delete the data of claim `{claim}` with its empty node");
+        Diagnostic::error("plan::needs_data_loss", what, Some(format!("--allow-data-loss {claim} allows it")))
+    });
     let downtime = missing.downtime.iter().map(|member| {
         let when = plan.pause().map_or_else(|| format!("while `{member}` restarts"), str::to_owned);
         let what = format!("the cluster will be unavailable {when}");
@@ -217,5 +221,12 @@ pub(super) fn diagnostics(plan: &Plan, missing: &Consent) -> Vec<Diagnostic> {
             Some(help),
         )
     });
-    unread.chain(blocked).chain(data_loss).chain(objects).chain(downtime).chain(rollback).collect()
+    unread
+        .chain(blocked)
+        .chain(data_loss)
+        .chain(at_risk)
+        .chain(objects)
+        .chain(downtime)
+        .chain(rollback)
+        .collect()
 }

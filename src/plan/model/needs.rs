@@ -24,6 +24,10 @@ pub struct Needs {
     /// Whether clients go back to older data.
     #[serde(default)]
     pub rollback: bool,
+    /// Claims whose data is lost if an autoscaler removes their nodes. They need the same allowance as
+    /// those in `data_loss`.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub at_risk: BTreeSet<String>,
 }
 
 /// The same as [`Needs`], but in the order of the steps, as people are shown it.
@@ -37,6 +41,8 @@ pub struct Consent {
     pub downtime: Vec<String>,
     /// Whether clients go back to older data.
     pub rollback: bool,
+    /// Claims whose data is lost if an autoscaler removes their nodes.
+    pub at_risk: Vec<String>,
 }
 
 /// What must be allowed by name before a plan is applied, in the order of the steps.
@@ -48,7 +54,8 @@ pub fn needed(plan: &Plan) -> Consent {
             Cost::Deletion { object } => once(&mut needed.delete, object),
             Cost::Downtime { member } => once(&mut needed.downtime, member),
             Cost::Rollback => needed.rollback = true,
-            Cost::Restart { .. } => {}
+            Cost::EmptiedNode { claim, in_bucket: false } => once(&mut needed.at_risk, claim),
+            Cost::Restart { .. } | Cost::EmptiedNode { in_bucket: true, .. } => {}
         }
     }
     needed
@@ -63,13 +70,18 @@ fn once<T: PartialEq + Clone>(list: &mut Vec<T>, one: &T) {
 impl Consent {
     /// Whether it is empty.
     pub fn is_empty(&self) -> bool {
-        self.data_loss.is_empty() && self.delete.is_empty() && self.downtime.is_empty() && !self.rollback
+        *self == Consent::default()
+    }
+
+    /// The claims that `--allow-data-loss` has to name.
+    pub(crate) fn claims(&self) -> Vec<String> {
+        self.data_loss.iter().chain(&self.at_risk).cloned().collect()
     }
 
     /// The flags that allow exactly this.
     pub fn flags(&self) -> Vec<String> {
-        let claims =
-            (!self.data_loss.is_empty()).then(|| format!("--allow-data-loss {}", self.data_loss.join(",")));
+        let claims = self.claims();
+        let claims = (!claims.is_empty()).then(|| format!("--allow-data-loss {}", claims.join(",")));
         let objects: Vec<String> = self.delete.iter().map(ToString::to_string).collect();
         let objects = (!objects.is_empty()).then(|| format!("--allow-delete {}", objects.join(",")));
         let downtime = (!self.downtime.is_empty()).then(|| "--allow-downtime".to_owned());
@@ -129,12 +141,36 @@ impl Plan {
 
     /// What must be allowed by name before the plan is applied.
     pub fn needs(&self) -> Needs {
-        let Consent { data_loss, delete, downtime, rollback } = needed(self);
+        let Consent { data_loss, delete, downtime, rollback, at_risk } = needed(self);
         Needs {
             data_loss: data_loss.into_iter().collect(),
             delete: delete.into_iter().collect(),
             downtime: downtime.into_iter().collect(),
             rollback,
+            at_risk: at_risk.into_iter().collect(),
+        }
+    }
+
+    /// The claims whose nodes it leaves empty under an autoscaler, with or without an allowance.
+    pub(crate) fn on_emptied_nodes(&self) -> Vec<String> {
+        let claim = |cost: &Cost| match cost {
+            Cost::EmptiedNode { claim, .. } => Some(claim.clone()),
+            _ => None,
+        };
+        self.steps.iter().flat_map(|step| &step.costs).filter_map(claim).collect()
+    }
+
+    /// Whether it only needs no allowance for those because its snapshot goes to a bucket.
+    pub(crate) fn relies_on_bucket(&self) -> bool {
+        !self.on_emptied_nodes().is_empty() && self.needs().at_risk.is_empty()
+    }
+
+    /// Notes that its snapshot goes to a folder, although the stack has a bucket.
+    pub(crate) fn saves_to_folder(&mut self) {
+        for cost in self.steps.iter_mut().flat_map(|step| &mut step.costs) {
+            if let Cost::EmptiedNode { in_bucket, .. } = cost {
+                *in_bucket = false;
+            }
         }
     }
 

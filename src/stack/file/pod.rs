@@ -25,7 +25,8 @@ pub struct PlacementSection {
     pub zones: Option<Spread>,
     /// Whether an autoscaler adds a node for a pod that fits on none. Members are then replaced
     /// and restarted even if no node can run them yet, and stay down until one comes. Defaults to
-    /// `false`, which blocks such a plan.
+    /// `false`, which blocks such a plan. With `true`, a plan that stops all members also checks whether
+    /// their volumes would be deleted with their empty nodes.
     #[schemars(extend("default" = false))]
     pub autoscaler: Option<bool>,
     /// Labels that a node must have to run members.

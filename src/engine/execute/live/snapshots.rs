@@ -21,6 +21,7 @@ use crate::{
         BUCKET_SECRET, Desired, RECEIVER, Saving, is_without_clients, reserve_nothing, saver, with_disk,
     },
     engine::execute::{Failure, OnVolume, World as _},
+    plan::Plan,
     plan::SnapshotFile,
     value::{
         member::Id,
@@ -36,6 +37,8 @@ pub(super) struct Places {
     /// The stack, whose file says how pods reach the bucket.
     pub(super) desired: Option<Desired>,
     prefers_bucket: AtomicBool,
+    /// Whether the folder is no substitute if no pod can reach the bucket.
+    needs_bucket: AtomicBool,
     /// Whether this program runs in a pod that can reach the bucket, and whose folder does not last.
     uploads: bool,
     /// How long a pod that saves a snapshot may do nothing.
@@ -48,6 +51,7 @@ impl Places {
     pub(super) fn new(folder: Option<PathBuf>) -> Self {
         Places {
             prefers_bucket: folder.is_none().into(),
+            needs_bucket: false.into(),
             folder,
             uploads: false,
             desired: None,
@@ -75,6 +79,11 @@ impl LiveWorld {
     /// Saves snapshots in the bucket, although there is a folder.
     pub(crate) fn prefer_bucket(&self) {
         self.snapshots.prefers_bucket.store(true, Ordering::Relaxed);
+    }
+
+    /// Fails instead of keeping a snapshot in the folder, if this plan was allowed because of the bucket.
+    pub(crate) fn hold_to_bucket_of(&self, plan: &Plan) {
+        self.snapshots.needs_bucket.store(plan.relies_on_bucket(), Ordering::Relaxed);
     }
 
     pub(super) fn snapshot_folder(&self) -> Result<&Path, Failure> {
@@ -197,6 +206,12 @@ impl LiveWorld {
         };
         match self.while_moving(work).await? {
             Ok(done) => Ok(Some(done)),
+            Err(backup::Error::NeedsHelp(why)) if self.snapshots.needs_bucket.load(Ordering::Relaxed) => {
+                Err(Failure::Refused(format!(
+                    "no pod can save the snapshot in the bucket: {why}; `--snapshot-dir` saves it on this machine \
+                     instead, which needs `--allow-data-loss` because of the autoscaler"
+                )))
+            }
             Err(backup::Error::NeedsHelp(why)) => {
                 report(Update::Note(format!(
                     "no pod can save the snapshot in the bucket, so it stays on this machine: {why}"

@@ -100,6 +100,10 @@ pub fn costs(plan: &Plan, frame: Frame) -> String {
         let members = count(needed.data_loss.len(), "member");
         items.push(format!("**Deletes the data of {members}**: {}.", names(&needed.data_loss)));
     }
+    let at_risk = plan.on_emptied_nodes();
+    if !at_risk.is_empty() {
+        items.push(format!("**The autoscaler may delete data** with the empty nodes: {}.", names(&at_risk)));
+    }
     if !needed.delete.is_empty() {
         let objects: Vec<String> = needed.delete.iter().map(ToString::to_string).collect();
         items.push(format!("**Permanently deletes**: {}.", names(&objects)));

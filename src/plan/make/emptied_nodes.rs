@@ -1,0 +1,115 @@
+//! Stopping all members leaves their nodes empty. An autoscaler removes empty nodes without looking at
+//! volumes, and a local volume goes with its node: every copy of the data, within seconds.
+//! <https://karpenter.sh/docs/concepts/disruption/>
+
+use std::collections::BTreeSet;
+
+use crate::{
+    desired::Desired,
+    plan::{Action, Check, Cost, Intent, Outcome, Plan, Step, Wait, check::placement},
+    value::quantity::count,
+    world::observed::{Live, Lookup, Node},
+};
+
+/// What keeps the cluster autoscaler and Karpenter from removing a node.
+const KEEP: &str =
+    "cluster-autoscaler.kubernetes.io/scale-down-disabled=true karpenter.sh/do-not-disrupt=true";
+
+/// The label of the nodes that Karpenter manages.
+const OF_KARPENTER: &str = "karpenter.sh/nodepool";
+
+/// A claim that the plan keeps, and the node of its member.
+struct Kept<'a> {
+    claim: String,
+    node: &'a str,
+    /// Whether its volume is tied to that node; `None` if that is not known.
+    is_local: Option<bool>,
+}
+
+/// Adds what a plan risks by stopping all members.
+pub fn add_risk(plan: &mut Plan, desired: &Desired, live: &Live, intent: &Intent) {
+    let Some(index) = plan.steps.iter().position(stops_all) else { return };
+    let kept = kept(plan, &plan.steps[index], desired, live);
+    let with = |is_local| kept.iter().filter(|one| one.is_local == is_local).collect::<Vec<_>>();
+    let (local, unknown) = (with(Some(true)), with(None));
+    let in_bucket = is_saved_in_bucket(plan, desired, live, intent);
+    if !kept.is_empty() {
+        plan.checks.push(check(live, &unknown, kept.len()));
+    }
+    if !unknown.is_empty() {
+        plan.warnings
+            .push(format!("if the members' volumes are on the disks of their nodes, {}", risk(&unknown)));
+    }
+    if !local.is_empty() {
+        let snapshot = "A snapshot only helps if it is in a bucket, or in a folder that is kept";
+        plan.warnings
+            .push(format!("the members' volumes are tied to their nodes, so {}. {snapshot}", risk(&local)));
+    }
+    let costs = local.iter().map(|one| Cost::EmptiedNode { claim: one.claim.clone(), in_bucket });
+    plan.steps[index].costs.extend(costs);
+}
+
+fn stops_all(step: &Step) -> bool {
+    step.actions.iter().any(|action| matches!(action, Action::StopMembers { .. } | Action::EndPods { .. }))
+}
+
+/// The claims of the members that a step takes off the nodes of an autoscaler.
+fn kept<'a>(plan: &Plan, step: &Step, desired: &Desired, live: &'a Live) -> Vec<Kept<'a>> {
+    let (names, deleted) = (&desired.names, plan.needs().data_loss);
+    let one = |wait: &Wait| {
+        let Wait::Gone { ordinal } = *wait else { return None };
+        let node = live.pod(&names.member(ordinal))?.node.as_deref()?;
+        let claim = live.claim(&names.claim(ordinal).name)?.name.clone();
+        let volume = live.volumes.found().and_then(|all| placement::bound(desired, all, ordinal));
+        let is_local = volume.and_then(|volume| match volume.only_node() {
+            Some(_) => Some(true),
+            None => volume.reaches_new_nodes().then_some(false),
+        });
+        let is_gone =
+            deleted.contains(&claim) || placement::without_its_node(desired, live, ordinal).is_some();
+        (!is_gone && is_autoscaled(desired, live, node)).then_some(Kept { claim, node, is_local })
+    };
+    step.after.iter().filter(|_| !names.data_in_pods).filter_map(one).collect()
+}
+
+fn is_autoscaled(desired: &Desired, live: &Live, name: &str) -> bool {
+    let is_managed =
+        |node: &Node| node.traits.as_ref().is_some_and(|it| it.labels.contains_key(OF_KARPENTER));
+    let mut nodes = live.nodes.found().into_iter().flatten();
+    desired.stack.placement.autoscaler || nodes.any(|node| node.name == name && is_managed(node))
+}
+
+/// A copy of a database on a volume stays in the folder. An interrupted run may have saved the snapshot.
+fn is_saved_in_bucket(plan: &Plan, desired: &Desired, live: &Live, intent: &Intent) -> bool {
+    let mut actions = plan.steps.iter().flat_map(|step| &step.actions);
+    let Some(bucket) = desired.stack.bucket_for_pods() else { return false };
+    if plan.steps.iter().any(Step::saves_snapshot) {
+        return !actions.any(|action| matches!(action, Action::ReadVolumes { .. }));
+    }
+    let earlier = intent.unfinished_run(live).and_then(|run| run.snapshot.as_ref());
+    !intent.skip_snapshot
+        && live.has_snapshot
+        && earlier.is_some_and(|one| one.path.starts_with(bucket.cloud.scheme()))
+}
+
+/// Volumes are only read for a plan that has a check of this name.
+fn check(live: &Live, unknown: &[&Kept<'_>], all: usize) -> Check {
+    let (outcome, detail) = match &live.volumes {
+        _ if unknown.is_empty() => (Outcome::Pass, format!("where {} can be mounted", count(all, "volume"))),
+        Lookup::Failed(reason) => (Outcome::Unchecked, reason.clone()),
+        Lookup::Found(_) | Lookup::Absent => {
+            let claims: Vec<&str> = unknown.iter().map(|one| one.claim.as_str()).collect();
+            (Outcome::Unchecked, format!("whether other nodes can mount {}", claims.join(", ")))
+        }
+    };
+    Check { name: Check::VOLUMES.to_owned(), outcome, detail }
+}
+
+fn risk(kept: &[&Kept<'_>]) -> String {
+    let nodes: BTreeSet<&str> = kept.iter().map(|one| one.node).collect();
+    format!(
+        "the data is lost if the autoscaler removes those nodes while no member runs on them. To keep them, \
+         first run `kubectl annotate --overwrite node {} {KEEP}`",
+        Vec::from_iter(nodes).join(" ")
+    )
+}
