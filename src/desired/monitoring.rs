@@ -113,7 +113,43 @@ fn alerts(stack: &Stack, names: &Names) -> Vec<Value> {
         ),
     ];
     let absent = absent.into_iter().filter(|_| !stack.hibernate);
-    absent.chain(running).chain(guard_alerts::alerts(stack, names)).collect()
+    let room = memory_alert(stack, names, &of).into_iter().chain(volume_alert(names));
+    absent.chain(running).chain(room).chain(guard_alerts::alerts(stack, names)).collect()
+}
+
+/// The smallest heap of a while is what no garbage collection frees. Resident memory would also count the
+/// database, which the kernel can drop.
+fn memory_alert(stack: &Stack, names: &Names, of: &str) -> Option<Value> {
+    let is_of_others = stack.ownership.tolerate.iter().any(|one| one.field.ends_with("limits.memory"));
+    let most = stack.heap_limit().filter(|_| !is_of_others)? / 5 * 4;
+    Some(alert(
+        names,
+        "EtcdMemoryNearlyFull",
+        "warning",
+        "5m",
+        format!("max by (pod) (min_over_time(go_memstats_heap_alloc_bytes{{{of}}}[10m])) > {most}"),
+        "{{ $labels.pod }} needs 80% of the memory that it may use; raise `resources.limits.memory`, or all \
+         members may be killed at once",
+    ))
+}
+
+/// Only the kubelet knows what the log takes beside the database.
+fn volume_alert(names: &Names) -> Option<Value> {
+    let Names { stack, namespace, inherited, .. } = names;
+    let of =
+        format!("namespace=\"{namespace}\",persistentvolumeclaim=~\"{}-{stack}-[0-9]+\"", inherited.claim);
+    let free =
+        format!("kubelet_volume_stats_available_bytes{{{of}}} / kubelet_volume_stats_capacity_bytes{{{of}}}");
+    (!names.data_in_pods).then(|| {
+        alert(
+            names,
+            "EtcdVolumeNearlyFull",
+            "warning",
+            "2m",
+            format!("min by (persistentvolumeclaim) ({free}) < 0.15"),
+            "{{ $labels.persistentvolumeclaim }} is 85% full; once it is full, its member stops",
+        )
+    })
 }
 
 fn alert(

@@ -35,7 +35,7 @@ pub fn kinds(place: &Place) {
 /// The names of etcd's metrics in a text.
 fn metrics(text: &str) -> BTreeSet<&str> {
     let words = text.split(|c: char| !c.is_ascii_alphanumeric() && c != '_');
-    words.filter(|word| word.starts_with("etcd_")).collect()
+    words.filter(|word| word.starts_with("etcd_") || word.starts_with("go_")).collect()
 }
 
 #[test]

@@ -143,7 +143,9 @@ impl Drift {
             }
         }
         let found = change::differences(&live.body, &wanted);
-        let found = found.into_iter().filter(|one| !was_never_applied(applied, observed, one));
+        let found = found
+            .into_iter()
+            .filter(|one| !was_never_applied(applied, observed, one) && !are_earlier_alerts(live, one));
         self.fields.extend(found.map(|one| drifted(live, one)));
     }
 
@@ -210,6 +212,22 @@ fn was_never_applied(applied: &Desired, observed: &Observed, one: &Difference) -
         .all(|live| !missing_protection(&live.body).is_empty());
     is_from_before_protection && is_protection(&one.path, one.after.as_ref().map(|part| &part.value))
         || one.path == "data.data-folder" && applied.waiting.contains(&NewDefault::DataFolder)
+        || one.before.is_none() && one.path.contains(".initContainers[serve].env")
+}
+
+/// Whether the alerts differ only because another release wrote them. Their list is one field, so whoever
+/// changes any of it becomes its owner.
+fn are_earlier_alerts(live: &Object, one: &Difference) -> bool {
+    let Some(part) = one.before.as_ref().or(one.after.as_ref()) else { return false };
+    let has_list = |owner: &Owner| {
+        let mut places = owner.leaves().filter_map(|path| path.pointer(&live.body));
+        places.any(|place| {
+            (place.ends_with("/groups") || place.ends_with("/rules"))
+                && change::is_around(&place, &part.pointer)
+        })
+    };
+    live.key.kind == Kind::PrometheusRule
+        && field::owners(&live.body).iter().any(|owner| owner.is_us() && has_list(owner))
 }
 
 fn drifted(live: &Object, one: Difference) -> Drifted {
