@@ -5,11 +5,13 @@
 //! they are always the same for a kind, so that removing a key from the stack
 //! file never gives up a field by accident.
 
+use serde_json::Value;
+
 use crate::{
     stack::{Budget, ClientTls, OnScaleDown, PeerTls, Spread, Stack, parse_stored},
     value::{
         certificate::Request,
-        object::{Kind, Object, ObjectKey},
+        object::{Kind, Object, ObjectKey, items},
     },
 };
 
@@ -59,6 +61,7 @@ pub use keys::keys;
 pub use names::{Names, ORDINALS};
 pub use protection::{PROTECTION, is_protection, missing_protection, protected};
 pub use stateful_set::EDITION_ANNOTATION;
+pub(crate) use stateful_set::data_folder_limit;
 pub(crate) use stateful_set::pod as pod_from;
 pub use stateful_set::{Shows, accepted_clients, is_without_clients, with_replicas, without_clients};
 
@@ -191,9 +194,21 @@ impl Desired {
         self.stack.tls.clients == ClientTls::Mutual
     }
 
-    /// Whether members check each other's certificates.
-    pub(crate) fn checks_peers(&self) -> bool {
-        self.stack.tls.peers == PeerTls::Mutual
+    /// Whether members, with the template that they will have, compare a peer's address with its certificate.
+    pub(crate) fn checks_peer_addresses(&self) -> bool {
+        self.stack.tls.peers == PeerTls::Mutual && !self.arguments().any(stateful_set::skips_addresses)
+    }
+
+    /// Whether they accept every certificate of a peer authority that is not the stack's own.
+    pub(crate) fn accepts_other_peers(&self) -> bool {
+        let Stack { tls, etcd, .. } = &self.stack;
+        let is_limited =
+            etcd.has_extra(stateful_set::ALLOWED_PEERS) || self.arguments().any(stateful_set::limits_peers);
+        tls.existing.peer.is_some() && tls.peers == PeerTls::Mutual && !is_limited
+    }
+
+    fn arguments(&self) -> impl Iterator<Item = &Value> {
+        self.stateful_set.etcd().into_iter().flat_map(|etcd| items(&etcd["args"]))
     }
 
     /// Whether the claims of removed members are deleted.

@@ -15,6 +15,7 @@ mod guard;
 mod import;
 mod invisible;
 mod kubernetes;
+mod log;
 mod mask;
 mod memory;
 mod merged;
@@ -35,7 +36,13 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::value::{access::Auth, field::Owned, object::Named, quantity::Quantity, version::Version};
+use crate::value::{
+    access::Auth,
+    field::Owned,
+    object::Named,
+    quantity::Quantity,
+    version::{Version, flag_of_variable},
+};
 
 pub use advertised::Advertised;
 pub use backup::{Address, Backup, BucketPods, Cloud, ScheduledBackup};
@@ -47,6 +54,7 @@ pub use import::from_values::{
     from_values_files,
 };
 pub use import::starter::starter;
+pub(crate) use log::USUAL_SNAPSHOT_COUNT;
 pub use places::{Place, Places, Position};
 pub use schema::schema;
 pub use shared::{Extended, Shared, Unusable, is_shared, may_have_wave, parse_extended};
@@ -339,6 +347,10 @@ pub struct Resources {
     /// The memory limit by the default of earlier releases; `None` if the file sets one.
     #[serde(skip)]
     pub former_memory_limit: Option<Quantity>,
+    /// How much of its node's disk a member requests for its data, unless `requests` says so. The
+    /// tool's own pods do not request it.
+    #[serde(skip)]
+    pub disk_for_data: Option<Quantity>,
 }
 
 /// Container ports, all different.
@@ -596,6 +608,12 @@ pub struct Etcd {
     pub election_timeout: u32,
     /// `--snapshot-count`, entries.
     pub snapshot_count: u64,
+    /// Whether the file leaves that number out.
+    #[serde(skip)]
+    pub has_default_snapshot_count: bool,
+    /// `--max-wals`, if the tool sets it. It follows from other fields.
+    #[serde(skip)]
+    pub log_files: Option<u64>,
     /// `--max-request-bytes`.
     pub max_request: u64,
     /// `--log-level`.
@@ -607,6 +625,14 @@ pub struct Etcd {
     pub extra_args: BTreeMap<String, String>,
     /// Environment variables, checked in the same way.
     pub extra_env: BTreeMap<String, String>,
+}
+
+impl Etcd {
+    /// Whether the file sets an option whose name begins like this, as a flag or as a variable.
+    pub(crate) fn has_extra(&self, start: &str) -> bool {
+        let of_variables = self.extra_env.keys().filter_map(|name| flag_of_variable(name));
+        self.extra_args.keys().cloned().chain(of_variables).any(|flag| flag.starts_with(start))
+    }
 }
 
 /// The PodDisruptionBudget.

@@ -248,10 +248,10 @@ fn defaults_adapt_to_what_was_typed() {
         [one(&requests, "cpu"), one(&requests, "memory"), one(&limits, "cpu"), one(&limits, "memory")]
             .map(Option::unwrap_or_default)
     };
-    assert_eq!(amounts(""), ["250m", "512Mi", "", "5Gi"]);
+    assert_eq!(amounts(""), ["250m", "512Mi", "", "16Gi"]);
     assert_eq!(amounts("limits = { memory = \"256Mi\" }"), ["250m", "256Mi", "", "256Mi"]);
-    assert_eq!(amounts("requests = { memory = \"6Gi\" }"), ["250m", "6Gi", "", "6Gi"]);
-    assert_eq!(amounts("limits = { cpu = \"100m\" }"), ["100m", "512Mi", "100m", "5Gi"]);
+    assert_eq!(amounts("requests = { memory = \"20Gi\" }"), ["250m", "20Gi", "", "20Gi"]);
+    assert_eq!(amounts("limits = { cpu = \"100m\" }"), ["100m", "512Mi", "100m", "16Gi"]);
 }
 
 #[test]

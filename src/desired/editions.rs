@@ -11,12 +11,19 @@
 use serde_json::{Value, json};
 
 use super::{
-    Desired, desired,
-    stateful_set::{EDITION_ANNOTATION, GO_MEMORY_LIMIT, SKIP_ADDRESSES, without_address_check},
+    Desired, Names, desired,
+    stateful_set::{
+        EDITION_ANNOTATION, GO_MEMORY_LIMIT, allowed_peers, data_folder_limit, limits_peers, skips_addresses,
+        without_address_check,
+    },
 };
 use crate::{
-    stack::Stack,
-    value::object::{DATA_MOUNT, etcd_container, items},
+    stack::{Stack, USUAL_SNAPSHOT_COUNT},
+    value::{
+        object::{DATA_MOUNT, etcd_container, items},
+        options::option,
+        quantity::Quantity,
+    },
 };
 
 /// A change to the pod template between two releases.
@@ -33,15 +40,27 @@ pub enum NewDefault {
     DataFolder,
     /// Members accept each other without looking up addresses, so that a new one joins at its first start.
     PeerAddresses,
+    /// Data on the node's disk has a request instead of a limit, at which all members were evicted.
+    NodeDisk,
+    /// The number of entries between two snapshots follows the quota, so that the log fits beside the database.
+    LogSize,
+    /// The memory limit also holds a database that is full of tiny values.
+    TinyValues,
+    /// Members refuse other certificates of a peer authority that is not the stack's own.
+    PeerNames,
 }
 
 impl NewDefault {
-    const ALL: [NewDefault; 5] = [
+    const ALL: [NewDefault; 9] = [
         NewDefault::Memory,
         NewDefault::Protection,
         NewDefault::StartupProbe,
         NewDefault::DataFolder,
         NewDefault::PeerAddresses,
+        NewDefault::NodeDisk,
+        NewDefault::LogSize,
+        NewDefault::TinyValues,
+        NewDefault::PeerNames,
     ];
 
     /// What it is about, for a list.
@@ -52,6 +71,10 @@ impl NewDefault {
             NewDefault::StartupProbe => "startup probe",
             NewDefault::DataFolder => "data folder",
             NewDefault::PeerAddresses => "peer addresses",
+            NewDefault::NodeDisk => "disk limit",
+            NewDefault::LogSize => "log size",
+            NewDefault::TinyValues => "memory limit",
+            NewDefault::PeerNames => "allowed peers",
         }
     }
 
@@ -72,6 +95,14 @@ impl NewDefault {
                     && without_address_check(stack).is_some()
                     && !items(&etcd["args"]).any(skips_addresses)
             }
+            NewDefault::NodeDisk => {
+                stack.storage.is_on_node() && data_folder_limit(stack, &template["spec"]).is_some()
+            }
+            NewDefault::LogSize => has_usual_log(stack, etcd),
+            NewDefault::TinyValues => edition >= 1 && has_lower_memory_limit(stack, etcd),
+            NewDefault::PeerNames => {
+                allowed_peers(stack, &Names::of(stack)).is_some() && !items(&etcd["args"]).any(limits_peers)
+            }
         }
     }
 
@@ -85,7 +116,16 @@ impl NewDefault {
             NewDefault::StartupProbe if stack.probes.has_default_startup => {
                 stack.probes.startup_threshold = 240
             }
+            NewDefault::NodeDisk => stack.resources.disk_for_data = None,
+            NewDefault::LogSize => {
+                (stack.etcd.snapshot_count, stack.etcd.log_files) = (USUAL_SNAPSHOT_COUNT, None)
+            }
+            NewDefault::TinyValues => {
+                let former = stack.limit_without_tiny_values(stack.etcd.quota);
+                stack.resources.limits.extend(former.map(|limit| ("memory".to_owned(), limit)));
+            }
             NewDefault::StartupProbe
+            | NewDefault::PeerNames
             | NewDefault::Protection
             | NewDefault::DataFolder
             | NewDefault::PeerAddresses => {}
@@ -112,12 +152,14 @@ impl NewDefault {
                 let arguments = etcd["args"].as_array_mut().into_iter().flatten();
                 arguments.filter(is_data_dir).for_each(|argument| *argument = fixed_data_dir());
             }
-            NewDefault::PeerAddresses => {
-                etcd["args"]
-                    .as_array_mut()
-                    .into_iter()
-                    .for_each(|all| all.retain(|one| !skips_addresses(one)));
+            NewDefault::PeerAddresses => without_argument(etcd, skips_addresses),
+            NewDefault::PeerNames => without_argument(etcd, limits_peers),
+            NewDefault::NodeDisk => {
+                let volumes = template["spec"]["volumes"].as_array_mut().into_iter().flatten();
+                let data = volumes.filter(|volume| volume["name"] == stack.inherited.claim);
+                data.for_each(|volume| volume["emptyDir"]["sizeLimit"] = json!(stack.storage.size));
             }
+            NewDefault::LogSize | NewDefault::TinyValues => {}
         }
     }
 }
@@ -151,8 +193,33 @@ fn without_variable(container: &mut Value, name: &str) {
     }
 }
 
-fn skips_addresses(argument: &Value) -> bool {
-    argument.as_str().is_some_and(|argument| argument.ends_with(SKIP_ADDRESSES))
+fn without_argument(container: &mut Value, is_it: fn(&Value) -> bool) {
+    if let Some(arguments) = container["args"].as_array_mut() {
+        arguments.retain(|argument| !is_it(argument));
+    }
+}
+
+fn number(etcd: &Value, name: &str) -> Option<u64> {
+    option(etcd, name)?.parse().ok()
+}
+
+/// Whether a container has etcd's own defaults for the log, and the stack would get others.
+fn has_usual_log(stack: &Stack, etcd: &Value) -> bool {
+    let wanted = &stack.etcd;
+    let lacks_files = wanted.log_files.is_some() && number(etcd, "max-wals").is_none();
+    wanted.has_default_snapshot_count
+        && number(etcd, "snapshot-count") == Some(USUAL_SNAPSHOT_COUNT)
+        && (wanted.snapshot_count != USUAL_SNAPSHOT_COUNT || lacks_files)
+}
+
+/// Whether a container has the limit that its quota got before tiny values were allowed for, and the stack
+/// would get a higher one.
+fn has_lower_memory_limit(stack: &Stack, etcd: &Value) -> bool {
+    let limit = etcd["resources"]["limits"]["memory"].as_str().and_then(|text| text.parse::<Quantity>().ok());
+    let former = |quota| stack.limit_without_tiny_values(quota);
+    limit.is_some()
+        && limit == number(etcd, "quota-backend-bytes").and_then(former)
+        && former(stack.etcd.quota).as_ref() < stack.resources.limits.get("memory")
 }
 
 fn fixed_data_dir() -> Value {

@@ -39,6 +39,7 @@ const OF_A_KIND: &[Row] = &[
 /// Fields of the etcd container, relative to it.
 const OF_ETCD: &[(&str, &[&str])] = &[
     (".image", &["cluster.version", "image.repository", "image.tag", "image.digest"]),
+    (".resources.requests.ephemeral-storage", &["resources.requests", "storage.size"]),
     (".resources.requests", &["resources.requests"]),
     (".resources.limits", &["resources.limits", "etcd.quota", "storage.size"]),
     (".env[GOMEMLIMIT]", &["etcd.extra_env", "resources.limits", "etcd.quota", "storage.size"]),
@@ -47,7 +48,7 @@ const OF_ETCD: &[(&str, &[&str])] = &[
     (".args[--auto-compaction-mode]", &["etcd.auto_compaction"]),
     (".args[--heartbeat-interval]", &["etcd.heartbeat"]),
     (".args[--election-timeout]", &["etcd.election_timeout"]),
-    (".args[--snapshot-count]", &["etcd.snapshot_count"]),
+    (".args[--snapshot-count]", &["etcd.snapshot_count", "etcd.quota", "storage.size", "etcd.max_request"]),
     (".args[--max-request-bytes]", &["etcd.max_request"]),
     (".args[--advertise-client-urls]", &["service.advertised_address", "ports.client", "tls.client.mode"]),
     (".args[--peer-skip-client-san-verification]", &["tls.peer.check_addresses"]),

@@ -16,7 +16,8 @@ use crate::{
     stack::{Provided, Spread, Stack, StorageKind},
     value::{
         certificate::Side,
-        object::{Kind, Object, ObjectKey, ZONE},
+        object::{Kind, Object, ObjectKey, ZONE, items},
+        quantity::Quantity,
     },
 };
 
@@ -25,8 +26,10 @@ mod container;
 mod listening;
 
 pub use arguments::SERVER_TLS;
-pub(super) use arguments::{SKIP_ADDRESSES, without_address_check};
-pub use container::{GO_MEMORY_LIMIT, for_data, image, locked_down};
+pub(super) use arguments::{
+    ALLOWED_PEERS, allowed_peers, limits_peers, skips_addresses, without_address_check,
+};
+pub use container::{GO_MEMORY_LIMIT, for_data, go_memory_limit, image, locked_down};
 pub use listening::{Shows, accepted_clients, is_without_clients, without_clients};
 
 /// The annotation of the pod template that says which defaults it has.
@@ -179,13 +182,19 @@ fn volumes(stack: &Stack, names: &Names) -> Value {
 
 /// The data of a member that has no claim.
 fn in_pod(stack: &Stack, names: &Names) -> Option<Value> {
-    let mut folder = json!({ "sizeLimit": stack.storage.size });
-    match stack.storage.kind {
+    let folder = match stack.storage.kind {
         StorageKind::Volume => return None,
-        StorageKind::Memory => folder["medium"] = json!("Memory"),
-        StorageKind::Node => {}
-    }
+        StorageKind::Memory => json!({ "sizeLimit": stack.storage.size, "medium": "Memory" }),
+        // On disk, a `sizeLimit` makes no write fail: the kubelet evicts the pod, with its data.
+        StorageKind::Node => json!({}),
+    };
     Some(json!({ "name": names.inherited.claim, "emptyDir": folder }))
+}
+
+/// The `sizeLimit` of the data in a pod's spec, if that is on the node's disk.
+pub fn data_folder_limit(stack: &Stack, spec: &Value) -> Option<Quantity> {
+    let folder = &items(&spec["volumes"]).find(|volume| volume["name"] == stack.inherited.claim)?["emptyDir"];
+    folder["sizeLimit"].as_str().filter(|_| folder["medium"] != "Memory")?.parse().ok()
 }
 
 /// Server-side apply merges volumes by name, and one cannot be of two types. So each type has

@@ -162,13 +162,13 @@ fn argo_cd_may_prune_no_object_pod_or_claim() {
 #[test]
 fn the_memory_limit_follows_the_quota_and_go_is_told() {
     for (rest, limit, go) in [
-        ("", json!("5Gi"), json!("4608MiB")),
+        ("", json!("16Gi"), json!("14745MiB")),
         ("[storage]\nsize = \"1Gi\"\n", json!("2Gi"), json!("1843MiB")),
-        ("[storage]\nsize = \"100Gi\"\n", json!("10Gi"), json!("9216MiB")),
+        ("[storage]\nsize = \"100Gi\"\n", json!("34Gi"), json!("31334MiB")),
         ("[storage]\nkind = \"memory\"\n", json!("3Gi"), json!("1843MiB")),
         ("[resources]\nlimits = { memory = \"1000Mi\" }\n", json!("1000Mi"), json!("900MiB")),
         ("[resources]\nlimits = { memory = \"none\" }\n", Value::Null, Value::Null),
-        ("[etcd.extra_env]\nGOMEMLIMIT = \"off\"\n", json!("5Gi"), json!("off")),
+        ("[etcd.extra_env]\nGOMEMLIMIT = \"off\"\n", json!("16Gi"), json!("off")),
     ] {
         let set = desired(&stack(rest)).stateful_set;
         let etcd = set.etcd().unwrap();
@@ -176,6 +176,48 @@ fn the_memory_limit_follows_the_quota_and_go_is_told() {
         let told: Vec<&Value> = told.map(|one| &one["value"]).collect();
         assert_eq!(etcd["resources"]["limits"]["memory"], limit, "{rest}");
         assert_eq!(told, [&go][..usize::from(!go.is_null())], "{rest}");
+    }
+}
+
+#[test]
+fn the_copy_of_a_drill_is_told_about_its_memory_too() {
+    let stack = stack("[resources]\nlimits = { memory = \"2000Mi\" }\n");
+    let pod = drill_pod(&stack, &Names::of(&stack), "run");
+    assert_eq!(
+        pod.body["spec"]["containers"][0]["env"],
+        json!([{ "name": "GOMEMLIMIT", "value": "1672MiB" }])
+    );
+}
+
+#[test]
+fn the_log_fits_beside_the_database() {
+    for (rest, options) in [
+        ("", "snapshot-count=1228"),
+        ("[storage]\nsize = \"1Gi\"\n", "snapshot-count=153 max-wals=3"),
+        ("[storage]\nsize = \"176Mi\"\n", "snapshot-count=40 max-wals=1"),
+        ("[etcd]\nmax_request = \"10Mi\"\n", "snapshot-count=184"),
+        ("[etcd]\nmax_request = \"64Ki\"\n", "snapshot-count=10000"),
+        ("[etcd]\nquota = \"460Mi\"\nsnapshot_count = 7\n", "snapshot-count=7"),
+        ("[etcd]\nquota = \"460Mi\"\nextra_env.ETCD_MAX_WALS = \"9\"\n", "snapshot-count=153"),
+    ] {
+        let desired = desired(&stack(rest));
+        let arguments = desired.arguments().filter_map(|one| one.as_str()?.strip_prefix("--"));
+        let of_log = arguments.filter(|one| one.starts_with("snapshot-count") || one.starts_with("max-wals"));
+        assert_eq!(of_log.collect::<Vec<_>>().join(" "), options, "{rest}");
+    }
+}
+
+#[test]
+fn data_on_the_node_is_requested_and_not_limited() {
+    for (resources, request) in [
+        ("", json!("8Gi")),
+        ("requests.ephemeral-storage = \"2Gi\"", json!("2Gi")),
+        ("requests.ephemeral-storage = \"none\"", Value::Null),
+    ] {
+        let pod = desired(&stack(&format!("[storage]\nkind = \"node\"\n[resources]\n{resources}"))).pod.body;
+        let resources = &pod["spec"]["containers"][0]["resources"];
+        assert_eq!(pod["spec"]["volumes"][2], json!({ "name": "data", "emptyDir": {} }));
+        assert_eq!([&resources["requests"][DISK], &resources["limits"][DISK]], [&request, &Value::Null]);
     }
 }
 

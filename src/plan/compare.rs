@@ -42,12 +42,15 @@ use crate::{
 
 mod answer;
 mod clients;
+mod disk;
 mod existing;
 mod mesh;
 pub mod predict;
 pub mod template;
 mod user;
 mod version;
+
+pub use existing::open_peer_port;
 
 /// The result of comparing every object.
 #[derive(Default)]
@@ -103,6 +106,7 @@ pub fn compare(given: Given<'_>) -> Comparison {
     result.peer_address(given);
     result.user(given);
     result.mesh(given);
+    result.disk_limit(given);
     result.token(given);
     result.data_folder(given);
     result

@@ -6,11 +6,11 @@
 use std::collections::BTreeSet;
 
 use super::{
-    Action, Blocked, Code, Cost, Intent, Plan, data::restore, model::facts::replicas,
-    objects::settle::settle_with_new_defaults,
+    Action, Blocked, Code, Cost, Intent, Plan, compare::open_peer_port, data::restore,
+    model::facts::replicas, objects::settle::settle_with_new_defaults,
 };
 use crate::{
-    desired::{Desired, NewDefault},
+    desired::{DISK, Desired, NewDefault},
     world::observed::Live,
 };
 
@@ -40,8 +40,11 @@ pub fn choose(kept: &mut Plan, renewed: &Plan) -> bool {
     }
     let costs = |plan: &Plan| plan.steps.iter().map(|step| step.costs.len()).sum::<usize>();
     let Some(reason) = renewed.blocked.first() else { return costs(renewed) <= costs(kept) };
-    kept.warnings
-        .push(format!("the new defaults would block this plan, so they are left out: {}", reason.reason));
+    let help = reason.help.as_ref().map(|help| format!(". To get them, {help}")).unwrap_or_default();
+    kept.warnings.push(format!(
+        "the new defaults would block this plan, so they are left out: {}{help}",
+        reason.reason
+    ));
     false
 }
 
@@ -54,6 +57,47 @@ pub fn waiting(desired: &Desired) -> Option<String> {
             subjects.join(", ")
         )
     })
+}
+
+/// What can cost all data as the members run now, and what to do about it.
+///
+/// On volumes, members that run out of disk or memory keep their data, and get more. Data in pods is lost
+/// then, because giving them more takes new pods, and those need a quorum to get the data from.
+pub(crate) fn dangers(desired: &Desired) -> Vec<String> {
+    let stack = &desired.stack;
+    let (size, restart) = (stack.storage.size, "`apply --restart`, which replaces one member at a time");
+    let cause = |one: &NewDefault| match one {
+        NewDefault::NodeDisk => Some(format!("the kubelet evicts them all once their log outgrows {size}")),
+        NewDefault::LogSize if stack.storage.is_in_memory() && stack.log_can_fill_the_disk() => {
+            Some(format!("they all stop once their log has filled {size}"))
+        }
+        NewDefault::Memory | NewDefault::TinyValues
+            if desired.names.data_in_pods && stack.has_less_than_default_memory() =>
+        {
+            Some("many small keys can get them all killed for memory".to_owned())
+        }
+        _ => None,
+    };
+    let causes: Vec<String> = desired.waiting.iter().filter_map(cause).collect();
+    let of_defaults = (!causes.is_empty()).then(|| {
+        format!(
+            "all data can be lost, because the members have defaults of an earlier release: {}. Run {restart}",
+            causes.join(", and ")
+        )
+    });
+    let of_file = stack.evicting_disk_limit().map(|limit| {
+        format!(
+            "all data can be lost, because the kubelet evicts all members once they use {limit} of disk: remove \
+             `resources.limits.{DISK}`, and run {restart}"
+        )
+    });
+    of_defaults.into_iter().chain(of_file).collect()
+}
+
+/// Whether a warning follows from the pod template alone, so that no answer of the API server changes it.
+pub(crate) fn is_standing(desired: &Desired, warning: &str) -> bool {
+    let mut all = waiting(desired).into_iter().chain(dangers(desired)).chain(open_peer_port(desired));
+    all.any(|one| one == warning)
 }
 
 /// Members that always use the same folder would ignore the restored data.

@@ -8,6 +8,7 @@ mod annotations;
 mod auth;
 mod backup;
 mod basics;
+mod disk;
 mod etcd;
 mod existing;
 mod flags;
@@ -84,7 +85,7 @@ pub(super) fn check(file: StackFile, f: &mut Finder) -> Stack {
     let ports = service::ports(ports.unwrap_or_default(), f);
     let bucket_secret = backup.as_ref().and_then(|section| section.secret.clone());
     let mut stack = Stack {
-        resources: sizes::resources(resources.unwrap_or_default(), storage.in_memory(), etcd.quota, f),
+        resources: sizes::resources(resources.unwrap_or_default(), &storage, etcd.quota, f),
         ports,
         service: service::service(service.unwrap_or_default(), ports, f),
         auth: auth.map(|section| auth::auth(section, &tls, &etcd, f)),
@@ -123,6 +124,7 @@ pub(super) fn check(file: StackFile, f: &mut Finder) -> Stack {
     annotations::sizes(f, &stack);
     shapes::shapes(f, &stack);
     extended_resources(f, &stack.resources);
+    disk::disk(f, &stack);
     stack
 }
 

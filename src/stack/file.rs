@@ -181,7 +181,7 @@ pub(super) struct StorageSection {
     #[schemars(extend("default" = "volume"))]
     pub kind: Option<StorageKind>,
     /// How much each member can store. Defaults to `8Gi`, and to `1Gi` with kind
-    /// `memory`.
+    /// `memory`. With kind `node`, it is reserved on the node, but is not a limit.
     #[schemars(extend("examples" = ["20Gi"]))]
     pub size: Option<String>,
     /// StorageClass of the volumes. Defaults to the default class of the
@@ -209,10 +209,11 @@ pub(super) struct StorageSection {
 #[serde(deny_unknown_fields)]
 pub(super) struct ResourcesSection {
     /// Resources reserved for each member. Defaults to 250m `cpu` and 512Mi
-    /// `memory`, or to the limit if that is lower.
+    /// `memory`, or to the limit if that is lower. With `storage.kind = "node"`,
+    /// `ephemeral-storage` defaults to `storage.size`; `none` requests no disk.
     pub requests: Option<Texts>,
     /// The most that each member can use. By default, `memory` is enough for
-    /// `etcd.quota`, and at least 2Gi and the request: 5Gi with the default quota.
+    /// `etcd.quota`, and at least 2Gi and the request: 16Gi with the default quota.
     /// There is no default limit for `cpu`. `none` sets no limit.
     pub limits: Option<Texts>,
 }
@@ -287,8 +288,10 @@ pub(super) struct EtcdSection {
     #[schemars(extend("default" = "1000ms"))]
     pub election_timeout: Option<String>,
     /// Number of log entries between two snapshots that etcd writes to disk.
-    /// Defaults to `10000`.
-    #[schemars(range(min = 1, max = 4294967295u32), extend("default" = 10000))]
+    /// etcd keeps all of them in its write-ahead log, which `quota` does not count.
+    /// Defaults to as many of the largest requests as fit into half of `quota`, and to
+    /// at most `10000`: `1228` with the default sizes.
+    #[schemars(range(min = 1, max = 4294967295u32))]
     pub snapshot_count: Option<u64>,
     /// Size of the largest request that a client can send. Defaults to `1.5Mi`.
     #[schemars(extend("default" = "1.5Mi"))]

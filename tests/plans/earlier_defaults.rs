@@ -10,6 +10,7 @@ use etcdctl_stack::{
 use serde_json::{Value, json};
 
 use crate::{
+    in_pods::founded_with,
     leaving::run,
     quotas,
     recorded::owned,
@@ -197,4 +198,78 @@ fn options_that_others_have_set_for_argo_cd_are_left_to_them() {
     metadata["managedFields"] =
         json!([{ "manager": "kubectl-annotate", "operation": "Update", "fieldsV1": fields }]);
     assert_eq!(reasons(&planned(&world, "").plan), []);
+}
+
+/// Members with the template from before the log was bounded, and before memory allowed for tiny values.
+fn unbounded(mut world: World, limit: &str, heap: &str) -> World {
+    let size = world.desired.stack.storage.size;
+    let pod = &mut world.body(&world.desired.names.stateful_set())["spec"]["template"]["spec"];
+    if let Some(folder) = pod.pointer_mut("/volumes/2/emptyDir") {
+        folder["sizeLimit"] = json!(size);
+    }
+    let etcd = &mut pod["containers"][0];
+    without(&mut etcd["resources"]["requests"], "ephemeral-storage");
+    etcd["resources"]["limits"]["memory"] = json!(limit);
+    etcd["env"].as_array_mut().and_then(|all| all.last_mut()).expect("GOMEMLIMIT")["value"] = json!(heap);
+    let arguments = etcd["args"].as_array_mut().expect("arguments");
+    arguments.retain(|one| !one.to_string().contains("--max-wals"));
+    let count = arguments.iter_mut().find(|one| one.to_string().contains("--snapshot-count"));
+    *count.expect("it is always set") = json!("--snapshot-count=10000");
+    world.live.revisions = etcdctl_stack::observed::Lookup::Found(Vec::new());
+    world.keeps_template(TEMPLATE);
+    world
+}
+
+#[test]
+fn an_earlier_default_that_can_lose_data_restarts_nobody_and_is_reported_until_it_is_gone() {
+    let (node, memory) = ("[storage]\nkind = \"node\"\n", "[storage]\nkind = \"memory\"\n");
+    for (mut world, file, subjects, danger) in [
+        (unbounded(World::founded(), "5Gi", "4608MiB"), "", "log size, memory limit", None),
+        (
+            unbounded(founded_with(node), "5Gi", "4608MiB"),
+            node,
+            "disk limit, log size, memory limit",
+            Some("evicts them all once their log outgrows 8Gi, and many small keys"),
+        ),
+        (
+            unbounded(founded_with(memory), "3Gi", "1843MiB"),
+            memory,
+            "log size",
+            Some("their log has filled 1Gi"),
+        ),
+    ] {
+        let Planned { plan, desired, observed } = planned(&world, file);
+        assert!(plan.is_empty(), "{file}: {:?}", plan.changes);
+        assert!(
+            plan.warnings.concat().contains(&format!("new defaults ({subjects}) wait")),
+            "{:?}",
+            plan.warnings
+        );
+        for said in [plan.warnings.clone(), status::of(&plan, &desired, &observed, NOW).attention] {
+            let said = said.iter().find(|one| one.starts_with("all data can be lost"));
+            assert_eq!(
+                said.map(|one| one.contains(danger.unwrap_or("none"))),
+                danger.map(|_| true),
+                "{said:?}"
+            );
+        }
+        world.intent.restart = true;
+        let Planned { plan, desired, .. } = planned(&world, file);
+        assert_eq!((reasons(&plan), &desired.pod), (vec![], &stack(file).pod));
+        assert!(!plan.warnings.concat().contains("defaults"), "{:?}", plan.warnings);
+    }
+}
+
+#[test]
+fn alerts_that_an_earlier_release_wrote_are_not_drift() {
+    let mut world = World::applied("[monitoring]\nrules = true\n");
+    let rules = world.body(&world.desired.monitoring[0].key.clone());
+    rules["spec"]["groups"][0]["rules"].as_array_mut().expect("alerts").pop();
+    let mut told = |manager: &str| {
+        let fields = json!({ "f:spec": { "f:groups": {} } });
+        world.body(&world.desired.monitoring[0].key.clone())["metadata"]["managedFields"] =
+            json!([{ "manager": manager, "operation": "Apply", "fieldsV1": fields }]);
+        drift(&world.desired, &world.observed(), NOW).count() > 0
+    };
+    assert_eq!([told("etcdctl-stack"), told("kubectl-edit")], [false, true]);
 }

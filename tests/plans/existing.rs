@@ -113,6 +113,40 @@ fn a_certificate_that_would_not_work_blocks_the_plan_and_says_what_is_missing() 
     assert!(plan.warnings[0].contains("expires in 5 days, and nobody has renewed it"), "{:?}", plan.warnings);
 }
 
+/// As an earlier release made the members.
+fn without_allowed_peers(world: &mut World) {
+    let set = world.body(&world.desired.names.stateful_set());
+    let arguments =
+        set["spec"]["template"]["spec"]["containers"][0]["args"].as_array_mut().expect("arguments");
+    arguments.retain(|one| !one.to_string().contains("peer-cert-allowed-"));
+}
+
+#[test]
+fn other_holders_of_the_peer_authority_are_kept_out_by_a_name_or_warned_of() {
+    let options = |rest: &str| {
+        let set = stack(rest).stateful_set;
+        let arguments = set.etcd().expect("a container")["args"].as_array().expect("arguments").iter();
+        arguments.filter_map(|one| one.as_str()?.strip_prefix("--peer-cert-allowed-")).collect::<String>()
+    };
+    assert_eq!(options(BOTH), "hostname=orders-0.orders-peer.etcd-orders.svc");
+    assert_eq!(options(&format!("{BOTH}[etcd.extra_args]\npeer-cert-allowed-cn = \"peer\"")), "cn=peer");
+    let adopted = format!("{BOTH}[inherited]\nclaim = \"etcd-data\"\nlabels.app = \"etcd\"\n");
+    for rest in ["", &format!("{BOTH}[etcd.extra_env]\nETCD_PEER_CERT_ALLOWED_CN = \"peer\""), &adopted] {
+        assert_eq!(options(rest), "", "{rest}");
+    }
+    let warnings = World::applied(&adopted).plan().warnings.concat();
+    assert!(warnings.contains("set `peer-cert-allowed-hostname = \"orders-0.orders-peer."), "{warnings}");
+
+    let mut world = running();
+    without_allowed_peers(&mut world);
+    world.desired = etcdctl_stack::plan::settle(&world.desired, &world.live);
+    let plan = world.plan();
+    assert!(
+        plan.is_empty() && plan.warnings[0].ends_with("to keep them out, run `apply --restart`"),
+        "{plan:?}"
+    );
+}
+
 #[test]
 fn with_auth_this_tool_needs_a_certificate_for_root() {
     let mut world = running();
@@ -122,6 +156,9 @@ fn with_auth_this_tool_needs_a_certificate_for_root() {
     assert!(plan.blocked[0].reason.contains("common name must be `root`"), "{:?}", plan.blocked);
     world.certificate(&key("server-cert")).subject = "root".into();
     assert!(world.plan().is_applicable());
+    assert!(!world.plan().warnings.concat().contains("pose as"));
+    without_allowed_peers(&mut world);
+    world.desired = etcdctl_stack::plan::settle(&world.desired, &world.live);
     assert!(world.plan().warnings.iter().any(|one| one.contains("a client can pose as a member")));
 
     // Auth has to be disabled with it.

@@ -7,11 +7,18 @@ use etcdctl_stack::{
 
 use crate::worlds::{Change, World, codes, reasons, stack, titles};
 
+mod disk;
+
 const MEMORY: &str = "[storage]\nkind = \"memory\"\n";
 
 /// Three healthy members.
 pub fn founded() -> World {
-    let mut world = World::applied(MEMORY);
+    founded_with(MEMORY)
+}
+
+/// The same with these lines in the stack file.
+pub fn founded_with(file: &str) -> World {
+    let mut world = World::applied(file);
     claim_pods(&mut world);
     for recorded in world.journal().members.values_mut() {
         recorded.claim_uid = recorded.claim_uid.replace("claim", "pod");

@@ -5,6 +5,8 @@ use serde_json::json;
 
 use crate::worlds::{World, codes, stack};
 
+const CHECKS: &str = "[tls.peer]\ncheck_addresses = true\n";
+
 /// A new stack whose pods get a container of this name, in this list.
 fn injected(file: &str, list: &str, name: &str) -> World {
     let mut world = World::with_namespace();
@@ -21,13 +23,18 @@ fn a_sidecar_that_hides_the_callers_address_blocks_the_plan_until_its_advice_is_
     for (list, name) in
         [("containers", "istio-proxy"), ("initContainers", "istio-proxy"), ("containers", "kuma-sidecar")]
     {
-        let plan = injected("", list, name).plan();
+        let plan = injected(CHECKS, list, name).plan();
         assert_eq!(codes(&plan), ["plan::sidecar"]);
         let quoted: Vec<&str> =
             plan.blocked[0].help.as_ref().unwrap().split('`').skip(1).step_by(2).collect();
-        assert_eq!(quoted.len(), 4);
+        assert_eq!(quoted.len(), 6);
         for advice in quoted.chunks(2) {
-            let plan = injected(&format!("{}\n{}\n", advice[1], advice[0]), list, name).plan();
+            let file = match advice {
+                [line, table] if line.starts_with("check_addresses") => format!("{table}\n{line}\n"),
+                [line, "[tls.peer]"] => format!("{CHECKS}{line}\n"),
+                _ => format!("{CHECKS}{}\n{}\n", advice[1], advice[0]),
+            };
+            let plan = injected(&file, list, name).plan();
             assert_eq!(codes(&plan), [""; 0], "{advice:?}");
         }
     }
@@ -35,9 +42,10 @@ fn a_sidecar_that_hides_the_callers_address_blocks_the_plan_until_its_advice_is_
 
 #[test]
 fn members_that_do_not_check_the_sidecars_address_are_not_blocked() {
-    let istio = |name: &str, value: &str| format!("[pod.annotations]\n\"{name}\" = \"{value}\"");
+    let istio = |name: &str, value: &str| format!("{CHECKS}[pod.annotations]\n\"{name}\" = \"{value}\"");
     for (file, is_blocked) in [
-        ("[cluster]\nmembers = 1".to_owned(), false),
+        (String::new(), false),
+        (format!("{CHECKS}[cluster]\nmembers = 1"), false),
         ("[tls.peer]\nmode = \"off\"".to_owned(), false),
         (istio("sidecar.istio.io/interceptionMode", "TPROXY"), false),
         (istio("traffic.sidecar.istio.io/includeInboundPorts", "2379"), false),
@@ -51,7 +59,7 @@ fn members_that_do_not_check_the_sidecars_address_are_not_blocked() {
             "{file}"
         );
     }
-    assert_eq!(codes(&injected("", "containers", "log-shipper").plan()), [""; 0]);
+    assert_eq!(codes(&injected(CHECKS, "containers", "log-shipper").plan()), [""; 0]);
 }
 
 /// No pod is tried then, but the next one that starts would be cut off.
@@ -63,9 +71,13 @@ fn a_namespace_that_asks_for_sidecars_later_is_warned_of() {
             json!(value);
         world.plan().warnings.concat()
     };
-    assert!(warnings("", "enabled").contains("members would reject each other"));
-    assert_eq!(warnings("", "disabled"), "");
-    assert_eq!(warnings("[pod.labels]\n\"sidecar.istio.io/inject\" = \"false\"", "enabled"), "");
+    assert!(warnings(CHECKS, "enabled").contains("members would reject each other"));
+    assert_eq!(warnings("", "enabled"), "");
+    assert_eq!(warnings(CHECKS, "disabled"), "");
+    assert_eq!(
+        warnings(&format!("{CHECKS}[pod.labels]\n\"sidecar.istio.io/inject\" = \"false\""), "enabled"),
+        ""
+    );
 }
 
 #[test]

@@ -36,7 +36,7 @@ fn members_that_do_not_fit_are_refused_with_the_numbers() {
         (("memory", "4Gi", "3Gi"), "3 members need 1536Mi memory, but quota `team` has only 1Gi of 4Gi left"),
         (
             ("limits.memory", "5Gi", "0"),
-            "3 members need 15Gi of `limits.memory`, but quota `team` has only 5Gi of 5Gi left",
+            "3 members need 48Gi of `limits.memory`, but quota `team` has only 5Gi of 5Gi left",
         ),
         (("pods", "10", "8"), "3 members need 3 pods, but quota `team` has only 2 of 10 left"),
         (

@@ -107,3 +107,47 @@ fn members_run_with_the_certificates_of_another_program() {
     place.apply(&["--allow-downtime"]);
     place.is_settled(3);
 }
+
+/// One authority for members and for another workload, whose certificate stays in the folder. Each run
+/// gives the members' certificate another common name.
+const SHARED: &str = r#"
+set -e
+cd "$FOLDER"
+request() { openssl req -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout "$1.key" -subj "$2" "${@:3}" 2> /dev/null; }
+leaf() {
+    request "$1" "/CN=$1-$RANDOM" -out leaf.csr
+    printf 'extendedKeyUsage=serverAuth,clientAuth\n%s\n' "$2" > leaf.ext
+    openssl x509 -req -in leaf.csr -CA ca.crt -CAkey ca.key -days 30 -extfile leaf.ext -out "$1.crt" 2> /dev/null
+}
+[ -e ca.crt ] || request ca /CN=Shared -x509 -days 60 -out ca.crt
+leaf other ''
+leaf tls "subjectAltName=$(printf "DNS:shared-%s.shared-peer.$NAMESPACE.svc\n" 0 1 2 | paste -sd,)"
+kubectl -n "$NAMESPACE" create secret generic peer-cert --dry-run=client -o yaml \
+    --from-file=tls.crt --from-file=tls.key --from-file=ca.crt | kubectl apply -f - > /dev/null
+"#;
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_another_holder_of_the_peer_authority_is_refused_and_a_renewal_is_not() {
+    let file = "[tls.existing]\npeer_secret = \"peer-cert\"\n[tls.peer]\ncheck_addresses = false\n";
+    let place = Place::new("shared", &format!("{}{file}", members(3)));
+    kubectl(&["create", "namespace", &place.namespace]).expect(0);
+    let folder = place.file.parent().expect("a folder");
+    let issue = || script(&place, &format!("FOLDER={}\n{SHARED}", folder.display()));
+    let is_accepted = |holder: &str| {
+        let pod = place.get("pod", "shared-1");
+        let url = format!("https://{}:2380/members", pod["status"]["podIP"].as_str().expect("an address"));
+        let (certificate, key) = (format!("{holder}.crt"), format!("{holder}.key"));
+        let curl = ["-fsk", "--http1.1", "--noproxy", "*", "--cert", &certificate, "--key", &key, &url];
+        run(Command::new("curl").current_dir(folder).args(curl)).code == 0
+    };
+    issue();
+    place.apply(&[]);
+    let load = crate::load::Load::start(&place);
+    assert_eq!(["tls", "other"].map(is_accepted), [true, false]);
+    issue();
+    place.apply(&["--restart"]);
+    place.is_settled(3);
+    assert_eq!(["tls", "other"].map(is_accepted), [true, false]);
+    load.finish("a shared peer authority");
+}

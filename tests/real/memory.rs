@@ -8,6 +8,8 @@ use crate::{
     load::Load,
 };
 
+mod disk;
+
 impl Place {
     /// The program that fills the cluster through its first pod, with these further arguments.
     pub fn filler(&self, arguments: &[&str]) -> Command {

@@ -20,6 +20,9 @@ use crate::{
 /// Where the copy of a drill listens for clients.
 pub const COPY_PORT: u16 = 2479;
 
+/// The room for its log, if that is in memory.
+const LOG: Quantity = Quantity::mebi(128);
+
 /// The pod that proves a snapshot: it restores a copy, and serves it to this tool alone.
 ///
 /// ```text
@@ -55,8 +58,11 @@ pub fn copy(stack: &Stack, names: &Names, file: &str) -> Copy {
     let is_plain = stack.tls.clients == ClientTls::Off;
     let clients = format!("{}://127.0.0.1:{COPY_PORT}", if is_plain { "http" } else { "https" });
     let (mut mounts, mut volumes, mut log_flag) = (vec![incoming()], Vec::new(), None);
+    // It builds the same index as a member, within the same limit.
+    let mut heap = stack.heap_limit();
     if stack.resources.limits.get("memory").is_none_or(|limit| *limit >= Quantity::mebi(1024)) {
-        let (log, mount, flag) = disk::log_in_memory("copy-log", "128Mi");
+        let (log, mount, flag) = disk::log_in_memory("copy-log", &LOG.to_string());
+        heap = heap.map(|bytes| bytes.saturating_sub(LOG.bytes()).max(LOG.bytes()));
         volumes.push(log);
         mounts.push(mount);
         log_flag = Some(flag);
@@ -84,5 +90,9 @@ pub fn copy(stack: &Stack, names: &Names, file: &str) -> Copy {
         mounts.push(json!({ "name": name, "mountPath": SERVER_TLS, "readOnly": true }));
         volumes.push(stateful_set::certificate(name, &names.server_secret().name, provided));
     }
-    Copy { restore, serve: container(stack, "serve", "etcd", json!(arguments), json!(mounts)), volumes }
+    let mut serve = container(stack, "serve", "etcd", json!(arguments), json!(mounts));
+    if let Some(bytes) = heap {
+        serve["env"] = json!([stateful_set::go_memory_limit(bytes)]);
+    }
+    Copy { restore, serve, volumes }
 }

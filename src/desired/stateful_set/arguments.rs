@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use serde_json::Value;
+
 use crate::{
     desired::Names,
     stack::{ClientTls, Compaction, PeerTls, Stack},
@@ -19,13 +21,17 @@ pub const SERVER_TLS: &str = "/etc/etcd/tls/server";
 pub const PEER_TLS: &str = "/etc/etcd/tls/peer";
 
 /// The end of the argument that [`without_address_check`] returns.
-pub const SKIP_ADDRESSES: &str = "peer-skip-client-san-verification=true";
+const SKIP_ADDRESSES: &str = "peer-skip-client-san-verification=true";
+
+/// The start of the options that limit which certificates of the peer authority are accepted.
+pub const ALLOWED_PEERS: &str = "peer-cert-allowed-";
 
 /// The arguments in a fixed order, with the user's own last. The kubelet expands
 /// `$(POD_NAME)` and the others.
 pub fn arguments(stack: &Stack, names: &Names) -> Vec<String> {
     let mut all = listen(stack, names);
     all.extend(tls(stack));
+    all.extend(allowed_peers(stack, names));
     all.extend(options(stack));
     all.extend(features(stack));
     all.extend(
@@ -87,16 +93,38 @@ fn tls(stack: &Stack) -> Vec<String> {
     all
 }
 
+/// The argument with which members refuse other certificates of an authority that is not the stack's own.
+///
+/// All members present the same certificate, and every renewal of it must name the first member, whereas
+/// its common name may change or be missing. The members of an adopted cluster may each have another
+/// certificate until they restart, and would be cut off. etcd does not start with two such options.
+pub fn allowed_peers(stack: &Stack, names: &Names) -> Option<String> {
+    let is_shared = stack.tls.existing.peer.is_some() && stack.tls.peers != PeerTls::Off;
+    let is_safe = stack.inherited.is_nothing() && !stack.version.is_before_3_5();
+    (is_shared && is_safe && !stack.etcd.has_extra(ALLOWED_PEERS))
+        .then(|| format!("--{ALLOWED_PEERS}hostname={}", names.host(0)))
+}
+
+/// Whether this is such an argument.
+pub fn limits_peers(argument: &Value) -> bool {
+    argument.as_str().is_some_and(|argument| argument.starts_with(&format!("--{ALLOWED_PEERS}")))
+}
+
 /// The argument with which members accept a peer by its certificate alone, if they do.
 ///
 /// Otherwise they look its names up, and a pod is only in DNS once its process runs: a new member would
-/// be turned away, which ends it. Another program's authority may sign certificates for more than this
-/// stack, and then only that lookup keeps their holders out.
+/// be turned away, which ends it. The lookup compares a caller with its own certificate, and not with the
+/// members (`checkCertSAN` in `client/pkg/transport/listener_tls.go`), so it only keeps out a stolen key.
 pub fn without_address_check(stack: &Stack) -> Option<String> {
     let checks = stack.tls.check_peer_addresses.unwrap_or(stack.tls.existing.peer.is_some());
     let prefix = if stack.version < Version::new(3, 6, 0) { "experimental-" } else { "" };
     let skips = !checks && stack.tls.peers != PeerTls::Off && !stack.version.is_before_3_5();
     skips.then(|| format!("--{prefix}{SKIP_ADDRESSES}"))
+}
+
+/// Whether this is that argument.
+pub fn skips_addresses(argument: &Value) -> bool {
+    argument.as_str().is_some_and(|argument| argument.ends_with(SKIP_ADDRESSES))
 }
 
 fn options(stack: &Stack) -> Vec<String> {
@@ -109,6 +137,7 @@ fn options(stack: &Stack) -> Vec<String> {
         format!("--election-timeout={}", etcd.election_timeout),
         format!("--max-request-bytes={}", etcd.max_request),
     ];
+    all.extend(etcd.log_files.map(|files| format!("--max-wals={files}")));
     if stack.version >= Version::new(3, 4, 0) {
         all.push(format!("--log-level={}", etcd.log_level));
     }

@@ -7,7 +7,7 @@ use super::{
     volume_name,
 };
 use crate::{
-    desired::Names,
+    desired::{DISK, Names},
     stack::{ClientTls, Provided, Stack},
     value::{
         certificate::Side,
@@ -24,6 +24,8 @@ pub fn etcd(stack: &Stack, names: &Names) -> Value {
     // Older versions have one answer, which needs a quorum: no reason to restart a member.
     let is_old = stack.version.is_on_the_way();
     let (live, ready) = if is_old { ("/health", "/health") } else { ("/livez", "/readyz") };
+    let mut requests = stack.resources.requests.clone();
+    requests.extend(stack.resources.disk_for_data.map(|size| (DISK.to_owned(), size)));
     let mut container = json!({
         "name": CONTAINER,
         "image": image(stack),
@@ -43,7 +45,7 @@ pub fn etcd(stack: &Stack, names: &Names) -> Value {
         // failure, which is correct.
         "readinessProbe": probe(ready, 5, 5, stack.probes.readiness_threshold),
         "securityContext": for_data(stack),
-        "resources": { "requests": stack.resources.requests, "limits": stack.resources.limits },
+        "resources": { "requests": requests, "limits": stack.resources.limits },
         // Puts the end of the log into the pod's status, which can be read
         // without permission to read logs.
         "terminationMessagePolicy": "FallbackToLogsOnError",
@@ -51,7 +53,7 @@ pub fn etcd(stack: &Stack, names: &Names) -> Value {
     });
     // The API server would drop it, which would look like the work of a webhook.
     if stack.resources.limits.is_empty() {
-        container["resources"] = json!({ "requests": stack.resources.requests });
+        container["resources"] = json!({ "requests": requests });
     }
     if stack.probes.liveness && !is_old {
         // A serializable read, which succeeds without a quorum, so that a lost
@@ -111,10 +113,15 @@ fn environment(stack: &Stack, names: &Names) -> Value {
     let endpoints = (is_plain || names.ports.client != 2379)
         .then(|| value("ETCDCTL_ENDPOINTS", &format!("{scheme}://localhost:{}", names.ports.client)));
     let heap = stack.heap_limit().filter(|_| !stack.etcd.extra_env.contains_key(GO_MEMORY_LIMIT));
-    let heap = heap.map(|bytes| value(GO_MEMORY_LIMIT, &format!("{}MiB", bytes >> 20)));
+    let heap = heap.map(go_memory_limit);
     let extra = stack.etcd.extra_env.iter().map(|(name, text)| value(name, text));
     let log = names.inherited.wal_dir.as_ref().map(|_| key("ETCD_WAL_DIR", crate::desired::LOG_FOLDER));
     ours.into_iter().chain(log).chain(endpoints).chain(heap).chain(extra).collect()
+}
+
+/// The variable that tells Go to stay below this many bytes.
+pub fn go_memory_limit(bytes: u64) -> Value {
+    json!({ "name": GO_MEMORY_LIMIT, "value": format!("{}MiB", bytes >> 20) })
 }
 
 fn probe(path: &str, period: u32, timeout: u32, failures: u32) -> Value {

@@ -173,7 +173,9 @@ fn in_pods(spec: &Value, container: &Value) -> Option<String> {
         items(&spec["template"]["spec"]["volumes"]).find(|volume| volume["name"] == mount["name"])?;
     let folder = volume.get("emptyDir")?;
     let place = if folder["medium"] == "Memory" { "in memory" } else { "on the node's disk" };
-    Some(format!("{} each, {place}, deleted with its pod", words(&folder["sizeLimit"])))
+    let size = folder.get("sizeLimit").or_else(|| container.pointer("/resources/requests/ephemeral-storage"));
+    let size = size.map(|size| format!("{} each, ", words(size))).unwrap_or_default();
+    Some(format!("{size}{place}, deleted with its pod"))
 }
 
 fn storage(spec: &Value) -> String {

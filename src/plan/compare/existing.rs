@@ -3,7 +3,7 @@
 
 use super::Comparison;
 use crate::{
-    desired::ORDINALS,
+    desired::{Desired, NewDefault, ORDINALS},
     plan::{
         Blocked, Code,
         model::given::Given,
@@ -22,6 +22,7 @@ const FORGOTTEN: i64 = 14;
 impl Comparison {
     pub(super) fn existing(&mut self, given: Given<'_>) {
         let names = &given.desired.names;
+        self.warnings.extend(open_peer_port(given.desired));
         self.warnings.extend(clients_pass_for_members(given));
         for (key, provided) in names.provided() {
             let is = |mounted: ObjectKey| mounted == key;
@@ -153,19 +154,35 @@ impl Comparison {
     }
 }
 
+/// Warns if other holders of a certificate from the peer authority can pose as members.
+pub fn open_peer_port(desired: &Desired) -> Option<String> {
+    let provided = desired.stack.tls.existing.peer.as_ref()?;
+    let advice = match desired.waiting.contains(&NewDefault::PeerNames) {
+        true => "run `apply --restart`".to_owned(),
+        false if desired.stack.version.is_before_3_5() => "add a `[network]` section".to_owned(),
+        false => format!(
+            "set `peer-cert-allowed-hostname = \"{}\"` under `[etcd.extra_args]` once all members use that Secret",
+            desired.names.host(0)
+        ),
+    };
+    (desired.accepts_other_peers() && desired.stack.network.is_none()).then(|| {
+        format!(
+            "the peer port accepts every certificate from the authority of `Secret/{}`. If that also signs for \
+             others, they can pose as members: to keep them out, {advice}",
+            provided.secret
+        )
+    })
+}
+
 /// Warns if the peer port, which knows no users, accepts the certificates of clients.
 fn clients_pass_for_members(given: Given<'_>) -> Option<String> {
     let Given { desired, observed, .. } = given;
     let [client, peer] = Side::BOTH.map(|side| observed.live.secrets.get(&desired.names.mounted(side)));
     let (client, peer) = (&client?.trusts, &peer?.trusts);
     let is_shared = client.iter().any(|one| peer.iter().any(|other| other.key_sha256 == one.key_sha256));
-    let is_limited = desired.stack.network.is_some()
-        || desired.stack.etcd.extra_args.keys().any(|flag| flag.starts_with("peer-cert-allowed-"));
-    (is_shared && !is_limited && checks_permissions(given)).then(|| {
-        "clients and members share an authority, so a client can pose as a member and bypass auth: set \
-         `peer-cert-allowed-cn` under `[etcd.extra_args]` to a common name that only the peer certificate \
-         has, or use another authority for `peer_secret`"
-            .to_owned()
+    let is_open = desired.accepts_other_peers() && desired.stack.network.is_none();
+    (is_shared && is_open && checks_permissions(given)).then(|| {
+        "clients and members share an authority, so a client can pose as a member and bypass auth".to_owned()
     })
 }
 

@@ -1,6 +1,6 @@
 //! Members in a service mesh.
 //!
-//! etcd only accepts a peer whose address is in its certificate, or is that of a name in it
+//! If it checks addresses, etcd only accepts a peer whose address is in its certificate, or is that of a name in it
 //! (`checkCertSAN` in `client/pkg/transport/listener_tls.go`). Behind a sidecar, every peer has the
 //! sidecar's address.
 
@@ -62,7 +62,7 @@ fn accept_each_other(Given { desired, observed, .. }: Given<'_>, mesh: &Mesh) ->
         }
     };
     is_alone
-        || !desired.checks_peers()
+        || !desired.checks_peer_addresses()
         || mesh.shows_callers(&desired.pod, desired.stack.ports.peer)
         || addresses.is_some_and(|all| SIDECAR_ADDRESSES.iter().any(|address| all.contains(address)))
 }
@@ -76,8 +76,12 @@ fn help(Given { desired, .. }: Given<'_>, mesh: &Mesh) -> String {
             provided.secret
         ),
     };
+    let off = match desired.stack.version.is_before_3_5() {
+        true => "",
+        false => "set `check_addresses = false` under `[tls.peer]`, or ",
+    };
     format!(
-        "{add}, or let peers bypass the sidecar with `\"{}\" = \"{}\"` under `[pod.annotations]`",
+        "{off}{add}, or let peers bypass the sidecar with `\"{}\" = \"{}\"` under `[pod.annotations]`",
         mesh.bypass, desired.stack.ports.peer
     )
 }

@@ -2,7 +2,7 @@
 
 use super::{bytes, duration, flags};
 use crate::{
-    stack::{Compaction, Etcd, file::EtcdSection, finding::Finder},
+    stack::{Compaction, Etcd, file::EtcdSection, finding::Finder, log},
     value::{quantity::Quantity, version::Version},
 };
 
@@ -39,18 +39,25 @@ pub(super) fn etcd(
     } = section;
     let quota = self::quota(f, quota.as_deref(), size, is_inherited);
     let (heartbeat, election_timeout) = timing(f, heartbeat.as_deref(), election_timeout.as_deref());
-    let etcd = Etcd {
+    let auto_compaction = compaction(f, auto_compaction.as_deref());
+    let max_request = request(f, max_request.as_deref(), quota);
+    let mut etcd = Etcd {
         quota,
-        auto_compaction: compaction(f, auto_compaction.as_deref()),
+        auto_compaction,
         heartbeat,
         election_timeout,
-        snapshot_count: snapshot_count.unwrap_or(10_000),
-        max_request: request(f, max_request.as_deref(), quota),
+        snapshot_count: snapshot_count.unwrap_or_else(|| log::snapshot_count(quota, size, max_request)),
+        has_default_snapshot_count: snapshot_count.is_none(),
+        log_files: None,
+        max_request,
         log_level: log_level.unwrap_or_else(|| "info".to_owned()),
         initial_corrupt_check: initial_corrupt_check.unwrap_or(false),
         extra_args: extra_args.unwrap_or_default(),
         extra_env: extra_env.unwrap_or_default(),
     };
+    if etcd.has_default_snapshot_count && !etcd.has_extra("max-wals") {
+        etcd.log_files = log::files(quota, size);
+    }
     if f.right(&["cluster.version", "image.tag"]) {
         flags::arguments(f, version, &etcd.extra_args);
         flags::variables(f, version, &etcd.extra_env, &etcd.extra_args);

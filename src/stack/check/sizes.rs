@@ -15,6 +15,8 @@ use crate::{
     value::quantity::Quantity,
 };
 
+const DISK: &str = "ephemeral-storage";
+
 pub(super) fn storage(section: StorageSection, f: &mut Finder) -> Storage {
     let StorageSection { kind, size, class, access_mode, on_scale_down, on_destroy } = section;
     let kind = kind.unwrap_or_default();
@@ -31,7 +33,7 @@ pub(super) fn storage(section: StorageSection, f: &mut Finder) -> Storage {
             ),
         )
         .label("less than 1Gi")
-        .help("etcd keeps up to 6 log files of 64Mi in addition to its database");
+        .help("beside its database, etcd needs at least 3 log files of 61Mi, and room for 30 s of writes");
     }
     if let Some(class) = class.as_deref().filter(|class| !class.is_empty()) {
         text(f, "storage.class", class, "a valid StorageClass name", syntax::dns_subdomain);
@@ -73,15 +75,17 @@ pub(super) fn in_pods(f: &mut Finder, kind: StorageKind, members: u8) {
     }
 }
 
-/// `in_memory` is how much data counts as memory of the container.
 pub(super) fn resources(
     section: ResourcesSection,
-    in_memory: Quantity,
+    storage: &Storage,
     quota: u64,
     f: &mut Finder,
 ) -> Resources {
     let ResourcesSection { requests, limits } = section;
-    let mut requests = amounts(f, "resources.requests", requests.unwrap_or_default());
+    let (mut requests, in_memory) = (requests.unwrap_or_default(), storage.in_memory());
+    let requests_disk = storage.is_on_node() && !requests.contains_key(DISK);
+    requests.retain(|name, amount| name != DISK || amount != "none");
+    let mut requests = amounts(f, "resources.requests", requests);
     let mut limits = limits.unwrap_or_default();
     let is_unlimited = limits.get("memory").is_some_and(|amount| amount == "none");
     limits.retain(|_, amount| amount != "none");
@@ -104,7 +108,7 @@ pub(super) fn resources(
     // default request never more than the limit.
     let former =
         (Quantity::mebi(2048) + in_memory).max(requests.get("memory").copied().unwrap_or(Quantity::ZERO));
-    limits.entry("memory".to_owned()).or_insert(memory::rounded_up_limit(quota, in_memory).max(former));
+    limits.entry("memory".to_owned()).or_insert(memory::default_limit(quota, in_memory).max(former));
     for (name, usual) in [("cpu", Quantity::milli(250)), ("memory", Quantity::mebi(512) + in_memory)] {
         let most = limits.get(name).copied().unwrap_or(usual);
         requests.entry(name.to_owned()).or_insert(usual.min(most));
@@ -112,7 +116,13 @@ pub(super) fn resources(
     if is_unlimited {
         limits.remove("memory");
     }
-    Resources { requests, limits, former_memory_limit: (typed.is_none() && !is_unlimited).then_some(former) }
+    let disk = limits.get(DISK).map_or(storage.size, |limit| storage.size.min(*limit));
+    Resources {
+        requests,
+        limits,
+        former_memory_limit: (typed.is_none() && !is_unlimited).then_some(former),
+        disk_for_data: requests_disk.then_some(disk),
+    }
 }
 
 /// Reports a memory limit that members would exceed before their database is full.
@@ -145,7 +155,7 @@ fn amounts(f: &mut Finder, table: &str, texts: Texts) -> BTreeMap<String, Quanti
     let mut amounts = BTreeMap::new();
     for (name, value) in texts {
         let key = join(table, &name);
-        let known = ["cpu", "memory", "ephemeral-storage"].contains(&name.as_str())
+        let known = ["cpu", "memory", DISK].contains(&name.as_str())
             || name.starts_with("hugepages-")
             || name.contains('/') && syntax::label_key(&name).is_ok();
         if !known {
@@ -154,7 +164,7 @@ fn amounts(f: &mut Finder, table: &str, texts: Texts) -> BTreeMap<String, Quanti
                 .help("use `cpu`, `memory`, `ephemeral-storage`, or a name with a domain, such as \"example.com/gpu\"");
         }
         let amount = match name.as_str() {
-            "memory" | "ephemeral-storage" => bytes(f, &key, Some(&value)),
+            "memory" | DISK => bytes(f, &key, Some(&value)),
             _ => positive(f, &key, &value),
         };
         amounts.extend(amount.map(|amount| (name, amount)));

@@ -86,11 +86,11 @@ pub struct PeerSection {
     /// changed while the cluster is running. Defaults to `mutual`.
     #[schemars(extend("default" = "mutual"))]
     pub mode: Option<PeerTls>,
-    /// Whether members also check in DNS that a peer connects from the address of a
-    /// member. A new member is then turned away, and restarts, until its name is in DNS.
-    /// Defaults to `false` if the peer authority is the stack's own, which signs nothing
-    /// else, and to `true` with `tls.existing.peer_secret`. Before etcd 3.5, they always
-    /// check.
+    /// Whether members also check in DNS that a peer connects from an address that its own
+    /// certificate names. That keeps out a stolen key, but not another certificate of the
+    /// same authority. A new member is then turned away, and restarts, until its name is
+    /// in DNS. Defaults to `true` with `tls.existing.peer_secret`, and otherwise to
+    /// `false`. Before etcd 3.5, they always check.
     pub check_addresses: Option<bool>,
     /// Additional DNS names for the peer certificate; the first label may be `*`.
     pub extra_dns_names: Option<Vec<String>>,

@@ -25,7 +25,7 @@ members = 3                   # 3 tolerate 1 failure, 5 tolerate 2
 
 # [resources]
 # requests = { cpu = "250m", memory = "512Mi" }
-# limits = { memory = "5Gi" }
+# limits = { memory = "16Gi" }
 
 # [etcd]
 # quota = "3Gi"               # at most 45% of storage.size

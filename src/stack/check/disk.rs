@@ -1,0 +1,42 @@
+//! Settings with which members can run out of disk.
+
+use crate::{
+    stack::{Stack, finding::Finder, log},
+    value::quantity::Quantity,
+};
+
+const LIMIT: &str = "resources.limits.ephemeral-storage";
+
+pub(super) fn disk(f: &mut Finder, stack: &Stack) {
+    if f.right(&["storage.size", "etcd.quota", "etcd.max_request", "etcd.snapshot_count"]) {
+        long_log(f, stack);
+        low_limit(f, stack);
+    }
+}
+
+fn long_log(f: &mut Finder, stack: &Stack) {
+    let (key, etcd, size) = ("etcd.snapshot_count", &stack.etcd, stack.storage.size);
+    let default = log::snapshot_count(etcd.quota, size, etcd.max_request);
+    if etcd.snapshot_count > default && stack.log_can_fill_the_disk() {
+        let (count, largest) = (etcd.snapshot_count, Quantity::in_mebibytes(etcd.largest_log()));
+        f.warning(
+            "stack::long_log",
+            key,
+            format!("`{key}` is {count}, so large writes can fill the `storage.size` of {size} before the quota is reached"),
+        )
+        .label(format!("the write-ahead log can grow to {largest}"))
+        .help(format!("remove it to get {default}, or lower `etcd.max_request`"));
+    }
+}
+
+fn low_limit(f: &mut Finder, stack: &Stack) {
+    if let Some(limit) = stack.evicting_disk_limit() {
+        f.warning(
+            "stack::small_disk_limit",
+            LIMIT,
+            format!("`{LIMIT}` is {limit}, and members that reach it are evicted and lose their data"),
+        )
+        .label("all members reach it at the same time")
+        .help(format!("remove it, or raise it to {}", stack.lowest_disk_limit()));
+    }
+}
