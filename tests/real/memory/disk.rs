@@ -41,7 +41,9 @@ fn counted(place: &Place) -> u64 {
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
 fn soak_members_that_outgrow_their_size_on_the_node_keep_their_data() {
-    let place = Place::new("outgrown", &format!("{SMALL}[storage]\nkind = \"node\"\nsize = \"160Mi\"\n"));
+    // With the default count, the log would shrink again before the kubelet has looked.
+    let file = "[storage]\nkind = \"node\"\nsize = \"160Mi\"\n[etcd]\nsnapshot_count = 10000\n";
+    let place = Place::new("outgrown", &format!("{SMALL}{file}"));
     place.apply(&[]);
     let load = Load::start(&place);
     place.without_restarts(|| {
@@ -85,13 +87,16 @@ fn soak_more_writes_than_the_volume_holds_stop_no_member_and_no_join() {
     let file = |version: &str| {
         format!("{SMALL}[cluster]\nversion = \"{version}\"\n[storage]\nkind = \"memory\"\nsize = \"512Mi\"\n")
     };
-    for version in ["3.5.35", "3.6.16", "3.7.3"] {
+    let with = |version: &str| {
         let place = Place::new("rewritten", &file(version));
         place.apply(&[]);
         let load = Load::start(&place);
-        place.without_restarts(|| rewrite(&place, 400, "0.2"));
+        place.without_restarts(|| rewrite(&place, 400, "0.4"));
         place.apply(&["--restart"]);
         place.is_settled(3);
         load.finish(&format!("a bounded log on {version}"));
-    }
+    };
+    thread::scope(|scope| {
+        ["3.5.35", "3.6.16", "3.7.3"].map(|version| drop(scope.spawn(move || with(version))))
+    });
 }
