@@ -108,8 +108,14 @@ impl Global {
 
     /// The cluster of a stack. An error if the options name another one.
     pub async fn cluster_for(&self, file: &StackFile) -> Result<Handle, kubernetes::Error> {
-        let cluster = self.connect(self.connection.chosen(file.checked.stack.context.as_deref())).await?;
-        cluster.is_for(&file.checked.stack).map(|()| cluster)
+        let named = file.checked.stack.context.as_deref();
+        let cluster = self.connect(self.connection.chosen(named)).await?;
+        match cluster.is_for(&file.checked.stack) {
+            Err(kubernetes::Error::Context(what)) if self.connection.chosen(named).is_none() => {
+                Err(kubernetes::Error::Context(format!("{what}, because other stack files name no context")))
+            }
+            checked => checked.map(|()| cluster),
+        }
     }
 
     /// How to connect to the context that the options name, or else to this one.

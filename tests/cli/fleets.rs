@@ -355,6 +355,7 @@ fn stacks_without_a_context_are_named_with_the_one_that_they_get() {
     for line in ["plan stacks -R", "status stacks -R", "apply stacks -R --auto-approve"] {
         fleet.says(line, 1, &format!("{words} the current context, `eu`"));
     }
+    fleet.says("plan stacks -R", 1, "you are using `eu`, because other stack files name no context");
     fleet.says("plan stacks -R --context us", 1, &format!("{words} `us` from --context"));
     fleet.says("check stacks -R --json", 0, "stack::no_context");
 }
