@@ -332,7 +332,7 @@ fn stacks_that_are_held_back_come_with_the_ways_around() {
     fs::copy(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/saved/1.4.json"), fleet.path().join("other.json"))
         .expect("copied");
     let line = "apply stacks/eu other.json --auto-approve --soak 1m";
-    fleet.says(line, 1, "To apply them anyway, pass --keep-going instead of --soak");
+    fleet.says(line, 1, "as in an outage, pass --keep-going instead of --soak");
 }
 
 #[test]

@@ -216,8 +216,8 @@ impl Rollout<'_> {
             _ => ", or --context NAME for only the stacks of one cluster",
         };
         format!(
-            "nothing was changed in them. Fix that or revert the change, and run the command again. To apply \
-             them anyway, pass --keep-going{instead}{of_one}"
+            "nothing was changed in them. Fix that or revert the change, and run the command again. If the \
+             change is not the cause, as in an outage, pass --keep-going{instead}{of_one}"
         )
     }
 
