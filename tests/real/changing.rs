@@ -39,15 +39,9 @@ impl Place {
         self.tool("apply", &[&["--auto-approve", "--lock-timeout", "60s"], flags].concat()).expect(0)
     }
 
-    /// Applies, and once more if a member came or went between the plan and the lock.
+    /// Applies, although a member may come or go between the plan and the lock.
     pub fn apply_amid_changes(&self, flags: &[&str]) -> Ended {
-        let apply = || run(self.apply_command().args(flags));
-        let ended = apply();
-        if ended.code != 4 {
-            return ended;
-        }
-        says(&ended, &["before apply got the lock"]);
-        apply()
+        run(self.apply_command().args(flags))
     }
 
     /// The cluster is as the file says: nothing left to change, these voters
