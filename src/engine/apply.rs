@@ -194,6 +194,7 @@ where
         }
         let (plan, names) = (&planned.plan, &planned.desired.names);
         let options = Options { approved: digest.to_owned(), ..self.runner.options.clone() };
+        self.world.hold_to_bucket_of(plan);
         let mut report = execute(plan, names, &self.world, &options, stop, events).await;
         if report.outcome == Outcome::Completed {
             self.check_again(plan, &mut report).await;

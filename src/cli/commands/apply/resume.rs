@@ -16,6 +16,7 @@ pub fn flags(plan: &Plan, report: &Report, intent: &Intent, snapshot_dir: Option
     let is_left = |cost: Cost| plan.steps.iter().rev().take(left).any(|step| step.costs.contains(&cost));
     let mut consent: Consent = needed(plan);
     consent.data_loss.retain(|claim| is_left(Cost::DataLoss { claim: claim.clone() }));
+    consent.at_risk.retain(|claim| is_left(Cost::EmptiedNode { claim: claim.clone(), in_bucket: false }));
     consent.delete.retain(|object| is_left(Cost::Deletion { object: object.clone() }));
     let how =
         Intent { skip_snapshot: intent.skip_snapshot, stop_first: intent.stop_first, ..Intent::default() };
