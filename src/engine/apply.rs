@@ -21,7 +21,7 @@ use crate::{
         observe::Planned,
     },
     plan::{Action, Intent, Plan},
-    report::{Allowances, Event, Outcome, Report, reasons, short_name},
+    report::{Allowances, Event, Outcome, Report, reasons, short_name, unfinished},
     world::observed::guard::{Pause, is_guard},
 };
 
@@ -209,13 +209,19 @@ where
 
     /// Plans again while holding the lock, and compares.
     pub(crate) async fn plan_again(&self, approved: &Planned) -> Result<Replanned, Refused> {
-        let mut attempt = 0;
+        // A member that an interrupted run has started cannot be asked for a moment, as its pod comes up.
+        let resumes = unfinished(&approved.plan, &approved.observed.live, self.world.now()).is_some();
+        let began = tokio::time::Instant::now();
         let planned = loop {
             let planned = (self.runner.plan)(&self.runner.intent).await.map_err(Refused::Cluster)?;
-            if !planned.plan.lacks_service_account() || attempt == 20 {
+            let patience = match planned.plan.is_applicable() {
+                false if resumes => PASSES,
+                _ if planned.plan.lacks_service_account() => PASSES,
+                _ => Duration::ZERO,
+            };
+            if began.elapsed() >= patience {
                 break planned;
             }
-            attempt += 1;
             tokio::time::sleep(Duration::from_millis(250)).await;
         };
         if !planned.plan.is_applicable() {

@@ -105,6 +105,7 @@ fn runs_finish_their_step_and_no_more_after_a_kill_of_their_parent_or_a_signal_t
     let said = apply.ends_with(130);
     // The step may have ended first.
     assert!(!said.contains("stays down"), "{said}");
+    wait_until("the member is back by itself", 90, || fleet.place.is_ready("orders-0"));
     for next in after(&said, "Next: etcdctl-stack ") {
         let line = next.trim_end_matches("to resume").trim();
         assert!(line.ends_with(" --allow-downtime"), "{said}");
