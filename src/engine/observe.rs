@@ -164,7 +164,7 @@ async fn read_and_plan(
     // A plan that changes something needs every answer, because it will be approved.
     let only_waits = made.is_empty()
         && made.unread.is_empty()
-        && made.warnings == new_defaults::waiting(&desired).as_slice();
+        && made.warnings.iter().all(|one| new_defaults::is_standing(&desired, one));
     if is_known && !only_waits {
         observed.proposals = read_dependencies(reader, &desired, &mut observed.live, intent).await?;
         ask_peers(reader, &desired, &mut observed).await;
@@ -188,7 +188,9 @@ async fn completed(
     if further::read(reader, &desired, &mut observed, &made).await {
         made = plan(&desired, &observed, intent, now);
     }
-    if made.binds_volumes() {
+    // Without a quorum, the advice may be a restore, which empties the nodes of local volumes.
+    let has_quorum = matches!(&observed.members, Members::Read(reading) if reading.linearizable);
+    if made.binds_volumes() || !has_quorum && !desired.stack.hibernate && desired.stack.placement.autoscaler {
         observed.live.volumes = reader.volumes(&desired).await?;
         made = plan(&desired, &observed, intent, now);
     }

@@ -242,6 +242,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
             .filter(|_| busy.is_none())
             .into_iter()
             .chain(others.into_iter().map(deleted))
+            .chain(new_defaults::dangers(desired))
             .collect(),
         stack: plan.stack.clone(),
         namespace: plan.namespace.clone(),

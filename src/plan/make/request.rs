@@ -133,6 +133,7 @@ impl Parts<'_> {
             blocked.extend(failed);
         }
         warnings.extend(protect::exposed_pods(&inputs));
+        warnings.extend(new_defaults::dangers(desired));
         warnings.extend(new_defaults::waiting(desired));
         warnings.extend(check::guard::notices(desired, &observed.live, given.now));
         changes_by_moves::add_to_plan(desired, &observed.live, &steps, &mut changes, &mut unchanged);
