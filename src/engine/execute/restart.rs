@@ -223,6 +223,9 @@ impl<W: World> Run<'_, W> {
             return Ok(());
         }
         match self.pod(ordinal).await? {
+            // The kubelet's first retry comes at once, so this status may be older than a process that has
+            // begun to join. What that has acknowledged would go with the pod.
+            Some(pod) if self.names.data_in_pods && pod.restarts == 0 => Ok(()),
             Some(pod) if has_ended(&pod) || self.lacks_its_volume(&pod) => {
                 self.say(format!("{name} to start again, now that it may join"));
                 self.disarm_stop_hook(ordinal).await?;
@@ -288,6 +291,18 @@ mod tests {
         for (lacks_volume, log) in [(true, vec!["delete orders-1"]), (false, vec![])] {
             let fake = Fake::of(3);
             fake.state().pods.get_mut(&1).unwrap().mounts_no_claim = lacks_volume;
+            fake.state().membership.as_mut().unwrap().members[1].name.clear();
+            fake.run(async |run| run.start_again(1, "orders-1", &run.names.peer_url(1)).await).unwrap();
+            assert_eq!(fake.state().log, log);
+        }
+    }
+
+    #[test]
+    fn a_pod_with_its_own_data_is_left_to_its_first_retry() {
+        for (restarts, log) in [(0, vec![]), (1, vec!["delete orders-1"])] {
+            let mut fake = Fake::of(3);
+            fake.names.data_in_pods = true;
+            fake.state().pods.insert(1, Pod { restarts, ..pod(Some("Error")) });
             fake.state().membership.as_mut().unwrap().members[1].name.clear();
             fake.run(async |run| run.start_again(1, "orders-1", &run.names.peer_url(1)).await).unwrap();
             assert_eq!(fake.state().log, log);
