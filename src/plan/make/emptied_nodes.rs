@@ -34,7 +34,7 @@ pub fn add_risk(plan: &mut Plan, desired: &Desired, live: &Live, intent: &Intent
     let (local, unknown) = (with(Some(true)), with(None));
     let in_bucket = is_saved_in_bucket(plan, desired, live, intent);
     if !kept.is_empty() {
-        plan.checks.push(check(live, &unknown, kept.len()));
+        plan.checks.push(check(live, &local, &unknown));
     }
     if !unknown.is_empty() {
         plan.warnings
@@ -93,9 +93,12 @@ fn is_saved_in_bucket(plan: &Plan, desired: &Desired, live: &Live, intent: &Inte
 }
 
 /// Volumes are only read for a plan that has a check of this name.
-fn check(live: &Live, unknown: &[&Kept<'_>], all: usize) -> Check {
+fn check(live: &Live, local: &[&Kept<'_>], unknown: &[&Kept<'_>]) -> Check {
     let (outcome, detail) = match &live.volumes {
-        _ if unknown.is_empty() => (Outcome::Pass, format!("where {} can be mounted", count(all, "volume"))),
+        _ if !local.is_empty() => {
+            (Outcome::Fail, format!("{} under an autoscaler", count(local.len(), "local volume")))
+        }
+        _ if unknown.is_empty() => (Outcome::Pass, "other nodes can mount the volumes".to_owned()),
         Lookup::Failed(reason) => (Outcome::Unchecked, reason.clone()),
         Lookup::Found(_) | Lookup::Absent => {
             let claims: Vec<&str> = unknown.iter().map(|one| one.claim.as_str()).collect();

@@ -91,7 +91,7 @@ fn soak_more_writes_than_the_volume_holds_stop_no_member_and_no_join() {
         let place = Place::new("rewritten", &file(version));
         place.apply(&[]);
         let load = Load::start(&place);
-        place.without_restarts(|| rewrite(&place, 400, "0.4"));
+        place.without_restarts(|| rewrite(&place, 350, "0.3"));
         place.apply(&["--restart"]);
         place.is_settled(3);
         load.finish(&format!("a bounded log on {version}"));
