@@ -109,7 +109,7 @@ pub fn decide(desired: &Desired, observed: &Observed, waits: &mut Waits, now: Ti
     }
     let due = decision.due(scene, waits, &needs, &mut begun);
     if decision.inactive.is_none() && decision.task.is_none() {
-        decision.choose(scene, &due, begun);
+        decision.choose(scene, waits, &due, begun);
     }
     if decision.inactive.is_some()
         || desired.stack.guard.iter().flat_map(|guard| guard.allowed()).next().is_none()
@@ -172,34 +172,48 @@ impl Decision {
 
     /// Plans everything that is due or unfinished. Certificates come first and alone, because members
     /// may not answer until they are renewed.
-    fn choose(&mut self, scene: Scene<'_>, due: &[&Need], mut begun: Proofs) {
+    fn choose(&mut self, scene: Scene<'_>, waits: &mut Waits, due: &[&Need], mut begun: Proofs) {
         let (leaves, others): (Vec<&Need>, Vec<&Need>) =
             due.iter().partition(|need| need.repair == Repair::Certificates);
         if !leaves.is_empty() {
-            self.task = self.try_to(scene, &leaves, Proofs::new());
+            self.task = self.try_to(scene, waits, &leaves, Proofs::new());
         }
         if begun.len() > 1 || !others.is_empty() {
             begun.remove(&Repair::Certificates);
         }
         begun.retain(|repair, _| self.is_within_limits(scene, *repair, &[]));
         if self.task.is_none() && !begun.is_empty() {
-            self.task = self.try_to(scene, &others, begun);
+            self.task = self.try_to(scene, waits, &others, begun);
         }
         // A repair that is stuck keeps no other one waiting.
         if self.task.is_none() && !others.is_empty() {
-            self.task = self.try_to(scene, &others, Proofs::new());
+            self.task = self.try_to(scene, waits, &others, Proofs::new());
         }
     }
 
     /// The repair, unless its plan is blocked or has more in it than it may.
-    fn try_to(&mut self, scene: Scene<'_>, needs: &[&Need], begun: Proofs) -> Option<Task> {
+    fn try_to(
+        &mut self,
+        scene: Scene<'_>,
+        waits: &mut Waits,
+        needs: &[&Need],
+        begun: Proofs,
+    ) -> Option<Task> {
         let Scene { desired, observed, now, .. } = scene;
-        let (scope, mut intent) = request(scene, needs, begun);
+        let (scope, mut intent) = request(scene, needs, begun.clone());
         intent.scope = Some(scope.clone());
         let mut plan = plan(desired, observed, &intent, now);
         if let Some(why) = vetting::objection(scene, &scope, &plan) {
             self.notices.extend(scope.repairs.keys().map(|repair| Notice::blocked(*repair, &why, needs)));
             return None;
+        }
+        // Only now, so that no pod is recreated again and again while its member cannot be replaced anyway.
+        if let Some((need, (ordinal, id))) = needs.iter().find_map(|need| Some((*need, need.aged?))) {
+            waits.retry(id, need.pod.as_deref()?, now);
+            let need = need
+                .clone()
+                .recreating(ordinal, "the wait is over, and a new pod tries the volume once more");
+            return self.try_to(scene, waits, &[&need], begun);
         }
         plan.guard.counted.retain(|one| now.duration_since(one.at) < DAY);
         plan.guard.counted.extend(needs.iter().filter_map(|need| limits::counted(scene, need)));
@@ -217,7 +231,6 @@ fn request(scene: Scene<'_>, needs: &[&Need], begun: Proofs) -> (Scope, Intent) 
     }
     if scope.recreate.is_some() {
         scope.repairs.retain(|repair, _| *repair == Repair::LostVolume);
-        scope.repairs.values_mut().for_each(|proof| proof.push_str("; only its pod is recreated for now"));
     }
     // Members without volumes lose their data when they are scaled away, and no other joins while one is dead.
     if scope.any(Repair::scales) && scene.is_named(Repair::LostPod) && proofs::has_lost_pods(scene) {

@@ -23,6 +23,7 @@ use serde_json::json;
 use crate::{drive::Goal, simulator::Simulator};
 
 mod chaos;
+mod evidence;
 mod interrupting;
 mod limits;
 

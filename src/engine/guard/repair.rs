@@ -127,7 +127,11 @@ async fn repair<W: World>(
     };
     let is_sealed = ended == Ended::Completed || seal(plan, names, world, &options).await;
     let ended = if is_sealed { ended } else { ended.unsealed() };
+    // A pod is recreated before each attempt at its replacement, which says nothing of how that will end.
+    let mut actions = plan.steps.iter().flat_map(|step| &step.actions);
+    let only_recreates = actions.any(|action| matches!(action, Action::Restart { .. }));
     let count = |journal: &mut Journal| match &ended {
+        Ended::Completed if only_recreates => {}
         Ended::Completed => journal.guard.failures.retain(|repair, _| !proofs.contains_key(repair)),
         Ended::Failed(reason) => {
             proofs.keys().for_each(|repair| journal.guard.fail(*repair, reason, world.now()))

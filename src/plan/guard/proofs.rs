@@ -13,7 +13,7 @@ use crate::{
         },
     },
     value::{
-        member::{Alarm, Role},
+        member::{Alarm, Id, Role},
         repair::Repair,
     },
     world::{observed::Members, roster::Known},
@@ -46,6 +46,8 @@ pub struct Need {
     pub obstacle: Option<String>,
     /// The member whose pod is recreated first, which is all that happens for now.
     pub recreate: Option<usize>,
+    /// The ordinal and ID of the member, if its proof may be too old to delete its claim on.
+    pub aged: Option<(usize, Id)>,
     /// Whether no limit counts it.
     pub is_free: bool,
 }
@@ -72,8 +74,15 @@ impl Need {
             wait: wait_of(scene, repair),
             obstacle: None,
             recreate: None,
+            aged: None,
             is_free: false,
         }
+    }
+
+    /// The same, if all that happens for now is that a member's pod is recreated. `why` goes on from the proof.
+    pub fn recreating(self, ordinal: usize, why: &str) -> Self {
+        let (proof, wait) = (format!("{}; {why}", self.proof), SignedDuration::ZERO);
+        Need { proof, wait, recreate: Some(ordinal), aged: None, is_free: true, ..self }
     }
 
     /// What it is about, for as long as it lasts.

@@ -29,11 +29,18 @@ pub fn lost(scene: Scene<'_>, waits: &mut Waits) -> Vec<Need> {
             return Some(need);
         }
         let need = Need { pod: Some(pod.uid.clone()), ..need };
+        let (id, is_second_pod) = (known.id()?, waits.is_second_pod(known.id()?, &pod.uid));
         // Nothing is deleted for a member whose claim is a new one already.
-        Some(match waits.is_second_pod(known.id()?, &pod.uid) {
-            _ if claim_doubt(scene, known) == Some(Doubt::Another) => need,
-            true => Need { proof: format!("{}, also in a second pod", need.proof), ..need },
-            false => Need { recreate: Some(known.ordinal), is_free: true, wait: Default::default(), ..need },
+        if claim_doubt(scene, known) == Some(Doubt::Another) {
+            return Some(need);
+        }
+        if !is_second_pod {
+            return Some(need.recreating(known.ordinal, "only its pod is recreated for now"));
+        }
+        let need = Need { proof: format!("{}, also in a second pod", need.proof), ..need };
+        Some(match waits.is_fresh(id, &pod.uid, scene.now) {
+            true => Need { wait: Default::default(), ..need },
+            false => Need { aged: Some((known.ordinal, id)), ..need },
         })
     };
     scene.roster.members().filter_map(one).collect()

@@ -1,0 +1,64 @@
+//! A claim is only deleted on an exit of etcd that began after the wait, a moment ago.
+
+use etcdctl_stack::{
+    observed::{Lookup, guard::Pause},
+    plan::guard::Reason,
+    value::repair::Repair,
+};
+use jiff::SignedDuration;
+
+use super::{Guard, guarded, proofs};
+use crate::simulator::{Data, Simulator};
+
+/// A stack in which the volume of orders-1 looks empty, and what was on it.
+fn unmounted() -> (Simulator, Option<Data>) {
+    let world = guarded("", "repairs = [\"lost-volume\"]");
+    let data = world.read().claims[&1].data.clone();
+    world.wipe(1);
+    (world, data)
+}
+
+#[track_caller]
+fn keeps_its_claim(world: &Simulator, guard: &mut Guard, data: Option<Data>) {
+    let claim = world.read().claims[&1].uid.clone();
+    world.by_hand(|state| state.claims.get_mut(&1).unwrap().data = data);
+    // It is behind, but has forgotten nothing that it has acknowledged.
+    world.by_hand(|state| state.leader.as_mut().unwrap().matched.clear());
+    guard.mends(world, 3).unwrap();
+    assert_eq!(world.read().claims[&1].uid, claim, "{}", guard.story(world));
+}
+
+fn has_retried(world: &Simulator) -> bool {
+    proofs(world, Repair::LostVolume).iter().any(|proof| proof.ends_with("tries the volume once more"))
+}
+
+#[test]
+fn a_volume_that_returns_at_any_time_of_the_wait_is_kept() {
+    let ((world, data), mut guard) = (unmounted(), Guard::default());
+    for minutes in 1..=5 {
+        guard.watches(&world, 1);
+        assert!(!has_retried(&world), "after {minutes} minutes");
+        keeps_its_claim(&world.clone(), &mut guard.clone(), data.clone());
+    }
+}
+
+#[test]
+fn an_exit_that_has_aged_while_the_repair_was_held_up_deletes_nothing() {
+    let ((world, data), mut guard) = (unmounted(), Guard::default());
+    assert!((0..60).any(|_| !guard.round(&world) && has_retried(&world)), "{}", guard.story(&world));
+    let until = world.read().now + SignedDuration::from_mins(8);
+    guard.pause = Some(Pause { until, by: "ada".into() });
+    guard.watches(&world, 7);
+    keeps_its_claim(&world, &mut guard, data);
+}
+
+#[test]
+fn a_pod_is_not_recreated_again_while_its_member_cannot_be_replaced() {
+    let (world, _) = unmounted();
+    let mut guard = Guard {
+        blind: Some(|seen| seen.live.nodes = Lookup::Failed("forbidden".into())),
+        ..Guard::default()
+    };
+    guard.watches(&world, 30).says(Reason::RepairBlocked, "forbidden");
+    assert_eq!(guard.ended.len(), 1, "{}", guard.story(&world));
+}
