@@ -37,6 +37,7 @@ mod waits;
 use limits::Limited;
 pub use notice::{Notice, Reason};
 use proofs::Need;
+pub(crate) use proofs::scaled_during;
 pub use standing::Inactive;
 pub use waits::Waits;
 
@@ -165,6 +166,9 @@ impl Decision {
                 begun.retain(|one, _| !(one.defragments() && repair.defragments()));
             } else if has_waited && self.is_within_limits(scene, repair, &needs) {
                 due.extend(needs);
+            } else if repair == Repair::Replicas {
+                // The rest of an earlier run would set them back too, without the wait and the limit.
+                begun.retain(|one, _| !one.scales());
             }
         }
         due

@@ -26,6 +26,7 @@ mod chaos;
 mod evidence;
 mod interrupting;
 mod limits;
+mod scaling;
 
 const MEMORY: &str = "[storage]\nkind = \"memory\"\n";
 const FIVE: &str = "[cluster]\nmembers = 5\n";
@@ -89,6 +90,8 @@ struct Guard {
     pause: Option<Pause>,
     /// The step of its next run during which a person asks for the lock.
     asked_at: Option<usize>,
+    /// What someone does, and after how many more reports of its runs: one for each start, wait and end of a step.
+    meanwhile: Option<(usize, fn(&Simulator))>,
     /// What it cannot see.
     blind: Option<fn(&mut Observed)>,
 }
@@ -114,9 +117,14 @@ impl Guard {
         let (desired, decision) = self.decides(world);
         if let Some(task) = &decision.task {
             let (stop, asked_at) = (Stop::default(), self.asked_at.take());
-            let mut events = |event| match event {
-                Event::StepStart { number, .. } if Some(number) == asked_at => drop(stop.ask()),
-                _ => {}
+            let mut events = |event| {
+                if matches!(event, Event::StepStart { number, .. } if Some(number) == asked_at) {
+                    stop.ask();
+                }
+                match self.meanwhile.take() {
+                    Some((0, act)) => act(world),
+                    other => self.meanwhile = other.map(|(reports, act)| (reports - 1, act)),
+                }
             };
             world.state.borrow_mut().rules.by_guard = true;
             let run = carry_out(task, &desired.names, world, "etcdctl-stack-guard@pod", &stop, &mut events);
@@ -168,6 +176,21 @@ impl Guard {
         assert_eq!(world.calls(), 0, "{}", self.story(world));
         self.says(reason, words);
     }
+}
+
+/// For each moment of the guard's work on this world: the world and the guard after the round in which
+/// `act` was done at that moment.
+fn at_every_moment(world: &Simulator, act: fn(&Simulator)) -> Vec<(Simulator, Guard)> {
+    let one = |moment| {
+        let (world, mut guard) =
+            (world.clone(), Guard { meanwhile: Some((moment, act)), ..Guard::default() });
+        world.let_time_pass(2);
+        (0..150).find(|_| guard.round(&world) || guard.meanwhile.is_none()).expect("it comes to rest");
+        guard.meanwhile.is_none().then_some((world, guard))
+    };
+    let all: Vec<_> = (0..).map_while(one).collect();
+    assert!(!all.is_empty(), "the guard has no work");
+    all
 }
 
 /// A local volume for each claim, from a provisioner that makes more.

@@ -176,6 +176,7 @@ impl<W: World> Run<'_, W> {
             Ok(run.world.apply(&body, uid, version, take).await)
         })
         .await?;
+        self.expect_replicas_of(object);
         if object.key == self.names.bootstrap() { self.follow_folder().await } else { Ok(()) }
     }
 

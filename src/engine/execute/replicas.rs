@@ -4,17 +4,21 @@
 //! missing, and it knows nothing about etcd. So pods are only removed once etcd does not
 //! list their members, and only added for members that etcd lists or that existed before:
 //! the first member, and those whose claims still exist.
+//!
+//! Others scale too. A step that was planned for some replicas overwrites no other value, and a
+//! repair does not go on waiting once there is one.
 
 use std::ops::Range;
 
 use super::{Halt, Run, World};
 use crate::{
+    plan::Precondition,
     value::{
         member::Membership,
         object::{Kind, Object},
         quantity::count,
     },
-    world::rules::claims::Doubt,
+    world::{observed::journal, rules::claims::Doubt},
 };
 
 impl<W: World> Run<'_, W> {
@@ -24,6 +28,7 @@ impl<W: World> Run<'_, W> {
         body: &Object,
         live: Option<&Object>,
     ) -> Result<(), Halt> {
+        live.map_or(Ok(()), |live| self.require_planned_replicas(live))?;
         if let (None, Some(wanted)) = (live, replicas(body))
             && self.journal.cluster_id.is_some()
         {
@@ -33,6 +38,44 @@ impl<W: World> Run<'_, W> {
         match replicas(body) {
             Some(wanted) if wanted < has => self.check_scale_down(wanted, has).await,
             Some(wanted) if wanted > has => self.check_scale_up(has, wanted).await,
+            _ => Ok(()),
+        }
+    }
+
+    /// Notes that a body was applied: the earlier replicas would be someone else's from now on.
+    pub(super) fn expect_replicas_of(&mut self, applied: &Object) {
+        for precondition in &mut self.preconditions {
+            if let (Precondition::Replicas { one_of }, Some(set)) = (precondition, replicas(applied)) {
+                *one_of = vec![set];
+            }
+        }
+    }
+
+    /// Ends a repair if someone else has scaled: it may be waiting for a pod that will never come.
+    pub(super) async fn fail_if_scaled(&self) -> Result<(), Halt> {
+        if self.planned_replicas().is_none()
+            || !self.journal.run.as_ref().is_some_and(journal::Run::is_repair)
+        {
+            return Ok(());
+        }
+        let live = self.world.object(&self.names.stateful_set()).await;
+        live.found().map_or(Ok(()), |live| self.require_planned_replicas(live))
+    }
+
+    fn planned_replicas(&self) -> Option<&[usize]> {
+        self.preconditions.iter().find_map(|precondition| match precondition {
+            Precondition::Replicas { one_of } => Some(one_of.as_slice()),
+            _ => None,
+        })
+    }
+
+    fn require_planned_replicas(&self, live: &Object) -> Result<(), Halt> {
+        match replicas(live).zip(self.planned_replicas()) {
+            Some((has, planned)) if !planned.contains(&has) => Err(Halt::because(format!(
+                "someone has scaled `{}` to {} during this step",
+                live.key,
+                count(has, "replica")
+            ))),
             _ => Ok(()),
         }
     }
@@ -114,4 +157,26 @@ impl<W: World> Run<'_, W> {
 fn replicas(object: &Object) -> Option<usize> {
     let set = Some(object).filter(|object| object.key.kind == Kind::StatefulSet)?;
     set.replicas()
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+    use crate::{engine::execute::fake::Fake, plan::Expects};
+
+    #[test]
+    fn replicas_that_have_changed_since_the_step_began_are_not_overwritten() {
+        let fake = Fake::of(5);
+        let set = |replicas: usize| json!({ "metadata": { "uid": "set" }, "spec": { "replicas": replicas } });
+        fake.state().set = set(3);
+        let wanted = Object { key: fake.names.stateful_set(), body: set(5) };
+        let applied = fake.run(async |run| {
+            run.preconditions = vec![Precondition::Replicas { one_of: vec![5] }];
+            run.apply(&wanted, &Expects::Uid("set".to_owned()), &[], &[]).await
+        });
+        let Err(Halt::Stopped { reason, .. }) = applied else { panic!("{applied:?}") };
+        assert_eq!(reason, format!("someone has scaled `{}` to 3 replicas during this step", wanted.key));
+    }
 }

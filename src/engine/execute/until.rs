@@ -118,11 +118,13 @@ impl<W: World> Run<'_, W> {
         Ok(known.await??)
     }
 
-    /// Sleeps between two checks. Ends the run if it was asked to stop immediately.
+    /// Sleeps between two checks. Ends the run if it was asked to stop immediately, and a repair if someone
+    /// has scaled meanwhile.
     pub(super) async fn pause(&mut self, time: Duration) -> Result<(), Halt> {
         self.fail_if_aborted()?;
         self.world.hold_lock().await?;
         self.world.sleep(time).await;
+        Box::pin(self.fail_if_scaled()).await?;
         self.fail_if_aborted()
     }
 

@@ -7,7 +7,7 @@ use crate::{
     engine::execute::{Failure, Options, Stop, World, act_alone, execute, finished},
     plan::{
         Action, Plan, action_hashes,
-        guard::{Notice, Reason, Task},
+        guard::{Notice, Reason, Task, scaled_during},
         resumes,
     },
     report::{Event, Outcome},
@@ -28,7 +28,7 @@ pub enum Ended {
     Completed,
     /// It has stopped for a person, another guard or the end of its pod.
     Yielded,
-    /// It has met the next fault. That is no failure.
+    /// It has met the next fault, or someone has scaled the StatefulSet. That is no failure.
     Disturbed(String),
     /// It has stopped with this error.
     Failed(String),
@@ -60,7 +60,7 @@ impl Ended {
         let (reason, words) = match self {
             Ended::Completed => (Reason::RepairCompleted, "is done".to_owned()),
             Ended::Yielded => (Reason::RepairBlocked, "was asked to stop".to_owned()),
-            Ended::Disturbed(why) => (Reason::RepairBlocked, format!("has met another fault: {why}")),
+            Ended::Disturbed(why) => (Reason::RepairBlocked, format!("was disturbed: {why}")),
             Ended::Failed(why) => (Reason::RepairFailed, format!("has failed: {why}")),
         };
         let next = if *self == Ended::Completed { "history" } else { "plan" };
@@ -107,6 +107,7 @@ async fn repair<W: World>(
     let journal = world.journal().await?;
     let options = options(&journal, plan, who);
     let before = pods(&journal, names, world).await;
+    let set = world.object(&names.stateful_set()).await;
     let outcome = match plan.steps.is_empty() && journal.unfinished().is_some() && plan.guard == journal.guard
     {
         // What was left of it has happened by itself, or is no longer needed.
@@ -120,10 +121,14 @@ async fn repair<W: World>(
         Outcome::Completed => Ended::Completed,
         Outcome::LockLost(_) => return Ok(Ended::Yielded),
         Outcome::Interrupted | Outcome::BrokenOff { .. } => Ended::Yielded,
-        Outcome::Stopped { reason, .. } if is_disturbed(plan, names, &before, world).await => {
-            Ended::Disturbed(reason)
+        Outcome::Stopped { reason, .. } => {
+            let now = world.object(&names.stateful_set()).await;
+            match set.found().zip(now.found()).and_then(|(set, now)| scaled_during(plan, set, now)) {
+                Some(scaled) => Ended::Disturbed(scaled),
+                None if is_disturbed(plan, names, &before, world).await => Ended::Disturbed(reason),
+                None => Ended::Failed(reason),
+            }
         }
-        Outcome::Stopped { reason, .. } => Ended::Failed(reason),
     };
     let is_sealed = ended == Ended::Completed || seal(plan, names, world, &options).await;
     let ended = if is_sealed { ended } else { ended.unsealed() };

@@ -22,7 +22,7 @@ use crate::{
 mod members;
 mod size;
 
-pub use size::has_old_claim;
+pub use size::{has_old_claim, scaled_during};
 
 /// A database with less of its quota in use only needs to be defragmented, in percent.
 const MOSTLY_FREE: u64 = 80;

@@ -42,6 +42,9 @@ pub fn plan(mut request: Request<'_>, scope: &Scope, snapshot: Snapshot) -> Plan
     } else {
         plan.steps = order::of_a_repair(&inputs, &budget::Schedule::default(), &[]);
     }
+    if scope.is_about_members() {
+        unless_scaled(given, &mut plan.steps);
+    }
     let journal = observed.live.journal.found();
     if !scope.has(Repair::Sizes) {
         plan.guard.size = journal.and_then(|journal| journal.guard.size);
@@ -179,6 +182,28 @@ fn only_while_down(given: Given<'_>, step: &mut Step) {
         _ => None,
     });
     step.before.extend(replaced.map(|ordinal| Precondition::StillDown { ordinal }));
+}
+
+/// Whoever scales the StatefulSet comes first: each step only holds for the replicas that it expects to
+/// find, or sets itself.
+fn unless_scaled(Given { desired, observed, .. }: Given<'_>, steps: &mut [Step]) {
+    let key = desired.names.stateful_set();
+    let Some(mut expected) = observed.live.object(&key).map(replicas) else { return };
+    for step in steps {
+        let mut one_of = vec![expected];
+        for action in &step.actions {
+            if let Action::Apply { object, .. } = action
+                && object.key == key
+            {
+                expected = replicas(object);
+                one_of.push(expected);
+            }
+        }
+        one_of.dedup();
+        // It comes last, because the others may take a while.
+        step.before.retain(|one| !matches!(one, Precondition::Replicas { .. }));
+        step.before.push(Precondition::Replicas { one_of });
+    }
 }
 
 /// Nothing is waited for: whether the member starts is what the guard wants to know.

@@ -3,22 +3,27 @@
 use super::{Need, Scene, no_quorum, too_frail};
 use crate::{
     plan::{
+        Plan, Precondition,
         data::unused::is_unused,
         model::facts::{replicas, scalers, was_scaled_to_zero},
     },
-    value::{repair::Repair, shell::quoted},
+    value::{object::Object, repair::Repair, shell::quoted},
     world::roster::Known,
 };
 
 pub fn scaled(scene: Scene<'_>) -> Vec<Need> {
     let Scene { desired, observed, journal, .. } = scene;
     let Some(set) = observed.live.object(&desired.names.stateful_set()) else { return Vec::new() };
-    let Some(scaler) = scalers(set).into_iter().next() else {
-        let need = || Need::new(scene, Repair::Replicas, "someone has set the replicas to 0".to_owned(), "");
-        return Vec::from_iter(was_scaled_to_zero(set).then(need));
+    let Some(scaled) = who_has_scaled(set) else { return Vec::new() };
+    // Each change waits and counts by itself, also one that has ended the run for the last.
+    let set_back = |proof: String, flags: &str| {
+        vec![Need {
+            identity: generation(set).to_string(),
+            ..Need::new(scene, Repair::Replicas, proof, flags)
+        }]
     };
+    let Some(scaler) = scalers(set).into_iter().next() else { return set_back(scaled, "") };
     let (now, wanted) = (replicas(set), desired.stack.members);
-    let scaled = format!("{} has set the replicas to {now}", scaler.manager);
     if now != usize::from(wanted) {
         let (why, flags) = match desired.stack.sizes() {
             None => (
@@ -30,7 +35,7 @@ pub fn scaled(scene: Scene<'_>) -> Vec<Need> {
             }
             Some(_) => ("which is not one of `guard.sizes`".to_owned(), String::new()),
         };
-        return vec![Need::new(scene, Repair::Replicas, format!("{scaled}, {why}"), &flags)];
+        return set_back(format!("{scaled}, {why}"), &flags);
     }
     let Some(size) = journal.guard.size.filter(|size| *size != wanted) else { return Vec::new() };
     let need = Need::new(scene, Repair::Sizes, format!("{scaled}, and the cluster has {size} members"), "");
@@ -48,6 +53,26 @@ pub fn scaled(scene: Scene<'_>) -> Vec<Need> {
     let obstacle = waits.map(|known| format!("the pod of {} has not started yet", known.name));
     let growth = Need { obstacle: too_frail(scene, None).or(obstacle), ..need.clone() };
     [growth].into_iter().chain(old_claims).collect()
+}
+
+/// Who has set the replicas, in words, unless it was this tool.
+fn who_has_scaled(set: &Object) -> Option<String> {
+    let manager = scalers(set).into_iter().next().map(|scaler| scaler.manager);
+    let who = manager.or_else(|| was_scaled_to_zero(set).then(|| "someone".to_owned()))?;
+    Some(format!("{who} has set the replicas to {}", replicas(set)))
+}
+
+/// The same, if that was after this repair was planned. `before` is the StatefulSet when its run began.
+pub fn scaled_during(plan: &Plan, before: &Object, now: &Object) -> Option<String> {
+    let is_unexpected = |one: &Precondition| matches!(one, Precondition::Replicas { one_of } if !one_of.contains(&replicas(before)));
+    let has_changed =
+        generation(before) != generation(now) || plan.steps.first()?.before.iter().any(is_unexpected);
+    who_has_scaled(now).filter(|_| has_changed)
+}
+
+/// It rises with every change of the spec.
+fn generation(set: &Object) -> u64 {
+    set.body["metadata"]["generation"].as_u64().unwrap_or_default()
 }
 
 /// Whether the pod of a new member has a node, and it is known what is on its volume.
