@@ -4,7 +4,7 @@
 //! round      reads the mandate and the stack, and does what `plan::guard` decides
 //! repair     one task under the lock; the simulator runs this too
 //! pace       when the next round is due
-//! telling    Events, once for each change
+//! telling    Events, for each change and while it lasts
 //! ```
 //!
 //! There is no leader election: the stack's lock keeps two guards apart, and is only held during a task.
