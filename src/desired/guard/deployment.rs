@@ -106,11 +106,43 @@ fn placed(stack: &Stack, names: &Names) -> Value {
     if let Some(nodes) = stack.placement.affinity.as_ref().and_then(|all| all.get("nodeAffinity")) {
         spec["affinity"]["nodeAffinity"] = nodes.clone();
     }
-    let taints = ["node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"];
-    // Members may stay on such a node for long, because their volumes are there.
-    let others = items(&spec["tolerations"]).filter(|one| !taints.iter().any(|taint| one["key"] == *taint));
-    spec["tolerations"] = others.cloned().collect();
-    let brief = |key: &str| json!({ "key": key, "operator": "Exists", "effect": "NoExecute", "tolerationSeconds": LEAVES_AFTER });
-    append(&mut spec["tolerations"], taints.map(brief));
+    spec["tolerations"] = tolerations(&spec["tolerations"]);
+    // With such a toleration, the scheduler may choose the dead node again. The old pod is still there.
+    if items(&spec["tolerations"]).any(|one| one["key"].as_str().is_none_or(str::is_empty)) {
+        let own = json!({ "topologyKey": "kubernetes.io/hostname", "labelSelector": { "matchLabels": pod_labels(names) } });
+        let preferred =
+            &mut spec["affinity"]["podAntiAffinity"]["preferredDuringSchedulingIgnoredDuringExecution"];
+        append(preferred, [json!({ "weight": 100, "podAffinityTerm": own })]);
+    }
     spec
+}
+
+/// Members may stay on a dead node for long, because their volumes are there. The guard's own tolerations
+/// come first, because Kubernetes uses the first that matches a taint, and one without a key matches all.
+fn tolerations(of_members: &Value) -> Value {
+    let taints = ["node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"];
+    let brief = |key: &str| json!({ "key": key, "operator": "Exists", "effect": "NoExecute", "tolerationSeconds": LEAVES_AFTER });
+    let others = items(of_members).filter(|one| !taints.iter().any(|taint| one["key"] == *taint));
+    taints.map(brief).into_iter().chain(others.cloned()).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::stack::parse_and_check;
+
+    #[test]
+    fn it_leaves_a_dead_node_although_members_tolerate_everything() {
+        let text = "[stack]\nname = \"a\"\nnamespace = \"b\"\n[guard]\nimage = \"tool\"\n\
+                    [placement]\ntolerations = [{ operator = \"Exists\" }]\n";
+        let stack = parse_and_check("a.toml", text).expect("a good file").stack;
+        let names = Names::of(&stack);
+        let spec = placed(&stack, &names);
+        let seconds: Vec<_> =
+            items(&spec["tolerations"]).map(|one| one["tolerationSeconds"].as_u64()).collect();
+        assert_eq!(seconds, [Some(30), Some(30), None]);
+        let avoided =
+            &spec["affinity"]["podAntiAffinity"]["preferredDuringSchedulingIgnoredDuringExecution"][1];
+        assert_eq!(avoided["podAffinityTerm"]["labelSelector"]["matchLabels"], json!(pod_labels(&names)));
+    }
 }
