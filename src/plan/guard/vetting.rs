@@ -4,7 +4,7 @@
 use super::Scene;
 use crate::{
     plan::{Action, Check, Cost, Outcome, Plan, Scope, Step},
-    value::{certificate::Writes, repair::Repair},
+    value::{certificate::Writes, object::Kind, repair::Repair},
     world::roster::Known,
 };
 
@@ -67,6 +67,10 @@ fn is_part_of(scene: Scene<'_>, scope: &Scope, plan: &Plan, repair: Repair, acti
         Action::StartAgain { .. } | Action::Promote { .. } | Action::RecordMember { .. } => joins,
         Action::Apply { object, .. } if object.key == names.bootstrap() => joins,
         Action::Apply { object, .. } if object.key == names.stateful_set() => repair.scales(),
+        Action::Apply { object, .. } if object.key.kind == Kind::PersistentVolumeClaim => {
+            let mut leaving = roster.members().skip(desired.stack.members.into());
+            repair == Repair::Sizes && leaving.any(|known| names.claim(known.ordinal) == object.key)
+        }
         Action::Apply { object, .. } => {
             repair == Repair::Sizes && desired.following_the_size().any(|key| key == object.key)
         }

@@ -8,8 +8,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::request::Request;
 use crate::{
     plan::{
-        Action, Blocked, Change, Code, IssueReason, Plan, Precondition, RestartReason, Scope, Step, Verb,
-        actions::{Inputs, pod_uid},
+        Action, Blocked, Change, Code, Expects, Fill, IssueReason, Plan, Precondition, RestartReason, Scope,
+        Step, Verb,
+        actions::{Inputs, bare_claim, pod_uid},
         check,
         compare::{self, Comparison},
         data::{snapshot::Snapshot, unused::is_unused},
@@ -72,8 +73,14 @@ fn narrow(request: &mut Request<'_>, scope: &Scope) {
     intended.replace.retain(|name, old| {
         desired.names.data_in_pods || intent.replace.contains(name) || !is_untouched(old)
     });
-    // Of the repairs that are left out, only one that has removed a member must be finished later.
-    let is_owed = |repair: Repair| repair.replaces() && !intended.replace.is_empty();
+    // Of the repairs that are left out, one that has removed a member must be finished later, and so must a
+    // resize: the journal has its size already, so nothing else would prove that it is needed.
+    let is_stopped =
+        |repair| observed.live.journal.found().is_some_and(|one| one.guard.breakers.contains_key(&repair));
+    let is_owed = |repair: Repair| match repair {
+        Repair::Sizes => !is_stopped(repair),
+        _ => repair.replaces() && !intended.replace.is_empty(),
+    };
     intended.repairs.retain(|repair, _| scope.has(*repair) || is_owed(*repair));
     let is_full = roster.reading.is_some_and(|reading| reading.alarms.iter().any(Alarm::is_of_space));
     intended.maintain = scope.any(Repair::defragments) && (is_full || !roster.has_quorum());
@@ -136,7 +143,10 @@ fn members(plan: &mut Plan, given: Given<'_>, scope: &Scope, inputs: &Inputs<'_>
     if let Some(index) = compacts.filter(|_| inputs.snapshot.is_owed()) {
         steps.insert(index, Step::snapshot());
     }
-    steps.iter_mut().for_each(|step| only_while_down(given, step));
+    for step in &mut steps {
+        only_while_down(given, step);
+        mark_claim_of_learner(inputs, scope, step);
+    }
     (plan.steps, plan.checks, plan.voters, plan.can_lose, plan.complete) =
         (steps, checks, voters, can_lose, complete);
 }
@@ -144,7 +154,16 @@ fn members(plan: &mut Plan, given: Given<'_>, scope: &Scope, inputs: &Inputs<'_>
 /// The state without what only a person changes.
 fn within(given: Given<'_>, scope: &Scope, mut state: State) -> State {
     if scope.has(Repair::Sizes) {
-        let unused = given.roster.members().filter(|known| is_unused(known));
+        // A growth only begins once each new claim is known. Someone may have scaled its pod away since.
+        let size = given.observed.live.journal.found().and_then(|journal| journal.guard.size);
+        let was_unused = |known: &Known<'_>| {
+            let is_bare = known.claim.is_some_and(|claim| claim.cluster_id.is_none() && !claim.terminating);
+            let is_out = known.pod.is_none()
+                && known.record.is_none()
+                && known.listed.is_none_or(|one| one.name.is_empty());
+            size == Some(given.desired.stack.members) && is_bare && is_out
+        };
+        let unused = given.roster.members().filter(|known| is_unused(known) || was_unused(known));
         state.claims.extend(unused.map(|known| (known.ordinal, Volume::Elsewhere)));
     }
     State {
@@ -182,6 +201,22 @@ fn only_while_down(given: Given<'_>, step: &mut Step) {
         _ => None,
     });
     step.before.extend(replaced.map(|ordinal| Precondition::StillDown { ordinal }));
+}
+
+/// A claim only names its cluster once its member votes. That of a learner which leaves in a shrink has
+/// data too, and without the mark the guard could neither use nor delete it when the cluster grows again.
+fn mark_claim_of_learner(inputs: &Inputs<'_>, scope: &Scope, step: &mut Step) {
+    let mark = |action: &Action| {
+        let Action::RemoveMember { name, .. } = action else { return None };
+        let known = inputs.roster.at(inputs.desired.names.ordinal_named(name)?)?;
+        known.listed.filter(|member| !member.name.is_empty())?;
+        let claim = known.claim.filter(|claim| claim.cluster_id.is_none() && known.record.is_none())?;
+        let (object, expects) = (bare_claim(inputs, known.ordinal), Expects::Uid(claim.uid.clone()));
+        Some(Action::Apply { object, expects, fill: vec![Fill::ClusterId], take: Vec::new() })
+    };
+    let has_claims = scope.has(Repair::Sizes) && !inputs.desired.names.data_in_pods;
+    let marked = step.actions.iter().find_map(mark).filter(|_| has_claims);
+    step.actions.splice(..0, marked);
 }
 
 /// Whoever scales the StatefulSet comes first: each step only holds for the replicas that it expects to

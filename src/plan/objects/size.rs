@@ -22,6 +22,8 @@ pub fn with_live_size(desired: &Desired, live: &Live) -> Desired {
     let asked =
         asked.filter(|asked| *asked >= members || (0..*asked).filter(is_ready).count() >= quorum(members));
     let has = match chosen {
+        // Someone has scaled again during a shrink. Members that are left may run, and so they stay.
+        Some(size) if set.is_some_and(|set| !scalers(set).is_empty()) => members.max(size.into()),
         Some(size) => size.into(),
         None if members == 0 => set.map_or(0, replicas),
         None => members,

@@ -4,60 +4,73 @@ use etcdctl_stack::{engine::guard::Ended, plan::guard::Reason};
 use jiff::SignedDuration;
 
 use super::{Guard, MEMORY, at_every_moment, guarded, later};
-use crate::{drive::nothing_wrong, simulator::Simulator};
+use crate::simulator::Simulator;
 
-const SIZES: &str = "sizes = [3, 5]\nrepairs = [\"lost-pod\"]";
+/// A stack with volumes, and one in memory.
+const STACKS: [(&str, &str); 2] =
+    [("", "sizes = [3, 5]"), (MEMORY, "sizes = [3, 5]\nrepairs = [\"lost-pod\"]")];
 
 /// At whatever moment `scale` sets these replicas, the run leaves them alone and ends soon, without a
-/// failure. The cluster then gets so many members.
-fn gives_way(world: &Simulator, scale: fn(&Simulator), replicas: usize, members: usize) {
+/// failure. The cluster then gets one of these sizes.
+fn gives_way(world: &Simulator, scale: fn(&Simulator), replicas: usize, sizes: &[usize]) -> Vec<Simulator> {
     let began = world.read().now;
     let one = |(world, mut guard): (Simulator, Guard)| {
         let is_late = world.read().now.duration_since(began) > SignedDuration::from_mins(3);
         if is_late || world.read().replicas() != replicas || !world.is_sealed() {
             return Err(format!("it has not given way; {}", guard.story(&world)));
         }
-        guard.mends(&world, members)?;
+        let size = usize::from(guard.decides(&world).0.stack.members);
+        guard.mends(&world, if sizes.contains(&size) { size } else { sizes[0] })?;
         let has_failed = guard.ended.iter().any(|ended| matches!(ended, Some(Ended::Failed(_))));
-        if has_failed || !world.lost_keys().is_empty() { Err(guard.story(&world)) } else { Ok(()) }
+        if has_failed || !world.lost_keys().is_empty() { Err(guard.story(&world)) } else { Ok(world) }
     };
     let all = at_every_moment(world, scale).into_iter().map(one).enumerate();
-    nothing_wrong(
-        &all.filter_map(|(moment, one)| Some(format!("{moment}: {}", one.err()?))).collect::<Vec<_>>(),
-    );
+    all.map(|(moment, one)| one.unwrap_or_else(|why| panic!("{replicas} at moment {moment}: {why}")))
+        .collect()
 }
 
 #[test]
 fn a_growth_follows_a_scale_at_any_moment() {
-    for sections in ["", MEMORY] {
-        let world = guarded(sections, SIZES);
+    for (sections, lines) in STACKS {
+        let world = guarded(sections, lines);
         world.scale(5);
-        gives_way(&world, |world| world.scale(3), 3, 3);
-        gives_way(&world, |world| world.scale(4), 4, 5);
+        for shrunk in gives_way(&world, |world| world.scale(3), 3, &[3]) {
+            later(&shrunk, 2);
+            shrunk.scale(5);
+            Guard::default().mends(&shrunk, 5).unwrap();
+        }
+    }
+}
+
+#[test]
+fn a_growth_goes_on_after_a_size_that_is_not_listed() {
+    for (sections, lines) in STACKS {
+        let world = guarded(sections, lines);
+        world.scale(5);
+        gives_way(&world, |world| world.scale(4), 4, &[5]);
     }
 }
 
 #[test]
 fn a_shrink_follows_a_scale_at_any_moment() {
-    for sections in ["", MEMORY] {
-        let world = guarded(sections, SIZES);
+    for (sections, lines) in STACKS {
+        let world = guarded(sections, lines);
         world.scale(5);
         Guard::default().mends(&world, 5).unwrap();
         later(&world, 2);
         world.scale(3);
-        gives_way(&world, |world| world.scale(5), 5, 5);
+        gives_way(&world, |world| world.scale(5), 5, &[5]);
+        gives_way(&world, |world| world.scale(4), 4, &[3, 5]);
     }
 }
 
 #[test]
 fn other_repairs_give_way_to_a_scale_too() {
-    let world = guarded("", SIZES);
-    world.scale(2);
-    gives_way(&world, |world| world.scale(5), 5, 5);
-
-    let world = guarded(MEMORY, SIZES);
-    world.lose_pod(2);
-    gives_way(&world, |world| world.scale(2), 2, 3);
+    let [volumes, memory] = STACKS.map(|(sections, lines)| guarded(sections, lines));
+    volumes.scale(2);
+    gives_way(&volumes, |world| world.scale(5), 5, &[5]);
+    memory.lose_pod(2);
+    gives_way(&memory, |world| world.scale(2), 2, &[3]);
 }
 
 #[test]

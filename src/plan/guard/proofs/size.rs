@@ -17,10 +17,13 @@ pub fn scaled(scene: Scene<'_>) -> Vec<Need> {
     let Some(scaled) = who_has_scaled(set) else { return Vec::new() };
     // Each change waits and counts by itself, also one that has ended the run for the last.
     let set_back = |proof: String, flags: &str| {
-        vec![Need {
+        let need = Need {
             identity: generation(set).to_string(),
             ..Need::new(scene, Repair::Replicas, proof, flags)
-        }]
+        };
+        let undoes_a_shrink = journal.guard.size.is_some_and(|size| size < desired.stack.members);
+        let claims = if undoes_a_shrink { old_claims(scene, &need) } else { Vec::new() };
+        [need].into_iter().chain(claims).collect()
     };
     let Some(scaler) = scalers(set).into_iter().next() else { return set_back(scaled, "") };
     let (now, wanted) = (replicas(set), desired.stack.members);
@@ -42,17 +45,26 @@ pub fn scaled(scene: Scene<'_>) -> Vec<Need> {
     if wanted < size {
         return vec![Need { obstacle: no_quorum(scene), is_free: true, ..need }];
     }
-    let new = || scene.roster.members().take(now).filter(|known| known.listed.is_none());
-    let old_claims = new().filter(|known| has_old_claim(scene, known)).filter_map(|known| {
-        let (subject, claim) = (known.name.clone(), known.claim?);
-        let proof = format!("claim `{}` has the data of a former member", claim.name);
-        Some(Need { subject, identity: claim.uid.clone(), proof, ..need.clone() })
-    });
     // A learner that never starts would keep every other member from being replaced.
-    let waits = new().find(|known| !can_join(scene, known));
+    let waits = joining(scene).find(|known| !can_join(scene, known));
     let obstacle = waits.map(|known| format!("the pod of {} has not started yet", known.name));
     let growth = Need { obstacle: too_frail(scene, None).or(obstacle), ..need.clone() };
-    [growth].into_iter().chain(old_claims).collect()
+    [growth].into_iter().chain(old_claims(scene, &need)).collect()
+}
+
+/// The members that the wanted size has, and etcd does not list.
+fn joining<'a>(scene: Scene<'a>) -> impl Iterator<Item = &'a Known<'a>> {
+    scene.roster.members().take(scene.desired.stack.members.into()).filter(|known| known.listed.is_none())
+}
+
+/// A need like this one for each claim that a growth would delete, so that each is counted.
+fn old_claims(scene: Scene<'_>, like: &Need) -> Vec<Need> {
+    let one = |known: &Known<'_>| {
+        let (subject, claim) = (known.name.clone(), known.claim?);
+        let proof = format!("claim `{}` has the data of a former member", claim.name);
+        Some(Need { repair: Repair::Sizes, subject, identity: claim.uid.clone(), proof, ..like.clone() })
+    };
+    joining(scene).filter(|known| has_old_claim(scene, known)).filter_map(one).collect()
 }
 
 /// Who has set the replicas, in words, unless it was this tool.

@@ -60,7 +60,8 @@ pub fn dead(state: &State) -> Option<Box<dyn Move>> {
     // Someone has scaled them away. They leave as in any shrink, which also takes them out of the journal.
     let has_no_pod =
         |ordinal: &&usize| state.follows_replicas && **ordinal >= state.wanted.max(state.replicas);
-    let highest = state.members.keys().next_back().filter(useless).filter(has_no_pod);
+    let is_idle = |ordinal: &&usize| useless(ordinal) || state.learns(**ordinal);
+    let highest = state.members.keys().next_back().filter(is_idle).filter(has_no_pod);
     if let Some(ordinal) = highest.filter(|_| stranger.is_none() && state.corrupt.is_empty()) {
         return Some(saved_before(state, retire(*ordinal)));
     }
