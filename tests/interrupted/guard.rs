@@ -22,6 +22,7 @@ use serde_json::json;
 
 use crate::{drive::Goal, simulator::Simulator};
 
+mod all_pods;
 mod chaos;
 mod evidence;
 mod interrupting;

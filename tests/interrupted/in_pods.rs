@@ -1,11 +1,11 @@
 //! Members that keep their data in their pods, with every fault at every call. A pod that is
 //! deleted takes the data with it.
 
-use etcdctl_stack::plan::Intent;
+use etcdctl_stack::plan::{DATA_GONE, Intent};
 
 use crate::{
-    drive::{Goal, interrupted, nothing_wrong, stack, stride},
-    simulator::Simulator,
+    drive::{Goal, interrupted, nothing_wrong, stack, stride, titles},
+    simulator::{Fault, Simulator},
 };
 
 const MEMORY: &str = "[storage]\nkind = \"memory\"\n";
@@ -19,6 +19,24 @@ pub fn founded(members: usize) -> Simulator {
     goal(members).reached_from(&world).unwrap_or_else(|why| panic!("founding {members}: {why}"));
     world.write_a_key();
     world
+}
+
+pub fn lose_all_pods(world: &Simulator) {
+    let all: Vec<usize> = world.read().pods.keys().copied().collect();
+    all.into_iter().for_each(|ordinal| world.lose_pod(ordinal));
+}
+
+/// Fails unless nobody serves, no second cluster was bootstrapped, and a plan says that the data is gone.
+pub fn is_over(world: &Simulator) -> Result<(), String> {
+    world.let_time_pass(40);
+    let plan = world.plan();
+    let codes: Vec<&str> = plan.blocked.iter().map(|blocked| blocked.code.as_str()).collect();
+    match (world.foundings(), world.leader(), codes.contains(&DATA_GONE)) {
+        (1, None, true) => Ok(()),
+        (all, leader, _) => {
+            Err(format!("{all} bootstraps, leader {leader:?}, {codes:?}, {:?}", titles(&plan)))
+        }
+    }
 }
 
 fn all(name: &str, world: &Simulator, goal: &Goal) {
@@ -57,4 +75,41 @@ fn a_cluster_in_memory_is_resized() {
         world.desired = stack(to, MEMORY);
         all(&format!("{from} -> {to} in memory"), &world, &goal(to));
     }
+}
+
+#[test]
+fn no_empty_cluster_forms_when_all_pods_are_deleted_at_once() {
+    for members in [3, 5] {
+        let world = founded(members);
+        lose_all_pods(&world);
+        is_over(&world).unwrap();
+    }
+}
+
+/// The run dies too, so the bootstrap list stays as it is.
+#[test]
+fn no_empty_cluster_forms_when_all_pods_are_deleted_after_any_call_of_a_run() {
+    let (first, last, mut grown) = (founded(3), founded(3), founded(3));
+    first.lose_pod(0);
+    last.lose_pod(2);
+    grown.desired = stack(5, MEMORY);
+    let mut wrong = Vec::new();
+    let new = Simulator::new(stack(3, MEMORY));
+    for (name, world) in [("the first pod", first), ("the last", last), ("3 to 5", grown), ("new", new)] {
+        world.let_time_pass(10);
+        world.begin();
+        let (plan, whole) = (world.plan(), world.clone());
+        whole.run(&plan);
+        for call in 0..whole.calls() {
+            let world = world.clone();
+            world.fault(call, Fault::CrashAfter);
+            world.run(&plan);
+            if world.read().journal.as_ref().is_none_or(|journal| journal.members.is_empty()) {
+                continue;
+            }
+            lose_all_pods(&world);
+            wrong.extend(is_over(&world).err().map(|why| format!("{name}, after call {call}: {why}")));
+        }
+    }
+    nothing_wrong(&wrong);
 }

@@ -12,6 +12,7 @@ use crate::{
 };
 
 mod drains;
+mod meanwhile;
 mod people;
 mod prometheus;
 mod random;

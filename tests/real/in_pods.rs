@@ -1,12 +1,70 @@
 //! Members that keep their data in memory: it goes with a pod, and comes back from the others.
 
+use std::thread;
+
 use crate::{
-    kubernetes::{Place, says, wait_until},
+    kubernetes::{Place, run, says, wait_until},
     load::Load,
 };
 
 const MEMORY: &str =
     "[storage]\nkind = \"memory\"\n[resources]\nrequests = { cpu = \"10m\", memory = \"64Mi\" }\n";
+
+impl Place {
+    pub fn has_a_sealed_list(&self) -> bool {
+        let list =
+            self.get("configmap", &format!("{}-bootstrap", self.name))["data"]["initial-cluster"].take();
+        list == "sealed=https://sealed.invalid:2380"
+    }
+
+    /// Deletes the pods of three members at once, and waits until they are gone.
+    pub fn loses_all_pods(&self) {
+        let [a, b, c] = [0, 1, 2].map(|ordinal| self.member(ordinal));
+        self.kubectl(&["delete", "pod", "--ignore-not-found", &a, &b, &c]).expect(0);
+    }
+
+    /// Every new pod keeps exiting, and `apply` says that the data is gone instead of starting over.
+    #[track_caller]
+    pub fn stays_without_a_cluster(&self) {
+        wait_until("each new pod has exited twice", 120, || {
+            let pods = [0, 1, 2].map(|ordinal| self.member(ordinal));
+            assert!(!pods.iter().any(|pod| self.is_ready(pod)), "a member is Ready without data");
+            pods.iter().all(|pod| {
+                self.get("pod", pod)["status"]["containerStatuses"][0]["restartCount"].as_i64() >= Some(2)
+            })
+        });
+        let refused = self.tool("apply", &["--auto-approve", "--allow-data-loss", "all"]).expect(1);
+        says(&refused, &["3 of 3 members lost their data with their pods"]);
+        println!("{}{}{}", refused.stdout, refused.stderr, self.tool("status", &[]).stdout);
+    }
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_no_empty_cluster_forms_when_all_pods_are_deleted() {
+    let place = Place::new("cache", MEMORY);
+    for is_repairing in [false, true] {
+        place.apply(&[]);
+        place.etcdctl(&["put", "key", "value"]).expect(0);
+        if is_repairing {
+            place.kubectl(&["delete", "pod", "cache-0"]).expect(0);
+            wait_until("it is missed", 60, || place.status()["healthy"] == false);
+            thread::scope(|scope| {
+                let apply = scope.spawn(|| run(&mut place.apply_command()));
+                wait_until("the bootstrap list is open", 90, || !place.has_a_sealed_list());
+                place.loses_all_pods();
+                let stopped = apply.join().expect("it ends").expect(1);
+                println!("{}{}", stopped.stdout, stopped.stderr);
+                says(&stopped, &["was lost with the pods"]);
+            });
+        } else {
+            place.loses_all_pods();
+        }
+        assert_eq!(place.has_a_sealed_list(), !is_repairing);
+        place.stays_without_a_cluster();
+        place.tool("destroy", &["--auto-approve", "--skip-snapshot", "--allow-data-loss", "all"]).expect(0);
+    }
+}
 
 #[test]
 #[ignore = "needs a Kubernetes"]

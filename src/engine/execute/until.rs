@@ -7,6 +7,8 @@ use jiff::{SignedDuration, Timestamp};
 
 use super::{Failure, Halt, Run, World};
 
+mod in_vain;
+
 /// How long to wait before checking again what changes slowly.
 pub(super) const SECOND: Duration = Duration::from_secs(1);
 /// How long to wait before checking again what a step is waiting for.
@@ -20,6 +22,9 @@ pub(super) const SOON: Duration = Duration::from_millis(300);
 const HEALTH_INTERVAL: Duration = Duration::from_secs(60);
 /// How often a write is retried after the object has changed.
 const RETRIES: u32 = 8;
+
+/// After how many looks a wait checks whether it is in vain, which takes a request for each member.
+const DOUBTS_AFTER: u32 = 10;
 
 /// When a wait ends without success.
 #[derive(Clone, Copy, Debug)]
@@ -75,6 +80,9 @@ impl<W: World> Run<'_, W> {
                 return Ok(Err(why));
             }
             retries += 1;
+            if retries % DOUBTS_AFTER == 0 {
+                Box::pin(self.fail_if_pods_are_lost()).await?;
+            }
             self.pause(pause).await?;
         }
     }

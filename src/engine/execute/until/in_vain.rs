@@ -1,0 +1,43 @@
+//! When members that keep their data in their pods have lost the quorum with them. A run would
+//! wait for its whole timeout then, with the lock, and perhaps with an open bootstrap list.
+
+use crate::{
+    engine::execute::{Halt, Run, World},
+    value::member::quorum,
+    world::observed::Lookup,
+};
+
+impl<W: World> Run<'_, W> {
+    /// Ends the run if too few members have the pods that they were recorded with, and there is no quorum.
+    pub(super) async fn fail_if_pods_are_lost(&self) -> Result<(), Halt> {
+        let ends_the_stack = self.journal.run.as_ref().is_none_or(|run| run.intended.end.is_some());
+        if !self.names.data_in_pods || ends_the_stack {
+            return Ok(());
+        }
+        let recorded = &self.journal.members;
+        let ordinals = || recorded.keys().filter_map(|name| self.names.ordinal_named(name));
+        let mut lost = Vec::new();
+        for ordinal in ordinals() {
+            let name = self.names.member(ordinal);
+            let is_lost = match self.world.pod(ordinal).await {
+                Lookup::Found(pod) => recorded.get(&name).is_some_and(|record| record.claim_uid != pod.uid),
+                Lookup::Absent => true,
+                Lookup::Failed(_) => false,
+            };
+            lost.extend(is_lost.then_some(name));
+        }
+        if lost.is_empty() || recorded.len() - lost.len() >= quorum(recorded.len()) {
+            return Ok(());
+        }
+        // The journal still has members that were removed or have joined again, which etcd knows better.
+        for ordinal in ordinals() {
+            if self.world.members(ordinal).await.is_ok() {
+                return Ok(());
+            }
+        }
+        Err(Halt::because(format!(
+            "there is no quorum, and the data of {} was lost with the pods",
+            lost.join(", ")
+        )))
+    }
+}
