@@ -127,7 +127,7 @@ fn prometheus_scrapes_a_guard() {
 }
 
 /// What a healthy stack of three serves for three hours, a sample each minute.
-const HEALTHY: [(&str, &str); 16] = [
+const HEALTHY: [(&str, &str); 19] = [
     ("up{MEMBER}", "1x180"),
     ("etcd_server_has_leader{MEMBER}", "1x180"),
     ("etcd_server_is_learner{MEMBER}", "0x180"),
@@ -144,10 +144,19 @@ const HEALTHY: [(&str, &str); 16] = [
     ("etcdctl_stack_guard_active{STACK,reason=\"paused\"}", "0x180"),
     ("etcdctl_stack_guard_repair_needed{STACK,repair=\"space\"}", "0x180"),
     ("etcdctl_stack_certificate_expiry_timestamp_seconds{STACK,secret=\"orders-peer\"}", "2700000x180"),
+    ("go_memstats_heap_alloc_bytes{MEMBER}", "1000000x180"),
+    (
+        "kubelet_volume_stats_capacity_bytes{namespace=\"shop\",persistentvolumeclaim=\"data-orders-0\"}",
+        "100x180",
+    ),
+    (AVAILABLE, "50x180"),
 ];
 
+const AVAILABLE: &str =
+    "kubelet_volume_stats_available_bytes{namespace=\"shop\",persistentvolumeclaim=\"data-orders-0\"}";
+
 /// Each alert, and the one series that makes it fire.
-const SICK: [(&str, &str, &str); 12] = [
+const SICK: [(&str, &str, &str); 14] = [
     ("EtcdNoQuorum", HEALTHY[1].0, "0x180"),
     ("EtcdMemberMissing", HEALTHY[0].0, "0x180"),
     ("EtcdLearnerLeft", HEALTHY[2].0, "1x180"),
@@ -160,6 +169,8 @@ const SICK: [(&str, &str, &str); 12] = [
     ("EtcdRepairOverdue", HEALTHY[14].0, "1x180"),
     ("EtcdGuardBreakerOpen", "etcdctl_stack_guard_breaker_open{STACK,repair=\"space\"}", "1x180"),
     ("EtcdCertificateExpiring", HEALTHY[15].0, "2500000x180"),
+    ("EtcdMemoryNearlyFull", "go_memstats_heap_alloc_bytes{MEMBER}", "15000000000x180"),
+    ("EtcdVolumeNearlyFull", AVAILABLE, "10x180"),
 ];
 
 /// A rule test in which only this alert fires, or none.
