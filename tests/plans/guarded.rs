@@ -1,7 +1,14 @@
-//! What a stack with a guard stores.
+//! What a stack with a guard stores, and what its plans say.
 
-use etcdctl_stack::{observed::Journal, plan_file::Saved, recording::Recording, value::repair::Repair};
+use etcdctl_stack::{
+    observed::{Journal, guard::ClusterView},
+    plan_file::Saved,
+    recording::Recording,
+    value::repair::Repair,
+};
 use serde_json::{Value, json};
+
+use crate::worlds::World;
 
 #[test]
 fn the_first_formats_with_a_guard_open_whole() {
@@ -14,4 +21,19 @@ fn the_first_formats_with_a_guard_open_whole() {
     assert!(!live.journal.found().unwrap().guard.counted.is_empty());
     let saved = Saved::read(include_str!("../saved/1.4.json")).unwrap().text();
     assert!(saved.contains("may.lost-volume") && saved.contains("lost its volume twice"));
+}
+
+#[test]
+fn a_guard_that_cannot_see_the_nodes_is_warned_about_with_the_commands_for_this_stack() {
+    let file = "[guard]\nimage = \"tool\"\nrepairs = [\"lost-node\"]\nskip_snapshot = true\n";
+    let warns = |mut world: World, view: ClusterView| {
+        world.live.guard_view = view;
+        world.plan().warnings.concat().contains("--serviceaccount=etcd-orders:orders-guard`")
+    };
+    let (applied, unknown) = (|| World::applied(file), || ClusterView::Unknown("forbidden".into()));
+    assert!(warns(applied(), ClusterView::Lacks(vec!["nodes".into()])));
+    assert!(!warns(applied(), ClusterView::Granted));
+    // What is not known is said once.
+    assert!(warns(World::wanting(file), unknown()));
+    assert!(!warns(applied(), unknown()));
 }

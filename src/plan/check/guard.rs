@@ -3,15 +3,21 @@
 use jiff::{SignedDuration, Timestamp};
 
 use crate::{
-    desired::Desired,
-    value::object::{Kind, items},
-    world::observed::Live,
+    desired::{
+        Desired,
+        guard::{how_to_grant, repairs_with_a_view},
+    },
+    value::{
+        object::{Kind, items},
+        repair::{MAY, Repair},
+    },
+    world::observed::{Live, guard::ClusterView},
 };
 
 /// How long a new guard may take to start.
 const STARTS_WITHIN: SignedDuration = SignedDuration::from_mins(2);
 
-/// A pause, open breakers, and a guard that does not run or has stood down.
+/// A pause, open breakers, and a guard that does not run, has stood down or cannot see the nodes.
 pub fn notices(desired: &Desired, live: &Live, now: Timestamp) -> Vec<String> {
     if desired.stack.guard.is_none() || desired.stack.hibernate {
         return Vec::new();
@@ -26,7 +32,43 @@ pub fn notices(desired: &Desired, live: &Live, now: Timestamp) -> Vec<String> {
         let (at, reason) = (time(breaker.at), &breaker.reason);
         format!("the guard has stopped `{repair}` at {at}, because {reason}; {resume} allows it again")
     });
-    pause.into_iter().chain(breakers).chain(not_ready(desired, live, now)).collect()
+    pause
+        .into_iter()
+        .chain(breakers)
+        .chain(not_ready(desired, live, now))
+        .chain(without_view(desired, live))
+        .collect()
+}
+
+/// Repairs that would be blocked on the night that they are needed.
+fn without_view(desired: &Desired, live: &Live) -> Option<String> {
+    let repairs: Vec<String> =
+        repairs_with_a_view(&desired.stack).map(|repair| format!("`{repair}`")).collect();
+    let (repairs, grant) = (repairs.join(" or "), how_to_grant(&desired.names));
+    match &live.guard_view {
+        ClusterView::Lacks(lacks) => Some(format!(
+            "the guard cannot repair {repairs}, because it may not list {}. {grant}",
+            lacks.join(", ")
+        )),
+        // Whoever may not ask would otherwise be told in every plan.
+        ClusterView::Unknown(why) if is_newly_allowed(desired, live) => Some(format!(
+            "the guard only repairs {repairs} if it may list nodes and volumes, which was not checked ({why}). {grant}"
+        )),
+        _ => None,
+    }
+}
+
+/// Whether the live mandate lacks one of those repairs, which the stack file allows.
+fn is_newly_allowed(desired: &Desired, live: &Live) -> bool {
+    let mandate = live.object(&desired.names.guard(Kind::ConfigMap));
+    let has =
+        |repair: Repair| mandate.is_some_and(|one| one.body["data"][format!("{MAY}{repair}")].is_string());
+    desired
+        .stack
+        .guard
+        .iter()
+        .flat_map(|guard| guard.allowed())
+        .any(|repair| repair.replaces() && !has(repair))
 }
 
 /// A guard that cannot use its mandate fails its readiness probe.

@@ -5,8 +5,9 @@ use serde_json::json;
 use super::{MEMORY, file, guarded};
 use crate::{
     identities::Identity,
-    kubernetes::{Place, may_break, says},
+    kubernetes::{Place, kubectl, may_break, says},
     load::Load,
+    typing::quoted,
 };
 
 const PODS: &str = "repairs = [\"lost-pod\"]";
@@ -99,4 +100,44 @@ fn soak_a_guard_without_its_mandate_or_a_permission_writes_only_events() {
     load.finish("guards that stand down");
     place.tool("destroy", &["--auto-approve", "--allow-data-loss", "all"]).expect(0);
     assert_eq!(place.uid("deployment", "orders-guard"), "");
+}
+
+/// Deletes what the printed commands create, which outlives the namespace.
+struct Granted<'a>(&'a Place);
+
+impl Drop for Granted<'_> {
+    fn drop(&mut self) {
+        let name = format!("etcdctl-stack:{}:orders-guard", self.0.namespace);
+        kubectl(&["delete", "clusterrolebinding,clusterrole", &name, "--ignore-not-found"]);
+    }
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_everyone_says_that_the_guard_may_not_list_nodes_and_how_to_allow_it() {
+    if !may_break("a guard") {
+        return;
+    }
+    let lines = "repairs = [\"lost-volume\", \"lost-node\"]\nskip_snapshot = true";
+    let place = Place::new("orders", &file("", lines));
+    let lacks = "the guard cannot repair `lost-volume` or `lost-node`, because it may not list nodes";
+    says(&place.tool("plan", &[]).expect(0), &[lacks]);
+    let deployer = Identity::new(&place, "deployer", &["apply.yaml", "apply-guard.yaml"]);
+    says(&deployer.tool("apply", &["--auto-approve"]).expect(0), &[lacks]);
+    place.tells("RepairBlocked", "may not list nodes, persistentvolumes, storageclasses");
+    assert_eq!(place.metric("guard_repair_blocked", "lost-node"), Some(1.0));
+    let (plan, status) = (place.tool("plan", &[]).expect(0), place.tool("status", &[]).expect(0));
+    println!("{}{}{:#?}", plan.stdout, status.stdout, place.told());
+    says(&plan, &[lacks]);
+    says(&status, &[lacks]);
+
+    let _granted = Granted(&place);
+    for command in quoted(&status.stdout, "kubectl create") {
+        place.types(&command).expect(0);
+    }
+    for ended in [deployer.tool("plan", &[]), place.tool("status", &[])] {
+        assert!(!ended.stdout.contains("clusterrole"), "{ended:?}");
+    }
+    place
+        .until("the guard sees that", 150, || place.metric("guard_repair_blocked", "lost-node") == Some(0.0));
 }
