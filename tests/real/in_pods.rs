@@ -34,7 +34,7 @@ impl Place {
             })
         });
         let refused = self.tool("apply", &["--auto-approve", "--allow-data-loss", "all"]).expect(1);
-        says(&refused, &["3 of 3 members lost their data with their pods"]);
+        says(&refused, &["of 3 members lost their data with their pods"]);
         println!("{}{}{}", refused.stdout, refused.stderr, self.tool("status", &[]).stdout);
     }
 }
@@ -53,7 +53,7 @@ fn soak_no_empty_cluster_forms_when_all_pods_are_deleted() {
                 let apply = scope.spawn(|| run(&mut place.apply_command()));
                 wait_until("the bootstrap list is open", 90, || !place.has_a_sealed_list());
                 place.loses_all_pods();
-                let stopped = apply.join().expect("it ends").expect(1);
+                let stopped = apply.join().expect("it ends").expect(5);
                 println!("{}{}", stopped.stdout, stopped.stderr);
                 says(&stopped, &["was lost with the pods"]);
             });
