@@ -44,6 +44,7 @@ mod answer;
 mod clients;
 mod disk;
 mod existing;
+mod memory;
 mod mesh;
 pub mod predict;
 pub mod template;
@@ -51,6 +52,7 @@ mod user;
 mod version;
 
 pub use existing::open_peer_port;
+pub use memory::lower_memory_limit;
 
 /// The result of comparing every object.
 #[derive(Default)]
@@ -107,6 +109,7 @@ pub fn compare(given: Given<'_>) -> Comparison {
     result.user(given);
     result.mesh(given);
     result.disk_limit(given);
+    result.memory_limit(given);
     result.token(given);
     result.data_folder(given);
     result

@@ -204,3 +204,18 @@ fn no_volume_is_deleted_for_a_larger_one_that_does_not_fit() {
         assert_eq!(codes(&world.plan()).contains(&"plan::quota"), is_blocked, "{:?}", world.plan().blocked);
     }
 }
+
+#[test]
+fn a_default_memory_limit_that_is_refused_comes_with_a_lower_one() {
+    let line = "limits.memory = \"5Gi\"";
+    let mut world = with(World::with_namespace(), &[("limits.memory", "15Gi", "0")]);
+    assert!(world.plan().blocked[0].help.as_ref().is_some_and(|help| help.contains(line)));
+    world.desired = crate::worlds::stack(&format!("[resources]\n{line}\n"));
+    assert!(world.plan().is_applicable());
+
+    let mut world = World::with_namespace();
+    let message = "maximum memory usage per Container is 8Gi, but limit is 16Gi".to_owned();
+    let answer = etcdctl_stack::observed::Proposal::Rejected { message, fields: Vec::new() };
+    world.answers.insert(world.desired.pod.key.clone(), answer);
+    assert!(world.plan().warnings.concat().contains(line));
+}

@@ -13,6 +13,7 @@ use crate::{
     desired::Desired,
     plan::{
         Action, Blocked, Check, Code, Outcome,
+        compare::lower_memory_limit,
         members::procedures::Moved,
         model::given::Given,
         objects::dry_runs::{next_claim, next_pod},
@@ -76,6 +77,8 @@ struct Need<'a> {
     claim: &'a Value,
     /// How much each volume grows, with its class.
     growth: Vec<(Option<String>, Quantity)>,
+    /// How to need less of `limits.memory`, if the stack file does not show it.
+    less_memory: Option<String>,
 }
 
 impl<'a> Need<'a> {
@@ -97,6 +100,7 @@ impl<'a> Need<'a> {
             wanted: &desired.pod.body,
             claim: claim.map_or(&Value::Null, |(key, body)| stored(observed, &key).unwrap_or(body)),
             growth: Vec::new(),
+            less_memory: lower_memory_limit(desired),
         }
     }
 
@@ -134,10 +138,16 @@ impl<'a> Need<'a> {
             ),
         };
         let left = if left.is_positive() { left } else { Quantity::ZERO };
+        let help = match &self.less_memory {
+            Some(advice) if name == "limits.memory" => {
+                format!("ask for a larger quota, or set a lower limit: {advice}")
+            }
+            _ => "ask for a larger quota, or lower `[resources]`, `storage.size` or `members`".to_owned(),
+        };
         Blocked::because(
             Code::Quota,
             format!("{who} {need} {}, but quota `{quota}` has only {left} of {hard} left", describe(name)),
-            "ask for a larger quota, or lower `[resources]`, `storage.size` or `members`",
+            help,
         )
     }
 
