@@ -128,8 +128,8 @@ fn memory_alert(stack: &Stack, names: &Names, of: &str) -> Option<Value> {
         "warning",
         "5m",
         format!("max by (pod) (min_over_time(go_memstats_heap_alloc_bytes{{{of}}}[10m])) > {most}"),
-        "{{ $labels.pod }} needs 80% of the memory that it may use; raise `resources.limits.memory`, or all \
-         members may be killed at once",
+        "{{ $labels.pod }} needs 80% of the memory that it may use; set a higher `resources.limits.memory`, or \
+         members slow down, and may all be killed at once",
     ))
 }
 

@@ -162,9 +162,9 @@ fn argo_cd_may_prune_no_object_pod_or_claim() {
 #[test]
 fn the_memory_limit_follows_the_quota_and_go_is_told() {
     for (rest, limit, go) in [
-        ("", json!("16Gi"), json!("14745MiB")),
+        ("", json!("16Gi"), json!("4608MiB")),
         ("[storage]\nsize = \"1Gi\"\n", json!("2Gi"), json!("1843MiB")),
-        ("[storage]\nsize = \"100Gi\"\n", json!("34Gi"), json!("31334MiB")),
+        ("[storage]\nsize = \"100Gi\"\n", json!("34Gi"), json!("9216MiB")),
         ("[storage]\nkind = \"memory\"\n", json!("3Gi"), json!("1843MiB")),
         ("[resources]\nlimits = { memory = \"1000Mi\" }\n", json!("1000Mi"), json!("900MiB")),
         ("[resources]\nlimits = { memory = \"none\" }\n", Value::Null, Value::Null),

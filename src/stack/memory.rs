@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! storage.size  ->  etcd.quota  ->  resources.limits.memory  ->  GOMEMLIMIT
-//! 8Gi               3686Mi          16Gi                         14745MiB
+//! 8Gi               3686Mi          16Gi                         4608MiB
 //! ```
 //!
 //! etcd maps its database into memory, but the kernel can drop those pages. What it cannot drop is
@@ -92,7 +92,12 @@ impl Stack {
 
     /// How many bytes the Go runtime of a member should stay below; `None` without a memory limit.
     /// Otherwise it lets the heap grow to twice what is in use, and is killed for garbage.
+    ///
+    /// The part of the default limit that is for tiny values does not count: a node may not have that much,
+    /// and garbage must not get members evicted. Go exceeds its own limit for what is in use.
     pub fn heap_limit(&self) -> Option<u64> {
-        Some(heap(*self.resources.limits.get("memory")?, self.storage.in_memory()))
+        let limit = *self.resources.limits.get("memory")?;
+        let usual = self.limit_without_tiny_values(self.etcd.quota).unwrap_or(limit);
+        Some(heap(limit.min(usual), self.storage.in_memory()))
     }
 }
