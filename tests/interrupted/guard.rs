@@ -82,6 +82,8 @@ fn delete_node(world: &Simulator, ordinal: usize) {
     });
 }
 
+type Deed = fn(&Simulator);
+
 #[derive(Clone, Default)]
 struct Guard {
     waits: Waits,
@@ -92,7 +94,7 @@ struct Guard {
     /// The step of its next run during which a person asks for the lock.
     asked_at: Option<usize>,
     /// What someone does, and after how many more reports of its runs: one for each start, wait and end of a step.
-    meanwhile: Option<(usize, fn(&Simulator))>,
+    meanwhile: Option<(usize, Deed)>,
     /// What it cannot see.
     blind: Option<fn(&mut Observed)>,
 }

@@ -21,10 +21,10 @@ fn unmounted() -> (Simulator, Option<Data>) {
 #[track_caller]
 fn keeps_its_claim(world: &Simulator, guard: &mut Guard, data: Option<Data>) {
     let claim = world.read().claims[&1].uid.clone();
-    world.by_hand(|state| state.claims.get_mut(&1).unwrap().data = data);
+    world.by_hand(|state| state.claims.get_mut(&1).expect("a claim").data = data);
     // It is behind, but has forgotten nothing that it has acknowledged.
-    world.by_hand(|state| state.leader.as_mut().unwrap().matched.clear());
-    guard.mends(world, 3).unwrap();
+    world.by_hand(|state| state.leader.as_mut().expect("a leader").matched.clear());
+    guard.mends(world, 3).expect("three members");
     assert_eq!(world.read().claims[&1].uid, claim, "{}", guard.story(world));
 }
 
