@@ -52,6 +52,11 @@ mod of_834a619 {
     include!("834a619/library.rs");
 }
 
+mod of_69531b2 {
+    use super::*;
+    include!("69531b2/library.rs");
+}
+
 #[test]
 fn every_release_is_checked_and_no_exception_is_added() {
     for release in crate::releases() {
