@@ -277,20 +277,18 @@ impl<'a, W: World> Run<'a, W> {
 
     async fn step(&mut self, step: &Step, stops: &[stopping::Stop]) -> Result<(), Halt> {
         let are_several = several_restarts::are_in(step);
-        loop {
-            for precondition in step.before.iter().filter(|_| !are_several) {
-                self.precondition(precondition).await?;
-            }
-            // What held before a wait may no longer hold after it.
-            if !self.may_stop(stops).await? {
-                break;
-            }
+        if !are_several {
+            self.may_begin(&step.before, stops).await?;
         }
         self.has_begun = true;
         let mut awaited = Vec::new();
         for planned in 0..step.actions.len() {
             let index = if are_several { self.next_restart(step, &mut awaited).await? } else { planned };
             let action = &step.actions[index];
+            // A member that was down when the step began may serve by now.
+            if are_several && self.may_stop(stops.get(index..=index).unwrap_or_default()).await? {
+                self.precondition(&step.before[index]).await?;
+            }
             self.fail_if_aborted()?;
             self.world.hold_lock().await?;
             self.announce(action).await?;
@@ -302,6 +300,19 @@ impl<'a, W: World> Run<'a, W> {
             self.wait(wait).await?;
         }
         self.step_done().await
+    }
+
+    /// Returns once the step may begin.
+    async fn may_begin(&mut self, before: &[Precondition], stops: &[stopping::Stop]) -> Result<(), Halt> {
+        for precondition in before {
+            self.precondition(precondition).await?;
+        }
+        // What held before a wait may no longer hold after it.
+        let has_waited = self.may_stop(stops).await?;
+        for precondition in before.iter().filter(|_| has_waited) {
+            self.precondition(precondition).await?;
+        }
+        Ok(())
     }
 
     /// Reports what the step waits for, once.

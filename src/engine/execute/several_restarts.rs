@@ -79,11 +79,9 @@ mod tests {
         assert_eq!(fake.state().log, ["delete orders-2"]);
     }
 
-    #[test]
-    fn a_member_that_was_waited_for_is_not_waited_for_again() {
-        let fake = Fake::of(3);
+    /// Restarts three members that each have their new pod already.
+    fn all_three(fake: &Fake) -> Step {
         let (mut before, mut actions, mut after) = (Vec::new(), Vec::new(), Vec::new());
-        // Each has its new pod already.
         for ordinal in 0..3 {
             let (name, pod_uid) = (fake.names.member(ordinal), format!("old-{ordinal}"));
             let (peer_url, why) = (fake.names.peer_url(ordinal), RestartReason::Asked);
@@ -91,8 +89,24 @@ mod tests {
             after.push(Wait::Restarted { ordinal, peer_url, pod_uid: pod_uid.clone() });
             actions.push(Action::Restart { ordinal, name, pod_uid, why, hand_over: Vec::new() });
         }
-        let step = Step { before, after, ..Step::new("restart", actions) };
-        let ended = fake.run(async |run| run.step(&step, &[]).await);
+        Step { before, after, ..Step::new("restart", actions) }
+    }
+
+    #[test]
+    fn a_member_that_was_waited_for_is_not_waited_for_again() {
+        let fake = Fake::of(3);
+        let ended = fake.run(async |run| run.step(&all_three(&fake), &[]).await);
         assert!(ended.is_ok(), "{ended:?}");
+    }
+
+    #[test]
+    fn each_member_is_looked_at_just_before_its_own_restart() {
+        let fake = Fake::of(3);
+        fake.state().pods.get_mut(&2).unwrap().finalizers.push("example.com/hold".into());
+        let steps = [all_three(&fake)];
+        let stops = crate::plan::stops::stops(&fake.names, &steps);
+        let (ended, acted) = fake.run(async |run| (run.step(&steps[0], &stops).await, run.acted.clone()));
+        assert!(format!("{ended:?}").contains("example.com/hold"), "{ended:?}");
+        assert_eq!(acted, [0, 1]);
     }
 }
