@@ -12,7 +12,7 @@ use crate::{
     desired::{Desired, Names, ORDINALS},
     value::{certificate::Side, object::ObjectKey},
     world::{
-        observed::{Lookup, Observed, Proposal},
+        observed::{Lookup, Observed, Pod, Proposal},
         roster::Roster,
         rules::{
             admission::{self, Admission},
@@ -156,8 +156,8 @@ pub(super) fn check(plan: &mut Plan, desired: &Desired, observed: &Observed, now
         plan.checks.extend(links_check(&roster));
     }
     let is_checked = plan.checks.iter().any(|check| check.name == Check::DRY_RUNS[0]);
-    if serving.iter().any(|stop| stop.needs_a_pod()) && !is_checked {
-        plan.checks.push(admission_check(answer));
+    if let Some(stop) = serving.iter().find(|stop| stop.needs_a_pod() && !is_checked) {
+        plan.checks.push(admission_check(answer, observed.live.pod(&stop.name)));
     }
 }
 
@@ -204,8 +204,9 @@ fn links_check(roster: &Roster<'_>) -> Option<Check> {
     }
 }
 
-fn admission_check(answer: Option<&Proposal>) -> Check {
-    let (outcome, detail) = match answer.map_or(Admission::Unknown(NOBODY_ASKED), admission::of_successor) {
+fn admission_check(answer: Option<&Proposal>, present: Option<&Pod>) -> Check {
+    let judged = answer.map(|answer| admission::of_successor(answer, present.map(|pod| &pod.counted)));
+    let (outcome, detail) = match judged.unwrap_or(Admission::Unknown(NOBODY_ASKED)) {
         Admission::Admitted => (Outcome::Pass, "Pod dry-run"),
         Admission::Refused(_) => (Outcome::Fail, "Pod refused"),
         Admission::Unknown(why) => (Outcome::Unchecked, why),

@@ -263,6 +263,9 @@ pub struct Pod {
     /// never stored.
     #[serde(skip)]
     pub evicted: Option<Eviction>,
+    /// The most that quotas count for it, by their names, such as `limits.memory`. It is never stored.
+    #[serde(skip)]
+    pub counted: BTreeMap<String, Quantity>,
     /// The finalizers that other programs are known to have set on it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub finalizers: Vec<String>,

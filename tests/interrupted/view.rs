@@ -307,6 +307,7 @@ impl State {
             mounts_no_claim: false,
             killed_for_memory: None,
             evicted: None,
+            counted: [].into(),
             finalizers: finalizers(&self.obstacles.held_pods, ordinal),
             stop_hook: pod.armed.then(|| StopHook {
                 container: "etcd".to_owned(),

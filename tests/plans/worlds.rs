@@ -373,6 +373,7 @@ pub fn pod(desired: &Desired, ordinal: usize) -> Pod {
         mounts_no_claim: false,
         killed_for_memory: None,
         evicted: None,
+        counted: [].into(),
         finalizers: Vec::new(),
         restarts: 0,
         revision: Some(TEMPLATE.into()),

@@ -109,6 +109,7 @@ fn pod(ordinal: usize) -> Pod {
         mounts_no_claim: false,
         killed_for_memory: None,
         evicted: None,
+        counted: [].into(),
         finalizers: Vec::new(),
         restarts: 0,
         revision: None,

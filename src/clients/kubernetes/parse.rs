@@ -1,5 +1,7 @@
 //! Extracts the few values that matter from an object's JSON.
 
+use std::collections::BTreeMap;
+
 use jiff::Timestamp;
 use serde_json::{Value, json};
 
@@ -59,11 +61,24 @@ pub fn pod(value: &Value) -> Pod {
             .unwrap_or(0),
         killed_for_memory: killed_for_memory(value),
         evicted: None,
+        counted: counted(&value["spec"]),
         finalizers: foreign_finalizers(value),
         revision: text(value, "/metadata/labels/controller-revision-hash"),
         owner: controller(value),
         trouble: trouble(value),
     }
+}
+
+/// The sums over all parts of a pod. A quota counts less if init containers run one after the other.
+fn counted(spec: &Value) -> BTreeMap<String, Quantity> {
+    let sum = |kind: &str, name: &str| {
+        let parts = items(&spec["containers"]).chain(items(&spec["initContainers"])).chain([spec]);
+        let amounts = parts.map(|part| &part["resources"][kind][name]).chain([&spec["overhead"][name]]);
+        let amounts = amounts.filter_map(|amount| amount.as_str()?.parse::<Quantity>().ok());
+        (format!("{kind}.{name}"), amounts.fold(Quantity::ZERO, |all, one| all + one))
+    };
+    let of_kind = |kind: &str| ["cpu", "memory", "ephemeral-storage"].map(|name| sum(kind, name));
+    ["requests", "limits"].into_iter().flat_map(of_kind).collect()
 }
 
 /// The finalizers that Kubernetes itself does not remove in the course of a deletion.

@@ -235,6 +235,7 @@ mod tests {
             mounts_no_claim: false,
             killed_for_memory: None,
             evicted: None,
+            counted: [].into(),
             finalizers: Vec::new(),
             restarts: 3,
             revision: None,

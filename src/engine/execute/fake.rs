@@ -175,6 +175,7 @@ fn pod(name: &str, ordinal: usize) -> Pod {
         mounts_no_claim: false,
         killed_for_memory: None,
         evicted: None,
+        counted: [].into(),
         finalizers: Vec::new(),
         restarts: 0,
         revision: None,

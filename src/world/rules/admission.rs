@@ -1,5 +1,7 @@
 //! Whether the API server would admit the pod that takes the place of a member's present one.
 
+use std::collections::BTreeMap;
+
 use crate::{value::quantity::Quantity, world::observed::Proposal};
 
 /// What the answer to a dry-run means for that pod.
@@ -12,12 +14,15 @@ pub enum Admission<'a> {
     Unknown(&'a str),
 }
 
-/// Judges the answer to a dry-run of a pod that exists.
-pub fn of_successor(answer: &Proposal) -> Admission<'_> {
+/// Amounts by the names that quotas have for them.
+pub type Amounts = BTreeMap<String, Quantity>;
+
+/// Judges the answer to a dry-run of a pod that exists. `freed` is what quotas count for that pod.
+pub fn of_successor<'a>(answer: &'a Proposal, freed: Option<&Amounts>) -> Admission<'a> {
     match answer {
         // Names are checked after admission.
         Proposal::Accepted { .. } | Proposal::Exists | Proposal::Conflict { .. } => Admission::Admitted,
-        Proposal::Rejected { message, .. } if fits_once_deleted(message) => Admission::Admitted,
+        Proposal::Rejected { message, .. } if fits_once_deleted(message, freed) => Admission::Admitted,
         Proposal::Rejected { message, .. } => Admission::Refused(message),
         Proposal::Failed(reason) if reason.contains("failed calling webhook") => Admission::Refused(reason),
         Proposal::Failed(reason) => Admission::Unknown(reason),
@@ -30,15 +35,19 @@ pub fn of_successor(answer: &Proposal) -> Admission<'_> {
 /// ```text
 /// exceeded quota: team, requested: pods=1, used: pods=3, limited: pods=3
 /// ```
-fn fits_once_deleted(message: &str) -> bool {
-    let amounts = |list: &str| -> Vec<Option<Quantity>> {
-        list.split(',').map(|one| one.split_once('=')?.1.trim().parse().ok()).collect()
-    };
+fn fits_once_deleted(message: &str, freed: Option<&Amounts>) -> bool {
     let Some((_, quota)) = message.split_once("exceeded quota: ") else { return false };
-    let lists = quota.split_once(", used: ").and_then(|(_, rest)| rest.split_once(", limited: "));
-    lists.is_none_or(|(used, limited)| {
-        let mut pairs = amounts(used).into_iter().zip(amounts(limited));
-        pairs.all(|(used, limited)| used.zip(limited).is_none_or(|(used, limited)| used <= limited))
+    let amounts = |label: &str| -> Amounts {
+        let list = quota.split_once(label).and_then(|(_, rest)| rest.split(", ").next());
+        let pairs = list.into_iter().flat_map(|list| list.split(',')).filter_map(|one| one.split_once('='));
+        pairs.filter_map(|(name, amount)| Some((name.to_owned(), amount.trim().parse().ok()?))).collect()
+    };
+    let (used, limited) = (amounts(", used: "), amounts(", limited: "));
+    amounts(", requested: ").iter().all(|(name, requested)| {
+        // In a quota, `cpu` means `requests.cpu`.
+        let own = freed.and_then(|freed| freed.get(name).or_else(|| freed.get(&format!("requests.{name}"))));
+        let more = own.map_or(Quantity::ZERO, |own| *requested - *own);
+        used.get(name).zip(limited.get(name)).is_none_or(|(used, limited)| *used + more <= *limited)
     })
 }
 
@@ -46,16 +55,24 @@ fn fits_once_deleted(message: &str) -> bool {
 mod tests {
     use super::*;
 
+    fn is_admitted(requested: &str, used: &str) -> bool {
+        let message = format!(
+            "pods \"a-0\" is forbidden: exceeded quota: team, requested: cpu={requested},pods=1, used: {used}, \
+             limited: cpu=1,pods=3"
+        );
+        let freed = [("requests.cpu".to_owned(), Quantity::milli(100))].into();
+        of_successor(&Proposal::Rejected { message, fields: Vec::new() }, Some(&freed)) == Admission::Admitted
+    }
+
     #[test]
     fn a_full_quota_has_room_for_a_successor_and_an_overdrawn_one_has_not() {
-        let is_admitted = |used: &str| {
-            let message = format!(
-                "pods \"a-0\" is forbidden: exceeded quota: team, requested: pods=1,requests.cpu=100m, used: {used}, \
-                 limited: pods=3,requests.cpu=1"
-            );
-            of_successor(&Proposal::Rejected { message, fields: Vec::new() }) == Admission::Admitted
-        };
-        assert!(is_admitted("pods=3,requests.cpu=950m"));
-        assert!(!is_admitted("pods=4,requests.cpu=950m") && !is_admitted("pods=3,requests.cpu=1100m"));
+        assert!(is_admitted("100m", "cpu=950m,pods=3"));
+        assert!(!is_admitted("100m", "cpu=950m,pods=4") && !is_admitted("100m", "cpu=1100m,pods=3"));
+    }
+
+    #[test]
+    fn a_larger_successor_needs_room_for_the_difference() {
+        assert!(is_admitted("150m", "cpu=950m,pods=3") && !is_admitted("200m", "cpu=950m,pods=3"));
+        assert!(is_admitted("50m", "cpu=1050m,pods=3"));
     }
 }

@@ -76,7 +76,9 @@ pub fn obstacles(stop: &Stop, evidence: &Evidence<'_>) -> Vec<Obstacle> {
     let untrusted = |hold: Hold| hold.only(|one| !evidence.trusted_finalizers.contains(one));
     all.extend(pod.into_iter().chain(claim).filter_map(untrusted).map(Obstacle::Held));
     if stop.needs_a_pod() {
-        if let Some(Admission::Refused(words)) = evidence.admission.map(admission::of_successor) {
+        let freed = evidence.pod.map(|pod| &pod.counted);
+        let judged = evidence.admission.map(|answer| admission::of_successor(answer, freed));
+        if let Some(Admission::Refused(words)) = judged {
             all.push(Obstacle::Refused(words.to_owned()));
         }
         for (key, held) in &evidence.mounted {
