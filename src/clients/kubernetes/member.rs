@@ -31,7 +31,13 @@ impl Reader {
             Err(error) => return Proposal::Failed(error.to_string()),
         };
         let mut pod = pod_from(&set, names, ordinal);
-        // Some policies refuse a pod without a controller.
+        // Policies and the selectors of webhooks may depend on what the controller adds.
+        let labels = &mut pod.body["metadata"]["labels"];
+        labels["statefulset.kubernetes.io/pod-name"] = json!(pod.key.name);
+        labels["apps.kubernetes.io/pod-index"] = json!(ordinal.to_string());
+        if let Some(revision) = set.body.pointer("/status/updateRevision") {
+            labels["controller-revision-hash"] = revision.clone();
+        }
         pod.body["metadata"]["ownerReferences"] = json!([{
             "apiVersion": "apps/v1", "kind": "StatefulSet", "name": set.key.name, "uid": set.uid(), "controller": true,
         }]);
