@@ -14,6 +14,7 @@ use crate::{
         certificate::{Facts, Side, Usage},
         object::ObjectKey,
     },
+    world::rules::certificates::{Flaw, whole},
 };
 
 /// With fewer days left, and in the last quarter of its life, someone should have renewed it.
@@ -53,27 +54,19 @@ impl Comparison {
         key: &ObjectKey,
         sides: &[Side],
     ) -> Result<(), (String, Option<String>)> {
-        let other = |why: &str| Err((why.to_owned(), None));
         let Some(held) = given.observed.live.secrets.get(key) else {
             return Err((
-                "it does not exist".to_owned(),
+                Flaw::Missing.to_string(),
                 Some("create it, or name another Secret under `[tls.existing]`".to_owned()),
             ));
         };
-        let facts = match &held.certificate {
-            None => return other("it holds no certificate"),
-            Some(Err(reason)) => return other(reason),
-            Some(Ok(facts)) => facts,
-        };
+        let facts = whole(held).map_err(|flaw| (flaw.to_string(), None))?;
         let left = days_left(facts, given.now);
         let signers = held.trusts.iter().filter(|one| facts.signed_by.as_ref() == Some(&one.key_sha256));
         let signer_left = signers.map(|one| days_until(one.not_after, given.now)).max().unwrap_or(left);
         let is_presented =
             *key == given.desired.names.operator_secret() && given.desired.checks_certificates();
         match facts {
-            _ if !facts.key_matches => return other("the private key does not match the certificate"),
-            _ if held.trusts.is_empty() => return other("it has no authorities"),
-            _ if facts.signed_by.is_none() => return other("none of its authorities signed the certificate"),
             _ if left < 0 => {
                 return Err((format!("the certificate {}", end(left)), Some("renew it".to_owned())));
             }

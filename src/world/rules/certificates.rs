@@ -19,8 +19,13 @@ pub enum Flaw {
 
 /// The certificate in a Secret, or why etcd could not use it.
 pub fn usable(held: Option<&SecretFacts>, now: Timestamp) -> Result<&Facts, Flaw> {
+    let facts = whole(held.ok_or(Flaw::Missing)?)?;
+    if facts.not_after < now { Err(Flaw::Expired) } else { Ok(facts) }
+}
+
+/// The certificate in a Secret, if its key and its authority are there with it.
+pub fn whole(held: &SecretFacts) -> Result<&Facts, Flaw> {
     let unusable = |why: &str| Err(Flaw::Unusable(why.to_owned()));
-    let held = held.ok_or(Flaw::Missing)?;
     match &held.certificate {
         None => unusable("it holds no certificate"),
         Some(Err(reason)) => unusable(reason),
@@ -29,7 +34,6 @@ pub fn usable(held: Option<&SecretFacts>, now: Timestamp) -> Result<&Facts, Flaw
         Some(Ok(facts)) if facts.signed_by.is_none() => {
             unusable("none of its authorities signed the certificate")
         }
-        Some(Ok(facts)) if facts.not_after < now => Err(Flaw::Expired),
         Some(Ok(facts)) => Ok(facts),
     }
 }
