@@ -70,12 +70,14 @@ pub(crate) use approval::approved::carried_out;
 pub use approval::approved::{Approval, NotApproved, SavedApproval};
 pub use approval::basis::Basis;
 pub use approval::digest::{Digest, Part};
+pub(crate) use approval::same_action::destroys_other;
 pub use approval::same_action::{action_hashes, is_left_of, not_ours, owes_snapshot, removed, resumes};
 pub(crate) use check::guard::notices as guard_notices;
 pub use compare::predict::predict;
 pub(crate) use data::vanished::snapshot as snapshot_of_vanished;
 pub use ending::destroy::takes_claims_along;
 pub use ending::end_of_stack::deletes;
+pub use make::plan;
 pub use model::blocked::{Blocked, Check, Contested, DATA_GONE, Fact, MISSING_RIGHTS, NO_QUORUM, Outcome};
 pub use model::change::{broken_at, differences, keys, stable};
 pub(crate) use model::code::Code;
@@ -103,15 +105,6 @@ pub(crate) use trust::access::had_auth;
 pub use trust::access::{AccessChange, Subject, gives_root};
 pub use trust::certificates::days_left;
 pub use trust::loaded_authorities::{Outlived, outlived};
-
-/// Makes the plan that turns what was observed into what is desired.
-///
-/// `desired` has been through [`settle()`], and `observed` holds an answer for each of [`questions()`].
-pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, now: jiff::Timestamp) -> Plan {
-    let mut plan = make::plan(desired, observed, intent, now);
-    stops::check(&mut plan, desired, observed, now);
-    plan
-}
 
 /// What would change, in what order, and why it is blocked.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

@@ -38,6 +38,7 @@ pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, now: Timest
         plan.warnings
             .insert(0, "data will be deleted without a snapshot, because of `--skip-snapshot`".to_owned());
     }
+    super::stops::check(&mut plan, desired, observed, now);
     plan
 }
 

@@ -14,7 +14,7 @@ use crate::{
         member::Id,
         object::{Kind, ObjectKey},
     },
-    world::observed::journal::Run,
+    world::observed::{Intended, journal::Run},
 };
 
 /// The content hash of every action in these steps, in order: this is how an approval is
@@ -49,6 +49,14 @@ pub fn is_left_of(run: &Run, plan: &Plan, skips_snapshot: bool) -> bool {
     !(owes_snapshot(run) && (skips_snapshot || cannot_save))
         && resumes(&run.actions, &action_hashes(&plan.steps))
         && removed(&plan.steps).all(|id| run.removed.contains(&id))
+}
+
+/// Whether a plan destroys what an earlier plan for the same request did not: another member under the
+/// same name, or other data. That is so if another run has carried out the request in between.
+pub(crate) fn destroys_other(earlier: (&[Step], &Intended), now: (&[Step], &Intended)) -> bool {
+    let replaced = |intended: &Intended| Some(intended.restore.as_ref()?.instead_of.clone());
+    removed(now.0).any(|id| !removed(earlier.0).any(|shown| shown == id))
+        || replaced(now.1).is_some_and(|folder| Some(folder) != replaced(earlier.1))
 }
 
 fn named(key: &ObjectKey) -> String {
@@ -264,6 +272,27 @@ mod tests {
             action_hash(&Action::DeleteClaim { ordinal: 3, claim: "data-orders-3".into(), uid: uid.into() })
         };
         assert_ne!(delete("a"), delete("b"));
+    }
+
+    #[test]
+    fn a_request_that_another_run_has_carried_out_would_destroy_its_result() {
+        let replaces = |id: u64| {
+            let (name, peer_url) = ("orders-1".into(), "https://orders-1:2380".into());
+            [Step::new(
+                "remove",
+                vec![Action::RemoveMember { name, peer_url, id: Some(Id(id)), hand_over: vec![] }],
+            )]
+        };
+        let restores = |folder: &str| -> Intended {
+            serde_json::from_value(json!({ "restore": { "source": "survivors", "instead_of": folder } }))
+                .unwrap()
+        };
+        let nothing = Intended::default();
+        assert!(destroys_other((&replaces(1), &nothing), (&replaces(2), &nothing)));
+        assert!(!destroys_other((&replaces(1), &nothing), (&replaces(1), &nothing)));
+        assert!(destroys_other((&[], &restores("a")), (&[], &restores("b"))));
+        assert!(!destroys_other((&[], &restores("a")), (&[], &restores("a"))));
+        assert!(!destroys_other((&replaces(1), &restores("a")), (&[], &nothing)));
     }
 
     #[test]

@@ -25,7 +25,7 @@ use crate::{
         stack_file::StackFile,
     },
     output::render::{self, About, View},
-    plan::{Intent, Plan},
+    plan::{Intent, Plan, destroys_other},
     report::{Approved, Report, reasons},
 };
 
@@ -148,7 +148,9 @@ impl Applying<'_> {
         let Applying { loaded, approving, global, output, .. } = *self;
         let events = Events::of(approving.arguments, output);
         let how = render::mismatch(Approved::Plan(&ready.planned().plan), &planned.plan, output.progress);
-        if !approving.takes_any_plan() {
+        let (first, now) = (&ready.planned().plan, &planned.plan);
+        let repeats = destroys_other((&first.steps, &first.intended), (&now.steps, &now.intended));
+        if repeats || !approving.takes_any_plan() {
             let help = "run `plan` again, and approve the new plan";
             output.error(CHANGED, None);
             output.say(&format!("{how}{}", output.progress.wrap("  help: ", 8, help)));
