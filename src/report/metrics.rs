@@ -7,10 +7,11 @@ use crate::{
     desired::Desired,
     plan::running_quota,
     stack::Stack,
-    value::member::{Role, Status, quorum},
+    value::member::{Role, Status},
     world::{
         observed::{Members, Observed},
         roster::{Known, Roster},
+        rules::links,
     },
 };
 
@@ -103,10 +104,7 @@ pub(crate) fn of_file(
     let known = asked.map(|(status, _)| status).filter(|status| status.state != State::Unknown);
     let mut all = vec![flag(READABLE, known.is_some()).with("file", file)];
     all.extend(known.map(|status| flag(EXISTS, status.state != State::Absent)));
-    // A stack that has left snapshots has lost its quorum. One that is new has never had any.
-    let is_new = known.is_some_and(|status| status.state == State::Absent && status.snapshot.is_none());
-    let samples = asked.into_iter().flat_map(|(_, samples)| samples);
-    all.extend(samples.filter(|sample| !is_new || sample.metric != HAS_QUORUM).cloned());
+    all.extend(asked.into_iter().flat_map(|(_, samples)| samples).cloned());
     match stack.and_then(|stack| stack.context.as_ref()) {
         Some(context) => all.into_iter().map(|sample| sample.with("context", context)).collect(),
         None => all,
@@ -126,11 +124,11 @@ pub fn of_stack(desired: &Desired, observed: &Observed) -> Vec<Sample> {
     let mut all = Vec::from_iter((is_known && !sleeps).then(|| flag(HAS_QUORUM, roster.has_quorum())));
     if let Some(reading) = roster.reading {
         let votes = |known: &&Known<'_>| known.listed.is_some_and(|member| member.role == Role::Voter);
-        let healthy =
-            roster.members().filter(votes).filter(|known| roster.complaint(known).is_none()).count();
+        let healthy = roster.members().filter(votes).filter(|known| roster.complaint(known).is_none());
+        let healthy: Vec<&str> = healthy.map(|known| known.name.as_str()).collect();
         let (voters, statuses) = (roster.voters(), || reading.statuses.values().flatten());
-        let counts =
-            [(VOTERS, voters), (VOTERS_HEALTHY, healthy), (CAN_LOSE, healthy.saturating_sub(quorum(voters)))];
+        let can_lose = links::can_lose(&healthy, voters, &links::cuts(reading));
+        let counts = [(VOTERS, voters), (VOTERS_HEALTHY, healthy.len()), (CAN_LOSE, can_lose)];
         all.extend(counts.map(|(metric, count)| sample(metric, count as f64)));
         let largest =
             |metric, size: fn(&Status) -> i64| Some(sample(metric, statuses().map(size).max()? as f64));

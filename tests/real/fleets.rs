@@ -191,7 +191,7 @@ fn two_names_for_one_cluster_do_not_make_two_stacks() {
     kubectl(&["get", "namespace", &fleet.place.namespace]).expect(1);
     let metrics = fleet.tool("status stacks -R --format prometheus").expect(0);
     says(&metrics, &[r#"stack="orders",context="eu"} 0"#, r#"file="stacks/us/orders.toml",context="us"} 1"#]);
-    assert!(!metrics.stdout.contains("has_quorum"), "{}", metrics.stdout);
+    says(&metrics, &["etcdctl_stack_exists{", "etcdctl_stack_has_quorum{"]);
 }
 
 #[test]
