@@ -19,7 +19,10 @@ use crate::{
     plan::{Intent, predict, settle},
     stack::Stack,
     value::member::Status,
-    world::observed::{Handshakes, Live, Lookup, Members, Observed, Pod, Target},
+    world::{
+        observed::{Handshakes, Live, Lookup, Members, Observed, Pod, Target},
+        rules::links,
+    },
 };
 
 /// Open connections to the members, to ask them again without the API server.
@@ -67,6 +70,10 @@ impl Pulse {
         let Members::Read(mut reading) = before.clone() else {
             return answers.values().all(Option::is_none).then(|| before.clone());
         };
+        // No status shows that a cut has ended.
+        if !links::cuts(&reading).is_empty() {
+            return None;
+        }
         let shape = |status: &Status| (status.member_id, status.role, status.leader, status.errors.clone());
         let earlier = |name: &String| reading.statuses.get(name)?.as_ref().ok().map(shape);
         if answers.iter().any(|(name, now)| now.as_ref().map(shape) != earlier(name)) {
