@@ -194,6 +194,12 @@ where
         }
         let (plan, names) = (&planned.plan, &planned.desired.names);
         let options = Options { approved: digest.to_owned(), ..self.runner.options.clone() };
+        // A folder only takes the place of the bucket with the allowance that the plan then needs.
+        let mut in_folder = plan.clone();
+        in_folder.saves_to_folder();
+        if plan.relies_on_bucket() && !self.runner.permissions.missing(&in_folder).is_empty() {
+            self.world.prefer_bucket();
+        }
         self.world.hold_to_bucket_of(plan);
         let mut report = execute(plan, names, &self.world, &options, stop, events).await;
         if report.outcome == Outcome::Completed {
