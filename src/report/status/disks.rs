@@ -37,7 +37,7 @@ fn large_log(desired: &Desired, roster: &Roster<'_>) -> Option<String> {
     (share >= NEARLY_FULL.unsigned_abs()).then(|| {
         format!(
             "the write-ahead log of {name} has reached {}, so its data can fill its {size} of storage, whatever the quota: \
-             raise `storage.size`, or lower `etcd.snapshot_count`",
+             lower `etcd.snapshot_count`, or raise `storage.size` if the volumes can grow",
             Quantity::in_mebibytes(log)
         )
     })
