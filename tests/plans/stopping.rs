@@ -5,9 +5,12 @@ use etcdctl_stack::{
     member::{Id, Role},
     observed::{Claim, Eviction, Lookup, Members, Proposal, Trouble},
     plan::{Outcome, Plan, Remedy, plan},
+    plan_file::Saved,
+    recording::Recording,
     report::status::{self, ClusterStatus, State},
     value::vitals::Vitals,
 };
+use serde_json::Value;
 
 use crate::{
     leaving::run,
@@ -213,6 +216,18 @@ fn the_command_that_resumes_has_its_allowances() {
     world.journal().run = Some(run(intended, None));
     let Some(Remedy::Apply { flags, .. }) = status(&world).remedy else { panic!("no advice") };
     assert_eq!(flags, ["--allow-data-loss data-orders-1"]);
+}
+
+#[test]
+fn the_first_formats_with_finalizers_and_emptied_nodes_open_whole() {
+    let live = Recording::read(include_str!("../recordings/1.5.json")).unwrap().observed().live;
+    assert_eq!(live.pods.found().unwrap()[0].finalizers, [HOLD]);
+    assert_eq!(live.claims.found().unwrap()[0].finalizers, [HOLD]);
+    let text = include_str!("../saved/1.5.json");
+    let saved = Saved::read(text).unwrap();
+    assert_eq!(saved.made().unwrap().plan.needs().at_risk, ["data-orders-0".to_owned()].into());
+    let [stored, again] = [text, &saved.text()].map(|text| serde_json::from_str::<Value>(text).unwrap());
+    assert_eq!(stored["content"], again["content"]);
 }
 
 /// Three members with certificates of another program. This tool's is from another authority.
