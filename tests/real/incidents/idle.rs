@@ -3,26 +3,59 @@
 
 use crate::{
     changing::members,
-    kubernetes::{Place, run},
+    kubernetes::{Place, fault, may_break, run, wait_until},
 };
+
+/// A member hangs if the snapshot that it gets already has its own request to publish its name. That
+/// happens by itself if its name is slow to resolve. Here the leader cannot connect to it for a while.
+fn delay_a_new_member(place: &Place) {
+    fault(&["mute", &place.namespace, "idle-0"]);
+    let mut apply = place.spawn_apply();
+    let is_published = (0..120).any(|_| {
+        std::thread::sleep(std::time::Duration::from_millis(500));
+        place.etcdctl(&["member", "list"]).stdout.contains(", idle-1, ")
+    });
+    apply.kill().and_then(|()| apply.wait()).expect("it was running");
+    assert!(is_published, "the new member never asked to publish its name");
+    fault(&["unmute", &place.namespace, "idle-0"]);
+}
+
+fn a_delayed_member_joins(version: &str) {
+    if !may_break("a pod that cannot connect") {
+        return;
+    }
+    let file =
+        |count| members(count).replace("[cluster]\n", &format!("[cluster]\nversion = \"{version}\"\n"));
+    let place = Place::new("idle", &file(1));
+    place.apply(&[]);
+    // More than etcd keeps for a member that lags, so a new one gets a snapshot.
+    run(&mut place.filler(&["-keys", "7000", "-size", "1"])).expect(0);
+    place.write(&file(3));
+    delay_a_new_member(&place);
+    // etcd 3.5 publishes the name through its v2 API, which has no limit on the gap.
+    if !version.starts_with("3.5.") {
+        wait_until("the new member hangs", 90, || {
+            place.kubectl(&["logs", "idle-1", "--tail=20"]).stdout.contains("too many requests")
+        });
+    }
+    place.apply(&["--step-timeout", "45s"]);
+    place.is_settled(3);
+}
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_members_of_every_version_join_a_cluster_that_nobody_writes_to() {
-    for version in ["3.5.35", "3.6.16", "3.7.3"] {
-        let file =
-            |count| members(count).replace("[cluster]\n", &format!("[cluster]\nversion = \"{version}\"\n"));
-        let place = Place::new("idle", &file(1));
-        place.apply(&[]);
-        // More than etcd keeps for a member that lags, so each new one gets a snapshot.
-        run(&mut place.filler(&["-keys", "10500", "-size", "1"])).expect(0);
-        place.write(&file(5));
-        place.apply(&["--step-timeout", "45s"]);
-        place.is_settled(5);
-        let logs = (1..5).map(|ordinal| place.kubectl(&["logs", &place.member(ordinal)]).stdout);
-        println!(
-            "etcd {version}: {} of 4 members hung until an entry came",
-            logs.filter(|log| log.contains("too many requests")).count()
-        );
-    }
+fn soak_a_member_of_etcd_3_5_joins_a_cluster_that_nobody_writes_to() {
+    a_delayed_member_joins("3.5.35");
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_member_of_etcd_3_6_joins_a_cluster_that_nobody_writes_to() {
+    a_delayed_member_joins("3.6.16");
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_member_of_etcd_3_7_joins_a_cluster_that_nobody_writes_to() {
+    a_delayed_member_joins("3.7.3");
 }
