@@ -14,6 +14,8 @@ rules:
   - { apiGroups: [""], resources: [secrets], verbs: [get, create, patch, delete] }
   # Connects to members.
   - { apiGroups: [""], resources: [pods/portforward], verbs: [get, create] }
+  # Optional: confirms that two members cannot reach each other, and says why.
+  - { apiGroups: [""], resources: [pods/log], verbs: [get] }
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
