@@ -1,4 +1,4 @@
-# Denies every plan that deletes or recreates an object, or deletes data.
+# Denies every plan that deletes or recreates an object, deletes data, or leaves it to an autoscaler.
 #
 #   etcdctl-stack plan orders.toml --json > plan.json
 #   conftest test --policy deploy/policies plan.json

@@ -1,7 +1,7 @@
 //! Policies over plans, run by an engine that reads Rego: the two that come with
 //! the tool, and one that was written for Terraform.
 
-use etcdctl_stack::plan::Plan;
+use etcdctl_stack::{plan::Plan, plan_file::Saved};
 use regorus::{Engine, Value as Rego};
 use serde_json::{Value, json};
 
@@ -41,6 +41,12 @@ fn pruned() -> Plan {
     plan
 }
 
+/// A stack with a local volume that hibernates under an autoscaler.
+fn emptied() -> Plan {
+    let saved = Saved::read(include_str!("../saved/1.5.json")).expect("a saved plan");
+    saved.made().expect("its plan").plan.clone()
+}
+
 fn worlds() -> Vec<(&'static str, Plan)> {
     vec![
         ("unchanged", worlds::unchanged()),
@@ -52,6 +58,7 @@ fn worlds() -> Vec<(&'static str, Plan)> {
         ("replace", worlds::replace()),
         ("pruned", pruned()),
         ("elsewhere", elsewhere()),
+        ("emptied", emptied()),
     ]
 }
 
@@ -87,6 +94,7 @@ fn what_goes_for_good_is_denied_and_nothing_else() {
             ],
         ),
         says("pruned", &["StatefulSet/etcd-orders/orders is deleted"]),
+        says("emptied", &["an autoscaler may delete the data of claim data-orders-0"]),
     ];
     assert_eq!(all(DELETIONS), Ok(expected.to_vec()));
 }
@@ -132,7 +140,7 @@ fn no_rule_can_be_taken_out_unnoticed() {
             assert!(all(policy).is_ok() && all(&less) != all(policy), "{less}");
         }
     }
-    assert_eq!(rules, 7);
+    assert_eq!(rules, 8);
 }
 
 /// Written for Terraform, in the way of its users.
