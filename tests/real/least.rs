@@ -173,6 +173,24 @@ fn is_of_webhooks(permission: &Permission) -> bool {
     permission.group == "admissionregistration.k8s.io"
 }
 
+fn is_of_logs(permission: &Permission) -> bool {
+    permission.resource == "pods/log"
+}
+
+/// Logs are only read while two members are cut off from each other, so the test of a cut calls this.
+pub fn only_logs_give_the_cause(place: &Place, flags: &[&str], cut: &str) {
+    let who = Identity::beside(place, "deployer", &["apply.yaml"]);
+    let has_cause = || says(&who.tool("plan", flags), &format!("{cut} (dial tcp"));
+    wait_until("the cause is named", 30, has_cause);
+    for role in Role::of(place, "apply.yaml") {
+        role.put(place, role.permissions.iter().find(|one| is_of_logs(one)));
+    }
+    wait_until("the cut is named without its cause", 30, || {
+        let plan = who.tool("plan", flags);
+        (says(&plan, cut) || says(&plan, "reports no connection")) && !says(&plan, "dial tcp")
+    });
+}
+
 /// Webhooks last: nothing can be planned beside them.
 fn nothing_too_many(trial: &Trial<'_>) {
     assert!(says(&trial.who.tool("plan", &[]).expect(0), "No changes."));
@@ -180,7 +198,7 @@ fn nothing_too_many(trial: &Trial<'_>) {
     trial.destroys().expect(0);
     trial.edit();
     assert!(says(&trial.takes_back().expect(0), "No restart."));
-    trial.each(|one| !is_of_webhooks(one), |permission| trial.lost(permission));
+    trial.each(|one| !is_of_webhooks(one) && !is_of_logs(one), |permission| trial.lost(permission));
 
     let _webhooks = trial.webhooks();
     let told = |kind: &str| {

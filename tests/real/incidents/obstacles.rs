@@ -90,6 +90,7 @@ fn no_member_stops_under_a_webhook_that_is_down_a_finalizer_or_a_cut() {
     let cut = format!("{} and {} cannot reach each other", followers[0], followers[1]);
     person.sees(&[&cut, "can lose 0", "Next: reconnect"]);
     is_refused(&place, &replace, &["plan::members_cut", &cut]);
+    crate::least::only_logs_give_the_cause(&place, &replace, &cut);
     fault(&["mend", &place.namespace, &followers[0], &followers[1]]);
     person.sees(&["· healthy", "can lose 1"]);
 
