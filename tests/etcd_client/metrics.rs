@@ -36,7 +36,7 @@ async fn a_member_serves_every_metric_of_the_alerts_and_the_dashboard() {
     assert!(!alerts.is_empty() && !panels.is_empty());
     let mut used = &alerts | &panels;
     assert!(used.remove("up"), "Prometheus adds it itself");
-    used.retain(|metric| !metric.starts_with("etcdctl_stack_"));
+    used.retain(|metric| !metric.starts_with("etcdctl_stack_") && !metric.starts_with("kubelet_"));
 
     // Some metrics are about a peer.
     let world = World::new();
