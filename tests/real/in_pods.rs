@@ -23,16 +23,18 @@ impl Place {
         self.kubectl(&["delete", "pod", "--ignore-not-found", &a, &b, &c]).expect(0);
     }
 
-    /// Every new pod keeps exiting, and `apply` says that the data is gone instead of starting over.
+    /// The new pods of voters keep exiting, and `apply` says that the data is gone instead of starting over.
+    /// The first member may be joining: if an old pod still gave it the list, it waits for a leader instead.
     #[track_caller]
     pub fn stays_without_a_cluster(&self) {
-        wait_until("each new pod has exited twice", 120, || {
+        wait_until("the other two pods have exited twice", 120, || {
             let pods = [0, 1, 2].map(|ordinal| self.member(ordinal));
             assert!(!pods.iter().any(|pod| self.is_ready(pod)), "a member is Ready without data");
-            pods.iter().all(|pod| {
+            pods[1..].iter().all(|pod| {
                 self.get("pod", pod)["status"]["containerStatuses"][0]["restartCount"].as_i64() >= Some(2)
             })
         });
+        println!("{}", self.kubectl(&["get", "pods"]).stdout);
         let refused = self.tool("apply", &["--auto-approve", "--allow-data-loss", "all"]).expect(1);
         says(&refused, &["of 3 members lost their data with their pods"]);
         println!("{}{}{}", refused.stdout, refused.stderr, self.tool("status", &[]).stdout);
