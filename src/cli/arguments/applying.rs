@@ -88,7 +88,8 @@ pub struct RunFlags {
     /// Do not ask for approval
     ///
     /// If the plan changes before the lock is taken, the new plan is shown and carried out, as long as
-    /// it needs no other allowances. With --expect or a saved plan, a changed plan is still refused.
+    /// it needs no other allowances, removes no other member and replaces no other data. With --expect
+    /// or a saved plan, a changed plan is still refused.
     #[arg(long)]
     pub auto_approve: bool,
     /// Carry out only the plan with this digest, without asking
