@@ -285,7 +285,7 @@ impl<'a, W: World> Run<'a, W> {
         for planned in 0..step.actions.len() {
             let index = if are_several { self.next_restart(step, &mut awaited).await? } else { planned };
             let action = &step.actions[index];
-            // A member that was down when the step began may serve by now.
+            // A member that was down when the step began may be serving again.
             if are_several && self.may_stop(stops.get(index..=index).unwrap_or_default()).await? {
                 self.precondition(&step.before[index]).await?;
             }

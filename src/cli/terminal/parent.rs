@@ -1,7 +1,7 @@
 //! Requests to stop a run: signals, and those of the `apply` of several stacks that has started it.
 //!
 //! That parent passes its signals on as lines on standard input, which ends when the parent does. It cannot
-//! send them as signals: one for the whole process group, or for every process of a name, would arrive twice.
+//! send them as signals: a signal to the process group, or from `pkill`, would arrive twice.
 
 use std::{
     io,
@@ -49,7 +49,7 @@ pub struct Requests {
 }
 
 impl Requests {
-    /// Begins to listen; from here on no request ends the process by itself.
+    /// Starts listening. After this, a request no longer ends the process.
     pub fn listen(parent: &Parent) -> Self {
         let (sender, of_parent) = unbounded_channel();
         parent.0.get_or_init(|| sender);

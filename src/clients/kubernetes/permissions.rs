@@ -110,7 +110,7 @@ impl Reader {
         view(desired, &VIEW[..1], |asked| ask_for_guard(&self.http, &desired.names, asked)).await
     }
 
-    /// The same for everything that it lists.
+    /// Whether the guard may list nodes, volumes and storage classes.
     pub(crate) async fn whole_view_of_guard(&self, desired: &Desired) -> ClusterView {
         view(desired, &VIEW, |asked| ask_for_guard(&self.http, &desired.names, asked)).await
     }

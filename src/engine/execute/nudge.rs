@@ -32,7 +32,7 @@ impl<W: World> Run<'_, W> {
         let Some(via) = self.voter_with_leader().await else { return Ok(()) };
         match self.world.change(via, &Change::WriteEntry).await {
             Err(failure @ Failure::LockLost(_)) => Err(failure.into()),
-            // The wait goes on either way, and says what is missing.
+            // The wait continues even if this fails, and reports what is missing.
             Ok(()) | Err(_) => Ok(()),
         }
     }

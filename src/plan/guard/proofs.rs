@@ -79,7 +79,7 @@ impl Need {
         }
     }
 
-    /// The same, if all that happens for now is that a member's pod is recreated. `why` goes on from the proof.
+    /// This need, reduced for now to recreating a member's pod. `why` is appended to the proof.
     pub fn recreating(self, ordinal: usize, why: &str) -> Self {
         let (proof, wait) = (format!("{}; {why}", self.proof), SignedDuration::ZERO);
         Need { proof, wait, recreate: Some(ordinal), aged: None, is_free: true, ..self }
