@@ -13,7 +13,7 @@
 //! No option bounds the rest: etcd only looks for files to delete every 30 s (`purgeFileInterval` in
 //! `server/etcdserver/server.go`). `docs/measured.md` has the figures.
 
-use super::{Etcd, Stack, Storage, StorageKind};
+use super::{Etcd, Stack, Storage, StorageKind, memory::in_gibibytes};
 use crate::value::quantity::Quantity;
 
 /// etcd's own default since 3.6.
@@ -75,6 +75,6 @@ impl Stack {
         let Etcd { quota, .. } = self.etcd;
         let parts = [quota, quota, self.etcd.largest_log(), USUAL_FILES * FILE, BURST];
         let bytes = parts.into_iter().fold(0, u64::saturating_add).max(self.storage.size.bytes());
-        Quantity::from_bytes(bytes.div_ceil(1 << 30).saturating_mul(1 << 30))
+        in_gibibytes(Quantity::from_bytes(bytes))
     }
 }

@@ -49,7 +49,8 @@ fn limit_for(quota: u64, percent: u64) -> Quantity {
     Quantity::from_bytes((bytes >> 20) << 20)
 }
 
-fn in_gibibytes(amount: Quantity) -> Quantity {
+/// Rounds up to whole gibibytes.
+pub(super) fn in_gibibytes(amount: Quantity) -> Quantity {
     Quantity::from_bytes(amount.bytes().div_ceil(1 << 30).saturating_mul(1 << 30))
 }
 
