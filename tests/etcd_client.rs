@@ -18,10 +18,14 @@ use std::{
 };
 
 use etcdctl_stack::{
-    certificate::{Credentials, Pair, Request, Usage},
-    etcd::{Client, Dial, Entry, Error, Stream},
-    member::{Alarm, Id, Member, Membership, Role},
-    pki,
+    clients::{
+        etcd::{Client, Dial, Entry, Error, Stream},
+        pki,
+    },
+    value::{
+        certificate::{Credentials, Pair, Request, Usage},
+        member::{Alarm, Id, Member, Membership, Role},
+    },
 };
 use futures::FutureExt;
 use tokio::net::TcpStream;

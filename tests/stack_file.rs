@@ -11,11 +11,10 @@ use std::{
 };
 
 use etcdctl_stack::{
-    quantity::Quantity,
     stack::{
         Checked, Compaction, Finding, OnScaleDown, Resources, Severity, parse_and_check, schema, starter,
     },
-    version::Version,
+    value::{quantity::Quantity, version::Version},
 };
 use miette::{GraphicalReportHandler, GraphicalTheme};
 use serde_json::Value;
@@ -314,7 +313,7 @@ fn the_quota_follows_the_volume_up_to_what_etcd_recommends() {
 
 #[test]
 fn no_permission_starts_at_the_empty_key_which_etcd_refuses() {
-    assert_eq!(etcdctl_stack::access::Keys::between("", "m").start, [0]);
+    assert_eq!(etcdctl_stack::value::access::Keys::between("", "m").start, [0]);
     let file = |key: &str| {
         let role =
             format!("[[auth.roles]]\nname = \"r\"\npermissions = [{{ key = {key:?}, access = \"read\" }}]");

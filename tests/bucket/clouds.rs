@@ -2,7 +2,10 @@
 
 use std::{fs, path::Path, process::Command, sync::Arc};
 
-use etcdctl_stack::{bucket::Bucket, snapshot, stack::Address};
+use etcdctl_stack::{
+    backup::{bucket::Bucket, snapshot},
+    stack::Address,
+};
 use http_body_util::BodyExt as _;
 use hyper::{Request, Response, body::Incoming, server::conn::http1, service::service_fn};
 use hyper_util::rt::TokioIo;

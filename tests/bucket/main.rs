@@ -16,7 +16,7 @@ use std::{
     time::Duration,
 };
 
-use etcdctl_stack::{bucket::Bucket, stack::Address};
+use etcdctl_stack::{backup::bucket::Bucket, stack::Address};
 use futures::TryStreamExt as _;
 use sha2::{Digest as _, Sha256};
 use tempfile::TempDir;

@@ -8,7 +8,7 @@ use std::{
     process::Command,
 };
 
-use etcdctl_stack::limit;
+use etcdctl_stack::value::limit;
 use serde_json::{Value, json};
 
 use crate::{err, folder, one_line, out};

@@ -9,7 +9,7 @@ use std::{
     process::{Command, Output, Stdio},
 };
 
-use etcdctl_stack::render;
+use etcdctl_stack::output::render;
 use serde_json::Value;
 
 mod advice;

@@ -3,11 +3,15 @@
 use std::{collections::BTreeMap, path::Path, process::Command};
 
 use etcdctl_stack::{
-    access::{Access, Auth, Change, Keys, ROOT, User},
-    certificate::{Credentials, Usage},
-    etcd::{Client, Error},
-    member::Role,
-    pki,
+    clients::{
+        etcd::{Client, Error},
+        pki,
+    },
+    value::{
+        access::{Access, Auth, Change, Keys, ROOT, User},
+        certificate::{Credentials, Usage},
+        member::Role,
+    },
 };
 
 use super::{Etcd, SERVER_NAME, Tls, World, eventually, now, request};

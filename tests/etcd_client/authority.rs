@@ -3,9 +3,11 @@
 use std::time::Duration;
 
 use etcdctl_stack::{
-    certificate::{Credentials, Pair, Request, Usage},
-    etcd::{Client, Error, hello},
-    pki,
+    clients::{
+        etcd::{Client, Error, hello},
+        pki,
+    },
+    value::certificate::{Credentials, Pair, Request, Usage},
 };
 use jiff::SignedDuration;
 

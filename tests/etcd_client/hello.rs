@@ -3,8 +3,8 @@
 use std::{fs, sync::Arc};
 
 use etcdctl_stack::{
-    certificate::Refused,
-    etcd::{Dial, Error, Stream, hello},
+    clients::etcd::{Dial, Error, Stream, hello},
+    value::certificate::Refused,
 };
 use futures::FutureExt;
 use rustls::{

@@ -5,7 +5,7 @@
 //! to the others are no longer answered. Its election timeout is long, so that it
 //! keeps its leader.
 
-use etcdctl_stack::snapshot::{Confirmed, Place, save};
+use etcdctl_stack::backup::snapshot::{Confirmed, Place, save};
 use tokio::{
     io::{AsyncReadExt, AsyncWriteExt, copy},
     net::{TcpListener, TcpStream},
@@ -42,7 +42,7 @@ async fn a_lagging_member_returns_no_snapshot_that_lacks_acknowledged_writes() {
 
     hold.send(None).expect("the relays listen");
     let saved = eventually(async || match save(&lagging, Confirmed::ByQuorum, place, now()).await {
-        Err(etcdctl_stack::snapshot::Error::Member(error)) => Err(error),
+        Err(etcdctl_stack::backup::snapshot::Error::Member(error)) => Err(error),
         saved => Ok(saved.expect("a folder")),
     });
     assert!(saved.await.revision >= acknowledged);

@@ -2,7 +2,7 @@
 
 use std::{fs, io::Cursor};
 
-use etcdctl_stack::etcd::send_snapshot;
+use etcdctl_stack::clients::etcd::send_snapshot;
 use http_body_util::BodyExt as _;
 use hyper::{Request, Response, body::Incoming, server::conn::http1, service::service_fn};
 use hyper_util::rt::TokioIo;

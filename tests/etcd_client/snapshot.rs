@@ -3,9 +3,9 @@
 use std::{fs, path::Path, process::Command, sync::Arc};
 
 use etcdctl_stack::{
-    etcd::{self, Client, Dial, Stream},
-    member::Contents,
-    snapshot::{Confirmed, Error, Place, Saved, contents, save},
+    backup::snapshot::{Confirmed, Error, Place, Saved, contents, save},
+    clients::etcd::{self, Client, Dial, Stream},
+    value::member::Contents,
 };
 use futures::{FutureExt, StreamExt, TryStreamExt, stream};
 use serde_json::Value;

@@ -3,7 +3,7 @@
 use std::{fs, time::Duration};
 
 use etcdctl_stack::{
-    render,
+    output::render,
     report::{Event, Outcome, Report},
 };
 use jiff::Timestamp;

@@ -8,11 +8,13 @@ use std::{
 };
 
 use etcdctl_stack::{
-    comment::{Body, Part, Run, State, body},
-    observed::{Lookup, Target},
+    output::{
+        plan_file::{Content, Made, Saved},
+        render::Limit,
+    },
     plan::{Basis, BeforeAfter, Digest, Intent, Plan, Step},
-    plan_file::{Content, Made, Saved},
-    render::Limit,
+    review::comment::{Body, Part, Run, State, body},
+    world::observed::{Lookup, Target},
 };
 use jiff::Timestamp;
 use serde_json::json;

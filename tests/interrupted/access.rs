@@ -1,7 +1,7 @@
 //! etcd's own users and roles, with every fault at every call. A client writes all the
 //! time and must never be refused.
 
-use etcdctl_stack::access::Change;
+use etcdctl_stack::value::access::Change;
 
 use crate::{
     drive::{Goal, founded, stack},

@@ -2,8 +2,8 @@
 
 use etcdctl_stack::{
     desired::MANAGED_BY,
-    object::{Object, ObjectKey},
     plan::Intent,
+    value::object::{Object, ObjectKey},
 };
 use serde_json::json;
 

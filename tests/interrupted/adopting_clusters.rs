@@ -3,7 +3,7 @@
 
 use std::rc::Rc;
 
-use etcdctl_stack::{object::Object, plan::Intent};
+use etcdctl_stack::{plan::Intent, value::object::Object};
 use serde_json::json;
 
 use crate::{

@@ -10,8 +10,8 @@
 use std::collections::BTreeMap;
 
 use etcdctl_stack::{
+    output::render::{self, Style},
     plan::{Intent, Restore, needed},
-    render::{self, Style},
     report::{
         Outcome, Report,
         status::{self, State},
@@ -300,7 +300,7 @@ fn well_known_incidents_take_few_commands() {
         (vec![Incident::Damaged(1, Damage::Database)], 1),
         (vec![Incident::NamespaceDeleted], 1),
         (pruned.into_iter().collect(), 1),
-        (vec![Incident::Deleted(vec![Part::Authority(etcdctl_stack::certificate::Side::Client)])], 1),
+        (vec![Incident::Deleted(vec![Part::Authority(etcdctl_stack::value::certificate::Side::Client)])], 1),
         (vec![Incident::NodeLost(1)], 2),
         (vec![Incident::NodeLost(0), Incident::NodeLost(1)], 3),
     ] {

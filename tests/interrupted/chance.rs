@@ -6,8 +6,8 @@
 use std::collections::BTreeSet;
 
 use etcdctl_stack::{
-    member::{Id, Role},
     plan::Intent,
+    value::member::{Id, Role},
 };
 use proptest::{
     collection::vec,

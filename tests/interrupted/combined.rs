@@ -1,10 +1,10 @@
 //! Operations that meet: one is interrupted and another follows, or both are in one plan.
 
 use etcdctl_stack::{
-    certificate::Side,
     desired::data_folder,
     plan::{Action, Intent, Restore},
     report::{Outcome, Report},
+    value::certificate::Side,
 };
 
 use crate::{

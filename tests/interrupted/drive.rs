@@ -2,10 +2,10 @@
 
 use etcdctl_stack::{
     desired::{Desired, desired},
-    observed::Intended,
     plan::{Intent, Plan, action_hashes, resumes},
     report::{Outcome, Report},
     stack::parse_and_check,
+    world::observed::Intended,
 };
 
 use crate::simulator::{Ended, Fault, Simulator};

@@ -2,10 +2,10 @@
 
 use etcdctl_stack::{
     desired::{MANAGED_BY, STACK_LABEL},
-    object::Kind,
-    observed::journal::Ending,
     plan::{Intent, action_hashes, resumes},
     report::{Outcome, Report},
+    value::object::Kind,
+    world::observed::journal::Ending,
 };
 
 use crate::{

@@ -6,9 +6,9 @@
 use std::{collections::BTreeMap, rc::Rc};
 
 use etcdctl_stack::{
-    etcd::Change,
-    execute::Failure,
-    member::{Id, Role, quorum, same_address},
+    clients::etcd::Change,
+    engine::execute::Failure,
+    value::member::{Id, Role, quorum, same_address},
 };
 use jiff::{SignedDuration, Timestamp};
 use serde_json::Value;

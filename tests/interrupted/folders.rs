@@ -4,9 +4,11 @@ use std::{collections::BTreeMap, mem, rc::Rc};
 
 use etcdctl_stack::{
     desired::{data_folder, restored_folder},
-    execute::Failure,
-    member::Role,
-    object::{Object, ObjectKey, items},
+    engine::execute::Failure,
+    value::{
+        member::Role,
+        object::{Object, ObjectKey, items},
+    },
 };
 use jiff::{SignedDuration, Timestamp};
 use serde_json::json;

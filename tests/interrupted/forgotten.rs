@@ -2,9 +2,9 @@
 //! cluster comes back with its data, wherever that is interrupted.
 
 use etcdctl_stack::{
-    observed::journal::Ending,
     plan::Intent,
     report::{Outcome, Report},
+    world::observed::journal::Ending,
 };
 
 use crate::{

@@ -3,18 +3,19 @@
 
 use etcdctl_stack::{
     desired::{Desired, desired},
-    engine::guard::{Ended, carry_out},
-    execute::Stop,
-    observed::{Journal, Lookup, Observed, Volume, guard::Pause},
+    engine::{
+        execute::Stop,
+        guard::{Ended, carry_out},
+    },
     plan::{
         Intent,
         guard::{Decision, Notice, Reason, Waits, decide},
         predict, settle,
     },
-    quantity::Quantity,
     report::Event,
     stack::parse_and_check,
-    value::repair::Repair,
+    value::{quantity::Quantity, repair::Repair},
+    world::observed::{Journal, Lookup, Observed, Volume, guard::Pause},
 };
 use futures::FutureExt;
 use jiff::SignedDuration;

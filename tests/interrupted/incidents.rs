@@ -1,6 +1,9 @@
 //! The faults that someone is paged for. None of them ends by itself.
 
-use etcdctl_stack::{certificate::Side, etcd::Change, member::Alarm, object::ObjectKey, quantity::Quantity};
+use etcdctl_stack::{
+    clients::etcd::Change,
+    value::{certificate::Side, member::Alarm, object::ObjectKey, quantity::Quantity},
+};
 
 use crate::{
     ailments::Damage,

@@ -1,6 +1,6 @@
 //! What the journal records about the objects that runs created.
 
-use etcdctl_stack::object::{Kind, Object, ObjectKey};
+use etcdctl_stack::value::object::{Kind, Object, ObjectKey};
 
 use crate::{
     drive::{Goal, founded, interrupted, nothing_wrong, stack},

@@ -1,9 +1,11 @@
 //! What people, nodes and disks do between runs.
 
 use etcdctl_stack::{
-    etcd::Change,
-    member::{Id, Role},
-    object::ObjectKey,
+    clients::etcd::Change,
+    value::{
+        member::{Id, Role},
+        object::ObjectKey,
+    },
 };
 use serde_json::json;
 

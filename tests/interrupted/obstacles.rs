@@ -3,7 +3,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use etcdctl_stack::{member::Id, observed::Proposal, value::vitals::Vitals};
+use etcdctl_stack::{
+    value::{member::Id, vitals::Vitals},
+    world::observed::Proposal,
+};
 
 use crate::simulator::State;
 

@@ -2,7 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use etcdctl_stack::{field::Owned, member::Role, plan::Intent};
+use etcdctl_stack::{
+    plan::Intent,
+    value::{field::Owned, member::Role},
+};
 
 use crate::{
     drive::{Goal, founded, interrupted, nothing_wrong, stack, stride},

@@ -8,11 +8,13 @@ use std::{
 };
 
 use etcdctl_stack::{
-    certificate::Side,
     desired::missing_protection,
-    member::{Id, Role},
-    object::Object,
-    quantity::Quantity,
+    value::{
+        certificate::Side,
+        member::{Id, Role},
+        object::Object,
+        quantity::Quantity,
+    },
 };
 use jiff::{SignedDuration, Timestamp};
 use serde_json::{Value, json};

@@ -3,9 +3,8 @@
 
 use etcdctl_stack::{
     desired::{Window, window},
-    execute::Failure,
-    member::Role,
-    object::Object,
+    engine::execute::Failure,
+    value::{member::Role, object::Object},
 };
 use serde_json::json;
 

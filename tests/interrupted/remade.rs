@@ -3,10 +3,12 @@
 
 use etcdctl_stack::{
     desired::{Window, window, with_replicas},
-    member::Role,
-    object::{Object, ObjectKey},
     plan::{Action, Ending, Intent, Plan},
     report::{Outcome, Report},
+    value::{
+        member::Role,
+        object::{Object, ObjectKey},
+    },
 };
 use serde_json::json;
 

@@ -2,8 +2,8 @@
 //! member may start on half a snapshot, or beside one of the former cluster.
 
 use etcdctl_stack::{
-    certificate::Side,
     plan::{Intent, Restore},
+    value::certificate::Side,
 };
 
 use crate::{

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use etcdctl_stack::{certificate::Side, plan::Intent};
+use etcdctl_stack::{plan::Intent, value::certificate::Side};
 
 use crate::{
     drive::{Goal, founded},

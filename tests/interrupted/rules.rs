@@ -7,8 +7,10 @@ use std::{
 
 use etcdctl_stack::{
     desired::Window,
-    member::{Id, Role, quorum},
-    object::Object,
+    value::{
+        member::{Id, Role, quorum},
+        object::Object,
+    },
 };
 use jiff::{SignedDuration, Timestamp};
 use serde_json::Value;

@@ -8,16 +8,18 @@ use std::{
 };
 
 use etcdctl_stack::{
-    access::Auth,
-    certificate::{Authority, Side},
     desired::{Desired, Names, ORDINALS},
-    execute::{Options, Stop, World, execute},
-    member::{Alarm, Id, Role},
-    object::{Object, ObjectKey},
-    observed::{Journal, Neighbours, Password, SecretFacts},
+    engine::execute::{Options, Stop, World, execute},
     plan::Plan,
-    quantity::Quantity,
     report::{Event, Report},
+    value::{
+        access::Auth,
+        certificate::{Authority, Side},
+        member::{Alarm, Id, Role},
+        object::{Object, ObjectKey},
+        quantity::Quantity,
+    },
+    world::observed::{Journal, Neighbours, Password, SecretFacts},
 };
 use futures::FutureExt;
 use jiff::{SignedDuration, Timestamp};

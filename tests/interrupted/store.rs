@@ -6,13 +6,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use etcdctl_stack::{
-    certificate::{Authority, BACKDATED, Facts, Request, Side, Writes},
     desired::{CLUSTER_ID, FOLDER, MANAGED_BY, ORDINALS, STACK_LABEL},
-    execute::Failure,
-    field::{self, takeover},
-    object::{Kind, Object, ObjectKey},
-    observed::{Conflict, SecretFacts},
-    quantity::Quantity,
+    engine::execute::Failure,
+    value::{
+        certificate::{Authority, BACKDATED, Facts, Request, Side, Writes},
+        field::{self, takeover},
+        object::{Kind, Object, ObjectKey},
+        quantity::Quantity,
+    },
+    world::observed::{Conflict, SecretFacts},
 };
 use jiff::{SignedDuration, Timestamp};
 use serde_json::{Value, json};

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use etcdctl_stack::{
-    access::{Access, Auth, Change, Keys, ROOT, SecretVersion, User},
-    execute::Failure,
-    observed::{Lookup, Password},
+    engine::execute::Failure,
+    value::access::{Access, Auth, Change, Keys, ROOT, SecretVersion, User},
+    world::observed::{Lookup, Password},
 };
 
 use crate::simulator::{Simulator, State};

@@ -1,6 +1,6 @@
 //! What members do with their data when they change to another version of etcd.
 
-use etcdctl_stack::version::Version;
+use etcdctl_stack::value::version::Version;
 use serde_json::Value;
 
 use crate::simulator::State;

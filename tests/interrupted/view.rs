@@ -3,16 +3,18 @@
 use std::collections::BTreeMap;
 
 use etcdctl_stack::{
-    certificate::{Handshake, Refused, Side},
     desired::{ORDINALS, data_folder},
-    member::{Id, Member, Membership, Role, Status},
-    object::Object,
-    observed::{
+    plan::{Intent, Plan, adoptions, plan, questions},
+    value::{
+        certificate::{Handshake, Refused, Side},
+        member::{Id, Member, Membership, Role, Status},
+        object::Object,
+        vitals::Vitals,
+    },
+    world::observed::{
         Claim, EtcdReading, Handshakes, Journal, Live, Lookup, Members, Needs, Node, Observed, Permission,
         Pod, Proposal, Revision, Snapshots, StopHook, StorageClass, Target, Traits, Trouble,
     },
-    plan::{Intent, Plan, adoptions, plan, questions},
-    value::vitals::Vitals,
 };
 
 use serde_json::Value;

@@ -3,21 +3,23 @@
 use std::{collections::BTreeMap, time::Duration};
 
 use etcdctl_stack::{
-    access::{self, SecretVersion},
-    certificate::{Handshake, Request, Side, Writes},
+    backup::snapshot::Confirmed,
+    clients::etcd::Change,
     desired::protected,
-    etcd::Change,
-    execute::{Failure, OnVolume, World},
-    member::{Alarm, DataHash, Id, Membership, Status},
-    object::{Kind, Object, ObjectKey},
-    observed::{
+    engine::execute::{Failure, OnVolume, World},
+    plan::SnapshotFile,
+    value::{
+        access::{self, SecretVersion},
+        certificate::{Handshake, Request, Side, Writes},
+        member::{Alarm, DataHash, Id, Membership, Status},
+        object::{Kind, Object, ObjectKey},
+        quantity::Quantity,
+        vitals::Vitals,
+    },
+    world::observed::{
         self, Conflict, Event, Journal, Lookup, Neighbours, Node, Pod, Proposal, SecretFacts,
         journal::Snapshot,
     },
-    plan::SnapshotFile,
-    quantity::Quantity,
-    snapshot::Confirmed,
-    value::vitals::Vitals,
 };
 use jiff::{SignedDuration, Timestamp};
 use serde_json::json;

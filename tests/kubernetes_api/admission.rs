@@ -1,9 +1,9 @@
 //! What a cluster's policies add to objects, and who owns those fields.
 
 use etcdctl_stack::{
-    kubernetes::Expect,
-    object::Kind,
+    clients::kubernetes::Expect,
     plan::{Intent, Plan, Source},
+    value::object::Kind,
 };
 use serde_json::json;
 

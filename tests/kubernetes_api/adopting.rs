@@ -4,9 +4,9 @@
 use std::fs;
 
 use etcdctl_stack::{
-    kubernetes::Writer,
-    object::{Kind, Object},
-    observed::Proposal,
+    clients::kubernetes::Writer,
+    value::object::{Kind, Object},
+    world::observed::Proposal,
 };
 use serde_json::{Value, json};
 

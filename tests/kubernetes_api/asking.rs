@@ -7,10 +7,10 @@ use std::sync::{
 };
 
 use etcdctl_stack::{
-    kubernetes::Expect,
-    object::{Kind, Object},
-    observed::{Lookup, Proposal},
+    clients::kubernetes::Expect,
     plan::settle,
+    value::object::{Kind, Object},
+    world::observed::{Lookup, Proposal},
 };
 use serde_json::{Value, json};
 

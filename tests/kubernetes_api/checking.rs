@@ -4,12 +4,12 @@
 use std::collections::BTreeSet;
 
 use etcdctl_stack::{
+    clients::kubernetes::Cluster,
     desired::{CLUSTER_ID, Desired, STACK_LABEL, desired},
-    kubernetes::Cluster,
-    object::Kind,
-    observed::{Lookup, Observed, Proposal},
     plan::{Intent, Plan},
     stack::parse_and_check,
+    value::object::Kind,
+    world::observed::{Lookup, Observed, Proposal},
 };
 use serde_json::json;
 

@@ -9,8 +9,8 @@ use std::{
 };
 
 use etcdctl_stack::{
-    kubernetes::{Cluster, Connect, Error},
-    observed::Lookup,
+    clients::kubernetes::{Cluster, Connect, Error},
+    world::observed::Lookup,
 };
 use serde_json::json;
 use tokio::{

@@ -9,10 +9,9 @@ use std::{
 
 use etcdctl_stack::{
     desired::{Desired, desired},
-    field,
-    object::Object,
-    observed::Proposal,
     stack::parse_and_check,
+    value::{field, object::Object},
+    world::observed::Proposal,
 };
 use serde_json::{Value, json};
 

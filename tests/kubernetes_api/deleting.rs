@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use etcdctl_stack::{kubernetes::Expect, observed::Lookup};
+use etcdctl_stack::{clients::kubernetes::Expect, world::observed::Lookup};
 use serde_json::json;
 
 use crate::space::{Space, cluster, eventually, kubectl, stale};

@@ -2,12 +2,11 @@
 //! show them, but the plan does.
 
 use etcdctl_stack::{
+    clients::kubernetes::{Error, Expect},
     desired::Desired,
-    field,
-    kubernetes::{Error, Expect},
-    object::Object,
-    observed::Proposal,
     plan::{Foreign, Intent, Plan},
+    value::{field, object::Object},
+    world::observed::Proposal,
 };
 use serde_json::json;
 

@@ -10,7 +10,7 @@ use std::{
 };
 
 use bytes::Bytes;
-use etcdctl_stack::observed::Lookup;
+use etcdctl_stack::world::observed::Lookup;
 use http::{Method, Response, header};
 use http_body_util::Full;
 use serde_json::{Value, json};

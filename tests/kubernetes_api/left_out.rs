@@ -2,10 +2,10 @@
 //! not.
 
 use etcdctl_stack::{
+    clients::kubernetes::Expect,
     desired::{Desired, with_replicas},
-    kubernetes::Expect,
-    object::Object,
-    observed::Proposal,
+    value::object::Object,
+    world::observed::Proposal,
 };
 use serde_json::{Value, json};
 

@@ -6,7 +6,7 @@ use std::{
 };
 
 use bytes::Bytes;
-use etcdctl_stack::kubernetes::{Cluster, Connect};
+use etcdctl_stack::clients::kubernetes::{Cluster, Connect};
 use http::{Method, Response, header};
 use http_body_util::{BodyExt as _, Full};
 use serde_json::{Value, json};

@@ -13,8 +13,8 @@ use base64::{
 };
 use bytes::Bytes;
 use etcdctl_stack::{
-    kubernetes::{Cluster, Connect, Error},
-    observed::Lookup,
+    clients::kubernetes::{Cluster, Connect, Error},
+    world::observed::Lookup,
 };
 use http::Response;
 use http_body_util::Full;

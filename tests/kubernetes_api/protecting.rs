@@ -3,10 +3,10 @@
 use std::process::{Command, Stdio};
 
 use etcdctl_stack::{
+    clients::kubernetes::Expect,
     desired::STACK_LABEL,
-    kubernetes::Expect,
-    object::{Kind, Object},
-    observed::Conflict,
+    value::object::{Kind, Object},
+    world::observed::Conflict,
 };
 use serde_json::{Value, json};
 

@@ -3,9 +3,9 @@
 use std::{process::Command, time::Duration};
 
 use etcdctl_stack::{
-    kubernetes::Error,
-    object::Kind,
-    observed::{Journal, Lookup},
+    clients::kubernetes::Error,
+    value::object::Kind,
+    world::observed::{Journal, Lookup},
 };
 use jiff::{SignedDuration, Timestamp};
 use serde_json::{Value, json};

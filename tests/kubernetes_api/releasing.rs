@@ -2,9 +2,9 @@
 //! is in a namespace is found.
 
 use etcdctl_stack::{
+    clients::kubernetes::Expect,
     desired::{FIELD_MANAGER, MANAGED_BY, STACK_LABEL},
-    kubernetes::Expect,
-    object::{Kind, Object, ObjectKey},
+    value::object::{Kind, Object, ObjectKey},
 };
 use serde_json::{Value, json};
 

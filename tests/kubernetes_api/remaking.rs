@@ -1,12 +1,14 @@
 //! Immutable fields on a real API server: its error, and what is done instead.
 
 use etcdctl_stack::{
+    clients::kubernetes::{Error, Expect, Reader},
     desired::{CLUSTER_ID, Desired, with_replicas},
-    kubernetes::{Error, Expect, Reader},
-    member::Id,
-    object::{Kind, Object},
-    observed::{Journal, Members, Observed, Proposal},
     plan::{Intent, Plan, Verb, plan, questions, settle},
+    value::{
+        member::Id,
+        object::{Kind, Object},
+    },
+    world::observed::{Journal, Members, Observed, Proposal},
 };
 use jiff::Timestamp;
 use serde_json::json;

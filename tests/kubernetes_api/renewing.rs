@@ -7,8 +7,8 @@ use std::{
 };
 
 use etcdctl_stack::{
-    kubernetes::{Cluster, Error},
-    object::Kind,
+    clients::kubernetes::{Cluster, Error},
+    value::object::Kind,
 };
 use futures::future::join_all;
 use http::Method;

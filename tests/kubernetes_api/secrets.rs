@@ -8,11 +8,11 @@
 use std::{fs, process::Command};
 
 use etcdctl_stack::{
+    clients::kubernetes::{Error, Expect},
     desired::{Desired, with_replicas},
-    kubernetes::{Error, Expect},
-    object::{Kind, Object},
-    observe::{look, observe},
+    engine::observe::{look, observe},
     plan::Intent,
+    value::object::{Kind, Object},
 };
 use jiff::Timestamp;
 use serde_json::{Value, json};

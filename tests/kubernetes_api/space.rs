@@ -10,12 +10,12 @@ use std::{
 };
 
 use etcdctl_stack::{
+    clients::kubernetes::{Cluster, Connect, Error, Expect, Reader},
     desired::{Desired, desired},
-    kubernetes::{Cluster, Connect, Error, Expect, Reader},
-    object::{Kind, Object, ObjectKey},
-    observed::{Live, Members, Observed},
     plan::{Intent, Plan, plan, questions, settle},
     stack::parse_and_check,
+    value::object::{Kind, Object, ObjectKey},
+    world::observed::{Live, Members, Observed},
 };
 use jiff::Timestamp;
 use serde_json::{Value, json};

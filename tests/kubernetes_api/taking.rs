@@ -3,11 +3,11 @@
 use std::fs;
 
 use etcdctl_stack::{
+    clients::kubernetes::{Error, Expect, Writer},
     desired::with_replicas,
-    kubernetes::{Error, Expect, Writer},
-    object::{Kind, Object},
-    observed::Conflict,
     plan::Intent,
+    value::object::{Kind, Object},
+    world::observed::Conflict,
 };
 use serde_json::{Value, json};
 

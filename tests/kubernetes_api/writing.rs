@@ -4,9 +4,9 @@
 use std::collections::BTreeMap;
 
 use etcdctl_stack::{
-    kubernetes::{Error, Expect},
-    object::Kind,
-    observed::{Conflict, Lookup},
+    clients::kubernetes::{Error, Expect},
+    value::object::Kind,
+    world::observed::{Conflict, Lookup},
 };
 use serde_json::json;
 

@@ -4,15 +4,17 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use etcdctl_stack::{
-    access::{Access, Auth, Change, Keys, ROOT, SecretVersion, User},
-    certificate::Side,
-    object::{Kind, Named},
-    observed::{
+    plan::{AccessChange, Action, Cost, Plan, Subject, Verb, drift},
+    report::status,
+    value::{
+        access::{Access, Auth, Change, Keys, ROOT, SecretVersion, User},
+        certificate::Side,
+        object::{Kind, Named},
+    },
+    world::observed::{
         DormantCluster, Lookup, Members, Password,
         journal::{Made, Run},
     },
-    plan::{AccessChange, Action, Cost, Plan, Subject, Verb, drift},
-    report::status,
 };
 
 use crate::worlds::{NOW, World, codes, reasons, titles};

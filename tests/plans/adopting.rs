@@ -2,14 +2,16 @@
 //! what an adoption does.
 
 use etcdctl_stack::{
-    certificate::Usage,
     desired::{CLUSTER_ID, MANAGED_BY, STACK_LABEL},
-    object::{Object, ObjectKey},
-    observed::{
+    plan::{Action, Plan, Verb, action_hashes, adoptions, resumes},
+    value::{
+        certificate::Usage,
+        object::{Object, ObjectKey},
+    },
+    world::observed::{
         Intended, Lookup,
         journal::{Adopted, Run, StepCount},
     },
-    plan::{Action, Plan, Verb, action_hashes, adoptions, resumes},
 };
 use serde_json::{Value, json};
 

@@ -1,13 +1,15 @@
 //! A cluster of another tool is adopted, or the plan says what stands in the way.
 
 use etcdctl_stack::{
-    access::Auth,
-    member::{Alarm, Id, Role},
-    observed::{
+    plan::{Action, Restore, Verb, settle},
+    value::{
+        access::Auth,
+        member::{Alarm, Id, Role},
+    },
+    world::observed::{
         Former, HelmRelease, Journal, Lookup, Members, Needs, StopHook,
         journal::{Adopted, Ending, Intended, Replaced},
     },
-    plan::{Action, Restore, Verb, settle},
 };
 use serde_json::{Value, json};
 
@@ -51,7 +53,7 @@ pub fn theirs() -> World {
     }]);
     world.claims().iter_mut().for_each(|claim| claim.cluster_id = None);
     world.pods().iter_mut().for_each(|pod| {
-        pod.plain = etcdctl_stack::certificate::Side::BOTH.into();
+        pod.plain = etcdctl_stack::value::certificate::Side::BOTH.into();
         pod.stop_hook = Some(hook(Some(Needs::Etcdctl)));
     });
     for member in world.listed() {
@@ -214,7 +216,10 @@ fn what_stands_in_the_way_is_named_and_nothing_is_planned() {
         (&|world| world.members = Members::NotRunning, "no pod has the labels in `inherited.labels`"),
         (&|world| drop(world.listed().remove(1)), "etcd does not list orders-1"),
         (&|world| world.listed()[2].role = Role::Learner, "orders-2 is a learner"),
-        (&|world| world.status("orders-2").leader = etcdctl_stack::member::Id(0), "orders-2 has no leader"),
+        (
+            &|world| world.status("orders-2").leader = etcdctl_stack::value::member::Id(0),
+            "orders-2 has no leader",
+        ),
         (
             &|world| {
                 let member_id = world.listed()[0].id;

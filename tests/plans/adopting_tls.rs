@@ -24,7 +24,10 @@ fn only_self_signed_members_are_switched_while_one_is_lost() {
     for (is_self_signed, expected) in [("true", vec![]), ("false", vec!["plan::peer_tls"])] {
         let mut world = interrupted();
         etcd(&mut world)["env"] = json!([{ "name": "ETCD_PEER_AUTO_TLS", "value": is_self_signed }]);
-        world.pods().iter_mut().for_each(|pod| pod.plain = [etcdctl_stack::certificate::Side::Client].into());
+        world
+            .pods()
+            .iter_mut()
+            .for_each(|pod| pod.plain = [etcdctl_stack::value::certificate::Side::Client].into());
         for member in world.listed() {
             member.peer_urls = vec![format!("https://{}.orders:2380", member.name)];
         }

@@ -1,8 +1,8 @@
 //! What `status` says although all members are healthy.
 
 use etcdctl_stack::{
-    observed::{Intended, LeaseHolder, Lookup},
     report::status::{self, ClusterStatus, State},
+    world::observed::{Intended, LeaseHolder, Lookup},
 };
 
 use crate::{

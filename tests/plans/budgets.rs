@@ -1,9 +1,9 @@
 //! The disruption budget follows the voters that etcd has, not those that the stack file wants.
 
 use etcdctl_stack::{
-    object::Kind,
-    observed::Members,
     plan::{Action, Plan},
+    value::object::Kind,
+    world::observed::Members,
 };
 use serde_json::json;
 

@@ -3,12 +3,16 @@
 use std::collections::BTreeMap;
 
 use etcdctl_stack::{
-    certificate::{Authority, Refused, Side},
     desired::{Names, SecretRequest},
-    object::ObjectKey,
-    observed::{Claim, Conflict, Journal, Lookup, Members, SecretFacts, Unread, journal::BootstrapRecord},
     plan::{Action, IssueReason, Plan},
     report::status::{self, ClusterStatus},
+    value::{
+        certificate::{Authority, Refused, Side},
+        object::ObjectKey,
+    },
+    world::observed::{
+        Claim, Conflict, Journal, Lookup, Members, SecretFacts, Unread, journal::BootstrapRecord,
+    },
 };
 use serde_json::{Value, json};
 

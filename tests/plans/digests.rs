@@ -2,9 +2,9 @@
 //! that another reader would see differently.
 
 use etcdctl_stack::{
-    member::{Id, Role},
-    observed::{Lookup, Proposal},
     plan::{Digest, Intent, Part},
+    value::member::{Id, Role},
+    world::observed::{Lookup, Proposal},
 };
 use serde_json::json;
 
@@ -125,7 +125,7 @@ fn each_thing_that_a_reviewer_sees_changes_the_digest() {
     }
 }
 
-fn accept(world: &mut World, object: etcdctl_stack::object::Object, warnings: &[&str]) {
+fn accept(world: &mut World, object: etcdctl_stack::value::object::Object, warnings: &[&str]) {
     let warnings = warnings.iter().map(|warning| (*warning).to_owned()).collect();
     world.answers.insert(object.key.clone(), Proposal::Accepted { object, warnings });
 }

@@ -1,10 +1,12 @@
 //! What other managers changed since the last apply: fields, objects, members.
 
 use etcdctl_stack::{
-    member::{Id, Member, Role},
-    object::Object,
-    observed::{Conflict, Lookup, Members, Proposal},
     plan::{Drift, SetBy, drift},
+    value::{
+        member::{Id, Member, Role},
+        object::Object,
+    },
+    world::observed::{Conflict, Lookup, Members, Proposal},
 };
 use jiff::Timestamp;
 use serde_json::{Value, json};

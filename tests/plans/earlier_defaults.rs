@@ -2,10 +2,10 @@
 //! only when all members restart anyway. `tests/releases` has the same with real recordings.
 
 use etcdctl_stack::{
-    observe::{Planned, from_recording},
-    observed::{Intended, Members},
+    engine::observe::{Planned, from_recording},
     plan::{Against, Plan, drift, settle},
     report::status,
+    world::observed::{Intended, Members},
 };
 use serde_json::{Value, json};
 
@@ -34,7 +34,7 @@ fn earlier() -> World {
     let etcd = &mut spec["template"]["spec"]["containers"][0];
     etcd["resources"]["limits"]["memory"] = json!("2Gi");
     etcd["env"].as_array_mut().expect("variables").retain(|variable| variable["name"] != "GOMEMLIMIT");
-    world.live.revisions = etcdctl_stack::observed::Lookup::Found(Vec::new());
+    world.live.revisions = etcdctl_stack::world::observed::Lookup::Found(Vec::new());
     world.keeps_template(TEMPLATE);
     world.desired = settle(&stack(""), &world.live);
     world
@@ -56,7 +56,7 @@ fn unprotected() -> World {
 fn planned(world: &World, rest: &str) -> Planned {
     let mut observed = world.observed();
     for object in observed.live.objects.values_mut() {
-        if let etcdctl_stack::observed::Lookup::Found(object) = object {
+        if let etcdctl_stack::world::observed::Lookup::Found(object) = object {
             owned(&mut object.body);
         }
     }
@@ -215,7 +215,7 @@ fn unbounded(mut world: World, limit: &str, heap: &str) -> World {
     arguments.retain(|one| !one.to_string().contains("--max-wals"));
     let count = arguments.iter_mut().find(|one| one.to_string().contains("--snapshot-count"));
     *count.expect("it is always set") = json!("--snapshot-count=10000");
-    world.live.revisions = etcdctl_stack::observed::Lookup::Found(Vec::new());
+    world.live.revisions = etcdctl_stack::world::observed::Lookup::Found(Vec::new());
     world.keeps_template(TEMPLATE);
     world
 }

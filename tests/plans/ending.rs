@@ -3,12 +3,12 @@
 
 use etcdctl_stack::{
     desired::STACK_LABEL,
-    object::{Kind, Named, ObjectKey},
-    observed::{
+    plan::{Action, Cost, Intent, Plan, Precondition, Verb, Wait, action_hashes},
+    value::object::{Kind, Named, ObjectKey},
+    world::observed::{
         Inventory, Journal, Lookup, Members, Neighbours,
         journal::{BootstrapRecord, Ending, Intended, Run, Snapshot, StepCount},
     },
-    plan::{Action, Cost, Intent, Plan, Precondition, Verb, Wait, action_hashes},
 };
 use serde_json::json;
 
@@ -123,8 +123,8 @@ fn what_holds_data_or_trust_goes_by_name_and_needs_its_permission() {
 #[test]
 fn the_file_may_say_that_claims_go_and_then_only_those_with_this_clusters_data() {
     let mut world = destroyed(World::wanting(DELETES_DATA), &[]);
-    let other = etcdctl_stack::observed::Claim { cluster_id: None, ..world.claims()[0].clone() };
-    world.claims().push(etcdctl_stack::observed::Claim {
+    let other = etcdctl_stack::world::observed::Claim { cluster_id: None, ..world.claims()[0].clone() };
+    world.claims().push(etcdctl_stack::world::observed::Claim {
         name: "data-orders-7".into(),
         uid: "other".into(),
         ..other

@@ -3,9 +3,11 @@
 use std::collections::BTreeSet;
 
 use etcdctl_stack::{
-    certificate::{Authority, Facts, Refused, Side, Usage},
-    object::{Kind, ObjectKey},
-    observed::{Members, SecretFacts},
+    value::{
+        certificate::{Authority, Facts, Refused, Side, Usage},
+        object::{Kind, ObjectKey},
+    },
+    world::observed::{Members, SecretFacts},
 };
 
 use crate::{

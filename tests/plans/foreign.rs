@@ -3,8 +3,8 @@
 
 use etcdctl_stack::{
     desired::CLUSTER_ID,
-    object::ObjectKey,
     plan::{Foreign, Plan, not_ours, settle},
+    value::object::ObjectKey,
 };
 use serde_json::{Value, json};
 

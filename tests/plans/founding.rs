@@ -1,8 +1,10 @@
 //! Before anything is recorded: how a cluster is bootstrapped, and what must not exist.
 
 use etcdctl_stack::{
-    observed::{Claim, Journal, Lookup, Members, Permission, Proposal, Unread, journal::BootstrapRecord},
     plan::{Intent, plan},
+    world::observed::{
+        Claim, Journal, Lookup, Members, Permission, Proposal, Unread, journal::BootstrapRecord,
+    },
 };
 use jiff::Timestamp;
 use serde_json::json;

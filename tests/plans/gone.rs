@@ -2,9 +2,8 @@
 //! quotas leave for them.
 
 use etcdctl_stack::{
-    member::Id,
-    object::ObjectKey,
-    observed::{Journal, Lookup, Members, Proposal},
+    value::{member::Id, object::ObjectKey},
+    world::observed::{Journal, Lookup, Members, Proposal},
 };
 
 use crate::{

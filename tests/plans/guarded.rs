@@ -1,10 +1,12 @@
 //! What a stack with a guard stores, and what its plans say.
 
 use etcdctl_stack::{
-    observed::{Journal, guard::ClusterView},
-    plan_file::Saved,
-    recording::Recording,
+    output::plan_file::Saved,
     value::repair::Repair,
+    world::{
+        observed::{Journal, guard::ClusterView},
+        recording::Recording,
+    },
 };
 use serde_json::{Value, json};
 

@@ -1,8 +1,8 @@
 //! Members that keep their data in their pods, and lose it with them.
 
 use etcdctl_stack::{
-    observed::{Claim, Lookup, Members},
     plan::{Verb, settle},
+    world::observed::{Claim, Lookup, Members},
 };
 
 use crate::worlds::{Change, World, codes, reasons, stack, titles};

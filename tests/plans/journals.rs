@@ -2,9 +2,9 @@
 //! one was edited by hand.
 
 use etcdctl_stack::{
-    object::{Kind, Object, ObjectKey},
-    observed::journal::Ending,
     plan::{Intent, Plan},
+    value::object::{Kind, Object, ObjectKey},
+    world::observed::journal::Ending,
 };
 use serde_json::json;
 

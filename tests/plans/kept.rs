@@ -2,13 +2,12 @@
 //! data, authorities that volumes need, and Secrets that nothing recreates.
 
 use etcdctl_stack::{
-    field::Owned,
-    object::Named,
-    observed::{
+    plan::{Cost, Intent, Plan, Precondition},
+    value::{field::Owned, object::Named},
+    world::observed::{
         Claim, Members,
         journal::{Ending, Snapshot},
     },
-    plan::{Cost, Intent, Plan, Precondition},
 };
 use serde_json::json;
 

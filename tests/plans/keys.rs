@@ -1,6 +1,6 @@
 //! Which key of the stack file determines a field.
 
-use etcdctl_stack::{desired::keys, object::Kind, plan::differences};
+use etcdctl_stack::{desired::keys, plan::differences, value::object::Kind};
 
 use crate::worlds::stack;
 

@@ -1,12 +1,12 @@
 //! Members that are removed: in which order, with which permissions, and what blocks it.
 
 use etcdctl_stack::{
-    member::{Alarm, Id, Member},
-    observed::{
+    plan::{Action, Cost, Plan, Precondition, Tally, Wait, action_hashes, is_left_of, removed, resumes},
+    value::member::{Alarm, Id, Member},
+    world::observed::{
         Lookup,
         journal::{Intended, Replaced, Run, Snapshot, StepCount},
     },
-    plan::{Action, Cost, Plan, Precondition, Tally, Wait, action_hashes, is_left_of, removed, resumes},
 };
 use serde_json::json;
 

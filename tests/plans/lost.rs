@@ -1,7 +1,7 @@
 //! Members that have lost their data: the plan says so and suggests what helps, but does
 //! none of it unless requested.
 
-use etcdctl_stack::{member::Role, observed::Trouble};
+use etcdctl_stack::{value::member::Role, world::observed::Trouble};
 
 use crate::worlds::{NOW, World, codes, reasons, stops, titles};
 

@@ -1,12 +1,14 @@
 //! Databases that are compacted and defragmented, and clusters that hibernate.
 
 use etcdctl_stack::{
-    certificate::Side,
-    member::{Alarm, Id, Role},
-    observed::{Lookup, Members},
+    output::render::{self, About, Detail, Style, View},
     plan::Plan,
-    render::{self, About, Detail, Style, View},
     report::Allowances,
+    value::{
+        certificate::Side,
+        member::{Alarm, Id, Role},
+    },
+    world::observed::{Lookup, Members},
 };
 
 use crate::worlds::{NOW, World, codes, reasons, stack, titles};
@@ -163,8 +165,12 @@ fn a_dead_member_is_removed_before_any_other_pauses_for_maintenance() {
     (world.intent.maintain, world.intent.replace) = (true, ["orders-1".to_owned()].into());
     world.reading().statuses.insert("orders-1".into(), Err("connection refused".into()));
     let (reason, message) = ("Error".into(), String::new());
-    world.pods()[1].trouble =
-        Some(etcdctl_stack::observed::Trouble { reason, message, last_words: None, exit_code: Some(1) });
+    world.pods()[1].trouble = Some(etcdctl_stack::world::observed::Trouble {
+        reason,
+        message,
+        last_words: None,
+        exit_code: Some(1),
+    });
     let plan = world.plan();
     assert_eq!(codes(&plan), [""; 0]);
     let at = |word: &str| titles(&plan).iter().position(|title| title.contains(word)).expect(word);

@@ -2,9 +2,9 @@
 //! and unknown members.
 
 use etcdctl_stack::{
-    member::{Id, Member, Role},
-    observed::Lookup,
     plan::{Action, Tally},
+    value::member::{Id, Member, Role},
+    world::observed::Lookup,
 };
 use serde_json::json;
 

@@ -3,8 +3,8 @@
 
 use etcdctl_stack::{
     desired::CLUSTER_ID,
-    member::{Alarm, Id, Member, Role},
-    observed::{Lookup, Members, Trouble, Unread},
+    value::member::{Alarm, Id, Member, Role},
+    world::observed::{Lookup, Members, Trouble, Unread},
 };
 use serde_json::json;
 

@@ -1,6 +1,6 @@
 //! Members and the tool's own pods in a service mesh.
 
-use etcdctl_stack::{desired::restore_pod, observed::Proposal};
+use etcdctl_stack::{desired::restore_pod, world::observed::Proposal};
 use serde_json::json;
 
 use crate::worlds::{World, codes, stack};

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use etcdctl_stack::{
-    certificate::Side,
     plan::{Action, Plan, settle},
+    value::certificate::Side,
 };
 
 use crate::worlds::{TEMPLATE, World, codes, reasons, stack, titles};

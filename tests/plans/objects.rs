@@ -2,9 +2,9 @@
 
 use etcdctl_stack::{
     desired::{MANAGED_BY, STACK_LABEL},
-    object::{Kind, ObjectKey},
-    observed::{Lookup, Permission, Proposal},
     plan::settle,
+    value::object::{Kind, ObjectKey},
+    world::observed::{Lookup, Permission, Proposal},
 };
 use serde_json::{Value, json};
 

@@ -3,8 +3,8 @@
 
 use etcdctl_stack::{
     desired::MANAGED_BY,
-    observed::{Claim, Lookup, Members, Proposal, journal::Ending},
     plan::{Plan, Verb},
+    world::observed::{Claim, Lookup, Members, Proposal, journal::Ending},
 };
 use serde_json::json;
 

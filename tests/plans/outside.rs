@@ -1,6 +1,9 @@
 //! Clients outside Kubernetes: the address that members advertise to them.
 
-use etcdctl_stack::{certificate::Request, desired::Desired, object::items};
+use etcdctl_stack::{
+    desired::Desired,
+    value::{certificate::Request, object::items},
+};
 
 use crate::worlds::stack;
 

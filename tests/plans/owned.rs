@@ -2,9 +2,9 @@
 //! the stack file says so.
 
 use etcdctl_stack::{
-    object::Object,
-    observed::{Conflict, Proposal},
     plan::{Action, Plan, Source, settle},
+    value::object::Object,
+    world::observed::{Conflict, Proposal},
 };
 use serde_json::json;
 

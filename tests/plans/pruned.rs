@@ -3,9 +3,9 @@
 
 use etcdctl_stack::{
     desired::STACK_LABEL,
-    object::{Kind, Object, ObjectKey},
-    observed::Lookup,
     plan::{Action, Cost, Plan, Precondition, Verb},
+    value::object::{Kind, Object, ObjectKey},
+    world::observed::Lookup,
 };
 use serde_json::{Value, json};
 

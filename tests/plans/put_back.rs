@@ -1,6 +1,6 @@
 //! A pod template that is restored: who restarts for it, and who already has it.
 
-use etcdctl_stack::observed::{Lookup, Revision};
+use etcdctl_stack::world::observed::{Lookup, Revision};
 use serde_json::json;
 
 use crate::{

@@ -1,9 +1,9 @@
 //! Quotas of the namespace, and whether they admit one more pod.
 
 use etcdctl_stack::{
-    object::Object,
-    observed::{Lookup, Proposal, Quota, Scope},
     plan::{Outcome, Plan},
+    value::object::Object,
+    world::observed::{Lookup, Proposal, Quota, Scope},
 };
 use serde_json::json;
 
@@ -215,7 +215,7 @@ fn a_default_memory_limit_that_is_refused_comes_with_a_lower_one() {
 
     let mut world = World::with_namespace();
     let message = "maximum memory usage per Container is 8Gi, but limit is 16Gi".to_owned();
-    let answer = etcdctl_stack::observed::Proposal::Rejected { message, fields: Vec::new() };
+    let answer = etcdctl_stack::world::observed::Proposal::Rejected { message, fields: Vec::new() };
     world.answers.insert(world.desired.pod.key.clone(), answer);
     assert!(world.plan().warnings.concat().contains(line));
 }

@@ -2,12 +2,16 @@
 //! and reasons, in every world of these tests.
 
 use etcdctl_stack::{
-    field::OURS,
-    member::Status,
-    object::{Kind, Object, ObjectKey},
-    observed::{EtcdReading, Lookup, Members, Traits},
     plan::{Action, Against, Change, Plan, Source, Verb, offline, predict},
-    recording::{Recording, Unreadable},
+    value::{
+        field::OURS,
+        member::Status,
+        object::{Kind, Object, ObjectKey},
+    },
+    world::{
+        observed::{EtcdReading, Lookup, Members, Traits},
+        recording::{Recording, Unreadable},
+    },
 };
 use serde_json::{Map, Value, json};
 

@@ -1,14 +1,13 @@
 //! `--recover`: a cluster that has lost most of its volumes continues with what is left.
 
 use etcdctl_stack::{
-    certificate::Side,
-    member::Role,
-    observed::{
+    plan::{Plan, Restore, action_hashes, is_left_of},
+    report::run_summary,
+    value::{certificate::Side, member::Role},
+    world::observed::{
         Intended, Lookup, Members, Trouble,
         journal::{Restored, Run, Snapshot, Source},
     },
-    plan::{Plan, Restore, action_hashes, is_left_of},
-    report::run_summary,
 };
 
 use crate::{

@@ -3,9 +3,9 @@
 
 use etcdctl_stack::{
     desired::CLUSTER_ID,
-    object::Kind,
-    observed::{Lookup, Members, Trouble},
     plan::{Action, Change, Expects, Plan, Precondition, Verb, deletes},
+    value::object::Kind,
+    world::observed::{Lookup, Members, Trouble},
 };
 use serde_json::{Value, json};
 
@@ -91,8 +91,9 @@ fn what_others_set_is_lost_and_shown() {
         { ".": {}, "f:kubectl.kubernetes.io/restartedAt": {} } } } } });
     body["metadata"]["managedFields"] =
         json!([{ "manager": "kubectl-rollout", "operation": "Update", "fieldsV1": owned }]);
-    let stored = etcdctl_stack::object::Object { key: key.clone(), body: world.body(&key).clone() };
-    let accepted = etcdctl_stack::observed::Proposal::Accepted { object: stored, warnings: Vec::new() };
+    let stored = etcdctl_stack::value::object::Object { key: key.clone(), body: world.body(&key).clone() };
+    let accepted =
+        etcdctl_stack::world::observed::Proposal::Accepted { object: stored, warnings: Vec::new() };
     world.answers.insert(key, accepted);
     let plan = world.plan();
     let gone = "spec.template.metadata.annotations";

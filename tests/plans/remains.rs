@@ -1,15 +1,16 @@
 //! What is left after an incident: databases on volumes, snapshots, a journal without its authorities.
 
 use etcdctl_stack::{
-    certificate::Side,
-    member::Id,
-    observed::{
-        Intended, Journal, KnownSnapshot, Lookup, Members, Trouble,
-        journal::{Restored, Snapshot, Source},
-    },
+    output::plan_file::Saved,
     plan::{Remedy, Restore, remedy},
-    plan_file::Saved,
-    recording::Recording,
+    value::{certificate::Side, member::Id},
+    world::{
+        observed::{
+            Intended, Journal, KnownSnapshot, Lookup, Members, Trouble,
+            journal::{Restored, Snapshot, Source},
+        },
+        recording::Recording,
+    },
 };
 
 use crate::{

@@ -1,8 +1,8 @@
 //! Changes to objects that come from membership steps are shown like any others.
 
 use etcdctl_stack::{
+    output::render::{self, About, Hint},
     plan::{Change, Confidence, Digest, Plan, Verb},
-    render::{self, About, Hint},
     report::{Allowances, in_numbers},
     value::vitals::Vitals,
 };

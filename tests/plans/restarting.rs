@@ -1,10 +1,9 @@
 //! What a change of the pod template costs, and in which order members restart for it.
 
 use etcdctl_stack::{
-    member::Alarm,
-    member::Role::Learner,
-    observed::{Lookup, Members, Trouble},
     plan::{Action, Cost, Precondition, RestartReason, Tally, Wait},
+    value::member::{Alarm, Role::Learner},
+    world::observed::{Lookup, Members, Trouble},
 };
 use serde_json::json;
 
@@ -87,7 +86,7 @@ fn who_leads_decides_the_order_of_restarts_and_nothing_that_is_approved() {
     let world = World::wanting(QUOTA);
     let mut other = World::wanting(QUOTA);
     for member in ["orders-0", "orders-1", "orders-2"] {
-        other.status(member).leader = etcdctl_stack::member::Id(0xa2);
+        other.status(member).leader = etcdctl_stack::value::member::Id(0xa2);
     }
     assert_eq!(other.plan().restarts(), ["orders-1", "orders-0", "orders-2"]);
     assert_eq!(other.plan().digest, world.plan().digest);
@@ -119,7 +118,7 @@ fn what_serves_nothing_restarts_first_and_without_a_quorum() {
         world.reading().statuses.insert(name.into(), Err("connection refused".into()));
         world.pods()[ordinal].ready = false;
     }
-    world.status("orders-0").leader = etcdctl_stack::member::Id(0);
+    world.status("orders-0").leader = etcdctl_stack::value::member::Id(0);
     let plan = world.plan();
     assert_eq!(
         titles(&plan),
@@ -329,7 +328,7 @@ fn grown(mut world: World) -> World {
 }
 
 fn full(mut world: World) -> World {
-    let member_id = etcdctl_stack::member::Id(0xa1);
+    let member_id = etcdctl_stack::value::member::Id(0xa1);
     world.reading().alarms = vec![Alarm { member_id, name: "NOSPACE".into() }];
     world
 }
@@ -389,7 +388,7 @@ fn a_larger_quota_ends_with_writes_accepted() {
 
 #[test]
 fn a_full_database_forbids_no_restart_for_that_is_how_a_larger_quota_comes() {
-    let alarm = |name: &str| Alarm { member_id: etcdctl_stack::member::Id(0xa1), name: name.into() };
+    let alarm = |name: &str| Alarm { member_id: etcdctl_stack::value::member::Id(0xa1), name: name.into() };
     let mut world = World::wanting(QUOTA);
     world.reading().alarms = vec![alarm("NOSPACE")];
     for member in ["orders-0", "orders-1", "orders-2"] {

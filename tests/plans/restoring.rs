@@ -2,12 +2,12 @@
 
 use etcdctl_stack::{
     desired::{drill_pod, restore_pod, restorer},
-    member::{Id, Role},
-    observed::{
+    plan::{Action, Plan, Restore},
+    value::member::{Id, Role},
+    world::observed::{
         DormantCluster, Intended, Lookup, Members, Proposal,
         journal::{BootstrapRecord, Restored, Source},
     },
-    plan::{Action, Plan, Restore},
 };
 
 use crate::{
@@ -247,7 +247,7 @@ fn no_member_stops_for_a_snapshot_that_it_could_not_use() {
         for member in ["orders-0", "orders-1", "orders-2"] {
             crate::upgrading::run(&mut world, member, &runs);
         }
-        let contents = etcdctl_stack::member::Contents { format, downgrade, has_auth };
+        let contents = etcdctl_stack::value::member::Contents { format, downgrade, has_auth };
         world.intent.restore =
             Some(Restore::Snapshot { path: "a.db".into(), sha256: "5a".into(), bytes: 1, contents });
         let plan = world.plan();
@@ -437,7 +437,7 @@ fn no_member_joins_on_a_deleted_volume() {
 fn a_rotation_needs_another_plan_after_a_restore() {
     let mut world = World::founded();
     world.intent.restore = snapshot();
-    world.intent.rotate = [etcdctl_stack::certificate::Side::Peer].into();
+    world.intent.rotate = [etcdctl_stack::value::certificate::Side::Peer].into();
     assert!(!world.plan().complete);
 }
 
@@ -533,6 +533,6 @@ fn a_member_that_cannot_join_after_a_restore_is_replaced_with_its_volume() {
 #[test]
 fn a_release_says_that_the_last_restore_can_no_longer_be_undone() {
     let mut world = restored();
-    world.intent.end = Some(etcdctl_stack::observed::journal::Ending::Release);
+    world.intent.end = Some(etcdctl_stack::world::observed::journal::Ending::Release);
     assert!(world.plan().warnings.concat().contains("`--restore previous` can never return"));
 }

@@ -1,12 +1,12 @@
 //! Which etcd version a restored cluster may run, including during an upgrade or downgrade.
 
 use etcdctl_stack::{
-    member::Contents,
-    observed::{
+    plan::Restore,
+    value::member::Contents,
+    world::observed::{
         DormantCluster, Intended, Members,
         journal::{Restored, Source},
     },
-    plan::Restore,
 };
 
 use crate::{

@@ -1,8 +1,8 @@
 //! A member is only removed if a replacement could start.
 
 use etcdctl_stack::{
-    observed::{Lookup, Node, Volume},
     plan::Outcome,
+    world::observed::{Lookup, Node, Volume},
 };
 use serde_json::{Value, json};
 

@@ -3,9 +3,11 @@
 use std::collections::BTreeSet;
 
 use etcdctl_stack::{
-    certificate::{Authority, Side},
-    object::ObjectKey,
     plan::{Action, Intent, Plan},
+    value::{
+        certificate::{Authority, Side},
+        object::ObjectKey,
+    },
 };
 
 use crate::worlds::{World, codes, days, stack, titles};
@@ -199,7 +201,7 @@ fn each_successor_has_a_name_of_its_own() {
 fn retiring_one_authority_does_not_retire_its_successor() {
     let mut world = World::founded();
     let retire = Some("an earlier key".into());
-    let intended = etcdctl_stack::observed::Intended { retire, ..Default::default() };
+    let intended = etcdctl_stack::world::observed::Intended { retire, ..Default::default() };
     world.journal().run = Some(crate::leaving::run(intended, None));
     world.intent = asked(&[Side::Client]);
     assert!(!order(&world.plan()).contains(&"TakesOver orders-client-ca".to_owned()));

@@ -2,10 +2,10 @@
 //! else is accepted as one.
 
 use etcdctl_stack::{
-    canonical::sha256,
-    observed::{Lookup, journal::Run},
+    output::plan_file::{Content, Made, Saved, Unreadable},
     plan::Intent,
-    plan_file::{Content, Made, Saved, Unreadable},
+    value::canonical::sha256,
+    world::observed::{Lookup, journal::Run},
 };
 use jiff::SignedDuration;
 use proptest::prelude::*;
@@ -116,7 +116,7 @@ fn what_is_no_whole_plan_of_a_known_format_is_refused_by_what_it_is() {
     }
     assert!(matches!(error(&good[..good.len() / 2]), Unreadable::Damaged(_)));
     assert!(matches!(error(&edited(|value| value["content"] = json!({}))), Unreadable::Damaged(_)));
-    let json = etcdctl_stack::render::json_without_plan("orders.toml", &[]).to_string();
+    let json = etcdctl_stack::output::render::json_without_plan("orders.toml", &[]).to_string();
     for other in ["", "[stack]\nname = \"orders\"\n", "{}", "[1]", json.as_str()] {
         assert!(matches!(error(other), Unreadable::NotAPlan(_)), "{other}");
     }
@@ -227,6 +227,6 @@ fn a_plan_and_a_recording_of_format_1_1_open_whole() {
     };
     let plan = Saved::read(&read("saved/1.1.json")).unwrap();
     assert!(plan.text().contains("protect_claim"));
-    let recording = etcdctl_stack::recording::Recording::read(&read("recordings/1.1.json")).unwrap();
+    let recording = etcdctl_stack::world::recording::Recording::read(&read("recordings/1.1.json")).unwrap();
     assert!(recording.observed().live.claims.found().unwrap().iter().all(|claim| claim.prunable));
 }

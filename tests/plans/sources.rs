@@ -4,9 +4,9 @@
 use std::collections::BTreeMap;
 
 use etcdctl_stack::{
-    object::{Kind, Object, ObjectKey},
-    observed::Proposal,
     plan::{Change, Confidence, Source, not_ours},
+    value::object::{Kind, Object, ObjectKey},
+    world::observed::Proposal,
 };
 use serde_json::{Value, json};
 

@@ -2,10 +2,12 @@
 
 use etcdctl_stack::{
     desired::{drill_pod, holder, restore_pod, restorer, with_disk},
-    object::{Kind, Object, ObjectKey},
-    observed::Proposal,
     plan::{Action, Plan, Restore},
-    quantity::Quantity,
+    value::{
+        object::{Kind, Object, ObjectKey},
+        quantity::Quantity,
+    },
+    world::observed::Proposal,
 };
 use serde_json::Value;
 

@@ -1,14 +1,18 @@
 //! Whether a member can come back, and the others can carry on without it: in plans and in `status`.
 
 use etcdctl_stack::{
-    certificate::{Refused, Side},
-    member::{Id, Role},
-    observed::{Claim, Eviction, Lookup, Members, Proposal, Trouble},
+    output::plan_file::Saved,
     plan::{Outcome, Plan, Remedy, plan},
-    plan_file::Saved,
-    recording::Recording,
     report::status::{self, ClusterStatus, State},
-    value::vitals::Vitals,
+    value::{
+        certificate::{Refused, Side},
+        member::{Id, Role},
+        vitals::Vitals,
+    },
+    world::{
+        observed::{Claim, Eviction, Lookup, Members, Proposal, Trouble},
+        recording::Recording,
+    },
 };
 use serde_json::Value;
 

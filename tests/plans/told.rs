@@ -3,9 +3,11 @@
 use std::collections::BTreeSet;
 
 use etcdctl_stack::{
+    output::{
+        plan_file::{Content, Made, Saved},
+        render::{self, About, Detail, Hint, Limit, Links, Style, Told, View},
+    },
     plan::{self, Intent, Plan},
-    plan_file::{Content, Made, Saved},
-    render::{self, About, Detail, Hint, Limit, Links, Style, Told, View},
     report::Allowances,
 };
 use jiff::Timestamp;

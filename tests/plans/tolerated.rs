@@ -1,8 +1,8 @@
 //! Fields that the stack file leaves to others, on an object that is recreated.
 
 use etcdctl_stack::{
-    object::etcd_container,
     plan::{Action, settle},
+    value::object::etcd_container,
 };
 use serde_json::json;
 

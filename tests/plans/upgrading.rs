@@ -1,8 +1,8 @@
 //! Another minor version of etcd: what comes before and after the restarts, and what stops it.
 
 use etcdctl_stack::{
-    observed::Members,
     plan::{Ending, Precondition, settle},
+    world::observed::Members,
 };
 
 use crate::{
@@ -122,7 +122,7 @@ fn what_is_left_of_a_downgrade_is_finished_or_ended() {
     world.pods()[2].ready = false;
     assert!(!titles(&world.plan()).contains(&"cancel the unfinished downgrade"));
     // A learner cannot join until the downgrade ends, and the downgrade cannot end until it joins.
-    world.listed()[2].role = etcdctl_stack::member::Role::Learner;
+    world.listed()[2].role = etcdctl_stack::value::member::Role::Learner;
     let plan = world.plan();
     assert_eq!(reasons(&plan), []);
     assert_eq!(titles(&plan)[0], "cancel the unfinished downgrade");
@@ -282,7 +282,7 @@ fn the_last_old_member_does_not_leave_on_the_way_back() {
 fn a_silent_learner_does_not_allow_a_return_to_3_4() {
     let mut world = adopted("3.5.35", "3.4.35");
     unfinished_from(&mut world, "3.4.35");
-    world.listed()[2].role = etcdctl_stack::member::Role::Learner;
+    world.listed()[2].role = etcdctl_stack::value::member::Role::Learner;
     world.reading().statuses.insert("orders-2".to_owned(), Err("connection refused".to_owned()));
     assert!(reasons(&world.plan()).iter().any(|(_, reason)| reason.contains("cannot be downgraded")));
 }

@@ -1,6 +1,6 @@
 //! Who the members and the tool's own pods run as.
 
-use etcdctl_stack::{desired::restore_pod, observed::Proposal};
+use etcdctl_stack::{desired::restore_pod, world::observed::Proposal};
 use serde_json::{Value, json};
 
 use crate::worlds::{World, codes, stack};

@@ -5,18 +5,20 @@ use std::collections::BTreeMap;
 
 use crate::recorded;
 use etcdctl_stack::{
-    certificate::{Authority, Facts, Handshake, Side, Usage},
     desired::{CLUSTER_ID, Desired, SecretRequest, desired},
-    field::{OURS, owners},
-    member::{Id, Member, Membership, Role, Status},
-    object::{Kind, Object, ObjectKey},
-    observed::{
+    plan::{Action, Intent, Plan, Step, adoptions, plan, questions, settle},
+    stack::parse_and_check,
+    value::{
+        certificate::{Authority, Facts, Handshake, Side, Usage},
+        field::{OURS, owners},
+        member::{Id, Member, Membership, Role, Status},
+        object::{Kind, Object, ObjectKey},
+    },
+    world::observed::{
         Claim, EtcdReading, Handshakes, Journal, Live, Lookup, Members, Node, Observed, Permission, Pod,
         Proposal, SecretFacts, StorageClass, Target, Traits,
         journal::{BootstrapRecord, Made, RecordedMember},
     },
-    plan::{Action, Intent, Plan, Step, adoptions, plan, questions, settle},
-    stack::parse_and_check,
 };
 use jiff::{SignedDuration, Timestamp};
 use serde_json::{Value, json};

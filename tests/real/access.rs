@@ -91,7 +91,7 @@ fn a_user_reads_its_prefix_and_nothing_else_until_auth_is_disabled_again() {
     says(&get("second").expect(2), &["authentication failed"]);
 
     let snapshot = place.tool("backup", &["--no-drill"]).expect(0).stdout;
-    assert!(etcdctl_stack::snapshot::contents(snapshot.trim().as_ref()).has_auth);
+    assert!(etcdctl_stack::backup::snapshot::contents(snapshot.trim().as_ref()).has_auth);
 
     place.write(&file(&[]));
     says(&place.tool("plan", &[]).expect(0), &["on -> off", "every client with a certificate"]);

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use etcdctl_stack::render;
+use etcdctl_stack::output::render;
 use serde_json::{Value, json};
 
 use crate::{kubernetes::Place, valid};

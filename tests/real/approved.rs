@@ -8,8 +8,8 @@ use std::{
 };
 
 use etcdctl_stack::{
-    observed::Lookup,
-    plan_file::{Content, Made, Saved},
+    output::plan_file::{Content, Made, Saved},
+    world::observed::Lookup,
 };
 use serde_json::{Value, json};
 

@@ -4,12 +4,14 @@
 use std::{collections::BTreeMap, fs, thread, time::Duration};
 
 use etcdctl_stack::{
-    certificate::{Pair, Request},
+    clients::pki,
     desired::desired,
-    field::OURS,
-    object::ObjectKey,
-    pki,
     stack::parse_and_check,
+    value::{
+        certificate::{Pair, Request},
+        field::OURS,
+        object::ObjectKey,
+    },
 };
 use jiff::{SignedDuration, Timestamp};
 use k8s_openapi::ByteString;

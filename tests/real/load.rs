@@ -26,7 +26,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-use etcdctl_stack::etcd::Error;
+use etcdctl_stack::clients::etcd::Error;
 use tokio::{runtime::Runtime, task::JoinHandle};
 
 use crate::kubernetes::Place;

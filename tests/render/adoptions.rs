@@ -1,10 +1,9 @@
 //! Objects that another tool created: how they block a plan, and how one is adopted.
 
 use etcdctl_stack::{
-    field::takeover::Predecessor,
-    object::Kind,
+    output::render::{self, Style},
     plan::{Blocked, Change, Confidence, Fact, Plan, Verb},
-    render::{self, Style},
+    value::{field::takeover::Predecessor, object::Kind},
 };
 use serde_json::json;
 

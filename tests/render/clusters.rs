@@ -1,9 +1,9 @@
 //! Clusters as they are.
 
 use etcdctl_stack::{
-    member::{Alarm, Id, Role},
-    render::{self, Style},
+    output::render::{self, Style},
     report::status::{CertificateStatus, ClusterStatus, MemberStatus, Pending, PendingState, State},
+    value::member::{Alarm, Id, Role},
 };
 use jiff::Timestamp;
 

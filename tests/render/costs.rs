@@ -3,13 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use etcdctl_stack::{
-    observed::{
+    output::render::{self, About, Style, View},
+    plan::{Cost, Plan, action_hashes},
+    report::{Allowances, Unfinished, Which, unfinished},
+    world::observed::{
         Intended, Journal, LeaseHolder, Live, Lookup,
         journal::{Replaced, Restored, Run, Source, StepCount},
     },
-    plan::{Cost, Plan, action_hashes},
-    render::{self, About, Style, View},
-    report::{Allowances, Unfinished, Which, unfinished},
 };
 use jiff::{SignedDuration, Timestamp};
 use serde_json::json;

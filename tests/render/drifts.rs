@@ -1,11 +1,13 @@
 //! What changed outside this tool since the last apply.
 
 use etcdctl_stack::{
-    member::{Id, Member, Role},
-    object::Kind,
+    output::render::{self, Style},
     plan::{Drift, Drifted, SetBy},
-    render::{self, Style},
     report::LastApply,
+    value::{
+        member::{Id, Member, Role},
+        object::Kind,
+    },
 };
 use jiff::Timestamp;
 use serde_json::json;

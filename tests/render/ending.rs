@@ -1,11 +1,11 @@
 //! The plan of a stack that is destroyed or released, and how its run ends.
 
 use etcdctl_stack::{
-    object::{Kind, ObjectKey},
-    observed::journal::Ending,
+    output::render,
     plan::{Cost, Plan, Verb},
-    render,
     report::{Outcome, Report},
+    value::object::{Kind, ObjectKey},
+    world::observed::journal::Ending,
 };
 use serde_json::{Value, json};
 

@@ -1,10 +1,9 @@
 //! One comment for hundreds of stacks: plans that are alike are shown once.
 
 use etcdctl_stack::{
-    comment::{Marker, State},
+    output::{plan_file::Saved, render::Limit},
     plan::Plan,
-    plan_file::Saved,
-    render::Limit,
+    review::comment::{Marker, State},
 };
 
 use crate::{

@@ -1,9 +1,9 @@
 //! Foreign fields: kept and listed, counted, or blocking the plan.
 
 use etcdctl_stack::{
-    object::{Kind, ObjectKey},
+    output::render::{self, Detail, Style, View},
     plan::{Foreign, Plan},
-    render::{self, Detail, Style, View},
+    value::object::{Kind, ObjectKey},
 };
 use serde_json::json;
 

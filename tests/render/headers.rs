@@ -1,9 +1,9 @@
 //! The state of etcd, in the second line of a plan.
 
 use etcdctl_stack::{
-    member::Role,
+    output::render::{self, Style},
     plan::{Etcd, Plan},
-    render::{self, Style},
+    value::member::Role,
 };
 
 use crate::{WIDE, plans::VIEW, worlds};

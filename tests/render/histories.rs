@@ -1,12 +1,12 @@
 //! Past applies.
 
 use etcdctl_stack::{
-    observed::{
+    output::render,
+    report::{Ended, History, history},
+    world::observed::{
         Journal, LeaseHolder,
         journal::{PastRun, Run, Snapshot, StepCount},
     },
-    render,
-    report::{Ended, History, history},
 };
 use jiff::Timestamp;
 

@@ -4,16 +4,18 @@
 use std::{cell::Cell, env};
 
 use etcdctl_stack::{
-    comment::{self, Marker, Part, State},
-    object::{Kind, ObjectKey},
-    observed::{Lookup, Unread},
+    output::{
+        plan_file::{Content, Saved},
+        render::{self, About, Detail, Limit, Links, Told, Unit, View},
+    },
     plan::{
         AccessChange, Blocked, Change, Check, Cost, Digest, Fact, FieldChange, Foreign, Outcome, Plan,
         Source, Step, Subject,
     },
-    plan_file::{Content, Saved},
-    render::{self, About, Detail, Limit, Links, Told, Unit, View},
     report::Unfinished,
+    review::comment::{self, Marker, Part, State},
+    value::object::{Kind, ObjectKey},
+    world::observed::{Lookup, Unread},
 };
 use jiff::Timestamp;
 use proptest::{collection::vec, prelude::*};
@@ -145,7 +147,7 @@ impl Texts {
             2 => Cost::Restart { member: self.next() },
             3 => Cost::Rollback,
             _ => {
-                let mut object: etcdctl_stack::object::Named = "Secret/x".parse().expect("an object");
+                let mut object: etcdctl_stack::value::object::Named = "Secret/x".parse().expect("an object");
                 object.name = self.next();
                 Cost::Deletion { object }
             }

@@ -8,7 +8,7 @@ use comrak::{
     nodes::{Node, NodeValue},
     parse_document,
 };
-use etcdctl_stack::comment::Marker;
+use etcdctl_stack::review::comment::Marker;
 
 /// The dialect, with all that GitHub or GitLab may read more than plain text
 /// into, so that the judge is the stricter one.

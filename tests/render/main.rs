@@ -35,8 +35,8 @@ mod valid;
 use std::sync::LazyLock;
 
 use etcdctl_stack::{
+    output::render::{self, About, Style},
     plan::Plan,
-    render::{self, About, Style},
 };
 use serde_json::Value;
 

@@ -4,19 +4,21 @@
 use std::{fs, path::Path};
 
 use etcdctl_stack::{
-    comment::{self, Body, Marker, Part, Run, State},
-    object::Kind,
-    observed::{
-        Unread,
-        journal::{Ending, StepCount},
+    output::{
+        plan_file::{Content, Made, Saved},
+        render::{self, Limit, Links, Told},
     },
     plan::{
         Action, Against, Blocked, Change, Check, Confidence, Cost, Fact, FieldChange, Foreign, Outcome, Plan,
         Source, Step, Verb,
     },
-    plan_file::{Content, Made, Saved},
-    render::{self, Limit, Links, Told},
     report::Unfinished,
+    review::comment::{self, Body, Marker, Part, Run, State},
+    value::object::Kind,
+    world::observed::{
+        Unread,
+        journal::{Ending, StepCount},
+    },
 };
 use jiff::Timestamp;
 use serde_json::json;

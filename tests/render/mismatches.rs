@@ -1,12 +1,14 @@
 //! How a plan differs from the one that was approved.
 
 use etcdctl_stack::{
-    member::{Id, Role},
-    object::Kind,
-    observed::Lookup,
+    output::render::mismatch,
     plan::{Basis, Digest, Plan, Verb},
-    render::mismatch,
     report::Approved,
+    value::{
+        member::{Id, Role},
+        object::Kind,
+    },
+    world::observed::Lookup,
 };
 
 use crate::{

@@ -1,8 +1,8 @@
 //! Fields that another tool or user set.
 
 use etcdctl_stack::{
+    output::render::{self, Style},
     plan::{Blocked, Fact, Plan},
-    render::{self, Style},
 };
 
 use crate::{

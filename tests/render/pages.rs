@@ -4,8 +4,7 @@
 use std::{fs, path::Path};
 
 use etcdctl_stack::{
-    plan_file::Saved,
-    render,
+    output::{plan_file::Saved, render},
     report::status::{ClusterStatus, State},
 };
 use jiff::Timestamp;

@@ -3,10 +3,10 @@
 use std::{collections::BTreeSet, path::Path};
 
 use etcdctl_stack::{
-    object::Kind,
+    output::render::{self, About, Detail, Hint, Style, View},
     plan::Plan,
-    render::{self, About, Detail, Hint, Style, View},
     report::{Allowances, Which},
+    value::object::Kind,
 };
 
 use crate::{NARROW, WIDE, fits, shows, worlds};

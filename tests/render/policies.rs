@@ -1,7 +1,7 @@
 //! Policies over plans, run by an engine that reads Rego: the two that come with
 //! the tool, and one that was written for Terraform.
 
-use etcdctl_stack::{plan::Plan, plan_file::Saved};
+use etcdctl_stack::{output::plan_file::Saved, plan::Plan};
 use regorus::{Engine, Value as Rego};
 use serde_json::{Value, json};
 

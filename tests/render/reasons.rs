@@ -1,9 +1,9 @@
 //! The reasons that block a plan, as they are printed.
 
 use etcdctl_stack::{
-    observed::Unread,
+    output::render::{self, View},
     plan::{Blocked, Plan},
-    render::{self, View},
+    world::observed::Unread,
 };
 
 use crate::{

@@ -1,6 +1,6 @@
 //! Objects that are recreated.
 
-use etcdctl_stack::render;
+use etcdctl_stack::output::render;
 use serde_json::json;
 
 use crate::{

@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use etcdctl_stack::{
+    output::render::{self, Lock},
     plan::Plan,
-    render::{self, Lock},
     report::{Event, Outcome, Report},
 };
 use jiff::Timestamp;

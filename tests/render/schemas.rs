@@ -1,9 +1,9 @@
 //! The published schemas: they match the types, and reject what they should.
 
 use etcdctl_stack::{
-    object::Kind,
+    output::render,
     plan::{Blocked, Contested, Plan},
-    render,
+    value::object::Kind,
 };
 use jiff::Timestamp;
 use serde_json::{Value, json};

@@ -1,8 +1,8 @@
 //! The source of each difference; and objects in full.
 
 use etcdctl_stack::{
+    output::render::{self, Detail, Style, View},
     plan::{FieldChange, Plan, Source},
-    render::{self, Detail, Style, View},
 };
 use serde_json::{Value, json};
 

@@ -4,16 +4,16 @@ use std::collections::BTreeMap;
 
 use etcdctl_stack::{
     desired::{CLUSTER_ID, Desired, desired},
-    member::{Alarm, Id, Member, Membership, Role, Status},
-    observed::{
+    output::render,
+    plan::{Intent, plan},
+    report::status::{ClusterStatus, Next, State, of},
+    stack::parse_and_check,
+    value::member::{Alarm, Id, Member, Membership, Role, Status},
+    world::observed::{
         EtcdReading, LeaseHolder, Live, Lookup, Members, Observed, Permission, Pod, Target, Trouble,
         each_once,
         journal::{Ending, Journal, Run},
     },
-    plan::{Intent, plan},
-    render,
-    report::status::{ClusterStatus, Next, State, of},
-    stack::parse_and_check,
 };
 use jiff::{SignedDuration, Timestamp};
 use serde_json::{Value, json};

@@ -1,6 +1,6 @@
 //! Several plans at once, as they are printed.
 
-use etcdctl_stack::render;
+use etcdctl_stack::output::render;
 
 use crate::{NARROW, WIDE, fits, plans::NOTHING, shows, worlds};
 

@@ -1,13 +1,15 @@
 //! Plans made by hand: small, fixed, one of each kind.
 
 use etcdctl_stack::{
-    member::{Id, Member, Role},
-    object::{Kind, ObjectKey},
-    observed::{Lookup, Target},
     plan::{
         Action, Basis, BeforeAfter, Blocked, Change, Check, Confidence, Cost, Digest, Etcd, FieldChange,
         Outcome, Plan, Source, Step, Tally, Verb,
     },
+    value::{
+        member::{Id, Member, Role},
+        object::{Kind, ObjectKey},
+    },
+    world::observed::{Lookup, Target},
 };
 use serde_json::{Value, json};
 

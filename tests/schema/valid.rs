@@ -5,7 +5,7 @@
 
 use std::sync::LazyLock;
 
-use etcdctl_stack::render;
+use etcdctl_stack::output::render;
 use jsonschema::Validator;
 use serde_json::{Value, json};
 

@@ -2,8 +2,8 @@
 //! the same clusters.
 
 use etcdctl_stack::{
-    object::{Kind, Object, ObjectKey},
     stack::{Theirs, from_cluster, selector},
+    value::object::{Kind, Object, ObjectKey},
 };
 use serde_json::{Value, json};
 

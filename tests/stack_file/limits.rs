@@ -1,9 +1,9 @@
 //! Files that are generated here, because they are large or because their mistakes cannot be seen.
 
 use etcdctl_stack::{
-    limit,
-    recording::Recording,
     stack::{Finding, parse_and_check, parse_stored},
+    value::limit,
+    world::recording::Recording,
 };
 
 use crate::{checked, rendered};

@@ -2,9 +2,9 @@
 
 use etcdctl_stack::{
     engine::guard::Ended,
-    observed::{Lookup, Members, Observed, Volume, guard::Pause},
     plan::guard::{Inactive, Reason},
     value::repair::Repair,
+    world::observed::{Lookup, Members, Observed, Volume, guard::Pause},
 };
 use jiff::SignedDuration;
 use serde_json::json;
@@ -360,8 +360,9 @@ fn leaves_are_renewed_without_a_restart_even_after_their_end() {
         Guard { blind, ..Guard::default() }.watches(&world, 2);
         assert_eq!((world.pods(), proofs(&world, Repair::Certificates).len()), (pods, 1));
         for (key, before) in secrets {
-            let is_authority =
-                etcdctl_stack::certificate::Side::BOTH.iter().any(|side| names.authority(*side) == key);
+            let is_authority = etcdctl_stack::value::certificate::Side::BOTH
+                .iter()
+                .any(|side| names.authority(*side) == key);
             assert_eq!(world.read().secrets[&key] == before, is_authority, "{key}");
         }
     }

@@ -1,9 +1,9 @@
 //! A claim is only deleted on an exit of etcd that began after the wait, a moment ago.
 
 use etcdctl_stack::{
-    observed::{Lookup, guard::Pause},
     plan::guard::Reason,
     value::repair::Repair,
+    world::observed::{Lookup, guard::Pause},
 };
 use jiff::SignedDuration;
 

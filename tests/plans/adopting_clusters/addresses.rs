@@ -1,6 +1,6 @@
 //! Members that etcd lists at another address than their pod's.
 
-use etcdctl_stack::{observed::Lookup, plan::Action};
+use etcdctl_stack::{plan::Action, world::observed::Lookup};
 
 use super::theirs;
 use crate::worlds::{World, reasons, titles};

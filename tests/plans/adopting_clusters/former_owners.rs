@@ -1,9 +1,11 @@
 //! Leaving a larger Helm release, Argo CD or Flux.
 
 use etcdctl_stack::{
-    observed::{Former, GitOps, HelmRelease, Lookup, PartOfRelease},
-    plan_file::Saved,
-    recording::Recording,
+    output::plan_file::Saved,
+    world::{
+        observed::{Former, GitOps, HelmRelease, Lookup, PartOfRelease},
+        recording::Recording,
+    },
 };
 use serde_json::json;
 

@@ -1,8 +1,8 @@
 //! A Helm release that once listed an adopted object cannot delete it.
 
 use etcdctl_stack::{
-    object::ObjectKey,
     plan::{Plan, Verb, settle},
+    value::object::ObjectKey,
 };
 use serde_json::{Value, json};
 

@@ -1,10 +1,12 @@
 //! An adoption goes by the options that members run with, and not by what their StatefulSet shows.
 
 use etcdctl_stack::{
-    observed::{Former, Lookup},
-    options::{Started, Unseen},
     plan::settle,
-    recording::Recording,
+    value::options::{Started, Unseen},
+    world::{
+        observed::{Former, Lookup},
+        recording::Recording,
+    },
 };
 use serde_json::json;
 

@@ -1,6 +1,6 @@
 //! Data on the node's disk: no limit may get all members evicted.
 
-use etcdctl_stack::{observed::Proposal, plan::settle};
+use etcdctl_stack::{plan::settle, world::observed::Proposal};
 use serde_json::{Value, json};
 
 use super::founded_with;

@@ -1,9 +1,9 @@
 //! Plans that stop all members, whose local volumes an autoscaler would delete with the empty nodes.
 
 use etcdctl_stack::{
-    observed::{Lookup, Volume},
     plan::{Ending, Outcome, Plan, needed},
     report::{Allowances, Which},
+    world::observed::{Lookup, Volume},
 };
 use serde_json::json;
 

@@ -8,7 +8,7 @@ use std::{
     process::{Child, Command, Stdio},
 };
 
-use etcdctl_stack::{desired::desired, object::Kind, stack::parse_and_check};
+use etcdctl_stack::{desired::desired, stack::parse_and_check, value::object::Kind};
 use serde_json::{Value, json};
 
 use super::file;

@@ -2,7 +2,7 @@
 
 use std::{fs, time::Duration};
 
-use etcdctl_stack::{certificate::Pair, desired::desired, pki, stack::parse_and_check};
+use etcdctl_stack::{clients::pki, desired::desired, stack::parse_and_check, value::certificate::Pair};
 use jiff::SignedDuration;
 use k8s_openapi::ByteString;
 use serde_json::json;

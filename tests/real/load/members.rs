@@ -8,14 +8,18 @@ use std::{
 };
 
 use etcdctl_stack::{
-    certificate::Credentials,
+    clients::{
+        etcd::{Client, Dial, Stream},
+        kubernetes::{Cluster, Connect, Reader},
+        tunnel,
+    },
     desired::Names,
-    etcd::{Client, Dial, Stream},
-    kubernetes::{Cluster, Connect, Reader},
-    object::{Kind, ObjectKey},
-    observed::Lookup,
     stack::parse_and_check,
-    tunnel,
+    value::{
+        certificate::Credentials,
+        object::{Kind, ObjectKey},
+    },
+    world::observed::Lookup,
 };
 use futures::FutureExt;
 use serde_json::Value;

@@ -9,7 +9,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-use etcdctl_stack::etcd::Entry;
+use etcdctl_stack::clients::etcd::Entry;
 
 use super::Verdict;
 
