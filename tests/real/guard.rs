@@ -5,7 +5,7 @@ use std::fs;
 
 use serde_json::Value;
 
-use crate::{
+use crate::harness::{
     changing::members,
     kubernetes::{Ended, Place, kubectl, run, wait_until},
     s3::{Server, store_keys},
@@ -39,8 +39,8 @@ fn bucket(server: &Server) -> String {
 fn guarded(sections: &str, guard: &str) -> Place {
     let place = Place::new("orders", &file(sections, guard));
     kubectl(&["create", "namespace", &place.namespace]).expect(0);
-    store_keys(&place, crate::s3::SECRET);
-    run(place.apply_command().envs(crate::s3::KEYS)).expect(0);
+    store_keys(&place, crate::harness::s3::SECRET);
+    run(place.apply_command().envs(crate::harness::s3::KEYS)).expect(0);
     place.guard_runs();
     place
 }

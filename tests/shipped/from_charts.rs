@@ -11,7 +11,7 @@ use crate::documents;
 
 /// The cluster of a manifest, as if it ran.
 fn cluster(chart: &str, version: &str) -> Theirs {
-    let all = documents(&format!("tests/real/old_clusters/{chart}.yaml"));
+    let all = documents(&format!("tests/real/ownership/old_clusters/{chart}.yaml"));
     let object = |kind: Kind, body: &Value| {
         let name = body["metadata"]["name"].as_str().expect("a name");
         Object { key: ObjectKey::new(kind, "shop", name), body: body.clone() }

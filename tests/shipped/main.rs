@@ -1,7 +1,7 @@
 //! What is there to be copied: identities for Kubernetes, workflows for forges, a dashboard
 //! for Grafana.
 //!
-//! No cluster and no forge is reached; `tests/real/roles.rs` tries the
+//! No cluster and no forge is reached; `tests/real/permissions/roles.rs` tries the
 //! identities on a real API server.
 
 #![expect(clippy::print_stdout, reason = "says what is left out")]

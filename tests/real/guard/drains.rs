@@ -4,11 +4,13 @@ use std::{thread, time::Duration};
 
 use super::{Log, MEMORY, bucket, file, guarded};
 use crate::{
-    chaos::nodes::{Cut, Registered},
-    identities::Identity,
-    kubernetes::{Place, kubectl, may_break},
-    load::Load,
-    s3::server,
+    faults::chaos::nodes::{Cut, Registered},
+    harness::{
+        identities::Identity,
+        kubernetes::{Place, kubectl, may_break},
+        load::Load,
+        s3::server,
+    },
 };
 
 const PODS: &str = "repairs = [\"lost-pod\"]";

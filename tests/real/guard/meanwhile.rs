@@ -3,7 +3,7 @@
 use std::{fs, path::Path, time::Duration};
 
 use super::{MEMORY, guarded};
-use crate::{
+use crate::harness::{
     identities::Identity,
     kubernetes::{Place, fault, may_break, try_fault},
     load::Load,

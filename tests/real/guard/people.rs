@@ -3,7 +3,7 @@
 use serde_json::json;
 
 use super::{MEMORY, file, guarded};
-use crate::{
+use crate::harness::{
     identities::Identity,
     kubernetes::{Place, kubectl, may_break, says},
     load::Load,

@@ -13,8 +13,8 @@ use serde_json::{Value, json};
 
 use super::file;
 use crate::{
-    kubernetes::{Place, may_break, run, wait_until},
-    monitoring::kinds,
+    harness::kubernetes::{Place, may_break, run, wait_until},
+    objects::monitoring::kinds,
 };
 
 const MONITORING: &str = "[monitoring]\npod_monitor = true\nrules = true\n";

@@ -11,7 +11,7 @@ use super::{
     drains::{Drained, nodes},
     guarded,
 };
-use crate::{
+use crate::harness::{
     identities::Identity,
     kubernetes::{Place, may_break, run, try_fault},
     load::Load,

@@ -9,11 +9,13 @@ use serde_json::json;
 
 use super::{bucket, guarded};
 use crate::{
-    healed,
-    identities::Identity,
-    kubernetes::{Place, may_break, run, says},
-    load::Load,
-    s3::{server, store_keys, with_keys},
+    harness::{
+        identities::Identity,
+        kubernetes::{Place, may_break, run, says},
+        load::Load,
+        s3::{server, store_keys, with_keys},
+    },
+    trust::healed,
 };
 
 fn snapshots(place: &Place) -> usize {

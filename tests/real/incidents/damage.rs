@@ -4,9 +4,11 @@ use std::{fs, os::unix::fs::FileExt, path::PathBuf};
 
 use super::on_call::OnCall;
 use crate::{
-    changing::{members, steady},
-    kubernetes::{Place, fault, may_break, says, try_fault},
-    root_volumes::host_volume,
+    harness::{
+        changing::{members, steady},
+        kubernetes::{Place, fault, may_break, says, try_fault},
+    },
+    objects::root_volumes::host_volume,
 };
 
 /// The folder with a member's log and database.

@@ -1,7 +1,7 @@
 //! Objects of a stack that someone has deleted or changed.
 
 use super::on_call::OnCall;
-use crate::{
+use crate::harness::{
     changing::{founded, members},
     kubernetes::{Place, kubectl, says},
 };

@@ -1,7 +1,7 @@
 //! A cluster that has had many writes, and now has none. Every other test of a join has clients, whose
 //! next write hides that a new member hangs without one.
 
-use crate::{
+use crate::harness::{
     changing::members,
     kubernetes::{Place, fault, may_break, run, wait_until},
 };

@@ -6,7 +6,7 @@ use std::{fs, process::Command};
 use serde_json::json;
 
 use super::on_call::OnCall;
-use crate::{
+use crate::harness::{
     changing::{members, steady},
     kubernetes::{Place, fault, kubectl, may_break, run, says, wait_until},
 };
@@ -90,7 +90,7 @@ fn no_member_stops_under_a_webhook_that_is_down_a_finalizer_or_a_cut() {
     let cut = format!("{} and {} cannot reach each other", followers[0], followers[1]);
     person.sees(&[&cut, "can lose 0", "Next: reconnect"]);
     is_refused(&place, &replace, &["plan::members_cut", &cut]);
-    crate::least::only_logs_give_the_cause(&place, &replace, &cut);
+    crate::permissions::least::only_logs_give_the_cause(&place, &replace, &cut);
     fault(&["mend", &place.namespace, &followers[0], &followers[1]]);
     person.sees(&["· healthy", "can lose 1"]);
 

@@ -1,6 +1,6 @@
 //! Someone who knows nothing but what the tool prints.
 
-use crate::{
+use crate::harness::{
     kubernetes::{Ended, Place, wait_until},
     load::Load,
 };

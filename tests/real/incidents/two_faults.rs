@@ -7,9 +7,11 @@ use super::{
     on_call::OnCall,
 };
 use crate::{
-    changing::{members, steady},
-    chaos::nodes::{Cut, Registered},
-    kubernetes::{Place, may_break, run, try_fault},
+    faults::chaos::nodes::{Cut, Registered},
+    harness::{
+        changing::{members, steady},
+        kubernetes::{Place, may_break, run, try_fault},
+    },
 };
 
 #[test]

@@ -1,0 +1,9 @@
+//! Restoring, recovering, and the end of a stack.
+
+pub mod ending;
+pub mod kept;
+pub mod recovering;
+pub mod remains;
+pub mod restoring;
+pub mod restoring_versions;
+pub mod staging;

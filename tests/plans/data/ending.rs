@@ -1,0 +1,643 @@
+//! Stacks that are destroyed or released: what is deleted and in which order, what is
+//! kept, and what blocks the plan.
+
+use etcdctl_stack::{
+    desired::STACK_LABEL,
+    plan::{Action, Cost, Intent, Plan, Precondition, Verb, Wait, action_hashes},
+    value::object::{Kind, Named, ObjectKey},
+    world::observed::{
+        Inventory, Journal, Lookup, Members, Neighbours,
+        journal::{BootstrapRecord, Ending, Intended, Run, Snapshot, StepCount},
+    },
+};
+use serde_json::json;
+
+use crate::harness::worlds::{NOW, World, codes, days, reasons, titles, uid};
+use crate::ownership::foreign::adds_env;
+
+const CLAIMS: [&str; 3] = ["data-orders-0", "data-orders-1", "data-orders-2"];
+pub const DELETES_DATA: &str = "[storage]\non_destroy = \"delete\"\n";
+
+pub fn destroyed(mut world: World, delete: &[&str]) -> World {
+    let delete = delete.iter().map(|named| named.parse().expect("an object")).collect();
+    world.intent = Intent { end: Some(Ending::Destroy), delete, ..world.intent };
+    world
+}
+
+fn with_claims(more: &[&str]) -> Vec<String> {
+    let claims = CLAIMS.iter().map(|claim| format!("PersistentVolumeClaim/{claim}"));
+    claims.chain(more.iter().map(|named| (*named).to_owned())).collect()
+}
+
+fn named(all: &[String]) -> Vec<&str> {
+    all.iter().map(String::as_str).collect()
+}
+
+/// A run that started to destroy or release the stack, and was interrupted.
+pub fn begun(end: Ending, plan: &Plan, snapshot: Option<Snapshot>) -> Run {
+    Run {
+        digest: "d".into(),
+        actions: action_hashes(&plan.steps),
+        removed: Default::default(),
+        not_ours: Default::default(),
+        who: "ann@laptop".into(),
+        tool_version: "1".into(),
+        started_at: NOW,
+        finished_at: None,
+        earliest_start: None,
+        intended: Intended { end: Some(end), ..Intended::default() },
+        summary: String::new(),
+        steps: StepCount { all: 5, done: 2 },
+        snapshot,
+        stack: String::new(),
+    }
+}
+
+pub fn saved() -> Option<Snapshot> {
+    Some(Snapshot { path: "/s/orders.db".into(), revision: 7, sha256: "5a".into(), saved_at: days(-40) })
+}
+
+#[test]
+fn clients_are_disconnected_before_the_snapshot_and_members_stop_after_it() {
+    let plan = destroyed(World::founded(), &[]).plan();
+    assert!(plan.is_applicable() && plan.complete, "{:?}", plan.blocked);
+    assert_eq!(
+        titles(&plan),
+        [
+            "delete Service/etcd-orders/orders: new clients can no longer find the cluster",
+            "disconnect all clients: restart orders-0, orders-1, orders-2 together with connections allowed \
+             only from inside the pods",
+            "save a snapshot and verify it",
+            "delete StatefulSet/etcd-orders/orders: orders-0, orders-1, orders-2 stop together and the \
+             cluster becomes unavailable; wait until they are gone",
+            "delete ConfigMap/etcd-orders/orders-bootstrap, Service/etcd-orders/orders-peer, \
+             PodDisruptionBudget/etcd-orders/orders",
+            "delete Secret/etcd-orders/orders-operator, Secret/etcd-orders/orders-peer-tls, \
+             Secret/etcd-orders/orders-server: `apply` can issue their certificates again",
+        ]
+    );
+    let stop = &plan.steps[3];
+    let set = World::founded().desired.names.stateful_set();
+    assert_eq!(
+        stop.actions,
+        [Action::Delete { uid: uid(&set), key: set }, Action::EndPods { ordinals: vec![0, 1, 2] }]
+    );
+    assert_eq!(stop.after, [0, 1, 2].map(|ordinal| Wait::Gone { ordinal }));
+    let needs = plan.needs();
+    assert!(needs.data_loss.is_empty() && needs.delete.is_empty() && needs.downtime.is_empty());
+    assert!(plan.changes.iter().all(|change| change.verb == Verb::Delete) && plan.changes.len() == 8);
+    assert_eq!((plan.voters.before, plan.voters.after), (3, 0));
+    assert_eq!(
+        plan.warnings,
+        ["kept: PersistentVolumeClaim/data-orders-0, PersistentVolumeClaim/data-orders-1, \
+             PersistentVolumeClaim/data-orders-2, Secret/orders-client-ca, Secret/orders-peer-ca. `apply` with the \
+             same stack file brings the cluster back with them; to delete them as well, name them with `--delete`"]
+    );
+}
+
+#[test]
+fn what_holds_data_or_trust_goes_by_name_and_needs_its_permission() {
+    let all = with_claims(&["Secret/orders-client-ca", "Secret/orders-peer-ca"]);
+    let plan = destroyed(World::founded(), &named(&all)).plan();
+    assert!(plan.is_applicable(), "{:?}", plan.blocked);
+    let last: Vec<&str> = titles(&plan).into_iter().skip(6).collect();
+    assert_eq!(
+        last,
+        [
+            "delete Secret/etcd-orders/orders-client-ca: no new member or client will trust the certificates \
+             it signed",
+            "delete Secret/etcd-orders/orders-peer-ca: no new member or client will trust the certificates \
+             it signed",
+            "delete PersistentVolumeClaim/etcd-orders/data-orders-0: requested with `--delete`",
+            "delete PersistentVolumeClaim/etcd-orders/data-orders-1: requested with `--delete`",
+            "delete PersistentVolumeClaim/etcd-orders/data-orders-2: requested with `--delete`",
+            "delete the journal and the lock",
+        ]
+    );
+    assert_eq!(plan.needs().data_loss, CLAIMS.map(str::to_owned).into());
+    let secrets = ["Secret/orders-client-ca", "Secret/orders-peer-ca"];
+    assert_eq!(plan.needs().delete, secrets.map(|named| named.parse::<Named>().unwrap()).into());
+    assert_eq!(plan.warnings, Vec::<String>::new());
+}
+
+#[test]
+fn the_file_may_say_that_claims_go_and_then_only_those_with_this_clusters_data() {
+    let mut world = destroyed(World::wanting(DELETES_DATA), &[]);
+    let other = etcdctl_stack::world::observed::Claim { cluster_id: None, ..world.claims()[0].clone() };
+    world.claims().push(etcdctl_stack::world::observed::Claim {
+        name: "data-orders-7".into(),
+        uid: "other".into(),
+        ..other
+    });
+    let plan = world.plan();
+    assert_eq!(plan.needs().data_loss, CLAIMS.map(str::to_owned).into());
+    let delete = |title: &&str| title.contains("`storage.on_destroy` is `delete`");
+    assert_eq!(titles(&plan).into_iter().filter(delete).count(), 3);
+    assert!(plan.warnings[0].starts_with("kept: PersistentVolumeClaim/data-orders-7, Secret/"));
+    assert!(!titles(&plan).iter().any(|title| title.contains("journal")), "a claim is left");
+}
+
+#[test]
+fn nothing_that_does_not_exist_can_be_named() {
+    let plan = destroyed(World::founded(), &["Secret/payments-ca"]).plan();
+    assert_eq!(reasons(&plan), [("plan::no_such_object", "there is no `Secret/payments-ca` to delete")]);
+    let plan = destroyed(World::founded(), &["PersistentVolumeClaim/data-orders-1"]).plan();
+    assert!(plan.warnings[0].contains("Without the deleted claims, `apply` cannot bring the cluster back"));
+    let plan = destroyed(World::founded(), &["PersistentVolumeClaim/data-orders-5"]).plan();
+    assert!(plan.is_applicable(), "the stack may have had it");
+}
+
+#[test]
+fn what_is_not_surely_the_stacks_is_left_alone() {
+    let mut world = destroyed(World::founded(), &[]);
+    let names = world.desired.names.clone();
+    world.body(&names.budget())["metadata"]["labels"][STACK_LABEL] = json!("payments");
+    world.body(&names.bootstrap())["metadata"]["uid"] = json!("another");
+    let plan = world.plan();
+    assert_eq!(
+        plan.warnings[..2],
+        [
+            "`ConfigMap/etcd-orders/orders-bootstrap` is left alone, because someone recreated it",
+            "`PodDisruptionBudget/etcd-orders/orders` is left alone, because it belongs to stack `payments`",
+        ]
+    );
+    assert!(titles(&plan).contains(&"delete Service/etcd-orders/orders-peer"));
+    world.body(&names.stateful_set())["metadata"]["labels"][STACK_LABEL] = json!("payments");
+    assert_eq!(codes(&world.plan()), ["plan::foreign_object"]);
+}
+
+#[test]
+fn fields_that_others_set_keep_nothing_alive() {
+    let mut world = destroyed(World::founded(), &[]);
+    let set = world.desired.names.stateful_set();
+    world.body(&set)["metadata"]["managedFields"] =
+        json!([{ "manager": "kubectl-rollout", "operation": "Update", "fieldsV1": { "f:spec": {} } }]);
+    assert!(world.plan().is_applicable());
+}
+
+#[test]
+fn without_a_journal_the_labels_of_named_objects_do() {
+    let mut world = destroyed(World::founded(), &[]);
+    world.live.journal = Lookup::Absent;
+    let plan = world.plan();
+    assert!(plan.is_applicable() && plan.steps.len() == 6, "{:?}", plan.blocked);
+    assert!(plan.warnings[1].starts_with("the journal has no record of orders-0, orders-1, orders-2: "));
+}
+
+/// No member answers, but all objects still exist.
+fn silent(more: &str, delete: &[&str]) -> World {
+    let mut world = destroyed(World::wanting(more), delete);
+    world.members = Members::Failed("connection refused".into());
+    world
+}
+
+#[test]
+fn data_goes_without_a_snapshot_only_when_somebody_says_so() {
+    let plan = silent("", &[]).plan();
+    assert!(plan.is_applicable() && !titles(&plan)[0].contains("snapshot"));
+    assert_eq!(
+        plan.warnings[0],
+        "no snapshot will be saved, because the members cannot be queried: connection refused; the volumes \
+         keep their data"
+    );
+    let mut world = silent(DELETES_DATA, &[]);
+    assert_eq!(codes(&world.plan()), ["plan::no_snapshot"]);
+    world.intent.skip_snapshot = true;
+    assert!(world.plan().is_applicable());
+    assert!(
+        !titles(&destroyed(World { intent: world.intent, ..World::founded() }, &[]).plan())[0]
+            .contains("snapshot")
+    );
+}
+
+/// A member that answers without a quorum may not answer again after it has stopped.
+#[test]
+fn what_is_left_of_a_lost_quorum_is_not_stopped_unsaved() {
+    let mut world = destroyed(World::founded(), &[]);
+    let reading = world.reading();
+    reading.linearizable = false;
+    for name in ["orders-0", "orders-1"] {
+        reading.statuses.insert(name.into(), Err("no such file".into()));
+    }
+    let plan = world.plan();
+    assert_eq!(codes(&plan), ["plan::no_snapshot"]);
+    let help = plan.blocked[0].help.as_deref().unwrap_or_default();
+    assert!(
+        help.contains("`etcdctl-stack connect FILE --member orders-2 -- etcdctl snapshot save orders-2.db`"),
+        "{help}"
+    );
+    world.intent.skip_snapshot = true;
+    assert!(world.plan().is_applicable());
+}
+
+/// Clients are disconnected by a restart.
+#[test]
+fn members_without_a_node_are_not_restarted_to_save_their_data() {
+    let cordoned = |nodes: usize, file: &str| {
+        let mut world = destroyed(World::wanting(file), &[]);
+        let Lookup::Found(all) = &mut world.live.nodes else { panic!("nodes were read") };
+        let taint = json!({ "key": "node.kubernetes.io/unschedulable", "effect": "NoSchedule" });
+        all[..nodes]
+            .iter_mut()
+            .for_each(|node| node.traits.as_mut().expect("known").taints.push(taint.clone()));
+        world.plan()
+    };
+    let one = cordoned(1, DELETES_DATA);
+    assert!(one.is_applicable(), "{:?}", one.blocked);
+    assert_eq!(one.steps[1].after, [Wait::Back { ordinals: vec![1, 2] }]);
+    let two = cordoned(2, DELETES_DATA);
+    assert_eq!(
+        reasons(&two),
+        [(
+            "plan::no_snapshot",
+            "no snapshot can be saved before the data is deleted: members have to restart to disconnect \
+             clients, but only 1 of 3 could be scheduled again"
+        )]
+    );
+    let help = two.blocked[0].help.as_deref().unwrap_or_default();
+    assert!(help.starts_with("make nodes schedulable first"), "{help}");
+    let kept = cordoned(2, "");
+    assert!(kept.is_applicable() && kept.steps.iter().all(|step| !step.title.contains("snapshot")));
+}
+
+#[test]
+fn a_member_without_its_claim_is_not_restarted_to_save_the_data() {
+    let plan = |file: &str| {
+        let mut world = destroyed(World::wanting(file), &[]);
+        (world.claims()[1].uid, world.claims()[1].cluster_id) = ("new".into(), None);
+        world.plan()
+    };
+    let blocked = plan(DELETES_DATA).blocked;
+    assert!(
+        blocked.iter().any(|stop| stop.help.as_ref().is_some_and(|help| help.contains("--replace orders-1")))
+    );
+    assert!(plan("").is_applicable() && titles(&plan("")).iter().all(|title| !title.contains("restart")));
+}
+
+#[test]
+fn a_plan_says_that_it_deletes_data_without_a_snapshot() {
+    let warns = |file: &str| {
+        let mut world = destroyed(World::wanting(file), &[]);
+        world.intent.skip_snapshot = true;
+        world.plan().warnings.iter().any(|text| text.starts_with("data will be deleted without a snapshot"))
+    };
+    assert!(warns(DELETES_DATA) && !warns(""));
+}
+
+#[test]
+fn only_a_cluster_that_is_there_is_shut_down() {
+    let mut world = destroyed(World::founded(), &[]);
+    assert!(world.plan().shuts_down());
+    world.delete(&world.desired.names.stateful_set());
+    world.pods().clear();
+    world.members = Members::NotRunning;
+    assert!(!world.plan().shuts_down());
+}
+
+#[test]
+fn members_are_not_restarted_from_a_template_that_none_of_them_runs() {
+    let mut world = destroyed(World::wanting(DELETES_DATA), &[]);
+    world.pods()[..2].iter_mut().for_each(|pod| pod.revision = Some("older".to_owned()));
+    assert_eq!(world.plan().blocked, []);
+    world.reading().statuses.insert("orders-2".to_owned(), Err("connection refused".to_owned()));
+    let reason = "no snapshot can be saved before the data is deleted: members have to restart to disconnect \
+                  clients, but no responding member runs the current pod template";
+    assert_eq!(reasons(&world.plan()), [("plan::no_snapshot", reason)]);
+}
+
+/// A snapshot that was saved on a CI runner is gone with that runner.
+#[test]
+fn data_is_deleted_only_where_its_snapshot_is() {
+    let mut world = destroyed(World::wanting(DELETES_DATA), &[]);
+    let plan = world.plan();
+    let mut run = begun(Ending::Destroy, &plan, saved());
+    run.finished_at = Some(days(-40));
+    world.journal().run = Some(run);
+    stop(&mut world);
+    world.live.has_snapshot = true;
+    let plan = world.plan();
+    assert!(plan.is_applicable(), "{:?}", plan.blocked);
+    let was_saved = "the data to be deleted was saved to `/s/orders.db` after all clients were disconnected";
+    assert_eq!(plan.warnings[0], was_saved);
+
+    world.live.has_snapshot = false;
+    let help = |world: &World| {
+        let blocked = world.plan().blocked;
+        assert_eq!(blocked.len(), 1, "{blocked:?}");
+        assert_eq!(
+            blocked[0].reason,
+            "no snapshot can be saved before the data is deleted: no member is running"
+        );
+        blocked[0].help.clone().expect("a way out")
+    };
+    assert!(help(&world).starts_with(
+        "ann@laptop saved a snapshot to `/s/orders.db`, but this machine does not have that \
+                          file."
+    ));
+    world.journal().run = None;
+    assert!(
+        help(&world)
+            .starts_with("bring the members back with `apply` first, or delete the data without a copy")
+    );
+    world.intent.skip_snapshot = true;
+    assert!(world.plan().is_applicable());
+}
+
+/// Someone only deleted the pods, and clients may have connected since.
+#[test]
+fn a_snapshot_is_old_once_clients_reached_the_members_again() {
+    let mut world = destroyed(World::wanting(DELETES_DATA), &[]);
+    let plan = world.plan();
+    world.journal().run = Some(begun(Ending::Destroy, &plan, saved()));
+    world.live.has_snapshot = true;
+    world.members = Members::Failed("connection refused".into());
+    let plan = world.plan();
+    assert_eq!(codes(&plan), ["plan::no_snapshot"]);
+    let help = plan.blocked[0].help.as_deref().unwrap_or_default();
+    assert!(help.starts_with("clients may have written since `/s/orders.db` was saved"), "{help}");
+}
+
+/// Whoever scaled it to zero may have let clients in before that, and so may whoever
+/// restored an older StatefulSet.
+#[test]
+fn a_snapshot_counts_only_while_the_stateful_set_is_gone() {
+    let mut world = destroyed(World::wanting(DELETES_DATA), &[]);
+    let plan = world.plan();
+    let [Action::Apply { object, .. }, _] = plan.steps[1].actions.as_slice() else { panic!("{plan:?}") };
+    let closed = object.body["spec"]["template"].clone();
+    world.journal().run = Some(begun(Ending::Destroy, &plan, saved()));
+    world.live.has_snapshot = true;
+    world.pods().clear();
+    world.members = Members::NotRunning;
+    let set = world.desired.names.stateful_set();
+    world.body(&set)["spec"]["template"] = closed;
+    let plan = world.plan();
+    assert_eq!((codes(&plan), &plan.saved), (vec!["plan::no_snapshot"], &None));
+    stop(&mut world);
+    assert_eq!(world.plan().saved, saved());
+}
+
+/// A quota or a full node may have kept the pod away, and it would come back
+/// from the old template.
+#[test]
+fn a_member_without_a_pod_is_disconnected_too() {
+    let mut world = destroyed(World::founded(), &[]);
+    world.pods().remove(1);
+    let plan = world.plan();
+    assert!(titles(&plan)[1].starts_with("disconnect all clients: restart orders-0, orders-2 together"));
+    assert_eq!(plan.steps[1].actions[1], Action::RestartTogether { ordinals: vec![0, 1, 2] });
+}
+
+/// The foreign field stays until the end, but our own apply does not include it.
+#[test]
+fn clients_are_disconnected_whatever_others_have_added_to_the_pods() {
+    let mut world = destroyed(World::founded(), &[]);
+    adds_env(&mut world, "TZ", "(not shown)");
+    let plan = world.plan();
+    let Action::Apply { object, .. } = &plan.steps[1].actions[0] else { panic!("{plan:?}") };
+    let variables = object.body.pointer("/spec/template/spec/containers/0/env").expect("ours");
+    let wanted = world.desired.stateful_set.body.pointer("/spec/template/spec/containers/0/env");
+    assert_eq!(Some(variables), wanted);
+}
+
+#[test]
+fn data_goes_only_while_all_members_have_the_same() {
+    let first = |file: &str| destroyed(World::wanting(file), &[]).plan().steps[0].before.clone();
+    assert_eq!((first(DELETES_DATA), first("")), (vec![Precondition::SameData], Vec::new()));
+}
+
+/// The first member serves before its cluster is recorded.
+#[test]
+fn a_cluster_that_nobody_has_recorded_is_saved_too() {
+    let mut world = destroyed(World::wanting(DELETES_DATA), &[]);
+    let set = world.desired.names.stateful_set();
+    let claim_uid = Some(world.claims()[0].uid.clone());
+    *world.journal() = Journal {
+        founding: Some(BootstrapRecord { started_at: NOW, claim_uid, snapshot: None }),
+        ..Journal::default()
+    };
+    world.body(&set)["metadata"]["annotations"] = json!({});
+    world.claims().iter_mut().for_each(|claim| claim.cluster_id = None);
+    assert!(titles(&world.plan()).contains(&"save a snapshot and verify it"), "{:?}", world.plan());
+    stop(&mut world);
+    assert_eq!(codes(&world.plan()), ["plan::no_snapshot"]);
+}
+
+#[test]
+fn what_others_made_does_not_go_along_unseen() {
+    let mut world = destroyed(World::founded(), &[]);
+    world.live.neighbours.owned = ["PersistentVolumeClaim/backups".to_owned()].into();
+    let reason = "Kubernetes would also delete objects that do not belong to this stack, because an object \
+                  of this stack owns PersistentVolumeClaim/backups";
+    assert_eq!(reasons(&world.plan()), [("plan::others_go_along", reason)]);
+}
+
+/// The members have stopped and their StatefulSet is gone.
+pub fn stop(world: &mut World) {
+    let names = world.desired.names.clone();
+    world.delete(&names.stateful_set());
+    world.delete(&names.client_service());
+    world.pods().clear();
+    world.members = Members::NotRunning;
+}
+
+#[test]
+fn a_run_that_broke_off_goes_on_without_its_flags() {
+    let all = with_claims(&[]);
+    let mut world = destroyed(World::founded(), &named(&all));
+    let whole = world.plan();
+    let mut run = begun(Ending::Destroy, &whole, saved().map(|saved| Snapshot { saved_at: NOW, ..saved }));
+    run.intended = whole.intended.clone();
+    world.journal().run = Some(run);
+    stop(&mut world);
+    world.live.has_snapshot = true;
+    world.intent.delete.clear();
+    let plan = world.plan();
+    assert!(plan.is_applicable(), "{:?}", plan.blocked);
+    assert_eq!(titles(&plan), titles(&whole)[4..]);
+    assert!(etcdctl_stack::plan::resumes(&action_hashes(&whole.steps), &action_hashes(&plan.steps)));
+    // A recreated claim is a different one.
+    world.claims()[1].uid = "new".into();
+    assert!(!world.plan().needs().data_loss.contains("data-orders-1"));
+}
+
+#[test]
+fn pods_that_lost_their_stateful_set_are_deleted() {
+    let mut world = destroyed(World::founded(), &[]);
+    let set = world.desired.names.stateful_set();
+    world.delete(&set);
+    let plan = world.plan();
+    assert_eq!(
+        titles(&plan)[1],
+        "delete orders-0, orders-1, orders-2, left behind by a deleted StatefulSet; wait until they are gone"
+    );
+    let why = "no snapshot will be saved, because clients cannot be disconnected without \
+               `StatefulSet/etcd-orders/orders`";
+    assert!(plan.warnings[0].starts_with(why), "{:?}", plan.warnings);
+    assert_eq!(plan.steps[1].actions, [Action::EndPods { ordinals: vec![0, 1, 2] }]);
+}
+
+#[test]
+fn a_plan_of_the_file_stops_at_a_destroy_that_broke_off() {
+    let mut world = World::founded();
+    let plan = destroyed(World::founded(), &[]).plan();
+    world.journal().run = Some(begun(Ending::Destroy, &plan, None));
+    let plan = world.plan();
+    assert_eq!(
+        reasons(&plan),
+        [(
+            "plan::unfinished_destroy",
+            "stack `orders` is being destroyed: the run started by ann@laptop stopped after 2 of 5 steps"
+        )]
+    );
+    assert!(plan.steps.is_empty() && plan.digest.is_some());
+    world.intent.end = Some(Ending::Release);
+    assert_eq!(codes(&world.plan()), ["plan::unfinished_destroy"]);
+    world.intent = Intent { abandon: true, ..Intent::default() };
+    assert!(world.plan().is_empty());
+}
+
+/// The stack file brings the cluster back: certificates first, from the authorities that
+/// were kept, then only the StatefulSet.
+#[test]
+fn after_a_destroy_only_the_stateful_set_is_to_be_made_around_the_claims() {
+    let mut world = World::founded();
+    let goes = destroyed(World::founded(), &[]).plan();
+    for change in &goes.changes {
+        world.delete(&change.key);
+    }
+    world.journal().run = Some(Run { finished_at: Some(NOW), ..begun(Ending::Destroy, &goes, saved()) });
+    stop(&mut world);
+    let plan = world.plan();
+    let issues = plan.steps.iter().flat_map(|step| &step.actions);
+    let issued = issues.filter(|action| matches!(action, Action::Issue { authority: Some(_), .. })).count();
+    assert_eq!((issued, plan.blocked.as_slice(), plan.unread.as_slice()), (3, &[][..], &[][..]));
+    assert!(plan.needs().data_loss.is_empty());
+}
+
+fn with_namespace(neighbours: Neighbours) -> World {
+    let all = with_claims(&["Secret/orders-client-ca", "Secret/orders-peer-ca", "Namespace/etcd-orders"]);
+    let mut world = destroyed(World::founded(), &named(&all));
+    world.live.neighbours = neighbours;
+    world
+}
+
+#[test]
+fn the_namespace_goes_last_and_only_empty_and_only_if_it_was_made() {
+    let plan = with_namespace(Neighbours::default()).plan();
+    assert!(plan.is_applicable(), "{:?}", plan.blocked);
+    let last = plan.steps.last().expect("steps");
+    assert_eq!(last.title, "delete Namespace/etcd-orders and everything that is left in it");
+    assert_eq!(last.costs, [Cost::Deletion { object: "Namespace/etcd-orders".parse().unwrap() }]);
+
+    let others = [("ConfigMap".to_owned(), ["app".to_owned()].into())].into();
+    let plan = with_namespace(Neighbours {
+        objects: others,
+        unread: ["Widget.example.com".to_owned()].into(),
+        ..Neighbours::default()
+    })
+    .plan();
+    assert_eq!(
+        reasons(&plan),
+        [
+            (
+                "plan::namespace_not_empty",
+                "`Namespace/etcd-orders` contains objects that do not belong to this stack: 1 ConfigMap"
+            ),
+            (
+                "plan::namespace_not_read",
+                "cannot tell what else is in `Namespace/etcd-orders`: Widget.example.com cannot be listed"
+            ),
+        ]
+    );
+    let mut world = with_namespace(Neighbours::default());
+    world.intent.delete.retain(|named| named.kind != Kind::Secret);
+    assert_eq!(
+        reasons(&world.plan()),
+        [(
+            "plan::namespace_not_empty",
+            "deleting `Namespace/etcd-orders` would also delete Secret/orders-client-ca, \
+             Secret/orders-peer-ca"
+        )]
+    );
+    let mut world = with_namespace(Neighbours::default());
+    let peers = world.desired.names.peer_service();
+    world.body(&peers)["metadata"]["uid"] = json!("another");
+    let told = "deleting `Namespace/etcd-orders` would also delete Service/orders-peer";
+    assert_eq!(reasons(&world.plan()), [("plan::namespace_not_empty", told)]);
+    let mut world = with_namespace(Neighbours::default());
+    let key = world.desired.namespace.key.clone();
+    world.body(&key)["metadata"]["labels"] = json!({});
+    assert_eq!(codes(&world.plan()), ["plan::namespace_not_made"]);
+}
+
+#[test]
+fn neighbours_are_counted_and_do_not_stand_in_the_way() {
+    let mut world = destroyed(World::founded(), &[]);
+    let names = ["a".to_owned(), "b".to_owned()];
+    world.live.neighbours.objects = [("Deployment.apps".to_owned(), names.into())].into();
+    let plan = world.plan();
+    assert!(plan.is_applicable());
+    let told = "left alone in `Namespace/etcd-orders`, because they do not belong to this stack: 2 \
+                Deployment.apps";
+    assert!(plan.warnings.iter().any(|warning| warning == told), "{:?}", plan.warnings);
+    let digest = plan.digest;
+    world.live.neighbours = Neighbours::default();
+    assert_eq!(world.plan().digest, digest, "they come and go");
+}
+
+#[test]
+fn a_stack_that_is_not_there_is_destroyed_already() {
+    let mut world = destroyed(World::with_namespace(), &[]);
+    assert!(world.plan().is_empty());
+    world.intent.end = Some(Ending::Release);
+    assert!(world.plan().is_empty());
+}
+
+#[test]
+fn what_is_asked_for_is_approved() {
+    let digest = |delete: &[&str]| destroyed(World::founded(), delete).plan().digest;
+    let apply = World::founded().plan().digest;
+    let (destroy, claim) = (digest(&[]), digest(&["PersistentVolumeClaim/data-orders-0"]));
+    assert!(apply != destroy && destroy != claim && apply != claim);
+}
+
+#[test]
+fn a_stack_is_handed_over_object_by_object() {
+    let mut world = World::founded();
+    world.intent.end = Some(Ending::Release);
+    let budget = world.desired.names.budget();
+    world.body(&budget)["metadata"]["labels"][STACK_LABEL] = json!("payments");
+    let plan = world.plan();
+    assert!(plan.is_applicable(), "{:?}", plan.blocked);
+    assert_eq!(
+        titles(&plan),
+        [
+            "release 12 objects: they keep running as they are, and this tool no longer manages them",
+            "delete the journal and the lock",
+        ]
+    );
+    let released: Vec<&ObjectKey> = plan.changes.iter().map(|change| &change.key).collect();
+    assert_eq!(released.iter().filter(|key| key.kind == Kind::PersistentVolumeClaim).count(), 3);
+    assert!(plan.changes.iter().all(|change| change.verb == Verb::Release));
+    assert_eq!(
+        plan.warnings,
+        ["`PodDisruptionBudget/etcd-orders/orders` is left alone, because it belongs to stack `payments`"]
+    );
+    assert_eq!((plan.needs(), plan.voters.after), (Default::default(), 3));
+    assert_eq!(plan.intended.delete, Inventory::default());
+}
+
+#[test]
+fn no_return_is_promised_without_data() {
+    let plan = destroyed(World::wanting(DELETES_DATA), &[]).plan();
+    assert!(plan.warnings.concat().contains("for a new, empty cluster"), "{:?}", plan.warnings);
+}
+
+#[test]
+fn a_node_that_would_hold_up_the_snapshot_is_named() {
+    let mut world = destroyed(World::wanting(DELETES_DATA), &[]);
+    let Lookup::Found(nodes) = &mut world.live.nodes else { panic!("nodes were read") };
+    nodes[2].ready = false;
+    assert!(world.plan().warnings.iter().any(|one| one.starts_with("orders-2 cannot be stopped")));
+}

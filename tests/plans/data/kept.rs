@@ -1,0 +1,150 @@
+//! What a destroy must keep: volumes, whatever would delete them, a snapshot with all
+//! data, authorities that volumes need, and Secrets that nothing recreates.
+
+use etcdctl_stack::{
+    plan::{Cost, Intent, Plan, Precondition},
+    value::{field::Owned, object::Named},
+    world::observed::{
+        Claim, Members,
+        journal::{Ending, Snapshot},
+    },
+};
+use serde_json::json;
+
+use crate::{
+    data::ending::{DELETES_DATA, begun, destroyed, saved, stop},
+    harness::worlds::{NOW, World, codes, reasons, titles},
+    objects::pruned::with_former_user,
+};
+
+fn deletes_claims(world: &mut World) {
+    let set = world.desired.names.stateful_set();
+    world.body(&set)["spec"]["persistentVolumeClaimRetentionPolicy"]["whenDeleted"] = json!("Delete");
+}
+
+#[test]
+fn a_stateful_set_that_takes_its_volumes_along_is_not_deleted() {
+    let mut world = destroyed(World::founded(), &[]);
+    deletes_claims(&mut world);
+    assert_eq!(
+        reasons(&world.plan()),
+        [(
+            "plan::claims_not_kept",
+            "deleting `StatefulSet/etcd-orders/orders` would delete its claims and their data \
+             (`spec.persistentVolumeClaimRetentionPolicy`)"
+        )]
+    );
+    world.intent = Intent { end: Some(Ending::Release), ..Intent::default() };
+    assert!(world.plan().is_applicable(), "it is handed over as it is");
+    let field = "StatefulSet/orders:spec.persistentVolumeClaimRetentionPolicy.whenDeleted@kubectl-patch";
+    assert_eq!(
+        field.parse::<Owned>().expect("a field").needed(),
+        Some("volumes must be kept when members are removed")
+    );
+}
+
+#[test]
+fn a_claim_that_belongs_to_something_or_is_being_deleted_does_not_stay() {
+    let mut world = destroyed(World::founded(), &[]);
+    world.claims()[1].owners = vec!["StatefulSet/orders".to_owned()];
+    let told = "deleting the owners of claims would delete the claims and their data: PersistentVolumeClaim/data-orders-1 belongs to \
+                StatefulSet/orders";
+    assert_eq!(reasons(&world.plan()), [("plan::claims_not_kept", told)]);
+    world.intent.delete = ["PersistentVolumeClaim/data-orders-1".parse().expect("a claim")].into();
+    assert!(world.plan().is_applicable(), "it goes anyway");
+
+    let mut world = destroyed(World::founded(), &[]);
+    let precondition = Precondition::ClaimsStay { ordinals: vec![0, 1, 2] };
+    assert_eq!(world.plan().steps[3].before, [precondition]);
+    world.claims()[2].terminating = true;
+    let told =
+        "PersistentVolumeClaim/data-orders-2 is marked for deletion, and will be gone once its pod stops";
+    assert_eq!(reasons(&world.plan()), [("plan::claims_not_kept", told)]);
+}
+
+/// A run that has just saved a snapshot and was then interrupted.
+fn with_a_fresh_snapshot(world: &mut World) -> Plan {
+    let whole = world.plan();
+    let fresh = saved().map(|saved| Snapshot { saved_at: NOW, ..saved });
+    let mut run = begun(Ending::Destroy, &whole, fresh);
+    run.intended = whole.intended.clone();
+    world.journal().run = Some(run);
+    world.live.has_snapshot = true;
+    whole
+}
+
+#[test]
+fn a_snapshot_counts_only_once_nobody_can_write_any_more() {
+    let mut world = destroyed(World::wanting(DELETES_DATA), &[]);
+    let whole = with_a_fresh_snapshot(&mut world);
+    assert_eq!(titles(&world.plan()), titles(&whole), "the members run, and take writes");
+    let set = world.desired.names.stateful_set();
+    world.delete(&set);
+    assert_eq!(codes(&world.plan()), ["plan::no_snapshot"], "nobody can tell them to listen elsewhere");
+    world.members = Members::Failed("connection refused".into());
+    assert_eq!(codes(&world.plan()), ["plan::no_snapshot"], "pods are there still");
+    stop(&mut world);
+    let plan = world.plan();
+    assert!(plan.is_applicable() && !titles(&plan)[0].contains("snapshot"), "{:?}", plan.blocked);
+}
+
+#[test]
+fn an_authority_stays_as_long_as_a_volume_needs_it() {
+    let plan = destroyed(World::founded(), &["Secret/orders-peer-ca"]).plan();
+    assert_eq!(
+        reasons(&plan),
+        [(
+            "plan::authority_needed",
+            "PersistentVolumeClaim/data-orders-0, PersistentVolumeClaim/data-orders-1, \
+             PersistentVolumeClaim/data-orders-2 would be unusable without `Secret/etcd-orders/orders-peer-ca`"
+        )]
+    );
+    let two = ["Secret/orders-client-ca", "PersistentVolumeClaim/data-orders-0"];
+    assert_eq!(codes(&destroyed(World::founded(), &two).plan()), ["plan::authority_needed"]);
+    // A claim without data of this cluster needs none.
+    let mut world = destroyed(World::founded(), &["Secret/orders-peer-ca"]);
+    let claim = world.claims()[0].clone();
+    world.journal().members.clear();
+    world.journal().founding = None;
+    *world.claims() = vec![Claim { cluster_id: None, ..claim }];
+    assert_eq!(codes(&world.plan()), [""; 0]);
+}
+
+fn title_of<'a>(plan: &'a Plan, secret: &str) -> &'a str {
+    titles(plan).into_iter().find(|title| title.contains(secret)).expect("a step")
+}
+
+#[test]
+fn a_secret_that_nobody_makes_again_goes_only_when_somebody_allows_it() {
+    let (world, key) = with_former_user();
+    let plan = destroyed(world, &[]).plan();
+    assert_eq!(
+        title_of(&plan, "orders-user-app"),
+        "delete Secret/etcd-orders/orders-user-app: it cannot be created again, because it is not in the \
+         stack file"
+    );
+    assert_eq!(plan.needs().delete, [Named::from(&key)].into());
+
+    let mut world = destroyed(World::founded(), &[]);
+    let names = world.desired.names.clone();
+    let facts = world.live.secrets.get_mut(&names.server_secret()).expect("read");
+    facts.keys.insert("keystore.jks".into());
+    world.body(&names.operator_secret())["metadata"]["managedFields"] =
+        json!([{ "manager": "reloader", "operation": "Update", "fieldsV1": { "f:data": {} } }]);
+    let plan = world.plan();
+    assert!(plan.is_applicable(), "{:?}", plan.blocked);
+    assert_eq!(
+        title_of(&plan, "orders-server"),
+        "delete Secret/etcd-orders/orders-server: `keystore.jks` in it cannot be created again"
+    );
+    assert_eq!(
+        title_of(&plan, "orders-operator"),
+        "delete Secret/etcd-orders/orders-operator: the values that reloader set in it cannot be created \
+         again"
+    );
+    let secrets = [names.server_secret(), names.operator_secret()];
+    assert_eq!(plan.needs().delete, secrets.iter().map(Named::from).collect());
+    let last =
+        plan.steps.iter().filter(|step| step.costs.iter().any(|cost| matches!(cost, Cost::Deletion { .. })));
+    assert_eq!(last.count(), 2);
+}

@@ -1,0 +1,266 @@
+//! `--recover`: a cluster that has lost most of its volumes continues with what is left.
+
+use etcdctl_stack::{
+    plan::{Plan, Restore, action_hashes, is_left_of},
+    report::run_summary,
+    value::{certificate::Side, member::Role},
+    world::observed::{
+        Intended, Lookup, Members, Trouble,
+        journal::{Restored, Run, Snapshot, Source},
+    },
+};
+
+use crate::{
+    data::restoring::{losing, needs, restored, snapshot},
+    harness::worlds::{NOW, World, codes, titles},
+    members::leaving::run,
+};
+
+#[test]
+fn a_cluster_that_lost_most_volumes_goes_on_with_what_is_left() {
+    let mut world = World::founded();
+    losing(&mut world, &[0, 1]);
+    let plan = world.plan();
+    assert_eq!(codes(&plan), ["plan::no_quorum"]);
+    assert!(
+        plan.blocked[0].help.as_ref().is_some_and(|help| help.contains("--recover`")),
+        "{:?}",
+        plan.blocked
+    );
+    world.intent.restore = Some(Restore::Survivors);
+    world.status("orders-2").revision = 3123;
+    let plan = world.plan();
+    needs(&plan, 0, true);
+    assert!(
+        plan.warnings.iter().any(|text| text.contains("orders-2 is at revision 3123")),
+        "{:?}",
+        plan.warnings
+    );
+    world.intent.skip_snapshot = true;
+    assert_eq!(titles(&world.plan()), titles(&plan), "the last member must be saved");
+    assert_eq!(titles(&plan)[0], "save a snapshot of orders-2, the only member that is left, and verify it");
+    assert_eq!(titles(&plan)[2], "restore the saved snapshot into a new folder on the volume of orders-0");
+}
+
+/// Without a quorum, a member that has been stopped never answers again.
+#[test]
+fn a_restore_without_a_quorum_first_saves_the_members_that_answer() {
+    let saves = "save a snapshot of orders-0, the only voter that answers, and verify it";
+    for (lost, can_recover) in [(&[1, 2][..], true), (&[1], false)] {
+        let mut world = World::founded();
+        losing(&mut world, lost);
+        world.reading().statuses.insert("orders-2".into(), Err("connection refused".into()));
+        world.intent.restore = snapshot();
+        let plan = world.plan();
+        assert_eq!(titles(&plan)[0], saves);
+        assert!(titles(&plan)[2].starts_with("restore monday.db "), "{:?}", titles(&plan));
+        assert_eq!(plan.warnings.concat().contains("`--recover`"), can_recover, "{:?}", plan.warnings);
+        world.intent.skip_snapshot = true;
+        assert_eq!(titles(&world.plan()), titles(&plan)[1..]);
+    }
+}
+
+#[test]
+fn a_learner_is_not_asked_for_a_snapshot() {
+    let mut world = World::founded();
+    (world.reading().linearizable, world.intent.restore) = (false, snapshot());
+    world.status("orders-2").role = Role::Learner;
+    let saves = "save a snapshot of each voter that answers (orders-0, orders-1), and verify each one";
+    assert_eq!(titles(&world.plan())[0], saves);
+}
+
+/// Interrupts a restore once it has saved the current data, and returns its plan.
+fn saved_by_a_restore(world: &mut World) -> Plan {
+    world.intent.restore = snapshot();
+    let plan = world.plan();
+    let saved = Snapshot { path: "last.db".into(), revision: 1, sha256: "5b".into(), saved_at: NOW };
+    let begun = Run { actions: action_hashes(&plan.steps), ..run(plan.intended.clone(), Some(saved)) };
+    (world.journal().run, world.live.has_snapshot) = (Some(begun), true);
+    plan
+}
+
+/// Clients may have written since the first snapshot.
+#[test]
+fn a_resumed_restore_saves_again_until_the_members_are_stopped() {
+    for lost in [&[][..], &[1, 2]] {
+        let mut world = World::founded();
+        losing(&mut world, lost);
+        world.reading().linearizable = lost.is_empty();
+        let first = saved_by_a_restore(&mut world);
+        let again = world.plan();
+        assert_eq!((titles(&again), &again.saved), (titles(&first), &None));
+        assert!(is_left_of(world.journal().run.as_ref().expect("it began"), &again, false));
+        let set = world.desired.names.stateful_set();
+        world.body(&set)["spec"]["replicas"] = 0.into();
+        let stopping = world.plan();
+        assert!(titles(&stopping)[0].starts_with("stop "), "{:?}", titles(&stopping));
+        assert_eq!(stopping.saved.map(|saved| saved.path).as_deref(), Some("last.db"));
+    }
+}
+
+#[test]
+fn an_abandoned_restore_names_the_snapshot_of_the_last_member() {
+    let mut world = World::founded();
+    losing(&mut world, &[1, 2]);
+    saved_by_a_restore(&mut world);
+    losing(&mut world, &[0]);
+    (world.intent.restore, world.intent.abandon) = (None, true);
+    let help: String = world.plan().blocked.into_iter().filter_map(|stop| stop.help).collect();
+    assert!(help.contains("`last.db`") && !help.contains("resume"), "{help}");
+}
+
+#[test]
+fn a_restore_needs_another_approval_if_the_approved_snapshot_cannot_be_saved() {
+    let mut world = World::founded();
+    losing(&mut world, &[1, 2]);
+    let first = saved_by_a_restore(&mut world);
+    world.reading().statuses.insert("orders-0".into(), Err("connection refused".into()));
+    let (plan, begun) = (world.plan(), world.journal().run.clone().expect("it began"));
+    // The approval holds if the snapshot was saved, but not if it is still owed.
+    assert!(is_left_of(&begun, &plan, false));
+    let owing = Run { snapshot: None, ..begun };
+    assert!(!is_left_of(&owing, &plan, false));
+    assert!(is_left_of(&owing, &first, false) && !is_left_of(&owing, &first, true));
+}
+
+#[test]
+fn nothing_is_recovered_while_the_others_may_come_back() {
+    let refused = |change: &dyn Fn(&mut World)| {
+        let mut world = World::founded();
+        change(&mut world);
+        world.intent.restore = Some(Restore::Survivors);
+        world.plan().blocked.first().map(|stop| stop.reason.clone()).unwrap_or_default()
+    };
+    assert_eq!(refused(&|_| {}), "the cluster has a quorum, so there is nothing to recover");
+    let silent = |world: &mut World| {
+        losing(world, &[0]);
+        world.reading().statuses.insert("orders-1".into(), Err("connection refused".into()));
+    };
+    assert_eq!(refused(&silent), "2 of 3 members still have their volumes: orders-1, orders-2");
+    // Their volumes are fine, but no node can use them now.
+    let unplaced = |world: &mut World| {
+        for (ordinal, message) in [
+            "0/3 nodes are available: 1 node(s) were unschedulable, 2 node(s) had volume node affinity conflict",
+            "0/3 nodes are available: 3 node(s) didn't match Pod's node affinity/selector",
+        ]
+        .into_iter()
+        .enumerate()
+        {
+            let pod = &mut world.pods()[ordinal];
+            pod.trouble = Some(Trouble {
+                reason: "Unschedulable".into(),
+                message: message.into(),
+                last_words: None,
+                exit_code: None,
+            });
+            let name = pod.name.clone();
+            world.reading().statuses.insert(name, Err("no pod".into()));
+        }
+        world.reading().linearizable = false;
+    };
+    assert_eq!(refused(&unplaced), "3 of 3 members still have their volumes: orders-0, orders-1, orders-2");
+    let on_a_dead_node = |world: &mut World| {
+        losing(world, &[0, 1]);
+        let Lookup::Found(nodes) = &mut world.live.nodes else { panic!("read") };
+        nodes[1].ready = false;
+    };
+    let reason = "orders-1 is on node-2, which does not answer, so the member may still be running there";
+    assert_eq!(refused(&on_a_dead_node), reason);
+    let all = |world: &mut World| losing(world, &[0, 1, 2]);
+    assert_eq!(refused(&all), "all 3 members have lost their data (orders-0, orders-1, orders-2)");
+}
+
+#[test]
+fn the_volume_of_a_survivor_that_cannot_check_the_password_is_read() {
+    let mut world = World::applied(
+        "[tls.client]\nmode = \"off\"\n[inherited]\nlabels = { app = \"etcd\" }\nroot_password = \"etcd/password\"\n",
+    );
+    losing(&mut world, &[0, 1]);
+    world.pods()[2].plain = [Side::Client].into();
+    world.members = Members::Failed("no answer within the deadline".into());
+    let help: String = world.plan().blocked.into_iter().filter_map(|stop| stop.help).collect();
+    assert!(help.contains("keep the claim of orders-2") && help.contains("--recover"), "{help}");
+}
+
+#[test]
+fn a_second_recovery_does_not_use_the_snapshot_of_an_unfinished_first_one() {
+    for abandon in [true, false] {
+        let mut world = restored();
+        let first =
+            Restored { source: Source::Survivors, instead_of: Some("data".into()), old_version: None };
+        let saved = Snapshot { path: "/old.db".into(), revision: 1, sha256: "5a".into(), saved_at: NOW };
+        world.journal().run =
+            Some(run(Intended { restore: Some(first), ..Intended::default() }, Some(saved)));
+        world.live.has_snapshot = true;
+        losing(&mut world, &[0, 1]);
+        (world.intent.restore, world.intent.abandon) = (Some(Restore::Survivors), abandon);
+        let plan = world.plan();
+        let saves = "save a snapshot of orders-2, the only member that is left, and verify it";
+        assert_eq!((titles(&plan).first(), &plan.saved), (Some(&saves), &None), "abandon: {abandon}");
+    }
+}
+
+#[test]
+fn survivors_are_saved_again_only_if_they_have_newer_data() {
+    let mut world = World::founded();
+    let begun = Restored { source: Source::Survivors, instead_of: Some("data".into()), old_version: None };
+    let saved = Snapshot { path: "/old.db".into(), revision: 1, sha256: "5a".into(), saved_at: NOW };
+    world.journal().run = Some(run(Intended { restore: Some(begun), ..Intended::default() }, Some(saved)));
+    world.live.has_snapshot = true;
+    losing(&mut world, &[0, 1]);
+    world.status("orders-2").revision = 1;
+    assert!(titles(&world.plan())[0].starts_with("stop "));
+    world.status("orders-2").revision = 9000;
+    // Not compared with an offline plan: a recording holds no revisions.
+    let plan = etcdctl_stack::plan::plan(&world.desired, &world.observed(), &world.intent, NOW);
+    assert!(titles(&plan)[0].starts_with("save a snapshot of orders-2"));
+}
+
+#[test]
+fn claims_that_were_bound_again_are_not_called_lost() {
+    let mut world = World::founded();
+    let set = world.desired.names.stateful_set();
+    world.body(&set)["spec"]["replicas"] = 0.into();
+    world.pods().clear();
+    (world.members, world.handshakes) = (Members::NotRunning, Default::default());
+    world.claims().iter_mut().for_each(|claim| claim.uid.push('x'));
+    assert_eq!(codes(&world.plan()), ["plan::claim_lost"; 3]);
+}
+
+#[test]
+fn a_recovery_reads_the_volume_of_a_survivor_that_cannot_be_asked() {
+    let mut world = World::founded();
+    losing(&mut world, &[0, 1]);
+    world.pods().iter_mut().for_each(|pod| pod.ready = false);
+    (world.members, world.intent.restore) = (Members::Failed("no tunnel".into()), Some(Restore::Survivors));
+    let reads = "verify a copy of the database on the volume of orders-2, and save it";
+    assert_eq!(titles(&world.plan()).first(), Some(&reads));
+}
+
+#[test]
+fn a_survivor_whose_claim_is_being_deleted_has_a_way_out() {
+    let mut world = World::founded();
+    losing(&mut world, &[0, 1]);
+    world.claims()[2].terminating = true;
+    world.intent.restore = Some(Restore::Survivors);
+    assert!(world.plan().warnings.concat().contains("delete pod orders-"));
+}
+
+#[test]
+fn the_history_names_a_recovery_and_a_new_version() {
+    let mut world = World::founded();
+    losing(&mut world, &[0, 1]);
+    world.intent.restore = Some(Restore::Survivors);
+    let line = run_summary(&world.plan(), false, Some("3.6.1"));
+    assert!(line.contains(", etcd 3.6.1 -> 3.6.") && line.contains("; requested: recover"), "{line}");
+}
+
+#[test]
+fn a_full_database_is_recovered_with_a_warning() {
+    let mut world = World::founded();
+    losing(&mut world, &[0, 1]);
+    world.intent.restore = Some(Restore::Survivors);
+    world.status("orders-2").db_size = i64::try_from(world.desired.stack.etcd.quota).expect("small");
+    let plan = world.plan();
+    assert!(plan.is_applicable() && plan.warnings.concat().contains("may stop at one member"), "{plan:?}");
+}

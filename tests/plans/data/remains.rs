@@ -1,0 +1,176 @@
+//! What is left after an incident: databases on volumes, snapshots, a journal without its authorities.
+
+use etcdctl_stack::{
+    output::plan_file::Saved,
+    plan::{Remedy, Restore, remedy},
+    value::{certificate::Side, member::Id},
+    world::{
+        observed::{
+            Intended, Journal, KnownSnapshot, Lookup, Members, Trouble,
+            journal::{Restored, Snapshot, Source},
+        },
+        recording::Recording,
+    },
+};
+
+use crate::{
+    data::restoring::snapshot,
+    harness::worlds::{CLUSTER, NOW, World, codes, titles},
+    members::leaving::run,
+};
+
+/// Every member exits, because its log is damaged.
+fn after_a_power_cut() -> World {
+    let mut world = World::founded();
+    for pod in world.pods() {
+        let (reason, last_words) = ("Error".into(), Some("walpb: crc mismatch".into()));
+        pod.trouble = Some(Trouble { reason, message: String::new(), last_words, exit_code: Some(1) });
+        pod.ready = false;
+    }
+    world.members = Members::Failed("connection refused".into());
+    world
+}
+
+fn has_snapshot(world: &mut World, cluster_id: Id, revision: i64) {
+    let path = "/backups/monday.db".into();
+    world.live.snapshots.found.push(KnownSnapshot { path, cluster_id, revision, saved_at: NOW, bytes: 9 });
+}
+
+/// A recovery has found these revisions on the volumes, and has stopped there.
+fn has_read(world: &mut World, revisions: [Option<i64>; 3]) {
+    let begun = Restored { source: Source::Survivors, instead_of: Some("data".into()), old_version: None };
+    let read = (0..3).map(|ordinal| format!("orders-{ordinal}")).zip(revisions).collect();
+    world.journal().run = Some(run(Intended { restore: Some(begun), read, ..Intended::default() }, None));
+}
+
+/// The advice: flags of `apply`, or something else.
+fn advice(world: &World) -> String {
+    match remedy(&world.desired, &world.observed(), &world.plan(), NOW) {
+        Some(Remedy::Apply { flags, .. }) => flags.join(" "),
+        other => format!("{other:?}"),
+    }
+}
+
+#[test]
+fn volumes_are_read_before_anything_changes_and_before_a_snapshot_is_offered() {
+    let mut world = after_a_power_cut();
+    has_snapshot(&mut world, CLUSTER, 40);
+    assert!(!format!("{:?}", world.plan().blocked).contains("lost"));
+    assert_eq!(advice(&world), "--recover --allow-rollback");
+    world.intent.restore = Some(Restore::Survivors);
+    let plan = world.plan();
+    assert!(titles(&plan)[0].starts_with("verify a copy of the database on each volume of orders-0"));
+    assert!(plan.warnings.concat().contains("the newest snapshot has revision 40"), "{:?}", plan.warnings);
+}
+
+#[test]
+fn a_snapshot_is_offered_once_the_volumes_are_known_to_have_less() {
+    for (revisions, code) in
+        [([None; 3], "plan::data_gone"), ([None, Some(39), None], "plan::snapshot_is_newer")]
+    {
+        let mut world = after_a_power_cut();
+        has_snapshot(&mut world, CLUSTER, 40);
+        has_read(&mut world, revisions);
+        assert_eq!(codes(&world.plan()), [code]);
+        assert_eq!(advice(&world), "--restore /backups/monday.db --allow-rollback");
+    }
+}
+
+#[test]
+fn no_copy_is_only_said_if_every_place_was_looked_at() {
+    let mut world = after_a_power_cut();
+    has_read(&mut world, [None; 3]);
+    assert!(advice(&world).contains("NoCopy"), "{}", advice(&world));
+    world.live.snapshots.unread = Some("the bucket was not listed".into());
+    assert!(advice(&world).contains("find a snapshot"), "{}", advice(&world));
+}
+
+#[test]
+fn a_stack_with_snapshots_is_not_created_empty_without_a_word() {
+    let mut world = World::with_namespace();
+    assert_eq!((world.plan().warnings.len(), advice(&world).as_str()), (0, "None"));
+    has_snapshot(&mut world, Id(7), 40);
+    assert!(world.plan().warnings.concat().contains("EMPTY cluster"));
+    assert_eq!(advice(&world), "--restore /backups/monday.db");
+    world.intent.restore = snapshot();
+    assert!(world.plan().warnings.concat().contains("clients need new certificates"));
+}
+
+#[test]
+fn a_lost_authority_is_only_given_up_with_permission() {
+    let mut world = World::founded();
+    world.intent.allow_new_certificates = true;
+    assert!(world.plan().is_empty(), "it means nothing while the authorities are there");
+
+    let key = world.desired.names.client_authority();
+    world.delete(&key);
+    world.intent.allow_new_certificates = false;
+    assert_eq!(codes(&world.plan()), ["plan::authority_lost"]);
+    assert_eq!(advice(&world), "--allow-new-certificates --allow-downtime");
+    world.intent.allow_new_certificates = true;
+    let plan = world.plan();
+    assert_eq!((codes(&plan).len(), &plan.intended.reissue), (0, &[Side::Client].into()));
+    assert!(plan.warnings.concat().contains("clients need new certificates"), "{:?}", plan.warnings);
+}
+
+#[test]
+fn nothing_is_called_lost_while_the_claims_cannot_be_read() {
+    let mut world = after_a_power_cut();
+    has_snapshot(&mut world, CLUSTER, 40);
+    world.live.claims = Lookup::Failed("too many requests".into());
+    assert!(!codes(&world.plan()).contains(&"plan::data_gone"));
+    assert_eq!(advice(&world), "None");
+}
+
+#[test]
+fn a_file_is_not_called_the_newest_snapshot_while_the_bucket_is_unread() {
+    let mut world = World::with_namespace();
+    world.live.snapshots.unread = Some("the bucket was not listed".into());
+    assert!(world.plan().warnings.concat().contains("the bucket was not listed"));
+    has_snapshot(&mut world, Id(7), 40);
+    assert!(advice(&world).contains("that `etcdctl-stack backups FILE` lists"), "{}", advice(&world));
+}
+
+#[test]
+fn a_member_whose_node_is_cordoned_keeps_its_data() {
+    let mut world = World::founded();
+    let message =
+        "0/3 nodes are available: 1 node(s) were unschedulable, 2 node(s) had volume node affinity conflict";
+    let reason = "Unschedulable".into();
+    let pod = &mut world.pods()[1];
+    pod.trouble = Some(Trouble { reason, message: message.into(), last_words: None, exit_code: None });
+    (pod.ready, pod.node) = (false, None);
+    world.reading().statuses.insert("orders-1".into(), Err("its pod is Pending".into()));
+    assert!(advice(&world).contains("`kubectl uncordon`"), "{}", advice(&world));
+}
+
+#[test]
+fn a_recovery_reads_the_volumes_of_members_that_someone_else_has_stopped() {
+    let mut world = after_a_power_cut();
+    has_read(&mut world, [None; 3]);
+    let begun = world.journal().run.as_mut().unwrap();
+    begun.intended.read.clear();
+    begun.snapshot =
+        Some(Snapshot { path: "/last.db".into(), revision: 5, sha256: "5a".into(), saved_at: NOW });
+    world.live.has_snapshot = true;
+    let set = world.desired.names.stateful_set();
+    world.body(&set)["spec"]["replicas"] = 0.into();
+    assert!(titles(&world.plan())[0].starts_with("verify a copy"), "{:?}", titles(&world.plan()));
+}
+
+/// Journals of format 1.1, and recordings and plans of 1.2, added the volumes that were read and the
+/// authorities that are given up.
+#[test]
+fn what_was_stored_amid_a_recovery_opens_whole() {
+    let journal: Journal = serde_json::from_str(include_str!("../../journals/1.1.json")).unwrap();
+    let recording = Recording::read(include_str!("../../recordings/1.2.json")).unwrap();
+    let Lookup::Found(recorded) = recording.observed().live.journal else { panic!("it has a journal") };
+    assert_eq!(journal.format(), "1.1");
+    for intended in [journal, recorded].map(|journal| journal.run.unwrap().intended) {
+        assert_eq!(intended.read.into_values().collect::<Vec<_>>(), [None, Some(39), None]);
+        assert_eq!(intended.reissue, [Side::Peer].into());
+    }
+    assert!(Saved::read(include_str!("../../saved/1.2.json")).unwrap().text().contains("read_volumes"));
+    // Older tools can share the stack at all other times.
+    assert_eq!(World::founded().journal().format(), "1.0");
+}

@@ -1,0 +1,538 @@
+//! Other data for a cluster: a snapshot, or what it had before the last restore.
+
+use etcdctl_stack::{
+    desired::{drill_pod, restore_pod, restorer},
+    plan::{Action, Plan, Restore},
+    value::member::{Id, Role},
+    world::observed::{
+        DormantCluster, Intended, Lookup, Members, Proposal,
+        journal::{BootstrapRecord, Restored, Source},
+    },
+};
+
+use crate::{
+    harness::worlds::{NOW, World, codes, reasons, titles},
+    members::leaving::run,
+};
+
+pub fn snapshot() -> Option<Restore> {
+    Some(Restore::Snapshot {
+        path: "/backups/monday.db".into(),
+        sha256: "5a".repeat(32),
+        bytes: 1 << 20,
+        contents: Default::default(),
+    })
+}
+
+/// A cluster that was restored; what it had before is on all of its volumes.
+pub fn restored() -> World {
+    let mut world = World::founded();
+    let journal = world.journal();
+    let earlier = DormantCluster {
+        is_new: false,
+        founding: journal.founding.clone(),
+        cluster_id: Some(Id(0xa1)),
+        members: journal.members.clone(),
+        ..DormantCluster::default()
+    };
+    journal.folder = Some("data-1".into());
+    journal.before = Some("data".into());
+    journal.set_aside.insert("data".into(), earlier);
+    let claim_uid = journal.founding.as_ref().and_then(|founding| founding.claim_uid.clone());
+    journal.founding = Some(BootstrapRecord { started_at: NOW, claim_uid, snapshot: Some("5a".into()) });
+    let bootstrap = world.desired.names.bootstrap();
+    world.body(&bootstrap)["data"]["data-folder"] = "data-1".into();
+    world
+}
+
+#[track_caller]
+pub fn needs(plan: &Plan, downtime: usize, rollback: bool) {
+    let needs = plan.needs();
+    assert_eq!(reasons(plan), []);
+    assert_eq!((needs.downtime.len(), needs.rollback, needs.data_loss.len()), (downtime, rollback, 0));
+}
+
+#[test]
+fn a_running_cluster_is_saved_and_stopped_before_it_gets_a_snapshot() {
+    let mut world = World::founded();
+    world.intent.restore = snapshot();
+    let plan = world.plan();
+    needs(&plan, 3, true);
+    assert_eq!(
+        titles(&plan)[..5],
+        [
+            "bring monday.db into the cluster and verify it there, while the members serve",
+            "save a snapshot and verify it",
+            "stop orders-0, orders-1, orders-2, and wait until their pods are gone: the cluster is unavailable for \
+             about 10 s",
+            "restore monday.db into a new folder on the volume of orders-0",
+            "replicas 0 -> 1, then wait until orders-0 is the leader: clients can connect again",
+        ]
+    );
+    assert!(plan.complete && plan.voters.after == 3, "{:?}", titles(&plan));
+    assert!(plan.warnings.iter().any(|text| text.contains("in the folder `data`")), "{:?}", plan.warnings);
+    let deletes = |action: &Action| matches!(action, Action::DeleteClaim { .. } | Action::Empty { .. });
+    assert!(!plan.steps.iter().flat_map(|step| &step.actions).any(deletes));
+    // The snapshot may have been saved during a downgrade, which keeps members from joining.
+    assert!(matches!(plan.steps[5].actions[..], [Action::RecordCluster, .., Action::Downgrade { to: None }]));
+}
+
+#[test]
+fn another_file_is_another_plan_but_another_place_for_it_is_not() {
+    let digest = |path: &str, sha256: &str| {
+        let mut world = World::founded();
+        world.intent.restore = Some(Restore::Snapshot {
+            path: path.into(),
+            sha256: sha256.into(),
+            bytes: 9,
+            contents: Default::default(),
+        });
+        world.plan().digest
+    };
+    assert_eq!(digest("/a/one.db", "5a"), digest("/b/one.db", "5a"));
+    assert_ne!(digest("/a/one.db", "5a"), digest("/a/one.db", "5b"));
+}
+
+#[test]
+fn a_new_cluster_is_founded_from_a_snapshot_and_needs_no_permission() {
+    let mut world = World::with_namespace();
+    world.intent.restore = snapshot();
+    let plan = world.plan();
+    needs(&plan, 0, false);
+    let titles = titles(&plan);
+    assert!(titles.contains(&"restore monday.db into a new folder on the volume of orders-0"), "{titles:?}");
+    assert!(!titles.iter().any(|title| title.contains("to bootstrap the cluster")), "{titles:?}");
+}
+
+#[test]
+fn a_cluster_without_a_quorum_is_stopped_without_a_snapshot() {
+    let mut world = World::founded();
+    world.intent.restore = snapshot();
+    world.members = Members::Failed("nobody answers".into());
+    world.pods().iter_mut().for_each(|pod| pod.ready = false);
+    let plan = world.plan();
+    needs(&plan, 0, true);
+    assert!(titles(&plan)[0].starts_with("stop orders-0, orders-1, orders-2"), "{:?}", titles(&plan));
+}
+
+#[test]
+fn a_restored_cluster_has_no_changes_and_can_return() {
+    let mut world = restored();
+    let plan = world.plan();
+    assert!(plan.is_empty(), "{:?} {:?}", titles(&plan), plan.blocked);
+    world.intent.restore = Some(Restore::Previous);
+    let plan = world.plan();
+    needs(&plan, 3, true);
+    assert_eq!(
+        titles(&plan)[2..],
+        [
+            "switch the members back to the data from before the last restore",
+            "replicas 0 -> 3: bring orders-0, orders-1, orders-2 back with their data",
+        ]
+    );
+    assert!(
+        plan.warnings.iter().any(|text| text.contains("every client that watches")),
+        "{:?}",
+        plan.warnings
+    );
+}
+
+#[test]
+fn no_revision_is_given_out_again_by_another_restore() {
+    let skipped = |mut world: World| {
+        world.intent.restore = snapshot();
+        let plan = world.plan();
+        let actions = plan.steps.iter().flat_map(|step| &step.actions);
+        let pods = actions.filter_map(|action| match action {
+            Action::Restore { pod, .. } => Some(pod.body.to_string()),
+            _ => None,
+        });
+        let pod = pods.collect::<String>();
+        let rest = pod.split_once("--bump-revision=").expect("it skips some").1;
+        rest.split('"').next().expect("a number").to_owned()
+    };
+    assert_eq!([skipped(World::founded()), skipped(restored())], ["1000000000", "3000000000"]);
+}
+
+#[test]
+fn members_that_were_replaced_since_have_nothing_to_return_to() {
+    let mut world = restored();
+    world.intent.restore = Some(Restore::Previous);
+    let claim = &mut world.claims()[1];
+    claim.uid = "new".to_owned();
+    world.journal().members.get_mut("orders-1").expect("a member").claim_uid = "new".to_owned();
+    let reason =
+        "the data from before the last restore is incomplete: the volume of orders-1 was lost or replaced";
+    assert_eq!(reasons(&world.plan()), [("plan::nothing_to_restore", reason)]);
+}
+
+#[test]
+fn data_of_another_version_or_of_other_addresses_is_not_returned_to() {
+    let refused = |change: &dyn Fn(&mut DormantCluster)| {
+        let mut world = restored();
+        world.intent.restore = Some(Restore::Previous);
+        change(world.journal().set_aside.get_mut("data").expect("it is there"));
+        world.plan().blocked.first().map(|stop| stop.reason.clone()).unwrap_or_default()
+    };
+    assert_eq!(refused(&|_| {}), "");
+    let older = refused(&|earlier| earlier.version = Some("3.5.35".into()));
+    assert_eq!(
+        older,
+        "the data from before the last restore was written by etcd 3.5.35, but the stack file asks for 3.6.16"
+    );
+    let plain = refused(&|earlier| {
+        let first = earlier.members.get_mut("orders-0").expect("a member");
+        first.peer_url = first.peer_url.replace("https", "http");
+    });
+    assert!(plain.starts_with("before the last restore, orders-0 had another address: http://"), "{plain}");
+}
+
+/// The run was interrupted after members had been sent to the other folder.
+#[test]
+fn repeating_a_return_does_not_undo_it() {
+    let mut world = restored();
+    let returning = Restored {
+        source: Source::Folder("data-1".into()),
+        instead_of: Some("data".into()),
+        old_version: None,
+    };
+    world.journal().run = Some(run(Intended { restore: Some(returning), ..Intended::default() }, None));
+    world.intent.restore = Some(Restore::Previous);
+    let plan = world.plan();
+    assert!(plan.steps.is_empty() && plan.blocked.is_empty(), "{:?} {:?}", titles(&plan), plan.blocked);
+}
+
+#[test]
+fn a_snapshot_must_fit_next_to_the_current_data() {
+    let mut world = World::founded();
+    world.intent.restore = Some(Restore::Snapshot {
+        path: "large.db".into(),
+        sha256: "5a".into(),
+        bytes: 9 << 30,
+        contents: Default::default(),
+    });
+    assert_eq!(codes(&world.plan()), ["plan::no_room"]);
+    for mut world in [World::founded(), World::with_namespace()] {
+        world.intent.restore = Some(Restore::Snapshot {
+            path: "a.db".into(),
+            sha256: "5a".into(),
+            bytes: 5 << 30,
+            contents: Default::default(),
+        });
+        assert!(reasons(&world.plan())[0].1.contains("leaves no room for writes"));
+    }
+    let mut world = restored();
+    world.intent.restore = snapshot();
+    assert!(world.plan().warnings.concat().contains("room for another copy"));
+}
+
+#[test]
+fn no_member_stops_for_a_snapshot_that_it_could_not_use() {
+    let table = [
+        ("", Some(7), None, false, Some("the data format of etcd 3.7")),
+        ("", Some(6), Some(5), true, None),
+        ("[cluster]\nversion = \"3.5.35\"\n", None, Some(5), false, None),
+        (
+            "[cluster]\nversion = \"3.5.35\"\n",
+            Some(6),
+            Some(6),
+            false,
+            Some("during a downgrade to etcd 3.6"),
+        ),
+        ("[tls.client]\nmode = \"server\"\n", None, None, true, Some("has auth enabled")),
+    ];
+    for (file, format, downgrade, has_auth, reason) in table {
+        let mut world = World::applied(file);
+        let runs = world.desired.stack.version.to_string();
+        for member in ["orders-0", "orders-1", "orders-2"] {
+            crate::members::upgrading::run(&mut world, member, &runs);
+        }
+        let contents = etcdctl_stack::value::member::Contents { format, downgrade, has_auth };
+        world.intent.restore =
+            Some(Restore::Snapshot { path: "a.db".into(), sha256: "5a".into(), bytes: 1, contents });
+        let plan = world.plan();
+        let found = reason.is_none_or(|reason| reasons(&plan).iter().any(|one| one.1.contains(reason)));
+        assert!(found && plan.is_applicable() == reason.is_none(), "{:?}", reasons(&plan));
+        // A restore that resumes without the flag is checked in the same way.
+        (world.journal().run, world.intent.restore) = (Some(run(plan.intended.clone(), None)), None);
+        assert_eq!(reasons(&world.plan()), reasons(&plan));
+    }
+}
+
+/// Its claims are still there, and a restore must not take their data out of reach.
+#[test]
+fn what_a_destroyed_stack_left_is_set_aside_too() {
+    let mut world = World::founded();
+    for key in [world.desired.names.bootstrap(), world.desired.names.stateful_set()] {
+        world.delete(&key);
+    }
+    world.live.pods = Lookup::Found(Vec::new());
+    world.members = Members::NotRunning;
+    world.intent.restore = snapshot();
+    let plan = world.plan();
+    needs(&plan, 0, true);
+    let restored = plan.intended.restore.as_ref().expect("it is asked for");
+    assert_eq!(restored.instead_of.as_deref(), Some("data"));
+}
+
+/// A member that left the restored cluster has data in its folder.
+#[test]
+fn a_volume_that_was_used_since_the_restore_is_emptied_before_a_member_joins() {
+    let joins = |was_used: bool| {
+        let mut world = restored();
+        let uid = world.claims()[2].uid.clone();
+        world.claims()[2].cluster_id = None;
+        world.journal().members.remove("orders-2");
+        world.reading().membership.members.truncate(2);
+        world.reading().statuses.remove("orders-2");
+        world.pods().truncate(2);
+        let set = world.desired.names.stateful_set();
+        world.body(&set)["spec"]["replicas"] = 2.into();
+        if was_used {
+            world.journal().left.insert(uid);
+        }
+        titles(&world.plan()).join("\n")
+    };
+    assert!(joins(false).starts_with("add orders-2 as a learner"), "{}", joins(false));
+    assert!(
+        joins(true).contains("delete PersistentVolumeClaim/etcd-orders/data-orders-2"),
+        "{}",
+        joins(true)
+    );
+}
+
+#[test]
+fn what_cannot_be_restored_says_why() {
+    let mut never = World::founded();
+    never.intent.restore = Some(Restore::Previous);
+    assert_eq!(codes(&never.plan()), ["plan::nothing_to_restore"]);
+
+    let mut newer = World::wanting("[cluster]\nversion = \"3.7.3\"\n");
+    newer.intent.restore = snapshot();
+    assert_eq!(reasons(&newer.plan())[0].1, "a restore cannot also change etcd from 3.6.16 to 3.7.3");
+
+    let mut orphaned = World::founded();
+    orphaned.intent.restore = snapshot();
+    orphaned.delete(&orphaned.desired.names.stateful_set());
+    assert!(codes(&orphaned.plan()).contains(&"plan::cannot_restore"));
+}
+
+/// The journal was deleted after a restore: only the bootstrap list says where the data is.
+#[test]
+fn without_a_journal_members_stay_in_the_folder_that_they_use() {
+    let mut world = restored();
+    world.live.journal = Lookup::Absent;
+    let plan = world.plan();
+    let sent = plan.steps.iter().flat_map(|step| &step.actions).filter_map(|action| match action {
+        Action::Apply { object, .. } => object.body.pointer("/data/data-folder").cloned(),
+        _ => None,
+    });
+    assert!(sent.into_iter().all(|folder| folder == "data-1"), "{:?}", titles(&plan));
+    assert!(!codes(&plan).contains(&"plan::other_data_folder"));
+}
+
+/// The claims of these members were deleted, and others exist in their place.
+pub fn losing(world: &mut World, ordinals: &[usize]) {
+    for ordinal in ordinals {
+        let member = format!("orders-{ordinal}");
+        let claim = &mut world.claims()[*ordinal];
+        (claim.uid, claim.cluster_id) = (format!("new {ordinal}"), None);
+        world.reading().statuses.insert(member, Err("connection refused".into()));
+    }
+    world.reading().linearizable = false;
+}
+
+/// It would return to the data from before the restore before that one.
+#[test]
+fn a_restore_that_has_not_taken_effect_is_not_undone() {
+    let mut world = restored();
+    let source =
+        Source::Snapshot { sha256: "5b".into(), path: "/new.db".into(), contents: Default::default() };
+    let second = Restored { source, instead_of: Some("data-1".into()), old_version: None };
+    world.journal().run = Some(run(Intended { restore: Some(second), ..Intended::default() }, None));
+    world.intent.restore = Some(Restore::Previous);
+    for abandon in [false, true] {
+        world.intent.abandon = abandon;
+        assert_eq!(codes(&world.plan()), ["plan::nothing_to_restore"]);
+    }
+}
+
+#[test]
+fn a_request_that_a_restore_would_drop_is_refused() {
+    let mut world = World::founded();
+    (world.intent.restore, world.intent.maintain) = (snapshot(), true);
+    assert_eq!(codes(&world.plan()), ["plan::cannot_restore"]);
+}
+
+#[test]
+fn a_way_back_is_promised_only_while_all_members_have_their_data() {
+    let promises = |world: &World| world.plan().warnings.concat().contains("--restore previous");
+    let mut world = World::founded();
+    world.intent.restore = snapshot();
+    world.members = Members::Failed("nobody answers".into());
+    world.pods().iter_mut().for_each(|pod| pod.ready = false);
+    assert!(promises(&world));
+    let claim = &mut world.claims()[1];
+    (claim.uid, claim.cluster_id) = ("new".to_owned(), None);
+    assert!(!promises(&world));
+}
+
+#[test]
+fn ready_members_that_cannot_be_asked_are_not_taken_for_dead() {
+    let mut world = World::founded();
+    (world.intent.restore, world.members) = (snapshot(), Members::Failed("no tunnel".into()));
+    assert!(!world.plan().is_applicable());
+    world.intent.skip_snapshot = true;
+    needs(&world.plan(), 3, true);
+}
+
+#[test]
+fn no_return_begins_to_a_volume_that_was_deleted() {
+    let mut world = restored();
+    world.claims()[0].phase = "Lost".into();
+    world.intent.restore = Some(Restore::Previous);
+    assert!(codes(&world.plan()).contains(&"plan::nothing_to_restore"));
+}
+
+#[test]
+fn a_restore_does_not_change_the_claim_template() {
+    let mut world = World::wanting("[storage]\nsize = \"20Gi\"\n");
+    world.intent.restore = snapshot();
+    assert!(codes(&world.plan()).contains(&"plan::cannot_restore"));
+}
+
+#[test]
+fn no_restore_begins_with_a_pod_that_cannot_stop() {
+    let mut world = World::founded();
+    let Lookup::Found(nodes) = &mut world.live.nodes else { panic!("they were read") };
+    nodes[2].ready = false;
+    world.intent.restore = snapshot();
+    assert!(codes(&world.plan()).contains(&"plan::cannot_restore"));
+    world.reading().linearizable = false;
+    assert!(codes(&world.plan()).contains(&"plan::cannot_restore"));
+}
+
+#[test]
+fn a_resumed_return_is_checked_again() {
+    let mut world = restored();
+    let begun = Restored {
+        source: Source::Folder("data".into()),
+        instead_of: Some("data-1".into()),
+        old_version: None,
+    };
+    world.journal().run = Some(run(Intended { restore: Some(begun), ..Intended::default() }, None));
+    world.claims()[0].phase = "Lost".into();
+    assert!(codes(&world.plan()).contains(&"plan::nothing_to_restore"));
+}
+
+#[test]
+fn no_member_joins_on_a_deleted_volume() {
+    let mut world = World::founded();
+    world.claims()[1].phase = "Lost".into();
+    world.intent.restore = snapshot();
+    assert!(world.plan().needs().data_loss.contains("data-orders-1"));
+}
+
+#[test]
+fn a_rotation_needs_another_plan_after_a_restore() {
+    let mut world = World::founded();
+    world.intent.restore = snapshot();
+    world.intent.rotate = [etcdctl_stack::value::certificate::Side::Peer].into();
+    assert!(!world.plan().complete);
+}
+
+#[test]
+fn a_restore_replaces_no_authority_of_an_adopted_cluster() {
+    let mut world = World::founded();
+    world.journal().founding = None;
+    world.delete(&world.desired.names.client_authority());
+    world.intent.restore = snapshot();
+    assert!(codes(&world.plan()).contains(&"plan::authority_lost"));
+}
+
+#[test]
+fn nobody_is_sent_to_delete_data_that_is_not_saved() {
+    let mut world = restored();
+    world.claims()[1].terminating = true;
+    world.intent.restore = Some(Restore::Previous);
+    assert!(codes(&world.plan()).contains(&"plan::nothing_to_restore"));
+    let mut world = World::founded();
+    losing(&mut world, &[0, 1]);
+    world.claims()[2].terminating = true;
+    world.intent.restore = snapshot();
+    assert!(world.plan().warnings.concat().contains("Once a snapshot is saved"));
+    world.intent.skip_snapshot = true;
+    assert!(world.plan().warnings.concat().contains("saves no snapshot"));
+}
+
+#[test]
+fn a_claim_that_is_being_deleted_is_neither_called_lost_nor_saved() {
+    let mut world = restored();
+    world.claims()[1].terminating = true;
+    (world.intent.restore, world.intent.skip_snapshot) = (snapshot(), true);
+    assert!(world.plan().warnings.concat().contains("saves no snapshot"));
+    world.intent.restore = Some(Restore::Previous);
+    assert!(format!("{:?}", world.plan().blocked).contains("is being deleted"));
+}
+
+#[test]
+fn the_pod_that_restores_has_the_labels_that_policies_look_for() {
+    let marks =
+        "[pod]\nlabels.team = \"db\"\nannotations = { 'a.io/inject' = 'false', 'b.io/inject' = 'true' }\n";
+    let desired = World::wanting(marks).desired;
+    let pod = restore_pod(&desired.stack, &desired.names, 0);
+    assert_eq!((pod.label("team"), pod.annotation("a.io/inject")), (Some("db"), Some("false")));
+    assert_eq!(pod.annotation("b.io/inject"), None);
+}
+
+#[test]
+fn no_member_stops_for_a_pod_that_would_be_refused() {
+    let mut world = World::founded();
+    world.intent.restore = snapshot();
+    let refused = Proposal::Rejected { message: "denied by a policy".into(), fields: Vec::new() };
+    world.answers.insert(restorer(&world.desired.names), refused);
+    assert_eq!(codes(&world.plan()), ["plan::pod_refused"]);
+}
+
+#[test]
+fn members_that_answer_do_not_stop_for_one_without_a_node() {
+    for (ordinal, quorum, is_blocked) in
+        [(0, true, true), (1, true, true), (2, true, false), (0, false, true), (1, false, false)]
+    {
+        let mut world = World::founded();
+        world.intent.restore = snapshot();
+        world.pods()[ordinal].node = None;
+        world.reading().linearizable = quorum;
+        assert_eq!(codes(&world.plan()) == ["plan::cannot_restore"], is_blocked, "{ordinal} {quorum}");
+    }
+}
+
+#[test]
+fn a_drill_may_run_next_to_a_member() {
+    let apart = "[[placement.affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution]]\n\
+                 topologyKey = \"rack\"\nlabelSelector.matchLabels.app = \"etcd\"\n";
+    let desired = World::wanting(apart).desired;
+    assert!(!drill_pod(&desired.stack, &desired.names, "1").body.to_string().contains("rack"));
+}
+
+#[test]
+fn a_member_that_cannot_join_after_a_restore_is_replaced_with_its_volume() {
+    let mut world = restored();
+    world.journal().members.remove("orders-2");
+    world.claims()[2].cluster_id = Some(Id(0xa1));
+    let invited = &mut world.listed()[2];
+    (invited.role, invited.name, invited.client_urls) = (Role::Learner, String::new(), Vec::new());
+    world.reading().statuses.insert("orders-2".into(), Err("it has no node".into()));
+    (world.pods()[2].node, world.pods()[2].ready) = (None, false);
+    assert_eq!(world.plan().needs().data_loss.len(), 0);
+    world.intent.replace.insert("orders-2".into());
+    let plan = world.plan();
+    assert_eq!((reasons(&plan), plan.needs().data_loss.len()), (vec![], 1), "{:?}", titles(&plan));
+}
+
+#[test]
+fn a_release_says_that_the_last_restore_can_no_longer_be_undone() {
+    let mut world = restored();
+    world.intent.end = Some(etcdctl_stack::world::observed::journal::Ending::Release);
+    assert!(world.plan().warnings.concat().contains("`--restore previous` can never return"));
+}

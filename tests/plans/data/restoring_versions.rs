@@ -1,0 +1,266 @@
+//! Which etcd version a restored cluster may run, including during an upgrade or downgrade.
+
+use etcdctl_stack::{
+    plan::Restore,
+    value::member::Contents,
+    world::observed::{
+        DormantCluster, Intended, Members,
+        journal::{Restored, Source},
+    },
+};
+
+use crate::{
+    data::restoring::{losing, snapshot},
+    harness::worlds::{World, reasons},
+    members::{
+        lost::dies,
+        upgrading::{adopted, run, unfinished_from, want, world},
+    },
+};
+
+/// A snapshot with the data format of this minor version.
+fn snapshot_of(minor: u16) -> Option<Restore> {
+    let contents = Contents { format: Some(minor), ..Contents::default() };
+    Some(Restore::Snapshot { path: "a.db".into(), sha256: format!("5{minor}"), bytes: 1, contents })
+}
+
+/// Records that this world's plan has begun.
+fn begin(world: &mut World) -> Intended {
+    let plan = world.plan();
+    assert_eq!(reasons(&plan), []);
+    world.journal().run = Some(crate::members::leaving::run(plan.intended.clone(), None));
+    world.journal().version = Some(plan.version);
+    plan.intended
+}
+
+/// Requests a restore after these members have lost their volumes, and with them the quorum.
+fn restore_after_losing(world: &mut World, ordinals: &[usize]) {
+    losing(world, ordinals);
+    world.pods().iter_mut().for_each(|pod| pod.ready = false);
+    world.intent.restore = snapshot();
+}
+
+#[test]
+fn a_restore_takes_a_cluster_from_3_4_to_3_5() {
+    for answers in [true, false] {
+        let plan = |wanted: &str| {
+            let mut world = adopted("3.4.35", wanted);
+            if !answers {
+                world.members = Members::Failed("connection refused".into());
+                world.pods().iter_mut().for_each(|pod| pod.ready = false);
+            }
+            world.intent.restore = snapshot();
+            world.plan()
+        };
+        for wanted in ["3.4.35", "3.6.16"] {
+            let reason = "etcd 3.4.35 has no `etcdutl`, so the restored cluster has to run 3.5";
+            assert!(reasons(&plan(wanted)).contains(&("plan::cannot_restore", reason)), "{wanted}");
+        }
+        let plan = plan("3.5.35");
+        assert_eq!(reasons(&plan), []);
+        assert!(plan.warnings.concat().contains("the restored cluster will run etcd 3.5.35, not 3.4.35"));
+        assert!(plan.warnings.concat().contains("`--restore previous` cannot undo this restore"));
+    }
+}
+
+#[test]
+fn data_that_a_restore_sets_aside_keeps_the_version_that_wrote_it() {
+    for runs in ["3.4.35", "3.5.32"] {
+        let mut world = adopted(runs, "3.5.35");
+        // An earlier upgrade says nothing about the data.
+        unfinished_from(&mut world, "3.3.27");
+        world.intent.restore = snapshot();
+        let run = crate::members::leaving::run(world.plan().intended, None);
+        let journal = world.journal();
+        (journal.run, journal.version) = (Some(run), Some("3.5.35".into()));
+        journal.folder = Some("default.etcd".into());
+        journal.set_aside.insert("new".into(), DormantCluster { is_new: true, ..DormantCluster::default() });
+        journal.use_folder("new");
+        assert_eq!(journal.set_aside["default.etcd"].version.as_deref(), Some(runs));
+        assert_eq!(journal.from_version, None);
+    }
+}
+
+#[test]
+fn a_restore_during_a_stalled_upgrade_or_downgrade_uses_a_version_that_can_read_the_data() {
+    let [old, middle, new] = ["3.4.35", "3.5.35", "3.6.16"];
+    // Columns: previous version, template, members that answer, stack file, expected `old_version`.
+    for (before, template, answering, wanted, expected) in [
+        (middle, new, &[middle, middle][..], middle, middle),
+        (middle, new, &[middle, middle], new, middle),
+        (middle, new, &[middle, new], middle, middle),
+        (middle, new, &[middle, new], new, new),
+        (middle, new, &[new, new], middle, new),
+        (middle, new, &[], middle, new),
+        (middle, new, &[], new, new),
+        (new, middle, &[new, middle], new, new),
+        (old, middle, &[old, old], middle, old),
+    ] {
+        let mut world = adopted(template, wanted);
+        unfinished_from(&mut world, before);
+        for (ordinal, member) in ["orders-0", "orders-1", "orders-2"].into_iter().enumerate() {
+            if let Some(version) = answering.get(ordinal) {
+                run(&mut world, member, version);
+            } else {
+                world.reading().statuses.insert(member.to_owned(), Err("connection refused".to_owned()));
+                world.pods()[ordinal].ready = false;
+            }
+        }
+        if answering.is_empty() {
+            world.members = Members::Failed("connection refused".into());
+        }
+        world.intent.restore = snapshot();
+        let plan = world.plan();
+        let case = format!("{answering:?} to {wanted}: {:?}", reasons(&plan));
+        let restored = plan.intended.restore.as_ref().expect("it is requested");
+        assert_eq!(restored.old_version.as_deref(), Some(expected), "{case}");
+        assert_eq!(plan.is_applicable(), expected == wanted || expected == old, "{case}");
+        assert!(!plan.is_applicable() || !plan.warnings.concat().contains("graded from"), "{case}");
+    }
+}
+
+#[test]
+fn an_approved_restore_stays_the_same_when_a_member_restarts_with_another_version() {
+    for (runs, later) in [("3.4.35", "3.5.35"), ("3.5.35", "3.5.32")] {
+        let mut world = adopted(runs, "3.5.35");
+        world.intent.restore = snapshot();
+        let approved = begin(&mut world);
+        run(&mut world, "orders-2", later);
+        assert!(world.plan().intended.is_same(&approved), "{runs}");
+        // Before the run begins, only a different minor version matters.
+        world.journal().run = None;
+        assert_eq!(world.plan().intended.is_same(&approved), runs == "3.5.35");
+    }
+}
+
+/// The upgrade may have got far enough to change the format of the data.
+#[test]
+fn a_restore_does_not_guess_that_stopped_members_can_go_back() {
+    let mut world = world("3.7.3", "3.7.3");
+    unfinished_from(&mut world, "3.6.16");
+    world.intent.restore = snapshot();
+    begin(&mut world);
+    want(&mut world, "3.6.16");
+    world.pods().clear();
+    world.members = Members::NotRunning;
+    for restore in [snapshot(), None] {
+        world.intent.restore = restore;
+        let plan = world.plan();
+        assert!(
+            reasons(&plan).iter().any(|(_, reason)| reason.contains("may no longer be able to read")),
+            "{:?}",
+            reasons(&plan)
+        );
+    }
+    world.intent.abandon = true;
+    assert_eq!(reasons(&world.plan()), []);
+    // If no restore stopped the members, there is nothing to abandon.
+    (world.journal().run, world.intent.restore) = (None, snapshot());
+    let reason = "a restore cannot also change etcd from 3.7.3 to 3.6.16";
+    assert_eq!(reasons(&world.plan()), [("plan::cannot_restore", reason)]);
+}
+
+#[test]
+fn a_cluster_that_has_lost_its_data_is_restored_with_any_version() {
+    let mut world = world("3.5.35", "3.7.3");
+    restore_after_losing(&mut world, &[0, 1, 2]);
+    (world.members, world.intent.restore) = (Members::Failed("connection refused".into()), snapshot_of(7));
+    assert!(world.plan().warnings.concat().contains("the restored cluster will run etcd 3.7.3, not 3.5.35"));
+    // A member that is down may still have its data.
+    let recorded = begin(&mut world).restore.and_then(|restored| restored.old_version);
+    assert_eq!(recorded.as_deref(), Some("3.5.35"));
+    want(&mut world, "3.6.16");
+    world.intent.restore = snapshot_of(6);
+    assert_eq!(reasons(&world.plan()), []);
+    // Resuming without `--restore` checks the first snapshot again.
+    world.intent.restore = None;
+    let reason = "the snapshot has the data format of etcd 3.7, which is too new for 3.6.16";
+    assert_eq!(reasons(&world.plan()), [("plan::cannot_restore", reason)]);
+}
+
+#[test]
+fn a_restore_cannot_change_the_minor_version_while_a_member_answers() {
+    let mut world = world("3.6.15", "3.7.3");
+    restore_after_losing(&mut world, &[1, 2]);
+    let reason = "a restore cannot also change etcd from 3.6.15 to 3.7.3";
+    assert_eq!(reasons(&world.plan()), [("plan::cannot_restore", reason)]);
+}
+
+#[test]
+fn a_restore_stays_approved_after_the_last_member_stops() {
+    let mut world = world("3.6.15", "3.6.16");
+    restore_after_losing(&mut world, &[1, 2]);
+    let approved = begin(&mut world);
+    world.members = Members::Failed("connection refused".into());
+    assert!(world.plan().intended.is_same(&approved));
+}
+
+#[test]
+fn a_restore_of_lost_data_resumes_once_the_loss_is_no_longer_visible() {
+    for (old, other) in [("3.6.16", "3.6.16"), ("3.4.35", "3.5.35")] {
+        let mut world = adopted(old, "3.7.3");
+        (0..3).for_each(|ordinal| dies(&mut world, ordinal, "invalid database"));
+        world.members = Members::Failed("connection refused".into());
+        world.intent.restore = snapshot_of(7);
+        begin(&mut world);
+        world.pods().clear();
+        (world.members, world.intent.restore) = (Members::NotRunning, None);
+        let plan = world.plan();
+        assert_eq!(reasons(&plan), [], "{old}");
+        assert!(plan.warnings.concat().contains("`--restore previous` cannot undo this restore"), "{old}");
+        world.desired = adopted(old, other).desired;
+        let reason = format!("the snapshot has the data format of etcd 3.7, which is too new for {other}");
+        assert_eq!(reasons(&world.plan()), [("plan::cannot_restore", reason.as_str())]);
+    }
+}
+
+#[test]
+fn a_restore_from_3_4_can_be_abandoned_while_the_data_is_untouched() {
+    let abandoned = |old: &str, wanted: &str| {
+        let mut world = adopted("3.5.35", wanted);
+        unfinished_from(&mut world, "3.4.35");
+        let source =
+            Source::Snapshot { sha256: "5a".into(), path: "a.db".into(), contents: Default::default() };
+        let restore =
+            Some(Restored { source, instead_of: Some("default.etcd".into()), old_version: Some(old.into()) });
+        world.journal().run =
+            Some(crate::members::leaving::run(Intended { restore, ..Intended::default() }, None));
+        let set = world.desired.names.stateful_set();
+        world.body(&set)["spec"]["replicas"] = 0.into();
+        world.pods().clear();
+        (world.members, world.intent.abandon) = (Members::NotRunning, true);
+        world.plan()
+    };
+    assert_eq!(reasons(&abandoned("3.4.35", "3.4.35")), []);
+    // The restore began during an upgrade, so either version may be the one that starts.
+    assert_eq!(reasons(&abandoned("3.5.35", "3.4.35")), []);
+    assert_eq!(reasons(&abandoned("3.5.35", "3.5.35")), []);
+    let reason = "etcd cannot change from 3.4.35 to 3.5.35 while no member is running";
+    let plan = abandoned("3.4.35", "3.5.35");
+    assert_eq!(reasons(&plan), [("plan::upgrade", reason)]);
+    let help = plan.blocked[0].help.as_deref().unwrap_or_default();
+    assert!(help.contains("apply with `--abandon`"), "{help}");
+}
+
+#[test]
+fn the_minor_version_cannot_change_while_a_restore_is_finishing() {
+    for (runs, wanted, is_blocked) in [
+        ("3.5.35", "3.4.35", true),
+        ("3.7.3", "3.6.16", true),
+        ("3.5.35", "3.6.16", true),
+        ("3.6.15", "3.6.16", false),
+    ] {
+        let mut world = adopted(runs, wanted);
+        let journal = world.journal();
+        journal.folder = Some("default.etcd".into());
+        journal.set_aside.insert("new".into(), DormantCluster { is_new: true, ..DormantCluster::default() });
+        journal.use_folder("new");
+        let plan = world.plan();
+        let is_it = |(_, reason): &(&str, &str)| reason.ends_with("switched to the restored data");
+        assert_eq!(reasons(&plan).iter().any(is_it), is_blocked, "{runs}: {:?}", reasons(&plan));
+        // That restore has finished. A new one is requested, but has not switched folders yet.
+        world.journal().cluster_id = Some(crate::harness::worlds::CLUSTER);
+        world.intent.restore = snapshot();
+        assert!(!reasons(&world.plan()).iter().any(is_it), "{runs}");
+    }
+}

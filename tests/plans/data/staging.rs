@@ -1,0 +1,158 @@
+//! A snapshot comes into the cluster before the members stop, and its pods ask for their disk.
+
+use etcdctl_stack::{
+    desired::{drill_pod, holder, restore_pod, restorer, with_disk},
+    plan::{Action, Plan, Restore},
+    value::{
+        object::{Kind, Object, ObjectKey},
+        quantity::Quantity,
+    },
+    world::observed::Proposal,
+};
+use serde_json::Value;
+
+use crate::harness::worlds::{World, codes, titles};
+
+const GIB: u64 = 1 << 30;
+
+fn restoring(mut world: World, bytes: u64) -> World {
+    let (path, sha256) = ("monday.db".into(), "5a".into());
+    world.intent.restore = Some(Restore::Snapshot { path, sha256, bytes, contents: Default::default() });
+    world
+}
+
+fn staged(plan: &Plan) -> Option<&Object> {
+    plan.steps.iter().flat_map(|step| &step.actions).find_map(|action| match action {
+        Action::StageSnapshot { pod, .. } => Some(pod),
+        _ => None,
+    })
+}
+
+fn disk(spec: &Value) -> u64 {
+    let resources = &spec["containers"][0]["resources"];
+    assert_eq!(resources["requests"]["ephemeral-storage"], resources["limits"]["ephemeral-storage"]);
+    let amount = resources["requests"]["ephemeral-storage"].as_str().expect("a request");
+    amount.parse::<Quantity>().expect("an amount").bytes()
+}
+
+fn rejected(message: &str) -> Proposal {
+    Proposal::Rejected { message: message.into(), fields: Vec::new() }
+}
+
+#[test]
+fn the_downtime_is_estimated_from_the_size() {
+    let stop = |bytes: u64, stop_first: bool| {
+        let mut world = restoring(World::founded(), bytes);
+        world.intent.stop_first = stop_first;
+        let plan = world.plan();
+        assert_eq!(staged(&plan).is_none(), stop_first);
+        titles(&plan)
+            .iter()
+            .find_map(|title| title.split_once("unavailable for "))
+            .expect("a stop")
+            .1
+            .to_owned()
+    };
+    assert_eq!([stop(GIB, false), stop(3 * GIB, false)], ["about 30 s", "about 70 s"]);
+    assert_eq!(stop(GIB, true), "about 30 s, plus the time to send the snapshot");
+}
+
+#[test]
+fn the_pod_waits_beside_the_first_member_and_leaves_its_volume_alone_until_then() {
+    let world = restoring(World::founded(), GIB);
+    let plan = world.plan();
+    let pod = staged(&plan).expect("a pod");
+    let spec = &pod.body["spec"];
+    assert_eq!(pod.key, restorer(&world.desired.names));
+    assert!(spec["affinity"]["podAffinity"].to_string().contains("\"orders-0\""), "{spec}");
+    assert!(!spec["initContainers"].to_string().contains("/var/lib/etcd"), "{spec}");
+    assert!(spec["containers"].to_string().contains("/var/lib/etcd"), "{spec}");
+}
+
+#[test]
+fn a_volume_that_cannot_be_shared_gets_a_second_one_for_the_snapshot() {
+    let mut world = restoring(World::founded(), GIB);
+    world.claims()[0].is_exclusive = true;
+    let plan = world.plan();
+    let pod = with_disk(staged(&plan).expect("a pod").clone(), GIB);
+    assert_eq!(pod.key, holder(&world.desired.names));
+    let volumes = &pod.body["spec"]["volumes"];
+    assert!(!volumes.to_string().contains("data-orders-0"), "{volumes}");
+    assert_eq!(
+        volumes[0]["ephemeral"]["volumeClaimTemplate"]["spec"]["resources"]["requests"]["storage"],
+        "3Gi"
+    );
+
+    let claim =
+        ObjectKey { kind: Kind::PersistentVolumeClaim, name: "orders-incoming-incoming".into(), ..pod.key };
+    world.answers.insert(claim, rejected("exceeded quota: team, requested: requests.storage=3Gi"));
+    assert_eq!(codes(&world.plan()), ["plan::claim_refused"]);
+}
+
+#[test]
+fn what_has_no_room_beside_the_members_is_found_before_they_stop() {
+    let full = "exceeded quota: team, requested: pods=1, used: pods=3, limited: pods=3";
+    let no_disk = "exceeded quota: team, requested: requests.ephemeral-storage=2Gi";
+    let too_large = "maximum ephemeral-storage usage per Container is 1Gi, but limit is 2196Mi";
+    for (message, members_free_it) in [(full, true), (no_disk, false), (too_large, false)] {
+        let mut world = restoring(World::founded(), GIB);
+        world.answers.insert(restorer(&world.desired.names), rejected(message));
+        let plan = world.plan();
+        assert_eq!(codes(&plan), ["plan::pod_refused"]);
+        assert!(
+            plan.blocked[0].help.as_ref().is_some_and(|help| help.contains("`--stop-first`")),
+            "{message}"
+        );
+        world.intent.stop_first = true;
+        assert_eq!(world.plan().blocked.is_empty(), members_free_it, "{message}");
+    }
+}
+
+#[test]
+fn a_pod_that_takes_the_place_of_a_member_requests_no_more_than_it() {
+    let desired = World::founded().desired;
+    let spec = restore_pod(&desired.stack, &desired.names, 0).body["spec"].clone();
+    for (name, of_member) in &desired.stack.resources.requests {
+        let amount =
+            |list: &str| spec[list][0]["resources"]["requests"][name].as_str()?.parse::<Quantity>().ok();
+        assert_eq!(
+            amount("initContainers").zip(amount("containers")).map(|(one, other)| one + other),
+            Some(*of_member)
+        );
+    }
+}
+
+#[test]
+fn a_drill_asks_for_two_copies_and_little_more() {
+    let desired = World::founded().desired;
+    let pod = with_disk(drill_pod(&desired.stack, &desired.names, "1"), GIB);
+    assert!((2 * GIB..=22 * GIB / 10).contains(&disk(&pod.body["spec"])));
+}
+
+#[test]
+fn the_pods_of_the_cron_job_may_use_enough_for_a_full_database() {
+    let scheduled = |more: &str| {
+        let backup = "[backup]\nbucket = \"az://backups\"\nschedule = \"@daily\"\nimage = \"tool:1\"\n";
+        World::wanting(&format!("{backup}{more}"))
+    };
+    let template = |world: &World| {
+        let job =
+            world.desired.objects().into_iter().find(|object| object.key == world.desired.names.backup());
+        job.expect("a CronJob").body["spec"]["jobTemplate"]["spec"]["template"].clone()
+    };
+    let mut world = scheduled("");
+    let resources = &template(&world)["spec"]["containers"][0]["resources"];
+    assert_eq!(
+        [&resources["requests"]["ephemeral-storage"], &resources["limits"]["ephemeral-storage"]],
+        ["0", "7632Mi"]
+    );
+    assert_eq!(disk(&template(&scheduled("disk = \"2Gi\"\n"))["spec"]), 2 * GIB);
+    let identity = template(&scheduled("service_account = \"backups\"\n"));
+    assert_eq!(identity["metadata"]["labels"]["azure.workload.identity/use"], "true");
+
+    let pod = ObjectKey { kind: Kind::Pod, ..world.desired.names.backup() };
+    world.answers.insert(pod, rejected("maximum ephemeral-storage usage per Container is 1Gi"));
+    let plan = world.plan();
+    assert_eq!(codes(&plan), ["plan::pod_refused"]);
+    assert!(plan.blocked[0].help.as_ref().is_some_and(|help| help.contains("`backup.disk`")));
+}

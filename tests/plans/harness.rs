@@ -1,0 +1,4 @@
+//! What the tests of plans share.
+
+pub mod told;
+pub mod worlds;

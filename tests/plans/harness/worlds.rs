@@ -1,0 +1,557 @@
+//! A cluster that matches its stack file, and the plan for it after a test has changed
+//! one thing.
+
+use std::collections::BTreeMap;
+
+use crate::stored::recorded;
+use etcdctl_stack::{
+    desired::{CLUSTER_ID, Desired, SecretRequest, desired},
+    plan::{Action, Intent, Plan, Step, adoptions, plan, questions, settle},
+    stack::parse_and_check,
+    value::{
+        certificate::{Authority, Facts, Handshake, Side, Usage},
+        field::{OURS, owners},
+        member::{Id, Member, Membership, Role, Status},
+        object::{Kind, Object, ObjectKey},
+    },
+    world::observed::{
+        Claim, EtcdReading, Handshakes, Journal, Live, Lookup, Members, Node, Observed, Permission, Pod,
+        Proposal, SecretFacts, StorageClass, Target, Traits,
+        journal::{BootstrapRecord, Made, RecordedMember},
+    },
+};
+use jiff::{SignedDuration, Timestamp};
+use serde_json::{Value, json};
+
+use crate::harness::told;
+
+pub const NOW: Timestamp = Timestamp::constant(1_800_000_000, 0);
+pub const CLUSTER: Id = Id(0xc1);
+/// The revision of the current pod template.
+pub const TEMPLATE: &str = "orders-6c";
+
+/// The desired state for a stack file with these lines.
+pub fn stack(rest: &str) -> Desired {
+    let text = format!("[stack]\nname = \"orders\"\nnamespace = \"etcd-orders\"\n{rest}");
+    desired(&parse_and_check("orders.toml", &text).expect("a good file").stack)
+}
+
+/// The one thing that a test changes.
+pub type Change<'a> = &'a dyn Fn(&mut World);
+
+/// Everything that a plan is based on, and the answers of an API server that accepts
+/// every dry-run.
+pub struct World {
+    pub desired: Desired,
+    pub live: Live,
+    pub members: Members,
+    /// Answers to dry-runs that are not simply accepted.
+    pub answers: BTreeMap<ObjectKey, Proposal>,
+    /// The one-time operations that are requested.
+    pub intent: Intent,
+    /// What the members say in TLS handshakes.
+    pub handshakes: Handshakes,
+}
+
+impl World {
+    /// Three healthy members that an earlier apply created. Nothing is left to do.
+    pub fn founded() -> World {
+        World::applied("")
+    }
+
+    /// The same with these lines in the stack file that was applied.
+    pub fn applied(rest: &str) -> World {
+        let desired = stack(rest);
+        let names = &desired.names;
+        let mut world = World {
+            live: empty(&desired).live,
+            members: Members::Read(reading(&desired, 3)),
+            handshakes: handshakes(&desired, 3),
+            answers: BTreeMap::new(),
+            intent: Intent::default(),
+            desired: desired.clone(),
+        };
+        for object in desired.objects() {
+            world.store(object.clone());
+        }
+        world.body(&names.bootstrap())["data"]["initial-cluster-token"] = json!("token");
+        world.body(&names.stateful_set())["metadata"]["annotations"][CLUSTER_ID] = json!(CLUSTER.to_string());
+        let facts = |secret: &SecretRequest| (secret.object.key.clone(), good(secret));
+        world.body(&names.stateful_set())["metadata"]["generation"] = json!(1);
+        world.live.secrets = desired.secrets.iter().map(facts).collect();
+        world.keeps_template(TEMPLATE);
+        world.live.pods = Lookup::Found((0..3).map(|ordinal| pod(&desired, ordinal)).collect());
+        world.live.claims = Lookup::Found((0..3).map(|ordinal| claim(&desired, ordinal)).collect());
+        world.live.journal = Lookup::Found(journal(&desired, 3));
+        world
+    }
+
+    /// The same with this many members.
+    pub fn of(members: usize, rest: &str) -> World {
+        let mut world = World::founded();
+        let names = world.desired.names.clone();
+        world.members = Members::Read(reading(&world.desired, members));
+        world.handshakes = handshakes(&world.desired, members);
+        world.live.pods = Lookup::Found((0..members).map(|ordinal| pod(&world.desired, ordinal)).collect());
+        world.live.claims =
+            Lookup::Found((0..members).map(|ordinal| claim(&world.desired, ordinal)).collect());
+        world.live.journal = Lookup::Found(journal(&world.desired, members));
+        world.body(&names.stateful_set())["spec"]["replicas"] = json!(members);
+        world.body(&names.budget())["spec"]["minAvailable"] = json!(members / 2 + 1);
+        world.desired = settle(&stack(rest), &world.live);
+        world
+    }
+
+    /// The same, with a stack file that wants something else.
+    pub fn wanting(rest: &str) -> World {
+        let mut world = World::founded();
+        world.desired = settle(&stack(rest), &world.live);
+        world
+    }
+
+    /// A namespace without any objects of the stack.
+    pub fn with_namespace() -> World {
+        let desired = stack("");
+        let mut world = World {
+            live: empty(&desired).live,
+            members: Members::NotRunning,
+            handshakes: Handshakes::new(),
+            answers: BTreeMap::new(),
+            intent: Intent::default(),
+            desired: desired.clone(),
+        };
+        world.store(desired.namespace);
+        world
+    }
+
+    pub fn observed(&self) -> Observed {
+        // Whoever gives way leaves nothing behind.
+        let adopted = adoptions(&self.desired, &self.live, &self.intent);
+        let stays = |object: &Object| adopted.iter().all(|one| one.key != object.key);
+        let accepted = |object: &Object| Proposal::Accepted {
+            object: match self.live.objects.get(&object.key).and_then(Lookup::found) {
+                Some(found) => {
+                    let stored = as_stored(object, found.uid(), found.resource_version());
+                    if stays(object) { kept(stored, found) } else { stored }
+                }
+                None => object.clone(),
+            },
+            warnings: Vec::new(),
+        };
+        let asked = questions(&self.desired, &self.live);
+        let mut proposals: BTreeMap<ObjectKey, Proposal> =
+            asked.iter().map(|object| (object.key.clone(), accepted(object))).collect();
+        proposals.extend(self.answers.clone());
+        let (live, members, handshakes) = (self.live.clone(), self.members.clone(), self.handshakes.clone());
+        Observed { live, proposals, members, handshakes }
+    }
+
+    pub fn plan(&self) -> Plan {
+        let plan = plan(&self.desired, &self.observed(), &self.intent, NOW);
+        told::valid(&plan);
+        recorded::agreed(self, plan)
+    }
+
+    /// Puts an object there as the API server would keep it.
+    pub fn store(&mut self, object: Object) {
+        let stored = as_stored(&object, Some(&uid(&object.key)), Some("1"));
+        self.live.objects.insert(object.key, Lookup::Found(stored));
+    }
+
+    /// Deletes an object, and what was read from it.
+    pub fn delete(&mut self, key: &ObjectKey) {
+        self.live.objects.insert(key.clone(), Lookup::Absent);
+        self.live.secrets.remove(key);
+    }
+
+    pub fn body(&mut self, key: &ObjectKey) -> &mut Value {
+        match self.live.objects.get_mut(key) {
+            Some(Lookup::Found(object)) => &mut object.body,
+            other => panic!("{key} is {other:?}"),
+        }
+    }
+
+    pub fn certificate(&mut self, key: &ObjectKey) -> &mut Facts {
+        let secret = self.live.secrets.get_mut(key).expect("a Secret of the stack");
+        secret.certificate.as_mut().expect("a certificate").as_mut().expect("a readable one")
+    }
+
+    /// The authorities that a Secret trusts.
+    pub fn trusts(&mut self, key: &ObjectKey) -> &mut Vec<Authority> {
+        &mut self.live.secrets.get_mut(key).expect("read").trusts
+    }
+
+    pub fn claims(&mut self) -> &mut Vec<Claim> {
+        found(&mut self.live.claims)
+    }
+
+    pub fn classes(&mut self) -> &mut Vec<StorageClass> {
+        found(&mut self.live.storage_classes)
+    }
+
+    pub fn pods(&mut self) -> &mut Vec<Pod> {
+        found(&mut self.live.pods)
+    }
+
+    pub fn journal(&mut self) -> &mut Journal {
+        found(&mut self.live.journal)
+    }
+
+    pub fn reading(&mut self) -> &mut EtcdReading {
+        match &mut self.members {
+            Members::Read(reading) => reading,
+            other => panic!("the members are {other:?}"),
+        }
+    }
+
+    pub fn listed(&mut self) -> &mut Vec<Member> {
+        &mut self.reading().membership.members
+    }
+
+    pub fn status(&mut self, member: &str) -> &mut Status {
+        self.reading().statuses.get_mut(member).expect("a member").as_mut().expect("an answer")
+    }
+}
+
+fn found<T>(lookup: &mut Lookup<T>) -> &mut T {
+    let Lookup::Found(value) = lookup else { panic!("it was not read") };
+    value
+}
+
+/// The uid of an object that is stored.
+pub fn uid(key: &ObjectKey) -> String {
+    format!("uid of {key}")
+}
+
+fn as_stored(object: &Object, uid: Option<&str>, version: Option<&str>) -> Object {
+    let mut stored = object.clone();
+    stored.body["metadata"]["uid"] = json!(uid);
+    stored.body["metadata"]["resourceVersion"] = json!(version);
+    stored
+}
+
+/// Foreign fields are kept by an apply.
+fn kept(mut object: Object, live: &Object) -> Object {
+    if owners(&live.body).iter().any(|owner| owner.manager != OURS) {
+        let wanted = std::mem::replace(&mut object.body, live.body.clone());
+        lay_over(&mut object.body, &wanted);
+    }
+    object
+}
+
+fn lay_over(live: &mut Value, wanted: &Value) {
+    let name = |item: &Value| item.get("mountPath").or(item.get("name")).cloned();
+    match (live, wanted) {
+        (Value::Object(live), Value::Object(wanted)) => {
+            for (field, wanted) in wanted {
+                lay_over(live.entry(field.clone()).or_insert(Value::Null), wanted);
+            }
+        }
+        (Value::Array(live), Value::Array(wanted)) if wanted.iter().all(|item| name(item).is_some()) => {
+            for wanted in wanted {
+                match live.iter_mut().find(|live| name(live) == name(wanted)) {
+                    Some(live) => lay_over(live, wanted),
+                    None => live.push(wanted.clone()),
+                }
+            }
+        }
+        (live, wanted) => *live = wanted.clone(),
+    }
+}
+
+/// A cluster without any objects of the stack.
+pub fn empty(desired: &Desired) -> Observed {
+    let objects = desired.objects().into_iter().map(|object| (object.key.clone(), Lookup::Absent)).collect();
+    let right = Permission {
+        verb: "patch".into(),
+        group: "apps".into(),
+        resource: "statefulsets".into(),
+        namespace: Some("etcd-orders".into()),
+        allowed: true,
+    };
+    let class = StorageClass {
+        name: "local".into(),
+        is_default: true,
+        expandable: false,
+        binding_mode: "WaitForFirstConsumer".into(),
+    };
+    let live = Live {
+        pause: None,
+        guard_view: Default::default(),
+        target: Target { context: "test".into(), cluster_uid: Lookup::Found("u".into()) },
+        kubernetes: None,
+        objects,
+        secrets: BTreeMap::new(),
+        passwords: BTreeMap::new(),
+        pods: Lookup::Found(Vec::new()),
+        revisions: Lookup::Found(Vec::new()),
+        claims: Lookup::Found(Vec::new()),
+        storage_classes: Lookup::Found(vec![class]),
+        nodes: Lookup::Found((1..=3).map(node).collect()),
+        volumes: Lookup::Absent,
+        quotas: Lookup::Found(Vec::new()),
+        rights: vec![right],
+        lease: Lookup::Absent,
+        has_snapshot: false,
+        former: Lookup::Absent,
+        unknown_kinds: Default::default(),
+        snapshots: Default::default(),
+        neighbours: Default::default(),
+        journal: Lookup::Absent,
+    };
+    Observed { live, proposals: BTreeMap::new(), members: Members::NotRunning, handshakes: BTreeMap::new() }
+}
+
+pub fn node(number: usize) -> Node {
+    let traits = Some(Traits::default());
+    Node { name: format!("node-{number}"), zone: None, ready: true, schedulable: true, traits }
+}
+
+/// A Secret with a certificate that was issued a hundred days ago.
+pub fn good(secret: &SecretRequest) -> SecretFacts {
+    let SecretRequest { object, request, authority, copy_of: _ } = secret;
+    let signer = authority.as_ref().unwrap_or(&object.key);
+    let facts = Facts {
+        subject: request.subject.clone(),
+        issuer: if authority.is_some() { signer.to_string() } else { request.subject.clone() },
+        usage: request.usage,
+        dns_names: request.dns_names.clone(),
+        ip_addresses: request.ip_addresses.clone(),
+        not_before: days(-100),
+        not_after: days(i64::from(request.days) - 100),
+        sha256: format!("sha256 of {}", object.key),
+        key_sha256: format!("key of {}", object.key),
+        key_matches: true,
+        signed_by: Some(format!("key of {signer}")),
+    };
+    let trusts = authority.as_ref().map(|_| Authority {
+        name: signer.to_string(),
+        sha256: format!("sha256 of {signer}"),
+        key_sha256: format!("key of {signer}"),
+        not_before: days(-100),
+        not_after: days(3550),
+    });
+    let keys = match request.usage {
+        Usage::Authority => vec!["tls.crt", "tls.key"],
+        Usage::ServerAndClient | Usage::Client | Usage::Server => vec!["ca.crt", "tls.crt", "tls.key"],
+    };
+    SecretFacts {
+        keys: keys.into_iter().map(str::to_owned).collect(),
+        certificate: Some(Ok(facts)),
+        trusts: trusts.into_iter().collect(),
+        next: None,
+    }
+}
+
+/// Members that have loaded the authorities of a cluster as it is bootstrapped.
+pub fn handshakes(desired: &Desired, members: usize) -> Handshakes {
+    let said = |side: Side| {
+        let authority = desired.names.authority(side).to_string();
+        let accepts = Some(vec![authority.clone()]);
+        (side, Handshake { issuer: Some(authority), accepts, refused: None })
+    };
+    (0..members).map(|ordinal| (desired.names.member(ordinal), Side::BOTH.map(said).into())).collect()
+}
+
+/// This many days from now.
+pub fn days(days: i64) -> Timestamp {
+    NOW + SignedDuration::from_hours(24 * days)
+}
+
+pub fn pod(desired: &Desired, ordinal: usize) -> Pod {
+    Pod {
+        ip: None,
+        name: desired.names.member(ordinal),
+        uid: format!("pod {ordinal}"),
+        created: Some(days(-100) + SignedDuration::from_hours(2)),
+        node: Some(format!("node-{}", ordinal + 1)),
+        phase: "Running".into(),
+        ready: true,
+        terminating: false,
+        image: Some(format!("registry.k8s.io/etcd:v{}", desired.stack.version)),
+        client_port: Some(2379),
+        plain: Default::default(),
+        stop_hook: None,
+        mounts_no_claim: false,
+        killed_for_memory: None,
+        evicted: None,
+        counted: [].into(),
+        finalizers: Vec::new(),
+        restarts: 0,
+        revision: Some(TEMPLATE.into()),
+        owner: None,
+        trouble: None,
+    }
+}
+
+pub fn claim(desired: &Desired, ordinal: usize) -> Claim {
+    Claim {
+        name: desired.names.claim(ordinal).name,
+        uid: format!("claim {ordinal}"),
+        version: "1".into(),
+        phase: "Bound".into(),
+        cluster_id: Some(CLUSTER),
+        terminating: false,
+        owners: Vec::new(),
+        class: Some("local".into()),
+        requested: "8Gi".parse().ok(),
+        capacity: "8Gi".parse().ok(),
+        growing: None,
+        prunable: false,
+        is_exclusive: false,
+        finalizers: Vec::new(),
+        volume: None,
+        folder: None,
+    }
+}
+
+pub fn voter(desired: &Desired, ordinal: usize) -> Member {
+    Member {
+        id: Id(0xa0 + ordinal as u64),
+        name: desired.names.member(ordinal),
+        peer_urls: vec![desired.names.peer_url(ordinal)],
+        client_urls: vec![format!("https://{}:2379", desired.names.host(ordinal))],
+        role: Role::Voter,
+    }
+}
+
+/// This many voters, the first of which leads.
+pub fn reading(desired: &Desired, voters: usize) -> EtcdReading {
+    let members: Vec<Member> = (0..voters).map(|ordinal| voter(desired, ordinal)).collect();
+    let status = |member: &Member| Status {
+        cluster_id: CLUSTER,
+        member_id: member.id,
+        leader: members[0].id,
+        role: member.role,
+        version: "3.6.16".into(),
+        storage_version: String::new(),
+        downgrade: None,
+        db_size: 4096,
+        db_size_in_use: 4096,
+        db_size_quota: 0,
+        raft_index: 7,
+        raft_applied_index: 7,
+        raft_term: 2,
+        revision: 1,
+        errors: Vec::new(),
+    };
+    let statuses = members.iter().map(|member| (member.name.clone(), Ok(status(member)))).collect();
+    let membership = Membership { cluster_id: CLUSTER, members };
+    EtcdReading {
+        membership,
+        linearizable: true,
+        statuses,
+        alarms: Vec::new(),
+        due: 7,
+        auth: Lookup::Absent,
+        vitals: BTreeMap::new(),
+    }
+}
+
+fn journal(desired: &Desired, members: usize) -> Journal {
+    let recorded = |ordinal: usize| RecordedMember {
+        peer_url: desired.names.peer_url(ordinal),
+        id: voter(desired, ordinal).id,
+        claim_uid: claim(desired, ordinal).uid,
+    };
+    Journal {
+        guard: Default::default(),
+        from_version: None,
+        run: None,
+        history: Vec::new(),
+        founding: Some(BootstrapRecord {
+            started_at: days(-100),
+            claim_uid: Some(claim(desired, 0).uid),
+            snapshot: None,
+        }),
+        cluster_id: Some(CLUSTER),
+        members: (0..members).map(|ordinal| (desired.names.member(ordinal), recorded(ordinal))).collect(),
+        inventory: desired
+            .objects()
+            .iter()
+            .map(|object| (object.key.clone(), Some(uid(&object.key))))
+            .collect(),
+        version: Some("3.6.16".into()),
+        place: Some(desired.names.data_place()),
+        auth: Made::default(),
+        folder: None,
+        before: None,
+        left: Default::default(),
+        set_aside: BTreeMap::new(),
+    }
+}
+
+pub fn titles(plan: &Plan) -> Vec<&str> {
+    plan.steps.iter().map(|step| step.title.as_str()).collect()
+}
+
+pub fn codes(plan: &Plan) -> Vec<&str> {
+    plan.blocked.iter().map(|blocked| blocked.code.as_str()).collect()
+}
+
+pub fn reasons(plan: &Plan) -> Vec<(&str, &str)> {
+    plan.blocked.iter().map(|blocked| (blocked.code.as_str(), blocked.reason.as_str())).collect()
+}
+
+/// Checks that the plan is blocked for exactly this reason, and shows
+/// no membership steps.
+#[track_caller]
+pub fn stops(world: &World, code: &str, reason: &str) {
+    let plan = world.plan();
+    assert_eq!(reasons(&plan), [(code, reason)]);
+    assert_eq!(plan.unread, []);
+    let moves: Vec<&str> =
+        plan.steps.iter().filter(|step| is_move(step)).map(|step| step.title.as_str()).collect();
+    assert_eq!(moves, Vec::<&str>::new());
+}
+
+/// Whether a step is part of a membership change: it lets a member start, adds or
+/// promotes one, or records one.
+fn is_move(step: &Step) -> bool {
+    let acts = |action: &Action| match action {
+        Action::CreateNamespace { .. }
+        | Action::Issue { .. }
+        | Action::Adopt { .. }
+        | Action::ChangeAuth { .. }
+        | Action::ProtectClaim { .. }
+        | Action::Snapshot => false,
+        Action::Apply { object, .. } => object.key.kind == Kind::ConfigMap,
+        Action::AdoptCluster { .. }
+        | Action::SetAside { .. }
+        | Action::TakeOutOfRelease { .. }
+        | Action::DisarmStopHook { .. }
+        | Action::BeginFounding
+        | Action::RecordCluster
+        | Action::RemoveField { .. }
+        | Action::AddLearner { .. }
+        | Action::Promote { .. }
+        | Action::RemoveMember { .. }
+        | Action::ForgetMember { .. }
+        | Action::DeleteClaim { .. }
+        | Action::Delete { .. }
+        | Action::EndPods { .. }
+        | Action::StopMembers { .. }
+        | Action::StageSnapshot { .. }
+        | Action::Restore { .. }
+        | Action::SaveSurvivors { .. }
+        | Action::ReadVolumes { .. }
+        | Action::RestartTogether { .. }
+        | Action::Release { .. }
+        | Action::DeleteRecords
+        | Action::DeleteNamespace { .. }
+        | Action::Empty { .. }
+        | Action::Restart { .. }
+        | Action::StartAgain { .. }
+        | Action::CreatePod { .. }
+        | Action::Orphan { .. }
+        | Action::Grow { .. }
+        | Action::SetPeerUrls { .. }
+        | Action::Compact
+        | Action::Defragment { .. }
+        | Action::Disarm
+        | Action::Downgrade { .. }
+        | Action::FlushLogs
+        | Action::RecordMember { .. } => true,
+    };
+    step.tally.is_some() || step.actions.iter().any(acts)
+}

@@ -1,0 +1,19 @@
+//! Members that join, leave, restart and are upgraded.
+
+pub mod attention;
+pub mod budgets;
+pub mod founding;
+pub mod growth;
+pub mod in_pods;
+pub mod leaving;
+pub mod leftovers;
+pub mod lost;
+pub mod maintaining;
+pub mod manual_edits;
+pub mod membership;
+pub mod put_back;
+pub mod resized;
+pub mod restarting;
+pub mod room;
+pub mod stopping;
+pub mod upgrading;

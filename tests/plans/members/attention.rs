@@ -1,0 +1,62 @@
+//! What `status` says although all members are healthy.
+
+use etcdctl_stack::{
+    report::status::{self, ClusterStatus, State},
+    world::observed::{Intended, LeaseHolder, Lookup},
+};
+
+use crate::{
+    harness::worlds::{NOW, World, days},
+    members::leaving::run,
+};
+
+fn status(world: &World) -> ClusterStatus {
+    status::of(&world.plan(), &world.desired, &world.observed(), NOW)
+}
+
+#[test]
+fn an_interrupted_run_needs_attention_and_one_in_progress_does_not() {
+    let mut world = World::founded();
+    world.journal().run = Some(run(Intended { maintain: true, ..Intended::default() }, None));
+    let said = status(&world).attention.concat();
+    assert!(said.contains("did not finish; requested: compact and defragment"), "{said}");
+    world.live.lease = Lookup::Found(LeaseHolder { identity: "ci@run".into(), until: days(1) });
+    assert!(!status(&world).attention.concat().contains("did not finish"));
+}
+
+#[test]
+fn deleted_objects_are_named_and_a_cluster_without_its_service_is_unhealthy() {
+    let mut world = World::founded();
+    let names = world.desired.names.clone();
+    let mut finished = run(Intended::default(), None);
+    finished.finished_at = Some(NOW);
+    world.journal().run = Some(finished);
+    world.delete(&names.stateful_set());
+    let told = status(&world);
+    assert_eq!(told.attention[0], "StatefulSet/orders was deleted since the last apply");
+    assert_eq!(told.state, State::Healthy);
+    world.delete(&names.peer_service());
+    let told = status(&world);
+    assert_eq!(told.problems, ["Service/orders-peer was deleted since the last apply"]);
+    assert_eq!(told.state, State::Unhealthy);
+}
+
+#[test]
+fn a_member_that_was_killed_for_memory_needs_attention_once_it_is_back() {
+    let mut world = World::founded();
+    world.pods()[1].killed_for_memory = Some(NOW);
+    let told = status(&world);
+    assert_eq!((told.state, told.members[1].killed_for_memory), (State::Healthy, Some(NOW)));
+    assert_eq!(
+        told.attention,
+        ["orders-1 was killed for memory on 2027-01-15 08:00 UTC, and is running again: raise \
+          `resources.limits.memory`, unless its node was out of memory"]
+    );
+}
+
+#[test]
+fn claims_that_are_being_deleted_need_attention() {
+    let mut world = World::founded();
+    world.claims().iter_mut().for_each(|claim| claim.terminating = true);
+    assert!(status(&world).attention.concat().contains("is being deleted"));
+}

@@ -1,0 +1,213 @@
+//! Members that keep their data in their pods, and lose it with them.
+
+use etcdctl_stack::{
+    plan::{Verb, settle},
+    world::observed::{Claim, Lookup, Members},
+};
+
+use crate::harness::worlds::{Change, World, codes, reasons, stack, titles};
+
+mod disk;
+
+const MEMORY: &str = "[storage]\nkind = \"memory\"\n";
+
+/// Three healthy members.
+pub fn founded() -> World {
+    founded_with(MEMORY)
+}
+
+/// The same with these lines in the stack file.
+pub fn founded_with(file: &str) -> World {
+    let mut world = World::applied(file);
+    claim_pods(&mut world);
+    for recorded in world.journal().members.values_mut() {
+        recorded.claim_uid = recorded.claim_uid.replace("claim", "pod");
+    }
+    world.journal().founding.as_mut().expect("one").claim_uid = None;
+    world
+}
+
+/// What is read of pods that hold their data themselves.
+fn claim_pods(world: &mut World) {
+    let claims = world.pods().iter().map(Claim::of_pod).collect();
+    world.live.claims = Lookup::Found(claims);
+}
+
+/// The pod of a member was deleted, and another one waits in its place.
+fn lose(world: &mut World, member: &str) {
+    let pod = world.pods().iter_mut().find(|pod| pod.name == member).expect("a pod");
+    (pod.uid, pod.ready) = (format!("new {member}"), false);
+    world.reading().statuses.insert(member.to_owned(), Err("nobody listens".to_owned()));
+    world.handshakes.remove(member);
+    claim_pods(world);
+}
+
+#[test]
+fn a_healthy_stack_has_no_changes() {
+    let plan = founded().plan();
+    assert!(plan.is_empty(), "{:?}\n{:?}", titles(&plan), plan.changes);
+}
+
+#[test]
+fn a_member_that_lost_its_pod_gets_a_copy_without_being_asked_for() {
+    let mut world = founded();
+    lose(&mut world, "orders-1");
+    let plan = world.plan();
+    assert_eq!(reasons(&plan), []);
+    assert_eq!(
+        titles(&plan),
+        [
+            "save a snapshot and verify it",
+            "remove orders-1, so that a new member can take its place",
+            "add orders-1 as a learner (only orders-1 may join)",
+            "start orders-1 and wait until it has joined",
+            "seal the cluster: members without data can no longer start",
+            "promote orders-1 once it is connected and has caught up",
+        ]
+    );
+    assert!(plan.needs().data_loss.is_empty());
+    // The controller has not created another one yet.
+    world.pods().remove(1);
+    claim_pods(&mut world);
+    assert_eq!(titles(&world.plan()), titles(&plan));
+}
+
+#[test]
+fn another_template_lets_one_member_after_another_join_again_the_leader_last() {
+    let mut world = founded();
+    world.desired = settle(&stack(&format!("{MEMORY}[etcd]\nlog_level = \"debug\"\n")), &world.live);
+    let plan = world.plan();
+    assert_eq!(reasons(&plan), []);
+    let removed = titles(&plan).into_iter().filter_map(|title| title.strip_prefix("remove "));
+    let removed: Vec<&str> = removed.map(|rest| &rest[..8]).collect();
+    assert_eq!(removed, ["orders-2", "orders-1", "orders-0"]);
+    assert_eq!(plan.restarts(), removed);
+    assert!(plan.needs().data_loss.is_empty() && plan.complete);
+    assert_eq!(plan.lowest().map(|(_, tally)| tally.voters), Some(2));
+}
+
+#[test]
+fn an_interrupted_replacement_goes_on() {
+    let mut world = founded();
+    world.listed().remove(1);
+    lose(&mut world, "orders-1");
+    let plan = world.plan();
+    assert_eq!(reasons(&plan), []);
+    assert_eq!(titles(&plan)[0], "add orders-1 as a learner (only orders-1 may join)");
+}
+
+#[test]
+fn a_quorum_that_lost_its_pods_is_gone_for_good() {
+    let lost_two: Change = &|world| {
+        ["orders-1", "orders-2"].iter().for_each(|member| lose(world, member));
+        world.reading().linearizable = false;
+    };
+    let lost_all: Change = &|world| {
+        world.pods().clear();
+        claim_pods(world);
+        world.members = Members::NotRunning;
+    };
+    for (change, how, help) in [
+        (
+            lost_two,
+            "2 of 3 members lost their data with their pods (orders-1, orders-2)",
+            "save the data of orders-0",
+        ),
+        (lost_all, "3 of 3 members lost their data with their pods", "restore a snapshot"),
+    ] {
+        let mut world = founded();
+        change(&mut world);
+        let plan = world.plan();
+        assert_eq!(codes(&plan), ["plan::data_gone"]);
+        assert!(plan.blocked[0].reason.starts_with(how), "{:?}", plan.blocked);
+        assert!(
+            plan.blocked[0].help.as_ref().is_some_and(|text| text.starts_with(help)),
+            "{:?}",
+            plan.blocked
+        );
+        assert!(plan.steps.is_empty(), "{:?}", titles(&plan));
+    }
+}
+
+#[test]
+fn members_join_and_leave_without_leaving_anything_behind() {
+    let mut world = founded();
+    world.desired = settle(&stack(&format!("{MEMORY}[cluster]\nmembers = 5\n")), &world.live);
+    let plan = world.plan();
+    assert_eq!((reasons(&plan), plan.voters.after, plan.restarts().len()), (Vec::new(), 5, 0));
+    let mut world = World::of(5, MEMORY);
+    claim_pods(&mut world);
+    world
+        .journal()
+        .members
+        .values_mut()
+        .for_each(|one| one.claim_uid = one.claim_uid.replace("claim", "pod"));
+    world.journal().place = Some(world.desired.names.data_place());
+    let set = world.desired.stateful_set.clone();
+    world.store(set);
+    let names = world.desired.names.clone();
+    world.body(&names.stateful_set())["spec"]["replicas"] = serde_json::json!(5);
+    let plan = world.plan();
+    assert_eq!((reasons(&plan), plan.voters.after), (Vec::new(), 3));
+    assert!(plan.needs().data_loss.is_empty());
+    assert!(plan.warnings.iter().all(|text| !text.contains("kept")), "{:?}", plan.warnings);
+}
+
+#[test]
+fn destroying_the_stack_needs_permission_to_delete_the_data() {
+    let mut world = founded();
+    world.intent.end = Some(etcdctl_stack::plan::Ending::Destroy);
+    let plan = world.plan();
+    assert_eq!(reasons(&plan), []);
+    let lost: Vec<String> = plan.needs().data_loss.into_iter().collect();
+    assert_eq!(lost, ["orders-0", "orders-1", "orders-2"]);
+    assert!(titles(&plan).contains(&"save a snapshot and verify it"), "{:?}", titles(&plan));
+    // Their restart would delete the data before it is saved.
+    assert_eq!(plan.restarts(), Vec::<&str>::new());
+    assert!(
+        plan.warnings.iter().any(|text| text.starts_with("clients can write until")),
+        "{:?}",
+        plan.warnings
+    );
+}
+
+#[test]
+fn where_the_data_is_never_changes() {
+    let mut from_pods = founded();
+    from_pods.desired = settle(&stack(""), &from_pods.live);
+    for mut world in [from_pods, World::wanting(MEMORY)] {
+        if world.desired.names.data_in_pods {
+            claim_pods(&mut world);
+        }
+        let plan = world.plan();
+        assert!(codes(&plan).contains(&"plan::immutable"), "{:?}", reasons(&plan));
+        assert!(!plan.changes.iter().any(|change| change.verb == Verb::Recreate));
+    }
+}
+
+#[test]
+fn an_edited_file_does_not_make_destroying_look_harmless() {
+    let mut world = founded();
+    world.desired = settle(&stack(""), &world.live);
+    world.claims().clear();
+    world.intent.end = Some(etcdctl_stack::plan::Ending::Destroy);
+    world.intent.skip_snapshot = true;
+    assert_eq!(codes(&world.plan()), ["plan::immutable"]);
+    // The other way round, once only the claims are left; and with claims of another name.
+    let mut gone = World::wanting(MEMORY);
+    gone.delete(&gone.desired.names.stateful_set());
+    for mut edited in [gone, World::wanting("[inherited]\nclaim = \"other\"\nlabels = { app = \"etcd\" }\n")]
+    {
+        edited.intent = world.intent.clone();
+        edited.claims().clear();
+        assert_eq!(codes(&edited.plan()), ["plan::immutable"]);
+    }
+}
+
+#[test]
+fn the_kind_cannot_change_without_a_stateful_set_either() {
+    let mut world = World::wanting(MEMORY);
+    claim_pods(&mut world);
+    world.delete(&world.desired.names.stateful_set());
+    assert!(codes(&world.plan()).contains(&"plan::immutable"));
+}

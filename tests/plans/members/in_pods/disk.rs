@@ -1,0 +1,72 @@
+//! Data on the node's disk: no limit may get all members evicted.
+
+use etcdctl_stack::{plan::settle, world::observed::Proposal};
+use serde_json::{Value, json};
+
+use super::founded_with;
+use crate::harness::worlds::{World, codes, stack};
+
+const NODE: &str = "[storage]\nkind = \"node\"\nsize = \"1Gi\"\n";
+const DISK: &str = "ephemeral-storage";
+
+/// A new stack whose pods admission changes like this.
+fn admitted(rest: &str, change: impl Fn(&mut Value)) -> World {
+    let mut world = World::with_namespace();
+    world.desired = stack(&format!("{NODE}{rest}"));
+    let mut object = world.desired.pod.clone();
+    change(&mut object.body["spec"]);
+    world.answers.insert(object.key.clone(), Proposal::Accepted { object, warnings: Vec::new() });
+    world
+}
+
+/// What a LimitRange does.
+fn default_limit(container: &mut Value) {
+    let limit = &mut container["resources"]["limits"][DISK];
+    if limit.is_null() {
+        *limit = json!("2Gi");
+    }
+}
+
+#[test]
+fn a_limit_that_admission_adds_blocks_the_plan_until_its_advice_is_followed() {
+    let limit_range = |spec: &mut Value| default_limit(&mut spec["containers"][0]);
+    let sidecar = |spec: &mut Value| {
+        spec["initContainers"] = json!([{ "name": "proxy", "restartPolicy": "Always" }]);
+        default_limit(&mut spec["initContainers"][0]);
+    };
+    let as_requested = |spec: &mut Value| {
+        let resources = &mut spec["containers"][0]["resources"];
+        resources["limits"][DISK] = resources["requests"][DISK].clone();
+    };
+    for (change, rounds) in [(&limit_range as &dyn Fn(&mut Value), 1), (&sidecar, 1), (&as_requested, 2)] {
+        let mut rest = "[resources]\n".to_owned();
+        for _ in 0..rounds {
+            let plan = admitted(&rest, change).plan();
+            assert_eq!(codes(&plan), ["plan::pod_refused"], "{rest}");
+            let advice = plan.blocked[0].help.as_ref().and_then(|help| help.split('`').nth(1));
+            rest = format!("{rest}{}\n", advice.expect("a line to add"));
+        }
+        assert_eq!(codes(&admitted(&rest, change).plan()), [""; 0], "{rest}");
+    }
+}
+
+#[test]
+fn a_size_limit_that_a_policy_adds_blocks_the_plan() {
+    assert_eq!(codes(&admitted("", |_| {}).plan()), [""; 0]);
+    let plan = admitted("", |spec| spec["volumes"][2]["emptyDir"]["sizeLimit"] = json!("100Mi")).plan();
+    assert!(plan.blocked[0].reason.contains("a `sizeLimit` of 100Mi"), "{:?}", plan.blocked);
+}
+
+#[test]
+fn a_low_limit_in_the_file_is_given_to_no_member_but_holds_up_no_repair() {
+    let file = format!("{NODE}[resources]\nlimits.{DISK} = \"2Gi\"\n");
+    let mut world = founded_with(NODE);
+    world.desired = settle(&stack(&file), &world.live);
+    assert_eq!(codes(&world.plan()), ["plan::pod_refused"]);
+
+    let mut world = founded_with(&file);
+    super::lose(&mut world, "orders-1");
+    let plan = world.plan();
+    assert!(plan.is_applicable() && !plan.steps.is_empty(), "{:?}", plan.blocked);
+    assert!(plan.warnings.concat().contains("all data can be lost"), "{:?}", plan.warnings);
+}

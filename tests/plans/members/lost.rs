@@ -1,0 +1,162 @@
+//! Members that have lost their data: the plan says so and suggests what helps, but does
+//! none of it unless requested.
+
+use etcdctl_stack::{value::member::Role, world::observed::Trouble};
+
+use crate::harness::worlds::{NOW, World, codes, reasons, stops, titles};
+
+const EMPTY: &str = r#"{"level":"fatal","msg":"discovery failed","error":"couldn't find local name \"orders-1\" in the initial cluster configuration"}"#;
+
+/// A member whose process ends with these words.
+pub fn dies(world: &mut World, ordinal: usize, words: &str) {
+    let name = world.desired.names.member(ordinal);
+    world.reading().statuses.insert(name, Err("connection refused".into()));
+    let pod = &mut world.pods()[ordinal];
+    let mut trouble: Trouble = serde_json::from_value(serde_json::json!({
+        "reason": "CrashLoopBackOff", "message": "back-off 20s", "last_words": null, "exit_code": 1,
+    }))
+    .expect("a trouble");
+    trouble.last_words = Some(words.to_owned());
+    (pod.ready, pod.trouble) = (false, Some(trouble));
+}
+
+#[test]
+fn a_wiped_volume_is_named_with_the_flag_that_repairs_it() {
+    let mut world = World::founded();
+    dies(&mut world, 1, EMPTY);
+    stops(
+        &world,
+        "plan::member_lost",
+        "orders-1 is lost: its volume is empty or has no write-ahead log, and the cluster is sealed: members without data cannot start",
+    );
+    let help = world.plan().blocked[0].help.clone().unwrap_or_default();
+    assert!(help.starts_with("`--replace orders-1`"), "{help}");
+    world.intent.replace.insert("orders-1".into());
+    let plan = world.plan();
+    assert!(plan.is_applicable(), "{:?}", plan.blocked);
+    // Two of three serve: no other can be lost until the new one votes.
+    let can_lose: Vec<usize> = plan.steps.iter().filter_map(|step| Some(step.tally?.can_lose)).collect();
+    assert_eq!((plan.can_lose, can_lose.first(), can_lose.last()), (0, Some(&0), Some(&1)));
+}
+
+#[test]
+fn a_lost_member_that_is_no_longer_wanted_is_simply_removed() {
+    let mut world = World::of(5, "[cluster]\nmembers = 3\n");
+    dies(&mut world, 4, EMPTY);
+    // On a node that nobody knows, it might still serve.
+    world.pods()[4].node = world.pods()[0].node.clone();
+    let plan = world.plan();
+    assert_eq!((reasons(&plan), titles(&plan)[1]), (vec![], "remove orders-4, which is unhealthy"));
+}
+
+#[test]
+fn a_member_that_was_scaled_away_helps_one_that_is_lost() {
+    let mut world = World::founded();
+    dies(&mut world, 1, EMPTY);
+    let set = world.desired.names.stateful_set();
+    world.body(&set)["spec"]["replicas"] = 2.into();
+    world.pods().pop();
+    let reading = world.reading();
+    reading.linearizable = false;
+    reading.statuses.remove("orders-2");
+    let plan = world.plan();
+    assert_eq!(titles(&plan), ["replicas 2 -> 3: bring orders-2 back with its data"]);
+    assert!(
+        plan.warnings.iter().any(|warning| warning.contains("`--replace orders-1`")),
+        "{:?}",
+        plan.warnings
+    );
+}
+
+#[test]
+fn the_data_of_a_single_member_is_only_called_lost_on_proof() {
+    let mut world = World::of(1, "[cluster]\nmembers = 1\n");
+    dies(&mut world, 0, EMPTY);
+    world.reading().linearizable = false;
+    // It says the same if only its log is gone.
+    let reason = "the cluster has no quorum, because orders-0 cannot start again";
+    assert_eq!(reasons(&world.plan()), [("plan::no_quorum", reason)]);
+    world.claims()[0].uid.push('x');
+    world.claims()[0].cluster_id = None;
+    let plan = world.plan();
+    assert_eq!(reasons(&plan), [("plan::data_gone", "orders-0, the only member, has lost its data")]);
+    assert!(plan.blocked[0].help.as_deref().is_some_and(|help| help.contains("--restore SNAPSHOT")));
+}
+
+#[test]
+fn two_wiped_volumes_of_three_are_no_quorum_and_nothing_is_done() {
+    let mut world = World::founded();
+    dies(&mut world, 0, EMPTY);
+    dies(&mut world, 1, EMPTY);
+    world.reading().linearizable = false;
+    world.intent.replace = ["orders-0".to_owned(), "orders-1".to_owned()].into();
+    let plan = world.plan();
+    assert_eq!(codes(&plan), ["plan::no_quorum"]);
+    assert!(plan.steps.is_empty());
+    let help = plan.blocked[0].help.clone().unwrap_or_default();
+    assert!(help.contains("do not restart orders-2") && help.contains("--recover`"), "{help}");
+    let status = etcdctl_stack::report::status::of(&plan, &world.desired, &world.observed(), NOW);
+    assert_eq!(status.notes, [help]);
+    assert!(reasons(&plan)[0].1.contains("orders-0, orders-1 cannot start again"), "{:?}", reasons(&plan));
+}
+
+#[test]
+fn a_lost_member_and_a_move_for_another_do_not_hide_the_missing_quorum() {
+    let mut world = World::founded();
+    dies(&mut world, 1, EMPTY);
+    // Between two starts, it does not answer.
+    world.reading().statuses.insert("orders-0".into(), Err("connection refused".into()));
+    world.pods()[0].ready = false;
+    world.reading().linearizable = false;
+    let plan = world.plan();
+    assert_eq!(codes(&plan), ["plan::member_lost", "plan::no_quorum"]);
+    let silent = "not answering: orders-0, orders-1 (exit code 1: its volume is empty";
+    assert!(reasons(&plan)[1].1.contains(silent), "{:?}", reasons(&plan));
+    assert!(plan.steps.is_empty());
+    // A restart may bring the quorum back, and the lost member has to wait for that.
+    world.intent.restart = true;
+    let plan = world.plan();
+    assert_eq!(titles(&plan), ["restart orders-0, which currently serves no requests"]);
+    assert!(!plan.complete && plan.warnings.concat().contains("`--replace orders-1`"));
+}
+
+#[test]
+fn who_has_lost_the_claim_is_not_restarted_for_a_quorum() {
+    let mut world = World::founded();
+    world.claims()[0].uid = "claim 0 anew".into();
+    for name in ["orders-0", "orders-1"] {
+        world.reading().statuses.insert(name.into(), Err("connection refused".into()));
+    }
+    world.pods().iter_mut().take(2).for_each(|pod| pod.ready = false);
+    world.reading().linearizable = false;
+    world.intent.restart = true;
+    world.intent.replace.insert("orders-0".into());
+    assert_eq!(world.plan().restarts(), ["orders-1"]);
+}
+
+#[test]
+fn a_learner_that_answers_is_not_lost_although_its_pod_still_shows_a_crash() {
+    let mut world = World::founded();
+    (world.listed()[2].role, world.status("orders-2").role) = (Role::Learner, Role::Learner);
+    let answers = world.reading().statuses.clone();
+    dies(&mut world, 2, EMPTY);
+    assert_eq!(codes(&world.plan()), ["plan::member_lost"]);
+    world.reading().statuses = answers;
+    assert!(world.plan().is_applicable(), "{:?}", world.plan().blocked);
+}
+
+#[test]
+fn a_claim_that_came_back_from_a_backup_is_the_one_to_delete() {
+    let mut world = World::founded();
+    world.claims()[1].uid = "from a backup".into();
+    world.intent.replace.insert("orders-1".into());
+    assert_eq!(world.plan().intended.replace["orders-1"].claim_uid.as_deref(), Some("from a backup"));
+}
+
+#[test]
+fn a_cluster_that_came_back_from_a_backup_is_not_told_to_delete_its_volumes() {
+    let mut world = World::founded();
+    world.claims().iter_mut().for_each(|claim| claim.uid.push_str(" from a backup"));
+    let help = world.plan().blocked.remove(0).help.expect("a way out");
+    assert!(help.contains("orders-journal") && !help.contains("--replace"), "{help}");
+}

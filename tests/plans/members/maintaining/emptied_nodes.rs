@@ -1,0 +1,110 @@
+//! Plans that stop all members, whose local volumes an autoscaler would delete with the empty nodes.
+
+use etcdctl_stack::{
+    plan::{Ending, Outcome, Plan, needed},
+    report::{Allowances, Which},
+    world::observed::{Lookup, Volume},
+};
+use serde_json::json;
+
+use crate::{
+    data::restoring::{losing, snapshot},
+    harness::worlds::{Change, World, reasons},
+};
+
+const AUTOSCALER: &str = "[placement]\nautoscaler = true\n";
+const HIBERNATE: &str = "[cluster]\nhibernate = true\n";
+const BUCKET: &str = "[backup]\nbucket = \"s3://backups/etcd\"\nimage = \"etcdctl-stack:0.1.0\"\n";
+const HOST: &str = "kubernetes.io/hostname";
+const CLAIMS: [&str; 3] = ["data-orders-0", "data-orders-1", "data-orders-2"];
+
+/// Three members whose volumes are tied to a label of their nodes.
+fn on_volumes(file: &str, label: &str) -> World {
+    let volume = |(ordinal, claim): (usize, &str)| -> Volume {
+        let here = json!({ "key": label, "operator": "In", "values": [format!("node-{}", ordinal + 1)] });
+        let body = json!({
+            "name": format!("volume-{ordinal}"), "claim": format!("etcd-orders/{claim}"), "free": false,
+            "on_demand": true, "emptied": true, "access_modes": [], "mode": "Filesystem",
+            "nodes": { "nodeSelectorTerms": [{ "matchExpressions": [here] }] },
+        });
+        serde_json::from_value(body).expect("a volume")
+    };
+    let mut world = World::wanting(file);
+    world.live.volumes = Lookup::Found(CLAIMS.into_iter().enumerate().map(volume).collect());
+    world
+}
+
+fn says_how_to_keep_nodes(plan: &Plan) -> bool {
+    plan.warnings.concat().contains("kubectl annotate --overwrite node node-1 node-2 node-3 ")
+}
+
+#[test]
+fn every_plan_that_stops_all_members_needs_an_allowance_unless_its_snapshot_goes_to_a_bucket() {
+    let recover = |world: &mut World| {
+        losing(world, &[1, 2]);
+        world.intent.restore = Some(etcdctl_stack::plan::Restore::Survivors);
+    };
+    let table: [(&str, Change); 4] = [
+        (HIBERNATE, &|_| {}),
+        ("", &|world| world.intent.restore = snapshot()),
+        ("", &recover),
+        ("", &|world| world.intent.end = Some(Ending::Destroy)),
+    ];
+    for (number, (file, change)) in table.into_iter().enumerate() {
+        for (bucket, at_risk) in [("", &CLAIMS[..]), (BUCKET, &[])] {
+            let mut world = on_volumes(&format!("{AUTOSCALER}{file}{bucket}"), HOST);
+            change(&mut world);
+            let plan = world.plan();
+            assert_eq!(reasons(&plan), [], "{number}");
+            assert!(says_how_to_keep_nodes(&plan) && plan.binds_volumes(), "{number}: {:?}", plan.warnings);
+            assert_eq!(needed(&plan).at_risk, at_risk, "{number}");
+            assert!(plan.needs().data_loss.is_empty(), "{number}");
+        }
+    }
+}
+
+#[test]
+fn the_allowance_names_the_claims_and_a_bucket_without_a_snapshot_does_not_replace_it() {
+    let mut world = on_volumes(&format!("{AUTOSCALER}{HIBERNATE}{BUCKET}"), HOST);
+    world.intent.skip_snapshot = true;
+    let plan = world.plan();
+    let mut given = Allowances { downtime: true, ..Allowances::default() };
+    assert_eq!(given.missing(&plan).flags(), [format!("--allow-data-loss {}", CLAIMS.join(","))]);
+    given.data_loss = Which::These(CLAIMS.map(str::to_owned).into());
+    assert!(given.missing(&plan).is_empty());
+    assert_eq!(given.beside_the_plan(&plan), (vec![], vec![]));
+}
+
+#[test]
+fn nothing_is_at_risk_without_an_autoscaler_or_with_network_volumes_or_if_the_claims_go_anyway() {
+    let mut deleted = on_volumes(&format!("{AUTOSCALER}[storage]\non_destroy = \"delete\"\n"), HOST);
+    deleted.intent.end = Some(Ending::Destroy);
+    let zonal = on_volumes(&format!("{AUTOSCALER}{HIBERNATE}"), "topology.kubernetes.io/zone");
+    for world in [on_volumes(HIBERNATE, HOST), zonal, deleted] {
+        let plan = world.plan();
+        assert!(plan.needs().at_risk.is_empty() && !says_how_to_keep_nodes(&plan), "{:?}", plan.warnings);
+    }
+}
+
+#[test]
+fn karpenter_is_known_by_its_nodes() {
+    let mut world = on_volumes(HIBERNATE, HOST);
+    let Lookup::Found(nodes) = &mut world.live.nodes else { panic!("nodes were read") };
+    nodes[1].traits.as_mut().expect("known").labels.insert("karpenter.sh/nodepool".into(), "etcd".into());
+    let plan = etcdctl_stack::plan::plan(
+        &world.desired,
+        &world.observed(),
+        &world.intent,
+        crate::harness::worlds::NOW,
+    );
+    assert_eq!(needed(&plan).at_risk, ["data-orders-1"]);
+}
+
+#[test]
+fn volumes_that_cannot_be_read_are_not_checked_and_warned_of() {
+    let mut world = World::wanting(&format!("{AUTOSCALER}{HIBERNATE}"));
+    world.live.volumes = Lookup::Failed("not allowed to list volumes".into());
+    let plan = world.plan();
+    assert!(plan.checks.iter().any(|check| check.name == "volumes" && check.outcome == Outcome::Unchecked));
+    assert!(says_how_to_keep_nodes(&plan) && plan.needs().at_risk.is_empty(), "{:?}", plan.warnings);
+}

@@ -1,0 +1,278 @@
+//! Three healthy members with one thing changed, and the one reason why membership does
+//! not change.
+
+use etcdctl_stack::{
+    desired::CLUSTER_ID,
+    value::member::{Alarm, Id, Member, Role},
+    world::observed::{Lookup, Members, Trouble, Unread},
+};
+use serde_json::json;
+
+use crate::harness::worlds::{CLUSTER, Change, World, claim, reasons, stops, titles, voter};
+
+const FIVE: &str = "[cluster]\nmembers = 5\n";
+
+#[test]
+fn three_healthy_members_leave_nothing_to_do() {
+    let world = World::founded();
+    let plan = world.plan();
+    assert!(plan.is_empty() && plan.is_applicable(), "{plan:#?}");
+    assert_eq!((plan.voters.before, plan.voters.after, plan.warnings), (3, 3, Vec::new()));
+    assert_eq!(plan.unchanged.len(), world.desired.objects().len());
+}
+
+#[test]
+fn two_that_do_not_answer_of_three_are_no_quorum() {
+    let mut world = World::founded();
+    world.reading().linearizable = false;
+    for silent in ["orders-1", "orders-2"] {
+        world.reading().statuses.insert(silent.into(), Err("connection refused".into()));
+    }
+    let trouble = |reason: &str, message: &str, last_words: Option<&str>| {
+        let [reason, message] = [reason, message].map(str::to_owned);
+        Some(Trouble { reason, message, last_words: last_words.map(str::to_owned), exit_code: None })
+    };
+    world.pods()[1].trouble = trouble("CrashLoopBackOff", "back-off 10s", Some("starting\nno space left"));
+    world.pods()[2].trouble = trouble("Unschedulable", "0/3 nodes", None);
+    stops(
+        &world,
+        "plan::no_quorum",
+        "the cluster has no quorum: 1 of 3 members answers, 2 are needed; not answering: \
+         orders-1 (CrashLoopBackOff: no space left), orders-2 (Unschedulable: 0/3 nodes)",
+    );
+}
+
+#[test]
+fn a_founded_cluster_without_pods_does_not_run() {
+    let mut world = World::founded();
+    world.members = Members::NotRunning;
+    stops(&world, "plan::not_running", "cluster c1 is recorded, but none of the pods of `orders` exist");
+}
+
+#[test]
+fn pods_of_another_cluster_are_not_this_one() {
+    let mut world = World::founded();
+    world.reading().membership.cluster_id = Id(0xd2);
+    stops(&world, "plan::other_cluster", "the pods belong to cluster d2, but the journal records cluster c1");
+}
+
+#[test]
+fn the_list_of_another_cluster_says_nothing_of_this_ones_claims_and_pods() {
+    let mut world = World::founded();
+    world.reading().membership.cluster_id = Id(0xd2);
+    world.listed().truncate(1);
+    stops(&world, "plan::other_cluster", "the pods belong to cluster d2, but the journal records cluster c1");
+}
+
+#[test]
+fn two_recorded_clusters_are_for_a_person_to_sort_out() {
+    let two = "two clusters are recorded for `orders`: c1 and d2";
+    let other = Some(Id(0xd2));
+    let mut world = World::founded();
+    world.journal().cluster_id = other;
+    stops(&world, "plan::two_clusters", two);
+    let mut world = World::founded();
+    world.claims()[2].cluster_id = other;
+    stops(&world, "plan::two_clusters", two);
+    let mut world = World::founded();
+    let key = world.desired.names.stateful_set();
+    world.body(&key)["metadata"]["annotations"][CLUSTER_ID] = json!("d2");
+    stops(&world, "plan::two_clusters", two);
+}
+
+#[test]
+fn an_annotation_that_is_no_id_is_not_overwritten() {
+    let mut world = World::founded();
+    let key = world.desired.names.stateful_set();
+    world.body(&key)["metadata"]["annotations"][CLUSTER_ID] = json!("orders");
+    stops(
+        &world,
+        "plan::unreadable_cluster",
+        "annotation `etcdctl-stack/cluster-id` of `StatefulSet/etcd-orders/orders` is not a cluster ID",
+    );
+}
+
+#[test]
+fn a_member_removed_from_the_middle_is_a_gap_and_nothing_else() {
+    let mut world = World::founded();
+    world.listed().remove(1);
+    stops(
+        &world,
+        "plan::gap",
+        "someone removed orders-1 from etcd's member list, and it cannot rejoin with its old data",
+    );
+}
+
+#[test]
+fn a_member_at_another_address_is_foreign() {
+    let mut world = World::founded();
+    let stranger = Member {
+        id: Id(0xbad),
+        name: "backup".into(),
+        peer_urls: vec!["https://10.0.0.9:2380".into()],
+        client_urls: Vec::new(),
+        role: Role::Learner,
+    };
+    world.listed().push(stranger);
+    stops(
+        &world,
+        "plan::foreign_member",
+        "etcd lists member bad `backup` at https://10.0.0.9:2380, which does not belong to this stack",
+    );
+}
+
+#[test]
+fn a_member_with_a_second_address_is_foreign_and_nothing_else() {
+    let mut world = World::founded();
+    world.listed()[2].peer_urls.push("https://10.0.0.9:2380".into());
+    stops(
+        &world,
+        "plan::foreign_member",
+        "etcd lists member a2 `orders-2` at https://orders-2.orders-peer.etcd-orders.svc:2380, \
+         https://10.0.0.9:2380, which does not belong to this stack",
+    );
+}
+
+#[test]
+fn a_claim_of_nobody_who_is_to_join_is_left_alone() {
+    let mut world = World::founded();
+    let old = claim(&world.desired, 4);
+    world.claims().push(old);
+    assert!(world.plan().is_empty());
+}
+
+#[test]
+fn a_member_whose_claim_is_another_one_lost_its_data() {
+    let lost = |what: &str| format!("claim `data-orders-1` {what}, so orders-1 cannot restart with its data");
+    let mut world = World::founded();
+    world.claims()[1].terminating = true;
+    stops(&world, "plan::claim_lost", &lost("is being deleted"));
+    let mut world = World::founded();
+    world.claims()[1].uid = "another".into();
+    stops(&world, "plan::claim_lost", &lost("was recreated"));
+    let mut world = World::founded();
+    world.claims().remove(1);
+    stops(&world, "plan::claim_lost", &lost("is gone"));
+}
+
+#[test]
+fn an_invited_member_may_still_be_without_a_pod() {
+    let mut world = World::wanting("[cluster]\nmembers = 4\n");
+    let invited = voter(&world.desired, 3);
+    world.listed().push(Member { name: String::new(), role: Role::Learner, ..invited });
+    let plan = world.plan();
+    assert_eq!((reasons(&plan), plan.voters.after), (Vec::new(), 4));
+    assert_eq!(
+        titles(&plan),
+        [
+            "apply PodDisruptionBudget/etcd-orders/orders",
+            "add orders-3 as a learner (only orders-3 may join)",
+            "replicas 3 -> 4, then wait until orders-3 has joined",
+            "seal the cluster: members without data can no longer start",
+            "promote orders-3 once it is connected and has caught up",
+        ]
+    );
+}
+
+#[test]
+fn membership_does_not_change_while_a_voter_is_unhealthy() {
+    let sick: [(&str, Change<'_>); 7] = [
+        ("has no pod", &|world| {
+            world.reading().statuses.remove("orders-2");
+        }),
+        ("does not answer: timed out", &|world| {
+            world.reading().statuses.insert("orders-2".into(), Err("timed out".into()));
+        }),
+        ("reports etcdserver: corrupt", &|world| {
+            world.status("orders-2").errors = vec!["etcdserver: corrupt".into()];
+        }),
+        ("belongs to cluster d2", &|world| world.status("orders-2").cluster_id = Id(0xd2)),
+        ("reports the ID b2, but is listed as a2", &|world| world.status("orders-2").member_id = Id(0xb2)),
+        ("has no leader", &|world| world.status("orders-2").leader = Id(0)),
+        ("reports a different leader than the others", &|world| world.status("orders-2").leader = Id(0xa1)),
+    ];
+    for (words, change) in sick {
+        let mut world = World::wanting(FIVE);
+        change(&mut world);
+        let reason = format!("only 2 of 3 voters are healthy, but this change needs 3: orders-2 {words}");
+        assert_eq!(reasons(&world.plan()), [("plan::unhealthy", reason.as_str())]);
+        // A plan that does not change membership needs no healthy voters.
+        let mut world = World::founded();
+        change(&mut world);
+        let plan = world.plan();
+        let warning = format!(
+            "orders-2 {words}; if its volume is lost, `--replace orders-2` rebuilds it from the other members"
+        );
+        assert!(plan.is_empty(), "{words}");
+        assert_eq!(plan.warnings, [warning]);
+    }
+}
+
+#[test]
+fn membership_does_not_change_while_an_alarm_is_raised() {
+    let alarm = Alarm { member_id: Id(0xa1), name: "CORRUPT".into() };
+    let mut world = World::wanting(FIVE);
+    world.reading().alarms = vec![alarm.clone()];
+    assert_eq!(reasons(&world.plan()), [("plan::alarm", "active alarms: CORRUPT on orders-1")]);
+    let mut world = World::founded();
+    world.reading().alarms = vec![alarm];
+    assert!(world.plan().is_empty());
+}
+
+#[test]
+fn three_grow_to_five_one_after_the_other_and_need_a_node_each() {
+    let plan = World::wanting(FIVE).plan();
+    assert_eq!(
+        titles(&plan),
+        [
+            "apply PodDisruptionBudget/etcd-orders/orders",
+            "add orders-3 as a learner (only orders-3 may join)",
+            "replicas 3 -> 4, then wait until orders-3 has joined",
+            "seal the cluster: members without data can no longer start",
+            "promote orders-3 once it is connected and has caught up",
+            "add orders-4 as a learner (only orders-4 may join)",
+            "replicas 4 -> 5, then wait until orders-4 has joined",
+            "seal the cluster: members without data can no longer start",
+            "promote orders-4 once it is connected and has caught up",
+        ]
+    );
+    assert!(plan.is_applicable());
+    let [warning] = &plan.warnings[..] else { panic!("{:?}", plan.warnings) };
+    assert!(
+        warning.starts_with("3 of 3 nodes accept pods, but 5 members need one each: unless"),
+        "{warning}"
+    );
+}
+
+#[test]
+fn without_a_journal_the_members_are_written_down_again() {
+    let mut world = World::founded();
+    world.live.journal = Lookup::Absent;
+    let plan = world.plan();
+    assert_eq!(
+        titles(&plan),
+        [
+            "record orders-0 in the journal",
+            "record orders-1 in the journal",
+            "record orders-2 in the journal"
+        ]
+    );
+    assert!(plan.is_applicable() && plan.changes.is_empty());
+    assert_eq!((plan.recorded, plan.voters.after), (Some(CLUSTER), 3));
+}
+
+#[test]
+fn what_members_say_is_needed_once_a_cluster_is_founded() {
+    let mut world = World::founded();
+    world.members = Members::Failed("connection refused".into());
+    let plan = world.plan();
+    assert_eq!(plan.unread, [Unread::members("connection refused")]);
+    assert_eq!((plan.digest, plan.steps.len()), (None, 0));
+}
+
+#[test]
+fn the_alarm_of_a_former_member_can_be_cleared() {
+    let mut world = World::wanting("[cluster]\nmembers = 5\n");
+    world.reading().alarms = vec![Alarm { member_id: Id(0xabc), name: "CORRUPT".into() }];
+    assert!(format!("{:?}", world.plan().blocked).contains("alarm disarm"));
+}

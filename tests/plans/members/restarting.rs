@@ -1,0 +1,507 @@
+//! What a change of the pod template costs, and in which order members restart for it.
+
+use etcdctl_stack::{
+    plan::{Action, Cost, Precondition, RestartReason, Tally, Wait},
+    value::member::{Alarm, Role::Learner},
+    world::observed::{Lookup, Members, Trouble},
+};
+use serde_json::json;
+
+use crate::harness::worlds::{NOW, World, codes, reasons, titles};
+
+const QUOTA: &str = "[etcd]\nquota = \"1Gi\"\n";
+
+#[test]
+fn a_new_template_restarts_one_member_after_the_other_the_leader_last() {
+    let plan = World::wanting(QUOTA).plan();
+    assert_eq!(
+        titles(&plan),
+        [
+            "apply StatefulSet/etcd-orders/orders",
+            "restart orders-2",
+            "restart orders-1",
+            "restart orders-0, which transfers leadership first",
+        ]
+    );
+    assert!(plan.is_applicable() && plan.needs().downtime.is_empty());
+    assert_eq!(plan.restarts(), ["orders-2", "orders-1", "orders-0"]);
+    assert_eq!(plan.steps[1].tally, Some(Tally { voters: 3, quorum: 2, can_lose: 0 }));
+}
+
+#[test]
+fn each_restart_names_the_pod_that_it_is_about_and_waits_for_another() {
+    let world = World::wanting(QUOTA);
+    let step = &world.plan().steps[1];
+    assert_eq!(
+        step.actions,
+        [Action::Restart {
+            ordinal: 2,
+            name: "orders-2".into(),
+            pod_uid: "pod 2".into(),
+            why: RestartReason::Outdated,
+            hand_over: vec![0, 1],
+        }]
+    );
+    assert_eq!(step.before, [Precondition::MayRestart { ordinal: 2, full: false, unreachable: false }]);
+    let peer_url = world.desired.names.peer_url(2);
+    assert_eq!(step.after, [Wait::Restarted { ordinal: 2, peer_url, pod_uid: "pod 2".into() }]);
+    assert_eq!(step.costs, [Cost::Restart { member: "orders-2".into() }]);
+}
+
+#[test]
+fn a_roll_that_was_stopped_goes_on_with_the_pods_that_are_older() {
+    let mut world = World::founded();
+    world.pods()[0].revision = Some("orders-5b".into());
+    world.pods()[2].revision = Some("orders-5b".into());
+    let plan = world.plan();
+    assert!(plan.changes.is_empty());
+    assert_eq!(plan.restarts(), ["orders-2", "orders-0"]);
+}
+
+#[test]
+fn while_the_controller_has_not_seen_the_template_every_pod_may_be_older() {
+    let mut world = World::founded();
+    let key = world.desired.names.stateful_set();
+    world.body(&key)["metadata"]["generation"] = json!(2);
+    world.revisions().clear();
+    assert_eq!(world.plan().restarts().len(), 3);
+}
+
+#[test]
+fn a_restart_that_was_asked_for_is_of_the_pods_that_were_there() {
+    let mut world = World::founded();
+    world.intent.restart = true;
+    let plan = world.plan();
+    assert_eq!(plan.restarts(), ["orders-2", "orders-1", "orders-0"]);
+    assert!(matches!(&plan.steps[0].actions[0], Action::Restart { why: RestartReason::Asked, .. }));
+    assert_eq!(plan.intended.restart["orders-1"], "pod 1");
+    assert_ne!(plan.digest, World::founded().plan().digest);
+    // A pod that was recreated since is restarted all the same.
+    world.pods()[1].uid = "another".into();
+    assert_eq!(world.plan().digest, plan.digest);
+}
+
+#[test]
+fn who_leads_decides_the_order_of_restarts_and_nothing_that_is_approved() {
+    let world = World::wanting(QUOTA);
+    let mut other = World::wanting(QUOTA);
+    for member in ["orders-0", "orders-1", "orders-2"] {
+        other.status(member).leader = etcdctl_stack::value::member::Id(0xa2);
+    }
+    assert_eq!(other.plan().restarts(), ["orders-1", "orders-0", "orders-2"]);
+    assert_eq!(other.plan().digest, world.plan().digest);
+}
+
+#[test]
+fn one_and_two_members_are_down_while_one_restarts() {
+    for members in [1, 2] {
+        let file = format!("[cluster]\nmembers = {members}\n{QUOTA}");
+        let plan = World::of(members, &file).plan();
+        assert_eq!(plan.needs().downtime.len(), members, "{:?}", plan.steps);
+        assert!(plan.blocked.is_empty());
+    }
+}
+
+#[test]
+fn what_serves_nothing_restarts_first_and_without_a_quorum() {
+    let mut world = World::wanting(QUOTA);
+    world.reading().statuses.insert("orders-0".into(), Err("connection refused".into()));
+    world.pods()[0].ready = false;
+    let plan = world.plan();
+    assert_eq!(titles(&plan)[1], "restart orders-0, which currently serves no requests");
+    assert_eq!(plan.steps[1].tally.map(|tally| tally.can_lose), Some(0));
+    assert!(plan.is_applicable(), "{:?}", plan.blocked);
+
+    let mut world = World::wanting(QUOTA);
+    world.reading().linearizable = false;
+    for (ordinal, name) in [(1, "orders-1"), (2, "orders-2")] {
+        world.reading().statuses.insert(name.into(), Err("connection refused".into()));
+        world.pods()[ordinal].ready = false;
+    }
+    world.status("orders-0").leader = etcdctl_stack::value::member::Id(0);
+    let plan = world.plan();
+    assert_eq!(
+        titles(&plan),
+        [
+            "apply StatefulSet/etcd-orders/orders",
+            "restart orders-1, orders-2, which currently serve no requests"
+        ]
+    );
+    assert!(plan.is_applicable() && !plan.complete, "{:?}", plan.blocked);
+}
+
+#[test]
+fn who_may_serve_where_it_cannot_be_asked_is_not_restarted_unasked() {
+    // The pod is Ready: only our connection to it is broken.
+    let mut world = World::wanting(QUOTA);
+    world.reading().statuses.insert("orders-0".into(), Err("forbidden".into()));
+    assert_eq!(codes(&world.plan()), ["plan::unhealthy"]);
+    // Its node does not report, but its peers may still reach it.
+    world.pods()[0].ready = false;
+    let Lookup::Found(nodes) = &mut world.live.nodes else { panic!("nodes were read") };
+    nodes[0].ready = false;
+    assert_eq!(codes(&world.plan()), ["plan::unhealthy"]);
+    // It cannot be read, and there is no quorum to say who serves.
+    let mut world = World::wanting(QUOTA);
+    world.live.nodes = Lookup::Failed("forbidden".into());
+    world.pods()[0].ready = false;
+    world.reading().statuses.insert("orders-0".into(), Err("connection refused".into()));
+    world.reading().linearizable = false;
+    let plan = world.plan();
+    let warned = plan.warnings.iter().any(|warning| warning.contains("no quorum"));
+    assert!(warned && plan.restarts().is_empty(), "{plan:?}");
+    // No member can be asked.
+    let mut world = World::wanting(QUOTA);
+    world.members = Members::Failed("the operator's Secret may not be read".into());
+    let plan = world.plan();
+    assert_eq!((plan.unread.len(), plan.restarts().len(), plan.digest), (1, 0, None));
+}
+
+/// Gives these members a newer pod from another template, which is Ready but does not answer.
+fn lock_out(world: &mut World, ordinals: &[usize]) {
+    for ordinal in ordinals {
+        let pod = &mut world.pods()[*ordinal];
+        (pod.revision, pod.created) = (Some("orders-5b".into()), Some(jiff::Timestamp::MAX));
+        world.reading().statuses.insert(format!("orders-{ordinal}"), Err("the connection was closed".into()));
+    }
+}
+
+#[test]
+fn a_change_that_made_members_refuse_this_tool_can_be_reverted() {
+    for (members, ordinals, is_down) in
+        [(3, &[1][..], false), (5, &[0, 4], false), (3, &[0, 2], true), (2, &[1], true)]
+    {
+        let mut world = World::of(members, &format!("[cluster]\nmembers = {members}\n"));
+        lock_out(&mut world, ordinals);
+        let plan = world.plan();
+        assert_eq!(reasons(&plan), []);
+        assert!(
+            matches!(titles(&plan)[..], [one] if one.contains("not answered since")),
+            "{:?}",
+            titles(&plan)
+        );
+        assert_eq!(plan.restarts().len(), ordinals.len());
+        assert_eq!(!plan.needs().downtime.is_empty(), is_down, "{ordinals:?} of {members}");
+    }
+}
+
+#[test]
+fn a_member_is_not_locked_out_if_its_template_works_elsewhere_or_its_pod_is_not_newer() {
+    let mut world = World::founded();
+    lock_out(&mut world, &[1]);
+    world.pods()[2].revision = Some("orders-5b".into());
+    assert_eq!(codes(&world.plan()), ["plan::unhealthy"]);
+    let mut world = World::founded();
+    lock_out(&mut world, &[1]);
+    world.pods().iter_mut().for_each(|pod| pod.created = Some(NOW));
+    assert_eq!(codes(&world.plan()), ["plan::unhealthy"]);
+    // Unless a run that did not finish created it: the others may have been evicted since.
+    world.journal().run = Some(crate::members::leaving::run(Default::default(), None));
+    assert_eq!(reasons(&world.plan()), []);
+}
+
+#[test]
+fn a_revert_is_suggested_while_the_stack_file_still_has_the_change() {
+    let suggests = |world: &World| world.plan().warnings.concat().contains("revert it and apply");
+    let mut world = World::founded();
+    lock_out(&mut world, &[1]);
+    assert!(!suggests(&world), "it is reverted already");
+    for (ordinal, pod) in world.pods().iter_mut().enumerate() {
+        pod.revision = Some(if ordinal == 1 { crate::harness::worlds::TEMPLATE } else { "orders-5b" }.into());
+    }
+    assert!(suggests(&world));
+}
+
+#[test]
+fn if_nobody_answers_only_a_single_member_restarts_and_only_if_an_unfinished_run_changed_it() {
+    let silenced = |members: usize| {
+        let mut world = World::of(members, &format!("[cluster]\nmembers = {members}\n"));
+        lock_out(&mut world, &Vec::from_iter(0..members));
+        world.members = Members::Failed("the connection was closed".into());
+        assert_eq!(world.plan().restarts(), [""; 0]);
+        world.journal().run = Some(crate::members::leaving::run(Default::default(), None));
+        world
+    };
+    assert_eq!(silenced(3).plan().restarts(), [""; 0]);
+    let mut world = silenced(1);
+    let plan = world.plan();
+    assert!(plan.is_applicable(), "{:?}", plan.blocked);
+    assert_eq!(plan.needs().downtime, ["orders-0".to_owned()].into());
+    let revision = world.pods()[0].revision.replace(crate::harness::worlds::TEMPLATE.into());
+    assert!(world.plan().warnings.iter().any(|one| one.contains("revert it and apply")));
+    world.pods()[0].revision = revision;
+    // The pod is older than this run, which may be the revert of the one that changed it.
+    let before = NOW - jiff::SignedDuration::from_mins(1);
+    world.pods()[0].created = Some(before);
+    assert_eq!(world.plan().restarts(), [""; 0]);
+    world.journal().run.as_mut().expect("a run").earliest_start = Some(before);
+    assert_eq!(world.plan().restarts(), ["orders-0"]);
+}
+
+#[test]
+fn a_learner_that_refuses_this_tool_is_pointed_out() {
+    let mut world = World::founded();
+    world.listed()[2].role = Learner;
+    lock_out(&mut world, &[2]);
+    world.pods()[2].ready = false;
+    let warnings = world.plan().warnings;
+    assert!(warnings.iter().any(|one| one.contains("`--replace orders-2` lets it join")), "{warnings:?}");
+}
+
+#[test]
+fn a_template_that_kept_a_pod_from_being_made_can_be_put_right() {
+    let mut world = World::wanting(QUOTA);
+    world.pods().pop();
+    world.reading().statuses.remove("orders-2");
+    let plan = world.plan();
+    assert!(plan.is_applicable(), "{:?}", plan.blocked);
+    assert_eq!(titles(&plan)[1], "restart orders-2, which currently serves no requests");
+}
+
+#[test]
+fn without_a_quorum_objects_are_put_right_all_the_same() {
+    let mut world = World::founded();
+    let key = world.desired.names.peer_service();
+    world.delete(&key);
+    world.reading().linearizable = false;
+    for name in ["orders-1", "orders-2"] {
+        world.reading().statuses.insert(name.into(), Err("connection refused".into()));
+    }
+    let plan = world.plan();
+    assert!(plan.is_applicable() && !plan.complete, "{:?}", plan.blocked);
+    assert_eq!(titles(&plan), ["apply Service/etcd-orders/orders-peer"]);
+    assert!(plan.warnings[0].starts_with("the cluster has no quorum"), "{:?}", plan.warnings);
+}
+
+#[test]
+fn a_member_that_is_sick_for_another_reason_forbids_a_restart() {
+    let mut world = World::founded();
+    world.intent.restart = true;
+    world.status("orders-2").errors = vec!["etcdserver: corrupt".into()];
+    let reason = "only 2 of 3 voters are healthy, but restarting orders-2 needs 3: orders-2 reports \
+                  etcdserver: corrupt";
+    assert_eq!(reasons(&world.plan()), [("plan::unhealthy", reason)]);
+}
+
+/// Its data still exists, and a new member would have the same problem.
+#[test]
+fn a_member_whose_pod_cannot_start_is_not_to_be_replaced() {
+    let mut world = World::founded();
+    world.intent.restart = true;
+    world.reading().statuses.insert("orders-2".into(), Err("refused".into()));
+    world.pods()[2].trouble = Some(Trouble {
+        reason: "ImagePullBackOff".into(),
+        message: "no such image".into(),
+        last_words: None,
+        exit_code: None,
+    });
+    let help = world.plan().blocked[0].help.clone().expect("a way out");
+    assert!(help.contains("orders-2: its image cannot be pulled") && !help.contains("--replace"), "{help}");
+    assert!(help.contains("correct or revert it"), "{help}");
+}
+
+#[test]
+fn a_voter_that_does_not_keep_up_restarts_first_or_nobody_does() {
+    let mut world = World::wanting(QUOTA);
+    world.status("orders-1").raft_applied_index = 6;
+    let plan = world.plan();
+    assert!(plan.is_applicable(), "{:?}", plan.blocked);
+    assert_eq!(plan.restarts(), ["orders-1", "orders-2", "orders-0"]);
+    let title = "restart orders-1, which is not keeping up with the leader, and wait until it has caught up";
+    assert_eq!(titles(&plan)[1], title);
+    // Nothing of what is new is for it.
+    let mut world = World::founded();
+    world.pods()[2].revision = Some("orders-5b".into());
+    world.status("orders-1").raft_applied_index = 6;
+    let reason = "only 2 of 3 voters are healthy, but restarting orders-2 needs 3: orders-1 is not keeping up with the leader: it is \
+                  1 entry behind";
+    assert_eq!(reasons(&world.plan()), [("plan::unhealthy", reason)]);
+}
+
+/// A database of 50 MiB, of which 12 are in use.
+fn grown(mut world: World) -> World {
+    for member in ["orders-0", "orders-1", "orders-2"] {
+        let status = world.status(member);
+        (status.db_size, status.db_size_in_use) = (50 << 20, 12 << 20);
+    }
+    world
+}
+
+fn full(mut world: World) -> World {
+    let member_id = etcdctl_stack::value::member::Id(0xa1);
+    world.reading().alarms = vec![Alarm { member_id, name: "NOSPACE".into() }];
+    world
+}
+
+#[test]
+fn a_quota_that_the_database_has_reached_is_refused_with_both_numbers() {
+    let plan = grown(World::wanting("[etcd]\nquota = \"32Mi\"\n")).plan();
+    let reason = "the database takes up 50Mi, but `etcd.quota` is 32Mi: etcd would refuse every write";
+    assert_eq!(reasons(&plan), [("plan::quota_reached", reason)]);
+    let help =
+        "run `apply --maintain`, because only 12Mi of the database is in use; or set `etcd.quota` above 50Mi";
+    assert_eq!(
+        (plan.blocked[0].help.as_deref(), plan.blocked[0].key.as_deref()),
+        (Some(help), Some("etcd.quota"))
+    );
+    assert!(grown(World::wanting("[etcd]\nquota = \"51Mi\"\n")).plan().is_applicable());
+    let mut hoping = grown(World::wanting("[etcd]\nquota = \"32Mi\"\n"));
+    hoping.intent.maintain = true;
+    assert_eq!(codes(&hoping.plan()), ["plan::quota_reached"]);
+    // A restart does not free space by itself, whatever its reason.
+    let mut world = full(grown(World::founded()));
+    world.desired.stack.etcd.quota = 50 << 20;
+    assert!(world.plan().warnings[0].starts_with("etcd refuses every write: the database takes up 50Mi"));
+    world.intent.restart = true;
+    assert_eq!(codes(&world.plan()), ["plan::quota_reached"]);
+}
+
+#[test]
+fn a_larger_quota_ends_with_writes_accepted() {
+    let plan = full(grown(World::wanting("[cluster]\nmembers = 4\n[etcd]\nquota = \"64Mi\"\n"))).plan();
+    assert!(plan.is_applicable(), "{:?}", plan.blocked);
+    assert_eq!(
+        titles(&plan)[1..6],
+        [
+            "restart orders-2",
+            "restart orders-1",
+            "restart orders-0, which transfers leadership first",
+            "clear the NOSPACE alarm, so that etcd accepts writes again",
+            "add orders-3 as a learner (only orders-3 may join)",
+        ]
+    );
+    assert_eq!(
+        plan.steps[1].before,
+        [Precondition::MayRestart { ordinal: 2, full: true, unreachable: false }]
+    );
+    // The alarm is raised shortly before the quota is reached.
+    let mut world = full(grown(World::founded()));
+    world.desired.stack.etcd.quota = 51 << 20;
+    let warning = &world.plan().warnings[0];
+    let told = "etcd refuses every write: the database takes up 50Mi, and `etcd.quota`, 51Mi, leaves no room for another \
+                request; run `apply --maintain`, because only 12Mi of the database is in use";
+    assert!(world.plan().is_empty() && warning.starts_with(told), "{warning}");
+    // What is left if a run ended before that, or if someone freed space by hand.
+    let plan = full(grown(World::founded())).plan();
+    assert_eq!(titles(&plan), ["clear the NOSPACE alarm, so that etcd accepts writes again"]);
+}
+
+#[test]
+fn a_full_database_forbids_no_restart_for_that_is_how_a_larger_quota_comes() {
+    let alarm = |name: &str| Alarm { member_id: etcdctl_stack::value::member::Id(0xa1), name: name.into() };
+    let mut world = World::wanting(QUOTA);
+    world.reading().alarms = vec![alarm("NOSPACE")];
+    for member in ["orders-0", "orders-1", "orders-2"] {
+        world.status(member).errors = vec!["memberID:161 alarm:NOSPACE ".into()];
+    }
+    assert!(world.plan().is_applicable(), "{:?}", world.plan().blocked);
+    world.reading().alarms = vec![alarm("CORRUPT")];
+    assert_eq!(codes(&world.plan()), ["plan::alarm"]);
+}
+
+#[test]
+fn patch_versions_roll() {
+    let plan = World::wanting("[cluster]\nversion = \"3.6.15\"\n").plan();
+    assert_eq!(
+        (plan.restarts().len(), plan.warnings),
+        (3, vec!["etcd will be downgraded from 3.6.16 to 3.6.15".to_owned()])
+    );
+}
+
+#[test]
+fn an_image_that_does_not_say_which_etcd_it_has_is_not_taken_for_the_wanted_version() {
+    let digest = format!("digest = \"sha256:{}\"", "0".repeat(64));
+    let reason = |what: &str| {
+        format!("the members run etcd 3.6.16, but {what} does not say which version is in the new image")
+    };
+    let untold = |image: &str| World::wanting(&format!("[image]\n{image}\n"));
+    for (image, what) in [
+        ("tag = \"latest\"", "`image.tag` \"latest\""),
+        ("tag = \"v3.6\"", "`image.tag` \"v3.6\""),
+        (&digest, "`image.digest`"),
+    ] {
+        let plan = untold(image).plan();
+        assert_eq!(reasons(&plan), [("plan::unknown_version", reason(what).as_str())], "{image}");
+        // Whoever says which it is has said it.
+        let told = World::wanting(&format!("[cluster]\nversion = \"3.6.16\"\n[image]\n{image}\n")).plan();
+        assert_eq!((reasons(&told), told.restarts().len()), (vec![], 3), "{image}");
+        let other = World::wanting(&format!("[cluster]\nversion = \"3.7.3\"\n[image]\n{image}\n")).plan();
+        assert!(other.warnings.iter().any(|text| text.starts_with("etcd will be upgraded")), "{image}");
+        // What runs already is no change.
+        let mut same = untold(image);
+        let key = same.desired.names.stateful_set();
+        let body = same.desired.stateful_set.body.clone();
+        same.body(&key)["spec"]["template"] = body["spec"]["template"].clone();
+        assert_eq!(codes(&same.plan()), Vec::<&str>::new(), "{image}");
+        // Nor is it a downgrade to the default version.
+        for status in same.reading().statuses.values_mut().flatten() {
+            (status.version, status.storage_version) = ("3.7.3".into(), "3.7.0".into());
+        }
+        let plan = same.plan();
+        assert_eq!((codes(&plan), titles(&plan)), (vec!["plan::unknown_version"], vec![]), "{image}");
+    }
+}
+
+#[test]
+fn what_the_members_say_they_run_counts_more_than_what_their_image_is_called() {
+    for (live, wanted, codes_of_it) in [
+        ("registry.example.com:5000/etcd:v3.5.21-debian-12-r3", "3.6.16", &["plan::upgrade"][..]),
+        ("registry.example.com:5000/etcd:latest", "3.6.16", &["plan::upgrade"]),
+        ("registry.example.com:5000/etcd:latest", "3.5.35", &[]),
+    ] {
+        let mut world = World::wanting(&format!("[cluster]\nversion = \"{wanted}\"\n"));
+        let key = world.desired.names.stateful_set();
+        world.body(&key)["spec"]["template"]["spec"]["containers"][0]["image"] = live.into();
+        for member in ["orders-0", "orders-1", "orders-2"] {
+            world.status(member).version = "3.5.21".into();
+        }
+        assert_eq!(codes(&world.plan()), codes_of_it, "{live}");
+        // If no member answers, only the tag is known.
+        let named = etcdctl_stack::plan::settle(&crate::harness::worlds::stack(""), &world.live)
+            .stack
+            .version
+            .to_string();
+        assert_eq!(named, if live.ends_with("latest") { "3.6.16" } else { "3.5.21" });
+    }
+}
+
+#[test]
+fn shrinking_comes_before_restarts_and_growing_where_a_restart_is_an_outage() {
+    let plan = World::of(5, &format!("[cluster]\nmembers = 3\n{QUOTA}")).plan();
+    assert_eq!(plan.restarts(), ["orders-2", "orders-1", "orders-0"]);
+    let plan = World::of(1, &format!("[cluster]\nmembers = 3\n{QUOTA}")).plan();
+    assert_eq!((plan.restarts(), plan.needs().downtime.len()), (vec!["orders-0"], 0));
+    // Where nobody is left unserved, new members find the others as they are wanted.
+    let plan = World::wanting(&format!("[cluster]\nmembers = 4\n{QUOTA}")).plan();
+    let place = |what: &str| titles(&plan).iter().position(|title| title.starts_with(what));
+    assert!(place("restart orders-0") < place("add orders-3"), "{:?}", titles(&plan));
+}
+
+#[test]
+fn the_port_by_which_members_are_known_does_not_change() {
+    let plan = World::wanting("[ports]\npeer = 12380\n").plan();
+    // Nor is any member reported as unknown because of it.
+    assert_eq!(codes(&plan), ["plan::not_supported_yet"]);
+}
+
+/// A learner can be neither restarted nor defragmented, and would raise the alarm again.
+#[test]
+fn a_learner_joins_again_once_a_full_database_has_room() {
+    for (file, maintain) in [("[etcd]\nquota = \"3Gi\"\n", false), ("", true)] {
+        let mut world = full(grown(World::wanting(file)));
+        world.intent.maintain = maintain;
+        (world.listed()[2].role, world.status("orders-2").role) = (Learner, Learner);
+        assert!(
+            world.plan().blocked[0].help.as_ref().is_some_and(|help| help.contains("`--replace orders-2`"))
+        );
+        world.intent.replace.insert("orders-2".into());
+        let plan = world.plan();
+        assert_eq!(reasons(&plan), []);
+        let titles = titles(&plan);
+        let at = |start: &str| titles.iter().position(|title| title.starts_with(start)).expect(start);
+        assert!(
+            at("remove orders-2") < at("clear the NOSPACE") && at("clear the") < at("add orders-2"),
+            "{titles:#?}"
+        );
+    }
+}

@@ -1,0 +1,277 @@
+//! A member is only removed if a replacement could start.
+
+use etcdctl_stack::{
+    plan::Outcome,
+    world::observed::{Lookup, Node, Volume},
+};
+use serde_json::{Value, json};
+
+use crate::harness::worlds::{Change, World, node, reasons, titles};
+
+/// Three nodes with a member each. orders-1 is to be replaced.
+fn replacing(file: &str, change: Change) -> World {
+    let mut world = World::wanting(file);
+    world.intent.replace.insert("orders-1".into());
+    change(&mut world);
+    world
+}
+
+/// Why nothing could replace orders-1; `None` if something could.
+fn why(file: &str, change: Change) -> Option<String> {
+    let plan = replacing(file, change).plan();
+    let [(code, reason)] = reasons(&plan)[..] else {
+        assert!(plan.is_applicable(), "{:?}", plan.blocked);
+        return None;
+    };
+    assert_eq!(code, "plan::no_node");
+    Some(reason.strip_prefix("no node could run orders-1 again: ").expect(reason).to_owned())
+}
+
+fn nodes(world: &mut World) -> &mut Vec<Node> {
+    let Lookup::Found(nodes) = &mut world.live.nodes else { panic!("nodes were read") };
+    nodes
+}
+
+fn label(world: &mut World, number: usize, key: &str, value: &str) {
+    let traits = nodes(world)[number - 1].traits.as_mut().expect("known");
+    traits.labels.insert(key.into(), value.into());
+}
+
+fn taint(world: &mut World, number: usize, taint: Value) {
+    nodes(world)[number - 1].traits.as_mut().expect("known").taints.push(taint);
+}
+
+/// A volume of 10 GiB on one node.
+fn volume(number: usize, free: bool) -> Volume {
+    let here =
+        json!({ "key": "kubernetes.io/hostname", "operator": "In", "values": [format!("node-{number}")] });
+    Volume {
+        released: false,
+        name: format!("volume-{number}"),
+        claim: (!free).then(|| format!("etcd-orders/data-orders-{}", number - 1)),
+        free,
+        on_demand: false,
+        emptied: false,
+        capacity: "10Gi".parse().ok(),
+        access_modes: vec!["ReadWriteOnce".into()],
+        mode: "Filesystem".into(),
+        nodes: json!({ "nodeSelectorTerms": [{ "matchExpressions": [here] }] }),
+    }
+}
+
+const OTHERS: &str = "2 too close to another member";
+
+#[test]
+fn the_node_of_the_old_member_may_take_the_next_one_or_another_node() {
+    assert_eq!(why("", &|_| {}), None);
+    let gone = |world: &mut World| nodes(world)[1].ready = false;
+    assert_eq!(why("", &gone), Some(format!("1 not Ready; {OTHERS}")));
+    let more = |world: &mut World| {
+        gone(world);
+        nodes(world).push(node(4));
+    };
+    assert_eq!(why("", &more), None);
+}
+
+#[test]
+fn a_cluster_that_has_lost_a_node_shrinks_to_make_room() {
+    let mut world = World::of(5, "[cluster]\nmembers = 3\n");
+    *nodes(&mut world) = [1, 3, 4, 5].map(node).into();
+    world.pods()[1].node = None;
+    world.reading().statuses.insert("orders-1".into(), Err("its pod is Pending".into()));
+    world.intent.replace.insert("orders-1".into());
+    let plan = world.plan();
+    assert_eq!(reasons(&plan), []);
+    let changes =
+        titles(&plan).into_iter().filter(|title| title.starts_with("remove") || title.starts_with("add"));
+    let changes: Vec<&str> =
+        changes.map(|title| title.split_inclusive(char::is_numeric).next().unwrap()).collect();
+    // It never has fewer voters than it ends with.
+    assert_eq!(changes, ["remove orders-1", "remove orders-4", "add orders-1", "remove orders-3"]);
+}
+
+#[test]
+fn a_node_that_the_stack_file_does_not_choose_is_no_room() {
+    let selector = "[placement]\nnode_selector = { disk = \"ssd\" }\n";
+    let affinity = r#"
+[placement.affinity.podAntiAffinity]
+requiredDuringSchedulingIgnoredDuringExecution = [
+  { topologyKey = "kubernetes.io/hostname", labelSelector = { matchExpressions = [{ key = "app.kubernetes.io/name", operator = "Exists" }] } },
+]
+[placement.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution]
+nodeSelectorTerms = [{ matchExpressions = [{ key = "disk", operator = "NotIn", values = ["hdd", ""] }, { key = "disk", operator = "Exists" }] }]
+"#;
+    for file in [selector, affinity] {
+        let on = |numbers: &'static [usize]| {
+            move |world: &mut World| numbers.iter().for_each(|number| label(world, *number, "disk", "ssd"))
+        };
+        assert_eq!(why(file, &on(&[1, 3])), Some(format!("1 excluded by `placement`; {OTHERS}")));
+        assert_eq!(why(file, &on(&[1, 2, 3])), None);
+    }
+}
+
+#[test]
+fn a_taint_is_no_room_unless_it_is_tolerated() {
+    let gpu = json!({ "key": "for", "value": "gpu", "effect": "NoSchedule" });
+    let tainted = |world: &mut World| taint(world, 2, gpu.clone());
+    let closed = Some(format!("1 cordoned, or tainted without a matching toleration; {OTHERS}"));
+    let tolerating = |toleration: &str| format!("[placement]\ntolerations = [{{ {toleration} }}]\n");
+    for (file, lost) in [
+        (String::new(), true),
+        (tolerating("key = \"for\", value = \"gpu\""), false),
+        (tolerating("key = \"for\", operator = \"Exists\", effect = \"NoSchedule\""), false),
+        (tolerating("operator = \"Exists\""), false),
+        (tolerating("key = \"for\", value = \"web\""), true),
+        (tolerating("key = \"for\", operator = \"Exists\", effect = \"NoExecute\""), true),
+    ] {
+        assert_eq!(why(&file, &tainted), closed.clone().filter(|_| lost), "{file}");
+    }
+    let softly = json!({ "key": "for", "value": "gpu", "effect": "PreferNoSchedule" });
+    assert_eq!(why("", &|world| taint(world, 2, softly.clone())), None);
+}
+
+#[test]
+fn members_that_must_be_spread_over_zones_need_a_node_in_the_right_one() {
+    let file = "[placement]\nnodes = \"off\"\nzones = \"required\"\n";
+    let zones = |zones: [&'static str; 3]| {
+        move |world: &mut World| {
+            for (number, zone) in (1..).zip(zones) {
+                label(world, number, "topology.kubernetes.io/zone", zone);
+            }
+        }
+    };
+    assert_eq!(why(file, &zones(["a", "b", "c"])), None);
+    let down = |world: &mut World| {
+        zones(["a", "b", "c"])(world);
+        nodes(world)[1].ready = false;
+    };
+    assert_eq!(why(file, &down), Some("1 not Ready; 2 where members would be spread unevenly".to_owned()));
+}
+
+#[test]
+fn where_nobody_makes_volumes_one_must_be_free_on_such_a_node() {
+    let with = |two: Volume| {
+        move |world: &mut World| {
+            world.live.volumes = Lookup::Found(vec![volume(1, true), two.clone(), volume(3, false)]);
+        }
+    };
+    assert_eq!(why("", &with(volume(2, true))), None);
+    let lost = Some(format!("{OTHERS}; 1 without a free volume"));
+    for other in [
+        volume(2, false),
+        Volume { capacity: "7Gi".parse().ok(), ..volume(2, true) },
+        Volume { mode: "Block".into(), ..volume(2, true) },
+        Volume { access_modes: vec!["ReadOnlyMany".into()], ..volume(2, true) },
+    ] {
+        assert_eq!(why("", &with(other)), lost);
+    }
+    // Its own volume may be free again by then, but that is not certain.
+    let emptied = Volume { emptied: true, ..volume(2, false) };
+    let plan = replacing("", &with(emptied)).plan();
+    let check = plan.checks.iter().rfind(|check| check.name == "nodes").expect("one");
+    assert!(plan.is_applicable(), "{:?}", plan.blocked);
+    assert_eq!(
+        (check.outcome, check.detail.as_str()),
+        (
+            Outcome::Unchecked,
+            "the only free volume for orders-1 is its own, and the data on it has to be deleted first"
+        )
+    );
+}
+
+#[test]
+fn members_that_come_are_counted_against_free_volumes() {
+    let mut world = World::wanting("[cluster]\nmembers = 5\n");
+    world.live.volumes = Lookup::Found(vec![volume(1, true), volume(2, false)]);
+    let plan = world.plan();
+    assert!(plan.is_applicable(), "{:?}", plan.blocked);
+    let told = "too few volumes: 1 suitable free volume for 2 new members";
+    assert!(plan.warnings.iter().any(|warning| warning == told), "{:?}", plan.warnings);
+    world.live.volumes = Lookup::Found(vec![Volume { on_demand: true, ..volume(2, false) }]);
+    assert!(!world.plan().warnings.concat().contains("free volume"));
+}
+
+/// If volumes are local to a node, another node does not help.
+#[test]
+fn a_member_does_not_restart_away_from_its_volume() {
+    let file = "[placement]\nnode_selector = { disk = \"ssd\" }\n";
+    let restarting = |volumes: Lookup<Vec<Volume>>| {
+        let mut world = World::wanting(file);
+        [1, 3].iter().for_each(|number| label(&mut world, *number, "disk", "ssd"));
+        world.live.volumes = volumes;
+        world.plan()
+    };
+    let there = restarting(Lookup::Found((1..=3).map(|number| volume(number, false)).collect()));
+    let reason = "orders-1 would not start again: its volume is on node-2, which is excluded by `placement`";
+    assert_eq!(reasons(&there), [("plan::no_node", reason)]);
+    // They are read once that matters.
+    assert!(restarting(Lookup::Failed("volumes were not read".into())).binds_volumes());
+    assert!(restarting(Lookup::Absent).is_applicable());
+}
+
+#[test]
+fn nobody_restarts_where_no_node_takes_the_pods_as_they_are_wanted() {
+    let plan = World::wanting("[placement]\nnode_selector = { disk = \"ssd\" }\n").plan();
+    let reason = "no node could run a member again: 3 excluded by `placement`";
+    assert_eq!(reasons(&plan), [("plan::no_node", reason)]);
+}
+
+const AUTOSCALER: &str = "[placement]\nautoscaler = true\n";
+
+/// The same volume, for any node of a zone.
+fn zonal(volume: Volume) -> Volume {
+    let zone = json!({ "key": "topology.ebs.csi.aws.com/zone", "operator": "In", "values": ["a"] });
+    Volume { nodes: json!({ "nodeSelectorTerms": [{ "matchExpressions": [zone] }] }), ..volume }
+}
+
+#[test]
+fn with_an_autoscaler_a_member_is_replaced_before_its_node_exists() {
+    let gone = |world: &mut World| drop(nodes(world).remove(1));
+    let refused = replacing("", &gone).plan();
+    assert!(
+        refused.blocked[0].help.as_ref().unwrap().ends_with("set `autoscaler = true` under `[placement]`")
+    );
+    let plan = replacing(AUTOSCALER, &gone).plan();
+    assert_eq!((reasons(&plan), titles(&plan)), (vec![], titles(&replacing("", &|_| {}).plan())));
+    assert!(plan.warnings.concat().contains(&format!("no node can run orders-1 now ({OTHERS})")));
+    assert!(World::wanting(AUTOSCALER).plan().changes.is_empty());
+}
+
+#[test]
+fn an_autoscaler_brings_no_volume() {
+    let with = |free: Volume| {
+        move |world: &mut World| {
+            nodes(world).remove(1);
+            world.live.volumes = Lookup::Found(vec![volume(1, false), free.clone(), volume(3, false)]);
+        }
+    };
+    assert_eq!(why(AUTOSCALER, &with(volume(2, true))), Some(OTHERS.to_owned()));
+    assert_eq!(why(AUTOSCALER, &with(zonal(volume(2, true)))), None);
+    let refused = replacing("", &with(volume(2, true))).plan();
+    assert!(!refused.blocked[0].help.as_ref().unwrap().contains("autoscaler"));
+}
+
+#[test]
+fn with_an_autoscaler_members_move_to_an_empty_pool_if_their_volumes_can_follow() {
+    let moving = |file: &str, kind: fn(Volume) -> Volume| {
+        let mut world = World::wanting(&format!("{file}node_selector = {{ pool = \"new\" }}\n"));
+        world.live.volumes = Lookup::Found((1..=3).map(|number| kind(volume(number, false))).collect());
+        world.plan().blocked.len()
+    };
+    assert_eq!(moving("[placement]\n", zonal), 4);
+    assert_eq!(moving(AUTOSCALER, zonal), 0);
+    assert_eq!(moving(AUTOSCALER, |local| local), 3);
+}
+
+#[test]
+fn three_members_on_two_nodes_shrink_to_two_by_way_of_one() {
+    let mut world = World::of(3, "[cluster]\nmembers = 2\n");
+    *nodes(&mut world) = [1, 3].map(node).into();
+    world.pods()[1].node = None;
+    world.reading().statuses.insert("orders-1".into(), Err("its pod is Pending".into()));
+    world.intent.replace.insert("orders-1".into());
+    let plan = world.plan();
+    assert_eq!(reasons(&plan), []);
+    let at = |words: &str| titles(&plan).iter().position(|title| title.starts_with(words)).expect(words);
+    assert!(at("remove orders-1") < at("remove orders-2") && at("remove orders-2") < at("add orders-1"));
+}

@@ -1,0 +1,327 @@
+//! Whether a member can come back, and the others can carry on without it: in plans and in `status`.
+
+use etcdctl_stack::{
+    output::plan_file::Saved,
+    plan::{Outcome, Plan, Remedy, plan},
+    report::status::{self, ClusterStatus, State},
+    value::{
+        certificate::{Refused, Side},
+        member::{Id, Role},
+        vitals::Vitals,
+    },
+    world::{
+        observed::{Claim, Eviction, Lookup, Members, Proposal, Trouble},
+        recording::Recording,
+    },
+};
+use serde_json::Value;
+
+use crate::{
+    harness::worlds::{NOW, World, codes, good, reasons, stack},
+    members::leaving::run,
+};
+
+const HOLD: &str = "example.com/hold";
+
+/// Links and dry-runs are in no recording, so these plans are not compared with one.
+fn planned(world: &World) -> Plan {
+    plan(&world.desired, &world.observed(), &world.intent, NOW)
+}
+
+fn status(world: &World) -> ClusterStatus {
+    status::of(&planned(world), &world.desired, &world.observed(), NOW)
+}
+
+fn checked(plan: &Plan, name: &str) -> (Outcome, String) {
+    let check = plan.checks.iter().find(|check| check.name == name).expect("a check");
+    (check.outcome, check.detail.clone())
+}
+
+/// Lets each member report that it is connected to the others, except from the first to the second of each pair.
+fn reporting(mut world: World, lacking: &[(u64, u64)]) -> World {
+    for from in 0..3 {
+        let others = (0..3).filter(|to| *to != from && !lacking.contains(&(from, *to)));
+        let vitals =
+            Vitals { connected: Some(others.map(|to| Id(0xa0 + to)).collect()), ..Vitals::default() };
+        world.reading().vitals.insert(format!("orders-{from}"), Ok(vitals));
+    }
+    world
+}
+
+fn replacing(mut world: World, member: &str) -> World {
+    world.intent.replace.insert(member.to_owned());
+    world
+}
+
+fn silence(world: &mut World, ordinal: usize, last_words: Option<&str>) {
+    let name = format!("orders-{ordinal}");
+    world.reading().statuses.insert(name.clone(), Err("nobody listens".to_owned()));
+    world.handshakes.remove(&name);
+    let pod = &mut world.pods()[ordinal];
+    pod.ready = false;
+    pod.trouble = last_words.map(|words| Trouble {
+        reason: "CrashLoopBackOff".into(),
+        message: String::new(),
+        last_words: Some(words.into()),
+        exit_code: Some(1),
+    });
+}
+
+fn without_leader(world: &mut World) {
+    world.reading().linearizable = false;
+    world.reading().statuses.values_mut().flatten().for_each(|status| status.leader = Id(0));
+    world.pods().iter_mut().for_each(|pod| pod.ready = false);
+}
+
+#[test]
+fn a_cut_between_followers_leaves_no_member_to_spare_and_keeps_the_leader() {
+    let cut = || reporting(World::founded(), &[(1, 2), (2, 1)]);
+    let told = status(&cut());
+    assert_eq!((told.state, told.can_lose), (State::Unhealthy, Some(0)));
+    assert_eq!(told.problems, ["orders-1 and orders-2 cannot reach each other"]);
+    assert!(
+        matches!(told.remedy, Some(Remedy::ByHand { what }) if what.starts_with("reconnect orders-1 and orders-2"))
+    );
+    let reason =
+        "the other members may not carry on without orders-0: orders-1 and orders-2 cannot reach each other";
+    assert_eq!(reasons(&planned(&replacing(cut(), "orders-0"))), [("plan::members_cut", reason)]);
+    assert_eq!(reasons(&planned(&replacing(cut(), "orders-2"))), []);
+}
+
+#[test]
+fn one_members_word_is_a_doubt_until_the_log_of_the_other_confirms_it() {
+    let mut world = replacing(reporting(World::founded(), &[(1, 2)]), "orders-0");
+    let doubt = "orders-1 reports no connection to orders-2, which orders-2 does not confirm";
+    assert_eq!(checked(&planned(&world), "links"), (Outcome::Unchecked, doubt.to_owned()));
+    assert_eq!((status(&world).state, status(&world).notes), (State::Healthy, vec![doubt.to_owned()]));
+    let vitals = world.reading().vitals.get_mut("orders-2").expect("read").as_mut().expect("an answer");
+    vitals.unreached.insert(Id(0xa1), "no such host".into());
+    assert!(planned(&world).blocked[0].reason.ends_with("cannot reach each other (no such host)"));
+}
+
+#[test]
+fn a_follower_proves_its_link_to_the_leader_and_what_cannot_be_read_is_not_checked() {
+    let mut world = replacing(reporting(World::founded(), &[(0, 1), (1, 0)]), "orders-2");
+    assert_eq!(checked(&planned(&world), "links").0, Outcome::Pass);
+    world.reading().vitals.insert("orders-1".into(), Err("404".into()));
+    let unread = (Outcome::Unchecked, "the metrics of orders-1 cannot be read: 404".to_owned());
+    assert_eq!((checked(&planned(&world), "links"), codes(&planned(&world))), (unread, Vec::new()));
+}
+
+#[test]
+fn members_that_all_answer_without_a_leader_are_not_told_to_come_back() {
+    let mut world = reporting(World::founded(), &[(0, 1), (0, 2), (1, 2)]);
+    without_leader(&mut world);
+    let plan = planned(&world);
+    let reason = "the cluster has no quorum, although 3 of 3 members answer: orders-0 and orders-1 cannot reach each \
+                  other; orders-0 and orders-2 cannot reach each other; orders-1 and orders-2 cannot reach each other";
+    assert_eq!(reasons(&plan), [("plan::no_quorum", reason)]);
+}
+
+#[test]
+fn a_restart_needs_a_dry_run_of_the_unchanged_pod() {
+    let with = |answer: Proposal| {
+        let mut world = World::founded();
+        world.intent.restart = true;
+        world.answers.insert(world.desired.names.pod(0), answer);
+        planned(&world)
+    };
+    let down = with(Proposal::Failed("failed calling webhook \"policy\"".into()));
+    let reason = "orders-2 would not come back: the API server would refuse a new pod: failed calling webhook \"policy\"";
+    assert_eq!(reasons(&down), [("plan::pod_refused", reason)]);
+    assert_eq!(
+        codes(&with(Proposal::Rejected { message: "denied".into(), fields: Vec::new() })),
+        ["plan::pod_refused"]
+    );
+    let forbidden = with(Proposal::Failed("not allowed".into()));
+    assert_eq!(checked(&forbidden, "new pods"), (Outcome::Unchecked, "not allowed".to_owned()));
+    assert!(forbidden.is_applicable() && forbidden.digest == with(Proposal::Exists).digest);
+}
+
+#[test]
+fn a_member_without_a_pod_is_shown_with_the_refusal_and_is_not_to_be_replaced() {
+    let mut world = World::founded();
+    world.pods().pop();
+    world.reading().statuses.remove("orders-2");
+    let refusal = Proposal::Rejected { message: "no webhook".into(), fields: Vec::new() };
+    world.answers.insert(world.desired.names.pod(2), refusal);
+    let cause = "the StatefulSet could not create its pod: no webhook";
+    assert_eq!(status(&world).members[2].problem, Some(format!("is down: {cause}")));
+    assert_eq!(planned(&world).warnings, [format!("orders-2 has no pod: {cause}")]);
+    world.intent.restart = true;
+    let help = planned(&world).blocked[0].help.clone().expect("help");
+    assert!(help.contains(cause) && !help.contains("--replace"), "{help}");
+}
+
+#[test]
+fn a_finalizer_blocks_what_would_delete_its_object_unless_the_file_trusts_it() {
+    let held = |file: &str| {
+        let mut world = World::wanting(file);
+        world.claims()[1].finalizers = vec![HOLD.into()];
+        world
+    };
+    let plan = replacing(held(""), "orders-1").plan();
+    let reason = "orders-1 would stop, but not be deleted: claim `data-orders-1` is held by the finalizer `example.com/hold`";
+    assert_eq!(reasons(&plan), [("plan::finalizer", reason)]);
+    let command = r#"kubectl -n etcd-orders patch pvc data-orders-1 -p '{"metadata":{"$deleteFromPrimitiveList/finalizers":["example.com/hold"]}}'"#;
+    assert_eq!(plan.blocked[0].facts[0].text, command);
+    let trusting = held("[ownership]\nfinalizers = [\"example.com/hold\"]\n");
+    assert_eq!(reasons(&replacing(trusting, "orders-1").plan()), []);
+    let mut restarting = held("");
+    restarting.intent.restart = true;
+    assert_eq!(reasons(&restarting.plan()), []);
+    restarting.pods()[1].finalizers = vec![HOLD.into()];
+    assert_eq!(codes(&restarting.plan()), ["plan::finalizer"]);
+}
+
+#[test]
+fn no_obstacle_blocks_the_repair_of_a_member_that_is_down() {
+    let mut world = replacing(World::founded(), "orders-1");
+    silence(&mut world, 1, Some("crc mismatch"));
+    world.claims()[1].finalizers = vec![HOLD.into()];
+    world.answers.insert(world.desired.names.pod(1), Proposal::Failed("failed calling webhook".into()));
+    let plan = planned(&world);
+    assert_eq!(reasons(&plan), []);
+    assert_eq!(plan.warnings.iter().filter(|one| one.contains(HOLD) || one.contains("webhook")).count(), 2);
+}
+
+#[test]
+fn status_names_the_finalizer_that_holds_a_stopped_pod_and_how_to_remove_it() {
+    let mut world = World::founded();
+    silence(&mut world, 1, None);
+    (world.pods()[1].terminating, world.pods()[1].finalizers) = (true, vec![HOLD.into()]);
+    let told = status(&world);
+    let problem = "is down: pod `orders-1` is held by the finalizer `example.com/hold`";
+    assert_eq!(told.members[1].problem.as_deref(), Some(problem));
+    assert!(
+        matches!(told.remedy, Some(Remedy::Kubectl { arguments, .. }) if arguments[2..5] == ["patch", "pod", "orders-1"])
+    );
+}
+
+#[test]
+fn claims_that_only_a_finalizer_keeps_have_their_volumes_retained_first() {
+    let mut world = World::founded();
+    (world.members, world.live.pods, world.live.journal) =
+        (Members::NotRunning, Lookup::Found(Vec::new()), Lookup::Absent);
+    for (number, claim) in world.claims().iter_mut().enumerate() {
+        (claim.terminating, claim.finalizers, claim.volume) =
+            (true, vec![HOLD.into()], Some(format!("pv-{number}")));
+    }
+    let Some(Remedy::Kubectl { arguments, purpose }) = status(&world).remedy else { panic!("no advice") };
+    assert_eq!(arguments[..5], ["patch", "pv", "pv-0", "pv-1", "pv-2"]);
+    assert!(purpose.contains("still have the data"), "{purpose}");
+}
+
+#[test]
+fn the_command_that_resumes_has_its_allowances() {
+    let mut world = replacing(World::founded(), "orders-1");
+    let intended = planned(&world).intended;
+    world.intent = Default::default();
+    world.journal().run = Some(run(intended, None));
+    let Some(Remedy::Apply { flags, .. }) = status(&world).remedy else { panic!("no advice") };
+    assert_eq!(flags, ["--allow-data-loss data-orders-1"]);
+}
+
+#[test]
+fn the_first_formats_with_finalizers_and_emptied_nodes_open_whole() {
+    let live = Recording::read(include_str!("../../recordings/1.5.json")).unwrap().observed().live;
+    assert_eq!(live.pods.found().unwrap()[0].finalizers, [HOLD]);
+    assert_eq!(live.claims.found().unwrap()[0].finalizers, [HOLD]);
+    let text = include_str!("../../saved/1.5.json");
+    let saved = Saved::read(text).unwrap();
+    assert_eq!(saved.made().unwrap().plan.needs().at_risk, ["data-orders-0".to_owned()].into());
+    let [stored, again] = [text, &saved.text()].map(|text| serde_json::from_str::<Value>(text).unwrap());
+    assert_eq!(stored["content"], again["content"]);
+}
+
+/// Three members with certificates of another program. This tool's is from another authority.
+fn with_renewed_operator() -> World {
+    let file = "[tls.existing]\nclient_secret = \"server\"\npeer_secret = \"peer\"\noperator_secret = \"operator\"\n";
+    let (mut world, own) = (World::applied(file), stack(""));
+    let names = world.desired.names.clone();
+    let like = |key| good(own.secrets.iter().find(|secret| secret.object.key == key).expect("a Secret"));
+    let [server, peer] = Side::BOTH.map(|side| like(own.names.mounted(side)));
+    world.live.secrets.insert(names.server_secret(), server);
+    world.live.secrets.insert(names.peer_secret(), peer.clone());
+    world.live.secrets.insert(names.operator_secret(), peer);
+    world.handshakes = crate::harness::worlds::handshakes(&own, 3);
+    world
+}
+
+#[test]
+fn secrets_that_do_not_fit_together_restart_nobody() {
+    let misfit =
+        "no authority in `Secret/etcd-orders/server` signed the certificate in `Secret/etcd-orders/operator`";
+    let mut world = with_renewed_operator();
+    world.intent.restart = true;
+    let reason = format!("this tool could not connect to orders-2 again: {misfit}");
+    assert_eq!(reasons(&planned(&world)), [("plan::existing_certificate", reason.as_str())]);
+
+    let mut world = with_renewed_operator();
+    world.members = Members::Failed("bad certificate".into());
+    for said in world.handshakes.values_mut() {
+        said.get_mut(&Side::Client).expect("a handshake").refused = Some(Refused::Authority);
+    }
+    let (plan, told) = (planned(&world), status(&world));
+    let reason = format!("this tool cannot connect to the members: {misfit}");
+    assert_eq!(
+        (reasons(&plan), plan.steps.len()),
+        (vec![("plan::existing_certificate", reason.as_str())], 0)
+    );
+    assert_eq!((told.state, told.problems), (State::Unknown, Vec::new()));
+    assert!(matches!(told.remedy, Some(Remedy::ByHand { what }) if what.starts_with(misfit)));
+}
+
+#[test]
+fn a_learner_does_not_count_for_members_in_memory_and_the_last_voter_is_saved_first() {
+    let mut world = crate::members::in_pods::founded();
+    world.listed()[0].role = Role::Learner;
+    silence(&mut world, 1, Some("couldn't find local name"));
+    world.pods()[1].evicted = Some(Eviction { at: NOW, message: "Usage exceeds the limit".into() });
+    world.pods()[1].mounts_no_claim = true;
+    without_leader(&mut world);
+    world.live.claims = Lookup::Found(world.pods().iter().map(Claim::of_pod).collect());
+    assert_eq!(codes(&planned(&world)), ["plan::data_gone"]);
+    let told = status(&world);
+    assert!(
+        matches!(&told.remedy, Some(Remedy::Save { member, .. }) if member == "orders-2"),
+        "{:?}",
+        told.remedy
+    );
+    assert_eq!(told.attention, ["orders-1 was evicted on 2027-01-15 08:00 UTC: Usage exceeds the limit"]);
+    let said = format!("{:?} {:?}", told.members[1].problem, told.notes);
+    assert!(!said.contains("volume") && !said.contains("claim"), "{said}");
+}
+
+#[test]
+fn a_full_volume_that_cannot_grow_is_not_told_to() {
+    let mut world = World::founded();
+    silence(&mut world, 2, Some("no space left on device"));
+    assert!(
+        matches!(status(&world).remedy, Some(Remedy::Apply { flags, .. }) if flags[0] == "--replace orders-2")
+    );
+    silence(&mut world, 0, Some("no space left on device"));
+    without_leader(&mut world);
+    let Some(Remedy::Save { member, purpose }) = status(&world).remedy else { panic!("no advice") };
+    assert!(
+        member == "orders-1" && purpose.contains("\"16Gi\"") && purpose.contains("--restore orders-1.db"),
+        "{purpose}"
+    );
+    world.classes()[0].expandable = true;
+    assert!(matches!(status(&world).remedy, Some(Remedy::Edit { .. })));
+}
+
+#[test]
+fn a_log_that_can_fill_its_volume_needs_attention_while_the_database_is_small() {
+    let with_log = |log_bytes: u64| {
+        let mut world = World::founded();
+        world.reading().vitals.insert("orders-1".into(), Ok(Vitals { log_bytes, ..Vitals::default() }));
+        status(&world).attention.concat()
+    };
+    assert_eq!(with_log(1 << 30), "");
+    assert!(
+        with_log(7 << 30).starts_with("the write-ahead log of orders-1 has reached 7Gi"),
+        "{}",
+        with_log(7 << 30)
+    );
+}

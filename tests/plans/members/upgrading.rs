@@ -1,0 +1,428 @@
+//! Another minor version of etcd: what comes before and after the restarts, and what stops it.
+
+use etcdctl_stack::{
+    plan::{Ending, Precondition, settle},
+    world::observed::Members,
+};
+
+use crate::{
+    harness::worlds::{World, reasons, stack, titles},
+    ownership::adopting_clusters::INHERITED,
+};
+
+/// Three members that run this version, and a stack file that wants another one.
+pub fn world(runs: &str, wanted: &str) -> World {
+    let mut world = World::applied(&format!("[cluster]\nversion = \"{runs}\"\n"));
+    for member in ["orders-0", "orders-1", "orders-2"] {
+        run(&mut world, member, runs);
+    }
+    want(&mut world, wanted);
+    world
+}
+
+pub fn run(world: &mut World, member: &str, version: &str) {
+    let status = world.status(member);
+    version.clone_into(&mut status.version);
+    let minor = &version[..3];
+    status.storage_version = if minor <= "3.5" { String::new() } else { format!("{minor}.0") };
+}
+
+pub fn want(world: &mut World, version: &str) {
+    world.desired = settle(&stack(&format!("[cluster]\nversion = \"{version}\"\n")), &world.live);
+}
+
+/// Records that a change of version began with this one, and has not been finished.
+pub fn unfinished_from(world: &mut World, version: &str) {
+    world.journal().from_version = Some(version.to_owned());
+}
+
+const SAVE: &str = "save a snapshot and verify it";
+const APPLY: &str = "apply StatefulSet/etcd-orders/orders";
+const RESTARTS: [&str; 3] =
+    ["restart orders-2", "restart orders-1", "restart orders-0, which transfers leadership first"];
+
+#[test]
+fn the_logs_are_written_down_only_where_the_next_version_cannot_read_them() {
+    let wait = |minor: &str| {
+        format!(
+            "wait until the data has the format of {minor}: from then on, going back requires a downgrade"
+        )
+    };
+    let plan = world("3.5.35", "3.6.16").plan();
+    assert_eq!(reasons(&plan), []);
+    assert_eq!(titles(&plan), [&[SAVE, APPLY], &RESTARTS[..], &[&wait("3.6")]].concat());
+    let plan = world("3.6.16", "3.7.3").plan();
+    assert_eq!(reasons(&plan), []);
+    let apply = format!(
+        "switch the data format to 3.5 and back, which clears log entries that 3.7 cannot read, then {APPLY}"
+    );
+    assert_eq!(titles(&plan), [&[SAVE, &apply], &RESTARTS[..], &[&wait("3.7")]].concat());
+}
+
+#[test]
+fn a_downgrade_changes_the_data_first() {
+    let plan = world("3.7.3", "3.6.16").plan();
+    assert_eq!(reasons(&plan), []);
+    let format = "change the format of the data to 3.6, which both versions read";
+    let end = "wait until etcd has finished the downgrade";
+    assert_eq!(titles(&plan), [&[SAVE, format, APPLY], &RESTARTS[..], &[end]].concat());
+}
+
+#[test]
+fn an_interrupted_upgrade_goes_on_or_back() {
+    let mut world = world("3.6.16", "3.7.3");
+    let set = world.desired.stateful_set.clone();
+    let template = set.body["spec"]["template"].clone();
+    world.body(&set.key)["spec"]["template"] = template;
+    world.keeps_template("orders-7d");
+    run(&mut world, "orders-2", "3.7.3");
+    // With one new member, etcd keeps the old format.
+    world.status("orders-2").storage_version = "3.6.0".to_owned();
+    world.pods()[2].revision = Some("orders-7d".to_owned());
+    let plan = world.plan();
+    assert_eq!(reasons(&plan), []);
+    assert_eq!(plan.restarts(), ["orders-1", "orders-0"]);
+    assert!(!titles(&plan).contains(&SAVE), "{:?}", titles(&plan));
+    want(&mut world, "3.5.35");
+    let reason = "etcd cannot change to 3.5.35 now: some members run 3.6 and others 3.7";
+    assert!(reasons(&world.plan()).contains(&("plan::upgrade", reason)), "{:?}", reasons(&world.plan()));
+}
+
+#[test]
+fn the_old_version_leads_back_when_the_last_member_does_not_start() {
+    let mut world = world("3.7.3", "3.6.16");
+    for member in ["orders-1", "orders-2"] {
+        world.status(member).storage_version = "3.6.0".to_owned();
+    }
+    let mut early = titles(&world.plan()).into_iter().map(str::to_owned).collect::<Vec<_>>();
+    early.truncate(3);
+    assert!(early.iter().any(|title| title.starts_with("change the format of the data to 3.6")), "{early:?}");
+    world.reading().statuses.insert("orders-0".to_owned(), Err("nobody listens".to_owned()));
+    world.pods()[0].ready = false;
+    let plan = world.plan();
+    assert_eq!(reasons(&plan), []);
+    assert_eq!(titles(&plan)[..2], [SAVE, APPLY]);
+}
+
+#[test]
+fn what_is_left_of_a_downgrade_is_finished_or_ended() {
+    let mut world = world("3.6.16", "3.6.16");
+    assert!(world.plan().is_empty());
+    for member in ["orders-0", "orders-1", "orders-2"] {
+        world.status(member).downgrade = Some("3.5.0".to_owned());
+    }
+    let plan = world.plan();
+    assert_eq!(titles(&plan)[0], "cancel the unfinished downgrade");
+    for member in ["orders-0", "orders-1", "orders-2"] {
+        world.status(member).downgrade = Some("3.6.0".to_owned());
+    }
+    assert_eq!(titles(&world.plan()).len(), 1);
+    // A silent voter is no reason to cancel.
+    world.reading().statuses.insert("orders-2".to_owned(), Err("connection refused".to_owned()));
+    world.pods()[2].ready = false;
+    assert!(!titles(&world.plan()).contains(&"cancel the unfinished downgrade"));
+    // A learner cannot join until the downgrade ends, and the downgrade cannot end until it joins.
+    world.listed()[2].role = etcdctl_stack::value::member::Role::Learner;
+    let plan = world.plan();
+    assert_eq!(reasons(&plan), []);
+    assert_eq!(titles(&plan)[0], "cancel the unfinished downgrade");
+    assert!(titles(&plan).iter().any(|title| title.starts_with("promote orders-2")), "{:?}", titles(&plan));
+    // Once it is cancelled, other members can join in the same plan.
+    world.desired = settle(&stack("[cluster]\nversion = \"3.6.16\"\nmembers = 5\n"), &world.live);
+    let plan = world.plan();
+    assert_eq!((plan.complete, plan.voters.after), (true, 5), "{:?}", titles(&plan));
+}
+
+#[test]
+fn a_downgrade_is_taken_back_when_its_first_or_last_member_does_not_start() {
+    for (others_run, cancel) in [("3.7.3", 0), ("3.6.16", 1)] {
+        let mut world = world("3.6.16", "3.7.3");
+        for member in ["orders-0", "orders-1"] {
+            let status = world.status(member);
+            (status.version, status.downgrade) = (others_run.to_owned(), Some("3.6.0".to_owned()));
+        }
+        world.reading().statuses.insert("orders-2".to_owned(), Err("nobody listens".to_owned()));
+        world.pods()[2].ready = false;
+        let plan = world.plan();
+        assert_eq!(reasons(&plan), [], "{others_run}");
+        assert_eq!(
+            [titles(&plan)[cancel], titles(&plan)[1 - cancel]],
+            ["cancel the unfinished downgrade", APPLY]
+        );
+        assert_eq!(plan.steps[cancel].before, []);
+    }
+}
+
+#[test]
+fn only_a_healthy_cluster_changes_by_one_minor_version_and_by_nothing_else() {
+    let code = |world: &World| {
+        let plan = world.plan();
+        assert!(!titles(&plan).contains(&SAVE), "{:?}", titles(&plan));
+        reasons(&plan).first().map(|(code, reason)| format!("{code} {reason}")).unwrap_or_default()
+    };
+    let two = "plan::upgrade the members run etcd 3.5.35, and 3.7.3 is more than one minor version away";
+    assert!(code(&world("3.5.35", "3.7.3")).starts_with(two));
+    assert_eq!(world("3.5.35", "3.7.3").plan().blocked.len(), 1);
+    let old = "plan::upgrade etcd cannot change from 3.5.21 to 3.6.16 now: that needs 3.5.32 or newer";
+    assert_eq!(code(&world("3.5.21", "3.6.16")), old);
+    let mut sick = world("3.5.35", "3.6.16");
+    sick.reading().statuses.insert("orders-1".to_owned(), Err("timed out".to_owned()));
+    sick.pods()[1].ready = false;
+    let what = "plan::upgrade etcd cannot change from 3.5.35 to 3.6.16 now: orders-1 ";
+    assert!(code(&sick).starts_with(what), "{:?}", reasons(&sick.plan()));
+    let mut grows = world("3.5.35", "3.6.16");
+    grows.desired = settle(&stack("[cluster]\nversion = \"3.6.16\"\nmembers = 5\n"), &grows.live);
+    assert!(code(&grows).ends_with("members join or leave in the same plan"));
+    let mut grows = world("3.7.3", "3.6.16");
+    grows.desired = settle(&stack("[cluster]\nversion = \"3.6.16\"\nmembers = 5\n"), &grows.live);
+    assert!(code(&grows).ends_with("members join or leave in the same plan"));
+}
+
+#[test]
+fn members_that_keep_their_data_in_their_pods_are_not_downgraded() {
+    let mut world = crate::members::in_pods::founded();
+    let file = "[cluster]\nversion = \"3.5.35\"\n[storage]\nkind = \"memory\"\n";
+    ["orders-0", "orders-1", "orders-2"].into_iter().for_each(|member| run(&mut world, member, "3.6.16"));
+    world.desired = settle(&stack(file), &world.live);
+    assert!(matches!(reasons(&world.plan())[..], [(_, reason)] if reason.contains("in their pods")));
+}
+
+#[test]
+fn a_member_that_could_not_restart_leaves_before_a_downgrade_ends() {
+    let mut world = world("3.7.3", "3.6.16");
+    world.intent.replace = ["orders-0", "orders-1"].map(str::to_owned).into();
+    world.claims()[1].terminating = true;
+    let plan = world.plan();
+    let changes: Vec<&str> =
+        titles(&plan).into_iter().filter(|one| one.starts_with("remove") || one.starts_with("add")).collect();
+    assert_eq!(changes, ["remove orders-1, so that a new member can take its place"]);
+    assert!(plan.is_applicable() && !plan.complete, "{:?}", plan.blocked);
+}
+
+#[test]
+fn no_upgrade_begins_while_nobody_can_be_asked() {
+    let mut world = world("3.6.16", "3.7.3");
+    world.members = Members::Failed("certificate has expired".into());
+    let key = world.desired.names.operator_secret();
+    world.certificate(&key).not_after = crate::harness::worlds::days(-3);
+    assert!(reasons(&world.plan()).iter().any(|(code, _)| *code == "plan::upgrade"));
+}
+
+#[test]
+fn an_unrelated_run_allows_no_upgrade_without_answers() {
+    let mut world = world("3.6.16", "3.7.3");
+    world.members = Members::Failed("expired".into());
+    world.pods().iter_mut().for_each(|pod| pod.ready = false);
+    world.journal().run = Some(crate::members::leaving::run(Default::default(), None));
+    assert!(reasons(&world.plan()).iter().any(|(code, _)| *code == "plan::upgrade"));
+}
+
+/// The same for a cluster that was adopted, which may run older versions.
+pub fn adopted(runs: &str, wanted: &str) -> World {
+    let file = |version: &str| INHERITED.replace("3.5.35", version) + "[probes]\nliveness = false\n";
+    let mut world = World::applied(&file(runs));
+    for member in ["orders-0", "orders-1", "orders-2"] {
+        run(&mut world, member, runs);
+    }
+    world.desired = settle(&stack(&file(wanted)), &world.live);
+    world
+}
+
+#[test]
+fn a_snapshot_is_saved_before_an_upgrade_that_has_no_way_back() {
+    let plan = adopted("3.4.35", "3.5.35").plan();
+    assert_eq!(reasons(&plan), []);
+    assert_eq!(titles(&plan), [&[SAVE, APPLY], &RESTARTS[..]].concat());
+}
+
+#[test]
+fn members_that_may_be_marked_as_removed_are_checked_before_3_6() {
+    let is_checked = |world: World| {
+        let plan = world.plan();
+        plan.steps.iter().any(|step| step.before.contains(&Precondition::NobodyMarkedRemoved))
+    };
+    assert!(is_checked(adopted("3.5.35", "3.6.16")));
+    assert!(!is_checked(adopted("3.6.16", "3.5.35")));
+    assert!(!is_checked(world("3.5.35", "3.6.16")));
+    let warnings = adopted("3.4.35", "3.5.35").plan().warnings;
+    assert!(warnings.iter().any(|one| one.contains("write any key first")), "{warnings:?}");
+}
+
+#[test]
+fn nothing_waits_for_the_new_format_while_restarts_are_left_to_the_next_plan() {
+    let mut world = world("3.5.35", "3.6.16");
+    run(&mut world, "orders-2", "3.6.16");
+    let key = world.desired.names.stateful_set();
+    world.delete(&key);
+    let plan = world.plan();
+    assert_eq!((reasons(&plan), plan.complete), (vec![], false));
+    assert!(!titles(&plan).iter().any(|title| title.starts_with("wait until")), "{:?}", titles(&plan));
+}
+
+#[test]
+fn the_last_old_member_does_not_leave_on_the_way_back() {
+    for (old, new) in [("3.5.35", "3.6.16"), ("3.4.35", "3.5.35")] {
+        let mut world = adopted(new, old);
+        run(&mut world, "orders-0", old);
+        for member in ["orders-1", "orders-2"] {
+            world.status(member).storage_version.clear();
+        }
+        assert_eq!(reasons(&world.plan()), []);
+        world.intent.replace.insert("orders-0".into());
+        let plan = world.plan();
+        let is_told = |reason: &str| reason.contains("orders-0 would leave the cluster");
+        assert!(matches!(reasons(&plan)[..], [(_, reason)] if is_told(reason)), "{:?}", reasons(&plan));
+        // Another old member keeps the upgrade from finishing.
+        run(&mut world, "orders-1", old);
+        assert_eq!(reasons(&world.plan()), []);
+    }
+}
+
+#[test]
+fn a_silent_learner_does_not_allow_a_return_to_3_4() {
+    let mut world = adopted("3.5.35", "3.4.35");
+    unfinished_from(&mut world, "3.4.35");
+    world.listed()[2].role = etcdctl_stack::value::member::Role::Learner;
+    world.reading().statuses.insert("orders-2".to_owned(), Err("connection refused".to_owned()));
+    assert!(reasons(&world.plan()).iter().any(|(_, reason)| reason.contains("cannot be downgraded")));
+}
+
+#[test]
+fn a_member_without_a_pod_holds_up_an_upgrade_like_one_that_does_not_answer() {
+    for (before, runs) in [("3.4.35", "3.5.35"), ("3.5.35", "3.6.16")] {
+        let mut world = adopted(runs, before);
+        unfinished_from(&mut world, before);
+        world.reading().statuses.values_mut().flatten().for_each(|status| status.storage_version.clear());
+        world.pods().remove(0);
+        world.reading().statuses.remove("orders-0");
+        let plan = world.plan();
+        assert_eq!(reasons(&plan), [], "{runs}");
+        assert_eq!(plan.warnings.concat().contains("has never run 3.5"), before == "3.4.35");
+        assert!(!titles(&plan).iter().any(|title| title.contains("format")), "{:?}", titles(&plan));
+    }
+}
+
+#[test]
+fn replace_is_suggested_when_a_claim_is_lost_during_a_stalled_upgrade() {
+    let mut world = world("3.6.16", "3.5.35");
+    unfinished_from(&mut world, "3.5.35");
+    run(&mut world, "orders-0", "3.5.35");
+    crate::data::restoring::losing(&mut world, &[1]);
+    world.reading().statuses.insert("orders-2".to_owned(), Err("connection refused".to_owned()));
+    world.pods().iter_mut().for_each(|pod| pod.ready = false);
+    let plan = world.plan();
+    assert!(plan.warnings.concat().contains("`--replace orders-1`"), "{:?}", plan.warnings);
+    world.intent.replace.insert("orders-1".to_owned());
+    let plan = world.plan();
+    assert_eq!(reasons(&plan), []);
+    assert!(titles(&plan).iter().any(|title| title.starts_with("restart orders-2")), "{:?}", titles(&plan));
+}
+
+#[test]
+fn clients_cannot_be_moved_to_tls_before_3_5() {
+    let file = INHERITED.replace("3.5.35", "3.4.35") + "[probes]\nliveness = false\n";
+    let mut world = World::applied(&format!("{file}[tls.client]\naccept_plain = true\n"));
+    world.desired = settle(&stack(&file), &world.live);
+    let help: String = world.plan().blocked.into_iter().filter_map(|stop| stop.help).collect();
+    assert!(help.contains("first upgrade to etcd 3.5"), "{help}");
+}
+
+#[test]
+fn a_revert_that_unsets_the_version_warns_which_version_members_will_run() {
+    let mut world = World::applied("[cluster]\nversion = \"3.7.3\"\n");
+    world.members = Members::Failed("connection refused".into());
+    unfinished_from(&mut world, "3.6.16");
+    let names_both = |one: &String| one.contains("with etcd 3.7.3") && one.ends_with("set it to \"3.6.16\"");
+    let is_told = |world: &World| world.plan().warnings.iter().any(names_both);
+    assert!(!is_told(&world));
+    world.desired = settle(&stack(""), &world.live);
+    assert!(is_told(&world));
+    unfinished_from(&mut world, "3.7.3");
+    assert!(!world.plan().warnings.concat().contains("is not set"));
+    // The first member failed, and the others still run the old version.
+    let mut world = World::applied("[cluster]\nversion = \"3.7.3\"\n");
+    unfinished_from(&mut world, "3.6.16");
+    for member in ["orders-0", "orders-1"] {
+        run(&mut world, member, "3.6.16");
+    }
+    world.reading().statuses.insert("orders-2".to_owned(), Err("connection refused".to_owned()));
+    world.desired = settle(&stack(""), &world.live);
+    assert!(is_told(&world), "{:?}", world.plan().warnings);
+}
+
+#[test]
+fn the_check_for_v2_data_names_the_folder_that_is_in_use() {
+    let mut world = adopted("3.5.35", "3.6.16");
+    world.journal().folder = Some("restored".to_owned());
+    let warnings = world.plan().warnings;
+    assert!(warnings.iter().any(|one| one.contains("--data-dir=/var/lib/etcd/restored`")), "{warnings:?}");
+}
+
+#[test]
+fn a_release_does_not_leave_a_downgrade_enabled_without_saying_so() {
+    let mut world = world("3.6.16", "3.7.3");
+    world.intent.end = Some(Ending::Release);
+    let is_told = |world: &World| world.plan().warnings.iter().any(|one| one.contains("downgrade cancel"));
+    assert!(!is_told(&world));
+    world.status("orders-1").downgrade = Some("3.5.0".to_owned());
+    assert!(is_told(&world));
+}
+
+#[test]
+fn there_is_no_downgrade_to_a_version_before_3_5() {
+    let mut world = adopted("3.5.35", "3.4.35");
+    let reason = "etcd cannot be downgraded from 3.5.35 to 3.4.35: 3.4 cannot read its data";
+    assert_eq!(reasons(&world.plan()), [("plan::upgrade", reason)]);
+    world.reading().statuses.insert("orders-0".to_owned(), Err("connection refused".to_owned()));
+    world.pods()[0].ready = false;
+    assert_eq!(reasons(&world.plan()), [("plan::upgrade", reason)]);
+    // A run that began with 3.5, such as a failed `--replace`, was not the upgrade.
+    unfinished_from(&mut world, "3.5.35");
+    assert_eq!(reasons(&world.plan()), [("plan::upgrade", reason)]);
+    // The last member did not start with 3.5, so the data is still that of 3.4.
+    unfinished_from(&mut world, "3.4.35");
+    let plan = world.plan();
+    assert_eq!(reasons(&plan), []);
+    assert!(!titles(&plan).iter().any(|title| title.contains("change the format")), "{:?}", titles(&plan));
+}
+
+#[test]
+fn an_upgrade_to_3_5_is_finished_before_the_next_one() {
+    let mut world = adopted("3.5.35", "3.6.16");
+    run(&mut world, "orders-0", "3.4.35");
+    let reason = "etcd cannot change to 3.6.16 now: some members run 3.4 and others 3.5";
+    assert_eq!(reasons(&world.plan()), [("plan::upgrade", reason)]);
+}
+
+#[test]
+fn members_that_are_stopped_keep_their_version_whatever_their_image_is_called() {
+    let file = |version: &str| format!("[cluster]\nversion = \"{version}\"\n[image]\ntag = \"stable\"\n");
+    let mut world = World::applied(&file("3.5.35"));
+    world.journal().version = Some("3.5.35".to_owned());
+    world.members = Members::NotRunning;
+    world.pods().clear();
+    world.desired = settle(&stack(&file("3.7.3")), &world.live);
+    let reason = "etcd cannot change from 3.5.35 to 3.7.3 while no member is running";
+    assert!(reasons(&world.plan()).contains(&("plan::upgrade", reason)), "{:?}", reasons(&world.plan()));
+}
+
+#[test]
+fn a_cluster_on_an_early_3_5_is_adopted_and_never_told_to_stay_on_it() {
+    let early = |mut world: World| {
+        ["orders-0", "orders-1", "orders-2"].into_iter().for_each(|member| run(&mut world, member, "3.5.9"));
+        world
+    };
+    assert_eq!(reasons(&early(crate::ownership::adopting_clusters::theirs()).plan()), []);
+
+    let mut unpinned = World::founded();
+    unpinned.delete(&unpinned.desired.names.stateful_set());
+    unpinned.pods().iter_mut().for_each(|pod| pod.image = Some("etcd:v3.5.9".into()));
+    assert_eq!(settle(&stack(""), &unpinned.live).stack.version.to_string(), "3.5.35");
+
+    let mut world = early(adopted("3.5.35", "3.5.35"));
+    world.desired.stack.version = "3.6.16".parse().expect("a version");
+    world.desired.stack.version_pinned = false;
+    world.desired.stack.image.tag = "stable".to_owned();
+    let help: Vec<String> = world.plan().blocked.into_iter().filter_map(|stop| stop.help).collect();
+    assert!(help.contains(&"set `cluster.version` to \"3.5.35\"".to_owned()), "{help:?}");
+}

@@ -1,0 +1,274 @@
+//! A stack that an earlier release created: it is protected at once, and gets the new pod template
+//! only when all members restart anyway. `tests/releases` has the same with real recordings.
+
+use etcdctl_stack::{
+    engine::observe::{Planned, from_recording},
+    plan::{Against, Plan, drift, settle},
+    report::status,
+    world::observed::{Intended, Members},
+};
+use serde_json::{Value, json};
+
+use crate::{
+    data::restoring::snapshot,
+    harness::worlds::{NOW, TEMPLATE, World, codes, reasons, stack, titles},
+    members::{in_pods::founded_with, leaving::run},
+    objects::quotas,
+    stored::recorded::owned,
+};
+
+const WAITS: &str =
+    "new defaults (memory, pod annotations) wait until all members restart, as with `apply --restart`";
+
+fn without(object: &mut Value, field: &str) {
+    object.as_object_mut().expect("an object").remove(field);
+}
+
+/// Three members with the templates from before memory followed the quota.
+fn earlier() -> World {
+    let mut world = World::founded();
+    let spec = &mut world.body(&world.desired.names.stateful_set())["spec"];
+    without(&mut spec["template"]["metadata"], "annotations");
+    without(&mut spec["volumeClaimTemplates"][0]["metadata"], "annotations");
+    let etcd = &mut spec["template"]["spec"]["containers"][0];
+    etcd["resources"]["limits"]["memory"] = json!("2Gi");
+    etcd["env"].as_array_mut().expect("variables").retain(|variable| variable["name"] != "GOMEMLIMIT");
+    world.live.revisions = etcdctl_stack::world::observed::Lookup::Found(Vec::new());
+    world.keeps_template(TEMPLATE);
+    world.desired = settle(&stack(""), &world.live);
+    world
+}
+
+/// The same before its first apply with this release.
+fn unprotected() -> World {
+    let mut world = earlier();
+    for object in stack("").objects() {
+        let annotations =
+            world.body(&object.key)["metadata"]["annotations"].as_object_mut().expect("annotations");
+        annotations.retain(|name, _| !name.starts_with("argocd.argoproj.io/"));
+    }
+    world.claims().iter_mut().for_each(|claim| claim.prunable = true);
+    world
+}
+
+/// The plan for a stack file with these lines, made twice if need be.
+fn planned(world: &World, rest: &str) -> Planned {
+    let mut observed = world.observed();
+    for object in observed.live.objects.values_mut() {
+        if let etcdctl_stack::world::observed::Lookup::Found(object) = object {
+            owned(&mut object.body);
+        }
+    }
+    let against = Against { file: "orders.json".into(), applied_at: None };
+    from_recording(&stack(rest).stack, observed, &world.intent, NOW, against)
+}
+
+fn waits(plan: &Plan) -> bool {
+    plan.warnings.iter().any(|warning| warning == WAITS)
+}
+
+#[test]
+fn an_unchanged_file_has_no_changes_and_one_line() {
+    let world = earlier();
+    let Planned { plan, desired, observed } = planned(&world, "");
+    assert!(plan.is_empty(), "{:?} {:?}", titles(&plan), plan.changes);
+    assert_eq!(plan.warnings, [WAITS]);
+    let status = status::of(&plan, &desired, &observed, NOW);
+    assert_eq!((status.notes.as_slice(), status.needs_attention()), (&[WAITS.to_owned()][..], false));
+}
+
+#[test]
+fn what_leaves_a_member_running_does_not_bring_the_new_defaults() {
+    let mut replaces = earlier();
+    replaces.intent.replace.insert("orders-1".into());
+    let mut maintains = earlier();
+    maintains.intent.maintain = true;
+    let mut orphans = earlier();
+    orphans.delete(&orphans.desired.names.stateful_set());
+    for (world, rest) in [
+        (earlier(), "[cluster]\nmembers = 5\n"),
+        (earlier(), "[cluster]\nmembers = 1\n"),
+        (earlier(), "[storage]\nclass = \"local\"\n"),
+        (replaces, ""),
+        (maintains, ""),
+        (orphans, ""),
+    ] {
+        let plan = planned(&world, rest).plan;
+        assert!(
+            !plan.steps.is_empty() && plan.restarts().is_empty() && waits(&plan),
+            "{rest}: {:?}",
+            titles(&plan)
+        );
+    }
+}
+
+#[test]
+fn an_interrupted_restart_of_an_earlier_release_is_only_finished() {
+    let mut world = earlier();
+    let restart = [("orders-0".to_owned(), "pod 0".to_owned())].into();
+    world.journal().run = Some(run(Intended { restart, ..Intended::default() }, None));
+    let plan = planned(&world, "").plan;
+    assert_eq!((plan.restarts(), waits(&plan)), (vec!["orders-0"], true));
+}
+
+#[test]
+fn members_that_all_restart_anyway_get_the_new_defaults() {
+    let mut asked = earlier();
+    asked.intent.restart = true;
+    let mut restores = earlier();
+    restores.intent.restore = snapshot();
+    for (world, rest) in [
+        (asked, ""),
+        (restores, ""),
+        (earlier(), "[etcd]\nlog_level = \"debug\"\n"),
+        (earlier(), "[cluster]\nmembers = 1\n[etcd]\nlog_level = \"debug\"\n"),
+        (earlier(), "[cluster]\nhibernate = true\n"),
+        (earlier(), "[resources]\nlimits = { memory = \"5Gi\" }\n"),
+    ] {
+        let Planned { plan, desired, .. } = planned(&world, rest);
+        assert_eq!((reasons(&plan), waits(&plan)), (vec![], false), "{rest}");
+        assert_eq!(
+            desired.stateful_set.body["spec"]["template"],
+            stack(rest).stateful_set.body["spec"]["template"]
+        );
+    }
+}
+
+#[test]
+fn new_defaults_that_would_block_a_restart_are_left_out() {
+    let mut world = quotas::with(earlier(), &[("limits.memory", "6Gi", "6Gi")]);
+    world.intent.restart = true;
+    let plan = planned(&world, "").plan;
+    assert_eq!((reasons(&plan), plan.restarts().len(), waits(&plan)), (vec![], 3, true));
+    assert!(
+        plan.warnings.concat().contains("would block this plan, so they are left out"),
+        "{:?}",
+        plan.warnings
+    );
+}
+
+#[test]
+fn it_is_protected_without_a_restart_and_without_recreating_anything() {
+    let world = unprotected();
+    let plan = planned(&world, "").plan;
+    assert_eq!(titles(&plan)[0], "annotate 3 claims, so that Argo CD never prunes the data");
+    let counts = plan.counts();
+    assert_eq!((plan.steps.len(), counts.change, counts.recreate), (2, stack("").objects().len() - 1, 0));
+    assert_eq!(plan.restarts(), Vec::<&str>::new());
+}
+
+#[test]
+fn a_plan_that_orphans_unprotected_pods_says_so() {
+    let warns = |world: &World| {
+        planned(world, "[storage]\nclass = \"local\"\n")
+            .plan
+            .warnings
+            .concat()
+            .contains("could prune its pods")
+    };
+    assert!(warns(&earlier()) && !warns(&World::founded()));
+}
+
+#[test]
+fn protection_that_was_never_applied_is_not_drift() {
+    let told = |world: &World| drift(&world.desired, &world.observed(), NOW).count();
+    assert_eq!(told(&unprotected()), 0);
+    let mut removed = earlier();
+    without(&mut removed.body(&removed.desired.names.budget())["metadata"], "annotations");
+    assert_eq!(told(&removed), 1);
+}
+
+#[test]
+fn protection_is_no_remedy_for_a_lost_quorum() {
+    let mut world = unprotected();
+    let Members::Read(reading) = &mut world.members else { unreachable!() };
+    reading.linearizable = false;
+    reading.statuses.values_mut().skip(1).for_each(|status| *status = Err("connection refused".into()));
+    assert_eq!(codes(&world.plan()), ["plan::no_quorum"]);
+}
+
+#[test]
+fn options_that_others_have_set_for_argo_cd_are_left_to_them() {
+    let mut world = unprotected();
+    let key = world.desired.names.budget();
+    let metadata = &mut world.body(&key)["metadata"];
+    metadata["annotations"]["argocd.argoproj.io/sync-options"] = json!("Prune=false");
+    let fields = json!({ "f:metadata": { "f:annotations": { "f:argocd.argoproj.io/sync-options": {} } } });
+    metadata["managedFields"] =
+        json!([{ "manager": "kubectl-annotate", "operation": "Update", "fieldsV1": fields }]);
+    assert_eq!(reasons(&planned(&world, "").plan), []);
+}
+
+/// Members with the template from before the log was bounded, and before memory allowed for tiny values.
+fn unbounded(mut world: World, limit: &str, heap: &str) -> World {
+    let size = world.desired.stack.storage.size;
+    let pod = &mut world.body(&world.desired.names.stateful_set())["spec"]["template"]["spec"];
+    if let Some(folder) = pod.pointer_mut("/volumes/2/emptyDir") {
+        folder["sizeLimit"] = json!(size);
+    }
+    let etcd = &mut pod["containers"][0];
+    without(&mut etcd["resources"]["requests"], "ephemeral-storage");
+    etcd["resources"]["limits"]["memory"] = json!(limit);
+    etcd["env"].as_array_mut().and_then(|all| all.last_mut()).expect("GOMEMLIMIT")["value"] = json!(heap);
+    let arguments = etcd["args"].as_array_mut().expect("arguments");
+    arguments.retain(|one| !one.to_string().contains("--max-wals"));
+    let count = arguments.iter_mut().find(|one| one.to_string().contains("--snapshot-count"));
+    *count.expect("it is always set") = json!("--snapshot-count=10000");
+    world.live.revisions = etcdctl_stack::world::observed::Lookup::Found(Vec::new());
+    world.keeps_template(TEMPLATE);
+    world
+}
+
+#[test]
+fn an_earlier_default_that_can_lose_data_restarts_nobody_and_is_reported_until_it_is_gone() {
+    let (node, memory) = ("[storage]\nkind = \"node\"\n", "[storage]\nkind = \"memory\"\n");
+    for (mut world, file, subjects, danger) in [
+        (unbounded(World::founded(), "5Gi", "4608MiB"), "", "log size, memory limit", None),
+        (
+            unbounded(founded_with(node), "5Gi", "4608MiB"),
+            node,
+            "disk limit, log size, memory limit",
+            Some("evicts them all once their log outgrows 8Gi, and many small keys"),
+        ),
+        (
+            unbounded(founded_with(memory), "3Gi", "1843MiB"),
+            memory,
+            "log size",
+            Some("their log has filled 1Gi"),
+        ),
+    ] {
+        let Planned { plan, desired, observed } = planned(&world, file);
+        assert!(plan.is_empty(), "{file}: {:?}", plan.changes);
+        assert!(
+            plan.warnings.concat().contains(&format!("new defaults ({subjects}) wait")),
+            "{:?}",
+            plan.warnings
+        );
+        for said in [plan.warnings.clone(), status::of(&plan, &desired, &observed, NOW).attention] {
+            let said = said.iter().find(|one| one.starts_with("all data can be lost"));
+            assert_eq!(
+                said.map(|one| one.contains(danger.unwrap_or("none"))),
+                danger.map(|_| true),
+                "{said:?}"
+            );
+        }
+        world.intent.restart = true;
+        let Planned { plan, desired, .. } = planned(&world, file);
+        assert_eq!((reasons(&plan), &desired.pod), (vec![], &stack(file).pod));
+        assert!(!plan.warnings.concat().contains("defaults"), "{:?}", plan.warnings);
+    }
+}
+
+#[test]
+fn alerts_that_an_earlier_release_wrote_are_not_drift() {
+    let mut world = World::applied("[monitoring]\nrules = true\n");
+    let rules = world.body(&world.desired.monitoring[0].key.clone());
+    rules["spec"]["groups"][0]["rules"].as_array_mut().expect("alerts").pop();
+    let mut told = |manager: &str| {
+        let fields = json!({ "f:spec": { "f:groups": {} } });
+        world.body(&world.desired.monitoring[0].key.clone())["metadata"]["managedFields"] =
+            json!([{ "manager": manager, "operation": "Apply", "fieldsV1": fields }]);
+        drift(&world.desired, &world.observed(), NOW).count() > 0
+    };
+    assert_eq!([told("etcdctl-stack"), told("kubectl-edit")], [false, true]);
+}

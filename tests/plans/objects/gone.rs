@@ -1,0 +1,130 @@
+//! A StatefulSet that is gone: which pods and claims get a dry-run, and what
+//! quotas leave for them.
+
+use etcdctl_stack::{
+    value::{member::Id, object::ObjectKey},
+    world::observed::{Journal, Lookup, Members, Proposal},
+};
+
+use crate::{
+    harness::worlds::{CLUSTER, World, codes, reasons, titles},
+    objects::quotas::with,
+};
+
+fn gone() -> World {
+    let mut world = World::founded();
+    let key = world.desired.names.stateful_set();
+    world.delete(&key);
+    world
+}
+
+/// Its pods are gone too, but its claims are not.
+fn destroyed() -> World {
+    let mut world = gone();
+    world.live.pods = Lookup::Found(Vec::new());
+    world.members = Members::NotRunning;
+    world
+}
+
+/// How a quota rejects one more object, even if one with that name exists.
+fn exceeded(world: &mut World, key: ObjectKey) {
+    let message = format!("`{}` is forbidden: exceeded quota: team", key.name);
+    world.answers.insert(key, Proposal::Rejected { message, fields: Vec::new() });
+}
+
+/// Someone deleted the journal as a leftover of `destroy`, which keeps claims.
+fn forgotten() -> World {
+    let mut world = destroyed();
+    world.live.journal = Lookup::Absent;
+    world
+}
+
+#[test]
+fn the_folder_of_restored_data_is_not_blamed_on_admission() {
+    let mut world = destroyed();
+    world.delete(&world.desired.names.bootstrap());
+    world.journal().folder = Some("data-restored".into());
+    let key = world.desired.names.bootstrap();
+    let mut answer = world.observed().proposals[&key].clone();
+    let Proposal::Accepted { object, .. } = &mut answer else { panic!("{answer:?}") };
+    object.body["metadata"]["managedFields"] = serde_json::json!([
+        { "manager": "etcdctl-stack", "operation": "Apply", "fieldsV1": { "f:data": { "f:data-folder": {} } } },
+    ]);
+    world.answers.insert(key, answer);
+    let plan = world.plan();
+    assert!(plan.changes.iter().all(|change| change.fields.is_empty()), "{:?}", plan.changes);
+}
+
+#[test]
+fn members_whose_journal_is_gone_are_known_by_their_claims() {
+    let plan = forgotten().plan();
+    assert_eq!(reasons(&plan), []);
+    let back = "create StatefulSet/etcd-orders/orders with 3 replicas: bring orders-0, orders-1, orders-2 back with \
+                their data";
+    assert_eq!((titles(&plan), plan.complete), (vec![back], false));
+    let told = "the journal, which records the members, was deleted: each member whose claim is marked as holding this \
+             cluster's data will come back (orders-0, orders-1, orders-2)";
+    assert_eq!(plan.warnings, [told]);
+    assert!(plan.needs().data_loss.is_empty());
+    let mut unread = forgotten();
+    unread.live.journal = Lookup::Failed("forbidden".into());
+    assert!(unread.plan().steps.iter().all(|step| step.tally.is_none()) && !unread.plan().unread.is_empty());
+    assert!(!unread.plan().warnings.iter().any(|warning| warning.contains("deleted")));
+}
+
+#[test]
+fn a_run_that_brings_them_back_goes_on_with_the_journal_that_it_began() {
+    let mut world = forgotten();
+    let begun = Journal { cluster_id: Some(CLUSTER), ..Journal::default() };
+    world.live.journal = Lookup::Found(begun);
+    assert_eq!(titles(&world.plan()), titles(&forgotten().plan()));
+}
+
+/// Unknown data would be served as this cluster's.
+#[test]
+fn a_claim_that_nothing_tells_of_keeps_all_of_them_down() {
+    let mut world = forgotten();
+    world.claims()[1].cluster_id = None;
+    let plan = world.plan();
+    assert_eq!(codes(&plan), ["plan::stateful_set_gone"]);
+    let command = "`kubectl annotate pvc -n etcd-orders data-orders-1 etcdctl-stack/cluster-id=c1`";
+    let help = plan.blocked[0].help.as_deref().unwrap_or_default();
+    assert!(help.ends_with(command), "{help}");
+    world.claims()[1].cluster_id = Some(CLUSTER);
+    world.claims()[1].terminating = true;
+    assert_eq!(codes(&world.plan()), ["plan::stateful_set_gone"]);
+    world.claims()[1].terminating = false;
+    world.claims()[1].cluster_id = Some(Id(0xd2));
+    assert_eq!(codes(&world.plan()), ["plan::two_clusters"]);
+}
+
+#[test]
+fn pods_that_run_without_it_are_counted_already() {
+    let full = [("requests.cpu", "750m", "750m"), ("pods", "3", "3"), ("requests.storage", "24Gi", "24Gi")];
+    let mut world = with(gone(), &full);
+    let names = world.desired.names.clone();
+    exceeded(&mut world, names.pod(0));
+    exceeded(&mut world, names.claim(0));
+    assert_eq!(reasons(&world.plan()), []);
+}
+
+#[test]
+fn claims_that_outlived_it_are_counted_already_and_its_pods_are_not() {
+    let fits = [("requests.cpu", "750m", "0"), ("requests.storage", "24Gi", "24Gi")];
+    let mut world = with(destroyed(), &fits);
+    let claim = world.desired.names.claim(0);
+    exceeded(&mut world, claim);
+    assert_eq!(reasons(&world.plan()), []);
+    let world = with(destroyed(), &[("requests.cpu", "750m", "250m")]);
+    let reason = "3 members need 750m cpu, but quota `team` has only 500m of 750m left";
+    assert_eq!(reasons(&world.plan()), [("plan::quota", reason)]);
+}
+
+#[test]
+fn the_first_pod_that_is_missing_is_asked_about() {
+    let mut world = gone();
+    world.pods().remove(1);
+    let pod = world.desired.names.pod(1);
+    exceeded(&mut world, pod);
+    assert_eq!(codes(&world.plan()), ["plan::pod_refused"]);
+}

@@ -1,0 +1,109 @@
+//! Members and the tool's own pods in a service mesh.
+
+use etcdctl_stack::{desired::restore_pod, world::observed::Proposal};
+use serde_json::json;
+
+use crate::harness::worlds::{World, codes, stack};
+
+const CHECKS: &str = "[tls.peer]\ncheck_addresses = true\n";
+
+/// A new stack whose pods get a container of this name, in this list.
+fn injected(file: &str, list: &str, name: &str) -> World {
+    let mut world = World::with_namespace();
+    world.desired = stack(file);
+    let mut object = world.desired.pod.clone();
+    let all = &mut object.body["spec"][list];
+    *all = all.as_array().into_iter().flatten().cloned().chain([json!({ "name": name })]).collect();
+    world.answers.insert(object.key.clone(), Proposal::Accepted { object, warnings: Vec::new() });
+    world
+}
+
+#[test]
+fn a_sidecar_that_hides_the_callers_address_blocks_the_plan_until_its_advice_is_followed() {
+    for (list, name) in
+        [("containers", "istio-proxy"), ("initContainers", "istio-proxy"), ("containers", "kuma-sidecar")]
+    {
+        let plan = injected(CHECKS, list, name).plan();
+        assert_eq!(codes(&plan), ["plan::sidecar"]);
+        let quoted: Vec<&str> =
+            plan.blocked[0].help.as_ref().unwrap().split('`').skip(1).step_by(2).collect();
+        assert_eq!(quoted.len(), 6);
+        for advice in quoted.chunks(2) {
+            let file = match advice {
+                [line, table] if line.starts_with("check_addresses") => format!("{table}\n{line}\n"),
+                [line, "[tls.peer]"] => format!("{CHECKS}{line}\n"),
+                _ => format!("{CHECKS}{}\n{}\n", advice[1], advice[0]),
+            };
+            let plan = injected(&file, list, name).plan();
+            assert_eq!(codes(&plan), [""; 0], "{advice:?}");
+        }
+    }
+}
+
+#[test]
+fn members_that_do_not_check_the_sidecars_address_are_not_blocked() {
+    let istio = |name: &str, value: &str| format!("{CHECKS}[pod.annotations]\n\"{name}\" = \"{value}\"");
+    for (file, is_blocked) in [
+        (String::new(), false),
+        (format!("{CHECKS}[cluster]\nmembers = 1"), false),
+        ("[tls.peer]\nmode = \"off\"".to_owned(), false),
+        (istio("sidecar.istio.io/interceptionMode", "TPROXY"), false),
+        (istio("traffic.sidecar.istio.io/includeInboundPorts", "2379"), false),
+        (istio("traffic.sidecar.istio.io/includeInboundPorts", "*"), true),
+        (istio("traffic.sidecar.istio.io/excludeInboundPorts", "2381, 2380"), false),
+        (istio("traffic.sidecar.istio.io/excludeInboundPorts", "23800"), true),
+    ] {
+        assert_eq!(
+            !injected(&file, "containers", "istio-proxy").plan().blocked.is_empty(),
+            is_blocked,
+            "{file}"
+        );
+    }
+    assert_eq!(codes(&injected(CHECKS, "containers", "log-shipper").plan()), [""; 0]);
+}
+
+/// No pod is tried then, but the next one that starts would be cut off.
+#[test]
+fn a_namespace_that_asks_for_sidecars_later_is_warned_of() {
+    let warnings = |file: &str, value: &str| {
+        let mut world = World::applied(file);
+        world.body(&world.desired.namespace.key.clone())["metadata"]["labels"]["istio-injection"] =
+            json!(value);
+        world.plan().warnings.concat()
+    };
+    assert!(warnings(CHECKS, "enabled").contains("members would reject each other"));
+    assert_eq!(warnings("", "enabled"), "");
+    assert_eq!(warnings(CHECKS, "disabled"), "");
+    assert_eq!(
+        warnings(&format!("{CHECKS}[pod.labels]\n\"sidecar.istio.io/inject\" = \"false\""), "enabled"),
+        ""
+    );
+}
+
+#[test]
+fn the_tools_own_pods_opt_out_unless_the_stack_file_lets_sidecars_in() {
+    let marks = |rest: &str| {
+        let desired = stack(&format!(
+            "[maintenance]\ndefragment = \"0 3 * * *\"\n[pod]\nlabels.\"sidecar.istio.io/inject\" = \"true\"\n{rest}"
+        ));
+        let once = restore_pod(&desired.stack, &desired.names, 0).body;
+        assert_eq!(desired.pod.label("sidecar.istio.io/inject"), Some("true"));
+        [&once, &desired.schedules[0].body["spec"]["jobTemplate"]["spec"]["template"]].map(|pod| {
+            json!([
+                pod["metadata"]["labels"]["sidecar.istio.io/inject"],
+                pod["metadata"]["annotations"]["linkerd.io/inject"]
+            ])
+        })
+    };
+    assert_eq!(marks(""), [(); 2].map(|()| json!(["false", "disabled"])));
+    assert_eq!(marks("sidecars_in_jobs = true"), [(); 2].map(|()| json!(["true", null])));
+}
+
+#[test]
+fn a_cron_job_that_runs_outside_the_mesh_is_warned_of() {
+    let warns = |rest: &str| {
+        let file = format!("[cluster]\nmembers = 1\n[maintenance]\ndefragment = \"0 3 * * *\"\n{rest}");
+        injected(&file, "containers", "istio-proxy").plan().warnings.concat().contains("outside the mesh")
+    };
+    assert_eq!(["", "[pod]\nsidecars_in_jobs = true"].map(warns), [true, false]);
+}

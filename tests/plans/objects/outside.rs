@@ -1,0 +1,40 @@
+//! Clients outside Kubernetes: the address that members advertise to them.
+
+use etcdctl_stack::{
+    desired::Desired,
+    value::{certificate::Request, object::items},
+};
+
+use crate::harness::worlds::stack;
+
+fn advertised(desired: &Desired) -> &str {
+    let arguments = items(&desired.pod.body["spec"]["containers"][0]["args"]);
+    let mut urls = arguments.filter_map(|one| one.as_str()?.strip_prefix("--advertise-client-urls="));
+    urls.next().expect("members advertise a URL")
+}
+
+fn server(desired: &Desired) -> &Request {
+    let is_server =
+        |secret: &&etcdctl_stack::desired::SecretRequest| secret.object.key == desired.names.server_secret();
+    &desired.secrets.iter().find(is_server).expect("a server certificate").request
+}
+
+#[test]
+fn members_advertise_the_address_with_the_scheme_and_port_that_clients_use() {
+    for (rest, url) in [
+        ("", "https://etcd.example.com:2379"),
+        (
+            "type = \"LoadBalancer\"\nnode_port = 30001\n[ports]\nclient = 4001",
+            "https://etcd.example.com:4001",
+        ),
+        ("type = \"NodePort\"\nnode_port = 30001", "https://etcd.example.com:30001"),
+        ("[tls.client]\nmode = \"off\"", "http://etcd.example.com:2379"),
+    ] {
+        let desired = stack(&format!("[service]\nadvertised_address = \"etcd.example.com\"\n{rest}"));
+        assert_eq!(advertised(&desired), url);
+        assert!(server(&desired).dns_names.contains("etcd.example.com"));
+    }
+    let desired = stack("[service]\nadvertised_address = \"[2001:db8::1]:443\"");
+    assert_eq!(advertised(&desired), "https://[2001:db8::1]:443");
+    assert!(server(&desired).ip_addresses.contains(&"2001:db8::1".parse().unwrap()));
+}

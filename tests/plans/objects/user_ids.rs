@@ -1,0 +1,70 @@
+//! Who the members and the tool's own pods run as.
+
+use etcdctl_stack::{desired::restore_pod, world::observed::Proposal};
+use serde_json::{Value, json};
+
+use crate::harness::worlds::{World, codes, stack};
+
+const ROOT: &str = "[pod]\nrun_as_user = 0\n";
+
+#[test]
+fn root_gets_one_capability_in_every_pod_that_writes_to_a_volume() {
+    let desired = stack(ROOT);
+    for pod in [desired.pod.clone(), restore_pod(&desired.stack, &desired.names, 0)] {
+        let spec = &pod.body["spec"];
+        let who = ["runAsNonRoot", "runAsUser", "fsGroup"].map(|field| &spec["securityContext"][field]);
+        assert_eq!(json!(who), json!([false, 0, 0]));
+        let capabilities = &spec["containers"][0]["securityContext"]["capabilities"];
+        assert_eq!(*capabilities, json!({ "drop": ["ALL"], "add": ["DAC_OVERRIDE"] }));
+    }
+}
+
+#[test]
+fn leaving_root_is_warned_of() {
+    let warns = |before: &str, after: &str| {
+        let mut world = World::applied(before);
+        world.desired = stack(after);
+        world.plan().warnings.concat().contains("members will no longer run as root")
+    };
+    assert_eq!([warns(ROOT, ""), warns("", ROOT), warns(ROOT, ROOT)], [true, false, false]);
+}
+
+const PLATFORM: &str = "[pod]\nplatform_ids = true\n";
+
+#[test]
+fn no_pod_names_an_id_that_the_platform_is_to_assign() {
+    let desired = stack(&format!("{PLATFORM}[maintenance]\ndefragment = \"0 3 * * *\"\n"));
+    for object in [&desired.pod, &desired.schedules[0], &restore_pod(&desired.stack, &desired.names, 0)] {
+        let text = object.body.to_string();
+        assert!(text.contains("\"runAsNonRoot\":true"), "{text}");
+        assert!(["runAsUser", "runAsGroup", "fsGroup\""].iter().all(|field| !text.contains(field)), "{text}");
+    }
+}
+
+/// A new stack whose first pod is changed like this at admission.
+fn admitted(file: &str, change: fn(&mut Value)) -> World {
+    let mut world = World::with_namespace();
+    world.desired = stack(file);
+    let mut object = world.desired.pod.clone();
+    change(&mut object.body);
+    world.answers.insert(object.key.clone(), Proposal::Accepted { object, warnings: Vec::new() });
+    world
+}
+
+#[test]
+fn ids_are_only_left_to_a_platform_that_assigns_them() {
+    assert_eq!(codes(&admitted(PLATFORM, |_| {}).plan()), ["plan::pod_refused"]);
+    let assigns =
+        |pod: &mut Value| pod["spec"]["containers"][0]["securityContext"]["runAsUser"] = json!(1_000_680_000);
+    assert_eq!(codes(&admitted(PLATFORM, assigns).plan()), [""; 0]);
+}
+
+#[test]
+fn an_administrator_of_openshift_is_warned_although_the_dry_run_passes() {
+    let warns = |file: &str| {
+        let world =
+            admitted(file, |pod| pod["metadata"]["annotations"]["openshift.io/scc"] = json!("nonroot-v2"));
+        world.plan().warnings.concat().contains("set `platform_ids = true`")
+    };
+    assert_eq!(["", PLATFORM, "[pod]\nrun_as_user = 1000680000"].map(warns), [true, false, false]);
+}

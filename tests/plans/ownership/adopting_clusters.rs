@@ -1,0 +1,432 @@
+//! A cluster of another tool is adopted, or the plan says what stands in the way.
+
+use etcdctl_stack::{
+    plan::{Action, Restore, Verb, settle},
+    value::{
+        access::Auth,
+        member::{Alarm, Id, Role},
+    },
+    world::observed::{
+        Former, HelmRelease, Journal, Lookup, Members, Needs, StopHook,
+        journal::{Adopted, Ending, Intended, Replaced},
+    },
+};
+use serde_json::{Value, json};
+
+use crate::harness::worlds::{World, codes, reasons, stack, titles, uid};
+
+mod addresses;
+mod former_owners;
+mod helm;
+mod options;
+
+pub const INHERITED: &str = "[cluster]\nversion = \"3.5.35\"\n[inherited]\npeer_service = \"orders\"\n\
+                         client_service = \"orders-client\"\nclaim = \"datadir\"\n\
+                         data_dir = \"default.etcd\"\nlabels = { app = \"etcd\" }\n";
+
+/// Three members that an older chart runs, as the stack file describes them.
+pub fn theirs() -> World {
+    let mut world = World::applied(INHERITED);
+    let names = world.desired.names.clone();
+    world.live.journal = Lookup::Absent;
+    for object in stack(INHERITED).objects() {
+        if object.key != names.stateful_set() && object.key != names.peer_service() {
+            world.delete(&object.key);
+        }
+    }
+    let namespace = world.desired.namespace.clone();
+    world.store(namespace);
+    for key in [names.stateful_set(), names.peer_service()] {
+        world.body(&key)["metadata"]["labels"] = json!({ "app": "etcd", "chart": "etcd-0.4.0" });
+        world.body(&key)["metadata"].as_object_mut().expect("metadata").remove("annotations");
+        let labels = json!({ ".": {}, "f:app": {}, "f:chart": {} });
+        world.body(&key)["metadata"]["managedFields"] = json!([{
+            "manager": "helm", "operation": "Update", "fieldsV1": { "f:metadata": { "f:labels": labels } },
+        }]);
+    }
+    let set = world.body(&names.stateful_set());
+    set["spec"]["podManagementPolicy"] = json!("OrderedReady");
+    set["spec"]["template"]["spec"]["containers"] = json!([{
+        "name": "orders", "image": "k8s.gcr.io/etcd-amd64:3.4.23",
+        "command": ["/bin/sh", "-ec", "exec etcd --data-dir /var/run/etcd/default.etcd"],
+        "volumeMounts": [{ "name": "datadir", "mountPath": "/var/run/etcd" }],
+    }]);
+    world.claims().iter_mut().for_each(|claim| claim.cluster_id = None);
+    world.pods().iter_mut().for_each(|pod| {
+        pod.plain = etcdctl_stack::value::certificate::Side::BOTH.into();
+        pod.stop_hook = Some(hook(Some(Needs::Etcdctl)));
+    });
+    for member in world.listed() {
+        member.peer_urls = vec![format!("http://{}.orders:2380", member.name)];
+    }
+    for ordinal in 0..3 {
+        world.status(&names.member(ordinal)).version = "3.4.23".to_owned();
+    }
+    world.handshakes.clear();
+    world.intent.adopt = ["StatefulSet/orders".parse().expect("an object")].into();
+    world.desired = settle(&stack(INHERITED), &world.live);
+    world
+}
+
+/// The same, after a run has recorded the cluster and before it has replaced the StatefulSet.
+pub fn interrupted() -> World {
+    let mut world = theirs();
+    let cluster_id = Some(world.reading().membership.cluster_id);
+    world.live.journal = Lookup::Found(Journal { cluster_id, ..Journal::default() });
+    let key = world.desired.names.stateful_set();
+    let adopt = [Adopted { uid: uid(&key), object: key }].into();
+    world.journal().run = Some(crate::members::leaving::run(Intended { adopt, ..Intended::default() }, None));
+    world
+}
+
+pub fn etcd(world: &mut World) -> &mut Value {
+    let key = world.desired.names.stateful_set();
+    &mut world.body(&key)["spec"]["template"]["spec"]["containers"][0]
+}
+
+/// A Helm release that runs the cluster, and these programs.
+fn helm(others: &[&str]) -> Lookup<Former> {
+    let runs = others.iter().map(|one| (*one).to_owned()).collect();
+    let [name, namespace] = ["shop", "etcd-orders"].map(str::to_owned);
+    Lookup::Found(Former {
+        release: Some(HelmRelease { name, namespace, runs, part: None }),
+        ..Former::default()
+    })
+}
+
+fn hook(needs: Option<Needs>) -> StopHook {
+    StopHook { container: "orders".to_owned(), command: "leave.sh".to_owned(), needs }
+}
+
+#[test]
+fn it_is_saved_recorded_and_disarmed_before_anything_changes() {
+    let mut world = theirs();
+    world.live.former = helm(&[]);
+    let plan = world.plan();
+    assert_eq!(reasons(&plan), []);
+    let first = [
+        "save a snapshot and verify it",
+        "record cluster c1: from now on, it belongs to this stack",
+        "set Helm release `shop` aside, so that `helm uninstall` cannot delete the cluster",
+        "disarm the stop hooks of orders-0, orders-1, orders-2, so that stopping a pod does not remove its member",
+    ];
+    assert_eq!(titles(&plan)[..4], first);
+    // No address of a member is lost: the Service selects as before.
+    let service = plan.changes.iter().find(|change| change.key == world.desired.names.peer_service());
+    let service = service.expect("a change");
+    assert_eq!((service.verb, &service.after["spec"]["selector"]), (Verb::Adopt, &json!({ "app": "etcd" })));
+    let restarts = plan.steps.iter().flat_map(|step| &step.actions);
+    assert_eq!(restarts.filter(|action| matches!(action, Action::Restart { .. })).count(), 3);
+    let one_way = "etcd will be upgraded from 3.4.23 to 3.5.35. Once every member runs 3.5, the data can no \
+                   longer be used with 3.4";
+    assert!(plan.warnings.iter().any(|one| one == one_way), "{:?}", plan.warnings);
+}
+
+#[test]
+fn without_being_asked_to_nothing_is_adopted() {
+    let mut world = theirs();
+    world.intent.adopt.clear();
+    let plan = world.plan();
+    assert_eq!((codes(&plan), plan.steps.len()), (vec!["plan::foreign_cluster"], 0));
+    let help = plan.blocked[0].help.as_deref();
+    assert_eq!(help, Some("`--adopt StatefulSet/orders` adopts it"));
+}
+
+#[test]
+fn what_stands_in_the_way_is_named_and_nothing_is_planned() {
+    type Change<'a> = &'a dyn Fn(&mut World);
+    let names = theirs().desired.names;
+    let set = names.stateful_set();
+    let auth = |found: Lookup<Auth>| move |world: &mut World| world.reading().auth = found.clone();
+    let is_enabled = auth(Lookup::Found(Auth { enabled: true, ..Auth::default() }));
+    // etcd before 3.5 refuses to say.
+    let is_refused = auth(Lookup::Failed("user name is empty".to_owned()));
+    let table: [(Change<'_>, &str); 21] = [
+        (&is_enabled, "its members check passwords, and this tool has none"),
+        (&is_refused, "its members check passwords, and this tool has none"),
+        (
+            &|world| world.body(&set)["spec"]["serviceName"] = json!("other"),
+            "its headless Service is `other`, not `orders`",
+        ),
+        (
+            &|world| world.body(&set)["spec"]["volumeClaimTemplates"][0]["metadata"]["name"] = json!("data"),
+            "its claim template is `data`, not `datadir`",
+        ),
+        (
+            &|world| {
+                world.body(&set)["spec"]["template"]["spec"]["containers"][0]["command"] =
+                    json!(["etcd", "--data-dir=/var/run/etcd/member"]);
+            },
+            "the folder with its data is `member`, not `default.etcd`",
+        ),
+        (
+            &|world| world.body(&set)["metadata"]["labels"]["argocd.argoproj.io/instance"] = json!("shop"),
+            "Argo CD application `shop` applies it, and would undo the plan",
+        ),
+        (
+            &|world| {
+                world.live.former = helm(&["deployments/web"]);
+            },
+            "Helm release `shop` also runs deployments/web, and etcd cannot be taken out of its manifest",
+        ),
+        (
+            &|world| {
+                let spec = world.body(&set)["spec"].as_object_mut().expect("a spec");
+                spec.remove("volumeClaimTemplates");
+                spec["replicas"] = json!(2);
+            },
+            "its members keep their data in their pods, and with fewer than 3 there is no quorum while one \
+             gets a volume",
+        ),
+        (
+            &|world| world.body(&set)["spec"]["replicas"] = json!(4),
+            "it has 4 members, but the stack file says 3",
+        ),
+        (
+            &|world| world.listed()[0].peer_urls = vec!["http://orders-0.orders:7001".into()],
+            "its members use peer port 7001, not 2380",
+        ),
+        (
+            &|world| etcd(world)["volumeMounts"][0]["mountPath"] = json!("/data"),
+            "its data is in `/var/run/etcd/default.etcd`, which is not on the volume of its first claim template",
+        ),
+        (
+            &|world| {
+                let spec = &mut world.body(&set)["spec"];
+                spec["volumeClaimTemplates"] = json!([]);
+                spec["template"]["spec"]["volumes"] =
+                    json!([{ "name": "datadir", "persistentVolumeClaim": { "claimName": "old" } }]);
+            },
+            "its data is on claim `old`, which does not come from a claim template",
+        ),
+        (
+            &|world| {
+                world.body(&set)["spec"]["volumeClaimTemplates"] = json!([]);
+                etcd(world)["args"] = json!(["--peer-auto-tls"]);
+                world.pods().iter_mut().for_each(|pod| pod.plain.clear());
+            },
+            "its members have no volumes, and a new member could not join them, because they use \
+             self-signed peer certificates",
+        ),
+        (&|world| world.reading().linearizable = false, "its members have no quorum"),
+        (
+            &|world| world.members = Members::Failed("no answer".to_owned()),
+            "its members cannot be reached: no answer",
+        ),
+        (&|world| world.members = Members::NotRunning, "no pod has the labels in `inherited.labels`"),
+        (&|world| drop(world.listed().remove(1)), "etcd does not list orders-1"),
+        (&|world| world.listed()[2].role = Role::Learner, "orders-2 is a learner"),
+        (
+            &|world| world.status("orders-2").leader = etcdctl_stack::value::member::Id(0),
+            "orders-2 has no leader",
+        ),
+        (
+            &|world| {
+                let member_id = world.listed()[0].id;
+                world.reading().alarms = vec![Alarm { member_id, name: "NOSPACE".to_owned() }];
+            },
+            "NOSPACE alarm on member a0: the database is full, and etcd refuses every write",
+        ),
+        (
+            &|world| world.pods()[0].stop_hook = Some(hook(None)),
+            "orders-0 runs `leave.sh` before it stops, and that may remove its member from the cluster",
+        ),
+    ];
+    for (change, why) in table {
+        let mut world = theirs();
+        change(&mut world);
+        let plan = world.plan();
+        let expected = format!("`StatefulSet/etcd-orders/orders` cannot be adopted: {why}");
+        let reasons: Vec<&str> = plan.blocked.iter().map(|blocked| blocked.reason.as_str()).collect();
+        assert!(reasons.contains(&expected.as_str()), "{expected}\n{reasons:#?}");
+        assert_eq!(plan.steps, []);
+    }
+}
+
+#[test]
+fn only_the_next_minor_version_can_be_reached() {
+    for (wanted, code) in [("3.5.35", None), ("3.6.16", Some("plan::upgrade"))] {
+        let mut world = theirs();
+        world.desired = settle(&stack(&INHERITED.replace("3.5.35", wanted)), &world.live);
+        assert_eq!(codes(&world.plan()).first().copied(), code, "{wanted}");
+    }
+}
+
+#[test]
+fn a_second_adoption_is_as_careful_as_the_first() {
+    let mut world = theirs();
+    world.claims().iter_mut().for_each(|claim| claim.cluster_id = Some(crate::harness::worlds::CLUSTER));
+    assert_eq!(titles(&world.plan())[0], "save a snapshot and verify it");
+    world.live.former = helm(&["deployments/web"]);
+    assert_eq!(codes(&world.plan()), ["plan::adopt_cluster"]);
+}
+
+#[test]
+fn a_password_that_was_never_sent_is_not_blamed() {
+    let mut world = theirs();
+    world.desired =
+        settle(&stack(&format!("{INHERITED}[tls.existing]\nclient_secret = \"theirs\"\n")), &world.live);
+    world.reading().auth = Lookup::Failed("user name is empty".into());
+    assert!(format!("{:?}", world.plan().blocked).contains("the tool uses no password"));
+    world.reading().auth = Lookup::Found(Auth { enabled: true, ..Auth::default() });
+    assert!(!format!("{:?}", world.plan().blocked).contains("password"));
+}
+
+#[test]
+fn the_plan_names_what_the_pods_lose() {
+    let mut world = theirs();
+    assert!(!world.plan().warnings.concat().contains("no longer have"));
+    let key = world.desired.names.stateful_set();
+    let containers = &mut world.body(&key)["spec"]["template"]["spec"]["containers"];
+    containers[0]["args"] = json!(["--peer-cert-allowed-cn=member"]);
+    containers.as_array_mut().expect("a list").push(json!({ "name": "backup" }));
+    let warnings = world.plan().warnings.concat();
+    assert!(warnings.contains("no longer have container `backup`, `--peer-cert-allowed-cn`"), "{warnings}");
+}
+
+#[test]
+fn a_claim_that_no_pod_uses_is_not_taken_for_the_data() {
+    let mut world = World::applied(INHERITED);
+    for ordinal in [1, 2] {
+        world.journal().members.remove(&format!("orders-{ordinal}"));
+        world.claims()[ordinal].cluster_id = None;
+        world.pods()[ordinal].mounts_no_claim = true;
+    }
+    world.desired = settle(&stack(&format!("{INHERITED}[pod.annotations]\nnew = \"yes\"\n")), &world.live);
+    let steps = titles(&world.plan()).join("\n");
+    assert!(steps.contains("recreate the pod of orders-1") && !steps.contains("record orders-1"), "{steps}");
+    // Without a quorum, these pods may have the only copies.
+    for name in ["orders-1", "orders-2"] {
+        world.reading().statuses.insert(name.into(), Err("connection refused".into()));
+    }
+    world.reading().linearizable = false;
+    let steps = titles(&world.plan()).join("\n");
+    assert!(!steps.contains("orders-1"), "{steps}");
+}
+
+#[test]
+fn a_member_that_its_chart_added_again_still_gets_a_volume() {
+    let mut world = World::applied(INHERITED);
+    world.journal().members.remove("orders-1");
+    world.claims()[1].cluster_id = None;
+    world.pods()[1].mounts_no_claim = true;
+    let earlier = Replaced { id: Some(Id(0xdead)), started: true, claim_uid: None };
+    let intended = Intended { replace: [("orders-1".to_owned(), earlier)].into(), ..Intended::default() };
+    world.journal().run = Some(crate::members::leaving::run(intended, None));
+    let steps = titles(&world.plan()).join("\n");
+    assert!(steps.contains("recreate the pod of orders-1"), "{steps}");
+}
+
+#[test]
+fn members_without_volumes_must_be_able_to_join_again() {
+    let mut world = theirs();
+    let key = world.desired.names.stateful_set();
+    world.body(&key)["spec"]["volumeClaimTemplates"] = json!([]);
+    assert!(reasons(&world.plan())[0].1.contains("claim `datadir-orders-0` already exists"));
+    world.status("orders-1").version = "3.3.27".into();
+    assert!(reasons(&world.plan())[0].1.contains("as learners, which etcd 3.3.27 does not"));
+}
+
+#[test]
+fn a_pod_that_waits_for_its_volume_is_not_stopped() {
+    let mut world = World::applied(INHERITED);
+    world.pods()[2].mounts_no_claim = true;
+    world.intent.restore = Some(Restore::Snapshot {
+        path: "a.db".into(),
+        sha256: "5a".into(),
+        bytes: 1,
+        contents: Default::default(),
+    });
+    assert!(codes(&world.plan()).contains(&"plan::adopt_cluster"));
+    (world.intent.restore, world.intent.end) = (None, Some(Ending::Destroy));
+    assert!(codes(&world.plan()).contains(&"plan::adopt_cluster"));
+}
+
+#[test]
+fn pods_are_only_started_again_if_their_data_outlived_them() {
+    let mut world = interrupted();
+    let key = world.desired.names.stateful_set();
+    world.body(&key)["spec"]["replicas"] = json!(1);
+    world.pods().truncate(1);
+    world.reading().statuses.retain(|name, _| name == "orders-0");
+    world.reading().linearizable = false;
+    let help =
+        |world: &World| world.plan().blocked.into_iter().filter_map(|one| one.help).collect::<String>();
+    assert!(help(&world).contains("scale statefulset orders --replicas 3"), "{}", help(&world));
+    world.body(&key)["spec"]["volumeClaimTemplates"] = json!([]);
+    for replicas in [1, 3] {
+        world.body(&key)["spec"]["replicas"] = json!(replicas);
+        let help = help(&world);
+        assert!(help.contains("save what orders-0 has") && help.contains("--restore SNAPSHOT"), "{help}");
+    }
+}
+
+#[test]
+fn a_data_folder_that_cannot_be_checked_is_a_warning() {
+    let mut world = theirs();
+    let warns =
+        |world: &World| world.plan().warnings.concat().contains("folder `default.etcd` on each volume");
+    assert!(!warns(&world));
+    etcd(&mut world)["command"] = json!(["/scripts/start.sh"]);
+    assert!(warns(&world));
+}
+
+#[test]
+fn a_cluster_that_is_uninstalled_before_it_is_recorded_has_its_snapshot() {
+    let mut world = interrupted();
+    world.journal().cluster_id = None;
+    world.journal().run.as_mut().expect("a run").snapshot = crate::data::ending::saved();
+    world.delete(&world.desired.names.stateful_set());
+    world.pods().clear();
+    (world.members, world.intent.adopt) = (Members::NotRunning, Default::default());
+    let blocked = format!("{:?}", world.plan().blocked);
+    assert!(blocked.contains("--restore ") && !blocked.contains("delete the claim"), "{blocked}");
+}
+
+#[test]
+fn a_claim_template_takes_the_place_of_a_volume_with_its_name() {
+    let mut world = theirs();
+    let key = world.desired.names.stateful_set();
+    world.body(&key)["spec"]["template"]["spec"]["volumes"] =
+        json!([{ "name": "datadir", "persistentVolumeClaim": { "claimName": "datadir" } }]);
+    assert_eq!(reasons(&world.plan()), []);
+}
+
+#[test]
+fn argo_cd_is_recognized_without_its_labels() {
+    let mut world = theirs();
+    let key = world.desired.names.stateful_set();
+    world.body(&key)["metadata"]["managedFields"][0]["manager"] = json!("argocd-controller");
+    assert!(reasons(&world.plan())[0].1.contains("an Argo CD application applies it"));
+}
+
+#[test]
+fn a_service_with_another_port_is_not_renumbered() {
+    let mut world = theirs();
+    let mut service = world.desired.client_service.clone();
+    service.body["spec"]["ports"][0]["port"] = json!(4001);
+    world.store(service);
+    assert!(reasons(&world.plan())[0].1.contains("would move to port 2379"));
+}
+
+#[test]
+fn an_upgrade_is_prepared_in_an_adoption_too() {
+    for (runs, wanted, first) in [
+        ("3.5.35", "3.6.16", "check that no member is wrongly marked as removed"),
+        ("3.6.16", "3.7.3", "switch the data format to 3.5 and back"),
+    ] {
+        let mut world = theirs();
+        etcd(&mut world)["image"] = json!(format!("k8s.gcr.io/etcd-amd64:{runs}"));
+        for member in ["orders-0", "orders-1", "orders-2"] {
+            crate::members::upgrading::run(&mut world, member, runs);
+        }
+        world.desired = settle(&stack(&INHERITED.replace("3.5.35", wanted)), &world.live);
+        let plan = world.plan();
+        assert_eq!(reasons(&plan), []);
+        let replaces = titles(&plan).into_iter().find(|title| title.contains("replace StatefulSet/"));
+        assert!(replaces.is_some_and(|title| title.starts_with(first)), "{:?}", titles(&plan));
+        // The pods are still those of the chart.
+        let names_their_folder = |one: &String| one.contains("--data-dir=/var/run/etcd/default.etcd`");
+        assert_eq!(plan.warnings.iter().any(names_their_folder), wanted == "3.6.16");
+    }
+}

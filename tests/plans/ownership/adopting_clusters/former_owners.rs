@@ -1,0 +1,114 @@
+//! Leaving a larger Helm release, Argo CD or Flux.
+
+use etcdctl_stack::{
+    output::plan_file::Saved,
+    world::{
+        observed::{Former, GitOps, HelmRelease, Lookup, PartOfRelease},
+        recording::Recording,
+    },
+};
+use serde_json::json;
+
+use super::theirs;
+use crate::harness::worlds::{World, reasons, titles};
+
+fn parent(is_current: bool) -> HelmRelease {
+    let objects = ["Secret/root", "StatefulSet/orders"].map(str::to_owned).into();
+    let part = PartOfRelease { objects, is_current, switch: Some("kv.enabled".into()), ..Default::default() };
+    let runs = ["Deployment/web".to_owned()].into();
+    HelmRelease { name: "shop".into(), namespace: "etcd-orders".into(), runs, part: Some(part) }
+}
+
+fn owned_by(label: Option<&str>, git_ops: Option<GitOps>, release: Option<HelmRelease>) -> World {
+    let mut world = theirs();
+    let set = world.desired.names.stateful_set();
+    label.into_iter().for_each(|label| world.body(&set)["metadata"]["labels"][label] = json!("shop"));
+    world.live.former = Lookup::Found(Former { git_ops, release, ..Former::default() });
+    world
+}
+
+/// The same after the first step.
+fn kept(mut world: World) -> World {
+    let set = world.desired.names.stateful_set();
+    world.body(&set)["metadata"]["annotations"] = json!({
+        "argocd.argoproj.io/sync-options": "Prune=false,Delete=false",
+        "kustomize.toolkit.fluxcd.io/prune": "disabled",
+        "helm.sh/resource-policy": "keep",
+    });
+    world
+}
+
+/// The steps and commands that the plan asks people for.
+fn told(world: &World) -> String {
+    let plan = world.plan();
+    plan.blocked.iter().flat_map(|stop| &stop.facts).map(|fact| format!("{}\n", fact.text)).collect()
+}
+
+#[test]
+fn etcd_is_taken_out_of_a_larger_release_before_any_object_changes() {
+    let plan = owned_by(None, None, Some(parent(true))).plan();
+    assert_eq!(reasons(&plan), []);
+    assert!(titles(&plan)[2].starts_with("take Secret/root, StatefulSet/orders out of every revision"));
+    let upgrade = "`helm --namespace etcd-orders upgrade shop CHART --reuse-values --set kv.enabled=false`";
+    assert!(plan.warnings.concat().contains(upgrade), "{:?}", plan.warnings);
+}
+
+#[test]
+fn the_plan_names_the_hooks_that_go_and_those_that_stay() {
+    let mut release = parent(true);
+    if let Some(part) = &mut release.part {
+        (part.hooks, part.other_hooks) = (["Job/wipe".to_owned()].into(), ["Job/tidy".to_owned()].into());
+    }
+    let plan = owned_by(None, None, Some(release)).plan();
+    assert!(titles(&plan)[2].contains("and the hooks of etcd's chart (Job/wipe) out of every revision"));
+    let warns = |warning: &String| warning.contains("runs: Job/tidy.") && warning.contains("`--no-hooks`");
+    assert!(plan.warnings.iter().any(warns), "{:?}", plan.warnings);
+}
+
+#[test]
+fn a_mark_only_has_to_be_removed_by_hand_if_its_tool_cannot_be_asked() {
+    for (label, keep, unmark) in [
+        ("argocd.argoproj.io/instance", "Prune=false,Delete=false", "argocd.argoproj.io/instance-"),
+        ("kustomize.toolkit.fluxcd.io/name", "prune=disabled", "kustomize.toolkit.fluxcd.io/name-"),
+        ("helm.toolkit.fluxcd.io/name", "resource-policy=keep", "helm.toolkit.fluxcd.io/name-"),
+    ] {
+        let with = |answer: GitOps| owned_by(Some(label), Some(answer), Some(parent(true)));
+        let applied = told(&with(GitOps::Applies("git/shop".into())));
+        assert!(applied.contains("statefulset/orders service/orders") && applied.contains(keep), "{applied}");
+        assert!(!applied.contains(unmark), "{applied}");
+        assert!(told(&with(GitOps::Unknown("it is elsewhere".into()))).contains(unmark));
+        // Without step 1, the Secrets of the members could still be pruned.
+        assert!(told(&with(GitOps::HasLetGo)).contains(keep));
+        assert_eq!(reasons(&kept(with(GitOps::HasLetGo)).plan()), []);
+    }
+}
+
+#[test]
+fn the_manifest_says_whether_a_helm_release_of_flux_has_let_go() {
+    let with = |release: HelmRelease| {
+        owned_by(Some("helm.toolkit.fluxcd.io/name"), Some(GitOps::Applies("git/shop".into())), Some(release))
+    };
+    assert_eq!(reasons(&kept(with(parent(false))).plan()), []);
+    assert!(told(&with(parent(true))).contains("`kv.enabled: false`"));
+    let alone = HelmRelease { part: None, runs: Default::default(), ..parent(true) };
+    let jobs = ["CronJob/snapshots".to_owned()].into();
+    let with_jobs = HelmRelease {
+        part: Some(PartOfRelease { is_current: true, ..Default::default() }),
+        runs: jobs,
+        ..parent(true)
+    };
+    assert!(
+        [alone, with_jobs].into_iter().all(|release| told(&with(release)).contains("patch helmrelease shop"))
+    );
+}
+
+/// Format 1.3 added both.
+#[test]
+fn a_plan_and_a_recording_of_a_part_of_a_release_open_whole() {
+    assert!(
+        Saved::read(include_str!("../../../saved/1.3.json")).unwrap().text().contains("take_out_of_release")
+    );
+    let former =
+        Recording::read(include_str!("../../../recordings/1.3.json")).unwrap().observed().live.former;
+    assert_eq!(former, owned_by(None, Some(GitOps::HasLetGo), Some(parent(true))).live.former);
+}

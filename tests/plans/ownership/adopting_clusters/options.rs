@@ -1,0 +1,155 @@
+//! An adoption goes by the options that members run with, and not by what their StatefulSet shows.
+
+use etcdctl_stack::{
+    plan::settle,
+    value::options::{Started, Unseen},
+    world::{
+        observed::{Former, Lookup},
+        recording::Recording,
+    },
+};
+use serde_json::json;
+
+use super::{INHERITED, etcd, interrupted, theirs};
+use crate::harness::worlds::{World, reasons, stack};
+
+/// A member as the StatefulSet describes it, but for these options.
+fn started(options: &[(&str, &str)]) -> Result<Started, Unseen> {
+    let usual = [("data-dir", "/var/run/etcd/default.etcd")];
+    let options = usual.iter().chain(options).map(|(name, value)| ((*name).to_owned(), (*value).to_owned()));
+    Ok(Started { options: options.collect(), ..Started::default() }.for_plans())
+}
+
+/// A cluster with options in a ConfigMap, whose members have answered this.
+fn asked(mut world: World, answers: [Result<Started, Unseen>; 3]) -> World {
+    etcd(&mut world)["envFrom"] = json!([{ "configMapRef": { "name": "tuning" } }]);
+    let starts = (0..).map(|ordinal| format!("orders-{ordinal}")).zip(answers).collect();
+    world.live.former = Lookup::Found(Former { starts, ..Former::default() });
+    world
+}
+
+fn all_with(options: &[(&str, &str)]) -> World {
+    asked(theirs(), [(); 3].map(|()| started(options)))
+}
+
+fn unasked() -> Result<Started, Unseen> {
+    let [container, source, reason] =
+        ["orders", "`ConfigMap/tuning`", "its image has no shell"].map(str::to_owned);
+    Err(Unseen::Unasked { container, source, reason })
+}
+
+/// The only reason against the adoption, with its help.
+#[track_caller]
+fn refusal(world: &World) -> String {
+    let plan = world.plan();
+    assert_eq!((plan.blocked.len(), plan.steps.len()), (1, 0), "{:?}", reasons(&plan));
+    format!("{}; {}", plan.blocked[0].reason, plan.blocked[0].help.as_deref().unwrap_or_default())
+}
+
+#[test]
+fn a_source_of_options_that_was_not_read_stops_the_adoption() {
+    let from = json!({ "secretKeyRef": { "name": "tuning", "key": "log" } });
+    for (field, value, source) in [
+        ("envFrom", json!([{ "configMapRef": { "name": "tuning" } }]), "envFrom"),
+        ("env", json!([{ "name": "ETCD_WAL_DIR", "valueFrom": from }]), "ETCD_WAL_DIR"),
+        ("args", json!(["--config-file=/etc/etcd.yaml"]), "--config-file"),
+    ] {
+        let mut world = theirs();
+        etcd(&mut world)[field] = value;
+        assert!(refusal(&world).contains(&format!("`{source}` may set options of etcd")), "{source}");
+    }
+}
+
+#[test]
+fn a_separate_log_folder_of_any_member_stops_the_adoption() {
+    assert_eq!(reasons(&all_with(&[]).plan()), []);
+    assert_eq!(reasons(&all_with(&[("wal-dir", "/var/run/etcd/default.etcd/member/wal/")]).plan()), []);
+    let world = asked(theirs(), [started(&[]), started(&[]), started(&[("wal-dir", "/store/log")])]);
+    assert!(refusal(&world).contains("its write-ahead log is in a separate folder, `/store/log`"));
+}
+
+#[test]
+fn a_log_folder_beside_the_data_is_kept_until_a_restore_and_never_moves() {
+    let mut world = all_with(&[("wal-dir", "/var/run/etcd/log")]);
+    assert!(refusal(&world).contains("set `inherited.wal_dir` to \"log\""));
+    let file = format!("{INHERITED}wal_dir = \"log\"\n");
+    world.desired = settle(&stack(&file), &world.live);
+    let steps = |world: &World| {
+        assert_eq!(reasons(&world.plan()), []);
+        serde_json::to_string(&world.plan().steps).expect("JSON")
+    };
+    assert!(
+        steps(&world).contains(r#""wal-dir":"/var/lib/etcd/log""#) && steps(&world).contains("ETCD_WAL_DIR")
+    );
+
+    let mut adopted = World::applied(&file);
+    adopted.reading().statuses.values_mut().flatten().for_each(|status| status.version = "3.5.35".into());
+    adopted.intent.restore = crate::data::restoring::snapshot();
+    assert!(!steps(&adopted).contains("/var/lib/etcd/log"));
+    (adopted.intent.restore, adopted.journal().place) = (None, None);
+    adopted.desired = settle(&stack(INHERITED), &adopted.live);
+    assert!(
+        reasons(&adopted.plan())[0].1.starts_with("the write-ahead log would move from `/var/lib/etcd/log`")
+    );
+}
+
+/// Format 1.2 added that.
+#[test]
+fn the_journal_remembers_the_log_folder_when_the_objects_are_gone() {
+    let mut world = World::applied(INHERITED);
+    *world.journal() = serde_json::from_str(include_str!("../../../journals/1.2.json")).expect("a journal");
+    assert_eq!(world.journal().format(), "1.2");
+    world.delete(&world.desired.names.bootstrap());
+    assert!(refusal(&world).contains("set `inherited.wal_dir` back to \"log\""));
+}
+
+#[test]
+fn the_data_is_where_the_members_say_it_is() {
+    let other = [("data-dir", "/var/run/etcd/other")];
+    assert!(refusal(&all_with(&other)).contains("the folder with its data is `other`, not `default.etcd`"));
+    let world = asked(theirs(), [started(&[]), started(&other), started(&[])]);
+    assert!(refusal(&world).contains("and orders-1 in `/var/run/etcd/other`"));
+}
+
+#[test]
+fn members_that_cannot_be_asked_are_named_with_a_command_for_each() {
+    let said = refusal(&asked(theirs(), [unasked(), started(&[]), unasked()]));
+    assert!(said.contains("the options of orders-0, orders-2 are unknown: `ConfigMap/tuning` may"), "{said}");
+    let has_command =
+        |pod: &str| said.contains(&format!("--namespace etcd-orders debug {pod} --target=orders"));
+    assert_eq!(["orders-0", "orders-1", "orders-2"].map(has_command), [true, false, true]);
+}
+
+#[test]
+fn an_adoption_that_has_begun_resumes_without_the_answers() {
+    let plan = asked(interrupted(), [unasked(), unasked(), unasked()]).plan();
+    assert_eq!((reasons(&plan), plan.restarts().len()), (vec![], 3));
+}
+
+#[test]
+fn an_adoption_that_has_begun_stops_if_a_member_would_lose_its_log() {
+    let world = asked(interrupted(), [unasked(), started(&[("wal-dir", "/store/log")]), unasked()]);
+    assert!(refusal(&world).contains("its write-ahead log is in a separate folder"));
+}
+
+#[test]
+fn warnings_know_options_that_the_stateful_set_does_not_show() {
+    let warnings = all_with(&[("peer-cert-allowed-cn", "member")]).plan().warnings.concat();
+    assert!(warnings.contains("no longer have `--peer-cert-allowed-cn`"), "{warnings}");
+}
+
+#[test]
+fn a_recording_has_the_options_that_plans_read_and_no_others() {
+    let world = all_with(&[("wal-dir", "/store/log"), ("initial-cluster-token", "hunter2")]);
+    let text = Recording::of("orders", "etcd-orders", &world.observed()).expect("a recording").text();
+    assert!(text.contains("/store/log") && !text.contains("hunter2"), "{text}");
+    assert_eq!(Recording::read(&text).expect("readable").observed().live.former, world.live.former);
+}
+
+#[test]
+fn an_older_recording_does_not_say_that_no_options_are_set() {
+    let former = serde_json::from_value(json!({ "release": null, "budgets": [] })).expect("readable");
+    let mut world = all_with(&[]);
+    world.live.former = Lookup::Found(former);
+    assert!(refusal(&world).contains("its members were not asked"));
+}

@@ -1,0 +1,104 @@
+//! TLS and peer URLs in an adoption: old and new members must keep reaching each other.
+
+use etcdctl_stack::plan::settle;
+use serde_json::json;
+
+use crate::{
+    harness::worlds::{World, codes, reasons, stack, titles},
+    ownership::adopting_clusters::{INHERITED, etcd, interrupted, theirs},
+};
+
+#[test]
+fn old_and_new_members_must_be_able_to_reach_each_other() {
+    let mut world = theirs();
+    world.pods().iter_mut().for_each(|pod| pod.plain.clear());
+    assert!(reasons(&world.plan())[0].1.contains("does not show how it listens"));
+    for member in world.listed() {
+        member.peer_urls = vec![format!("https://{}.orders:2380", member.name)];
+    }
+    assert!(reasons(&world.plan())[0].1.contains("would reject a new certificate authority"));
+}
+
+#[test]
+fn only_self_signed_members_are_switched_while_one_is_lost() {
+    for (is_self_signed, expected) in [("true", vec![]), ("false", vec!["plan::peer_tls"])] {
+        let mut world = interrupted();
+        etcd(&mut world)["env"] = json!([{ "name": "ETCD_PEER_AUTO_TLS", "value": is_self_signed }]);
+        world
+            .pods()
+            .iter_mut()
+            .for_each(|pod| pod.plain = [etcdctl_stack::value::certificate::Side::Client].into());
+        for member in world.listed() {
+            member.peer_urls = vec![format!("https://{}.orders:2380", member.name)];
+        }
+        world.desired = settle(&stack(&format!("{INHERITED}[tls.peer]\nmode = \"off\"\n")), &world.live);
+        world.pods()[1].ready = false;
+        world.reading().statuses.insert("orders-1".into(), Err("connection refused".into()));
+        world.intent.replace.insert("orders-1".into());
+        let plan = world.plan();
+        assert_eq!(codes(&plan), expected, "{:?}", reasons(&plan));
+        world.desired = settle(&stack(INHERITED), &world.live);
+        assert_eq!(codes(&world.plan()) == ["plan::adopt_cluster"], is_self_signed == "true");
+    }
+}
+
+#[test]
+fn members_that_ignore_peer_auto_tls_are_not_taken_for_self_signed() {
+    let says_so = |world: &World| format!("{:?}", reasons(&world.plan())).contains("self-signed");
+    let mut world = interrupted();
+    etcd(&mut world)["args"] = json!(["--peer-auto-tls"]);
+    assert!(!says_so(&world), "they listen without TLS");
+    world.pods().iter_mut().for_each(|pod| pod.plain.clear());
+    assert!(says_so(&world));
+    etcd(&mut world)["env"] = json!([{ "name": "ETCD_PEER_CERT_FILE", "value": "/certs/tls.crt" }]);
+    assert!(!says_so(&world), "they were given a certificate");
+}
+
+#[test]
+fn members_show_which_clients_they_accept_wherever_that_is_set() {
+    let with = |more: &str, authority: Option<&str>| {
+        let mut world = theirs();
+        let ours = World::applied(INHERITED);
+        world.live.secrets = ours.live.secrets;
+        world.handshakes = ours.handshakes;
+        if let Some(name) = authority {
+            let all = world.handshakes.values_mut().flat_map(|said| said.values_mut());
+            all.for_each(|said| said.accepts = Some(vec![name.to_owned()]));
+        }
+        etcd(&mut world)["args"] = json!(["--listen-client-urls=https://0.0.0.0:2379"]);
+        world.desired = settle(&stack(&format!("{INHERITED}{more}")), &world.live);
+        let plan = world.plan();
+        format!("{:?} {:?}", plan.warnings, reasons(&plan))
+    };
+    assert!(!with("", None).contains("client"), "{}", with("", None));
+    assert!(with("[tls.client]\nmode = \"server\"\n", None).contains("clients will need no certificate"));
+    assert!(with("", Some("CN=apps")).contains("accept client certificates from `CN=apps`"));
+}
+
+#[test]
+fn members_keep_both_peer_urls_while_their_restarts_are_left_to_the_next_plan() {
+    let mut world = interrupted();
+    world.intent.adopt.clear();
+    let key = world.desired.names.stateful_set();
+    world.delete(&key);
+    let plan = world.plan();
+    assert_eq!((reasons(&plan), plan.restarts().len(), plan.complete), (vec![], 0, false));
+    assert!(!titles(&plan).iter().any(|title| title.contains("only at")), "{:?}", titles(&plan));
+}
+
+#[test]
+fn a_failed_last_member_is_restarted_before_the_old_peer_urls_are_removed() {
+    let mut world = World::applied(INHERITED);
+    for member in world.listed() {
+        member.peer_urls.push(member.peer_urls[0].replace("https:", "http:"));
+    }
+    for member in ["orders-1", "orders-2"] {
+        crate::members::upgrading::run(&mut world, member, "3.5.35");
+    }
+    (world.pods()[0].ready, world.pods()[0].revision) = (false, Some("orders-5b".into()));
+    world.reading().statuses.insert("orders-0".into(), Err("connection refused".into()));
+    let plan = world.plan();
+    assert_eq!(reasons(&plan), []);
+    assert_eq!(titles(&plan)[0], "restart orders-0, which currently serves no requests");
+    assert_eq!(titles(&plan).last(), Some(&"list each member only at its peer URL with TLS"));
+}

@@ -1,0 +1,96 @@
+//! A running cluster that another tool made, with the names of this stack. The plan must
+//! not suggest anything that would harm it.
+
+use etcdctl_stack::{
+    desired::MANAGED_BY,
+    plan::{Plan, Verb},
+    world::observed::{Claim, Lookup, Members, Proposal, journal::Ending},
+};
+use serde_json::json;
+
+use crate::harness::worlds::{World, claim, codes, reasons};
+
+/// A release of a chart: a StatefulSet, a Service and claims of our names, with
+/// pods that do not carry our labels.
+fn chart() -> World {
+    let mut world = World::with_namespace();
+    let names = world.desired.names.clone();
+    for mut object in [world.desired.stateful_set.clone(), world.desired.client_service.clone()] {
+        object.body["metadata"]["labels"] = json!({ MANAGED_BY: "Helm" });
+        object.body["metadata"]["annotations"] = json!({
+            "meta.helm.sh/release-name": "orders", "meta.helm.sh/release-namespace": "etcd-orders",
+        });
+        world.store(object);
+    }
+    let container = &mut world.body(&names.stateful_set())["spec"]["template"]["spec"]["containers"][0];
+    container["image"] = json!("docker.io/bitnami/etcd:3.5.9");
+    let theirs = |ordinal| Claim { cluster_id: None, ..claim(&world.desired, ordinal) };
+    world.live.claims = Lookup::Found((0..3).map(theirs).collect());
+    world
+}
+
+/// All text that a plan shows its reader.
+fn said(plan: &Plan) -> String {
+    let blocked = plan.blocked.iter().flat_map(|one| {
+        let facts = one.facts.iter().map(|fact| fact.text.as_str());
+        [one.reason.as_str(), one.help.as_deref().unwrap_or_default()].into_iter().chain(facts)
+    });
+    blocked.chain(plan.warnings.iter().map(String::as_str)).collect::<Vec<_>>().join("\n")
+}
+
+#[test]
+fn a_cluster_that_a_chart_runs_is_one_reason_and_no_step() {
+    for adopt in [None, Some("Service/orders")] {
+        let mut world = chart();
+        world.intent.adopt = adopt.into_iter().map(|named| named.parse().expect("an object")).collect();
+        let plan = world.plan();
+        let reason = "`StatefulSet/etcd-orders/orders` runs 3 pods of an etcd cluster that does not belong \
+                      to this stack, and the stack needs the same names";
+        assert_eq!(reasons(&plan), [("plan::foreign_cluster", reason)]);
+        let facts: Vec<(&str, &str)> =
+            plan.blocked[0].facts.iter().map(|fact| (fact.label.as_str(), fact.text.as_str())).collect();
+        assert_eq!(
+            facts,
+            [
+                ("part of", "Helm release `etcd-orders/orders`, which may apply it again"),
+                ("its data", "data-orders-0, data-orders-1, data-orders-2"),
+                ("it uses", "Service/orders"),
+            ]
+        );
+        assert_eq!((plan.steps.len(), plan.with(Verb::Create), plan.warnings.len()), (0, 0, 0));
+        let said = said(&plan);
+        assert!(!said.contains("delete") && !said.contains("--adopt"), "{said}");
+    }
+}
+
+/// Not even one of its claims, by name.
+#[test]
+fn nothing_of_it_is_destroyed() {
+    let mut world = chart();
+    world.intent.end = Some(Ending::Destroy);
+    world.intent.delete = ["PersistentVolumeClaim/data-orders-0".parse().expect("a claim")].into();
+    let plan = world.plan();
+    assert_eq!((codes(&plan), plan.steps.len()), (vec!["plan::foreign_cluster"], 0));
+}
+
+#[test]
+fn a_pod_of_a_members_name_is_somebodys_too() {
+    let mut world = chart();
+    let names = world.desired.names.clone();
+    world.delete(&names.stateful_set());
+    world.answers.insert(names.pod(0), Proposal::Exists);
+    let reason = "`Pod/etcd-orders/orders-0` is a pod that does not belong to this stack, and the stack \
+                  needs the same names";
+    assert_eq!(reasons(&world.plan()), [("plan::foreign_cluster", reason)]);
+}
+
+/// Nothing uses what a chart leaves behind once it is uninstalled.
+#[test]
+fn claims_that_nobody_uses_are_said_one_by_one() {
+    let mut world = chart();
+    let names = world.desired.names.clone();
+    world.delete(&names.stateful_set());
+    world.delete(&names.client_service());
+    assert_eq!(world.members, Members::NotRunning);
+    assert_eq!(codes(&world.plan()), ["plan::claim_exists"; 3]);
+}

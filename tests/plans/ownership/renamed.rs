@@ -1,0 +1,36 @@
+//! A stack file whose name was changed describes a new stack.
+
+use etcdctl_stack::plan::renamed;
+
+use crate::harness::worlds::World;
+
+/// A new stack beside one with three claims.
+fn beside_payments() -> World {
+    let mut world = World::with_namespace();
+    world.live.neighbours.stacks = [("payments".to_owned(), 3)].into();
+    world
+}
+
+#[test]
+fn a_new_stack_beside_one_that_no_file_describes_may_have_been_renamed() {
+    let world = beside_payments();
+    let told = renamed(&world.desired, &world.live, |_| false);
+    assert_eq!(
+        told.as_deref(),
+        Some(
+            "`orders` is a new stack, but namespace `etcd-orders` holds the data of stack `payments` (3 \
+             claims), which no stack file in this folder describes. If you renamed the stack, restore its \
+             old name: this plan creates a second, empty cluster and does not move any data"
+        )
+    );
+}
+
+#[test]
+fn several_stacks_in_one_namespace_are_nothing_to_speak_of() {
+    let world = beside_payments();
+    assert_eq!(renamed(&world.desired, &world.live, |stack| stack == "payments"), None);
+    // Once it has members of its own, it is not new.
+    let mut world = World::founded();
+    world.live.neighbours.stacks = beside_payments().live.neighbours.stacks;
+    assert_eq!(renamed(&world.desired, &world.live, |_| false), None);
+}

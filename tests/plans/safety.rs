@@ -1,0 +1,1 @@
+//! Single conditions of the rules for membership and approvals.

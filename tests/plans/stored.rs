@@ -1,0 +1,7 @@
+//! Digests, saved plans, recordings and journals.
+
+pub mod digests;
+pub mod guarded;
+pub mod journals;
+pub mod recorded;
+pub mod saved;

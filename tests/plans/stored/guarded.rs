@@ -1,0 +1,41 @@
+//! What a stack with a guard stores, and what its plans say.
+
+use etcdctl_stack::{
+    output::plan_file::Saved,
+    value::repair::Repair,
+    world::{
+        observed::{Journal, guard::ClusterView},
+        recording::Recording,
+    },
+};
+use serde_json::{Value, json};
+
+use crate::harness::worlds::World;
+
+#[test]
+fn the_first_formats_with_a_guard_open_whole() {
+    let text = include_str!("../../journals/1.3.json");
+    let journal: Journal = serde_json::from_str(text).unwrap();
+    assert_eq!(json!(journal), serde_json::from_str::<Value>(text).unwrap());
+    assert!(journal.guard.size == Some(3) && journal.guard.breakers.contains_key(&Repair::LostVolume));
+
+    let live = Recording::read(include_str!("../../recordings/1.4.json")).unwrap().observed().live;
+    assert!(!live.journal.found().unwrap().guard.counted.is_empty());
+    let saved = Saved::read(include_str!("../../saved/1.4.json")).unwrap().text();
+    assert!(saved.contains("may.lost-volume") && saved.contains("lost its volume twice"));
+}
+
+#[test]
+fn a_guard_that_cannot_see_the_nodes_is_warned_about_with_the_commands_for_this_stack() {
+    let file = "[guard]\nimage = \"tool\"\nrepairs = [\"lost-node\"]\nskip_snapshot = true\n";
+    let warns = |mut world: World, view: ClusterView| {
+        world.live.guard_view = view;
+        world.plan().warnings.concat().contains("--serviceaccount=etcd-orders:orders-guard`")
+    };
+    let (applied, unknown) = (|| World::applied(file), || ClusterView::Unknown("forbidden".into()));
+    assert!(warns(applied(), ClusterView::Lacks(vec!["nodes".into()])));
+    assert!(!warns(applied(), ClusterView::Granted));
+    // What is not known is said once.
+    assert!(warns(World::wanting(file), unknown()));
+    assert!(!warns(applied(), unknown()));
+}

@@ -1,0 +1,454 @@
+//! etcd's own users and roles: what a plan grants first, what it revokes last, and what it
+//! leaves to others.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use etcdctl_stack::{
+    plan::{AccessChange, Action, Cost, Plan, Subject, Verb, drift},
+    report::status,
+    value::{
+        access::{Access, Auth, Change, Keys, ROOT, SecretVersion, User},
+        certificate::Side,
+        object::{Kind, Named},
+    },
+    world::observed::{
+        DormantCluster, Lookup, Members, Password,
+        journal::{Made, Run},
+    },
+};
+
+use crate::harness::worlds::{NOW, World, codes, reasons, titles};
+
+const ORDERS: &str = r#"
+[[tls.users]]
+name = "app"
+[auth]
+enabled = true
+[[auth.roles]]
+name = "orders"
+permissions = [{ access = "readwrite", prefix = "orders/" }]
+[[auth.users]]
+name = "app"
+roles = ["orders"]
+[[auth.users]]
+name = "legacy"
+roles = ["orders"]
+password_secret = "legacy-etcd"
+"#;
+
+fn password(version: &str) -> Password {
+    Password {
+        secret: SecretVersion { uid: "u".into(), version: version.into() },
+        is_set: true,
+        is_too_long: false,
+    }
+}
+
+/// A running cluster that has no users yet, with a stack file that wants some.
+fn before(rest: &str) -> World {
+    let mut world = World::wanting(rest);
+    world.live.passwords.insert("legacy-etcd".into(), Lookup::Found(password("1")));
+    // The certificate for `app` has been issued.
+    let secrets = world.desired.secrets.clone();
+    for secret in secrets {
+        world.live.secrets.insert(secret.object.key.clone(), crate::harness::worlds::good(&secret));
+        world.store(secret.object);
+    }
+    world.reading().auth = Lookup::Found(Auth::default());
+    world
+}
+
+/// The same after an apply of [`ORDERS`], with a stack file that wants something else.
+fn after(rest: &str) -> World {
+    let mut world = before(rest);
+    let applied = before(ORDERS).desired.stack.auth.expect("it has users");
+    let mut there = applied.clone();
+    there.roles.insert(ROOT.into(), BTreeMap::new());
+    there.users.insert(ROOT.into(), User::default());
+    there.users.values_mut().for_each(|user| user.password_secret = None);
+    there.users.get_mut(ROOT).expect("just added").roles.insert(ROOT.into());
+    let made = |name: &String| (name.clone(), (name == "legacy").then(|| password("1").secret));
+    world.journal().auth = Made {
+        enabled: true,
+        roles: there.roles.keys().cloned().collect(),
+        users: there.users.keys().map(made).collect(),
+        ..Made::default()
+    };
+    world.reading().auth = Lookup::Found(there);
+    world
+}
+
+fn there(world: &mut World) -> &mut Auth {
+    let Lookup::Found(auth) = &mut world.reading().auth else { panic!("it was read") };
+    auth
+}
+
+/// All changes of access, in order.
+fn changes(plan: &Plan) -> Vec<String> {
+    let actions = plan.steps.iter().flat_map(|step| &step.actions);
+    let changes = actions.filter_map(|action| match action {
+        Action::ChangeAuth { change, .. } => Some(change.to_string()),
+        _ => None,
+    });
+    changes.collect()
+}
+
+fn shown(plan: &Plan) -> Vec<(String, Option<Verb>, String)> {
+    let line = |AccessChange { of, verb, detail }: &AccessChange| (of.to_string(), *verb, detail.join(", "));
+    plan.access.iter().map(line).collect()
+}
+
+#[test]
+fn auth_is_enabled_once_every_user_has_its_roles_and_then_all_members_restart() {
+    let plan = before(ORDERS).plan();
+    assert_eq!(
+        titles(&plan),
+        [
+            "grant access: role orders, role root, user app, user legacy, user root",
+            "enable auth: clients without a user are refused from now on",
+            "restart orders-2",
+            "restart orders-1",
+            "restart orders-0, which transfers leadership first",
+        ]
+    );
+    assert_eq!(
+        changes(&plan),
+        [
+            "add role orders",
+            "grant readwrite on prefix orders/ to role orders",
+            "add role root",
+            "add user app",
+            "give role orders to user app",
+            "add user legacy",
+            "give role orders to user legacy",
+            "add user root",
+            "give role root to user root",
+            "enable auth",
+        ]
+    );
+    assert!(plan.is_applicable() && plan.complete && plan.warnings.is_empty());
+    let detail = "off -> on; all members restart, because etcd never checks watches that are already open";
+    assert_eq!(shown(&plan).last(), Some(&("auth".into(), Some(Verb::Update), detail.into())));
+}
+
+#[test]
+fn a_new_cluster_has_auth_before_clients_can_connect() {
+    let mut world = World::with_namespace();
+    world.desired = crate::harness::worlds::stack(ORDERS);
+    let objects = world.desired.objects();
+    let others = objects.iter().filter(|object| object.key.kind != Kind::Namespace);
+    world.live.objects.extend(others.map(|object| (object.key.clone(), Lookup::Absent)));
+    world.live.passwords.insert("legacy-etcd".into(), Lookup::Found(password("1")));
+    let plan = world.plan();
+    let titles = titles(&plan);
+    let enables = titles.iter().position(|title| title.starts_with("enable auth")).expect("it is enabled");
+    assert!(titles[enables + 1].ends_with("clients can connect from now on"), "{titles:#?}");
+    assert_eq!(plan.restarts(), Vec::<&str>::new());
+}
+
+#[test]
+fn nothing_is_left_after_an_apply() {
+    let plan = after(ORDERS).plan();
+    assert!(plan.is_quiet() && plan.access.is_empty(), "{:?}", plan.access);
+}
+
+#[test]
+fn a_stack_without_auth_does_not_look_at_users() {
+    let mut world = World::founded();
+    let strangers = [("somebody".to_owned(), User::default())];
+    world.reading().auth = Lookup::Found(Auth { users: strangers.into(), ..Auth::default() });
+    let plan = world.plan();
+    assert!(plan.is_quiet() && plan.access.is_empty());
+}
+
+#[test]
+fn access_is_raised_first_and_lowered_last() {
+    let other = ORDERS.replace(
+        r#"permissions = [{ access = "readwrite", prefix = "orders/" }]"#,
+        r#"permissions = [
+          { access = "readwrite", key = "raised" },
+          { access = "read", key = "lowered" },
+          { access = "write", key = "exchanged" },
+          { access = "read", key = "new" },
+        ]"#,
+    );
+    let mut world = after(&other);
+    let has = [("raised", Access::Read), ("lowered", Access::Readwrite), ("exchanged", Access::Read)];
+    let has = has.map(|(key, access)| (Keys::one(key), access));
+    there(&mut world).roles.insert(
+        "orders".into(),
+        has.into_iter().chain([(Keys::prefix("orders/"), Access::Readwrite)]).collect(),
+    );
+    let plan = world.plan();
+    assert_eq!(titles(&plan), ["grant access: role orders", "revoke access: role orders"]);
+    assert!(plan.warnings.concat().contains("watches that are already open"));
+    assert_eq!(
+        changes(&plan),
+        [
+            "grant readwrite on key exchanged to role orders",
+            "grant read on key new to role orders",
+            "grant readwrite on key raised to role orders",
+            "grant write on key exchanged to role orders",
+            "grant read on key lowered to role orders",
+            "revoke prefix orders/ from role orders",
+        ]
+    );
+    let detail = "read -> write key exchanged, readwrite -> read key lowered, + read key new, read -> readwrite key \
+                  raised, - readwrite prefix orders/";
+    assert_eq!(shown(&plan), [("role orders".into(), Some(Verb::Update), detail.into())]);
+}
+
+#[test]
+fn another_version_of_a_secret_is_a_new_password() {
+    let mut world = after(ORDERS);
+    world.live.passwords.insert("legacy-etcd".into(), Lookup::Found(password("2")));
+    let plan = world.plan();
+    assert_eq!(titles(&plan), ["change the password of user legacy: the old one is refused at once"]);
+    let change = Change::ChangePassword { user: "legacy".into(), password_secret: "legacy-etcd".into() };
+    let password = Some(password("2").secret);
+    assert_eq!(plan.steps[0].actions, [Action::ChangeAuth { change, password }]);
+
+    // The user keeps the password that it has.
+    world.live.passwords.insert("legacy-etcd".into(), Lookup::Absent);
+    let plan = world.plan();
+    assert!(plan.is_empty() && plan.warnings.concat().contains("keeps its old password"));
+}
+
+#[test]
+fn a_user_that_gets_a_password_or_loses_it_is_created_again() {
+    let gets =
+        ORDERS.replace("name = \"app\"\nroles", "name = \"app\"\npassword_secret = \"legacy-etcd\"\nroles");
+    let loses = ORDERS.replace("password_secret = \"legacy-etcd\"\n", "");
+    for (stack, user) in [(gets, "app"), (loses, "legacy")] {
+        let expected = [
+            format!("delete user {user}"),
+            format!("add user {user}"),
+            format!("give role orders to user {user}"),
+        ];
+        assert_eq!(changes(&after(&stack).plan()), expected);
+    }
+}
+
+#[test]
+fn a_restore_leaves_no_user_with_a_password_from_the_snapshot() {
+    let mut world = after(ORDERS);
+    let journal = world.journal();
+    journal.auth.had_password.insert("app".into());
+    journal.set_aside.insert("new".into(), DormantCluster { is_new: true, ..DormantCluster::default() });
+    let mut restored = journal.clone();
+    restored.use_folder("new");
+    (journal.auth, journal.set_aside) = (restored.auth, BTreeMap::new());
+    let plan = world.plan();
+    let deleted: Vec<String> = changes(&plan).into_iter().filter(|one| one.starts_with("delete")).collect();
+    assert_eq!(deleted, ["delete user app", "delete user legacy"]);
+    assert!(shown(&plan).iter().all(|one| one.2.contains("the snapshot may have")), "{:?}", shown(&plan));
+}
+
+#[test]
+fn no_user_is_deleted_for_a_password_that_etcd_would_refuse() {
+    let plan = |stack: &str| {
+        let mut world = after(stack);
+        let long = Password { is_too_long: true, ..password("2") };
+        world.live.passwords.insert("legacy-etcd".into(), Lookup::Found(long));
+        world.plan()
+    };
+    let gets =
+        ORDERS.replace("name = \"app\"\nroles", "name = \"app\"\npassword_secret = \"legacy-etcd\"\nroles");
+    assert_eq!(codes(&plan(&gets)), ["plan::no_password"]);
+    assert!(plan(ORDERS).is_empty() && plan(ORDERS).warnings.concat().contains("more than 72 bytes"));
+}
+
+#[test]
+fn access_is_revoked_before_auth_is_enabled() {
+    let mut world = after(&ORDERS.replace("orders/", "orders/eu/"));
+    there(&mut world).enabled = false;
+    let plan = world.plan();
+    assert_eq!(changes(&plan).last().map(String::as_str), Some("enable auth"), "{:?}", changes(&plan));
+}
+
+#[test]
+fn recreating_a_user_warns_about_open_watches() {
+    let plan = after(&ORDERS.replace("password_secret = \"legacy-etcd\"\n", "")).plan();
+    assert!(plan.warnings.concat().contains("watches that are already open"), "{:?}", plan.warnings);
+}
+
+#[test]
+fn a_user_without_its_password_blocks_the_plan() {
+    let mut world = before(ORDERS);
+    let reason =
+        |lacks: &str| format!("`Secret/legacy-etcd` {lacks}, but the user `legacy` needs a password from it");
+    let empty = Password { is_set: false, ..password("1") };
+    for (found, lacks) in
+        [(Lookup::Absent, "does not exist"), (Lookup::Found(empty), "has no key `password`")]
+    {
+        world.live.passwords.insert("legacy-etcd".into(), found);
+        assert_eq!(reasons(&world.plan()), [("plan::no_password", reason(lacks).as_str())]);
+    }
+    world.live.passwords.insert("legacy-etcd".into(), Lookup::Failed("forbidden".into()));
+    let plan = world.plan();
+    assert!(!plan.is_applicable() && codes(&plan).is_empty(), "{:?}", plan.unread);
+}
+
+#[test]
+fn what_others_created_stays_unless_it_is_named() {
+    let mut world = after(ORDERS);
+    let auth = there(&mut world);
+    auth.users.insert("audit".into(), User { roles: BTreeSet::from(["audits".into()]), ..User::default() });
+    auth.roles.insert("audits".into(), BTreeMap::new());
+    let plan = world.plan();
+    assert!(plan.is_quiet());
+    let kept = "not in the stack file, and created by others: it is kept".to_owned();
+    let expected = ["role audits", "user audit"].map(|of| (of.to_owned(), None, kept.clone()));
+    assert_eq!(shown(&plan), expected);
+    // A run may have deleted them since the snapshot was saved.
+    world.journal().founding.as_mut().expect("founded").snapshot = Some("5a".into());
+    assert!(shown(&world.plan())[1].2.contains("restored from a snapshot or created by others"));
+    world.journal().founding.as_mut().expect("founded").snapshot = None;
+
+    let audit: Named = "User/audit".parse().expect("a name");
+    world.intent.delete = BTreeSet::from([audit.clone()]);
+    let plan = world.plan();
+    assert_eq!(
+        (titles(&plan), changes(&plan)),
+        (vec!["revoke access: user audit"], vec!["delete user audit".into()])
+    );
+    assert_eq!(plan.steps[0].costs, [Cost::Deletion { object: audit.clone() }]);
+    assert_eq!(plan.needs().delete, BTreeSet::from([audit]));
+}
+
+#[test]
+fn what_runs_created_goes_with_the_stack_file_and_needs_no_permission() {
+    let fewer = ORDERS.replace(
+        "[[auth.users]]\nname = \"legacy\"\nroles = [\"orders\"]\npassword_secret = \"legacy-etcd\"\n",
+        "",
+    );
+    let plan = after(&fewer).plan();
+    assert_eq!(changes(&plan), ["delete user legacy"]);
+    assert!(plan.needs().delete.is_empty() && plan.warnings.iter().all(|one| one.starts_with("watches")));
+}
+
+#[test]
+fn without_the_section_auth_is_disabled_before_its_users_go() {
+    let plan = after("[[tls.users]]\nname = \"app\"\n").plan();
+    assert_eq!(
+        changes(&plan),
+        [
+            "disable auth",
+            "delete user root",
+            "delete user legacy",
+            "delete user app",
+            "delete role root",
+            "delete role orders",
+        ]
+    );
+    let warning = "the stack file no longer enables auth: every client with a certificate will be able to read and \
+                   write everything";
+    assert_eq!((plan.warnings.as_slice(), plan.restarts().len()), ([warning.to_owned()].as_slice(), 0));
+}
+
+#[test]
+fn auth_that_others_enabled_stays_enabled() {
+    let mut world = before(&ORDERS.replace("enabled = true", "enabled = false"));
+    there(&mut world).enabled = true;
+    there(&mut world).users.insert(ROOT.into(), User::default());
+    let plan = world.plan();
+    assert!(!changes(&plan).contains(&"disable auth".to_owned()));
+    assert!(shown(&plan).contains(&("auth".into(), None, "enabled by others: it stays enabled".into())));
+}
+
+#[test]
+fn auth_that_others_disabled_is_enabled_again_with_a_warning() {
+    let mut world = after(ORDERS);
+    there(&mut world).enabled = false;
+    let plan = world.plan();
+    assert_eq!((changes(&plan), plan.restarts().len()), (vec!["enable auth".to_owned()], 3));
+    assert!(plan.warnings[0].starts_with("auth was disabled since the last apply"), "{:?}", plan.warnings);
+    assert!(plan.warnings.concat().contains("a password for `app`, `legacy`, `root`"), "{:?}", plan.warnings);
+    let drift = drift(&world.desired, &world.observed(), NOW);
+    assert_eq!(drift.access.iter().map(|one| &one.of).collect::<Vec<_>>(), [&Subject::Auth]);
+    assert_eq!(drift.count(), 1);
+    let told = status::of(&plan, &world.desired, &world.observed(), NOW);
+    assert_eq!((told.auth, told.healthy, told.problems.len()), (Some(false), Some(false), 1));
+    // The same if it was enabled before the cluster was adopted.
+    let stack = format!("[stack]\nname = \"orders\"\nnamespace = \"etcd-orders\"\n{ORDERS}");
+    world.journal().auth.enabled = false;
+    world.journal().run =
+        Some(Run { stack, finished_at: Some(NOW), ..crate::members::leaving::run(Default::default(), None) });
+    let plan = world.plan();
+    assert!(plan.warnings[0].starts_with("auth was disabled since the last apply"), "{:?}", plan.warnings);
+    assert_eq!(status::of(&plan, &world.desired, &world.observed(), NOW).healthy, Some(false));
+}
+
+/// Someone has put another certificate into the operator's Secret.
+#[test]
+fn an_operator_that_etcd_refuses_gets_its_certificate_back_first() {
+    let mut world = after(ORDERS);
+    let operator = world.desired.names.operator_secret();
+    world.certificate(&operator).subject = "app".into();
+    world.reading().auth = Lookup::Failed("refused: permission denied".into());
+    let plan = world.plan();
+    assert!(plan.is_applicable() && !plan.complete, "{:?}", plan.unread);
+    assert_eq!(
+        titles(&plan),
+        ["renew 1 certificate: members load them at the next TLS handshake, without a restart"]
+    );
+}
+
+#[test]
+fn the_role_root_exists_if_a_user_has_it() {
+    let backup = "[[tls.users]]\nname = \"backup\"\n[[auth.users]]\nname = \"backup\"\nroles = [\"root\"]\n";
+    assert_eq!(
+        changes(&before(backup).plan()),
+        ["add role root", "add user backup", "give role root to user backup"]
+    );
+}
+
+#[test]
+fn users_wait_until_etcd_can_be_asked() {
+    let mut world = before(ORDERS);
+    world.reading().auth = Lookup::Failed("no voter could be asked".into());
+    assert!(!world.plan().is_applicable());
+    world.members = Members::NotRunning;
+    world.pods().clear();
+    let plan = world.plan();
+    assert!(changes(&plan).is_empty() && !plan.complete);
+}
+
+#[test]
+fn auth_waits_until_every_member_asks_clients_for_a_certificate() {
+    let mut world = before(ORDERS);
+    let said = world.handshakes.get_mut("orders-1").expect("it runs").get_mut(&Side::Client);
+    said.expect("TLS").accepts = None;
+    let mut plain = before(ORDERS);
+    plain.pods()[1].plain = [Side::Client].into();
+    for world in [world, plain] {
+        let plan = world.plan();
+        assert_eq!(changes(&plan), [""; 0]);
+        assert!(!plan.complete);
+    }
+}
+
+#[test]
+fn a_root_that_others_created_is_named_before_auth_is_enabled() {
+    let mut world = before(ORDERS);
+    there(&mut world).roles.insert(ROOT.into(), BTreeMap::new());
+    there(&mut world).users.insert(ROOT.into(), User { roles: [ROOT.to_owned()].into(), ..User::default() });
+    assert!(world.plan().warnings.iter().any(|one| one.contains("`root`")));
+}
+
+#[test]
+fn a_user_that_is_created_again_shows_the_roles_that_it_loses() {
+    let mut world = before(ORDERS);
+    there(&mut world)
+        .users
+        .insert("legacy".into(), User { roles: ["b".to_owned()].into(), ..User::default() });
+    assert!(shown(&world.plan()).iter().any(|one| one.2.contains("- role b")));
+}
+
+#[test]
+fn auth_that_others_enabled_keeps_the_members_checking_certificates() {
+    let mut world = before("[tls.client]\nmode = \"server\"\n");
+    assert_eq!(reasons(&world.plan()), []);
+    there(&mut world).enabled = true;
+    assert_eq!(codes(&world.plan()), ["plan::clients_cut_off"]);
+}

@@ -1,0 +1,315 @@
+//! `[tls.existing]` and `[tls.ca]`: certificates and an authority that are not generated.
+
+use std::collections::BTreeSet;
+
+use etcdctl_stack::{
+    value::{
+        certificate::{Authority, Facts, Refused, Side, Usage},
+        object::{Kind, ObjectKey},
+    },
+    world::observed::{Members, SecretFacts},
+};
+
+use crate::{
+    harness::worlds::{World, codes, days, stack, titles},
+    trust::certificates::ending,
+};
+
+const BOTH: &str = "[tls.existing]\nclient_secret = \"server-cert\"\npeer_secret = \"peer-cert\"\n";
+
+fn key(name: &str) -> ObjectKey {
+    ObjectKey::new(Kind::Secret, "etcd-orders", name)
+}
+
+fn authority(name: &str) -> Authority {
+    Authority {
+        name: name.to_owned(),
+        sha256: format!("sha256 of {name}"),
+        key_sha256: format!("key of {name}"),
+        not_before: days(-100),
+        not_after: days(1000),
+    }
+}
+
+fn provided(world: &World, authorities: &[&str]) -> SecretFacts {
+    let hosts = (0..3).map(|ordinal| world.desired.names.host(ordinal));
+    let facts = Facts {
+        subject: String::new(),
+        issuer: authorities[0].to_owned(),
+        usage: Usage::ServerAndClient,
+        dns_names: hosts.collect(),
+        ip_addresses: BTreeSet::new(),
+        not_before: days(-10),
+        not_after: days(80),
+        sha256: "of the leaf".to_owned(),
+        key_sha256: "of its key".to_owned(),
+        signed_by: Some(format!("key of {}", authorities[0])),
+        key_matches: true,
+    };
+    let trusts = authorities.iter().map(|name| authority(name)).collect();
+    SecretFacts { certificate: Some(Ok(facts)), trusts, ..SecretFacts::default() }
+}
+
+/// Three members that run with certificates of the authority `root`.
+fn running() -> World {
+    let mut world = World::applied(BOTH);
+    for name in ["server-cert", "peer-cert"] {
+        let facts = provided(&world, &["root"]);
+        world.live.secrets.insert(key(name), facts);
+    }
+    for said in world.handshakes.values_mut().flat_map(|said| said.values_mut()) {
+        (said.issuer, said.accepts) = (Some("root".into()), Some(vec!["root".into()]));
+    }
+    world
+}
+
+type Change = dyn Fn(&mut Facts);
+
+#[test]
+fn a_certificate_that_would_not_work_blocks_the_plan_and_says_what_is_missing() {
+    assert!(running().plan().is_empty(), "{:?}", running().plan().blocked);
+    let table: [(&str, &Change); 6] = [
+        ("the private key does not match", &|facts| facts.key_matches = false),
+        ("none of its authorities signed", &|facts| facts.signed_by = None),
+        ("the certificate expired 3 days ago", &|facts| facts.not_after = days(-3)),
+        ("servers and as clients", &|facts| facts.usage = Usage::Server),
+        ("lacks 1 of the members' names", &|facts| drop(facts.dns_names.pop_last())),
+        ("lacks 3 of the members' names", &|facts| {
+            facts.dns_names = ["*.orders-peer.etcd-orders.svc".to_owned()].into();
+        }),
+    ];
+    for (words, change) in table {
+        let mut world = running();
+        change(world.certificate(&key("peer-cert")));
+        let plan = world.plan();
+        assert_eq!(codes(&plan), ["plan::existing_certificate"], "{words}");
+        assert!(plan.blocked[0].reason.contains(words), "{:?}", plan.blocked);
+    }
+    let mut world = running();
+    world.certificate(&key("peer-cert")).dns_names.pop_last();
+    let help = world.plan().blocked[0].help.clone().expect("names to copy");
+    assert!(help.ends_with("dnsNames: [orders-2.orders-peer.etcd-orders.svc]"), "{help}");
+    world.live.secrets.remove(&key("peer-cert"));
+    assert!(world.plan().blocked[0].reason.contains("it does not exist"));
+
+    for (usage, words) in [(Usage::Server, "only for servers"), (Usage::Client, "not for servers")] {
+        let mut world = running();
+        world.certificate(&key("server-cert")).usage = usage;
+        assert!(world.plan().blocked[0].reason.contains(words));
+    }
+    let mut world = running();
+    world.trusts(&key("peer-cert"))[0].not_after = days(5);
+    assert!(world.plan().warnings[0].contains("expires in 5 days, before the certificate does"));
+    world.trusts(&key("peer-cert"))[0].not_after = days(-2);
+    assert!(world.plan().blocked[0].reason.contains("its authority expired 2 days ago"));
+
+    // Clients accept a wildcard. A certificate may be meant to be short-lived.
+    let mut world = running();
+    let server = world.certificate(&key("server-cert"));
+    server.dns_names = ["*.orders-peer.etcd-orders.svc".to_owned()].into();
+    server.not_after = days(5);
+    assert_eq!(world.plan().warnings, [""; 0]);
+    world.certificate(&key("server-cert")).not_before = days(-85);
+    let plan = world.plan();
+    assert!(plan.blocked.is_empty() && plan.steps.is_empty(), "{:?}", plan.blocked);
+    assert!(plan.warnings[0].contains("expires in 5 days, and nobody has renewed it"), "{:?}", plan.warnings);
+}
+
+/// As an earlier release made the members.
+fn without_allowed_peers(world: &mut World) {
+    let set = world.body(&world.desired.names.stateful_set());
+    let arguments =
+        set["spec"]["template"]["spec"]["containers"][0]["args"].as_array_mut().expect("arguments");
+    arguments.retain(|one| !one.to_string().contains("peer-cert-allowed-"));
+}
+
+#[test]
+fn other_holders_of_the_peer_authority_are_kept_out_by_a_name_or_warned_of() {
+    let options = |rest: &str| {
+        let set = stack(rest).stateful_set;
+        let arguments = set.etcd().expect("a container")["args"].as_array().expect("arguments").iter();
+        arguments.filter_map(|one| one.as_str()?.strip_prefix("--peer-cert-allowed-")).collect::<String>()
+    };
+    assert_eq!(options(BOTH), "hostname=orders-0.orders-peer.etcd-orders.svc");
+    assert_eq!(options(&format!("{BOTH}[etcd.extra_args]\npeer-cert-allowed-cn = \"peer\"")), "cn=peer");
+    let adopted = format!("{BOTH}[inherited]\nclaim = \"etcd-data\"\nlabels.app = \"etcd\"\n");
+    for rest in ["", &format!("{BOTH}[etcd.extra_env]\nETCD_PEER_CERT_ALLOWED_CN = \"peer\""), &adopted] {
+        assert_eq!(options(rest), "", "{rest}");
+    }
+    let warnings = World::applied(&adopted).plan().warnings.concat();
+    assert!(warnings.contains("set `peer-cert-allowed-hostname = \"orders-0.orders-peer."), "{warnings}");
+
+    let mut world = running();
+    without_allowed_peers(&mut world);
+    world.desired = etcdctl_stack::plan::settle(&world.desired, &world.live);
+    let plan = world.plan();
+    assert!(
+        plan.is_empty() && plan.warnings[0].ends_with("to keep them out, run `apply --restart`"),
+        "{plan:?}"
+    );
+}
+
+#[test]
+fn with_auth_this_tool_needs_a_certificate_for_root() {
+    let mut world = running();
+    world.desired = stack(&format!("{BOTH}[auth]\nenabled = true\n"));
+    let plan = world.plan();
+    assert_eq!(codes(&plan), ["plan::existing_certificate"]);
+    assert!(plan.blocked[0].reason.contains("common name must be `root`"), "{:?}", plan.blocked);
+    world.certificate(&key("server-cert")).subject = "root".into();
+    assert!(world.plan().is_applicable());
+    assert!(!world.plan().warnings.concat().contains("pose as"));
+    without_allowed_peers(&mut world);
+    world.desired = etcdctl_stack::plan::settle(&world.desired, &world.live);
+    assert!(world.plan().warnings.iter().any(|one| one.contains("a client can pose as a member")));
+
+    // Auth has to be disabled with it.
+    let mut disabled = running();
+    disabled.journal().auth.enabled = true;
+    assert_eq!(codes(&disabled.plan()), ["plan::existing_certificate"]);
+}
+
+#[test]
+fn members_load_another_bundle_one_after_the_other() {
+    let mut world = running();
+    for name in ["server-cert", "peer-cert"] {
+        let facts = provided(&world, &["root", "next root"]);
+        world.live.secrets.insert(key(name), facts);
+    }
+    let plan = world.plan();
+    assert!(plan.is_applicable() && plan.needs().downtime.is_empty(), "{:?}", plan.blocked);
+    assert_eq!(plan.restarts(), ["orders-2", "orders-1", "orders-0"]);
+}
+
+#[test]
+fn members_load_an_authority_that_was_reissued_under_its_name() {
+    let another_key = Authority { name: "root".into(), ..authority("next") };
+    let renewed = Authority { not_before: days(-1), ..authority("root") };
+    for (bundle, restarts) in
+        [(vec![authority("root"), another_key], 3), (vec![renewed], 3), (vec![authority("root"); 2], 0)]
+    {
+        let mut world = running();
+        *world.trusts(&key("peer-cert")) = bundle;
+        let plan = world.plan();
+        assert_eq!((plan.restarts().len(), plan.needs().downtime.len()), (restarts, 0));
+    }
+}
+
+/// As when cert-manager gets another key for its authority, or a running stack first uses
+/// certificates of another program.
+#[test]
+fn members_that_refuse_the_certificates_in_use_restart_together() {
+    let together = "restart orders-0, orders-1, orders-2 together: they have not loaded the authorities in \
+                    use, and refuse new connections";
+    let mut changed = running();
+    let mut switched = World::founded();
+    switched.desired = stack(BOTH);
+    for world in [&mut changed, &mut switched] {
+        for name in ["server-cert", "peer-cert"] {
+            let facts = provided(world, &["another root"]);
+            world.live.secrets.insert(key(name), facts);
+        }
+        for said in world.handshakes.values_mut().filter_map(|said| said.get_mut(&Side::Peer)) {
+            said.refused = Some(Refused::Authority);
+        }
+        let plan = world.plan();
+        assert!(titles(&plan).contains(&together), "{:?} {:?}", titles(&plan), plan.blocked);
+        assert_eq!(plan.needs().downtime.len(), 3);
+    }
+}
+
+const CA: &str = "[tls.ca]\nsecret = \"company-ca\"\n";
+
+/// A running cluster with a generated authority, and this one to import.
+fn importing(change: &Change) -> World {
+    let mut world = World::wanting(CA);
+    let mut facts = provided(&world, &["Company Issuing"]);
+    let certificate = facts.certificate.as_mut().expect("one").as_mut().expect("good");
+    certificate.usage = Usage::Authority;
+    certificate.subject = "Company Issuing".into();
+    change(certificate);
+    world.live.secrets.insert(key("company-ca"), facts);
+    world
+}
+
+#[test]
+fn an_imported_authority_replaces_the_generated_one_without_cutting_off_anyone() {
+    let plan = importing(&|_| {}).plan();
+    assert!(codes(&plan).is_empty(), "{:?}", plan.blocked);
+    assert_eq!(titles(&plan)[0], "create `Company Issuing`, and add it to the trusted authorities");
+    let copied = "copy the authority from `Secret/etcd-orders/company-ca`, so that `Company Issuing` can replace \
+                  the current one";
+    let notes: Vec<&String> = plan.changes.iter().flat_map(|change| &change.notes).collect();
+    assert!(notes.iter().any(|note| *note == copied), "{notes:?}");
+    assert_eq!(plan.restarts(), ["orders-2", "orders-1", "orders-0"]);
+    assert!(
+        plan.warnings.iter().any(|warning| warning.contains("--retire-ca client")),
+        "{:?}",
+        plan.warnings
+    );
+}
+
+#[test]
+fn an_authority_that_cannot_sign_is_not_imported() {
+    let table: [(&str, &Change); 4] = [
+        ("it is not a CA certificate", &|facts| facts.usage = Usage::Client),
+        ("the private key does not match", &|facts| facts.key_matches = false),
+        ("has expired", &|facts| facts.not_after = days(-1)),
+        ("issue it under another name", &|facts| facts.subject = "orders client authority".into()),
+    ];
+    for (words, change) in table {
+        let plan = importing(change).plan();
+        assert!(codes(&plan).contains(&"plan::imported_authority"), "{words}: {:?}", plan.blocked);
+        assert!(plan.blocked.iter().any(|one| one.reason.contains(words)), "{words}: {:?}", plan.blocked);
+    }
+}
+
+#[test]
+fn another_imported_key_needs_another_approval() {
+    let other = importing(&|facts| (facts.sha256, facts.key_sha256) = ("x".into(), "y".into()));
+    assert_ne!(importing(&|_| {}).plan().digest, other.plan().digest);
+}
+
+#[test]
+fn an_imported_authority_works_without_its_root() {
+    for mut world in [World::wanting(CA), World::founded()] {
+        let copy = world.desired.names.client_authority();
+        let facts = world.certificate(&copy);
+        (facts.issuer, facts.signed_by) = ("Company Root".into(), None);
+        world.live.secrets.insert(key("company-ca"), world.live.secrets[&copy].clone());
+        let plan = world.plan();
+        assert!(plan.is_empty() && plan.blocked.is_empty(), "{:?} {:?}", titles(&plan), plan.blocked);
+        // The root is added; then a run is interrupted after copying it.
+        for secret in [key("company-ca"), copy] {
+            world.certificate(&secret).signed_by = Some("key of the root".into());
+            assert_eq!(world.plan().is_empty(), world.desired.names.imported().is_none());
+        }
+    }
+}
+
+#[test]
+fn an_imported_authority_replaces_an_expired_one_at_once() {
+    let mut world = importing(&|_| {});
+    world.members = Members::Failed("certificate has expired".into());
+    ending(&mut world, -3);
+    let plan = world.plan();
+    assert!(plan.is_applicable() && titles(&plan)[0].starts_with("renew 3 "), "{:?}", titles(&plan));
+    assert_eq!(plan.needs().downtime.len(), 3);
+
+    // The run was interrupted after copying it.
+    let copy = world.desired.names.client_authority();
+    *world.certificate(&copy) = world.certificate(&key("company-ca")).clone();
+    let plan = world.plan();
+    assert!(plan.is_applicable() && titles(&plan)[0].starts_with("renew 2 "), "{:?}", plan.blocked);
+}
+
+#[test]
+fn a_certificate_that_lacks_the_advertised_address_is_warned_of() {
+    let warns = |name: &str| {
+        let mut world = running();
+        world.desired = stack(&format!("{BOTH}[service]\nadvertised_address = \"etcd.example.com\"\n"));
+        world.certificate(&key("server-cert")).dns_names.insert(name.to_owned());
+        world.plan().warnings.concat().contains("is not for etcd.example.com")
+    };
+    assert_eq!(["example.com", "etcd.example.com", "*.example.com"].map(warns), [true, false, false]);
+}

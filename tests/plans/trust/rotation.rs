@@ -1,0 +1,208 @@
+//! Authorities that are replaced by others, from each point that a run can have reached.
+
+use std::collections::BTreeSet;
+
+use etcdctl_stack::{
+    plan::{Action, Intent, Plan},
+    value::{
+        certificate::{Authority, Side},
+        object::ObjectKey,
+    },
+};
+
+use crate::harness::worlds::{World, codes, days, stack, titles};
+
+/// The authorities of a side: the old one and the next one.
+fn old(world: &World, side: Side) -> Authority {
+    let key = world.desired.names.authority(side);
+    authority(&key.to_string())
+}
+
+fn authority(name: &str) -> Authority {
+    Authority {
+        name: name.to_owned(),
+        sha256: format!("sha256 of {name}"),
+        key_sha256: format!("key of {name}"),
+        not_before: days(-100),
+        not_after: days(3550),
+    }
+}
+
+fn leaves(world: &World, side: Side) -> Vec<ObjectKey> {
+    let authority = world.desired.names.authority(side);
+    let of_it = world.desired.secrets.iter().filter(|secret| secret.authority.as_ref() == Some(&authority));
+    of_it.map(|secret| secret.object.key.clone()).collect()
+}
+
+/// The next authority exists, and these Secrets hold certificates that it signed. Members
+/// have loaded these authorities.
+fn begun(side: Side, by_next: &[ObjectKey], loaded: &[&str]) -> World {
+    let mut world = World::founded();
+    let (next, old) = (authority("next"), old(&world, side));
+    let key = world.desired.names.authority(side);
+    world.live.secrets.get_mut(&key).expect("read").next = Some(next.clone());
+    for leaf in leaves(&world, side) {
+        *world.trusts(&leaf) = vec![old.clone(), next.clone()];
+        if by_next.contains(&leaf) {
+            world.certificate(&leaf).signed_by = Some(next.key_sha256.clone());
+        }
+    }
+    let presented = by_next.contains(&world.desired.names.mounted(side));
+    let names = |name: &&str| if *name == "old" { old.name.clone() } else { (*name).to_owned() };
+    for said in world.handshakes.values_mut().filter_map(|said| said.get_mut(&side)) {
+        said.accepts = Some(loaded.iter().map(names).collect());
+        said.issuer = Some(if presented { next.name.clone() } else { old.name.clone() });
+    }
+    world
+}
+
+/// What is written into which Secret, and which members restart.
+fn order(plan: &Plan) -> Vec<String> {
+    let word = |action: &Action| match action {
+        Action::Issue { object, writes, .. } => Some(format!("{writes:?} {}", object.key.name)),
+        Action::Restart { name, .. } => Some(format!("restart {name}")),
+        _ => None,
+    };
+    plan.steps.iter().flat_map(|step| &step.actions).filter_map(word).collect()
+}
+
+/// The leader is the last one.
+const RESTARTS: [&str; 3] = ["restart orders-2", "restart orders-1", "restart orders-0"];
+/// The same again, now that another one leads.
+const AGAIN: [&str; 3] = ["restart orders-2", "restart orders-0", "restart orders-1"];
+
+fn asked(sides: &[Side]) -> Intent {
+    Intent { rotate: BTreeSet::from_iter(sides.iter().copied()), ..Intent::default() }
+}
+
+#[test]
+fn the_authority_of_peers_is_replaced_in_one_plan() {
+    let mut world = World::founded();
+    world.intent = asked(&[Side::Peer]);
+    let plan = world.plan();
+    assert!(codes(&plan).is_empty() && plan.complete, "{:?}", plan.blocked);
+    let wanted = [
+        &["Next orders-peer-ca", "Another orders-peer-tls"][..],
+        &RESTARTS,
+        &["ByNext orders-peer-tls"],
+        &["TakesOver orders-peer-ca", "Another orders-peer-tls"],
+        &AGAIN,
+    ];
+    assert_eq!(order(&plan), wanted.concat());
+    assert_eq!(plan.restarts(), ["orders-2", "orders-1", "orders-0"]);
+    let titles = titles(&plan);
+    assert_eq!(titles[0], "create `orders peer authority 2`, and add it to the trusted authorities");
+    assert!(titles.contains(&"trust only `orders peer authority 2`"), "{titles:?}");
+}
+
+#[test]
+fn clients_restart_before_their_old_authority_is_retired() {
+    let mut world = World::founded();
+    world.desired = stack("[[tls.users]]\nname = \"app\"\nsecret = \"app-etcd\"\n");
+    world.intent = asked(&[Side::Client]);
+    let plan = world.plan();
+    let wanted = [
+        &["Next orders-client-ca", "Another orders-server", "Another orders-operator", "First app-etcd"][..],
+        &RESTARTS,
+        &["ByNext orders-operator", "ByNext app-etcd"],
+    ];
+    assert_eq!(order(&plan), wanted.concat());
+    let says = plan.warnings.iter().any(|one| one.contains("app-etcd") && one.contains("--retire-ca client"));
+    assert!(says, "{:?}", plan.warnings);
+
+    let names = World::founded().desired.names;
+    let retire = Intent { retire: true, ..Intent::default() };
+    let mut given = begun(Side::Client, &[names.operator_secret()], &["old", "next"]);
+    assert!(given.plan().steps.is_empty());
+    given.intent = asked(&[Side::Client]);
+    assert!(given.plan().warnings.iter().any(|one| one.contains("no other authority is created")));
+    given.intent = retire.clone();
+    let wanted = [
+        &["ByNext orders-server"][..],
+        &["TakesOver orders-client-ca", "Another orders-server", "Another orders-operator"],
+        &RESTARTS,
+    ];
+    assert_eq!(order(&given.plan()), wanted.concat());
+
+    let mut early = begun(Side::Client, &[], &["old", "next"]);
+    early.intent = retire.clone();
+    assert_eq!(codes(&early.plan()), ["plan::clients_have_not_moved"]);
+    let mut without = World::founded();
+    without.intent = retire;
+    assert_eq!(codes(&without.plan()), ["plan::nothing_to_retire"]);
+}
+
+/// A certificate is only presented to members that have loaded its authority, and an
+/// authority is only dropped when nobody presents its certificates.
+#[test]
+fn a_rotation_resumes_from_every_mixture_and_cuts_off_nobody() {
+    let mounted = World::founded().desired.names.peer_secret();
+    let last = ["TakesOver orders-peer-ca", "Another orders-peer-tls"];
+    let switch = [&["ByNext orders-peer-tls"][..], &last, &RESTARTS].concat();
+    let table = [
+        (vec![], vec!["old"], [&RESTARTS[..], &["ByNext orders-peer-tls"], &last, &AGAIN].concat()),
+        (vec![], vec!["old", "next"], switch.clone()),
+        (vec![mounted.clone()], vec!["old", "next"], [&last[..], &RESTARTS].concat()),
+    ];
+    for (by_next, loaded, wanted) in table {
+        let world = begun(Side::Peer, &by_next, &loaded);
+        assert_eq!(order(&world.plan()), wanted, "{by_next:?} {loaded:?}");
+    }
+    // The kubelet has not brought the certificate to one of the members yet.
+    let mut late = begun(Side::Peer, &[mounted], &["old", "next"]);
+    let old = old(&late, Side::Peer).name;
+    late.handshakes.get_mut("orders-1").expect("it answers").get_mut(&Side::Peer).expect("TLS").issuer =
+        Some(old);
+    assert_eq!(order(&late.plan()), switch);
+}
+
+#[test]
+fn members_unload_an_authority_that_was_dropped_by_a_run_that_broke_off() {
+    let mut world = begun(Side::Peer, &[], &["old", "next"]);
+    let (names, next) = (world.desired.names.clone(), authority("next"));
+    let key = names.peer_authority();
+    world.live.secrets.get_mut(&key).expect("read").next = None;
+    let certificate = world.certificate(&key);
+    (certificate.subject, certificate.issuer) = (next.name.clone(), next.name.clone());
+    (certificate.sha256, certificate.key_sha256) = (next.sha256.clone(), next.key_sha256.clone());
+    world.certificate(&names.peer_secret()).signed_by = Some(next.key_sha256.clone());
+    assert_eq!(order(&world.plan()), [&["Another orders-peer-tls"][..], &RESTARTS].concat());
+    *world.trusts(&names.peer_secret()) = vec![next];
+    assert_eq!(order(&world.plan()), RESTARTS);
+}
+
+#[test]
+fn a_certificate_that_is_due_is_signed_by_the_one_that_signed_it() {
+    let names = World::founded().desired.names;
+    for (by_next, wanted) in [(vec![], "Another"), (vec![names.operator_secret()], "ByNext")] {
+        let mut world = begun(Side::Client, &by_next, &["old", "next"]);
+        world.certificate(&names.operator_secret()).not_after = days(5);
+        assert_eq!(order(&world.plan())[0], format!("{wanted} orders-operator"));
+    }
+}
+
+#[test]
+fn each_successor_has_a_name_of_its_own() {
+    for (present, next) in [
+        ("orders peer authority", "orders peer authority 2"),
+        ("orders peer authority 2", "orders peer authority 3"),
+        ("Example Intermediate", "orders peer authority"),
+    ] {
+        let mut world = World::founded();
+        let key = world.desired.names.peer_authority();
+        world.certificate(&key).subject = present.into();
+        world.intent = asked(&[Side::Peer]);
+        let plan = world.plan();
+        assert!(titles(&plan)[0].contains(&format!("`{next}`")), "{:?}", titles(&plan));
+    }
+}
+
+#[test]
+fn retiring_one_authority_does_not_retire_its_successor() {
+    let mut world = World::founded();
+    let retire = Some("an earlier key".into());
+    let intended = etcdctl_stack::world::observed::Intended { retire, ..Default::default() };
+    world.journal().run = Some(crate::members::leaving::run(intended, None));
+    world.intent = asked(&[Side::Client]);
+    assert!(!order(&world.plan()).contains(&"TakesOver orders-client-ca".to_owned()));
+}

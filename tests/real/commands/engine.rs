@@ -1,0 +1,77 @@
+//! The engine without the command line: no terminal, and several runs in one process.
+
+use std::{cell::RefCell, fs, rc::Rc, time::Duration};
+
+use etcdctl_stack::{
+    clients::kubernetes::{Clock, Connect},
+    engine::{
+        execute::Stop,
+        handle::{Handle, NotReady, Settings},
+        stack_file::StackFile,
+    },
+    plan::{Approval, Intent},
+    report::{Allowances, Event, Outcome},
+    stack::parse_and_check,
+};
+use jiff::Timestamp;
+use tokio::task::{LocalSet, spawn_local};
+
+use crate::harness::kubernetes::Place;
+
+fn stack_file(place: &Place) -> StackFile {
+    let text = fs::read_to_string(&place.file).expect("a readable file");
+    let checked = parse_and_check("stack.toml", &text).expect("a good stack file");
+    StackFile { file: "stack.toml".to_owned(), text, checked }
+}
+
+/// Plans a stack and applies that plan, on a handle of its own. Notes its name after each step.
+#[expect(clippy::disallowed_methods, reason = "here the test is the program that has the clock")]
+async fn create(file: StackFile, steps: Rc<RefCell<Vec<String>>>) {
+    let handle = Handle::connect(&Connect::default(), Clock::new(Timestamp::now)).await.expect("a cluster");
+    let intent = Intent::default();
+    let plan = handle.plan(&file, &intent).await.expect("a plan").plan;
+
+    let other = Approval { digest: "0".repeat(16), saved: None };
+    let proposal = handle.propose(&file, intent.clone(), Some(&other)).await.expect("a plan");
+    assert!(matches!(proposal.ready(), Err(NotReady::NotApproved(_))));
+
+    let approval = Approval { digest: plan.digest.expect("a digest").0, saved: None };
+    let proposal = handle.propose(&file, intent.clone(), Some(&approval)).await.expect("a plan");
+    let ready = proposal.ready().expect("an approved plan").expect("something to do");
+    let settings = Settings {
+        allowances: Allowances::default(),
+        step_timeout: Duration::from_secs(300),
+        lock_timeout: Duration::ZERO,
+        snapshots: None,
+    };
+    let mut note = |event| {
+        if let Event::StepComplete { .. } = event {
+            steps.borrow_mut().push(file.checked.stack.name.clone());
+        }
+    };
+    let Ok(report) = handle.apply(&ready, &settings, &Stop::default(), &mut note).await else {
+        panic!("refused")
+    };
+    assert_eq!(report.outcome, Outcome::Completed);
+    assert!(handle.plan(&file, &intent).await.expect("a plan").plan.is_empty());
+}
+
+#[tokio::test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+async fn two_stacks_are_planned_and_applied_at_once_by_the_engine_alone() {
+    let places = ["left", "right"].map(|name| Place::new(name, "[cluster]\nmembers = 1\n"));
+    let steps = Rc::<RefCell<Vec<String>>>::default();
+    let both = async {
+        for run in places.each_ref().map(|place| spawn_local(create(stack_file(place), steps.clone()))) {
+            run.await.expect("the run ends");
+        }
+    };
+    LocalSet::new().run_until(both).await;
+
+    let mut turns = steps.take();
+    turns.dedup();
+    assert!(turns.len() > 2, "one run waited for the other: {turns:?}");
+    for place in &places {
+        place.etcdctl(&["put", "key", "value"]).expect(0);
+    }
+}

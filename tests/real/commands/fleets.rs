@@ -1,0 +1,289 @@
+//! Folders of stacks with shared files: several API servers, waves, and approvals on a pull request.
+
+use std::{
+    fs,
+    io::{BufRead, BufReader},
+    process::{Child, Command, Stdio},
+};
+
+use serde_json::{Value, json};
+
+use crate::{
+    github::{GitHub, HEAD, Review},
+    harness::kubernetes::{Ended, Place, kubeconfig, kubectl, run, says, wait_until},
+    server::Server,
+};
+
+mod changed;
+mod stopping;
+
+/// Stacks of one member in `stacks/`, in one namespace.
+struct Fleet {
+    place: Place,
+    env: Vec<(&'static str, String)>,
+}
+
+impl Fleet {
+    fn new(name: &str) -> Self {
+        let fleet = Fleet { place: Place::new(name, ""), env: Vec::new() };
+        fs::remove_file(&fleet.place.file).expect("it is there");
+        fleet.share("");
+        fleet
+    }
+
+    fn write(&self, file: &str, text: &str) {
+        let file = self.place.file.with_file_name("stacks").join(file);
+        fs::create_dir_all(file.parent().expect("a folder"))
+            .and_then(|()| fs::write(file, text))
+            .expect("written");
+    }
+
+    fn share(&self, rest: &str) {
+        self.write(
+            "_all.toml",
+            &format!("[stack]\nnamespace = \"{}\"\n[cluster]\nmembers = 1\n{rest}", self.place.namespace),
+        );
+    }
+
+    fn stack(&self, folder: &str, name: &str, rest: &str) {
+        let text = format!("extends = [\"../_all.toml\"]\n[stack]\nname = \"{name}\"\n{rest}");
+        self.write(&format!("{folder}/{name}.toml"), &text);
+    }
+
+    fn command(&self, line: &str) -> Command {
+        let mut tool = Command::new(&self.place.program);
+        tool.args(line.split(' '))
+            .current_dir(self.place.file.parent().expect("a folder"))
+            .stdin(Stdio::null());
+        tool.env("NO_COLOR", "1").envs(self.env.iter().cloned());
+        tool
+    }
+
+    fn tool(&self, line: &str) -> Ended {
+        run(&mut self.command(line))
+    }
+
+    /// What any write to these stacks would change.
+    fn versions(&self, stacks: &str) -> String {
+        let (of, versions) =
+            (format!("etcdctl-stack/stack in ({stacks})"), "jsonpath={.items[*].metadata.resourceVersion}");
+        let found = self
+            .place
+            .kubectl(&["get", "configmap,secret,service,lease", "-l", &of, "-o", versions])
+            .expect(0)
+            .stdout;
+        assert!(!found.is_empty());
+        found
+            + &self
+                .place
+                .kubectl(&["get", "statefulset", "-l", &of, "-o", "jsonpath={.items[*].spec}"])
+                .expect(0)
+                .stdout
+    }
+}
+
+/// `tests/cluster/second`, until it is dropped.
+struct Second(Child, String);
+
+impl Second {
+    fn start() -> Self {
+        let mut script = Command::new(std::env::var("CLUSTER_SECOND").expect("tests/cluster/enter sets it"));
+        let child = script.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().expect("the script starts");
+        let mut second = Second(child, String::new());
+        let first = BufReader::new(second.0.stdout.take().expect("piped")).lines().next();
+        second.1 = first.and_then(Result::ok).expect("its kubeconfig");
+        second
+    }
+
+    fn kubectl(&self, arguments: &[&str]) -> Ended {
+        kubectl(&[&["--kubeconfig", &self.1], arguments].concat())
+    }
+}
+
+impl Drop for Second {
+    fn drop(&mut self) {
+        // Waiting closes its input, which ends it.
+        self.0.wait().expect("our own child");
+    }
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn one_name_in_two_clusters_is_two_stacks_and_a_cluster_that_is_gone_fails_only_its_own() {
+    if std::env::var_os("CLUSTER_SECOND").is_none() {
+        return println!("left out: a second API server beside a cluster that is not the tests' own");
+    }
+    let (mut fleet, second) = (Fleet::new("contexts"), Second::start());
+    let theirs = second.kubectl(&["config", "view", "--raw", "--flatten"]).expect(0).stdout;
+    fleet.write("second.yaml", &theirs);
+    fleet
+        .env
+        .push(("KUBECONFIG", format!("{}:stacks/second.yaml", std::env::var("KUBECONFIG").expect("set"))));
+    // It has a node and a class on paper, but no pod ever starts there.
+    let mut node = kubectl(&["get", "node", "node-1", "-o", "json"]).expect(0).json();
+    node["metadata"] = json!({ "name": "paper", "labels": node["metadata"]["labels"] });
+    node["spec"] = json!({});
+    let default = json!({ "storageclass.kubernetes.io/is-default-class": "true" });
+    let class = json!({
+        "apiVersion": "storage.k8s.io/v1", "kind": "StorageClass", "provisioner": "example.com/paper",
+        "metadata": { "name": "paper", "annotations": default },
+    });
+    fleet.write("node.json", &format!("{node}\n{class}"));
+    second
+        .kubectl(&["create", "-f", &fleet.place.file.with_file_name("stacks/node.json").to_string_lossy()])
+        .expect(0);
+    fleet.stack("here", "orders", "context = \"etcdctl-stack-test\"\n");
+    fleet.stack("there", "orders", "context = \"second\"\n");
+
+    fleet.tool("plan stacks -R --out plans").expect(0);
+    let cluster = |folder: &str| {
+        fleet.tool(&format!("show plans/{folder}/orders.json --json")).expect(0).json()["target"].clone()
+    };
+    assert_ne!(cluster("here")["cluster_uid"], cluster("there")["cluster_uid"]);
+    fleet.tool("apply stacks/here --auto-approve").expect(0);
+    fleet.stack("here", "orders", "context = \"etcdctl-stack-test\"\nlabels = { round = \"1\" }\n");
+    let applied = fleet.tool("apply stacks -R --auto-approve --step-timeout 15s --record state").expect(5);
+    says(
+        &applied,
+        &["here/orders", "stacks/there/orders.toml: stopped part way", "Recorded: state/here/orders.json"],
+    );
+    let there = second
+        .kubectl(&["-n", &fleet.place.namespace, "get", "statefulset", "orders", "-o", "json"])
+        .expect(0)
+        .json();
+    let round = |set: &Value| set["metadata"]["labels"]["round"].clone();
+    assert_eq!((round(&fleet.place.get("statefulset", "orders")), round(&there)), (json!("1"), Value::Null));
+
+    drop(second);
+    fleet.stack("there", "search", "context = \"second\"\n");
+    fleet.stack("here", "orders", "context = \"etcdctl-stack-test\"\nlabels = { round = \"2\" }\n");
+    let applied = fleet.tool("apply stacks -R --auto-approve").expect(1);
+    says(&applied, &["error: 2 stacks in context `second`: ", "3 stacks: 2 with errors, 1 to change"]);
+    for once in ["error: ", "stack::single_member"] {
+        assert_eq!(applied.stderr.matches(once).count(), 1, "{}", applied.stderr);
+    }
+    assert_eq!(round(&fleet.place.get("statefulset", "orders")), "2");
+    says(
+        &fleet.tool("plan stacks -R --context etcdctl-stack-test --detailed-exitcode").expect(0),
+        &["Skipped 2 stacks"],
+    );
+    fleet.tool("plan stacks/here --drift").expect(0);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn two_names_for_one_cluster_do_not_make_two_stacks() {
+    let mut fleet = Fleet::new("aliases");
+    let config = kubeconfig(&fleet.place, |config| {
+        let current = config["contexts"].as_array().into_iter().flatten();
+        let mut current = current.filter(|one| one["name"] == config["current-context"]);
+        let context = current.next().expect("a current context")["context"].clone();
+        config["contexts"] =
+            json!([{ "name": "eu", "context": context }, { "name": "us", "context": context }]);
+    });
+    fleet.env.push(("KUBECONFIG", config));
+    for context in ["eu", "us"] {
+        fleet.stack(context, "orders", &format!("context = \"{context}\"\n"));
+    }
+    for line in ["plan stacks -R", "apply stacks -R --auto-approve"] {
+        says(&fleet.tool(line).expect(1), &["contexts `eu` and `us` lead to the same Kubernetes cluster"]);
+    }
+    kubectl(&["get", "namespace", &fleet.place.namespace]).expect(1);
+    let metrics = fleet.tool("status stacks -R --format prometheus").expect(0);
+    says(&metrics, &[r#"stack="orders",context="eu"} 0"#, r#"file="stacks/us/orders.toml",context="us"} 1"#]);
+    says(&metrics, &["etcdctl_stack_exists{", "etcdctl_stack_has_quorum{"]);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn a_bad_image_in_a_shared_file_stops_at_the_canary_also_on_the_second_run() {
+    let fleet = Fleet::new("waves");
+    fleet.stack("eu", "canary", "wave = 1\n[cluster]\nmembers = 3\n");
+    fleet.stack("eu", "orders", "wave = 2\n");
+    fleet.stack("us", "search", "");
+    let created = fleet.tool("apply stacks -R --auto-approve --soak 1s").expect(0);
+    says(
+        &created,
+        &["Applying wave 1: 1 stack.", "All stacks up to wave 2 are healthy.", "Applying the last wave"],
+    );
+    let before = fleet.versions("orders,search");
+
+    fleet.share("[image]\nrepository = \"localhost/missing\"\npull_policy = \"Never\"\n");
+    // The second run finds the canary short of a member, or tries that member again.
+    for codes in [&[5][..], &[3, 5]] {
+        let failed = fleet.tool("apply stacks -R --auto-approve --allow-downtime --step-timeout 10s --json");
+        assert!(codes.contains(&failed.code), "{failed:?}");
+        says(&failed, &["Held back 2 stacks, because `eu/canary` of wave 1 ", "wave 2: eu/orders"]);
+        assert!(failed.code != 5 || failed.stdout.contains("correct or revert"), "{}", failed.stdout);
+        assert_eq!(failed.stdout.matches("apply::held_back").count(), 2, "{}", failed.stdout);
+        assert_eq!(fleet.versions("orders,search"), before);
+    }
+
+    // A canary without changes must be healthy too, and stay so.
+    fleet.share("");
+    fleet.tool("apply stacks -R --auto-approve --allow-downtime").expect(0);
+    assert_eq!(fleet.versions("orders,search"), before);
+    fleet.stack("us", "search", "labels = { round = \"1\" }\n");
+    let reads = || {
+        let log =
+            fs::read_to_string(std::env::var("CLUSTER_AUDIT_LOG").expect("an audit log")).expect("readable");
+        log.matches(&format!("{}/configmaps/canary-journal\"", fleet.place.namespace)).count()
+    };
+    let read = reads();
+    std::thread::scope(|scope| {
+        let soaking = scope.spawn(|| fleet.tool("apply stacks -R --auto-approve --soak 2m"));
+        wait_until("the canary was planned, and then looked at", 60, || reads() > read + 1);
+        fleet.place.kubectl(&["delete", "service", "canary"]).expect(0);
+        says(&soaking.join().expect("it ends").expect(3), &["because `eu/canary` of wave 1 is not healthy"]);
+    });
+    assert_eq!(fleet.versions("orders,search"), before);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn one_comment_approves_a_folder_and_stays_until_all_of_it_is_applied() {
+    let (mut fleet, server) = (Fleet::new("reviewed"), Server::start(GitHub::default()));
+    kubectl(&["create", "namespace", &fleet.place.namespace]).expect(0);
+    wait_until("the service account", 60, || {
+        fleet.place.kubectl(&["get", "serviceaccount", "default"]).code == 0
+    });
+    fleet.env = vec![("GITHUB_API_URL", server.url.clone()), ("GITHUB_TOKEN", "writer".into())];
+    fleet.stack("eu", "canary", "wave = 1\n");
+    fleet.stack("us", "orders", "");
+    let request = "--on github --repository acme/etcd --number 7";
+    fleet.tool("plan stacks -R --out plans").expect(0);
+    fleet.tool(&format!("comment plans -R --combine --head {HEAD} {request}")).expect(0);
+    let comment = || server.board().rules.comments[0].body.clone();
+    let planned = comment();
+    assert!(planned.contains("**2 stacks**: `canary`, `orders`"), "{planned}");
+
+    let apply = |folder: &str| fleet.tool(&format!("apply {folder} -R --approved {request}"));
+    says(&apply("stacks").expect(3), &["nobody with write access has approved", "is not approved"]);
+    let review =
+        Review { login: "bob", state: "APPROVED", commit: HEAD, at: 1_795_000_000, association: "MEMBER" };
+    server.board().rules.reviews.push(review);
+    fleet.stack("us", "orders", "labels = { added = \"later\" }\n");
+    says(&apply("stacks").expect(4), &["approved by bob", "the plan has changed"]);
+    assert_eq!(
+        fleet.place.kubectl(&["get", "statefulset", "-o", "name"]).stdout.trim(),
+        "statefulset.apps/canary"
+    );
+    assert_eq!(comment(), planned);
+
+    fleet.stack("us", "orders", "");
+    apply("stacks").expect(0);
+    assert!(comment().contains("applied, "), "{}", comment());
+    fleet.tool("plan stacks -R --detailed-exitcode").expect(0);
+    // Without changes, nobody is asked.
+    fleet.tool("apply stacks -R --approved").expect(0);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_members_of_each_version_join_at_their_first_start() {
+    for version in ["3.5.35", "3.6.16", "3.7.3"] {
+        let place = Place::new("joins", &format!("[cluster]\nmembers = 3\nversion = \"{version}\"\n"));
+        place.apply(&[]);
+        assert_eq!(place.pods().iter().map(|pod| pod.2).collect::<Vec<_>>(), [0, 0, 0], "{version}");
+    }
+}

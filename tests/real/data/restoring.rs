@@ -1,0 +1,257 @@
+//! Snapshots: saved, proven, restored and undone, with `apply` killed after each step; and a cluster
+//! that has lost most of its volumes.
+
+use std::{
+    fs,
+    process::{Command, Stdio},
+};
+
+use serde_json::Value;
+
+use crate::{
+    faults::{
+        chaos::amid::names_one_of,
+        interrupted::{When, apply_killed, killed_after_each_step},
+    },
+    harness::{
+        changing::{founded, members},
+        kubernetes::{Ended, Place, run, says, wait_until},
+    },
+};
+
+pub const ALLOWED: [&str; 2] = ["--allow-downtime", "--allow-rollback"];
+
+/// Saves a snapshot, and returns its file.
+pub fn saved(place: &Place) -> String {
+    place.tool("backup", &[]).expect(0).stdout.trim().to_owned()
+}
+
+/// Deletes the claims of these members, and waits until their new pods say that they have no data.
+pub fn lose_volumes(place: &Place, ordinals: &[usize]) {
+    let lost = || ordinals.iter().map(|ordinal| place.member(*ordinal));
+    for member in lost() {
+        place.kubectl(&["delete", "pvc", &place.claim(&member), "--wait=false"]).expect(0);
+        place.kubectl(&["delete", "pod", &member]).expect(0);
+    }
+    lost().for_each(|member| place.stays_out(&member));
+}
+
+pub fn has(place: &Place, key: &str) -> String {
+    place.etcdctl(&["get", key, "--print-value-only"]).expect(0).stdout.trim().to_owned()
+}
+
+/// Restores with these flags, and then applies without them until nothing is left. Each run is killed
+/// after one step, except the first, which gets as far as stopping the members: until then, every run
+/// starts with the same steps again.
+fn killed_on_the_way(place: &Place, flags: &[&str]) {
+    let until_stopped = if flags.contains(&"previous") { 2 } else { 3 };
+    assert!(apply_killed(place, When::AfterSteps(until_stopped), &[flags, &ALLOWED].concat()));
+    let kills = 1 + killed_after_each_step(place, &[], &ALLOWED, 30);
+    println!("{}: killed {kills} times", flags.join(" "));
+}
+
+/// The newest snapshot that `history` lists.
+fn last_saved(place: &Place) -> Value {
+    let history = place.tool("history", &["--json"]).expect(0).json();
+    let mut snapshots = history["runs"].as_array().into_iter().flatten().map(|run| &run["snapshot"]);
+    snapshots.find(|snapshot| !snapshot.is_null()).expect("a run saved a snapshot").clone()
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn a_cluster_goes_back_to_a_snapshot_and_returns() {
+    let place = Place::new("restored", "");
+    place.apply(&[]);
+    place.etcdctl(&["put", "key", "old"]).expect(0);
+    let lease = || {
+        let granted = place.etcdctl(&["lease", "grant", "3600"]).expect(0).stdout;
+        granted.split_whitespace().nth(1).expect("an ID").to_owned()
+    };
+    let kept = lease();
+    let file = saved(&place);
+    place.etcdctl(&["put", "key", "new"]).expect(0);
+    lease();
+
+    let refused = place.tool("apply", &["--restore", &file, "--auto-approve"]).expect(3);
+    says(&refused, &["--allow-downtime", "--allow-rollback"]);
+    let elsewhere = ["--restore", "latest", "--snapshot-dir", "empty", "--auto-approve"];
+    says(&place.tool("apply", &elsewhere).expect(1), &["no proven snapshot"]);
+    // An approved plan stops nobody if its snapshot has changed since.
+    let plan = place.file.with_file_name("plan.json").display().to_string();
+    place.tool("plan", &["--restore", &file, "--out", &plan]);
+    let aside = format!("{file}.aside");
+    fs::rename(&file, &aside).expect("the snapshot");
+    fs::write(&file, "another one").expect("a writable folder");
+    let refused = place.carries_out_with(&plan, &[&ALLOWED[..], &["--auto-approve"]].concat());
+    says(&refused, &["has changed since the plan was made", "copy the snapshot there"]);
+    assert_eq!(has(&place, "key"), "new");
+    fs::rename(&aside, &file).expect("the snapshot");
+    // Clients that watch hear that they have missed something, and leases are those of the snapshot.
+    place.start_client();
+    let service = format!("--endpoints=https://restored.{}.svc:2379", place.namespace);
+    let as_root = [&service, "--cacert=/tls/ca.crt", "--cert=/tls/tls.crt", "--key=/tls/tls.key"];
+    let mut watch = Command::new("kubectl");
+    watch.args(["-n", &place.namespace, "exec", "client", "--", "/usr/local/bin/etcdctl", "watch", "key"]);
+    let log = place.file.with_file_name("watch.log");
+    let events = fs::File::create(&log).expect("a writable folder");
+    let mut watch =
+        watch.arg("--rev=1").args(as_root).stdout(events).stderr(Stdio::piped()).spawn().expect("kubectl");
+    wait_until("the watch has caught up", 60, || {
+        fs::read_to_string(&log).is_ok_and(|seen| seen.contains("new"))
+    });
+    // The first run is killed, and the second has the same approval but a copy of the snapshot.
+    let digest = place.tool("plan", &["--restore", &file, "--json"]).json()["digest"].clone();
+    let digest = digest.as_str().expect("a digest");
+    let first = [&["--restore", &file, "--expect", digest], &ALLOWED[..]].concat();
+    assert!(apply_killed(&place, When::AfterSteps(2), &first));
+    // Clients can still write, unless the kill came so late that the members are already stopping.
+    let late = place.etcdctl(&["put", "late", "write", "-w", "json"]);
+    let is_running = place.get("statefulset", &place.name)["spec"]["replicas"] == 3;
+    fs::rename(&file, &aside).expect("the snapshot");
+    killed_on_the_way(&place, &["--restore", &aside, "--expect", digest]);
+    if is_running {
+        assert_eq!(last_saved(&place)["revision"], late.expect(0).json()["header"]["revision"]);
+    }
+    fs::rename(&aside, &file).expect("the snapshot");
+    place.is_settled(3);
+    assert_eq!(has(&place, "key"), "old");
+    place.etcdctl(&["put", "key", "newest"]).expect(0);
+    wait_until("the watch ends", 180, || watch.try_wait().expect("our own child").is_some());
+    let watched = Ended::of(watch.wait_with_output().expect("it ends"));
+    // etcdctl gives up earlier if it finds a member without a leader. A client then watches again.
+    let compacted = "required revision has been compacted";
+    names_one_of(&watched, &[compacted, "no leader"]);
+    says(
+        &place.tool("connect", &["--", "timeout", "30", "etcdctl", "watch", "key", "--rev=4"]),
+        &[compacted],
+    );
+    // `apply` grants a short lease of its own, to see that a new member gets writes.
+    let leases = || place.etcdctl(&["lease", "list"]);
+    wait_until("only one lease is left", 60, || leases().stdout.contains("found 1 leases"));
+    says(&leases().expect(0), &[&kept]);
+    killed_on_the_way(&place, &["--restore", "previous"]);
+    place.is_settled(3);
+    assert_eq!(has(&place, "key"), "new");
+    let journal = place.get("configmap", &format!("{}-journal", place.name)).to_string();
+    assert!(!journal.contains("PersistentVolumeClaim/"), "{journal}");
+
+    // One flipped byte is found before anything begins.
+    let mut bytes = fs::read(&file).expect("the snapshot");
+    bytes[9000] ^= 1;
+    let damaged = place.file.with_file_name("damaged.db");
+    fs::write(&damaged, bytes).expect("a writable folder");
+    let damaged = damaged.to_string_lossy();
+    says(&place.tool("plan", &["--restore", &damaged]).expect(1), &["the snapshot is damaged"]);
+    says(&place.tool("drill", &[&damaged]).expect(1), &["the snapshot is damaged"]);
+    let all = place.tool("backups", &["--json", "--max-age", "1h"]).expect(0).json();
+    let proven: Vec<_> =
+        all.as_array().into_iter().flatten().filter(|one| !one["proven_at"].is_null()).collect();
+    assert!(proven.len() == 1 && proven[0]["path"] == *file, "{all}");
+
+    place.kubectl(&["delete", "secret", &format!("{}-server", place.name)]).expect(0);
+    says(&place.tool("drill", &[&file]).expect(1), &["the drill cannot start"]);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn every_version_of_etcd_takes_a_snapshot_and_founds_a_cluster_from_it() {
+    for version in ["3.5.35", "3.7.3"] {
+        let cluster = format!("[cluster]\nmembers = 1\nversion = \"{version}\"\n");
+        let place = Place::new("source", &cluster);
+        place.apply(&[]);
+        place.etcdctl(&["put", "from", version]).expect(0);
+        let is_downgrading = version == "3.7.3";
+        if is_downgrading {
+            // The restored cluster must not inherit the downgrade.
+            place.etcdctl(&["downgrade", "enable", "3.6"]).expect(0);
+        }
+        // The first attempt leaves a pod that can never start.
+        let copy =
+            Place::new("copy", &format!("{cluster}[image]\nrepository = \"localhost/no-such-etcd\"\n"));
+        let file = saved(&place);
+        let stopped = copy.tool("apply", &["--auto-approve", "--restore", &file, "--step-timeout", "3s"]);
+        says(&stopped.expect(5), &["copy-restore to start"]);
+        if is_downgrading {
+            copy.write("[cluster]\nversion = \"3.5.35\"\n");
+            says(&copy.tool("plan", &["--restore", &file]).expect(3), &["during a downgrade to etcd 3.6"]);
+            // The second attempt leaves a first member that crashes.
+            copy.write(&format!("{cluster}[etcd.extra_args]\ncipher-suites = \"no-such-suite\"\n"));
+            let stopped =
+                copy.tool("apply", &["--auto-approve", "--restore", &file, "--step-timeout", "20s"]);
+            says(&stopped.expect(5), &["timed out on copy-0"]);
+        }
+        copy.write(&cluster);
+        copy.apply(&["--restore", &file]);
+        assert_eq!(has(&copy, "from"), version);
+        copy.is_settled(1);
+    }
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn the_last_members_bring_the_cluster_back() {
+    let place = founded("survivor", 5);
+    place.etcdctl(&["put", "key", "kept"]).expect(0);
+    says(&place.tool("plan", &["--recover"]).expect(3), &["the cluster has a quorum"]);
+    lose_volumes(&place, &[0, 1, 3]);
+    says(&place.tool("plan", &[]).expect(3), &["stack.toml --recover"]);
+    says(&place.tool("plan", &["--recover"]), &["the snapshot will be saved to"]);
+    let kills = killed_after_each_step(&place, &["--recover"], &ALLOWED, 30);
+    println!("--recover: killed {kills} times");
+    place.is_settled(5);
+    assert_eq!(has(&place, "key"), "kept");
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn a_restore_without_a_quorum_first_saves_the_last_member() {
+    let place = founded("last", 3);
+    place.etcdctl(&["put", "key", "old"]).expect(0);
+    let file = saved(&place);
+    place.etcdctl(&["put", "key", "new"]).expect(0);
+    lose_volumes(&place, &[1, 2]);
+    // With one member, neither restore has to wait for others to join.
+    place.write(&members(1));
+    let restore = |file: &str| place.apply(&[&["--restore", file], &ALLOWED[..]].concat());
+    says(&restore(&file), &["--recover"]);
+    assert_eq!(has(&place, "key"), "old");
+    restore(last_saved(&place)["path"].as_str().expect("a file"));
+    assert_eq!(has(&place, "key"), "new");
+}
+
+/// Writes a megabyte under each of these keys, as long as etcd takes them.
+fn fill(place: &Place, keys: std::ops::Range<usize>) -> usize {
+    let script = "head -c 1000000 /dev/zero | tr '\\0' x | kubectl -n $NAMESPACE exec -i full-0 -c etcd -- etcdctl put big-$KEY";
+    let takes = |key: &usize| {
+        let environment = [("NAMESPACE", place.namespace.clone()), ("KEY", key.to_string())];
+        let mut is_taken = false;
+        wait_until("etcd takes it, or says that it is full", 60, || {
+            let ended = run(Command::new("bash").args(["-c", script]).envs(environment.clone()));
+            is_taken = ended.code == 0;
+            is_taken || ended.stderr.contains("database space exceeded")
+        });
+        is_taken
+    };
+    keys.take_while(takes).count()
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn a_full_database_takes_writes_again() {
+    let place = Place::new("full", &format!("{}[etcd]\nquota = \"16Mi\"\n", members(3)));
+    place.apply(&[]);
+    let written = fill(&place, 0..30);
+    // A write copies its neighbours too, so the file may grow much faster than the data.
+    assert!((4..20).contains(&written), "{written} megabytes");
+    says(&place.tool("status", &[]).expect(0), &["NOSPACE alarm", "--maintain"]);
+    // With more room, a copy takes writes, although its snapshot has the alarm.
+    let copy = Place::new("roomy", &members(1));
+    copy.apply(&["--restore", &saved(&place)]);
+    copy.etcdctl(&["put", "key", "taken"]).expect(0);
+    drop(copy);
+    place.etcdctl(&["del", "big", "--prefix"]).expect(0);
+    let kills = killed_after_each_step(&place, &["--maintain"], &[], 10);
+    place.is_settled(3);
+    assert_eq!(fill(&place, 0..3), 3);
+    println!("maintained with {kills} kills");
+}

@@ -1,0 +1,141 @@
+//! Snapshots that pods move to and from a bucket of a real S3 server, on a schedule or on request.
+
+use std::fs;
+
+use serde_json::Value;
+
+use crate::{
+    data::{
+        restoring::{ALLOWED, has},
+        transfers::{Watched, filled},
+    },
+    harness::{
+        kubernetes::{Place, may_break, says, wait_until},
+        link::Link,
+        s3::{IMAGE, KEYS, SECRET, server, store_keys, with_keys},
+    },
+};
+
+/// Runs the job now, and returns whether it succeeded and what it said.
+fn job(place: &Place, name: &str) -> (bool, String) {
+    place.kubectl(&["create", "job", name, "--from=cronjob/scheduled-backup"]).expect(0);
+    let mut status = Value::Null;
+    wait_until("the job ends", 180, || {
+        status = place.get("job", name)["status"].clone();
+        status["succeeded"] == 1 || !status["failed"].is_null()
+    });
+    let of_job = format!("job-name={name}");
+    let logs = |part: &str| place.kubectl(&["logs", "-l", &of_job, "-c", part, "--tail=-1"]).stdout;
+    (status["succeeded"] == 1, logs("save") + &logs("store"))
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn snapshots_are_saved_on_a_schedule_proven_and_restored() {
+    if !may_break("scheduled backups") {
+        return;
+    }
+    let server = server();
+    let backup = format!(
+        "[cluster]\nmembers = 1\n[backup]\nbucket = \"s3://backups/nightly\"\nendpoint = \"http://{}\"\n",
+        server.address
+    );
+    let place = Place::new("scheduled", "");
+    place.write(&format!(
+        "{backup}schedule = \"@yearly\"\nkeep = 1\nimage = \"{IMAGE}\"\nsecret = \"bucket\"\n"
+    ));
+    says(&place.apply(&[]), &["copies all data to s3://"]);
+    place.etcdctl(&["put", "key", "kept"]).expect(0);
+
+    store_keys(&place, "another");
+    let (succeeded, logs) = job(&place, "wrong");
+    assert!(!succeeded && logs.contains("SignatureDoesNotMatch") && !logs.contains("AWS4"), "{logs}");
+    // It would try again, with the keys that it now finds.
+    place.kubectl(&["delete", "job", "wrong", "--cascade=foreground"]).expect(0);
+    store_keys(&place, SECRET);
+    let all =
+        || with_keys(&place, "backups", &["--json"]).expect(0).json().as_array().cloned().unwrap_or_default();
+    assert_eq!(all(), Vec::<Value>::new());
+    for name in ["first", "second"] {
+        let (succeeded, logs) = job(&place, name);
+        assert!(succeeded && logs.contains("a restored copy was read"), "{logs}");
+        println!("{logs}");
+    }
+    let found = all();
+    assert!(found.len() == 1 && found.iter().all(|one| !one["proven_at"].is_null()), "{found:?}");
+    let by_hand = with_keys(&place, "backup", &[]).expect(0).stdout.trim().to_owned();
+    assert!(by_hand.starts_with("s3://backups/nightly/") && all().len() == 2, "{by_hand}");
+    with_keys(&place, "drill", &[&by_hand]).expect(0);
+
+    let copy = Place::new("scheduled-copy", "");
+    copy.write(&backup);
+    says(&with_keys(&copy, "plan", &["--restore", "latest"]).expect(1), &["no proven snapshot"]);
+    with_keys(&copy, "apply", &["--auto-approve", "--restore", &by_hand]).expect(0);
+    assert_eq!(copy.etcdctl(&["get", "key", "--print-value-only"]).expect(0).stdout.trim(), "kept");
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn with_an_image_snapshots_take_the_short_way() {
+    if !may_break("pods that move snapshots") {
+        return;
+    }
+    let server = server();
+    let address: std::net::SocketAddr = server.address.parse().expect("an address");
+    let to_bucket = Link::to(address, address.ip(), 0);
+    let file = |image: &str| {
+        let bucket = format!("bucket = \"s3://backups\"\nendpoint = \"http://{}\"\n", to_bucket.address);
+        format!("[cluster]\nmembers = 1\n[backup]\n{bucket}image = \"{image}\"\nsecret = \"bucket\"\n")
+    };
+    let place = Place::new("short", &file(IMAGE));
+    filled(&place, 25);
+    store_keys(&place, SECRET);
+    let (link, config) = Link::to_api_server(&place, 0);
+    let tool = |command: &str, rest: &[&str]| {
+        with_keys(&place, command, &[rest, &["--kubeconfig", &config]].concat())
+    };
+    let applying = |flags: &[&str]| {
+        Watched::start(
+            place.apply_command().envs(KEYS).args(["--kubeconfig", &config]).args(ALLOWED).args(flags),
+        )
+    };
+
+    let saved = tool("backup", &["--json"]).expect(0);
+    says(&saved, &["saving the snapshot", "writing the snapshot to the bucket"]);
+    let (saved, proven_at) = (saved.json()["path"].clone(), saved.json()["proven_at"].clone());
+    let saved = saved.as_str().filter(|_| proven_at.is_string()).expect("a proven snapshot");
+    says(&tool("drill", &[saved]).expect(0), &["reading the snapshot from the bucket", "can be restored"]);
+    place.etcdctl(&["put", "key", "new"]).expect(0);
+
+    let mut bytes =
+        fs::read(server.folder.path().join(saved.trim_start_matches("s3://"))).expect("the object");
+    fs::write(server.folder.path().join("backups/short.db"), &bytes[..1 << 20]).expect("room for it");
+    says(&tool("plan", &["--restore", "s3://backups/short.db"]).expect(1), &["does not end with a SHA-256"]);
+    bytes[9_000_000] ^= 1;
+    fs::write(server.folder.path().join("backups/flipped.db"), &bytes).expect("room for it");
+    let refused = applying(&["--restore", "s3://backups/flipped.db"]).ends_with(5);
+    assert!(refused.contains("the snapshot is damaged") && has(&place, "key") == "new", "{refused}");
+
+    to_bucket.set_rate(2 << 20);
+    applying(&["--restore", "latest"]).amid("reading");
+    to_bucket.set_rate(3 << 20);
+    applying(&[]).amid("writing");
+    to_bucket.set_rate(0);
+    let resumed = applying(&[]).ends_with(0);
+    assert!(resumed.contains("saved s3://backups/") && has(&place, "key") == "old", "{resumed}");
+    assert!(
+        link.passed().iter().all(|passed| *passed < bytes.len() as u64 / 4),
+        "a snapshot went through the API server"
+    );
+    assert!(!place.file.with_file_name("etcdctl-stack").exists(), "a snapshot went through this machine");
+
+    place.write(&file("localhost/no-such-tool:1"));
+    says(&tool("backup", &["--no-drill"]).expect(0), &["so it goes through this machine", "s3://backups/"]);
+    let long_way = applying(&["--restore", saved]).ends_with(0);
+    assert!(long_way.contains("goes through this machine") && long_way.contains("saved /"), "{long_way}");
+
+    // No pod can reach the members of a stack that is being destroyed.
+    place.write(&file(IMAGE));
+    let destroyed = tool("destroy", &["--auto-approve"]).expect(0);
+    says(&destroyed, &["writing the snapshot to the bucket", "saved s3://backups/"]);
+}

@@ -1,0 +1,233 @@
+//! Where the members are: pods come and go, and get new addresses. A client
+//! goes to one of them until it is silent.
+
+use std::{
+    net::SocketAddr,
+    sync::{Arc, Mutex},
+    time::Duration,
+};
+
+use etcdctl_stack::{
+    clients::{
+        etcd::{Client, Dial, Stream},
+        kubernetes::{Cluster, Connect, Reader},
+        tunnel,
+    },
+    desired::Names,
+    stack::parse_and_check,
+    value::{
+        certificate::Credentials,
+        object::{Kind, ObjectKey},
+    },
+    world::observed::Lookup,
+};
+use futures::FutureExt;
+use serde_json::Value;
+use tokio::net::TcpStream;
+
+use super::{CALLS_PER_MEMBER, DEADLINE};
+use crate::harness::kubernetes::Place;
+
+/// How often the pods are listed.
+const LOOK: Duration = Duration::from_millis(300);
+
+/// The members that are Ready now. Clones share the list.
+#[derive(Clone)]
+pub struct Members {
+    names: Names,
+    namespace: String,
+    /// None for clients without TLS.
+    credentials: Arc<Mutex<Option<Credentials>>>,
+    /// Of clients without TLS, if members ask for it.
+    password: Option<String>,
+    server: kube::Client,
+    way: Way,
+    ready: Arc<Mutex<Vec<Member>>>,
+}
+
+/// How a pod is reached.
+#[derive(Clone)]
+enum Way {
+    /// By its address: tests run where pods are routed to.
+    Direct,
+    /// Through the API server, on a cluster that is not the tests' own.
+    Forwarded(Box<Reader>),
+}
+
+/// One that is Ready.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Member {
+    name: String,
+    address: SocketAddr,
+}
+
+impl Members {
+    /// Those of a stack that was applied.
+    pub async fn of(place: &Place, plain: bool) -> Members {
+        let reader = Cluster::connect(&Connect::default()).await.expect("a kubeconfig").reader();
+        let credentials = if plain { None } else { Some(credentials(&reader, place).await) };
+        let direct = std::env::var_os("CLUSTER_NODES").is_some();
+        let members = Members {
+            names: names(place),
+            namespace: place.namespace.clone(),
+            credentials: Arc::new(Mutex::new(credentials)),
+            password: reader.root_password(&names(place)).await.expect("a password"),
+            server: kube::Client::try_default().await.expect("a kubeconfig"),
+            way: if direct { Way::Direct } else { Way::Forwarded(Box::new(reader)) },
+            ready: Arc::default(),
+        };
+        members.look().await;
+        members
+    }
+
+    /// Reads the certificate of the clients again, as their restart would.
+    pub async fn restart_clients(&self, place: &Place) {
+        let reader = Cluster::connect(&Connect::default()).await.expect("a kubeconfig").reader();
+        let now = credentials(&reader, place).await;
+        *self.credentials.lock().expect("no panic while held") = Some(now);
+    }
+
+    /// Lists the pods again and again.
+    pub async fn keep_looking(&self, resumes: impl Fn() -> bool) {
+        while resumes() {
+            self.look().await;
+            tokio::time::sleep(LOOK).await;
+        }
+    }
+
+    /// What is known stays when the API server does not answer.
+    async fn look(&self) {
+        let path = format!("/api/v1/namespaces/{}/pods?resourceVersion=0", self.namespace);
+        let request = http::Request::get(path).body(Vec::new()).expect("a fixed shape");
+        let asked = tokio::time::timeout(LOOK * 10, self.server.request::<Value>(request)).await;
+        let Ok(Ok(list)) = asked else { return };
+        let is_member = |member: &Member| {
+            let ordinal = member.name.strip_prefix(&format!("{}-", self.names.stack));
+            ordinal.is_some_and(|ordinal| ordinal.parse::<usize>().is_ok())
+        };
+        let all = list["items"].as_array().into_iter().flatten();
+        let all = all.filter_map(|pod| member(pod, self.names.ports.client));
+        let mut ready: Vec<Member> = all.filter(is_member).collect();
+        ready.sort();
+        *self.ready.lock().expect("no panic while held") = ready;
+    }
+
+    /// The first for this caller, or the one after the named.
+    fn choose(&self, after: Option<&str>, caller: usize) -> Option<Member> {
+        let ready = self.ready.lock().expect("no panic while held");
+        let place = match after {
+            Some(name) => ready.iter().position(|member| member.name.as_str() > name).unwrap_or(0),
+            None => caller % ready.len().max(1),
+        };
+        ready.get(place).cloned()
+    }
+
+    fn client(&self, member: &Member) -> Client {
+        let host = format!("{}.{}.{}.svc", member.name, self.names.peer_service().name, self.namespace);
+        let credentials = self.credentials.lock().expect("no panic while held").clone();
+        let client = match credentials {
+            Some(credentials) => Client::new(&host, self.dial(member), &credentials),
+            None => Client::plain(&host, self.dial(member), self.password.clone()),
+        };
+        client.expect("the credentials of an applied stack")
+    }
+
+    fn dial(&self, member: &Member) -> Dial {
+        let address = member.address;
+        match &self.way {
+            Way::Direct => Arc::new(move || {
+                async move {
+                    let stream = TcpStream::connect(address).await?;
+                    stream.set_nodelay(true)?;
+                    Ok(Box::new(stream) as Box<dyn Stream>)
+                }
+                .boxed()
+            }),
+            Way::Forwarded(reader) => {
+                let pod = ObjectKey::new(Kind::Pod, &self.namespace, &member.name);
+                tunnel::dial(reader, pod, address.port())
+            }
+        }
+    }
+}
+
+fn names(place: &Place) -> Names {
+    let text = std::fs::read_to_string(&place.file).expect("a stack file");
+    Names::of(&parse_and_check("stack.toml", &text).expect("a good file").stack)
+}
+
+async fn credentials(reader: &Reader, place: &Place) -> Credentials {
+    match reader.credentials(&names(place)).await {
+        Lookup::Found(credentials) => credentials,
+        other => panic!("{} has no credentials: {other:?}", place.name),
+    }
+}
+
+fn member(pod: &Value, usual: u16) -> Option<Member> {
+    let conditions = pod["status"]["conditions"].as_array()?;
+    let ready = conditions.iter().any(|one| one["type"] == "Ready" && one["status"] == "True");
+    if !ready || !pod["metadata"]["deletionTimestamp"].is_null() {
+        return None;
+    }
+    let ports = pod["spec"]["containers"][0]["ports"].as_array();
+    let named = ports.and_then(|ports| ports.iter().find(|port| port["name"] == "client"));
+    let port = named.map_or(Some(u64::from(usual)), |port| port["containerPort"].as_u64())?;
+    let address = pod["status"]["podIP"].as_str()?.parse().ok()?;
+    Some(Member {
+        name: pod["metadata"]["name"].as_str()?.to_owned(),
+        address: SocketAddr::new(address, u16::try_from(port).ok()?),
+    })
+}
+
+/// One client's way to the cluster: to one member, and to another when that
+/// one is silent.
+pub struct Caller {
+    members: Members,
+    number: usize,
+    /// The member last spoken to.
+    last: Option<String>,
+    open: Option<Client>,
+    calls: usize,
+}
+
+impl Caller {
+    /// Callers of different numbers begin with different members.
+    pub fn new(members: Members, number: usize) -> Caller {
+        Caller { members, number, last: None, open: None, calls: 0 }
+    }
+
+    /// A client whose member has just answered, or answered the last call;
+    /// nothing, after a moment, when there is none.
+    pub async fn client(&mut self) -> Option<Client> {
+        self.calls += 1;
+        if self.calls.is_multiple_of(CALLS_PER_MEMBER) {
+            self.turn();
+        }
+        if let Some(client) = &self.open {
+            return Some(client.clone());
+        }
+        let Some(member) = self.members.choose(self.last.as_deref(), self.number) else {
+            tokio::time::sleep(LOOK / 10).await;
+            return None;
+        };
+        let client = self.members.client(&member);
+        self.last = Some(member.name);
+        // So that a connection that does not come about is no ambiguous write.
+        if let Ok(Ok(_)) = tokio::time::timeout(DEADLINE, client.status()).await {
+            self.open = Some(client.clone());
+            return Some(client);
+        }
+        tokio::time::sleep(LOOK / 10).await;
+        None
+    }
+
+    /// Leaves this member; its connection is not used again.
+    pub fn turn(&mut self) {
+        self.open = None;
+    }
+
+    /// The member last spoken to.
+    pub fn name(&self) -> &str {
+        self.last.as_deref().unwrap_or("nobody")
+    }
+}

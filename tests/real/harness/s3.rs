@@ -1,0 +1,60 @@
+//! A real S3 server for one test, and what pods need to reach it.
+
+use std::{
+    fs,
+    net::TcpStream,
+    process::{Child, Command, Stdio},
+};
+
+use crate::harness::kubernetes::{Ended, Place, run, wait_until};
+
+pub const SECRET: &str = "a-secret-of-the-test";
+pub const KEYS: [(&str, &str); 2] = [("AWS_ACCESS_KEY_ID", "test"), ("AWS_SECRET_ACCESS_KEY", SECRET)];
+pub const IMAGE: &str = concat!("etcdctl-stack:", env!("CARGO_PKG_VERSION"));
+
+/// The server, at an address that pods and this process reach, with a bucket `backups`.
+pub struct Server {
+    process: Child,
+    pub address: String,
+    pub folder: tempfile::TempDir,
+}
+
+impl Drop for Server {
+    fn drop(&mut self) {
+        let _gone = self.process.kill();
+        let _gone = self.process.wait();
+    }
+}
+
+pub fn server() -> Server {
+    let folder = tempfile::tempdir().expect("a folder");
+    fs::create_dir(folder.path().join("backups")).expect("a bucket");
+    let host = std::env::var("CLUSTER_SERVER").expect("tests/cluster/enter sets CLUSTER_SERVER");
+    let host = host.trim_start_matches("https://").split(':').next().unwrap_or_default().to_owned();
+    let listener = std::net::TcpListener::bind((host.as_str(), 0)).expect("a free port");
+    let address = listener.local_addr().expect("an address").to_string();
+    drop(listener);
+    let program = std::env::var("CLUSTER_S3").expect("tests/cluster/enter sets CLUSTER_S3");
+    let process = Command::new(program)
+        .args(["--port", &address, "--access", "test", "--secret", SECRET, "posix"])
+        .arg(folder.path())
+        .stdout(Stdio::null())
+        .stderr(Stdio::null())
+        .spawn()
+        .expect("the server starts");
+    let server = Server { process, address, folder };
+    wait_until("the server listens", 20, || TcpStream::connect(&server.address).is_ok());
+    server
+}
+
+/// The tool with the keys to the bucket.
+pub fn with_keys(place: &Place, command: &str, rest: &[&str]) -> Ended {
+    run(place.command(command, rest).envs(KEYS))
+}
+
+pub fn store_keys(place: &Place, secret: &str) {
+    place.kubectl(&["delete", "secret", "bucket", "--ignore-not-found"]).expect(0);
+    let keys = ["AWS_ACCESS_KEY_ID=test", &format!("AWS_SECRET_ACCESS_KEY={secret}")];
+    let keys = keys.map(|key| format!("--from-literal={key}"));
+    place.kubectl(&["create", "secret", "generic", "bucket", &keys[0], &keys[1]]).expect(0);
+}

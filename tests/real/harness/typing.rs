@@ -1,0 +1,32 @@
+//! Types what the tool has printed into a shell, as it was printed.
+
+use std::{env, iter, process::Command};
+
+use crate::harness::kubernetes::{Ended, Place, run};
+
+impl Place {
+    /// Runs a line, and says yes if `apply` asks. Prints both.
+    pub fn types(&self, line: &str) -> Ended {
+        let path = env::var_os("PATH").expect("a PATH");
+        let path = iter::once(self.program.with_file_name("")).chain(env::split_paths(&path));
+        let yes =
+            if line.starts_with("etcdctl-stack apply ") { " --auto-approve --step-timeout 120s" } else { "" };
+        let mut shell = Command::new("sh");
+        shell.args(["-c", &format!("{line}{yes}")]).env("PATH", env::join_paths(path).expect("plain names"));
+        shell.env("XDG_STATE_HOME", self.file.with_file_name("")).env("NO_COLOR", "1").env_remove("CI");
+        let ended = run(&mut shell);
+        println!("$ {line}\n{}{}", ended.stdout, ended.stderr);
+        ended
+    }
+}
+
+/// The rest of each line that has these words.
+pub fn after<'a>(text: &'a str, words: &str) -> Vec<&'a str> {
+    text.lines().filter_map(|line| Some(line.split_once(words)?.1.trim())).collect()
+}
+
+/// What is in backquotes and begins with these words, even if it was broken into lines.
+pub fn quoted(text: &str, words: &str) -> Vec<String> {
+    let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    text.split('`').skip(1).step_by(2).filter(|part| part.starts_with(words)).map(str::to_owned).collect()
+}

@@ -1,0 +1,10 @@
+//! Members that join, leave, restart and are upgraded.
+
+pub mod clusters;
+pub mod earlier;
+pub mod in_pods;
+pub mod maintenance;
+pub mod membership;
+pub mod memory;
+pub mod put_back;
+pub mod upgrading;

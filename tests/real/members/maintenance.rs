@@ -1,0 +1,95 @@
+//! Soak: one cluster goes through every operation of the runbook while clients write. The log has
+//! the figures of `docs/measured.md`.
+
+use std::fs;
+
+use crate::{
+    data::restoring::{ALLOWED, lose_volumes, saved},
+    faults::{
+        chaos::nodes::{Cut, is_ready},
+        interrupted::{When, apply_killed},
+    },
+    harness::{
+        kubernetes::{Place, kubectl, may_break, says, wait_until},
+        load::Load,
+    },
+};
+
+const NEWEST: &str = "[cluster]\nversion = \"3.7.3\"\n";
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_one_cluster_is_upgraded_maintained_recovered_and_restored() {
+    if !may_break("reading volumes") {
+        return;
+    }
+    let place = Place::new("nights", "[cluster]\nversion = \"3.5.35\"\n");
+    place.apply(&[]);
+    let mut load = Load::start(&place);
+    upgrades(&place, &load);
+    load.during("--maintain", || place.apply(&["--maintain"]));
+    load.during("backup", || saved(&place));
+    load.during("hibernate and wake", || {
+        place.write(&format!("{NEWEST}hibernate = true\n"));
+        place.apply(&ALLOWED);
+        place.write(NEWEST);
+        place.apply(&[]);
+    });
+    load.during("lose two of three volumes, and --recover", || {
+        lose_volumes(&place, &[0, 1]);
+        says(&place.tool("plan", &[]).expect(3), &["--recover"]);
+        place.apply(&[&["--recover"], &ALLOWED[..]].concat());
+    });
+    load.stop();
+    restores(&place);
+    old_folders_go_with_their_members(&place);
+    load.finish("everything before the snapshot");
+
+    // A member that is only cut off would carry on as the old cluster.
+    let cut = Cut::node_of(&place, "nights-1");
+    lose_volumes(&place, &[0]);
+    wait_until("the node is not Ready", 90, || !is_ready(&cut.0));
+    says(&place.tool("plan", &["--recover"]).expect(3), &["the member may still be running there"]);
+}
+
+fn upgrades(place: &Place, load: &Load) {
+    load.during("3.5 -> 3.6, with a pod that dies once the template has changed", || {
+        place.write("[cluster]\nversion = \"3.6.16\"\n");
+        let follower = place.follower();
+        assert!(apply_killed(place, When::AfterSteps(2), &[]));
+        assert!(place.get("statefulset", "nights")["spec"].to_string().contains("v3.6.16"));
+        place.kubectl(&["delete", "pod", &follower]).expect(0);
+        wait_until("the rest is applied", 180, || place.tool("apply", &["--auto-approve"]).code == 0);
+    });
+    place.write(NEWEST);
+    load.during("3.6 -> 3.7", || place.apply(&[]));
+}
+
+fn restores(place: &Place) {
+    let file = saved(place);
+    let mut since = Load::start(place);
+    since.stop();
+    for (what, source) in
+        [("--restore", file.as_str()), ("--restore previous", "previous"), ("--restore again", &file)]
+    {
+        let load = Load::start(place);
+        place.apply(&[&["--restore", source], &ALLOWED[..]].concat());
+        load.figures(what);
+        assert_eq!(since.verify().is_empty(), source == "previous", "writes after the snapshot, {what}");
+    }
+}
+
+fn old_folders_go_with_their_members(place: &Place) {
+    let folders = |member: &str| {
+        let claim = place.get("pvc", &place.claim(member));
+        let volume = claim["spec"]["volumeName"].as_str().expect("it is bound");
+        let path = kubectl(&["get", "pv", volume, "-o", "jsonpath={.spec.local.path}"]).expect(0).stdout;
+        fs::read_dir(path).expect("a local volume").count()
+    };
+    for member in (0..3).map(|ordinal| place.member(ordinal)) {
+        assert!(folders(&member) > 1);
+        place.apply(&["--replace", &member, "--allow-data-loss", "all"]);
+        assert_eq!(folders(&member), 1);
+    }
+    place.is_settled(3);
+}

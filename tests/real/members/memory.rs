@@ -1,0 +1,135 @@
+//! Members with a full database: the default memory limit holds it, and a member that is killed for
+//! memory is reported.
+
+use std::process::Command;
+
+use crate::harness::{
+    kubernetes::{Ended, Place, may_break, run, says, wait_until},
+    load::Load,
+};
+
+mod disk;
+
+impl Place {
+    /// The program that fills the cluster through its first pod, with these further arguments.
+    pub fn filler(&self, arguments: &[&str]) -> Command {
+        let folder = self.file.with_file_name("certificates");
+        std::fs::create_dir_all(&folder).expect("a writable folder");
+        let copy = r#"cp "$ETCDCTL_CACERT" "$1/ca.crt" && cp "$ETCDCTL_CERT" "$1/tls.crt" && cp "$ETCDCTL_KEY" "$1/tls.key""#;
+        self.tool("connect", &["--", "sh", "-c", copy, "sh", &folder.to_string_lossy()]).expect(0);
+        let pod = self.get("pod", &self.member(0));
+        let address = pod["status"]["podIP"].as_str().expect("a running pod");
+        let mut fill = Command::new(std::env::var("CLUSTER_FILL").expect("tests/cluster/enter sets it"));
+        fill.args(["-endpoint", &format!("https://{address}:2379"), "-server-name", "localhost"]);
+        fill.arg("-certificates").arg(folder).args(arguments);
+        fill
+    }
+
+    /// Fills the cluster, which no member may die of, and returns what that printed.
+    pub fn fill(&self, arguments: &[&str]) -> Ended {
+        self.without_restarts(|| run(&mut self.filler(arguments)).expect(0))
+    }
+
+    /// How many keys with this prefix a member has.
+    fn keys(&self, ordinal: usize, prefix: &str) -> u64 {
+        let ask =
+            ["get", prefix, "--prefix", "--limit=1", "--keys-only", "--command-timeout=60s", "-w", "json"];
+        self.etcdctl_in(ordinal, &ask).expect(0).json()["count"].as_u64().expect("a number")
+    }
+
+    /// Does something, and fails if a member's process has ended meanwhile.
+    #[track_caller]
+    fn without_restarts<T>(&self, work: impl FnOnce() -> T) -> T {
+        // The pod of a drill takes a while to go.
+        let members = || self.pods().into_iter().filter(|pod| !pod.0.contains("-drill-")).collect::<Vec<_>>();
+        let before = members();
+        let done = work();
+        assert_eq!(members(), before, "{:#}", self.status());
+        done
+    }
+
+    /// A new member may exit once before it joins, so restarts alone say nothing here.
+    #[track_caller]
+    fn nobody_was_killed(&self) {
+        let pods = self.kubectl(&["get", "pods", "-o", "json"]).expect(0).stdout;
+        assert!(!pods.contains("OOMKilled") && !pods.contains("\"exitCode\": 137"), "{pods}");
+    }
+}
+
+fn acknowledged(filled: &Ended) -> u64 {
+    filled.stdout.lines().next().and_then(|keys| keys.parse().ok()).expect("a number of keys")
+}
+
+/// The smallest default stack whose quota a fixed limit of 2Gi could not hold.
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn a_member_with_default_memory_is_filled_to_its_quota() {
+    if !may_break("2 GB of data") {
+        return;
+    }
+    let place = Place::new("filled", "[cluster]\nmembers = 1\n[storage]\nsize = \"4Gi\"\n");
+    place.apply(&[]);
+    let filled = place.fill(&["-size", "1000000"]);
+    says(&filled, &["NOSPACE"]);
+    assert!(place.keys(0, "fill/") >= acknowledged(&filled));
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn a_member_that_was_killed_for_memory_is_reported_once_it_is_back() {
+    if !may_break("a member that runs out of memory") {
+        return;
+    }
+    let place =
+        Place::new("killed", "[cluster]\nmembers = 1\n[resources]\nlimits = { memory = \"160Mi\" }\n");
+    says(&place.apply(&[]), &["too little for the quota"]);
+    place.fill(&["-size", "1000000", "-keys", "10"]);
+    // Each answer is built in memory, but leaves nothing behind that would kill the next process.
+    let read = "for i in $(seq 40); do etcdctl get fill/ --prefix > /dev/null & done; wait";
+    wait_until("the member is killed", 120, || {
+        place.tool("connect", &["--", "sh", "-c", read]);
+        place.pods()[0].2 > 0
+    });
+    // Its pod can be shown as ready while nothing listens, which `status` cannot judge.
+    wait_until("the member is back", 120, || place.tool("status", &["--json"]).json()["healthy"] == true);
+    says(
+        &place.tool("status", &["--detailed-exitcode"]).expect(2),
+        &["killed-0 was killed for memory", "running again"],
+    );
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes and 50 GB of disk: make soak"]
+fn soak_a_default_stack_survives_its_quota() {
+    // Five members have to share three nodes.
+    let file = |members: usize, more: &str| {
+        format!("[cluster]\nmembers = {members}\n[placement]\nnodes = \"preferred\"\n{more}")
+    };
+    let place = Place::new("full", &file(3, ""));
+    place.apply(&[]);
+    let load = Load::start(&place);
+    let small = load.during("small keys", || {
+        place.fill(&["-prefix", "fill/small", "-size", "200", "-batch", "128", "-keys", "140000"])
+    });
+    let large = load.during("large values", || place.fill(&["-prefix", "fill/large", "-size", "100000"]));
+    says(&large, &["NOSPACE"]);
+    says(&place.tool("status", &[]), &["NOSPACE"]);
+
+    let backup = || place.tool("backup", &[]).expect(0);
+    load.during("backup", || place.without_restarts(backup));
+    let larger = "[storage]\nsize = \"10Gi\"\n";
+    for (what, members, flags) in
+        [("a larger quota", 3, &[][..]), ("--restart", 3, &["--restart"]), ("3 -> 5", 5, &[])]
+    {
+        place.write(&file(members, larger));
+        load.during(what, || place.apply(flags));
+        place.nobody_was_killed();
+    }
+    place.is_settled(5);
+    load.finish("a full default stack");
+    for ordinal in 0..5 {
+        assert_eq!(place.keys(ordinal, "fill/small/"), acknowledged(&small));
+        // A write that found the database full may still have been stored.
+        assert!(place.keys(ordinal, "fill/large/") >= acknowledged(&large));
+    }
+}

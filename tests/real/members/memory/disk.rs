@@ -1,0 +1,102 @@
+//! Members whose log takes more room than their database.
+
+use std::{fs, thread, time::Duration};
+
+use serde_json::json;
+
+use crate::harness::{
+    kubernetes::{Place, kubectl, run, says, wait_until},
+    load::Load,
+};
+
+const SMALL: &str = "[resources]\nrequests = { cpu = \"10m\", memory = \"64Mi\" }\n";
+
+/// Writes one key with 1.4 MB so many times, with this pause after each, and compacts after every tenth.
+fn rewrite(place: &Place, times: usize, pause: &str) {
+    let script = format!(
+        r#"set -e
+        head -c 1400000 /dev/urandom > value
+        for write in $(seq {times}); do
+            revision=$(etcdctl --command-timeout=30s put large -w fields < value | sed -n 's/^"Revision" : //p')
+            [ -n "$revision" ]
+            [ $((write % 10)) != 0 ] || etcdctl --command-timeout=30s compact "$revision" > /dev/null
+            sleep {pause}
+        done"#
+    );
+    run(&mut place.command("connect", &["--", "bash", "-c", &script])).expect(0);
+}
+
+/// What the kubelet has counted for the data of the first member, which it does once a minute or two.
+fn counted(place: &Place) -> u64 {
+    let pod = place.get("pod", &place.member(0));
+    let path =
+        format!("/api/v1/nodes/{}/proxy/stats/summary", pod["spec"]["nodeName"].as_str().expect("a node"));
+    let summary = kubectl(&["get", "--raw", &path]).expect(0).json();
+    let pods = summary["pods"].as_array().into_iter().flatten();
+    let volumes = pods.filter(|one| one["podRef"]["uid"] == pod["metadata"]["uid"]).map(|one| &one["volume"]);
+    let mut volumes = volumes.flat_map(|all| all.as_array().into_iter().flatten());
+    volumes.find(|one| one["name"] == "data").and_then(|one| one["usedBytes"].as_u64()).unwrap_or(0)
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_members_that_outgrow_their_size_on_the_node_keep_their_data() {
+    // With the default count, the log would shrink again before the kubelet has looked.
+    let file = "[storage]\nkind = \"node\"\nsize = \"160Mi\"\n[etcd]\nsnapshot_count = 10000\n";
+    let place = Place::new("outgrown", &format!("{SMALL}{file}"));
+    place.apply(&[]);
+    let load = Load::start(&place);
+    place.without_restarts(|| {
+        rewrite(&place, 48, "0");
+        wait_until("the kubelet sees more than the size", 240, || counted(&place) > 160 << 20);
+        // It looks for pods to evict every 10 s.
+        thread::sleep(Duration::from_secs(25));
+    });
+    place.apply(&["--restart"]);
+    place.is_settled(3);
+    load.finish("members on the node's disk");
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn a_limit_range_that_would_evict_members_blocks_the_plan() {
+    let file = |more: &str| format!("[storage]\nkind = \"node\"\nsize = \"1Gi\"\n{SMALL}{more}");
+    let place = Place::new("ranged", "");
+    kubectl(&["create", "namespace", &place.namespace]).expect(0);
+    wait_until("pods can be tried", 30, || place.kubectl(&["get", "serviceaccount", "default"]).code == 0);
+    // One is less than the request, so that the pod is rejected.
+    for limit in ["2Gi", "500Mi"] {
+        let limits = json!([{ "type": "Container", "default": { "ephemeral-storage": limit } }]);
+        let range = json!({ "apiVersion": "v1", "kind": "LimitRange", "metadata": { "name": "disk" }, "spec": { "limits": limits } });
+        let path = place.file.with_file_name("range.json");
+        fs::write(&path, range.to_string()).expect("a writable folder");
+        place.kubectl(&["apply", "-f", &path.to_string_lossy()]).expect(0);
+        place.write(&file(""));
+        let advice = "limits.ephemeral-storage = \"10Gi\"";
+        wait_until("the limit is in force", 30, || place.tool("plan", &[]).code == 3);
+        says(&place.tool("plan", &[]), &["evicted at once", advice]);
+        place.write(&file(advice));
+        place.tool("plan", &[]).expect(0);
+    }
+}
+
+/// Memory is the one kind of storage that is really full at its size here.
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_more_writes_than_the_volume_holds_stop_no_member_and_no_join() {
+    let file = |version: &str| {
+        format!("{SMALL}[cluster]\nversion = \"{version}\"\n[storage]\nkind = \"memory\"\nsize = \"512Mi\"\n")
+    };
+    let with = |version: &str| {
+        let place = Place::new("rewritten", &file(version));
+        place.apply(&[]);
+        let load = Load::start(&place);
+        place.without_restarts(|| rewrite(&place, 350, "0.3"));
+        place.apply(&["--restart"]);
+        place.is_settled(3);
+        load.finish(&format!("a bounded log on {version}"));
+    };
+    thread::scope(|scope| {
+        ["3.5.35", "3.6.16", "3.7.3"].map(|version| drop(scope.spawn(move || with(version))))
+    });
+}

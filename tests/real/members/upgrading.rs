@@ -1,0 +1,54 @@
+//! Through all minor versions of etcd and back, with hardly any data: then the logs still have
+//! what the first version wrote. `apply` is killed after each step.
+
+use crate::{
+    faults::interrupted::{When, apply_killed, killed_after_each_step},
+    harness::{
+        kubernetes::{Place, wait_until},
+        load::Load,
+    },
+};
+
+/// Applies this version, killed after each step.
+#[track_caller]
+fn to(place: &Place, version: &str) {
+    place.write(&format!("[cluster]\nversion = \"{version}\"\n"));
+    let kills = killed_after_each_step(place, &[], &[], 12);
+    place.is_settled(3);
+    let members = place.status()["members"].clone();
+    let run: Vec<_> =
+        members.as_array().into_iter().flatten().map(|member| member["version"].clone()).collect();
+    assert_eq!(run, [version; 3], "{members}");
+    println!("etcd {version}: killed {kills} times");
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn a_quiet_cluster_goes_through_all_minor_versions_and_back() {
+    let place = Place::new("versions", "[cluster]\nversion = \"3.5.35\"\n");
+    place.apply(&[]);
+    place.etcdctl(&["put", "kept", "yes"]).expect(0);
+    to(&place, "3.6.16");
+    to(&place, "3.7.3");
+    let load = Load::start(&place);
+    // The older image is missing, so the first member stays down.
+    place.write("[cluster]\nversion = \"3.6.16\"\n[image]\nrepository = \"localhost/no-such-etcd\"\n");
+    let mut stuck = place.spawn_apply();
+    wait_until("a pod has the missing image", 120, || {
+        // It is refused during an election.
+        if let Some(ended) = stuck.try_wait().expect("our own child") {
+            assert_eq!(ended.code(), Some(3));
+            stuck = place.spawn_apply();
+        }
+        place.kubectl(&["get", "pods", "-o", "jsonpath={..image}"]).stdout.contains("no-such-etcd")
+    });
+    stuck.kill().and_then(|()| stuck.wait()).expect("our own child");
+    to(&place, "3.7.3");
+    // Half way, the file asks for the version that runs.
+    place.write("[cluster]\nversion = \"3.6.16\"\n");
+    apply_killed(&place, When::AfterSteps(4), &[]);
+    to(&place, "3.7.3");
+    to(&place, "3.6.16");
+    load.finish("minor versions");
+    assert_eq!(place.etcdctl(&["get", "kept", "--print-value-only"]).expect(0).stdout.trim(), "yes");
+}

@@ -1,0 +1,9 @@
+//! Kubernetes objects, and what platforms do to them.
+
+pub mod admission;
+pub mod autoscaler;
+pub mod monitoring;
+pub mod outside;
+pub mod platforms;
+pub mod remade;
+pub mod root_volumes;

@@ -1,0 +1,33 @@
+//! Ring 3: clients outside Kubernetes, which know the stack by another name.
+
+use crate::harness::{
+    changing::members,
+    kubernetes::{Place, says},
+};
+
+const SERVICE: &str = "[service]\nadvertised_address = \"etcd.example.test\"\n";
+
+fn families(policy: &str) -> String {
+    format!("{}{SERVICE}ip_family_policy = \"{policy}\"\n", members(1))
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn a_client_finds_the_advertised_address_in_the_member_list_and_the_certificate() {
+    let place = Place::new("outside", &families("PreferDualStack"));
+    place.apply(&[]);
+    place.is_settled(1);
+    assert_eq!(place.get("service", "outside")["spec"]["ipFamilyPolicy"], "PreferDualStack");
+    let list = "curl -fsS --cacert $ETCDCTL_CACERT --cert $ETCDCTL_CERT --key $ETCDCTL_KEY -d {} \
+                --connect-to ::${ETCDCTL_ENDPOINTS#https://} https://etcd.example.test:2379/v3/cluster/member/list";
+    let list = place.tool("connect", &["--", "bash", "-c", list]).expect(0).json();
+    assert_eq!(list["members"][0]["clientURLs"][0], "https://etcd.example.test:2379");
+
+    if place.get("service", "outside")["spec"]["clusterIPs"][1].is_null() {
+        place.write(&families("RequireDualStack"));
+        says(
+            &place.tool("plan", &[]).expect(3),
+            &["not configured for dual-stack", "`service.ip_family_policy`"],
+        );
+    }
+}

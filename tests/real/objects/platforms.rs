@@ -1,0 +1,96 @@
+//! Ring 3: what platforms do to pods at admission, done here by policies of the API server.
+
+use serde_json::{Value, json};
+
+use crate::{
+    harness::{
+        changing::members,
+        kubernetes::{Place, says, wait_until},
+    },
+    objects::admission::{ClusterWide, here, limited, rules, writing},
+};
+
+fn new_pods() -> Value {
+    json!([{ "apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["pods"] }])
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn a_sidecar_that_is_injected_blocks_the_plan_with_what_to_set() {
+    let checks = "[tls.peer]\ncheck_addresses = true\n";
+    let place = limited("mesh", checks);
+    let writes = "Object{spec: Object.spec{containers: [Object.spec.containers{name: 'istio-proxy', image: 'proxy'}]}}";
+    let _policy = writing(&place, &here(&place), &new_pods(), writes);
+    wait_until("the policy is asked", 60, || place.tool("plan", &[]).code == 3);
+    let advice = "extra_ip_addresses = [\"127.0.0.6\", \"::6\"]";
+    says(&place.tool("apply", &["--auto-approve"]).expect(3), &["plan::sidecar", advice]);
+    assert_eq!(place.kubectl(&["get", "services,secrets", "-o", "name"]).expect(0).stdout, "");
+    for file in [&format!("{checks}{advice}\n"), ""] {
+        place.write(file);
+        place.tool("plan", &[]).expect(0);
+    }
+}
+
+/// A policy that rejects objects with this message unless the expression holds.
+fn requiring(place: &Place, rules: &Value, expression: &str, message: &str) -> ClusterWide {
+    let (group, name) = ("admissionregistration.k8s.io/v1", format!("{}.example.test", place.namespace));
+    let policy = json!({
+        "apiVersion": group, "kind": "ValidatingAdmissionPolicy", "metadata": { "name": name },
+        "spec": {
+            "matchConstraints": { "namespaceSelector": here(place), "resourceRules": rules },
+            "validations": [{ "expression": expression, "message": message, "reason": "Forbidden" }],
+        },
+    });
+    let binding = json!({
+        "apiVersion": group, "kind": "ValidatingAdmissionPolicyBinding", "metadata": { "name": name },
+        "spec": { "policyName": name, "validationActions": ["Deny"] },
+    });
+    ClusterWide::new(
+        place,
+        "required.json",
+        &json!({ "apiVersion": "v1", "kind": "List", "items": [policy, binding] }),
+    )
+}
+
+/// In the words of <https://github.com/pulp/pulp-operator/issues/1319>.
+const OPENSHIFT: &str = "unable to validate against any security context constraint: [provider restricted-v2: \
+                         .containers[0].runAsUser: Invalid value: 65532: must be in the ranges: [1000680000, 1000689999]]";
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn a_member_runs_with_the_ids_that_the_platform_assigns() {
+    let assigned = format!("{}[pod]\nplatform_ids = true\n", members(1));
+    let place = limited("assigned", &assigned);
+    says(&place.tool("plan", &[]).expect(3), &["this cluster assigns no user", "remove `pod.platform_ids`"]);
+
+    let assigns = "has(object.spec.securityContext.runAsUser) ? Object{} : Object{spec: Object.spec{securityContext: \
+                   Object.spec.securityContext{runAsUser: 1000680000, fsGroup: 1000680000}}}";
+    let _assigns = writing(&place, &here(&place), &new_pods(), assigns);
+    wait_until("IDs are assigned", 60, || place.tool("plan", &[]).code == 0);
+    let _range =
+        requiring(&place, &new_pods(), "object.spec.securityContext.runAsUser == 1000680000", OPENSHIFT);
+    place.write(&members(1));
+    wait_until("other IDs are rejected", 60, || place.tool("plan", &[]).code == 3);
+    says(&place.tool("plan", &[]), &["set `platform_ids = true` under `[pod]`"]);
+
+    place.write(&assigned);
+    place.apply(&[]);
+    place.is_settled(1);
+    place.etcdctl(&["put", "order", "first"]).expect(0);
+}
+
+/// In the words of <https://github.com/GoogleCloudPlatform/click-to-deploy/issues/2504>.
+const AUTOPILOT: &str = "[denied by autogke-pod-limit-constraints]: workload 'autopilot' cpu requests '250m' is lower \
+                         than the Autopilot minimum required of '500m' for using pod anti affinity.";
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn autopilots_refusal_names_the_key_to_change() {
+    let place = limited("autopilot", "");
+    let enough = "object.spec.template.spec.containers[0].resources.requests.cpu == '500m'";
+    let _policy = requiring(&place, &rules("apps", "statefulsets"), enough, AUTOPILOT);
+    wait_until("the policy is asked", 60, || place.tool("plan", &[]).code != 0);
+    says(&place.tool("plan", &[]).expect(3), &["set `requests.cpu = \"500m\"` under `[resources]`"]);
+    place.write("[resources]\nrequests.cpu = \"500m\"\n");
+    place.tool("plan", &[]).expect(0);
+}

@@ -1,0 +1,96 @@
+//! Ring 3: volumes that belong to root and ignore `fsGroup`, as `hostPath` does.
+
+use std::{fs, os::unix::fs::chown, path::PathBuf};
+
+use serde_json::{Value, json};
+
+use crate::{
+    harness::{
+        changing::members,
+        kubernetes::{Place, may_break, says},
+    },
+    objects::admission::ClusterWide,
+};
+
+/// The folder of a member's volume.
+fn folder(place: &Place, ordinal: usize) -> PathBuf {
+    place.file.with_file_name(format!("volume-{ordinal}"))
+}
+
+/// A `hostPath` volume that only this member's claim gets. The tests' nodes share this machine's files.
+pub fn host_volume(place: &Place, ordinal: usize) -> ClusterWide {
+    volume(
+        place,
+        ordinal,
+        &json!({ "namespace": place.namespace, "name": format!("data-{}-{ordinal}", place.name) }),
+    )
+}
+
+/// One that any claim without a class can get.
+pub fn spare_host_volume(place: &Place) -> ClusterWide {
+    volume(place, 9, &Value::Null)
+}
+
+fn volume(place: &Place, ordinal: usize, claim: &Value) -> ClusterWide {
+    fs::create_dir(folder(place, ordinal)).expect("a writable folder");
+    let volume: Value = json!({
+        "apiVersion": "v1", "kind": "PersistentVolume",
+        "metadata": { "name": format!("{}-{ordinal}", place.namespace) },
+        "spec": {
+            "capacity": { "storage": "8Gi" }, "accessModes": ["ReadWriteOnce"], "storageClassName": "",
+            "claimRef": claim,
+            "hostPath": { "path": folder(place, ordinal) },
+        },
+    });
+    ClusterWide::new(place, &format!("volume-{ordinal}.json"), &volume)
+}
+
+fn file(count: usize, pod: &str) -> String {
+    format!("{}[storage]\nclass = \"\"\n[pod]\n{pod}\n", members(count))
+}
+
+const ROOT: &str = "run_as_user = 0";
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn a_first_member_that_cannot_write_is_cured_by_running_as_root() {
+    if !may_break("hostPath volumes") {
+        return;
+    }
+    let place = Place::new("rooted", &file(1, ""));
+    let _volume = host_volume(&place, 0);
+    says(
+        &place.tool("apply", &["--auto-approve", "--step-timeout", "15s"]).expect(5),
+        &["permission denied"],
+    );
+    place.write(&file(1, ROOT));
+    place.apply(&["--step-timeout", "60s"]);
+    place.is_settled(1);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_root_reads_what_another_user_wrote_and_restores_onto_such_a_volume() {
+    if !may_break("hostPath volumes") {
+        return;
+    }
+    let place = Place::new("mixed", &file(1, ""));
+    let _volumes = [0, 1, 2].map(|ordinal| host_volume(&place, ordinal));
+    chown(folder(&place, 0), Some(65532), Some(65532)).expect("the tests run as root");
+    place.apply(&[]);
+    place.etcdctl(&["put", "order", "first"]).expect(0);
+    place.write(&file(3, ""));
+    says(
+        &place.tool("apply", &["--auto-approve", "--step-timeout", "20s"]).expect(5),
+        &["permission denied"],
+    );
+
+    place.write(&file(3, ROOT));
+    place.apply(&["--allow-downtime", "--step-timeout", "90s"]);
+    place.is_settled(3);
+    let snapshot = place.tool("backup", &[]).expect(0).stdout;
+    place.etcdctl(&["put", "order", "second"]).expect(0);
+    place.apply(&["--restore", snapshot.trim(), "--allow-downtime", "--allow-rollback"]);
+    place.is_settled(3);
+    assert_eq!(place.etcdctl(&["get", "order", "--print-value-only"]).expect(0).stdout.trim(), "first");
+}

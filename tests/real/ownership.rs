@@ -1,0 +1,9 @@
+//! Fields, objects and clusters that belong to someone else.
+
+pub mod adopting;
+pub mod argo_cd;
+pub mod chart_values;
+pub mod foreign;
+pub mod histories;
+pub mod old_clusters;
+pub mod owners;

@@ -1,0 +1,94 @@
+//! Stack files from the values of older charts, with all their options, run. What they name that is
+//! not part of a stack is created here; `tests/shipped/charts.rs` says where each option arrives.
+
+use std::{fs, path::Path, process::Command};
+
+use crate::harness::kubernetes::{Place, kubectl, run, wait_until};
+
+/// An authority, and a certificate for all members and for `root` in each Secret, under the names
+/// that the charts have.
+const CERTIFICATES: &str = r#"
+set -e
+cd "$(mktemp -d)"
+openssl req -newkey rsa:2048 -nodes -keyout ca.key -subj /CN=Example -x509 -days 30 -out ca.crt 2> /dev/null
+names=DNS:localhost,IP:127.0.0.1
+for ordinal in 0 1 2; do names=$names,DNS:$NAME-$ordinal.$NAME-peer.$NAMESPACE.svc; done
+printf 'extendedKeyUsage=serverAuth,clientAuth\nsubjectAltName=%s\n' "$names" > leaf.ext
+openssl req -newkey rsa:2048 -nodes -keyout leaf.key -subj /CN=root -out leaf.csr 2> /dev/null
+openssl x509 -req -in leaf.csr -CA ca.crt -CAkey ca.key -days 30 -extfile leaf.ext -out leaf.crt 2> /dev/null
+secret() { kubectl -n "$NAMESPACE" create secret generic "$@" > /dev/null; }
+secret etcd-client-certs --from-file=ca.crt --from-file=cert.pem=leaf.crt --from-file=key.pem=leaf.key
+secret peer-certs --from-file=ca.crt --from-file=server.pem=leaf.crt --from-file=server-key.pem=leaf.key
+secret "$NAME-ca" --from-file=tls.crt=ca.crt --from-file=tls.key=ca.key
+kubectl -n "$NAMESPACE" create serviceaccount etcd > /dev/null
+kubectl -n "$NAMESPACE" create configmap region > /dev/null
+"#;
+
+/// What these tests have instead of what a file asks for: few processors and nodes, and no registry.
+const HERE: [(&str, &str); 11] = [
+    ("members = 5", "members = 3"),
+    ("cpu = \"2\", memory = \"1Gi\"", "cpu = \"10m\", memory = \"64Mi\""),
+    ("pull_policy = \"Always\"", "pull_policy = \"IfNotPresent\""),
+    ("registry.example/mirror/etcd", "registry.k8s.io/etcd"),
+    ("registry.example/etcd", "registry.k8s.io/etcd"),
+    ("tag = \"3.5.21-0\"", "tag = \"v3.5.35\""),
+    ("\nclass = ", "\n# class = "),
+    ("\npriority_class = ", "\n# priority_class = "),
+    ("ReadWriteOncePod", "ReadWriteOnce"),
+    ("quota = \"8Gi\"", "quota = \"1Gi\""),
+    ("\nsize = ", "\n# size = "),
+];
+
+fn label(nodes: &str) {
+    kubectl(&["label", "nodes", "--all", "--overwrite", nodes]).expect(0);
+}
+
+/// A stack from a file with all values of a chart.
+#[track_caller]
+fn applied(chart: &str, file: &str) -> Place {
+    let place = Place::new("legacy", "");
+    fs::remove_file(&place.file).expect("it was just written");
+    kubectl(&["create", "namespace", &place.namespace]).expect(0);
+    let environment = [("NAMESPACE", &place.namespace), ("NAME", &place.name)];
+    run(Command::new("bash").args(["-c", CERTIFICATES]).envs(environment)).expect(0);
+    let values = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("tests/shipped/charts/{file}.yaml"));
+    let names = ["--name", &place.name, "--namespace", &place.namespace];
+    let from = ["--from", &values.to_string_lossy(), "--chart", chart];
+    place.tool("init", &[&from[..], &names].concat()).expect(0);
+    let mut text = fs::read_to_string(&place.file).expect("just written");
+    for (asked, has) in HERE {
+        text = text.replace(asked, has);
+    }
+    fs::write(&place.file, text).expect("a writable folder");
+    place.apply(&[]);
+    place.is_settled(3);
+    place
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn every_option_of_the_older_charts_runs() {
+    label("disk=ssd");
+    label("node_type=etcd");
+    for node in kubectl(&["get", "nodes", "-o", "name"]).expect(0).stdout.lines() {
+        let rack = format!("example.com/rack={}", node.replace('/', "-"));
+        kubectl(&["label", node, "--overwrite", &rack]).expect(0);
+    }
+    drop(applied("incubator/etcd", "incubator-etcd-0.4"));
+    drop(applied("incubator/etcd", "incubator-etcd-0.7"));
+    drop(applied("etcd-cluster", "etcd-cluster"));
+    drop(applied("bitnami/etcd", "bitnami-etcd"));
+    let place = applied("kubernetes-etcd-cluster", "kubernetes-etcd-cluster");
+    // Its members are defragmented at night.
+    place.kubectl(&["create", "job", "now", "--from=cronjob/legacy-defragment"]).expect(0);
+    wait_until("all members are defragmented", 120, || {
+        let job = place.get("job", "now");
+        assert!(job["status"]["failed"].is_null(), "{job:#}");
+        job["status"]["succeeded"] == 1
+    });
+    let logs = place.kubectl(&["logs", "job/now", "--all-containers"]).expect(0).stdout;
+    assert_eq!(logs.matches("Finished defragmenting").count(), 3, "{logs}");
+    for label in ["disk-", "node_type-", "example.com/rack-"] {
+        kubectl(&["label", "nodes", "--all", label]).expect(0);
+    }
+}

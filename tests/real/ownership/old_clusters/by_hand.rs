@@ -1,0 +1,91 @@
+//! A cluster from a manifest whose StatefulSet does not show etcd's options.
+
+use std::{fs, path::PathBuf};
+
+use super::described;
+use crate::harness::kubernetes::{Place, kubectl, says, wait_until};
+
+const MANIFEST: &str = include_str!("by-hand.yaml");
+const ADOPT: [&str; 2] = ["--adopt", "StatefulSet/locks"];
+
+/// The manifest with these replacements, in a file.
+fn manifest(place: &Place, changes: &[(&str, &str)]) -> PathBuf {
+    let text = changes.iter().fold(MANIFEST.to_owned(), |text, (old, new)| {
+        assert!(text.contains(old), "{old}");
+        text.replace(old, new)
+    });
+    let file = place.file.with_file_name("by-hand.yaml");
+    fs::write(&file, text).expect("a writable folder");
+    file
+}
+
+fn running(changes: &[(&str, &str)]) -> Place {
+    let place = Place::new("locks", "");
+    kubectl(&["create", "namespace", &place.namespace]).expect(0);
+    place.kubectl(&["apply", "-f", &manifest(&place, changes).to_string_lossy()]).expect(0);
+    wait_until("the member serves", 90, || place.etcdctl(&["put", "lock", "mine"]).code == 0);
+    place
+}
+
+/// The stack file has the folder of the log, and is refused without it.
+#[track_caller]
+fn keeps_the_log_folder(place: &Place) {
+    let text = fs::read_to_string(&place.file).expect("a stack file");
+    place.tool("plan", &[&ADOPT[..], &["--allow-downtime"]].concat()).expect(0);
+    fs::write(&place.file, text.replace("\nwal_dir = \"log\"", "\n")).expect("a writable file");
+    says(
+        &place.tool("plan", &ADOPT).expect(3),
+        &["its write-ahead log is in a separate folder, `/volume/log`"],
+    );
+}
+
+/// Its ConfigMap no longer has the folder, but the member still uses it.
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn a_log_folder_from_a_config_map_is_found_even_after_an_edit() {
+    let place = running(&[("  MAX_TXN_OPS:", "  WAL_DIR: /volume/log\n  MAX_TXN_OPS:")]);
+    let remove = r#"--patch=[{ "op": "remove", "path": "/data/WAL_DIR" }]"#;
+    place.kubectl(&["patch", "configmap", "settings", "--type=json", remove]).expect(0);
+    described(&place);
+    let text = fs::read_to_string(&place.file).expect("a stack file");
+    for line in ["max-txn-ops = \"100\"", "accept_plain = true", "--cors: its value comes from a Secret"] {
+        assert!(text.contains(line) && !text.contains("open-sesame"), "{line}\n{text}");
+    }
+    keeps_the_log_folder(&place);
+}
+
+/// The script and the file that it writes could as well be inside the image.
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn a_log_folder_from_a_file_that_a_script_writes_is_found() {
+    let script = r#"[sh, -c, 'printf "%s\n" "name: locks-0" "data-dir: /volume/data" "wal-dir: /volume/log"
+            "listen-client-urls: http://0.0.0.0:2379" "advertise-client-urls: http://locks-0.locks:2379"
+            "listen-peer-urls: http://0.0.0.0:2380" "initial-advertise-peer-urls: http://locks-0.locks:2380"
+            "max-txn-ops: 200" > etcd.yaml; ETCD_CONFIG_FILE=etcd.yaml exec etcd']"#;
+    let place = running(&[
+        ("registry.k8s.io/etcd:v3.6.16", "localhost/old-etcd:3.4"),
+        ("[etcd, --name=locks-0, --data-dir=/volume/data]", script),
+    ]);
+    described(&place);
+    let text = fs::read_to_string(&place.file).expect("a stack file");
+    assert!(text.contains("max-txn-ops = \"200\"") && text.contains("data_dir = \"data\""), "{text}");
+    keeps_the_log_folder(&place);
+}
+
+/// At this level, the log does not show the start: as if it had been rotated.
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn a_member_that_cannot_be_asked_is_adopted_once_it_has_a_debug_container() {
+    let place = running(&[("  MAX_TXN_OPS:", "  LOG_LEVEL: warn\n  MAX_TXN_OPS:")]);
+    fs::remove_file(&place.file).expect("a file of this test");
+    let from = format!("{}/locks", place.namespace);
+    let refused = place.tool("init", &["--from", &from]).expect(1);
+    says(&refused, &["`ConfigMap/settings` may set some", "its image has no shell"]);
+    let advice = refused.stderr.split('`').find_map(|part| part.strip_prefix("kubectl")).expect("a command");
+    let advice = advice.replace("busybox", "localhost/old-etcd:3.4");
+    kubectl(&advice.split_whitespace().collect::<Vec<_>>()).expect(0);
+    wait_until("the member can be asked", 40, || place.tool("init", &["--from", &from]).code == 0);
+    place.tool("apply", &[&ADOPT[..], &["--auto-approve", "--allow-downtime"]].concat()).expect(0);
+    says(&place.etcdctl(&["get", "lock"]).expect(0), &["mine"]);
+    assert!(place.get("pod", "locks-0").to_string().contains("--max-txn-ops=100"));
+}

@@ -1,0 +1,103 @@
+//! Manifests that people write by hand are adopted as they are, or `init` says why not.
+
+use std::fs;
+
+use super::printed::{ALONE, Adoption, place, plain, serves};
+use crate::{
+    data::restoring::{ALLOWED, saved},
+    harness::{
+        changing::members,
+        kubernetes::{Place, says},
+        typing::quoted,
+    },
+};
+
+const DATA: &str = "- --data-dir=/store/db\n";
+
+fn running(manifest: &str, count: usize) -> Place {
+    let place = place();
+    let file = place.file.with_file_name("manifest.yaml");
+    fs::write(&file, manifest).expect("a writable folder");
+    place.kubectl(&["apply", "-f", &file.to_string_lossy()]).expect(0);
+    serves(&place, count);
+    place
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn a_member_with_another_name_its_own_address_and_a_log_folder_is_adopted() {
+    let peers = "            - --initial-advertise-peer-urls=http://$(POD).kv:2380\n            \
+                 - --initial-cluster=kv-0=http://kv-0.kv:2380\n";
+    let log = format!("{DATA}            - --wal-dir=/store/log\n");
+    let changes = [(peers, ""), ("--name=$(POD)", "--name=solo"), (DATA, &log)];
+    let place = running(&plain(&[&ALONE[..], &changes].concat()), 1);
+    let adoption = Adoption::begin(&place);
+    says(&adoption.apply(), &["1 of 1 voter healthy", "list kv-0 at the name of its pod"]);
+    adoption.end("a member named solo");
+}
+
+/// As in the guide of etcd.io, the data is in the root of the volume, and the log in a folder of it.
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_log_folder_survives_a_new_member_a_restore_and_the_way_back() {
+    let place = running(&plain(&[(DATA, "- --data-dir=/store\n            - --wal-dir=/store/wal\n")]), 3);
+    let adoption = Adoption::begin(&place);
+    adoption.apply();
+    place.apply(&["--replace", "kv-1", "--allow-data-loss", "store-kv-1"]);
+    adoption.end("a log in a folder of the data");
+
+    let order = || place.etcdctl(&["get", "order", "--print-value-only"]).expect(0).stdout;
+    place.etcdctl(&["put", "order", "old"]).expect(0);
+    let snapshot = saved(&place);
+    place.etcdctl(&["put", "order", "new"]).expect(0);
+    place.apply(&[&["--restore", &snapshot], &ALLOWED[..]].concat());
+    assert_eq!(order().trim(), "old");
+    place.apply(&[&["--restore", "previous"], &ALLOWED[..]].concat());
+    assert_eq!(order().trim(), "new");
+    place.is_settled(3);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_members_behind_a_service_each_are_adopted_once_their_pods_have_names() {
+    let service = |name: &str| {
+        format!(
+            "---\n{{ apiVersion: v1, kind: Service, metadata: {{ name: {name} }}, spec: {{ publishNotReadyAddresses: true, \
+             selector: {{ statefulset.kubernetes.io/pod-name: {name} }}, ports: [{{ port: 2380 }}] }} }}\n"
+        )
+    };
+    let manifest = plain(&[(".kv:2380", ":2380"), ("serviceName: kv", "serviceName: kv-pods")]);
+    let place = running(&format!("{manifest}{}", ["kv-0", "kv-1", "kv-2"].map(service).concat()), 3);
+    let adoption = Adoption::begin(&place);
+    says(&adoption.init, &["does not resolve without Service `kv-pods`"]);
+    for command in quoted(&adoption.init.stderr, "kubectl") {
+        place.types(&command).expect(0);
+    }
+    // The Service that is named like the StatefulSet has no address, and stays as it is.
+    adoption.apply();
+    adoption.end("members behind a Service each");
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_cluster_with_its_log_on_another_volume_moves_into_a_new_stack() {
+    let log = format!("{DATA}            - --wal-dir=/store/fast/log\n");
+    let second = "  volumeClaimTemplates:\n    - metadata: { name: store }\n      spec: { accessModes: [ReadWriteOnce], \
+                  resources: { requests: { storage: 8Gi } } }\n";
+    let both =
+        format!("{second}{}", second.replace("  volumeClaimTemplates:\n", "").replace("store", "fast"));
+    let mounts = ("mountPath: /store }", "mountPath: /store }, { name: fast, mountPath: /store/fast }");
+    let place = running(&plain(&[&ALONE[..], &[(DATA, &log), (second, &both), mounts]].concat()), 1);
+    place.etcdctl(&["put", "order", "kept"]).expect(0);
+    let mut adoption = Adoption::begin(&place);
+    says(&adoption.init, &["`/store/fast/log`", "on the same volume", "stop the clients", "--no-drill"]);
+    adoption.load.stop();
+    let snapshot = place.tool("backup", &["--no-drill"]).expect(0).stdout;
+    let new = Place::new("moved", &members(1));
+    new.apply(&["--restore", snapshot.trim()]);
+    says(&new.etcdctl(&["get", "order"]), &["kept"]);
+    let count = |place: &Place| {
+        place.etcdctl(&["get", "", "--prefix", "--keys-only"]).expect(0).stdout.lines().count()
+    };
+    assert_eq!(count(&new), count(&place));
+}

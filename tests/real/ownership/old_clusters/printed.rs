@@ -1,0 +1,75 @@
+//! An adoption by someone who only types what the tool prints.
+
+use std::fs;
+
+use crate::harness::{
+    kubernetes::{Ended, Place, kubectl, says, wait_until},
+    load::Load,
+    typing::after,
+};
+
+/// A namespace for a cluster named `kv`.
+pub fn place() -> Place {
+    let place = Place::new("kv", "");
+    kubectl(&["create", "namespace", &place.namespace]).expect(0);
+    place
+}
+
+/// The manifest of three members, with these replacements.
+pub fn plain(changes: &[(&str, &str)]) -> String {
+    changes.iter().fold(include_str!("plain.yaml").to_owned(), |text, (old, new)| {
+        assert!(text.contains(old), "{old}");
+        text.replace(old, new)
+    })
+}
+
+/// The replacements for a single member.
+pub const ALONE: [(&str, &str); 2] =
+    [("replicas: 3", "replicas: 1"), (",kv-1=http://kv-1.kv:2380,kv-2=http://kv-2.kv:2380", "")];
+
+/// Waits until this many members serve.
+#[track_caller]
+pub fn serves(place: &Place, members: usize) {
+    let is_healthy = |one| place.etcdctl_in(one, &["endpoint", "health"]).code == 0;
+    wait_until("every member serves", 180, || (0..members).all(is_healthy));
+}
+
+/// An adoption under way, with clients writing.
+pub struct Adoption<'a> {
+    place: &'a Place,
+    pub load: Load,
+    /// What `init` has printed.
+    pub init: Ended,
+}
+
+impl<'a> Adoption<'a> {
+    #[track_caller]
+    pub fn begin(place: &'a Place) -> Self {
+        fs::remove_file(&place.file).expect("a file of this test");
+        let line = format!("etcdctl-stack init {} --from {}/kv", place.file.display(), place.namespace);
+        let init = place.types(&line).expect(0);
+        Adoption { place, load: Load::without_tls(place), init }
+    }
+
+    /// Runs the plan that `init` has printed.
+    pub fn plan(&self) -> Ended {
+        self.place.types(after(&self.init.stdout, "then run: ")[0])
+    }
+
+    /// Runs the command that the plan prints, and gives that plan.
+    #[track_caller]
+    pub fn apply(&self) -> Ended {
+        let plan = self.plan();
+        self.place
+            .types(after(&plan.stdout, "Apply it:").first().expect("a plan that is not blocked"))
+            .expect(0);
+        plan
+    }
+
+    /// Nothing is left to do, and no acknowledged write is missing.
+    #[track_caller]
+    pub fn end(self, what: &str) {
+        says(&self.place.tool("plan", &[]).expect(0), &["No changes"]);
+        self.load.finish(what);
+    }
+}

@@ -1,0 +1,131 @@
+//! Ring 2: what the API server itself saw. A plan writes nothing; a second
+//! apply writes the lease and the journal and nothing else.
+
+use std::fs;
+
+use crate::harness::kubernetes::Place;
+use serde_json::Value;
+
+/// Requests of the audit log that change something and name the namespace,
+/// from this line on: `verb resource/name`.
+pub fn writes(log: &str, from: usize, namespace: &str) -> Vec<String> {
+    let text = fs::read_to_string(log).expect("the audit log");
+    let events = text.lines().skip(from).filter_map(|line| serde_json::from_str::<Value>(line).ok());
+    let mut found: Vec<String> = events
+        .filter(|event| event["userAgent"].as_str().is_some_and(|agent| agent.contains("etcdctl-stack")))
+        .filter(|event| {
+            matches!(
+                event["verb"].as_str(),
+                Some("create" | "update" | "patch" | "delete" | "deletecollection")
+            )
+        })
+        .filter(|event| !event["requestURI"].as_str().is_some_and(|uri| uri.contains("dryRun=All")))
+        .filter_map(|event| {
+            let object = &event["objectRef"];
+            let resource = object["resource"].as_str()?.to_owned();
+            // A question about rights is a create, and a port-forward is one too.
+            let harmless = resource == "selfsubjectaccessreviews" || object["subresource"] == "portforward";
+            let ours = object["namespace"] == namespace || object["name"] == namespace;
+            (ours && !harmless).then(|| {
+                format!(
+                    "{} {resource}/{}",
+                    event["verb"].as_str().unwrap_or(""),
+                    object["name"].as_str().unwrap_or("")
+                )
+            })
+        })
+        .collect();
+    found.sort();
+    found.dedup();
+    found
+}
+
+pub fn lines(log: &str) -> usize {
+    fs::read_to_string(log).expect("the audit log").lines().count()
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test"]
+fn a_plan_writes_nothing_and_a_second_apply_only_lease_and_journal() {
+    let Ok(log) = std::env::var("CLUSTER_AUDIT_LOG") else {
+        println!("left out: the audit log of a cluster that is not the tests' own cannot be read");
+        return;
+    };
+    let place = Place::new("audit", "[cluster]\nmembers = 1\n");
+    let start = lines(&log);
+    place.tool("plan", &[]).expect(0);
+    assert_eq!(
+        writes(&log, start, &place.namespace),
+        Vec::<String>::new(),
+        "plan before the namespace exists"
+    );
+
+    place.tool("apply", &["--auto-approve"]).expect(0);
+    let applied = writes(&log, start, &place.namespace);
+    assert!(
+        applied.iter().any(|line| line.starts_with("patch statefulsets/audit")),
+        "the log sees writes: {applied:?}"
+    );
+
+    let start = lines(&log);
+    place.tool("plan", &[]).expect(0);
+    // A plan without changes may skip the peer port, but `status` always checks it.
+    assert!(place.status()["members"][0]["tls"]["peer"].is_object(), "{:#}", place.status());
+    assert_eq!(
+        writes(&log, start, &place.namespace),
+        Vec::<String>::new(),
+        "plan and status of a running stack"
+    );
+
+    let start = lines(&log);
+    place.tool("apply", &["--auto-approve"]).expect(0);
+    let second = writes(&log, start, &place.namespace);
+    let others: Vec<&String> = second
+        .iter()
+        .filter(|line| !line.ends_with("leases/audit-lock") && !line.ends_with("configmaps/audit-journal"))
+        .collect();
+    assert!(others.is_empty(), "a second apply wrote {others:?}");
+}
+
+/// A plan skips its dry-runs if everything is as it was applied. The server's defaults must not
+/// prevent that, and an entry that has left the stack file must.
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn a_plan_sends_no_dry_run_until_something_is_removed_from_the_stack_file() {
+    let removable = [
+        "enable-pprof = \"true\"\n",
+        ", \"kubernetes.io/os\" = \"linux\"",
+        ", effect = \"NoSchedule\"",
+        "allow_clients = [{ podSelector = {} }]\n",
+    ];
+    let [option, label, effect, clients] = removable;
+    let arch = if cfg!(target_arch = "aarch64") { "arm64" } else { "amd64" };
+    let all = format!(
+        "[cluster]\nmembers = 1\n[etcd.extra_args]\n{option}[network]\npolicy = true\n{clients}\
+         [placement]\nnode_selector = {{ \"kubernetes.io/arch\" = \"{arch}\"{label} }}\n\
+         tolerations = [{{ key = \"etcd\", operator = \"Exists\"{effect} }}]\n"
+    );
+    let place = Place::new("removals", &all);
+    place.tool("apply", &["--auto-approve"]).expect(0);
+    if let Ok(log) = std::env::var("CLUSTER_AUDIT_LOG") {
+        let dry_runs = |flags: &[&str]| {
+            let start = lines(&log);
+            place.tool("plan", flags).expect(0);
+            let text = fs::read_to_string(&log).expect("the audit log");
+            let ours = format!("/namespaces/{}/", place.namespace);
+            text.lines()
+                .skip(start)
+                .filter(|line| line.contains(&ours) && line.contains("dryRun=All"))
+                .count()
+        };
+        assert_eq!(dry_runs(&["--detailed-exitcode"]), 0);
+        assert_ne!(dry_runs(&["--detailed-exitcode", "--verify"]), 0);
+    }
+    for entry in removable {
+        place.write(&all.replace(entry, ""));
+        let shown = place.tool("plan", &[]).stdout;
+        assert!(shown.contains("1 to change"), "{entry}: {shown}");
+        // Admission may refuse a pod for what it lacks.
+        assert_eq!(shown.contains("Pod dry-run ok"), entry != clients, "{entry}: {shown}");
+    }
+}

@@ -1,0 +1,126 @@
+//! Ring 3: etcd's own users and roles, as their clients notice them.
+
+use std::{fs, path::PathBuf};
+
+use crate::harness::{
+    changing::members,
+    kubernetes::{Ended, Place, says},
+};
+
+const READER: &str = r#"
+[[tls.users]]
+name = "reader"
+secret = "reader"
+"#;
+
+const AUTH: &str = r#"
+[auth]
+enabled = true
+[[auth.roles]]
+name = "orders"
+permissions = [{ access = "read", prefix = "orders/" }]
+[[auth.users]]
+name = "reader"
+roles = ["orders"]
+"#;
+
+const LEGACY: &str = r#"
+[[auth.users]]
+name = "legacy"
+roles = ["orders"]
+password_secret = "legacy"
+"#;
+
+impl Place {
+    /// A file of the reader's Secret.
+    pub fn file_of_reader(&self, key: &str) -> PathBuf {
+        let template = format!("go-template={{{{index .data \"{key}\" | base64decode}}}}");
+        let value = self.kubectl(&["get", "secret", "reader", "-o", &template]).expect(0).stdout;
+        let file = self.file.with_file_name(key);
+        fs::write(&file, value).expect("a writable folder");
+        file
+    }
+
+    /// etcdctl with the reader's certificate, and with a name and password if there are any.
+    pub fn as_reader(&self, user: Option<&str>, arguments: &[&str]) -> Ended {
+        let [certificate, key] = ["tls.crt", "tls.key"].map(|key| self.file_of_reader(key));
+        let certificate = format!("ETCDCTL_CERT={}", certificate.display());
+        let key = format!("ETCDCTL_KEY={}", key.display());
+        let user = user.map(|user| format!("ETCDCTL_USER={user}"));
+        let mut command = vec!["--", "env", &certificate, &key];
+        command.extend(user.as_deref());
+        command.push("etcdctl");
+        self.tool("connect", &[&command, arguments].concat())
+    }
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn a_user_reads_its_prefix_and_nothing_else_until_auth_is_disabled_again() {
+    let file = |rest: &[&str]| [&[members(1).as_str(), READER], rest].concat().concat();
+    let place = Place::new("access", &file(&[]));
+    place.apply(&[]);
+    for key in ["orders/1", "payments/1"] {
+        place.as_reader(None, &["put", key, "old"]).expect(0);
+    }
+
+    place.kubectl(&["create", "secret", "generic", "legacy", "--from-literal=password=first"]).expect(0);
+    place.write(&file(&[AUTH, LEGACY]));
+    let plan = place.tool("plan", &[]).expect(3);
+    says(&plan, &["+ role orders", "+ user legacy", "~ auth", "off -> on", "--allow-downtime"]);
+    place.apply(&["--allow-downtime"]);
+    place.is_settled(1);
+    let read = place.as_reader(None, &["get", "--prefix", "orders/", "--print-value-only"]).expect(0);
+    assert_eq!(read.stdout.trim(), "old");
+    for refused in [["put", "orders/1", "new"].as_slice(), &["get", "payments/1"], &["role", "list"]] {
+        says(&place.as_reader(None, refused).expect(1), &["permission denied"]);
+    }
+
+    let get = |password: &str| place.as_reader(Some(&format!("legacy:{password}")), &["get", "orders/1"]);
+    get("first").expect(0);
+    let second = r#"{"stringData":{"password":"second"}}"#;
+    place.kubectl(&["patch", "secret", "legacy", "-p", second]).expect(0);
+    says(&place.tool("plan", &[]).expect(0), &["change the password of user legacy"]);
+    place.apply(&[]);
+    get("second").expect(0);
+    says(&get("first").expect(2), &["authentication failed"]);
+
+    place.write(&file(&[AUTH]));
+    place.apply(&[]);
+    place.is_settled(1);
+    says(&get("second").expect(2), &["authentication failed"]);
+
+    let snapshot = place.tool("backup", &["--no-drill"]).expect(0).stdout;
+    assert!(etcdctl_stack::backup::snapshot::contents(snapshot.trim().as_ref()).has_auth);
+
+    place.write(&file(&[]));
+    says(&place.tool("plan", &[]).expect(0), &["on -> off", "every client with a certificate"]);
+    place.apply(&[]);
+    place.is_settled(1);
+    place.as_reader(None, &["put", "payments/1", "new"]).expect(0);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn auth_is_enabled_once_members_ask_for_certificates_and_members_can_still_join() {
+    let file = |rest: &str| [members(1).as_str(), READER, rest].concat();
+    let place = Place::new("asking", &file("[tls.client]\nmode = \"server\"\n"));
+    place.apply(&[]);
+    place.write(&file(AUTH));
+    let first = place.tool("apply", &["--auto-approve", "--allow-downtime"]).expect(5);
+    says(&first, &["What is left needs a new plan", "enable auth"]);
+    place.apply(&["--allow-downtime"]);
+    place.is_settled(1);
+    says(&place.as_reader(None, &["role", "list"]).expect(1), &["permission denied"]);
+
+    // A follower passes a promotion on to the leader, but not who asked for it.
+    let grow = |count: usize| {
+        place.write(&[members(count).as_str(), READER, AUTH].concat());
+        place.apply(&["--step-timeout", "60s"]);
+    };
+    grow(2);
+    let id = place.status()["members"][1]["id"].as_str().expect("an ID").to_owned();
+    place.tool("connect", &["--", "etcdctl", "move-leader", &id]).expect(0);
+    grow(3);
+    place.is_settled(3);
+}

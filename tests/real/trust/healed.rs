@@ -1,0 +1,110 @@
+//! Ring 3: certificates that have expired or are gone are healed by what the tool says to
+//! type.
+
+use std::{collections::BTreeMap, fs, thread, time::Duration};
+
+use etcdctl_stack::{
+    clients::pki,
+    desired::desired,
+    stack::parse_and_check,
+    value::{
+        certificate::{Pair, Request},
+        field::OURS,
+        object::ObjectKey,
+    },
+};
+use jiff::{SignedDuration, Timestamp};
+use k8s_openapi::ByteString;
+use serde_json::{Value, json};
+
+use crate::harness::{
+    changing::{founded, members},
+    kubernetes::{Place, says, wait_until},
+};
+
+/// Enough for three members to start.
+const VALID: SignedDuration = SignedDuration::from_secs(75);
+
+#[expect(clippy::disallowed_methods, reason = "a real etcd looks at the real clock")]
+pub fn now() -> Timestamp {
+    Timestamp::now()
+}
+
+/// Gives the cluster authorities that expire soon, as if it were ten years old. Returns when
+/// they do.
+fn age(place: &Place, valid: SignedDuration) -> Timestamp {
+    let text = fs::read_to_string(&place.file).expect("a stack file");
+    let wanted = desired(&parse_and_check("stack.toml", &text).expect("a good file").stack);
+    let now = now();
+    let ends = now + valid;
+    let mut authorities: BTreeMap<ObjectKey, Pair> = BTreeMap::new();
+    for secret in &wanted.secrets {
+        let key = &secret.object.key;
+        let (pair, ca_pem) = match secret.authority.as_ref().map(|authority| &authorities[authority]) {
+            Some(authority) => {
+                let leaf = pki::leaf(&secret.request, authority, now).expect("a leaf");
+                (leaf, authority.certificate_pem.clone())
+            }
+            None => {
+                let day = Request { days: 1, ..secret.request.clone() };
+                let issued = ends - SignedDuration::from_hours(24);
+                let authority = pki::authority(&day, issued).expect("an authority");
+                authorities.insert(key.clone(), authority.clone());
+                (authority.clone(), authority.certificate_pem)
+            }
+        };
+        let live = place.get("secret", &key.name);
+        let value = |text: String| json!(ByteString(text.into_bytes()));
+        let data = json!({
+            "ca.crt": value(ca_pem), "tls.crt": value(pair.certificate_pem), "tls.key": value(pair.key_pem),
+        });
+        let metadata = json!({ "name": key.name, "labels": live["metadata"]["labels"] });
+        apply(place, &json!({ "apiVersion": "v1", "kind": "Secret", "metadata": metadata, "data": data }));
+    }
+    ends
+}
+
+pub fn apply(place: &Place, object: &Value) {
+    let file = place.file.with_file_name("object.json");
+    fs::write(&file, object.to_string()).expect("a writable folder");
+    let file = file.to_string_lossy();
+    place.kubectl(&["apply", "--server-side", "--field-manager", OURS, "-f", &file]).expect(0);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn a_cluster_whose_authorities_have_expired_is_back_after_one_apply() {
+    let place = founded("expired", 3);
+    let until = |ends: Timestamp| {
+        while now() <= ends {
+            thread::sleep(Duration::from_secs(1));
+        }
+    };
+    let ends = age(&place, VALID);
+    place.kubectl(&["delete", "pods", "--all"]).expect(0);
+    wait_until("every member has loaded them", 70, || (0..3).all(|one| place.is_ready(&place.member(one))));
+    until(ends);
+    let plan = place.tool("plan", &[]).expect(3);
+    says(&plan, &["expired", "restart expired-0, expired-1, expired-2 together", "--allow-downtime"]);
+    place.apply(&["--allow-downtime"]);
+    place.is_settled(3);
+
+    // The same while it sleeps.
+    place.write(&members(3).replace("[cluster]", "[cluster]\nhibernate = true"));
+    place.apply(&["--allow-downtime"]);
+    until(age(&place, SignedDuration::from_secs(2)));
+    place.write(&members(3));
+    place.apply(&["--allow-downtime"]);
+    place.is_settled(3);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn a_lost_certificate_of_the_operator_is_issued_again() {
+    let place = founded("operator", 1);
+    place.kubectl(&["delete", "secret", "operator-operator"]).expect(0);
+    says(&place.tool("status", &[]).expect(1), &["operator-operator` does not exist", "etcdctl-stack plan"]);
+    says(&place.tool("plan", &[]).expect(0), &["issue 1 certificate", "etcdctl-stack apply"]);
+    place.apply(&[]);
+    place.is_settled(1);
+}

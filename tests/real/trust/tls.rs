@@ -1,0 +1,115 @@
+//! Ring 3: `[tls.client]` and `[tls.peer]` change on a running cluster.
+
+use crate::{
+    faults::interrupted::{When, apply_killed},
+    harness::{
+        changing::{founded, members},
+        kubernetes::{Place, run, says, wait_until},
+        load::Load,
+    },
+};
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn members_stop_using_tls_and_use_it_again_while_clients_write() {
+    let place = founded("peers", 3);
+    let load = Load::start(&place);
+    for (mode, scheme) in [("off", "http"), ("mutual", "https")] {
+        place.write(&format!("{}[tls.peer]\nmode = \"{mode}\"\n", members(3)));
+        load.during(&format!("peer TLS {mode}"), || {
+            // Once a member has restarted.
+            assert!(apply_killed(&place, When::AfterSteps(3), &[]), "it ended before it was killed");
+            resumes(&place);
+        });
+        place.is_settled(3);
+        let list = place.etcdctl(&["member", "list"]).expect(0).stdout;
+        for ordinal in 0..3 {
+            let host = format!("{}.peers-peer.{}.svc", place.member(ordinal), place.namespace);
+            assert!(list.contains(&format!(", {scheme}://{host}:2380, ")), "{list}");
+        }
+    }
+    load.finish("members without TLS and with it again");
+}
+
+/// Applies without any flag until that succeeds: a member may be restarting.
+#[track_caller]
+fn resumes(place: &Place) {
+    wait_until("the next apply is not refused", 120, || {
+        place.tool("apply", &["--auto-approve", "--lock-timeout", "60s"]).code == 0
+    });
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn both_authorities_are_replaced_while_clients_write() {
+    let place = founded("rotate", 3);
+    let load = Load::start(&place);
+    load.during("new authorities, killed twice", || {
+        let flags = ["--rotate-ca", "peer", "--rotate-ca", "client"];
+        assert!(apply_killed(&place, When::AfterSteps(2), &flags), "it ended before it was killed");
+        place.kubectl(&["delete", "pod", &place.follower(), "--wait=false"]).expect(0);
+        wait_until("three members are Ready", 120, || (0..3).all(|one| place.is_ready(&place.member(one))));
+        assert!(apply_killed(&place, When::AfterSteps(3), &[]), "it ended before it was killed");
+        resumes(&place);
+    });
+    says(&place.tool("plan", &["--detailed-exitcode"]).expect(0), &["--retire-ca client"]);
+    load.restart_clients(&place);
+    load.during("the old client authority is retired", || place.apply(&["--retire-ca", "client"]));
+    place.is_settled(3);
+    load.finish("both authorities replaced");
+    for side in ["client", "peer"] {
+        let secret = place.get("secret", &format!("rotate-{side}-ca"));
+        let keys: Vec<&String> = secret["data"].as_object().expect("data").keys().collect();
+        assert_eq!(keys, ["ca.crt", "tls.crt", "tls.key"], "the old {side} authority is still there");
+    }
+}
+
+/// The ways in which curl reads a key through etcd's JSON gateway, and the client of
+/// Debian's `python3-etcd3` through gRPC.
+fn accepted(place: &Place) -> Vec<String> {
+    let script = r#"
+        address=${ETCDCTL_ENDPOINTS#*://}
+        python() {
+            # On a cluster of somebody else, it may not be installed.
+            [ -z "$CLUSTER_NODES" ] || /usr/bin/python3 -c '
+import etcd3, os, sys
+host, port = sys.argv[1].rsplit(":", 1)
+of = lambda part: os.environ["ETCDCTL_" + part]
+tls = {"ca_cert": of("CACERT")} if sys.argv[2] != "plain" else {}
+if sys.argv[2] == "certificate":
+    tls.update(cert_cert=of("CERT"), cert_key=of("KEY"))
+etcd3.client(host, int(port), timeout=5, **tls).get("a")' "$address" "$1"
+        }
+        read_key() {
+            name=$1; shift
+            curl -fs -m 5 -d '{"key": "YQ=="}' "$@/v3/kv/range" | grep -q cluster_id && python "$name" && echo "$name"
+        }
+        read_key plain "http://$address"
+        read_key tls --cacert "$ETCDCTL_CACERT" "https://$address"
+        read_key certificate --cacert "$ETCDCTL_CACERT" --cert "$ETCDCTL_CERT" --key "$ETCDCTL_KEY" \
+            "https://$address"
+        true"#;
+    let ended = run(&mut place.command("connect", &["--", "bash", "-c", script])).expect(0);
+    ended.stdout.lines().map(str::to_owned).collect()
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn clients_move_from_plain_connections_to_certificates() {
+    let with = |client: &str| format!("[cluster]\nmembers = 1\n[tls.client]\n{client}\n");
+    let place = Place::new("clients", &with("mode = \"off\""));
+    place.apply(&[]);
+    assert_eq!(accepted(&place), ["plain"]);
+    place.write(&with("mode = \"mutual\""));
+    says(&place.tool("plan", &["--allow-downtime"]).expect(3), &["cut off every client", "accept_plain"]);
+    for (client, wanted) in [
+        ("accept_plain = true", &["plain", "certificate"][..]),
+        ("mode = \"server\"", &["tls", "certificate"]),
+        ("mode = \"mutual\"", &["certificate"]),
+    ] {
+        place.write(&with(client));
+        place.apply(&["--allow-downtime"]);
+        place.is_settled(1);
+        assert_eq!(accepted(&place), wanted, "{client}");
+    }
+}
