@@ -50,7 +50,10 @@ pub fn membership(
     }
     let moves = match &state {
         Ok(state) if found.unread.is_empty() && !facts::namespace_goes(desired, &observed.live) => {
-            procedures::moves(state.clone(), inputs)
+            procedures::moves(state.clone(), inputs).unwrap_or_else(|endless| {
+                found.blocked.push(endless);
+                Vec::new()
+            })
         }
         _ => Vec::new(),
     };

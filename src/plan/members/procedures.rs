@@ -32,7 +32,7 @@
 
 use crate::{
     desired::Window,
-    plan::{Step, actions::Inputs},
+    plan::{Blocked, Code, Step, actions::Inputs},
     value::member::can_lose,
 };
 
@@ -138,26 +138,32 @@ pub fn leaves_no_restarts(moves: &[Moved]) -> bool {
     !outlived && moves.last().is_none_or(|last| last.after.quorum && last.after.outdated.is_empty())
 }
 
-/// All remaining moves, as steps.
-pub fn moves(state: State, inputs: &Inputs<'_>) -> Vec<Moved> {
-    let steps = every(state).into_iter().map(|(before, one, after)| {
+/// All remaining moves, as steps, or the reason that they do not end.
+pub fn moves(state: State, inputs: &Inputs<'_>) -> Result<Vec<Moved>, Blocked> {
+    let all: Vec<_> = every(state).take(MOST).collect();
+    if all.len() == MOST {
+        return Err(Blocked::because(
+            Code::NotSupportedYet,
+            format!("the changes to the members do not end within {MOST} steps"),
+            "apply one change at a time, and report this as a bug",
+        ));
+    }
+    let steps = all.into_iter().map(|(before, one, after)| {
         let mut step = one.step(inputs, &before, &after);
         step.tally = step.tally.or_else(|| (after.voters() > 0).then(|| after.tally()));
         Moved { before, step, after }
     });
-    steps.collect()
+    Ok(steps.collect())
 }
 
 /// More moves than any plan has: seven members, each replaced and restarted.
 const MOST: usize = 200;
 
-fn every(mut state: State) -> Vec<(State, Box<dyn Move>, State)> {
-    let mut all = Vec::new();
-    while let Some(one) = next(&state).filter(|_| all.len() < MOST) {
-        let mut after = state.clone();
-        one.change(&mut after);
-        all.push((state, one, after.clone()));
-        state = after;
-    }
-    all
+/// Each move, between the states before and after it.
+fn every(mut state: State) -> impl Iterator<Item = (State, Box<dyn Move>, State)> {
+    std::iter::from_fn(move || {
+        let (one, before) = (next(&state)?, state.clone());
+        one.change(&mut state);
+        Some((before, one, state.clone()))
+    })
 }

@@ -21,6 +21,10 @@ fn settled(members: usize, wanted: usize) -> State {
     }
 }
 
+fn every(state: State) -> Vec<(State, Box<dyn Move>, State)> {
+    super::every(state).take(MOST).collect()
+}
+
 /// All remaining moves, each as it is written in its procedure.
 fn all(state: State) -> String {
     describe(&every(state))
