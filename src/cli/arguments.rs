@@ -22,6 +22,7 @@ mod intents;
 mod planning;
 mod recording;
 mod restoring;
+pub mod snapshot_folder;
 
 pub use applying::{Applies, Apply, Destroy, Release, Unlock};
 pub use backing_up::{Backup, Backups, Drill, Folder, Image, OfMembers, Scheduled};
@@ -126,7 +127,7 @@ impl Global {
 
     async fn connect(&self, context: Option<&str>) -> Result<Handle, kubernetes::Error> {
         let handle = self.connection.handle(&self.options(context)).await?;
-        Ok(handle.with_snapshots_in(super::files::snapshots::folder(None)))
+        Ok(handle.with_snapshots_in(snapshot_folder::folder(None)))
     }
 }
 

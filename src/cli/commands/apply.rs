@@ -4,7 +4,7 @@ use super::plan;
 use crate::{
     cli::{
         approval::Approving,
-        arguments::{Applies, Apply as Arguments, Global},
+        arguments::{Applies, Apply as Arguments, Global, snapshot_folder},
         exit::Exit,
         files::{plan_file, recording, snapshots, stacks},
         process,
@@ -54,7 +54,7 @@ pub async fn apply(arguments: &Arguments, global: &Global, output: &Output) -> R
         intent.restore = Some(snapshots::fetched(restore, &loaded.checked.stack, folder, output).await?);
     }
     let cluster = global.cluster_for(&loaded).await.map_err(|error| events.failed(&error))?;
-    let cluster = &cluster.with_snapshots_in(snapshots::folder(folder));
+    let cluster = &cluster.with_snapshots_in(snapshot_folder::folder(folder));
     let proposal = cluster.propose(&loaded, intent, approval.as_ref()).await;
     let proposal = proposal.map_err(|why| not_ready(&why, None, approving, output))?;
     let Some(ready) = present(proposal, Turn::First, &loaded, approving, global, output)? else {
@@ -64,7 +64,7 @@ pub async fn apply(arguments: &Arguments, global: &Global, output: &Output) -> R
         allowances: approving.allowances(&ready.planned().plan, output)?,
         step_timeout: how.step_timeout,
         lock_timeout: how.lock_timeout,
-        snapshots: snapshots::folder(folder),
+        snapshots: snapshot_folder::folder(folder),
     };
     let applying = Applying { cluster, loaded: &loaded, approving, global, settings, output };
     let Ended { report, signal } = applying.run(&ready, &parent).await?;

@@ -2,7 +2,6 @@
 
 use std::{
     env,
-    ffi::OsString,
     path::{Path, PathBuf},
 };
 
@@ -13,7 +12,10 @@ use crate::{
         store::{self, Location, Store},
     },
     cli::{
-        arguments::restored,
+        arguments::{
+            restored,
+            snapshot_folder::{VARIABLE, folder, is_named},
+        },
         exit::Exit,
         terminal::{output::Output, transfers::shown},
     },
@@ -21,25 +23,8 @@ use crate::{
     stack::Stack,
 };
 
-/// The variable that names the folder for a whole pipeline.
-pub const VARIABLE: &str = "ESTACK_SNAPSHOT_DIR";
-
 /// What `--restore` takes for the newest proven snapshot.
 const LATEST: &str = "latest";
-
-/// The folder that was given, by flag or variable, or else the default one.
-pub fn folder(given: Option<&Path>) -> Option<PathBuf> {
-    given.map(Path::to_owned).or_else(chosen).or_else(default_folder)
-}
-
-fn chosen() -> Option<PathBuf> {
-    env::var_os(VARIABLE).filter(|folder| !folder.is_empty()).map(PathBuf::from)
-}
-
-/// Whether the user has named a folder, which then takes the place of the bucket in a run.
-pub fn is_named(given: Option<&Path>) -> bool {
-    given.is_some() || chosen().is_some()
-}
 
 /// Adds to a plan where its snapshot will be saved, and whether that folder is kept.
 pub fn announce(plan: &mut Plan, stack: &Stack, given: Option<&Path>) {
@@ -109,21 +94,6 @@ fn why_not_kept(folder: &Path, temporary: &Path, of_a_runner: bool) -> Option<&'
     }
 }
 
-/// The folder below the user's state: `$XDG_STATE_HOME`, else `~/.local/state`.
-/// None where there is no home.
-fn default_folder() -> Option<PathBuf> {
-    below(env::var_os("XDG_STATE_HOME"), env::home_dir())
-}
-
-/// A relative path counts as none, and so does an empty one.
-/// <https://specifications.freedesktop.org/basedir-spec/latest/>
-fn below(state: Option<OsString>, home: Option<PathBuf>) -> Option<PathBuf> {
-    let absolute = |path: &PathBuf| path.is_absolute();
-    let state = state.map(PathBuf::from).filter(absolute);
-    let state = state.or_else(|| Some(home.filter(absolute)?.join(".local/state")))?;
-    Some(state.join("etcdctl-stack/snapshots"))
-}
-
 /// The folder that was typed, or else the stack file's bucket, or else the usual folder.
 pub fn store<'a>(stack: &'a Stack, given: Option<&Path>, output: &Output) -> Result<Store<'a>, Exit> {
     match Store::in_bucket(stack).filter(|_| given.is_none()) {
@@ -163,25 +133,5 @@ mod tests {
             [why_not_kept("/tmp/x", true), why_not_kept("/tmp/x", false)],
             [Some("a temporary folder"); 2]
         );
-    }
-
-    #[test]
-    fn a_relative_state_folder_is_ignored() {
-        let folder = |state: Option<&str>, home: Option<&str>| {
-            let folder = below(state.map(OsString::from), home.map(PathBuf::from));
-            folder.map(|folder| folder.display().to_string())
-        };
-        let home = Some("/home/ann/.local/state/etcdctl-stack/snapshots".to_owned());
-        let table = [
-            (folder(Some("/state"), Some("/home/ann")), Some("/state/etcdctl-stack/snapshots".to_owned())),
-            (folder(None, Some("/home/ann")), home.clone()),
-            (folder(Some(""), Some("/home/ann")), home.clone()),
-            (folder(Some("state"), Some("/home/ann")), home),
-            (folder(None, None), None),
-            (folder(Some("state"), Some("")), None),
-        ];
-        for (is, wanted) in table {
-            assert_eq!(is, wanted);
-        }
     }
 }

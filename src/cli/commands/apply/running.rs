@@ -4,10 +4,10 @@ use super::{Turn, present, resume, view};
 use crate::{
     cli::{
         approval::Approving,
-        arguments::Global,
+        arguments::{Global, snapshot_folder},
         commands::plan,
         exit::Exit,
-        files::{snapshots, stacks},
+        files::stacks,
         terminal::{
             consent,
             events::Events,
@@ -62,7 +62,7 @@ impl Applying<'_> {
         };
         let locked =
             self.cluster.lock(ready, &self.settings, waits).await.map_err(|error| events.failed(&error))?;
-        if !snapshots::is_named(self.approving.arguments.how.snapshot_dir.as_deref()) {
+        if !snapshot_folder::is_named(self.approving.arguments.how.snapshot_dir.as_deref()) {
             locked.prefer_bucket();
         }
         // Until here nothing is in progress, and a signal may end the process.
