@@ -20,6 +20,10 @@ use crate::{
     value::limit,
 };
 
+mod write;
+
+pub use write::{Wanted, limit, write};
+
 /// What a job knows about its pull request.
 #[derive(Debug)]
 pub struct Place {

@@ -4,9 +4,8 @@ use std::collections::{BTreeMap, btree_map::Entry};
 
 use super::{
     arguments::Place as Arguments,
-    commands::comment::{Wanted, limit, write},
     exit::Exit,
-    pull_request::{Place, failed},
+    pull_request::{Place, Wanted, failed, limit, write},
     terminal::output::Output,
 };
 use crate::{

@@ -9,7 +9,7 @@ use crate::{
         arguments::{Comment as Arguments, When},
         exit::Exit,
         files::plan_file,
-        pull_request::{Place, failed, variable},
+        pull_request::{Place, Wanted, failed, limit, variable, write},
         terminal::output::Output,
     },
     clients::input,
@@ -18,14 +18,11 @@ use crate::{
         comment::{Body, Followed, Marker, Missing, Part, Run, State, body},
         forge::{Error, Forge},
     },
-    value::limit,
+    value::limit::EVENTS,
 };
 
 mod follow;
 mod outputs;
-mod write;
-
-pub use write::{Wanted, write};
 
 /// Writes plans into comments.
 pub async fn comment(arguments: &Arguments, output: &Output) -> Result<Exit, Exit> {
@@ -66,14 +63,6 @@ pub async fn comment(arguments: &Arguments, output: &Output) -> Result<Exit, Exi
         }
         Err(error) if is_read_only(&error, &place, &forge).await => task.without_comment(&state),
         Err(error) => Err(failed(&error, output)),
-    }
-}
-
-/// The maximum length of a comment.
-pub fn limit(forge: &Forge) -> Limit {
-    match forge {
-        Forge::GitHub(_) => Limit::GITHUB,
-        Forge::GitLab(_) => Limit::GITLAB,
     }
 }
 
@@ -134,7 +123,7 @@ impl Task<'_> {
             |error: io::Error| self.output.error(&format!("cannot read `{}`: {error}", path.display()), None);
         let file = std::fs::File::open(&path).map_err(failed)?;
         let mut followed = Followed::default();
-        for line in input::lines(file, limit::EVENTS) {
+        for line in input::lines(file, EVENTS) {
             followed.line(&line.map_err(failed)?);
         }
         Ok(followed.end())

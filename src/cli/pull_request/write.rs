@@ -5,6 +5,7 @@
 
 use crate::{
     cli::terminal::output::Output,
+    output::render::Limit,
     review::{
         comment::{Decision, Marker, Missing, Note, What, decide},
         forge::{Error, Forge},
@@ -19,6 +20,14 @@ pub struct Wanted {
     pub text: String,
     /// Whether to create it if there is none.
     pub missing: Missing,
+}
+
+/// The maximum length of a comment.
+pub fn limit(forge: &Forge) -> Limit {
+    match forge {
+        Forge::GitHub(_) => Limit::GITHUB,
+        Forge::GitLab(_) => Limit::GITLAB,
+    }
 }
 
 /// Writes them; returns the page of the comment where it is one.
