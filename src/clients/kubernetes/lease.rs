@@ -25,11 +25,11 @@ use http::Method;
 use jiff::{SignedDuration, Timestamp};
 use serde_json::{Value, json};
 
-use super::{Error, Reader, Writer, content::Content, path, pause};
+use super::{Error, Reader, Writer, content::Content, path};
 use crate::{
     desired::{Names, STACK_LABEL, protected},
     value::object::{Kind, ObjectKey},
-    world::observed::{LeaseHolder, Lookup, guard::Pause},
+    world::observed::{LeaseHolder, Lookup},
 };
 
 /// A lock that is held.
@@ -92,16 +92,15 @@ impl Reader {
 
     /// Who holds the lock, according to the Lease.
     pub async fn lease(&self, names: &Names) -> Lookup<LeaseHolder> {
-        self.lease_and_pause(names).await.0
+        holder_in(&self.get(&names.lease()).await)
     }
+}
 
-    /// The same, and the last pause of the guard.
-    pub(crate) async fn lease_and_pause(&self, names: &Names) -> (Lookup<LeaseHolder>, Option<Pause>) {
-        match self.get(&names.lease()).await {
-            Ok(Some(body)) => (holder(&body).map_or(Lookup::Absent, Lookup::Found), pause::read(&body)),
-            Ok(None) => (Lookup::Absent, None),
-            Err(error) => (Lookup::Failed(error.to_string()), None),
-        }
+/// Who holds the lock, according to the answer to a request for its Lease.
+pub(super) fn holder_in(answer: &Result<Option<Value>, Error>) -> Lookup<LeaseHolder> {
+    match answer {
+        Ok(lease) => lease.as_ref().and_then(holder).map_or(Lookup::Absent, Lookup::Found),
+        Err(error) => Lookup::Failed(error.to_string()),
     }
 }
 

@@ -2,15 +2,30 @@
 
 use serde_json::{Value, json};
 
-use super::{Error, Writer, lease::is_ours, path};
-use crate::{desired::Names, world::observed::guard::Pause};
+use super::{
+    Error, Reader, Writer,
+    lease::{holder_in, is_ours},
+    path,
+};
+use crate::{
+    desired::Names,
+    world::observed::{LeaseHolder, Lookup, guard::Pause},
+};
 
 const UNTIL: &str = "etcdctl-stack/guard-paused-until";
 const BY: &str = "etcdctl-stack/guard-paused-by";
 
-pub fn read(lease: &Value) -> Option<Pause> {
+fn read(lease: &Value) -> Option<Pause> {
     let text = |name: &str| lease["metadata"]["annotations"][name].as_str();
     Some(Pause { until: text(UNTIL)?.parse().ok()?, by: text(BY).unwrap_or("somebody").to_owned() })
+}
+
+impl Reader {
+    /// Who holds the lock, and the last pause of the guard.
+    pub(crate) async fn lease_and_pause(&self, names: &Names) -> (Lookup<LeaseHolder>, Option<Pause>) {
+        let answer = self.get(&names.lease()).await;
+        (holder_in(&answer), answer.ok().flatten().as_ref().and_then(read))
+    }
 }
 
 impl Writer {
