@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 use super::{
     SHARED, append, disk,
     drill::{Copy, copy},
-    receive::key,
+    receive::{self, key},
     schedule::{self, CLIENT_TLS, endpoints},
     tool,
 };
@@ -30,7 +30,7 @@ use crate::{
 pub const SNAPSHOT: &str = "snapshot.db";
 
 /// How the name of the pod ends that saves the snapshot of a run.
-pub const SAVER: &str = "snapshot";
+const SAVER: &str = "snapshot";
 
 /// One snapshot that a pod is to save.
 #[derive(Clone, Copy, Debug)]
@@ -90,6 +90,19 @@ pub fn saving_pod(stack: &Stack, names: &Names, key: ObjectKey, saving: Saving) 
     );
     // The database can grow until the pod has started.
     Some(disk::with_disk(pod, saving.bytes.saturating_add(saving.bytes / 32)))
+}
+
+/// A pod that takes a snapshot of this size from this tool, and stores it in the bucket under this name;
+/// `None` if the stack has no bucket or no image.
+pub fn storing_pod(stack: &Stack, names: &Names, name: &str, bytes: u64) -> Option<Object> {
+    let backup = stack.backup.as_ref()?;
+    let (mut pod, pods) = (receive::pod(stack, names, SAVER), backup.pods()?);
+    let mut store =
+        tool::container(stack, &pods, "forward", vec![format!("--to={}", backup.bucket.below(name))]);
+    store["name"] = json!("store");
+    tool::open_bucket(&mut pod.body, &mut store, backup, &pods);
+    pod.body["spec"]["containers"] = json!([store]);
+    Some(disk::with_disk(pod, bytes))
 }
 
 /// The arguments that say which members to ask, and how.

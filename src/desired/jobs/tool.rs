@@ -2,14 +2,9 @@
 
 use serde_json::{Value, json};
 
-use super::{
-    append,
-    backup::SAVER,
-    disk::with_disk,
-    receive::{self, incoming},
-};
+use super::{append, receive::incoming};
 use crate::{
-    desired::{Names, stateful_set},
+    desired::stateful_set,
     stack::{Address, Backup, BucketPods, Cloud, Stack},
     value::object::{Object, items},
 };
@@ -80,16 +75,4 @@ pub fn fetching(pod: &Object, stack: &Stack, snapshot: &Address, sha256: &str) -
     let others = &mut pod.body["spec"]["initContainers"];
     *others = [fetch].into_iter().chain(items(others).cloned()).collect();
     Some(pod)
-}
-
-/// A pod that takes a snapshot of this size from this tool, and stores it in the bucket under this name;
-/// `None` if the stack has no bucket or no image.
-pub fn storing_pod(stack: &Stack, names: &Names, name: &str, bytes: u64) -> Option<Object> {
-    let backup = stack.backup.as_ref()?;
-    let (mut pod, pods) = (receive::pod(stack, names, SAVER), backup.pods()?);
-    let mut store = container(stack, &pods, "forward", vec![format!("--to={}", backup.bucket.below(name))]);
-    store["name"] = json!("store");
-    open_bucket(&mut pod.body, &mut store, backup, &pods);
-    pod.body["spec"]["containers"] = json!([store]);
-    Some(with_disk(pod, bytes))
 }
