@@ -31,8 +31,6 @@ use transfer::Transfer;
 use typed::Convert;
 use values::Values;
 
-pub use refusal::UnusableValues;
-
 /// The charts whose values are known.
 pub const CHARTS: [&Chart; 4] =
     [&incubator_etcd::CHART, &kubernetes_etcd_cluster::CHART, &etcd_cluster::CHART, &bitnami_etcd::CHART];
@@ -69,6 +67,26 @@ impl Chart {
         Values::new(yaml::table(self.defaults).expect("tested for each chart"))
     }
 }
+
+/// Why there is no stack file for some values.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct UnusableValues {
+    /// The name of the file that is wrong, if it is one of them alone.
+    pub file: Option<String>,
+    /// What is wrong.
+    pub reason: String,
+    /// What to do.
+    pub help: Cow<'static, str>,
+}
+
+impl UnusableValues {
+    fn new(reason: String, help: impl Into<Cow<'static, str>>) -> Self {
+        Self { file: None, reason, help: help.into() }
+    }
+}
+
+/// What to do about a file that cannot be read as values.
+const NOT_VALUES: &str = "it must be the values of the chart, as for `helm install --values`";
 
 /// Values without a place, and why. A path includes everything below it; the first one counts.
 /// What this tool does by itself needs no reason, and is not listed.
@@ -119,7 +137,7 @@ pub fn from_values(chart: &Chart, yaml: &str, names: StackNames) -> Result<Strin
     match from_values_files(chart, &[file], &ValuesChoice::default(), names) {
         Ok(made) => Ok(made.text),
         Err(UnusableValues { reason, help: Cow::Borrowed(help), .. }) => Err((reason, help)),
-        Err(UnusableValues { reason, help, .. }) => Err((format!("{reason}; {help}"), refusal::NOT_VALUES)),
+        Err(UnusableValues { reason, help, .. }) => Err((format!("{reason}; {help}"), NOT_VALUES)),
     }
 }
 

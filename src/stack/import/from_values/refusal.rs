@@ -1,35 +1,13 @@
 //! Why values cannot be used, and what to type instead.
 
-use std::borrow::Cow;
-
 use super::{
-    CHARTS,
+    CHARTS, UnusableValues,
     known::Known,
     path::ValuePath,
     place::{self, Doubt, Why},
     releases::Release,
 };
 use crate::value::shell;
-
-/// Why there is no stack file for some values.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct UnusableValues {
-    /// The name of the file that is wrong, if it is one of them alone.
-    pub file: Option<String>,
-    /// What is wrong.
-    pub reason: String,
-    /// What to do.
-    pub help: Cow<'static, str>,
-}
-
-impl UnusableValues {
-    pub(super) fn new(reason: String, help: impl Into<Cow<'static, str>>) -> Self {
-        Self { file: None, reason, help: help.into() }
-    }
-}
-
-/// What to do about a file that cannot be read as values.
-pub const NOT_VALUES: &str = "it must be the values of the chart, as for `helm install --values`";
 
 /// How to have values read that are elsewhere. Inline values override those.
 pub const ADD_THEM: &str = "save them to a file, and name it with another --from before this one";

@@ -6,8 +6,7 @@
 use serde_json::{Map, Value};
 
 use super::{
-    ValuesFile,
-    refusal::{NOT_VALUES, UnusableValues},
+    NOT_VALUES, UnusableValues, ValuesFile,
     resources::{self, InFile, Resource, may_be_same},
     values::merge,
     yaml,

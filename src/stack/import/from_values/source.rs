@@ -3,11 +3,11 @@
 use serde_json::{Map, Value};
 
 use super::{
-    Chart, ValuesChoice, ValuesFile,
+    Chart, UnusableValues, ValuesChoice, ValuesFile,
     known::Known,
     path::ValuePath,
     place::{self, Doubt},
-    refusal::{self, ADD_DEFAULTS, ADD_THEM, UnusableValues, listed},
+    refusal::{self, ADD_DEFAULTS, ADD_THEM, listed},
     releases::{self, Release},
     switched_off::{self, SWITCHES},
     values::{Values, at, is_empty},
