@@ -283,18 +283,26 @@ fn a_plan_is_made_in_one_direction() {
 }
 
 #[test]
-fn the_parts_of_a_group_of_plan_form_no_circle() {
-    let part = |path: &[String]| (path.len() > 2 && path[0] == "plan").then(|| path[..3].join("::"));
-    let mut uses: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
-    for source in sources() {
-        let Some(own) = part(&source.module) else { continue };
-        let others = source.uses().into_iter().filter_map(|path| part(&path)).filter(|other| *other != own);
-        uses.entry(own.clone()).or_default().extend(others);
-    }
-    while let Some(last) = uses.keys().find(|one| uses[*one].iter().all(|other| !uses.contains_key(other))) {
-        uses.remove(&last.clone());
-    }
-    none(uses.keys().map(|one| format!("`{one}` is in a circle, or uses one")));
+fn modules_form_no_circle() {
+    none(circles(&sources()).into_iter());
+}
+
+#[test]
+fn a_circle_is_found_through_the_files_below_a_module() {
+    let source = |name: &str, text: &str| Source {
+        module: name.split('/').map(str::to_owned).collect(),
+        text: text.to_owned(),
+    };
+    let mut all = vec![
+        source("g/a", "use super::{Shared, b::B};"),
+        source("g/b", "use super::Shared;"),
+        source("g/c", "use super::a;"),
+    ];
+    assert_eq!(circles(&all), [""; 0]);
+    all.push(source("g/b/below", "use crate::g::a::A;"));
+    let named =
+        ["src/g/a.rs uses `g::b`, which leads back", "src/g/b/below.rs uses `g::a`, which leads back"];
+    assert_eq!(circles(&all), named);
 }
 
 #[test]
@@ -353,6 +361,31 @@ fn paths_are_read_as_the_compiler_does() {
 fn none(wrong: impl Iterator<Item = String>) {
     let wrong: Vec<String> = wrong.collect();
     assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
+}
+
+/// The uses that lead back to where they began, among modules with the same parent. A module includes the
+/// files below it, which may use what their parent defines.
+fn circles(sources: &[Source]) -> Vec<String> {
+    let mut uses: BTreeMap<(String, String), String> = BTreeMap::new();
+    for source in sources {
+        for path in source.uses() {
+            let Some(fork) = source.module.iter().zip(&path).position(|(own, other)| own != other) else {
+                continue;
+            };
+            uses.insert((source.module[..=fork].join("::"), path[..=fork].join("::")), source.name());
+        }
+    }
+    let leads_back = |from: &String, to: &String| {
+        let (mut todo, mut seen) = (vec![to], BTreeSet::new());
+        while let Some(one) = todo.pop() {
+            todo.extend(
+                uses.keys().filter(|pair| pair.0 == *one && seen.insert(&pair.1)).map(|pair| &pair.1),
+            );
+        }
+        seen.contains(from)
+    };
+    let wrong = uses.iter().filter(|((from, to), _)| leads_back(from, to));
+    wrong.map(|((_, to), file)| format!("{file} uses `{to}`, which leads back")).collect()
 }
 
 /// The name under which the tables know a path.
