@@ -8,8 +8,8 @@ use serde_json::json;
 use super::{
     Action, Change, Expects, Fill, IssueReason, Precondition, Verb,
     compare::Comparison,
-    data::{restore::Delivery, snapshot::Snapshot},
-    model::{facts::data_folder, given::Given, removal::Removal},
+    data::snapshot::Snapshot,
+    model::{given::Given, removal::Removal},
     objects::{
         between_moves::{in_folder, settled, with_cluster_id, with_token},
         immutable,
@@ -26,10 +26,7 @@ use crate::{
         object::{Object, ObjectKey},
     },
     world::{
-        observed::{
-            Intended, Live,
-            journal::{Restored, Source},
-        },
+        observed::{Intended, Live},
         roster::Roster,
     },
 };
@@ -60,15 +57,15 @@ pub struct Inputs<'a> {
     pub intended: &'a Intended,
     /// The snapshot that comes before members or data are deleted.
     pub snapshot: Snapshot,
-    /// The data that members will have.
-    pub restore: Option<&'a Restored>,
-    /// How a snapshot gets to them.
-    pub delivery: Delivery,
+    /// See [`Given::data_folder`].
+    pub folder: Option<String>,
+    /// See [`Given::starts_empty`].
+    pub starts_empty: bool,
 }
 
 impl<'a> Inputs<'a> {
     /// Takes them from the result of comparing objects.
-    pub fn of(given: Given<'a>, found: &Comparison) -> Self {
+    pub fn of(given: Given<'a>, found: &Comparison, snapshot: Snapshot) -> Self {
         let Given { desired, observed, roster, intended, removals, recorded, .. } = given;
         // Removing fields that others set needs no apply.
         let only_removes = |change: &Change| {
@@ -89,9 +86,9 @@ impl<'a> Inputs<'a> {
             cluster_id: recorded,
             roster,
             intended,
-            snapshot: Snapshot::Owed,
-            restore: given.restore,
-            delivery: Delivery::default(),
+            snapshot,
+            folder: given.data_folder(),
+            starts_empty: given.starts_empty(),
         }
     }
 }
@@ -144,18 +141,12 @@ pub fn with_kept(inputs: &Inputs<'_>) -> Object {
 /// any will do.
 pub fn window(inputs: &Inputs<'_>, window: &Window) -> Action {
     let Desired { stack, names, .. } = inputs.desired;
-    let is_restored = inputs.restore.is_some() || inputs.live.is_restored();
-    let is_new = inputs.cluster_id.is_some() || *window == Window::Founding || is_restored;
-    let hole = if is_new { Fill::NewToken } else { Fill::LiveToken };
+    let follows_founder = inputs.starts_empty && *window != Window::Founding;
+    let hole = if follows_founder { Fill::LiveToken } else { Fill::NewToken };
     let window = with_token(desired::window(stack, names, window), inputs.live.object(&names.bootstrap()));
     let mut fill = if desired::token(&window).is_some() { Vec::new() } else { vec![hole] };
-    let folder = match inputs.restore.map(|restored| &restored.source) {
-        None => Some(data_folder(inputs.desired, inputs.live)),
-        Some(Source::Folder(folder)) => Some(folder.clone()),
-        Some(Source::Snapshot { .. } | Source::Survivors) => None,
-    };
-    fill.extend(folder.is_none().then_some(Fill::DataFolder));
-    apply(inputs, &in_folder(window, names, folder.as_deref()), fill)
+    fill.extend(inputs.folder.is_none().then_some(Fill::DataFolder));
+    apply(inputs, &in_folder(window, names, inputs.folder.as_deref()), fill)
 }
 
 pub fn record_member(inputs: &Inputs<'_>, ordinal: usize) -> Action {

@@ -14,9 +14,10 @@ use crate::{
 const GOOD_FOR: SignedDuration = SignedDuration::from_hours(24);
 
 /// The snapshot that comes before members or data are deleted.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Snapshot {
     /// The plan has to save one.
+    #[default]
     Owed,
     /// The interrupted run has saved it, or an earlier step of this plan does.
     Saved,

@@ -35,7 +35,7 @@ pub fn plan(mut request: Request<'_>, snapshot: Snapshot) -> Plan {
     found.unread.extend(access.unread.iter().cloned());
     found.warnings.extend(access.warnings.iter().cloned());
     let foreign = request.foreign_fields(&mut found);
-    let inputs = Inputs { snapshot, ..Inputs::of(given, &found) };
+    let inputs = Inputs::of(given, &found, snapshot);
     // An adoption saves it first, then an upgrade, then the first move that deletes something.
     let snapshot = snapshot.after(adopt_cluster::is_recorded_first(given));
     let state = member_state::state(given, &found, snapshot.after(upgrade::is_saved_first(given)));

@@ -34,7 +34,7 @@ pub fn plan(mut request: Request<'_>, scope: &Scope, snapshot: Snapshot) -> Plan
     let recorded = recorded_cluster(desired, &observed.live).ok().flatten();
     let given = Given { bootstrapped: true, recorded, removals: &[], ..request.given() };
     let mut found = compare(&request, given, scope);
-    let inputs = Inputs { snapshot, ..Inputs::of(given, &found) };
+    let inputs = Inputs::of(given, &found, snapshot);
     let mut plan = empty(desired, observed, given.roster);
     if let Some(ordinal) = scope.recreate {
         plan.steps.push(recreate(&inputs, ordinal));

@@ -14,7 +14,7 @@ use crate::{
             budget,
             member_state::{objects, unused},
             membership,
-            procedures::{Data, State},
+            procedures::{Restoring, State},
         },
         model::given::Given,
         new_defaults,
@@ -34,10 +34,11 @@ pub fn plan(request: &Request<'_>, restored: &Restored, snapshot: Snapshot) -> P
     let mut found = request.compare(given);
     found.blocked.extend(new_defaults::needed_for_restore(desired));
     let foreign = request.foreign_fields(&mut found);
-    let inputs = Inputs { snapshot, delivery: Delivery::of(given, intent), ..Inputs::of(given, &found) };
-    found.warnings.extend(inputs.delivery.unverified(given));
+    let inputs = Inputs::of(given, &found, snapshot);
+    let delivery = Delivery::of(given, intent);
+    found.warnings.extend(delivery.unverified(given));
     let recreate = found.recreated.contains_key(&desired.names.stateful_set());
-    let state = state(given, restored, &inputs, recreate);
+    let state = state(given, restored, delivery, snapshot, recreate);
     let members = membership::membership(given, state, &inputs, &mut found);
     let budget = budget::schedule(given, &members.moves, &mut found);
     let around = StepsAround { peer_urls: Default::default(), upgrade: Default::default(), budget };
@@ -53,18 +54,18 @@ pub fn plan(request: &Request<'_>, restored: &Restored, snapshot: Snapshot) -> P
 fn state(
     given: Given<'_>,
     restored: &Restored,
-    inputs: &Inputs<'_>,
+    delivery: Delivery,
+    snapshot: Snapshot,
     recreate: bool,
 ) -> Result<State, Vec<Blocked>> {
     let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
-    let Inputs { snapshot, delivery, .. } = inputs;
     let mut blocked = restore::refused(given, recreate);
     blocked.extend(delivery.refused(given));
     if !blocked.is_empty() {
         return Err(blocked);
     }
-    let data = match &restored.source {
-        Source::Snapshot { .. } | Source::Survivors => Data::Snapshot,
+    let earlier = match &restored.source {
+        Source::Snapshot { .. } | Source::Survivors => None,
         Source::Folder(folder) => {
             let earlier = live.journal.found().and_then(|journal| journal.set_aside.get(folder));
             // An unfinished run may have asked for this long ago.
@@ -76,7 +77,7 @@ fn state(
                 )]);
             }
             let names = earlier.into_iter().flat_map(|earlier| earlier.members.keys());
-            Data::Earlier(names.filter_map(|name| desired.names.ordinal_named(name)).collect())
+            Some(names.filter_map(|name| desired.names.ordinal_named(name)).collect())
         }
     };
     let Remains { answering, volumes } =
@@ -88,18 +89,23 @@ fn state(
             "first fix what `status` reports, or continue without a snapshot of the current data: `--skip-snapshot`",
         )]);
     }
-    let claims = roster.members().filter(|known| known.claim.is_some());
-    Ok(State {
-        wanted: desired.stack.members.into(),
-        saved: !snapshot.is_owed() || !roster.has_quorum(),
+    let restoring = Restoring {
+        restored: restored.clone(),
+        earlier,
+        to_stage: delivery.staged.is_some(),
+        delivery,
         has_exclusive_volumes: restore::are_exclusive(roster, &volumes),
-        has_survivors: restore::already_saved(given).is_some(),
         to_rescue: answering,
         to_read: volumes,
-        to_stage: delivery.staged.is_some(),
+        has_survivors: restore::already_saved(given).is_some(),
         has_no_volume: roster.at(0).is_some_and(restore::volume_is_gone),
-        restore: Some(data),
-        claims: claims.map(unused).collect(),
+    };
+    Ok(State {
+        wanted: desired.stack.members.into(),
+        // Without a quorum, the members are saved one by one instead.
+        snapshot: snapshot.after(!roster.has_quorum()),
+        restore: Some(restoring),
+        claims: roster.members().filter(|known| known.claim.is_some()).map(unused).collect(),
         ..objects(given)
     })
 }

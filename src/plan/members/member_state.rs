@@ -54,8 +54,8 @@ pub fn state(given: Given<'_>, found: &Comparison, snapshot: Snapshot) -> Result
     let mut outlived = loaded_authorities::outlived(desired, observed, &intended.rotate, now);
     outlived.refusing.extend(with_lost_authority(given));
     let rotations = rotation::rotations(desired, observed, &found.issues);
-    let saved = !snapshot.is_owed();
-    let plain = State { wanted: desired.stack.members.into(), recreate, saved, rotations, ..objects(given) };
+    let plain =
+        State { wanted: desired.stack.members.into(), recreate, snapshot, rotations, ..objects(given) };
     let Some(id) = recorded else {
         let blocked = reasons::against_bootstrap(given);
         // A founder that refuses every connection never shows that it leads.

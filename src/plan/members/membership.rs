@@ -74,9 +74,10 @@ pub fn membership(
     found.warnings.extend(lost_authority::what_clients_need(given, &found.issues));
     found.warnings.extend(restore::unmeasured(given));
     found.warnings.extend(unreachable::to_revert(given, &state));
-    let saves = state
-        .as_ref()
-        .is_ok_and(|state| !state.saved || !state.to_rescue.is_empty() || !state.to_read.is_empty());
+    let saves = state.as_ref().is_ok_and(|state| {
+        let rescues = |one: &procedures::Restoring| !one.to_rescue.is_empty() || !one.to_read.is_empty();
+        state.snapshot.is_owed() || state.restore.as_ref().is_some_and(rescues)
+    });
     found.warnings.extend(restore::warning(given, saves));
     match &state {
         Ok(state) if moves.is_empty() => found.warnings.extend(cluster_health::warnings(given, state)),

@@ -19,6 +19,7 @@
 //! recreate    the StatefulSet, around its pods
 //! disarm      clear the alarm of a database that was full
 //! rotate      issue certificates by the next authority, trust only that one
+//! stop        all members, to hibernate or for a restore
 //! restore     bring a snapshot in, stop all members, and start them with other data
 //! maintain    delete the history, defragment 2, defragment 1, defragment 0
 //! ```
@@ -48,17 +49,18 @@ mod restore;
 mod rotate;
 mod shrink;
 mod state;
+mod stop;
 
 #[cfg(test)]
 mod tests;
 
 pub use restart::due_for_restart;
-pub use state::{Data, Gone, Listed, Move, Replacing, Space, State, Volume};
+pub use state::{Gone, Listed, Move, Replacing, Restoring, Space, State, Volume};
 
 /// The single next move; `None` if nothing is left.
 pub fn next(state: &State) -> Option<Box<dyn Move>> {
-    if let Some(data) = &state.restore {
-        return Some(restore::next(state, data));
+    if let Some(restoring) = &state.restore {
+        return Some(restore::next(state, restoring));
     }
     if state.needs_another_plan() {
         return None;
@@ -75,7 +77,7 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
     }
     let is_stopping = state.replicas == 0 && state.gone.is_none();
     if state.hibernates && (!state.has_pods || state.quorum || is_stopping) {
-        return restore::sleep(state);
+        return stop::to_hibernate(state);
     }
     if let Some(gone) = &state.gone {
         return Some(recreate::recreate_move(state, gone));

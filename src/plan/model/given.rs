@@ -2,12 +2,15 @@
 
 use jiff::Timestamp;
 
-use super::removal::Removal;
+use super::{facts, removal::Removal};
 use crate::{
     desired::Desired,
     value::member::Id,
     world::{
-        observed::{Intended, Observed, journal::Restored},
+        observed::{
+            Intended, Observed,
+            journal::{Restored, Source},
+        },
         roster::Roster,
     },
 };
@@ -33,4 +36,20 @@ pub struct Given<'a> {
     pub restore: Option<&'a Restored>,
     /// The current time.
     pub now: Timestamp,
+}
+
+impl Given<'_> {
+    /// The folder that members will look for their data in; `None` if the run has yet to make it.
+    pub fn data_folder(self) -> Option<String> {
+        match self.restore.map(|restored| &restored.source) {
+            None => Some(facts::data_folder(self.desired, &self.observed.live)),
+            Some(Source::Folder(folder)) => Some(folder.clone()),
+            Some(Source::Snapshot { .. } | Source::Survivors) => None,
+        }
+    }
+
+    /// Whether the first member has yet to bootstrap a cluster without data.
+    pub fn starts_empty(self) -> bool {
+        self.recorded.is_none() && self.restore.is_none() && !self.observed.live.is_restored()
+    }
 }

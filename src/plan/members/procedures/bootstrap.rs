@@ -2,7 +2,7 @@
 //! recorded. From then on, no member can bootstrap another one.
 
 use super::{
-    grow, restore,
+    grow,
     state::{Listed, Move, State, Volume},
 };
 use crate::{
@@ -27,12 +27,10 @@ pub fn next(state: &State) -> Box<dyn Move> {
     if state.has_data && state.window.is_none() {
         return grow::seal();
     }
-    Box::new(match (&state.window, state.replicas) {
-        (_, 0) if state.has_data => Bootstrap::StartFounder,
-        _ if state.has_data => Bootstrap::RecordCluster,
-        (Some(Window::Founding), 0) => Bootstrap::StartFounder,
-        (Some(Window::Founding), _) => Bootstrap::RecordCluster,
-        _ => Bootstrap::OpenFounding,
+    Box::new(match state.replicas {
+        _ if !state.has_data && state.window != Some(Window::Founding) => Bootstrap::OpenFounding,
+        0 => Bootstrap::StartFounder,
+        _ => Bootstrap::RecordCluster,
     })
 }
 
@@ -52,9 +50,8 @@ impl Move for Bootstrap {
 
     fn step(&self, inputs: &Inputs<'_>, before: &State, _: &State) -> Step {
         match self {
-            Bootstrap::StartFounder if before.has_data => restore::start_first(inputs),
             Bootstrap::OpenFounding => open(inputs),
-            Bootstrap::StartFounder => start(inputs),
+            Bootstrap::StartFounder => start(inputs, before.has_data),
             Bootstrap::RecordCluster => record(inputs, before.has_data),
         }
     }
@@ -71,8 +68,13 @@ fn open(inputs: &Inputs<'_>) -> Step {
     }
 }
 
-fn start(inputs: &Inputs<'_>) -> Step {
-    let stateful_set = &with_kept(inputs);
+fn start(inputs: &Inputs<'_>, has_data: bool) -> Step {
+    let (first, set) = (inputs.desired.names.member(0), &with_kept(inputs));
+    let title = if has_data && inputs.live.object(&set.key).is_some() {
+        format!("replicas 0 -> 1, then wait until {first} is the leader: clients can connect again")
+    } else {
+        format!("create {} with 1 replica and wait until {first} is the leader", set.key)
+    };
     Step {
         before: vec![
             Precondition::NeverFounded,
@@ -80,22 +82,15 @@ fn start(inputs: &Inputs<'_>) -> Step {
             Precondition::SameFoundingClaim,
         ],
         after: vec![Wait::Founded { ordinal: 0 }],
-        ..Step::new(
-            format!(
-                "create {} with 1 replica and wait until {} is the leader",
-                stateful_set.key,
-                inputs.desired.names.member(0)
-            ),
-            vec![apply(inputs, &with_replicas(stateful_set, 1), Vec::new())],
-        )
+        ..Step::new(title, vec![apply(inputs, &with_replicas(set, 1), Vec::new())])
     }
 }
 
-fn record(inputs: &Inputs<'_>, is_restored: bool) -> Step {
+fn record(inputs: &Inputs<'_>, has_data: bool) -> Step {
     // A snapshot saved during a downgrade brings the downgrade with it, which keeps members from
     // joining. The cancel comes last, because recording the cluster waits for the member to start.
     // etcd 3.5 does not report a downgrade, so there it is cancelled when the first learner is added.
-    let cancel = is_restored.then_some(Action::Downgrade { to: None });
+    let cancel = has_data.then_some(Action::Downgrade { to: None });
     let one = with_replicas(&with_kept(inputs), 1);
     Step {
         before: vec![Precondition::Replicas { one_of: vec![1] }, Precondition::SameFoundingClaim],

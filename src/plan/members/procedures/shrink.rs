@@ -6,6 +6,7 @@ use crate::{
     plan::{
         Action, Cost, Precondition, Step, Wait,
         actions::{Inputs, claim_uid, sized},
+        data::snapshot::Snapshot,
     },
     world::roster::Known,
 };
@@ -68,13 +69,13 @@ pub fn empty(state: &State, ordinal: usize) -> Box<dyn Move> {
 
 /// The move, or the snapshot that must come before it.
 pub fn saved_before(state: &State, one: Box<dyn Move>) -> Box<dyn Move> {
-    if state.saved { one } else { Box::new(Shrink::Save) }
+    if state.snapshot.is_owed() { Box::new(Shrink::Save) } else { one }
 }
 
 impl Move for Shrink {
     fn change(&self, state: &mut State) {
         match self {
-            Shrink::Save => state.saved = true,
+            Shrink::Save => state.snapshot = Snapshot::Saved,
             Shrink::Retire(ordinal) => {
                 state.forget(*ordinal);
                 state.replicas = state.replicas.min(*ordinal);

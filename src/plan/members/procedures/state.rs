@@ -7,11 +7,17 @@ use std::{
 
 use crate::{
     desired::Window,
-    plan::{Step, Tally, actions::Inputs, trust::rotation::Rotation},
+    plan::{
+        Step, Tally,
+        actions::Inputs,
+        data::{restore::Delivery, snapshot::Snapshot},
+        trust::rotation::Rotation,
+    },
     value::{
         certificate::Side,
         member::{Id, Role, quorum},
     },
+    world::observed::journal::Restored,
 };
 
 /// One membership change.
@@ -24,7 +30,7 @@ pub trait Move: fmt::Debug {
 }
 
 /// What membership is decided from. Members are identified by ordinal.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default)]
 pub struct State {
     /// How many voters there should be.
     pub wanted: usize,
@@ -95,24 +101,12 @@ pub struct State {
     pub left: BTreeSet<usize>,
     /// Whether a member's claim is deleted when the stack shrinks.
     pub delete_claims: bool,
-    /// Whether a snapshot was saved, or is not wanted.
-    pub saved: bool,
-    /// Members to save one by one before a restore stops them, because there is no quorum.
-    pub to_rescue: BTreeSet<usize>,
-    /// Members that do not answer, and whose volumes a recovery looks for a database on.
-    pub to_read: BTreeSet<usize>,
-    /// Whether a recovery has saved the data of a member that answered.
-    pub has_survivors: bool,
+    /// The snapshot that comes before members or data are deleted.
+    pub snapshot: Snapshot,
     /// Whether a member that is being replaced has no node until another one has left.
     pub is_crowded: bool,
-    /// Whether a snapshot has yet to come into the cluster before the members stop.
-    pub to_stage: bool,
-    /// Other data that the members are to have.
-    pub restore: Option<Data>,
-    /// Whether no pod can use the first member's volume.
-    pub has_no_volume: bool,
-    /// Whether no other pod can use a volume while its member has one.
-    pub has_exclusive_volumes: bool,
+    /// A restore, until the members have switched to the other data.
+    pub restore: Option<Restoring>,
     /// Whether members have pods, for all of them to stop.
     pub has_pods: bool,
     /// Whether a snapshot was restored for the first member to start with.
@@ -137,6 +131,29 @@ pub struct State {
     pub unplaced: BTreeSet<usize>,
     /// Whether the cluster is to hibernate.
     pub hibernates: bool,
+}
+
+/// What a restore has yet to do before the members switch to the other data.
+#[derive(Clone, Debug)]
+pub struct Restoring {
+    /// The other data.
+    pub restored: Restored,
+    /// The members that had this data, if it is not a snapshot.
+    pub earlier: Option<BTreeSet<usize>>,
+    /// How a snapshot gets to the first member.
+    pub delivery: Delivery,
+    /// Whether the snapshot has yet to come into the cluster before the members stop.
+    pub to_stage: bool,
+    /// Members to save one by one before they stop, because there is no quorum.
+    pub to_rescue: BTreeSet<usize>,
+    /// Members that do not answer, and whose volumes a recovery looks for a database on.
+    pub to_read: BTreeSet<usize>,
+    /// Whether one of those volumes can only be read once its member's pod is gone.
+    pub has_exclusive_volumes: bool,
+    /// Whether a recovery has saved the data of a member that answered.
+    pub has_survivors: bool,
+    /// Whether no pod can use the first member's volume.
+    pub has_no_volume: bool,
 }
 
 /// Whether etcd has room for writes.
@@ -267,6 +284,11 @@ impl State {
         Tally { voters, quorum, can_lose: self.healthy().saturating_sub(quorum) }
     }
 
+    /// Whether any member has a pod, or is about to get one.
+    pub fn runs(&self) -> bool {
+        self.replicas > 0 || self.has_pods
+    }
+
     /// Whether pods have outlived their StatefulSet.
     pub fn has_orphans(&self) -> bool {
         self.gone.as_ref().is_some_and(|gone| !gone.pods.is_empty())
@@ -327,13 +349,4 @@ impl State {
         heirs.sort_by_key(|heir| (self.sick.contains(heir), goes(heir), *heir));
         heirs
     }
-}
-
-/// The data that the members are to have.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Data {
-    /// That of a snapshot, which the first member starts with.
-    Snapshot,
-    /// What these members had earlier.
-    Earlier(BTreeSet<usize>),
 }

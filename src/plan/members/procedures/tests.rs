@@ -247,7 +247,7 @@ fn nothing_goes_before_a_snapshot_is_saved_and_no_member_on_a_used_volume_joins(
     for (before, one, after) in worlds().into_iter().flat_map(every) {
         let name = format!("{one:?}");
         let goes = ["Remove(", "DeleteClaim(", "Empty("].iter().any(|start| name.starts_with(start));
-        assert!(!goes || before.saved, "{one:?} of {before:#?}");
+        assert!(!goes || !before.snapshot.is_owed(), "{one:?} of {before:#?}");
         for joins in after.members.keys().filter(|ordinal| !before.members.contains_key(ordinal)) {
             let claim = before.claims.get(joins);
             assert!(matches!(claim, None | Some(Volume::Fresh)), "{one:?} of {before:#?}");

@@ -1,0 +1,67 @@
+//! Stops all members: for a cluster that hibernates, or one that continues with other data.
+
+use super::{
+    shrink::saved_before,
+    state::{Move, State},
+};
+use crate::{
+    desired::with_replicas,
+    plan::{
+        Action, Cost, Precondition, Step, Tally, Wait,
+        actions::{Inputs, as_between_moves, expects},
+        ownership::field_owner,
+    },
+    value::object::ObjectKey,
+};
+
+#[derive(Debug, Default)]
+pub struct StopAll {
+    /// For how long the cluster is unavailable, if that is known.
+    pub downtime: Option<String>,
+    /// The pod that must have a snapshot first.
+    pub staged: Option<ObjectKey>,
+}
+
+/// Without a quorum, no snapshot can be saved first.
+pub fn to_hibernate(state: &State) -> Option<Box<dyn Move>> {
+    let stop: Box<dyn Move> = Box::new(StopAll::default());
+    state.runs().then(|| if state.quorum { saved_before(state, stop) } else { stop })
+}
+
+impl Move for StopAll {
+    fn change(&self, state: &mut State) {
+        (state.replicas, state.has_pods, state.quorum) = (0, false, false);
+    }
+
+    fn step(&self, inputs: &Inputs<'_>, before: &State, _: &State) -> Step {
+        let names = &inputs.desired.names;
+        let there =
+            inputs.roster.members().filter(|known| known.pod.is_some() || known.ordinal < before.replicas);
+        let ordinals: Vec<usize> = there.map(|known| known.ordinal).collect();
+        let members: Vec<String> = ordinals.iter().map(|ordinal| names.member(*ordinal)).collect();
+        let has_quorum = inputs.roster.has_quorum() || inputs.roster.serves_unseen();
+        let cost = |member| if has_quorum { Cost::Downtime { member } } else { Cost::Restart { member } };
+        let how_long =
+            self.downtime.as_ref().map_or("until they start again".to_owned(), |time| format!("for {time}"));
+        let tail =
+            if has_quorum { format!(": the cluster is unavailable {how_long}") } else { String::new() };
+        let staged = self.staged.clone().map(|pod| Precondition::SnapshotStaged { pod });
+        let object = with_replicas(&as_between_moves(inputs, &inputs.desired.stateful_set), 0);
+        let take = field_owner::taken(inputs.live, inputs.intended, &object.key);
+        let expects = expects(inputs, &object.key);
+        let pods = if members.len() == 1 { "its pod is" } else { "their pods are" };
+        Step {
+            before: [Precondition::ClaimsStay { ordinals: ordinals.clone() }]
+                .into_iter()
+                .chain(staged)
+                .collect(),
+            after: ordinals.iter().map(|ordinal| Wait::Gone { ordinal: *ordinal }).collect(),
+            costs: members.iter().cloned().map(cost).collect(),
+            tally: (before.voters() > 0).then(|| Tally { can_lose: 0, ..before.tally() }),
+            ..Step::new(
+                format!("stop {}, and wait until {pods} gone{tail}", members.join(", ")),
+                vec![Action::StopMembers { object, expects, take }],
+            )
+        }
+    }
+}
