@@ -26,7 +26,7 @@ pub mod snapshot_folder;
 
 pub use applying::{Applies, Apply, Destroy, Release, Unlock};
 pub use backing_up::{Backup, Backups, Drill, Folder, Image, OfMembers, Scheduled};
-pub use commenting::{Approved, Comment, On, Place, When};
+pub use commenting::{Approved, Comment, On, PullRequest, When};
 pub use connecting::{Attached, Connect};
 pub use creating::Init;
 pub use guarding::Guard;

@@ -9,7 +9,7 @@ use std::io::ErrorKind;
 use serde_json::Value;
 
 use super::{
-    arguments::{On, Place as Arguments},
+    arguments::{On, PullRequest as Arguments},
     connection::machine_time,
     exit::Exit,
     terminal::output::Output,
@@ -26,7 +26,7 @@ pub use write::{Wanted, limit, write};
 
 /// What a job knows about its pull request.
 #[derive(Debug)]
-pub struct Place {
+pub struct CiJob {
     /// The forge.
     pub on: On,
     /// The repository, or the project.
@@ -59,7 +59,7 @@ pub fn variable(name: &str) -> Option<String> {
     std::env::var(name).ok().filter(|value| !value.is_empty())
 }
 
-impl Place {
+impl CiJob {
     /// Finds out, or prints what is missing.
     pub fn find(arguments: &Arguments, output: &Output) -> Result<Self, Exit> {
         let event = match variable("GITHUB_EVENT_PATH").map(|path| input::text(path, limit::CI_EVENT)) {
@@ -72,7 +72,7 @@ impl Place {
             read => read.and_then(Result::ok),
         };
         let event = event.and_then(|text| serde_json::from_str(&text).ok()).unwrap_or(Value::Null);
-        Place::of(arguments, &variable, &event).map_err(|(what, help)| output.error(&what, Some(&help)))
+        CiJob::of(arguments, &variable, &event).map_err(|(what, help)| output.error(&what, Some(&help)))
     }
 
     /// The same, as a function of all that it looks at.
@@ -81,16 +81,16 @@ impl Place {
             Some(on) => on,
             None => detected(env)?,
         };
-        let mut place = match on {
+        let mut job = match on {
             On::Github => github(env, event),
             On::Gitlab => gitlab(env),
         }?;
         if let Some(repository) = &arguments.repository {
-            place.repository.clone_from(repository);
+            job.repository.clone_from(repository);
         }
-        place.number = arguments.number.or(place.number);
-        check(on, &place.repository)?;
-        Ok(place)
+        job.number = arguments.number.or(job.number);
+        check(on, &job.repository)?;
+        Ok(job)
     }
 
     /// Whether there is a token.
@@ -192,14 +192,14 @@ fn detected(env: Environment<'_>) -> Result<On, (String, String)> {
     }
 }
 
-fn github(env: Environment<'_>, event: &Value) -> Result<Place, (String, String)> {
+fn github(env: Environment<'_>, event: &Value) -> Result<CiJob, (String, String)> {
     let pull = &event["pull_request"];
     let text = |value: &Value| value.as_str().map(str::to_owned);
     let on_comment = || event["issue"]["pull_request"].is_object().then(|| event["issue"]["number"].as_u64());
     let (server, id) = (env("GITHUB_SERVER_URL"), env("GITHUB_RUN_ID"));
     let repository = env("GITHUB_REPOSITORY").unwrap_or_default();
     let is_fork = pull.is_object() && pull["head"]["repo"]["id"] != pull["base"]["repo"]["id"];
-    Ok(Place {
+    Ok(CiJob {
         on: On::Github,
         number: pull["number"].as_u64().or_else(|| on_comment().flatten()),
         head: text(&pull["head"]["sha"]),
@@ -215,9 +215,9 @@ fn github(env: Environment<'_>, event: &Value) -> Result<Place, (String, String)
     })
 }
 
-fn gitlab(env: Environment<'_>) -> Result<Place, (String, String)> {
+fn gitlab(env: Environment<'_>) -> Result<CiJob, (String, String)> {
     let (source, target) = (env("CI_MERGE_REQUEST_SOURCE_PROJECT_ID"), env("CI_MERGE_REQUEST_PROJECT_ID"));
-    Ok(Place {
+    Ok(CiJob {
         on: On::Gitlab,
         is_read_only: source.is_some() && source != target,
         repository: target.or_else(|| env("CI_PROJECT_ID")).unwrap_or_default(),
@@ -278,10 +278,10 @@ mod tests {
 
     use super::*;
 
-    fn find(set: &[(&str, &str)], event: &Value) -> Result<Place, (String, String)> {
+    fn find(set: &[(&str, &str)], event: &Value) -> Result<CiJob, (String, String)> {
         let nothing = Arguments { on: None, repository: None, number: None, patience: Duration::ZERO };
         let env = |name: &str| set.iter().find(|one| one.0 == name).map(|one| one.1.to_owned());
-        Place::of(&nothing, &env, event)
+        CiJob::of(&nothing, &env, event)
     }
 
     #[test]
@@ -292,8 +292,8 @@ mod tests {
             "base": { "sha": "9be2", "repo": { "id": 1 } },
         } });
         let set = [("GITHUB_ACTIONS", "true"), ("GITHUB_REPOSITORY", "acme/etcd"), ("GITHUB_SHA", "merge")];
-        let place = find(&set, &event).unwrap();
-        assert_eq!((place.number, place.head.as_deref(), place.is_read_only), (Some(7), Some("41d9"), false));
+        let job = find(&set, &event).unwrap();
+        assert_eq!((job.number, job.head.as_deref(), job.is_read_only), (Some(7), Some("41d9"), false));
         let mut fork = event;
         fork["pull_request"]["head"]["repo"]["id"] = json!(2);
         assert!(find(&set, &fork).unwrap().is_read_only);
@@ -309,9 +309,9 @@ mod tests {
             ("CI_MERGE_REQUEST_IID", "3"),
             ("CI_COMMIT_SHA", "41d9"),
         ];
-        let place = find(&set, &Value::Null).unwrap();
-        assert_eq!((place.repository.as_str(), place.number, place.is_read_only), ("10", Some(3), true));
-        assert_eq!(place.head.as_deref(), Some("41d9"));
+        let job = find(&set, &Value::Null).unwrap();
+        assert_eq!((job.repository.as_str(), job.number, job.is_read_only), ("10", Some(3), true));
+        assert_eq!(job.head.as_deref(), Some("41d9"));
     }
 
     #[test]

@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, btree_map::Entry};
 
 use super::{
-    arguments::Place as Arguments,
+    arguments::PullRequest as Arguments,
     exit::Exit,
-    pull_request::{Place, Wanted, failed, limit, write},
+    pull_request::{CiJob, Wanted, failed, limit, write},
     terminal::output::Output,
 };
 use crate::{
@@ -21,7 +21,7 @@ use crate::{
 
 /// The pull requests of a job, each read once.
 pub struct Reviews {
-    place: Place,
+    job: CiJob,
     forge: Forge,
     me: String,
     requests: BTreeMap<u64, (Request, Vec<Note>, Vec<Review>)>,
@@ -32,21 +32,21 @@ pub struct Reviews {
 impl Reviews {
     /// Connects to the forge of the job.
     pub async fn connect(arguments: &Arguments, output: &Output) -> Result<Self, Exit> {
-        let place = Place::find(arguments, output)?;
-        if !place.has_token() {
-            return Err(place.without_token(output));
+        let job = CiJob::find(arguments, output)?;
+        if !job.has_token() {
+            return Err(job.without_token(output));
         }
-        let forge = place.connect(arguments).map_err(|error| failed(&error, output))?;
+        let forge = job.connect(arguments).map_err(|error| failed(&error, output))?;
         let me = forge.me().await.map_err(|error| failed(&error, output))?;
-        Ok(Reviews { place, forge, me, requests: BTreeMap::new(), comments: BTreeMap::new() })
+        Ok(Reviews { job, forge, me, requests: BTreeMap::new(), comments: BTreeMap::new() })
     }
 
     /// The approved digest of a stack file, which is followed by its shared files. Prints who approved it,
     /// or why nobody did.
     pub async fn digest(&mut self, files: &[String], output: &Output) -> Result<Option<String>, Exit> {
-        let Reviews { place, forge, me, requests, comments } = self;
+        let Reviews { job, forge, me, requests, comments } = self;
         let failed = |error| failed(&error, output);
-        let (file, number) = (&files[0], place.resolve(forge, files, output).await?);
+        let (file, number) = (&files[0], job.resolve(forge, files, output).await?);
         let (request, notes, reviews) = match requests.entry(number) {
             Entry::Occupied(read) => read.into_mut(),
             Entry::Vacant(unread) => unread.insert((
@@ -89,7 +89,7 @@ impl Reviews {
             let states: Vec<State> = plans.iter().map(state).collect();
             let parts: Vec<Part<'_>> =
                 plans.iter().zip(&states).map(|(saved, state)| Part { saved, state }).collect();
-            let (url, attempt) = (self.place.run_url.clone(), self.place.attempt);
+            let (url, attempt) = (self.job.run_url.clone(), self.job.attempt);
             let run = Run { head: marker.head, base: marker.base, url, artifact: None, started_at, attempt };
             let text = body(&parts, &run, &name, limit(&self.forge)).text;
             let wanted = Marker::read(&text).map(|marker| Wanted { marker, text, missing: Missing::Leave });

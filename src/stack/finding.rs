@@ -12,7 +12,7 @@ use thiserror::Error;
 use super::{
     invisible,
     places::{Places, Position},
-    source::Source,
+    source::NamedText,
 };
 use crate::value::quantity::count;
 
@@ -46,7 +46,7 @@ pub struct Finding {
     pub span: Range<usize>,
     /// For a duplicate, the bytes of the first definition.
     pub(super) first: Option<Range<usize>>,
-    file: Arc<Source>,
+    file: Arc<NamedText>,
 }
 
 impl Finding {
@@ -169,12 +169,12 @@ pub(super) struct Finder {
     pub unworkable: Severity,
     /// What was found so far.
     pub found: Vec<Finding>,
-    file: Arc<Source>,
+    file: Arc<NamedText>,
 }
 
 impl Finder {
     /// Starts with nothing found.
-    pub fn new(places: Places, file: Source) -> Self {
+    pub fn new(places: Places, file: NamedText) -> Self {
         Self {
             places,
             misread: Vec::new(),

@@ -12,14 +12,14 @@ const LONGEST_LINE: usize = 4096;
 
 /// A text, its name and its lines.
 #[derive(Clone, Debug)]
-pub(super) struct Source {
+pub(super) struct NamedText {
     pub name: String,
     pub text: String,
     lines: Lines,
 }
 
-impl Source {
-    /// Returns a text as a source; `lines` are its lines.
+impl NamedText {
+    /// Gives a text its name; `lines` are the lines of that text.
     pub fn new(name: &str, text: String, lines: Lines) -> Self {
         Self { name: name.to_owned(), text, lines }
     }
@@ -44,7 +44,7 @@ impl Source {
     }
 }
 
-impl SourceCode for Source {
+impl SourceCode for NamedText {
     /// Shows miette only the lines around the span, and moves what it finds to
     /// their place in the file.
     fn read_span<'a>(

@@ -19,7 +19,7 @@ use super::{
     mask::{masked, secret},
     places::{Lines, Place, Places, join},
     schema::{SCHEMA, resolve},
-    source::Source,
+    source::NamedText,
 };
 use crate::value::{limit, version::Version};
 
@@ -27,7 +27,7 @@ use crate::value::{limit, version::Version};
 pub(super) fn too_large(name: &str, text: &str) -> Option<Finding> {
     let bytes = Value::from(text).to_string().len() - "\"\"".len();
     let exceeded = limit::STACK_FILE.admit(bytes as u64).err()?;
-    let mut finder = Finder::new(Places::default(), Source::new(name, String::new(), Lines::of("")));
+    let mut finder = Finder::new(Places::default(), NamedText::new(name, String::new(), Lines::of("")));
     let message = format!("the file takes {bytes} bytes in the journal: {exceeded}");
     let help = "shorten it; the journal is JSON, in which each quote, backslash and line break takes 2 bytes";
     Some(finder.error("stack::too_large", "", message).help(help).clone())
@@ -45,7 +45,7 @@ pub(super) fn walk(name: &str, text: &str) -> (Value, Finder) {
     let places = Places { file: name.to_owned(), keys, shared: BTreeMap::new() };
     let whole = syntax_errors.is_empty();
     let masked = masked(text, &places, whole);
-    let mut finder = Finder::new(places.clone(), Source::new(name, masked.clone(), lines.clone()));
+    let mut finder = Finder::new(places.clone(), NamedText::new(name, masked.clone(), lines.clone()));
     let mistakes: Vec<Mistake> = syntax_errors
         .iter()
         .map(|error| (within(text, error.span().unwrap_or(0..0)), error.message().to_owned()))

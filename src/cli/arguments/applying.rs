@@ -12,7 +12,7 @@ use clap::{
 };
 
 use super::{
-    Depth, Place,
+    Depth, PullRequest,
     intents::{Allowed, Deletion, Intents},
 };
 use crate::{value::object::Named, world::observed::journal::Ending};
@@ -53,7 +53,7 @@ pub struct Applies {
     #[command(flatten)]
     pub intents: Intents,
     #[command(flatten)]
-    pub place: Place,
+    pub place: PullRequest,
 }
 
 /// Standard output has the run, which a recording cannot be mixed with.

@@ -50,7 +50,7 @@ pub struct Comment {
     #[arg(long, hide = true, default_value = "15s", value_parser = time)]
     pub every: Duration,
     #[command(flatten)]
-    pub place: Place,
+    pub place: PullRequest,
 }
 
 #[derive(Debug, Args)]
@@ -59,13 +59,13 @@ pub struct Approved {
     #[arg(required = true, value_name = "FILE")]
     pub files: Vec<PathBuf>,
     #[command(flatten)]
-    pub place: Place,
+    pub place: PullRequest,
 }
 
 /// Which pull or merge request.
 #[derive(Debug, Args)]
 #[command(next_help_heading = "Pull request")]
-pub struct Place {
+pub struct PullRequest {
     /// The service that hosts the pull request; detected in GitHub Actions and GitLab CI
     #[arg(long, value_enum, value_name = "FORGE")]
     pub on: Option<On>,

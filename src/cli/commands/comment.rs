@@ -9,7 +9,7 @@ use crate::{
         arguments::{Comment as Arguments, When},
         exit::Exit,
         files::plan_file,
-        pull_request::{Place, Wanted, failed, limit, variable, write},
+        pull_request::{CiJob, Wanted, failed, limit, variable, write},
         terminal::output::Output,
     },
     clients::input,
@@ -27,8 +27,8 @@ mod outputs;
 /// Writes plans into comments.
 pub async fn comment(arguments: &Arguments, output: &Output) -> Result<Exit, Exit> {
     let plans = plan_file::plans(&arguments.plans, arguments.depth, output)?;
-    let mut place = Place::find(&arguments.place, output)?;
-    let task = Task { arguments, plans, run: run(arguments, &place), output };
+    let mut job = CiJob::find(&arguments.place, output)?;
+    let task = Task { arguments, plans, run: run(arguments, &job), output };
     task.check()?;
     let follows = arguments.events.as_ref().is_some_and(|file| file.as_os_str() == "-");
     let state = match &arguments.outdated {
@@ -36,19 +36,15 @@ pub async fn comment(arguments: &Arguments, output: &Output) -> Result<Exit, Exi
         None if follows || arguments.events.is_none() => State::Planned,
         None => task.read_events()?,
     };
-    let mut forge = place.connect(&arguments.place).map_err(|error| failed(&error, output))?;
+    let mut forge = job.connect(&arguments.place).map_err(|error| failed(&error, output))?;
     if arguments.dry_run {
-        return task.print(&place, &forge, &state);
+        return task.print(&job, &forge, &state);
     }
-    if !place.has_token() {
-        return if place.is_read_only {
-            task.without_comment(&state)
-        } else {
-            Err(place.without_token(output))
-        };
+    if !job.has_token() {
+        return if job.is_read_only { task.without_comment(&state) } else { Err(job.without_token(output)) };
     }
     let file = if let [only] = &task.plans[..] { std::slice::from_ref(&only.file) } else { &[] };
-    place.resolve(&mut forge, file, output).await?;
+    job.resolve(&mut forge, file, output).await?;
     let written = match follows {
         true => follow::follow(&task, &forge).await,
         false => task.write(&forge, &state).await.map(|url| (url, state.clone())),
@@ -61,27 +57,27 @@ pub async fn comment(arguments: &Arguments, output: &Output) -> Result<Exit, Exi
             task.outputs(url.as_deref());
             Ok(Exit::Success)
         }
-        Err(error) if is_read_only(&error, &place, &forge).await => task.without_comment(&state),
+        Err(error) if is_read_only(&error, &job, &forge).await => task.without_comment(&state),
         Err(error) => Err(failed(&error, output)),
     }
 }
 
 /// Whether a refusal is by design: runs for forks have a read-only token.
 /// <https://docs.github.com/en/actions/reference/workflows-and-actions/events-that-trigger-workflows#pull_request>
-async fn is_read_only(error: &Error, place: &Place, forge: &Forge) -> bool {
+async fn is_read_only(error: &Error, job: &CiJob, forge: &Forge) -> bool {
     let is_refused = matches!(error, Error::Forbidden { .. });
-    is_refused && (place.is_read_only || forge.request().await.is_ok_and(|request| request.is_fork))
+    is_refused && (job.is_read_only || forge.request().await.is_ok_and(|request| request.is_fork))
 }
 
 /// The run that writes, according to the flags and the CI job.
-fn run(arguments: &Arguments, place: &Place) -> Run {
+fn run(arguments: &Arguments, job: &CiJob) -> Run {
     Run {
-        head: arguments.head.clone().or_else(|| place.head.clone()),
-        base: arguments.base.clone().or_else(|| place.base.clone()),
-        url: arguments.run_url.clone().or_else(|| place.run_url.clone()),
+        head: arguments.head.clone().or_else(|| job.head.clone()),
+        base: arguments.base.clone().or_else(|| job.base.clone()),
+        url: arguments.run_url.clone().or_else(|| job.run_url.clone()),
         artifact: arguments.artifact_url.clone(),
         started_at: Timestamp::UNIX_EPOCH,
-        attempt: place.attempt,
+        attempt: job.attempt,
     }
 }
 
@@ -174,8 +170,8 @@ impl Task<'_> {
     }
 
     /// What would be sent, as `METHOD URL` and a line of JSON.
-    fn print(&self, place: &Place, forge: &Forge, state: &State) -> Result<Exit, Exit> {
-        if place.number.is_none() {
+    fn print(&self, job: &CiJob, forge: &Forge, state: &State) -> Result<Exit, Exit> {
+        if job.number.is_none() {
             let help = "pass its number with --number; --dry-run does not look it up";
             return Err(self.output.error("cannot tell which pull request this is", Some(help)));
         }
@@ -195,9 +191,9 @@ impl Task<'_> {
     fn without_comment(&self, state: &State) -> Result<Exit, Exit> {
         let is_written = self.summary(state);
         self.outputs(None);
-        let place = if is_written { "the job summary" } else { "standard output" };
+        let shown_in = if is_written { "the job summary" } else { "standard output" };
         let why = "the token of this run is read-only, as on a pull request from a fork";
-        let notice = format!("no comment was written: {why}. The plan is in {place} instead");
+        let notice = format!("no comment was written: {why}. The plan is in {shown_in} instead");
         let prefix = if variable("GITHUB_ACTIONS").is_some() { "::notice::" } else { "" };
         self.output.say(&format!("{prefix}{notice}"));
         if is_written { Ok(Exit::Success) } else { Ok(self.output.answer(&self.text(state, Limit::NONE))) }

@@ -245,7 +245,7 @@ mod tests {
 
     use super::*;
     use crate::{
-        engine::execute::fake::{Fake, State},
+        engine::execute::fake::{Fake, FakeState},
         value::member::{Id, Role},
     };
 
@@ -320,7 +320,7 @@ mod tests {
         assert_eq!(fake.state().log, ["delete orders-0"]);
     }
 
-    type Change = dyn Fn(&mut State);
+    type Change = dyn Fn(&mut FakeState);
 
     /// A Ready pod alone is not enough, nor is one from the old template.
     #[test]

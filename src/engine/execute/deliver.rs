@@ -27,7 +27,7 @@ pub(super) enum Goal {
 }
 
 /// One snapshot on its way.
-struct Delivery<'a> {
+struct Shipment<'a> {
     /// The pod that this tool sends it to.
     pod: Object,
     /// The pod that reads it from its bucket, until that has failed.
@@ -59,30 +59,30 @@ impl<W: World> Run<'_, W> {
         let receives = pod.body["spec"].get("initContainers").is_some();
         let pod = if receives { self.world.with_room(pod, file).await } else { pod };
         let fetching = self.world.fetching(&pod, file).filter(|_| receives);
-        let mut delivery = Delivery { pod, fetching, file, goal, uid: None, has_all, fetched: 0 };
-        self.until_nothing_lacks_every(HALF_A_SECOND, async |run| Box::pin(run.advance(&mut delivery)).await)
+        let mut shipment = Shipment { pod, fetching, file, goal, uid: None, has_all, fetched: 0 };
+        self.until_nothing_lacks_every(HALF_A_SECOND, async |run| Box::pin(run.advance(&mut shipment)).await)
             .await
     }
 
     /// Does the next thing for it.
-    async fn advance(&mut self, delivery: &mut Delivery<'_>) -> Result<Probe<String, String>, Halt> {
-        let (key, name) = (delivery.pod.key.clone(), delivery.pod.key.name.clone());
-        let Some(found) = self.look(&key).await? else { return self.create_for(delivery).await };
-        let uid = delivery.uid.insert(found.uid().unwrap_or_default().to_owned()).clone();
+    async fn advance(&mut self, shipment: &mut Shipment<'_>) -> Result<Probe<String, String>, Halt> {
+        let (key, name) = (shipment.pod.key.clone(), shipment.pod.key.name.clone());
+        let Some(found) = self.look(&key).await? else { return self.create_for(shipment).await };
+        let uid = shipment.uid.insert(found.uid().unwrap_or_default().to_owned()).clone();
         let number = self.number;
         if let Some(transfer) =
-            finished_transfers(&found).next().filter(|done| done.bytes != delivery.fetched)
+            finished_transfers(&found).next().filter(|done| done.bytes != shipment.fetched)
         {
-            (delivery.fetched, delivery.has_all) = (transfer.bytes, true);
+            (shipment.fetched, shipment.has_all) = (transfer.bytes, true);
             (self.events)(Event::StepTransfer { number, transfer });
         }
-        let working = match delivery.goal {
+        let working = match shipment.goal {
             Goal::Held => format!("{name} to verify the snapshot"),
             Goal::Restored => format!("{name} to restore the snapshot"),
         };
         Ok(match progress(&found) {
             Progress::Done => Probe::Done(uid),
-            Progress::Holds if delivery.goal == Goal::Held => Probe::Done(uid),
+            Progress::Holds if shipment.goal == Goal::Held => Probe::Done(uid),
             Progress::Holds => match or_later(self.world.mark_stopped(&key).await)? {
                 Ok(()) => Probe::NotYet(working),
                 Err(reason) => Probe::NotYet(format!("{name} to answer ({reason})")),
@@ -93,7 +93,7 @@ impl<W: World> Run<'_, W> {
             Progress::Evicted(how) => return self.give_up(&key, &uid, format!("{name} {how}")).await,
             Progress::NeedsHelp(why) => {
                 self.end_pod(&key, &uid).await?;
-                self.go_through_this_machine(delivery, &why);
+                self.go_through_this_machine(shipment, &why);
                 Probe::Again
             }
             Progress::Waits(why) => Probe::NotYet(format!("{name} to start{why}")),
@@ -102,17 +102,17 @@ impl<W: World> Run<'_, W> {
                 let Some(transfer) = self.world.transfer_in(&key).await else {
                     return Ok(Probe::NotYet(fetching));
                 };
-                let has_moved = std::mem::replace(&mut delivery.fetched, transfer.bytes) != transfer.bytes;
+                let has_moved = std::mem::replace(&mut shipment.fetched, transfer.bytes) != transfer.bytes;
                 self.say(fetching.clone());
                 (self.events)(Event::StepTransfer { number, transfer });
                 self.pause(HALF_A_SECOND).await?;
                 if has_moved { Probe::Progress(fetching) } else { Probe::NotYet(fetching) }
             }
-            Progress::Receives if !delivery.has_all => {
+            Progress::Receives if !shipment.has_all => {
                 self.say(format!("{name} to receive the snapshot"));
-                match self.moving(async |world| world.send_snapshot(&key, delivery.file).await).await? {
+                match self.moving(async |world| world.send_snapshot(&key, shipment.file).await).await? {
                     Ok(()) => {
-                        delivery.has_all = true;
+                        shipment.has_all = true;
                         Probe::Progress(working)
                     }
                     Err(Failure::Refused(why)) => {
@@ -131,15 +131,15 @@ impl<W: World> Run<'_, W> {
         })
     }
 
-    async fn create_for(&mut self, delivery: &mut Delivery<'_>) -> Result<Probe<String, String>, Halt> {
-        let name = delivery.pod.key.name.clone();
-        if delivery.uid.is_some() {
+    async fn create_for(&mut self, shipment: &mut Shipment<'_>) -> Result<Probe<String, String>, Halt> {
+        let name = shipment.pod.key.name.clone();
+        if shipment.uid.is_some() {
             return Err(Halt::because(format!("{name} was deleted or evicted before it was done")));
         }
-        match self.world.create(delivery.fetching.as_ref().unwrap_or(&delivery.pod)).await {
+        match self.world.create(shipment.fetching.as_ref().unwrap_or(&shipment.pod)).await {
             Ok(()) | Err(Failure::Unknown(_) | Failure::Stale(_)) => {}
-            Err(Failure::Refused(why)) if delivery.fetching.is_some() => {
-                self.go_through_this_machine(delivery, &why)
+            Err(Failure::Refused(why)) if shipment.fetching.is_some() => {
+                self.go_through_this_machine(shipment, &why)
             }
             Err(failure) => return Err(failure.into()),
         }
@@ -147,8 +147,8 @@ impl<W: World> Run<'_, W> {
         Ok(Probe::NotYet(format!("{name} to start")))
     }
 
-    fn go_through_this_machine(&mut self, delivery: &mut Delivery<'_>, why: &str) {
-        (delivery.fetching, delivery.uid, delivery.has_all) = (None, None, false);
+    fn go_through_this_machine(&mut self, shipment: &mut Shipment<'_>, why: &str) {
+        (shipment.fetching, shipment.uid, shipment.has_all) = (None, None, false);
         let text =
             format!("no pod can read the snapshot from the bucket, so it goes through this machine: {why}");
         (self.events)(Event::StepNote { number: self.number, text });

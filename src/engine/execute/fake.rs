@@ -33,8 +33,10 @@ use crate::{
 /// The cluster that every fake has.
 pub const CLUSTER: Id = Id(0xc);
 
+pub type State = FakeState;
+
 #[derive(Default)]
-pub struct State {
+pub struct FakeState {
     pub now: Timestamp,
     pub pods: BTreeMap<usize, Pod>,
     pub claims: BTreeMap<usize, Claim>,
@@ -66,14 +68,14 @@ pub struct State {
 
 pub struct Fake {
     pub names: Names,
-    state: RefCell<State>,
+    state: RefCell<FakeState>,
 }
 
 impl Fake {
     /// A healthy cluster, recorded in the journal, with one member on each node; 0 leads.
     pub fn of(members: usize) -> Self {
         let names = Names::of_a_test();
-        let mut state = State { now: Timestamp::constant(1_800_000_000, 0), ..State::default() };
+        let mut state = FakeState { now: Timestamp::constant(1_800_000_000, 0), ..FakeState::default() };
         state.journal.cluster_id = Some(CLUSTER);
         state.journal.run = Some(begun());
         let mut list = Vec::new();
@@ -98,7 +100,7 @@ impl Fake {
         Fake { names, state: RefCell::new(state) }
     }
 
-    pub fn state(&self) -> RefMut<'_, State> {
+    pub fn state(&self) -> RefMut<'_, FakeState> {
         self.state.borrow_mut()
     }
 
@@ -127,7 +129,7 @@ impl Fake {
         state.statuses.values_mut().for_each(|status| status.errors = vec![echo.clone()]);
     }
 
-    fn serves(&self, via: usize) -> Result<RefMut<'_, State>, Failure> {
+    fn serves(&self, via: usize) -> Result<RefMut<'_, FakeState>, Failure> {
         let state = self.state();
         let serves = state.membership.is_some() && state.statuses.contains_key(&via);
         if serves { Ok(state) } else { Err(Failure::NotNow("no leader".into())) }
@@ -244,7 +246,7 @@ impl World for Fake {
 
     async fn sleep(&self, time: Duration) {
         let now = self.now() + SignedDuration::try_from(time).expect("short");
-        let State { now: clock, statuses, pace, .. } = &mut *self.state();
+        let FakeState { now: clock, statuses, pace, .. } = &mut *self.state();
         *clock = now;
         let tenths = u64::try_from(time.as_millis() / 100).expect("short");
         for (ordinal, entries) in pace {
@@ -387,7 +389,7 @@ impl World for Fake {
     }
 
     async fn change(&self, via: usize, change: &Change) -> Result<(), Failure> {
-        let State { log, alarms, membership, statuses, apart, refusing, .. } = &mut *self.serves(via)?;
+        let FakeState { log, alarms, membership, statuses, apart, refusing, .. } = &mut *self.serves(via)?;
         let members = &mut membership.as_mut().expect("it serves").members;
         match change {
             Change::AddLearner(_) | Change::Promote(_) | Change::Remove(_) if refusing.contains(&via) => {

@@ -200,7 +200,7 @@ fn objection_without_list(pod: &Pod, answers: bool, node: Option<&Lookup<Node>>)
 mod tests {
     use super::*;
     use crate::{
-        engine::execute::fake::{Fake, State},
+        engine::execute::fake::{Fake, FakeState},
         value::member::Id,
     };
 
@@ -208,9 +208,9 @@ mod tests {
         fake.run(async |run| run.precondition(precondition).await)
     }
 
-    type Change = fn(&mut State);
+    type Change = fn(&mut FakeState);
 
-    fn silence(state: &mut State, ordinal: usize) {
+    fn silence(state: &mut FakeState, ordinal: usize) {
         state.statuses.remove(&ordinal);
         state.pods.get_mut(&ordinal).unwrap().ready = false;
     }

@@ -148,7 +148,7 @@ pub fn from_values_files(
     choice: &ValuesChoice,
     names: StackNames,
 ) -> Result<FromValues, UnusableValues> {
-    let source::Source { values, place, is_obvious, has_parent, mut notes } =
+    let source::EtcdValues { values, place, is_obvious, has_parent, mut notes } =
         source::find(chart, files, choice)?;
     let mut transfer = Transfer::new(chart, values);
     let StackNames { name, namespace, default_name } = names;

@@ -17,23 +17,23 @@ use super::{Connect, Error};
 use crate::{clients::input, value::limit};
 
 /// Where a kubeconfig is.
-enum Place {
+enum Origin {
     File(PathBuf),
     /// The value of KUBECONFIG.
     List(OsString),
 }
 
-fn place(options: &Connect) -> Option<Place> {
-    let list = || std::env::var_os("KUBECONFIG").filter(|value| !value.is_empty()).map(Place::List);
+fn origin(options: &Connect) -> Option<Origin> {
+    let list = || std::env::var_os("KUBECONFIG").filter(|value| !value.is_empty()).map(Origin::List);
     let home = || Some(std::env::home_dir()?.join(".kube/config")).filter(|path| path.exists());
-    options.kubeconfig.clone().map(Place::File).or_else(list).or_else(|| home().map(Place::File))
+    options.kubeconfig.clone().map(Origin::File).or_else(list).or_else(|| home().map(Origin::File))
 }
 
 /// The kubeconfig; `None` if there is no file and this is a pod.
 pub fn read(options: &Connect) -> Result<Option<Kubeconfig>, Error> {
-    match place(options) {
-        Some(Place::File(path)) => file(&path).map(Some).map_err(|error| broken(&path, &error)),
-        Some(Place::List(list)) => merged(&list).map(Some),
+    match origin(options) {
+        Some(Origin::File(path)) => file(&path).map(Some).map_err(|error| broken(&path, &error)),
+        Some(Origin::List(list)) => merged(&list).map(Some),
         None if is_in_cluster(options) => Ok(None),
         None => Err(nothing_found()),
     }
@@ -41,14 +41,14 @@ pub fn read(options: &Connect) -> Result<Option<Kubeconfig>, Error> {
 
 /// Whether there is no kubeconfig and this is a pod.
 pub fn is_in_cluster(options: &Connect) -> bool {
-    place(options).is_none() && std::env::var_os("KUBERNETES_SERVICE_HOST").is_some()
+    origin(options).is_none() && std::env::var_os("KUBERNETES_SERVICE_HOST").is_some()
 }
 
 /// The files of the kubeconfig; none if one of them is a pipe, which can be read only once.
 pub fn files(options: &Connect) -> Vec<PathBuf> {
-    let all: Vec<PathBuf> = match place(options) {
-        Some(Place::File(path)) => vec![path],
-        Some(Place::List(list)) => std::env::split_paths(&list).filter(|path| path.exists()).collect(),
+    let all: Vec<PathBuf> = match origin(options) {
+        Some(Origin::File(path)) => vec![path],
+        Some(Origin::List(list)) => std::env::split_paths(&list).filter(|path| path.exists()).collect(),
         None => Vec::new(),
     };
     if all.iter().all(|path| path.is_file()) { all } else { Vec::new() }

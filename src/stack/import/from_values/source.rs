@@ -16,7 +16,7 @@ use super::{
 use crate::value::shell;
 
 /// The values of etcd, and where they were.
-pub struct Source {
+pub struct EtcdValues {
     /// What the chart itself gets.
     pub values: Values,
     /// A sentence that says where they were.
@@ -30,7 +30,11 @@ pub struct Source {
 }
 
 /// Finds the values of etcd, or says why that is not certain.
-pub fn find(chart: &Chart, files: &[ValuesFile], choice: &ValuesChoice) -> Result<Source, UnusableValues> {
+pub fn find(
+    chart: &Chart,
+    files: &[ValuesFile],
+    choice: &ValuesChoice,
+) -> Result<EtcdValues, UnusableValues> {
     let (known, all) = (Known::of(chart), releases::all(files)?);
     let releases = named(&all, choice.resource.as_deref())?;
     let (release, path) = match &choice.path {
@@ -41,7 +45,7 @@ pub fn find(chart: &Chart, files: &[ValuesFile], choice: &ValuesChoice) -> Resul
         .map_err(|reason| UnusableValues::new(reason, name_the_place(&known, release)))?;
     let resource = release.resource.iter().map(|resource| format!(" of {resource}")).collect::<String>();
     let in_files = listed(release.files.iter().cloned(), "and");
-    Ok(Source {
+    Ok(EtcdValues {
         place: format!("The values were found {}{resource} in {in_files}.", path.describe()),
         is_obvious: files.len() == 1 && release.resource.is_none() && path.depth() == 0,
         has_parent: path.depth() > 0,
