@@ -11,29 +11,27 @@
 
 use std::{path::PathBuf, time::Duration};
 
-use jiff::{SignedDuration, Timestamp};
+use jiff::Timestamp;
 
 use crate::{
     clients::kubernetes::{self, Cluster},
-    desired::Names,
     engine::{
         execute::{LiveWorld, Options, Stop, World as _, execute, finished},
         observe::Planned,
     },
     plan::{Action, Intent, Plan},
-    report::{Allowances, Event, Outcome, Report, reasons, short_name, unfinished},
-    world::observed::guard::{Pause, is_guard},
+    report::{Allowances, Event, Outcome, Report, reasons, unfinished},
 };
 
 mod compare;
+mod lock_wait;
+
+pub(super) use lock_wait::LockWait;
 
 /// How long a plan may still have steps after the last one was done.
 const TAKES_EFFECT: Duration = Duration::from_secs(5);
-/// How long it may be blocked or incomplete. Well below the time for which the lock is held.
+/// How long that plan may be blocked or incomplete. Well below the time for which the lock is held.
 const PASSES: Duration = Duration::from_secs(12);
-
-/// How long a guard stays away after a person has asked for the lock.
-const GUARD_STAYS_AWAY: SignedDuration = SignedDuration::from_mins(5);
 
 /// One run of an approved plan.
 pub struct Runner<'a, P> {
@@ -95,50 +93,22 @@ where
     pub async fn begin(
         mut self,
         approved: &Planned,
-        mut waits_for: impl FnMut(&kubernetes::Error),
+        waits_for: impl FnMut(&kubernetes::Error),
     ) -> Result<Locked<'a, P>, kubernetes::Error> {
         self.options.steps_before = usize::from(self.make_namespace(&approved.plan).await?);
-        let began = (self.clock)();
-        // It remembers how long the lock has not been renewed.
-        let writer = self.cluster.writer();
-        let mut said = false;
-        loop {
-            let world = LiveWorld::locked(
-                self.cluster.reader(),
-                writer.clone(),
-                approved.desired.names.clone(),
-                &self.options.who,
-                self.clock,
-                self.is_dead,
-                self.snapshots.clone(),
-            );
-            let error = match world.await {
-                Ok(world) => {
-                    let world = world.with_stack(&approved.desired, self.options.step_timeout);
-                    return Ok(Locked { runner: self, world });
-                }
-                Err(error) => error,
-            };
-            let waited = Duration::try_from((self.clock)().duration_since(began)).unwrap_or_default();
-            let waits = match &error {
-                kubernetes::Error::Locked { holder, .. } if is_guard(holder) => {
-                    let now = self.cluster.reader().corrected((self.clock)());
-                    ask_guard_to_yield(&writer, &approved.desired.names, &self.options.who, now).await?;
-                    waited < self.lock_timeout.max(self.options.step_timeout)
-                }
-                kubernetes::Error::Locked { .. } => waited < self.lock_timeout,
-                kubernetes::Error::Unrenewed { .. } => true,
-                _ => false,
-            };
-            if !waits {
-                return Err(error);
-            }
-            if !said {
-                waits_for(&error);
-            }
-            said = true;
-            tokio::time::sleep(Duration::from_secs(1)).await;
-        }
+        let Runner { cluster, clock, is_dead, lock_timeout, .. } = self;
+        let (names, who, step_timeout) =
+            (&approved.desired.names, &self.options.who, self.options.step_timeout);
+        // One writer for all attempts: it remembers how long the lock has not been renewed.
+        let writer = cluster.writer();
+        let lock = async || {
+            let (reader, folder) = (cluster.reader(), self.snapshots.clone());
+            LiveWorld::locked(reader, writer.clone(), names.clone(), who, clock, is_dead, folder).await
+        };
+        let (for_guard, pause) = (lock_timeout.max(step_timeout), Duration::from_secs(1));
+        let wait = LockWait { cluster, clock, names, who, for_guard, for_person: lock_timeout, pause };
+        let world = wait.until(lock, waits_for).await?.with_stack(&approved.desired, step_timeout);
+        Ok(Locked { runner: self, world })
     }
 
     /// Creates the namespace, and returns true, if that is the plan's first step.
@@ -242,10 +212,10 @@ where
         if let Some(differs) = compare::broken_prediction(approved, &planned) {
             return Err(Refused::Prediction(differs));
         }
-        match self.runner.permissions.missing(&planned.plan).is_empty() {
-            true => Ok(Replanned::Approved(planned)),
-            false => Err(Refused::NotAllowed(Box::new(planned))),
+        if !self.runner.permissions.missing(&planned.plan).is_empty() {
+            return Err(Refused::NotAllowed(Box::new(planned)));
         }
+        Ok(Replanned::Approved(planned))
     }
 
     /// Checks that nothing is left to do, except what the plan said another plan
@@ -291,21 +261,6 @@ where
     }
 }
 
-/// Pauses the guard, unless it is paused for long enough. It then stops after its step.
-pub(super) async fn ask_guard_to_yield(
-    writer: &kubernetes::Writer,
-    names: &Names,
-    who: &str,
-    now: Timestamp,
-) -> Result<(), kubernetes::Error> {
-    let until = now.saturating_add(GUARD_STAYS_AWAY).unwrap_or(Timestamp::MAX);
-    let lasts = |pause: &Pause| pause.until.duration_since(now) > GUARD_STAYS_AWAY / 2;
-    let longer = |old: Option<Pause>| {
-        old.filter(lasts).or_else(|| Some(Pause { until, by: short_name(who).to_owned() }))
-    };
-    writer.change_pause(names, longer).await.map(drop)
-}
-
 fn not_done(number: usize, reason: String, details: Vec<String>) -> Outcome {
     let title = "check that nothing is left to do".to_owned();
     Outcome::Stopped { number, title, reason, details }
@@ -313,9 +268,9 @@ fn not_done(number: usize, reason: String, details: Vec<String>) -> Outcome {
 
 /// What is in a plan that should be empty.
 fn describe_leftovers(plan: &Plan) -> String {
-    let (finds, left) = match plan.is_applicable() {
-        true => ("still has steps", plan.steps.iter().map(|step| step.title.clone()).collect()),
-        false => ("is blocked", reasons(plan)),
-    };
-    format!("all steps are done, but the next plan {finds}: {}", left.join("; "))
+    if !plan.is_applicable() {
+        return format!("all steps are done, but the next plan is blocked: {}", reasons(plan).join("; "));
+    }
+    let titles: Vec<&str> = plan.steps.iter().map(|step| step.title.as_str()).collect();
+    format!("all steps are done, but the next plan still has steps: {}", titles.join("; "))
 }

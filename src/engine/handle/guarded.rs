@@ -8,7 +8,7 @@ use super::Handle;
 use crate::{
     clients::kubernetes::Error,
     desired::Names,
-    engine::{apply::ask_guard_to_yield, execute::LOCK_SECONDS, identity},
+    engine::{apply::LockWait, execute::LOCK_SECONDS, identity},
     report::short_name,
     value::repair::Repair,
     world::observed::{
@@ -21,7 +21,7 @@ use crate::{
 const YIELDS_WITHIN: Duration = Duration::from_secs(60);
 
 impl Handle {
-    /// Keeps the guard from repairing for this long. One that is at work stops after its step.
+    /// Keeps the guard from repairing for this long. A guard that is at work stops after its step.
     ///
     /// # Errors
     ///
@@ -53,17 +53,8 @@ impl Handle {
 
     async fn close_breakers(&self, names: &Names) -> Result<Vec<Repair>, Error> {
         let writer = self.writer();
-        let began = tokio::time::Instant::now();
-        let lock = loop {
-            match writer.lock(names, &self.who, self.now(), LOCK_SECONDS, identity::is_dead).await {
-                Err(Error::Unrenewed { .. }) => {}
-                Err(Error::Locked { holder, .. }) if is_guard(&holder) && began.elapsed() < YIELDS_WITHIN => {
-                    ask_guard_to_yield(&writer, names, &self.who, self.now()).await?;
-                }
-                lock => break lock?,
-            }
-            tokio::time::sleep(Duration::from_secs(1)).await;
-        };
+        let lock = async || writer.lock(names, &self.who, self.now(), LOCK_SECONDS, identity::is_dead).await;
+        let lock = self.wait_for_guard(names, Duration::from_secs(1)).until(lock, |_| {}).await?;
         let closed = async {
             let Lookup::Found((mut journal, version)) = self.reader().journal(names).await? else {
                 return Ok(Vec::new());
@@ -79,17 +70,29 @@ impl Handle {
     /// If the guard is at work, asks it to stop and waits for that. Returns whether it was: a plan that was
     /// made meanwhile is out of date.
     pub(super) async fn take_over_from_guard(&self, names: &Names, live: &Live) -> Result<bool, Error> {
-        let is_at_work = |lease: &Lookup<LeaseHolder>| {
-            lease.found().is_some_and(|holder| is_guard(&holder.identity) && holder.until > self.now())
+        let is_away = |lease: &Lookup<LeaseHolder>| match lease.found() {
+            Some(LeaseHolder { identity, until }) if is_guard(identity) && *until > self.now() => {
+                Err(Error::Locked { holder: identity.clone(), until: *until })
+            }
+            _ => Ok(()),
         };
-        if !is_at_work(&live.lease) {
-            return Ok(false);
+        let Err(at_work) = is_away(&live.lease) else { return Ok(false) };
+        // The plan has read the Lease for the first attempt.
+        let mut known = Some(at_work);
+        let look = async || match known.take() {
+            Some(at_work) => Err(at_work),
+            None => is_away(&self.reader().lease(names).await),
+        };
+        match self.wait_for_guard(names, Duration::from_millis(500)).until(look, |_| {}).await {
+            // A guard that has not yielded yet is waited for again when the run takes the lock.
+            Ok(()) | Err(Error::Locked { .. }) => Ok(true),
+            Err(error) => Err(error),
         }
-        ask_guard_to_yield(&self.writer(), names, &self.who, self.now()).await?;
-        let began = tokio::time::Instant::now();
-        while began.elapsed() < YIELDS_WITHIN && is_at_work(&self.reader().lease(names).await) {
-            tokio::time::sleep(Duration::from_millis(500)).await;
-        }
-        Ok(true)
+    }
+
+    /// A wait for the guard, but not for another person.
+    fn wait_for_guard<'a>(&'a self, names: &'a Names, pause: Duration) -> LockWait<'a> {
+        let (cluster, clock, who) = (&self.cluster, self.clock.machine(), &self.who);
+        LockWait { cluster, clock, names, who, for_guard: YIELDS_WITHIN, for_person: Duration::ZERO, pause }
     }
 }
