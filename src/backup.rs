@@ -29,6 +29,7 @@ use thiserror::Error;
 use crate::{
     backup::snapshot::{Confirmed, Place, Saved},
     clients::{
+        etcd::Client,
         kubernetes::{self, Reader, Writer},
         tunnel::{self, Operator},
     },
@@ -41,7 +42,10 @@ use crate::{
     world::{
         observed::{Lookup, Observed, Pod},
         roster::{Known, Roster},
-        rules::{memory, snapshots},
+        rules::{
+            memory,
+            snapshots::{self, Candidate},
+        },
     },
 };
 
@@ -115,6 +119,20 @@ pub struct Backup {
 }
 
 impl Backup {
+    /// Saves a snapshot of this member. Without a quorum, the member is not asked for its hash.
+    async fn of(
+        client: &Client,
+        member: String,
+        confirmed: Confirmed,
+        place: Place<'_>,
+        now: Timestamp,
+    ) -> Result<Self, snapshot::Error> {
+        let saved = snapshot::save(client, confirmed, place, now).await?;
+        let hash =
+            if confirmed == Confirmed::ByQuorum { client.hash(saved.revision).await.ok() } else { None };
+        Ok(Backup { saved, member, hash })
+    }
+
     /// How a restored copy differs from the member. A compaction in between changes the hash, but
     /// not what the copy can do.
     pub fn differs_from(&self, copy: &Copy) -> Option<String> {
@@ -165,22 +183,27 @@ impl Source<'_> {
 
     /// A healthy follower, or the leader if there is none.
     fn sender<'o>(&self, observed: &'o Observed) -> Result<Sender<'o>, Error> {
-        let names = &self.desired.names;
-        let roster = Roster::of(names, observed);
-        let votes = |known: &&Known<'_>| known.listed.is_some_and(|member| member.role == Role::Voter);
-        let voters = || roster.members().filter(votes);
-        let leader = roster.leader().map(|known| known.ordinal);
-        let wrong = |known: &Known<'_>| roster.complaint(known);
-        let mut healthy: Vec<&Known<'_>> = voters().filter(|known| wrong(known).is_none()).collect();
-        snapshots::followers_first(&mut healthy, |known| Some(known.ordinal) == leader);
-        let Some((known, pod)) = healthy.iter().find_map(|known| Some((*known, known.pod?))) else {
-            let complaint = |known: &Known<'_>| Some(format!("{} {}", known.name, wrong(known)?));
-            let complaints: Vec<String> = voters().filter_map(complaint).collect();
-            let unknown = || "none answers".to_owned();
-            return Err(Error::Nobody(if complaints.is_empty() { unknown() } else { complaints.join("; ") }));
+        let roster = Roster::of(&self.desired.names, observed);
+        let candidate = |known: &Known<'_>| {
+            let status = match roster.complaint(known) {
+                Some(complaint) => Err(format!("{} {complaint}", known.name)),
+                None => Ok(known.answer()?.clone()),
+            };
+            Some(Candidate { ordinal: known.ordinal, name: known.name.clone(), status })
         };
-        let bytes = known.answer().and_then(|status| u64::try_from(status.db_size).ok());
-        Ok(Sender { ordinal: known.ordinal, pod, bytes: bytes.unwrap_or(self.desired.stack.etcd.quota) })
+        let votes = |known: &&Known<'_>| known.listed.is_some_and(|member| member.role == Role::Voter);
+        let voters: Vec<Candidate> = roster.members().filter(votes).filter_map(candidate).collect();
+        let sender = |ordinal: usize| {
+            let known = roster.at(ordinal)?;
+            let bytes = u64::try_from(known.answer()?.db_size).unwrap_or(self.desired.stack.etcd.quota);
+            Some(Sender { ordinal, pod: known.pod?, bytes })
+        };
+        // The roster's complaints cover the cluster's ID and its alarms.
+        let senders = match snapshots::senders(&voters, None, &[]) {
+            Err(complaints) if !complaints.is_empty() => return Err(Error::Nobody(complaints.join("; "))),
+            senders => senders.unwrap_or_default(),
+        };
+        senders.into_iter().find_map(sender).ok_or_else(|| Error::Nobody("none answers".to_owned()))
     }
 
     /// Saves a snapshot of a healthy follower, or of the leader if there is none.
@@ -195,14 +218,12 @@ impl Source<'_> {
         let member = tunnel::client(&self.reader, names, ordinal, pod, &operator);
         let member = member.map_err(|error| Error::Nobody(error.to_string()))?;
         let place = Place { folder, namespace: &names.namespace, stack: &names.stack };
-        let saved = match snapshot::save(&member, Confirmed::ByQuorum, place, now).await {
+        match Backup::of(&member, names.member(ordinal), Confirmed::ByQuorum, place, now).await {
             Err(error @ snapshot::Error::Member(_)) => {
-                return Err(self.killed(ordinal, now).await.map_or(error.into(), Error::Killed));
+                Err(self.killed(ordinal, now).await.map_or(error.into(), Error::Killed))
             }
-            saved => saved?,
-        };
-        let hash = member.hash(saved.revision).await.ok();
-        Ok(Backup { saved, member: names.member(ordinal), hash })
+            made => Ok(made?),
+        }
     }
 
     /// Says that a member was killed for memory since this time, once the kubelet reports it.

@@ -10,14 +10,14 @@ use tokio::net::TcpStream;
 
 use super::{Backup, Copy, Error};
 use crate::{
-    backup::snapshot::{self, Confirmed, Place},
+    backup::snapshot::{Confirmed, Place},
     clients::etcd::{self, Client},
     desired::COPY_PORT,
     value::{
         certificate::Credentials,
-        member::{Role, Status},
+        member::{Alarm, Role},
     },
-    world::rules::snapshots,
+    world::rules::snapshots::{self, Candidate},
 };
 
 /// Members of a cluster, by their URLs.
@@ -36,48 +36,28 @@ impl Members<'_> {
     ///
     /// If no member is healthy, or the file cannot be written. Then nothing is left behind.
     pub async fn save(&self, place: Place<'_>, now: Timestamp) -> Result<Backup, Error> {
-        let asked = join_all(self.urls.iter().map(async |url| {
-            let client = self.client(url, address(url))?;
-            let status = client.status().await?;
-            Ok::<(Client, Status), etcd::Error>((client, status))
-        }));
-        let (mut healthy, mut complaints) = (Vec::new(), Vec::new());
-        for (url, answer) in self.urls.iter().zip(asked.await) {
-            let name = name(url);
-            match answer {
-                Ok((_, status)) if status.role != Role::Voter => {}
-                Ok((_, status)) if status.leader.0 == 0 => complaints.push(format!("{name} has no leader")),
-                Ok((client, status)) => healthy.push((name, client, status)),
-                Err(error) => complaints.push(format!("{name}: {error}")),
-            }
-        }
-        snapshots::followers_first(&mut healthy, |(_, _, status)| status.member_id == status.leader);
-        if let Some((_, client, _)) = healthy.first() {
-            let alarms = client.alarms().await.map_err(|error| Error::Nobody(error.to_string()))?;
-            healthy.retain(|(name, _, status)| {
-                let corrupt = snapshots::is_corrupt(status, &alarms);
-                complaints
-                    .extend(corrupt.then(|| format!("the data of {name} differs from that of the others")));
-                !corrupt
-            });
-        }
-        let Some((member, client, _)) = healthy.into_iter().next() else {
-            return Err(Error::Nobody(complaints.join("; ")));
+        let clients: Vec<_> = self.urls.iter().map(|url| self.member(url)).collect();
+        let ask = async |ordinal: usize| {
+            let (status, name) =
+                (async { clients[ordinal].clone()?.status().await }, name(&self.urls[ordinal]));
+            Candidate { ordinal, status: status.await.map_err(|error| format!("{name}: {error}")), name }
         };
-        let saved = snapshot::save(&client, Confirmed::ByQuorum, place, now).await?;
-        let hash = client.hash(saved.revision).await.ok();
-        Ok(Backup { saved, member, hash })
+        let mut voters = join_all((0..clients.len()).map(ask)).await;
+        voters.retain(|one| !one.status.as_ref().is_ok_and(|status| status.role != Role::Voter));
+        let first = |alarms: &[Alarm]| match snapshots::senders(&voters, None, alarms) {
+            Ok(senders) => Ok((clients[senders[0]].clone().map_err(nobody)?, name(&self.urls[senders[0]]))),
+            Err(complaints) => Err(Error::Nobody(complaints.join("; "))),
+        };
+        // Only a healthy member can say which alarms are raised.
+        let (healthy, _) = first(&[])?;
+        let (client, member) = first(&healthy.alarms().await.map_err(nobody)?)?;
+        Ok(Backup::of(&client, member, Confirmed::ByQuorum, place, now).await?)
     }
 
-    /// Saves a snapshot of the first one, which has no quorum to confirm it.
+    /// Saves a snapshot of the first member, which has no quorum to confirm it.
     pub(crate) async fn save_unconfirmed(&self, place: Place<'_>, now: Timestamp) -> Result<Backup, Error> {
         let url = self.urls.first().ok_or_else(|| Error::Nobody("there is no member".to_owned()))?;
-        let client = self.client(url, address(url)).map_err(|error| Error::Nobody(error.to_string()))?;
-        Ok(Backup {
-            saved: snapshot::save(&client, Confirmed::No, place, now).await?,
-            member: name(url),
-            hash: None,
-        })
+        Ok(Backup::of(&self.member(url).map_err(nobody)?, name(url), Confirmed::No, place, now).await?)
     }
 
     /// Reads all of the copy, which is served under a member's name.
@@ -90,6 +70,10 @@ impl Members<'_> {
         let client = self.client(url, format!("127.0.0.1:{COPY_PORT}"))?;
         let status = client.status().await?;
         Ok(Copy { revision: status.revision, hash: client.hash(revision).await? })
+    }
+
+    fn member(&self, url: &Uri) -> Result<Client, etcd::Error> {
+        self.client(url, format!("{}:{}", url.host().unwrap_or_default(), url.port_u16().unwrap_or(2379)))
     }
 
     fn client(&self, url: &Uri, address: String) -> Result<Client, etcd::Error> {
@@ -113,6 +97,6 @@ fn name(url: &Uri) -> String {
     url.host().and_then(|host| host.split('.').next()).unwrap_or_default().to_owned()
 }
 
-fn address(url: &Uri) -> String {
-    format!("{}:{}", url.host().unwrap_or_default(), url.port_u16().unwrap_or(2379))
+fn nobody(error: etcd::Error) -> Error {
+    Error::Nobody(error.to_string())
 }

@@ -7,8 +7,10 @@ use super::{
 use crate::{
     backup::snapshot::Confirmed,
     report::Event,
-    value::member::Id,
-    world::{observed::journal::Snapshot, rules::snapshots},
+    world::{
+        observed::journal::Snapshot,
+        rules::snapshots::{self, Candidate},
+    },
 };
 
 impl<W: World> Run<'_, W> {
@@ -48,7 +50,7 @@ impl<W: World> Run<'_, W> {
     async fn save(&mut self) -> Result<Snapshot, Halt> {
         let saved = self.until(Deadline::Refusals, SECOND, async |run| {
             let mut reason = "no voter is healthy".to_owned();
-            for via in run.followers_first().await? {
+            for via in run.senders().await? {
                 run.say(format!("{} to send a snapshot", run.names.member(via)));
                 match or_later(
                     run.moving(async |world| world.snapshot(via, Confirmed::ByQuorum).await).await?,
@@ -68,20 +70,16 @@ impl<W: World> Run<'_, W> {
     }
 
     /// The healthy voters, in the order in which they are asked.
-    async fn followers_first(&mut self) -> Result<Vec<usize>, Halt> {
+    async fn senders(&mut self) -> Result<Vec<usize>, Halt> {
         let membership = self.list().await?;
         let Some(via) = self.answered else { return Ok(Vec::new()) };
         let Ok(alarms) = self.world.alarms(via).await else { return Ok(Vec::new()) };
-        let mut healthy = Vec::new();
+        let mut voters = Vec::new();
         for ordinal in self.voters(&membership) {
             let Ok(status) = self.world.status(ordinal).await else { continue };
-            let is_ours = status.cluster_id == membership.cluster_id;
-            if status.leader != Id(0) && is_ours && !snapshots::is_corrupt(&status, &alarms) {
-                healthy.push((ordinal, status));
-            }
+            voters.push(Candidate { ordinal, name: self.names.member(ordinal), status: Ok(status) });
         }
-        snapshots::followers_first(&mut healthy, |(_, status)| status.leader == status.member_id);
-        Ok(healthy.into_iter().map(|(ordinal, _)| ordinal).collect())
+        Ok(snapshots::senders(&voters, Some(membership.cluster_id), &alarms).unwrap_or_default())
     }
 }
 

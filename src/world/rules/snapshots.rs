@@ -1,6 +1,40 @@
 //! Which member a snapshot is taken from, whoever takes it: a run, `backup`, or the CronJob.
 
-use crate::value::member::{Alarm, Status};
+use crate::value::member::{Alarm, Id, Status};
+
+/// A voter that could be asked for a snapshot.
+pub(crate) struct Candidate {
+    pub ordinal: usize,
+    pub name: String,
+    /// Its status, or a complaint that begins with its name. `backup` has read the whole cluster, so it also
+    /// complains about a member that lags, reports errors or follows another leader.
+    pub status: Result<Status, String>,
+}
+
+/// The ordinals of the voters that may send a snapshot, in the order in which they are asked: at least one,
+/// or else what is wrong with each. A pod does not know which ID the `cluster` has.
+pub(crate) fn senders(
+    voters: &[Candidate],
+    cluster: Option<Id>,
+    alarms: &[Alarm],
+) -> Result<Vec<usize>, Vec<String>> {
+    let (mut serving, mut complaints) = (Vec::new(), Vec::new());
+    for Candidate { ordinal, name, status } in voters {
+        match status {
+            Err(complaint) => complaints.push(complaint.clone()),
+            Ok(status) if status.leader == Id(0) => complaints.push(format!("{name} has no leader")),
+            Ok(status) if cluster.is_some_and(|id| id != status.cluster_id) => {
+                complaints.push(format!("{name} belongs to cluster {}", status.cluster_id));
+            }
+            Ok(status) => serving.push((*ordinal, name, status)),
+        }
+    }
+    followers_first(&mut serving, |(.., status)| status.leader == status.member_id);
+    for (_, name, _) in serving.extract_if(.., |(.., status)| is_corrupt(status, alarms)) {
+        complaints.push(format!("the data of {name} differs from that of the others"));
+    }
+    if serving.is_empty() { Err(complaints) } else { Ok(serving.iter().map(|one| one.0).collect()) }
+}
 
 /// Whether etcd has found that this member's data differs from that of the others.
 pub fn is_corrupt(status: &Status, alarms: &[Alarm]) -> bool {
@@ -34,5 +68,38 @@ pub fn wanting(best: Option<i64>, snapshot: Option<i64>) -> Option<Wanting> {
     match best {
         None => Some(Wanting::Nothing),
         Some(best) => (snapshot > Some(best)).then_some(Wanting::Older(best)),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::value::member::Role;
+
+    fn voter(ordinal: usize, (leader, cluster): (u64, u64)) -> Candidate {
+        let status = serde_json::from_value(serde_json::json!({
+            "cluster_id": Id(cluster), "member_id": Id(ordinal as u64 + 1), "leader": Id(leader),
+            "role": Role::Voter, "version": "3.6.0", "storage_version": "", "errors": [],
+            "db_size": 0, "db_size_in_use": 0, "db_size_quota": 0,
+            "raft_index": 0, "raft_applied_index": 0, "raft_term": 0, "revision": 0,
+        }));
+        Candidate { ordinal, name: format!("m{ordinal}"), status: Ok(status.unwrap()) }
+    }
+
+    #[test]
+    fn a_follower_sends_unless_it_is_cut_off_foreign_or_corrupt() {
+        // Each voter is given as the IDs of its leader and its cluster. The ID of `m0` is 1.
+        let asked = |voters: [(u64, u64); 3], cluster: Option<u64>, corrupt: &[u64]| {
+            let alarm = |id: &u64| Alarm { member_id: Id(*id), name: "CORRUPT".to_owned() };
+            let alarms: Vec<Alarm> = corrupt.iter().map(alarm).collect();
+            senders(&[0, 1, 2].map(|ordinal| voter(ordinal, voters[ordinal])), cluster.map(Id), &alarms)
+        };
+        assert_eq!(asked([(1, 7); 3], Some(7), &[]), Ok(vec![1, 2, 0]));
+        assert_eq!(asked([(1, 7), (0, 7), (1, 7)], Some(7), &[3]), Ok(vec![0]));
+        assert_eq!(asked([(1, 7), (1, 8), (1, 7)], None, &[]), Ok(vec![1, 2, 0]));
+        assert_eq!(
+            asked([(1, 7), (1, 8), (0, 7)], Some(7), &[1]).unwrap_err().join("; "),
+            "m1 belongs to cluster 8; m2 has no leader; the data of m0 differs from that of the others"
+        );
     }
 }
