@@ -154,6 +154,40 @@ pub struct Live {
 }
 
 impl Live {
+    /// Before anything is read. Much of it is only read if a plan depends on it.
+    pub(crate) fn unread() -> Self {
+        fn unread<T>() -> Lookup<T> {
+            Lookup::Failed("they were not read".to_owned())
+        }
+        Live {
+            target: Target {
+                context: String::new(),
+                cluster_uid: Lookup::Failed("it was not read".to_owned()),
+            },
+            kubernetes: None,
+            objects: BTreeMap::new(),
+            secrets: BTreeMap::new(),
+            passwords: BTreeMap::new(),
+            pods: unread(),
+            revisions: unread(),
+            claims: unread(),
+            storage_classes: unread(),
+            nodes: unread(),
+            volumes: unread(),
+            quotas: unread(),
+            rights: Vec::new(),
+            journal: unread(),
+            has_snapshot: false,
+            snapshots: Snapshots::default(),
+            lease: unread(),
+            pause: None,
+            guard_view: guard::ClusterView::default(),
+            former: Lookup::Absent,
+            unknown_kinds: BTreeSet::new(),
+            neighbours: Neighbours::default(),
+        }
+    }
+
     /// Whether the journal says that the current cluster began with a snapshot.
     pub fn is_restored(&self) -> bool {
         self.journal.found().is_some_and(Journal::is_restored)

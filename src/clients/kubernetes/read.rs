@@ -17,8 +17,7 @@ use crate::{
         object::{Kind, Object, ObjectKey},
     },
     world::observed::{
-        Claim, Event, Journal, Live, Lookup, Neighbours, Node, Password, Permission, Pod, Revision,
-        SecretFacts, Target,
+        Claim, Event, Journal, Live, Lookup, Neighbours, Node, Password, Pod, Revision, SecretFacts, Target,
     },
 };
 
@@ -89,27 +88,15 @@ impl Reader {
         let in_pods = |pods: Vec<Pod>| pods.iter().map(Claim::of_pod).collect();
         Ok(Live {
             target,
-            kubernetes: None,
             objects,
             secrets,
-            passwords: BTreeMap::new(),
             claims: if names.data_in_pods { pods.clone().map(in_pods) } else { claims },
             pods,
-            revisions: not_read(),
-            storage_classes: not_read(),
-            nodes: not_read(),
-            volumes: not_read(),
-            quotas: not_read(),
-            rights: Vec::new(),
             journal,
             lease,
             pause,
-            guard_view: Default::default(),
-            has_snapshot: false,
-            former: Lookup::Absent,
-            unknown_kinds: Default::default(),
-            snapshots: Default::default(),
             neighbours: Neighbours { stacks, ..Neighbours::default() },
+            ..Live::unread()
         })
     }
 
@@ -172,27 +159,32 @@ impl Reader {
     ///
     /// As [`Reader::live`].
     pub async fn surroundings(&self, desired: &Desired, live: &mut Live) -> Result<(), Error> {
-        let (revisions, storage_classes, nodes, quotas, kubernetes, rights) = tokio::join!(
+        self.read_surroundings(desired).await?(live);
+        Ok(())
+    }
+
+    /// The same, to be noted later.
+    pub(crate) async fn read_surroundings(
+        &self,
+        desired: &Desired,
+    ) -> Result<impl FnOnce(&mut Live) + use<>, Error> {
+        let (revisions, storage_classes, nodes, quotas, kubernetes, mut rights) = tokio::try_join!(
             self.revisions(desired),
             self.list(Kind::StorageClass, "StorageClasses", parse::storage_class),
             self.nodes(),
             self.quotas(&desired.names.namespace),
-            self.minor_version(),
+            async { Ok(self.minor_version().await) },
             permissions::check(&self.http, desired),
-        );
-        let namespace = live.objects.get(&desired.namespace.key);
-        let namespace_exists = namespace.is_some_and(|found| found.found().is_some());
-        // Permission to create a namespace is only needed if it does not exist.
-        let is_needed = |right: &Permission| {
-            !(namespace_exists && right.verb == "create" && right.resource == "namespaces")
-        };
-        live.rights = rights?.into_iter().filter(is_needed).collect();
-        live.kubernetes = kubernetes;
-        live.revisions = revisions?;
-        live.storage_classes = storage_classes?;
-        live.nodes = nodes?;
-        live.quotas = quotas?;
-        Ok(())
+        )?;
+        let namespace = desired.namespace.key.clone();
+        Ok(move |live: &mut Live| {
+            // Permission to create a namespace is only needed if it does not exist.
+            if live.object(&namespace).is_some() {
+                rights.retain(|right| right.verb != "create" || right.resource != "namespaces");
+            }
+            (live.rights, live.kubernetes, live.revisions) = (rights, kubernetes, revisions);
+            (live.storage_classes, live.nodes, live.quotas) = (storage_classes, nodes, quotas);
+        })
     }
 
     /// The nodes of the cluster.
@@ -358,10 +350,8 @@ struct OwnedClaim {
 
 /// The URL that lists the pods of a stack.
 pub(super) fn pods_of(names: &Names) -> String {
-    let labels = match names.inherited.labels.is_empty() {
-        true => [(STACK_LABEL.to_owned(), names.stack.clone())].into(),
-        false => names.inherited.labels.clone(),
-    };
+    let own = [(STACK_LABEL.to_owned(), names.stack.clone())].into();
+    let labels = if names.inherited.labels.is_empty() { &own } else { &names.inherited.labels };
     let labels: Vec<String> = labels.iter().map(|(name, value)| format!("{name}%3D{value}")).collect();
     format!("{}?labelSelector={}", path::collection(Kind::Pod, Some(&names.namespace)), labels.join("%2C"))
 }
@@ -396,8 +386,8 @@ pub(super) fn lookup<B, T>(
 }
 
 fn facts(key: &ObjectKey, found: &Result<Option<Value>, Error>) -> Option<(ObjectKey, SecretFacts)> {
-    let body = found.as_ref().ok()?.as_ref().filter(|_| key.kind == Kind::Secret)?;
-    Some((key.clone(), secret::facts(body)))
+    let body = found.as_ref().ok()?.as_ref()?;
+    (key.kind == Kind::Secret).then(|| (key.clone(), secret::facts(body)))
 }
 
 /// Warnings, and why a claim has no volume, which Kubernetes reports as normal.
@@ -411,11 +401,6 @@ fn reports_trouble(event: &Value) -> bool {
 pub(super) fn last_seen(event: &Value) -> &str {
     let times = ["/series/lastObservedTime", "/lastTimestamp", "/eventTime", "/metadata/creationTimestamp"];
     times.iter().find_map(|pointer| event.pointer(pointer)?.as_str()).unwrap_or_default()
-}
-
-/// For what is only read if a plan depends on it: there may be thousands.
-fn not_read<T>() -> Lookup<T> {
-    Lookup::Failed("they were not read".to_owned())
 }
 
 pub(super) fn one<B, T>(found: Result<Option<B>, Error>, parse: impl FnOnce(B) -> T) -> Lookup<T> {
