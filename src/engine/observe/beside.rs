@@ -3,24 +3,17 @@
 
 use std::collections::BTreeMap;
 
-use futures::{
-    FutureExt as _,
-    future::{join, join_all},
-};
+use futures::future::join_all;
 
-use super::{
-    further::ask_for_vitals,
-    has_snapshot, live,
-    members::{Clients, ask_as_client, note},
-};
+use super::{members::Clients, reads, survey::Survey};
 use crate::{
     clients::kubernetes::{Error, Reader},
     desired::{Desired, desired},
-    plan::{Intent, predict, settle},
+    plan::{Intent, predict},
     stack::Stack,
     value::member::Status,
     world::{
-        observed::{Handshakes, Live, Lookup, Members, Observed, Pod, Target},
+        observed::{Members, Observed},
         rules::links,
     },
 };
@@ -31,35 +24,13 @@ pub struct Pulse(Clients);
 
 /// The stack adjusted to the cluster, and everything that is observed of it.
 pub async fn from_beside(reader: &Reader, stack: &Stack) -> Result<(Desired, Observed, Pulse), Error> {
-    let wanted = desired(stack);
-    let target = Target { context: String::new(), cluster_uid: Lookup::Failed("it was not read".to_owned()) };
-    let pods = reader.pods(&wanted.names).shared();
-    let (live, (mut members, said, clients)) =
-        join(live(reader, stack, &wanted, target, pods.clone()), ask_as_client(reader, &wanted, pods)).await;
-    let mut live = live?;
-    live.has_snapshot = has_snapshot(&live, stack).await;
-    let desired = settle(&wanted, &live);
-    if may_replace(&desired, &live) {
-        let (nodes, volumes) = join(reader.nodes(), reader.volumes(&desired)).await;
-        (live.nodes, live.volumes) = (nodes?, volumes?);
-    }
-    if let Members::Read(reading) = &mut members {
-        ask_for_vitals(reader, &desired.names, reading, &clients).await;
-    }
-    let proposals = predict(&desired, &live, &Intent::default());
-    let mut observed = Observed { live, proposals, members, handshakes: Handshakes::new() };
-    note(&mut observed.handshakes, said);
-    Ok((desired, observed, Pulse(clients)))
-}
-
-/// Whether it matters where a new member could run. There may be thousands of nodes.
-fn may_replace(desired: &Desired, live: &Live) -> bool {
-    let is_down = |pod: &Pod| pod.trouble.is_some();
-    let replaces =
-        desired.stack.guard.iter().flat_map(|guard| &guard.repairs).any(|repair| repair.replaces());
-    let is_stranded = |pod: &Pod| is_down(pod) && pod.node.is_none();
-    let mut pods = live.pods.found().into_iter().flatten();
-    desired.claim.is_some() && pods.any(|pod| if replaces { is_down(pod) } else { is_stranded(pod) })
+    let (wanted, intent) = (desired(stack), Intent::default());
+    let mut survey = Survey::new(reader, &intent);
+    let read = survey
+        .stack(&wanted, reads::GUARD, |desired, observed, _| reads::for_repairs(desired, &observed.live));
+    let (desired, mut observed) = read.await?;
+    observed.proposals = predict(&desired, &observed.live, &intent);
+    Ok((desired, observed, Pulse(survey.clients)))
 }
 
 impl Pulse {

@@ -13,11 +13,12 @@ use crate::{
     desired::{Desired, Names},
     stack::{ClientTls, Stack},
     value::{
+        access::Auth,
         certificate::{Handshake, Side},
         member::{Alarm, Id, KEEPS_UP, Membership, Role, Status, committed, quorum},
         version::Version,
     },
-    world::observed::{EtcdReading, Handshakes, Live, Lookup, Members, Pod, each_once},
+    world::observed::{EtcdReading, Handshakes, Lookup, Members, Observed, Pod, each_once},
 };
 
 /// The members that could be asked, by name.
@@ -25,31 +26,33 @@ pub type Clients = BTreeMap<String, etcd::Client>;
 
 /// Reads etcd's users and roles, if the stack has anything to do with them. That needs a
 /// quorum, and a voter.
-pub async fn read_auth(members: &mut Members, clients: &Clients, stack: &Stack, live: &Live) {
-    let Members::Read(reading) = members else { return };
+pub async fn auth(
+    Observed { members, live, .. }: &Observed,
+    clients: &Clients,
+    stack: &Stack,
+) -> Lookup<Auth> {
+    let Members::Read(reading) = members else { return Lookup::Absent };
     let is_ours = live.journal.found().is_some_and(|journal| !journal.auth.is_nothing());
     // Whether auth is enabled decides if a cluster can be adopted, and it stays as it was.
     let is_theirs = !live.former.is_absent() || !stack.inherited.is_nothing();
     // It also decides whether members may stop checking certificates.
     let is_open = stack.tls.clients != ClientTls::Mutual;
     if !reading.linearizable || stack.auth.is_none() && !is_ours && !is_theirs && !is_open {
-        return;
+        return Lookup::Absent;
     }
     let is_voter = |name: &&String| {
         let status = reading.statuses.get(*name).and_then(|status| status.as_ref().ok());
         status.is_some_and(|status| status.role == Role::Voter)
     };
     let is_old = has_member_before_3_5(reading, !stack.inherited.is_nothing());
-    reading.auth = Lookup::Failed("no voter could be asked".to_owned());
+    let mut reason = "no voter could be asked".to_owned();
     for client in clients.keys().filter(is_voter).filter_map(|name| clients.get(name)) {
         match if is_old { client.auth_before_3_5().await } else { client.auth().await } {
-            Ok(auth) => {
-                reading.auth = Lookup::Found(auth);
-                return;
-            }
-            Err(error) => reading.auth = Lookup::Failed(error.to_string()),
+            Ok(auth) => return Lookup::Found(auth),
+            Err(error) => reason = error.to_string(),
         }
     }
+    Lookup::Failed(reason)
 }
 
 /// Whether a member may run etcd 3.4 or older. In an adopted cluster, any member that does not

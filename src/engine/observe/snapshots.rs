@@ -1,14 +1,17 @@
-//! Looks for a stack's snapshots, for a plan whose cluster is down or gone.
+//! Looks for the snapshots that a plan relies on, or advises.
 
 use std::path::Path;
 
 use crate::{
-    backup::store::Store,
+    backup::store::{self, Store},
     stack::Stack,
-    world::observed::{KnownSnapshot, Snapshots},
+    world::observed::{
+        KnownSnapshot, Live, Snapshots,
+        journal::{Ending, Run},
+    },
 };
 
-/// Those in the folder, and in the stack's bucket.
+/// The snapshots in the folder, and in the stack's bucket.
 pub async fn find(stack: &Stack, folder: Option<&Path>) -> Snapshots {
     let folder = folder.map(|folder| Store::in_folder(stack, folder.to_owned()));
     let mut all = Snapshots::default();
@@ -31,4 +34,13 @@ pub async fn find(stack: &Stack, folder: Option<&Path>) -> Snapshots {
         }
     }
     all
+}
+
+/// Whether the snapshot that the plan may rely on is still there: a CI runner that is gone took
+/// its files with it.
+pub async fn has_saved(live: &Live, stack: &Stack) -> bool {
+    let run = live.journal.found().and_then(|journal| journal.run.as_ref());
+    let counts = |run: &&Run| run.finished_at.is_none() || run.intended.end == Some(Ending::Destroy);
+    let Some(saved) = run.filter(counts).and_then(|run| run.snapshot.clone()) else { return false };
+    Box::pin(store::is_there(&saved.path, &saved.sha256, stack)).await
 }

@@ -1,0 +1,183 @@
+//! What has to be read besides a stack's objects and members, and when.
+//!
+//! Every plan begins with the set [`PLAN`]. Then [`lacking`] says what only this plan depends on, until
+//! that is nothing. So a healthy stack without changes costs no dry-run and no list of nodes.
+
+use std::collections::BTreeSet;
+
+use self::Read::*;
+use crate::{
+    desired::{Desired, STACK_LABEL},
+    plan::{Ending, Intent, Plan, deletes, new_defaults, recovering_pod, stops},
+    value::{certificate::Side, object::Kind},
+    world::{
+        observed::{Live, Members, Observed, Pod},
+        rules::links,
+    },
+};
+
+/// One question to the API server, the members or a bucket. Answers are noted in this order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Read {
+    /// The Secrets with passwords of etcd's users.
+    Passwords,
+    /// Which of the stack's kinds this Kubernetes does not know.
+    Kinds,
+    /// Whether the guard may list nodes.
+    GuardView,
+    /// The pod templates of a StatefulSet that is gone. Only they say which defaults its pods have.
+    Revisions,
+    /// What another tool has around a cluster that can be adopted.
+    Former,
+    /// Whether the snapshot that the last run saved is still there.
+    SavedSnapshot,
+    /// What else is in the namespace of a stack that is destroyed.
+    Neighbours,
+    /// The Events of members that have no pod, or one that is not Ready.
+    Setbacks,
+    /// What a change depends on: permissions, classes, nodes, quotas, earlier templates.
+    Surroundings,
+    /// The permissions that only an adoption needs.
+    PermissionsToAdopt,
+    /// The permission to delete objects of this kind.
+    PermissionToDelete(Kind),
+    /// What the API server would make of each object.
+    DryRuns,
+    /// Which authorities the members have loaded for each other.
+    Peers,
+    /// The nodes, without the rest of the surroundings.
+    Nodes,
+    /// The volumes that claims could be bound to.
+    Volumes,
+    /// Whether the guard may list nodes, volumes and classes.
+    WholeGuardView,
+    /// The users and roles of etcd.
+    Auth,
+    /// The stack's snapshots, while its cluster is down or gone.
+    Snapshots,
+    /// A dry-run of the pod that recovers, with room for the largest database.
+    RecoveringPod,
+    /// A dry-run of the next pod of the member with this ordinal.
+    Successor(usize),
+    /// The members' metrics, which say whom they reach.
+    Vitals,
+}
+
+/// Reads that are made side by side.
+pub(crate) type Reads = BTreeSet<Read>;
+
+/// What has to be known before a read can begin.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Known {
+    /// The stack file.
+    File,
+    /// The stack's objects and pods.
+    Objects,
+    /// The members' answers.
+    Members,
+}
+
+/// What every plan begins with.
+pub(crate) const PLAN: &[Read] =
+    &[Passwords, Kinds, GuardView, Revisions, Former, SavedSnapshot, Neighbours, Setbacks, Auth, Snapshots];
+/// Everything but dry-runs, as a recording has it.
+pub(crate) const LOOK: &[Read] = &[Passwords, Kinds, Former, SavedSnapshot, Surroundings, Peers, Auth];
+/// What a guard reads: no dry-run, no peer port, and nothing outside its namespace.
+pub(crate) const GUARD: &[Read] = &[Passwords, Kinds, Revisions, Former, SavedSnapshot, Vitals];
+
+/// Those reads of a set that can begin once this is known, and that apply to this stack.
+pub(crate) fn due(
+    set: &[Read],
+    known: Known,
+    desired: &Desired,
+    observed: &Observed,
+    intent: &Intent,
+) -> Reads {
+    let (live, names) = (&observed.live, &desired.names);
+    let stateful_set = live.object(&names.stateful_set());
+    let waits_for = |read: Read| match read {
+        Passwords | Kinds | GuardView => Known::File,
+        Auth | Snapshots | Vitals => Known::Members,
+        _ => Known::Objects,
+    };
+    let applies = |read: Read| match read {
+        Revisions => stateful_set.is_none() && live.pods.found().is_some_and(|pods| !pods.is_empty()),
+        Former => {
+            !names.inherited.is_nothing() && stateful_set.is_some_and(|set| set.label(STACK_LABEL).is_none())
+        }
+        Neighbours => intent.end == Some(Ending::Destroy),
+        Snapshots => is_down(desired, observed) && intent.end.is_none(),
+        _ => true,
+    };
+    set.iter().copied().filter(|read| waits_for(*read) == known && applies(*read)).collect()
+}
+
+/// What a plan needs if it may change something: it will be approved, so it must have every answer.
+pub(crate) fn for_changes(live: &Live) -> Reads {
+    with([
+        (Surroundings, true),
+        (DryRuns, true),
+        (Peers, true),
+        (PermissionsToAdopt, !live.former.is_absent()),
+    ])
+}
+
+/// What a plan depends on that is not `done` yet.
+pub(crate) fn lacking(
+    plan: &Plan,
+    desired: &Desired,
+    observed: &Observed,
+    intent: &Intent,
+    done: &Reads,
+) -> Reads {
+    let is_quiet = plan.is_empty()
+        && plan.unread.is_empty()
+        && plan.warnings.iter().all(|warning| new_defaults::is_standing(desired, warning));
+    // The steps of such a plan are not final, so nothing is read for them yet.
+    if !is_quiet && !done.contains(&DryRuns) {
+        return &for_changes(&observed.live) - done;
+    }
+    let is_leaderless = matches!(&observed.members, Members::Read(reading)
+        if links::answering(reading).any(|(_, status)| status.leader.0 == 0));
+    // The advice may be a restore, which empties the nodes of local volumes.
+    let may_empty_nodes = is_down(desired, observed) && desired.stack.placement.autoscaler;
+    let mut reads = with([
+        (RecoveringPod, recovering_pod(desired, observed, intent).is_some()),
+        (Vitals, is_leaderless),
+        (Volumes, plan.binds_volumes() || may_empty_nodes),
+    ]);
+    let stops = stops::wanted(desired, observed, plan);
+    reads.extend(stops.links.then_some(Vitals));
+    reads.extend(stops.pod.map(Successor));
+    reads.extend(deletes(plan).into_iter().map(PermissionToDelete));
+    &reads - done
+}
+
+/// What `status` shows, and a plan has not read.
+pub(crate) fn for_status(observed: &Observed) -> Reads {
+    with([
+        (Nodes, observed.live.nodes.found().is_none()),
+        (WholeGuardView, true),
+        (Peers, !observed.handshakes.values().any(|said| said.contains_key(&Side::Peer))),
+        (Vitals, matches!(&observed.members, Members::Read(reading) if reading.vitals.is_empty())),
+    ])
+}
+
+/// Where a new member could run, if a guard may need one. There may be thousands of nodes.
+pub(crate) fn for_repairs(desired: &Desired, live: &Live) -> Reads {
+    let replaces =
+        desired.stack.guard.iter().flat_map(|guard| &guard.repairs).any(|repair| repair.replaces());
+    let may_go = |pod: &Pod| pod.trouble.is_some() && (replaces || pod.node.is_none());
+    let may_replace = desired.claim.is_some() && live.pods.found().into_iter().flatten().any(may_go);
+    with([(Nodes, may_replace), (Volumes, may_replace)])
+}
+
+/// Whether a cluster that should run has no quorum.
+fn is_down(desired: &Desired, observed: &Observed) -> bool {
+    !desired.stack.hibernate && !matches!(&observed.members, Members::Read(reading) if reading.linearizable)
+}
+
+/// The reads whose conditions hold.
+fn with(table: impl IntoIterator<Item = (Read, bool)>) -> Reads {
+    table.into_iter().filter_map(|(read, holds)| holds.then_some(read)).collect()
+}

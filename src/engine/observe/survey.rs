@@ -1,0 +1,233 @@
+//! Makes the reads that `reads` asks for, each as early as it can begin.
+
+use std::{collections::BTreeMap, path::Path};
+
+use futures::{
+    FutureExt as _,
+    future::{join, try_join, try_join_all},
+};
+use jiff::Timestamp;
+
+use super::{
+    members::{self, Clients, note},
+    reads::{self, Known, Read, Reads},
+    setbacks::setbacks,
+    snapshots, vitals,
+};
+use crate::{
+    clients::kubernetes::{Error, Reader},
+    desired::{Desired, ORDINALS, data_folder},
+    plan::{Intent, Plan, adoptions, plan, questions, recovering_pod, settle, snapshot_pods},
+    world::observed::{Live, Lookup, Members, Observed},
+};
+
+/// One look at a stack.
+pub struct Survey<'a> {
+    reader: &'a Reader,
+    intent: &'a Intent,
+    /// Where this machine keeps snapshots.
+    pub folder: Option<&'a Path>,
+    /// The members that answered. Further questions go over the same connections.
+    pub clients: Clients,
+    /// What has been read.
+    pub done: Reads,
+}
+
+/// Says what else to read once the objects are known, while the members are still being asked.
+pub type Meanwhile = fn(&Desired, &mut Observed, &Intent) -> Reads;
+
+/// What a read has found, ready to be noted.
+type Answer = Box<dyn FnOnce(&mut Observed) + Send>;
+
+impl<'a> Survey<'a> {
+    /// Starts with nothing read.
+    pub fn new(reader: &'a Reader, intent: &'a Intent) -> Self {
+        Survey { reader, intent, folder: None, clients: Clients::new(), done: Reads::new() }
+    }
+
+    /// Reads which cluster this is, and the [stack](Self::stack) in it.
+    pub async fn begin(
+        &mut self,
+        wanted: &Desired,
+        set: &[Read],
+        meanwhile: Meanwhile,
+    ) -> Result<(Desired, Observed), Error> {
+        let reader = self.reader;
+        let target = reader.target().await?;
+        let (desired, mut observed) = self.stack(wanted, set, meanwhile).await?;
+        observed.live.target = target;
+        Ok((desired, observed))
+    }
+
+    /// Reads the objects, the members and this set. Also returns the desired state, adjusted to them.
+    pub async fn stack(
+        &mut self,
+        wanted: &Desired,
+        set: &[Read],
+        meanwhile: Meanwhile,
+    ) -> Result<(Desired, Observed), Error> {
+        let (reader, intent) = (self.reader, self.intent);
+        let pods = reader.pods(&wanted.names).shared();
+        let objects = async {
+            let mut observed = Observed {
+                live: Live::unread(),
+                proposals: BTreeMap::new(),
+                members: Members::Failed("they were not asked".to_owned()),
+                handshakes: BTreeMap::new(),
+            };
+            let first = reads::due(set, Known::File, wanted, &observed, intent);
+            let live = reader.live(wanted, observed.live.target.clone(), pods.clone());
+            let (live, answers) = try_join(live, self.answers(first, wanted, &observed)).await?;
+            observed.live = in_its_folder(live, wanted);
+            answers.into_iter().for_each(|answer| answer(&mut observed));
+            self.read(reads::due(set, Known::Objects, wanted, &observed, intent), wanted, &mut observed)
+                .await?;
+            let desired = settle(wanted, &observed.live);
+            self.read(meanwhile(&desired, &mut observed, intent), &desired, &mut observed).await?;
+            Ok((desired, observed))
+        };
+        let (objects, (members, said, clients)) =
+            join(objects, members::ask_as_client(reader, wanted, pods.clone())).await;
+        let (desired, mut observed) = objects?;
+        (observed.members, self.clients) = (members, clients);
+        note(&mut observed.handshakes, said);
+        self.read(reads::due(set, Known::Members, &desired, &observed, intent), &desired, &mut observed)
+            .await?;
+        Ok((desired, observed))
+    }
+
+    /// Makes the plan, and again whenever it has turned out to depend on something more.
+    pub async fn plan(
+        &mut self,
+        desired: &Desired,
+        observed: &mut Observed,
+        now: Timestamp,
+    ) -> Result<Plan, Error> {
+        loop {
+            let made = plan(desired, observed, self.intent, now);
+            let lacking = reads::lacking(&made, desired, observed, self.intent, &self.done);
+            if lacking.is_empty() {
+                return Ok(made);
+            }
+            self.read(lacking, desired, observed).await?;
+        }
+    }
+
+    /// Makes these reads side by side.
+    pub async fn read(
+        &mut self,
+        reads: Reads,
+        desired: &Desired,
+        observed: &mut Observed,
+    ) -> Result<(), Error> {
+        self.answers(reads, desired, observed).await?.into_iter().for_each(|answer| answer(observed));
+        Ok(())
+    }
+
+    async fn answers(
+        &mut self,
+        reads: Reads,
+        desired: &Desired,
+        observed: &Observed,
+    ) -> Result<Vec<Answer>, Error> {
+        self.done.extend(&reads);
+        let asked: Vec<_> = reads.into_iter().map(|read| self.ask(read, desired, observed).boxed()).collect();
+        try_join_all(asked).await
+    }
+
+    async fn ask(&self, read: Read, desired: &Desired, observed: &Observed) -> Result<Answer, Error> {
+        let Survey { reader, intent, folder, ref clients, .. } = *self;
+        let (Desired { stack, names, .. }, live) = (desired, &observed.live);
+        Ok(match read {
+            Read::Passwords => {
+                let Some(auth) = &stack.auth else { return Ok(nothing()) };
+                answer(reader.passwords(&stack.namespace, auth).await?, |to, it| to.live.passwords = it)
+            }
+            Read::Kinds => answer(reader.unknown_kinds(desired).await?, |to, it| to.live.unknown_kinds = it),
+            Read::GuardView => answer(reader.view_of_guard(desired).await, |to, it| to.live.guard_view = it),
+            Read::WholeGuardView => {
+                answer(reader.whole_view_of_guard(desired).await, |to, it| to.live.guard_view = it)
+            }
+            Read::Revisions => answer(reader.revisions(desired).await?, |to, it| to.live.revisions = it),
+            Read::Former => {
+                let Some(set) = live.object(&names.stateful_set()) else { return Ok(nothing()) };
+                answer(reader.former(names, set).await, |to, it| to.live.former = it)
+            }
+            Read::SavedSnapshot => {
+                answer(snapshots::has_saved(live, stack).await, |to, it| to.live.has_snapshot = it)
+            }
+            Read::Snapshots => answer(snapshots::find(stack, folder).await, |to, it| to.live.snapshots = it),
+            Read::Neighbours => {
+                // Objects with one of the stack's names, whoever created them. The plan judges each.
+                let claims = (0..ORDINALS).map(|ordinal| names.claim(ordinal));
+                let ours: Vec<_> = live.objects.keys().cloned().chain(claims).collect();
+                answer(reader.neighbours(names, &ours).await?, |to, it| to.live.neighbours = it)
+            }
+            Read::Setbacks => answer(setbacks(reader, names, live).await, |to, (pods, refusals)| {
+                to.live.pods = pods;
+                to.proposals.extend(refusals);
+            }),
+            Read::Surroundings => {
+                answer(reader.read_surroundings(desired).await?, |to, note| note(&mut to.live))
+            }
+            Read::PermissionsToAdopt => {
+                answer(reader.permissions_to_adopt(names).await?, |to, it| to.live.rights.extend(it))
+            }
+            Read::PermissionToDelete(kind) => {
+                answer(reader.permissions_to_delete(names, &[kind].into()).await?, |to, it| {
+                    to.live.rights.extend(it)
+                })
+            }
+            Read::DryRuns => {
+                // Objects that will be deleted or released need no dry-run.
+                let (mut questions, adoptions) = match intent.end {
+                    Some(_) => (Vec::new(), Vec::new()),
+                    None => (questions(desired, live), adoptions(desired, live, intent)),
+                };
+                questions.extend(snapshot_pods(desired, live, intent));
+                let both = join(reader.ask(&questions), reader.ask_adopting(&adoptions)).await;
+                answer(both, |to, (asked, adopted)| to.proposals.extend(asked.into_iter().chain(adopted)))
+            }
+            Read::RecoveringPod => {
+                let pod = Vec::from_iter(recovering_pod(desired, observed, intent));
+                answer(reader.ask(&pod).await, |to, it| to.proposals.extend(it))
+            }
+            Read::Successor(ordinal) => {
+                let proposal = (names.pod(ordinal), reader.ask_for_successor(names, ordinal).await);
+                answer(proposal, |to, it| to.proposals.extend([it]))
+            }
+            Read::Nodes => answer(reader.nodes().await?, |to, it| to.live.nodes = it),
+            Read::Volumes => answer(reader.volumes(desired).await?, |to, it| to.live.volumes = it),
+            Read::Peers => answer(members::ask_as_peer(reader, names, &live.pods).await, |to, it| {
+                note(&mut to.handshakes, it)
+            }),
+            Read::Auth => answer(members::auth(observed, clients, stack).await, |to, auth| {
+                if let Members::Read(reading) = &mut to.members {
+                    reading.auth = auth;
+                }
+            }),
+            Read::Vitals => answer(vitals::read(reader, names, observed, clients).await, |to, vitals| {
+                if let Members::Read(reading) = &mut to.members {
+                    reading.vitals = vitals;
+                }
+            }),
+        })
+    }
+}
+
+fn answer<T: Send + 'static>(found: T, note: fn(&mut Observed, T)) -> Answer {
+    Box::new(move |observed| note(observed, found))
+}
+
+fn nothing() -> Answer {
+    Box::new(|_| {})
+}
+
+/// The bootstrap list says which folder the members use, so the journal follows it.
+fn in_its_folder(mut live: Live, wanted: &Desired) -> Live {
+    let folder = live.object(&wanted.names.bootstrap()).and_then(data_folder).map(str::to_owned);
+    if let (Lookup::Found(journal), Some(folder)) = (&mut live.journal, folder) {
+        journal.use_folder(&folder);
+    }
+    live
+}

@@ -1,0 +1,41 @@
+//! Reads the members' metrics, which say whom they reach.
+
+use std::collections::BTreeMap;
+
+use futures::future::join_all;
+
+use super::members::{Clients, connect};
+use crate::{
+    clients::kubernetes::Reader,
+    desired::Names,
+    value::vitals::Vitals,
+    world::{
+        observed::{EtcdReading, Members, Observed},
+        rules::links,
+    },
+};
+
+/// The metrics of every voter that answers. A log is only read if a link is in doubt.
+pub async fn read(
+    reader: &Reader,
+    names: &Names,
+    observed: &Observed,
+    clients: &Clients,
+) -> BTreeMap<String, Result<Vitals, String>> {
+    let (Members::Read(reading), Some(pods)) = (&observed.members, observed.live.pods.found()) else {
+        return BTreeMap::new();
+    };
+    let clients =
+        if clients.is_empty() { &connect(reader, names, pods).await.unwrap_or_default() } else { clients };
+    let asked = links::answering(reading).filter_map(|(name, _)| clients.get_key_value(name));
+    let asked = asked
+        .map(async |(name, client)| (name.clone(), client.vitals().await.map_err(|error| error.to_string())));
+    let mut reading = EtcdReading { vitals: join_all(asked).await.into_iter().collect(), ..reading.clone() };
+    for name in links::witnesses(&reading) {
+        if let (Some(ordinal), Some(Ok(vitals))) = (names.ordinal_named(&name), reading.vitals.get_mut(&name))
+        {
+            vitals.unreached = reader.unreached_by(&names.pod(ordinal)).await;
+        }
+    }
+    reading.vitals
+}
