@@ -40,6 +40,7 @@ mod remove;
 mod request;
 mod secret;
 mod session;
+mod spares;
 mod started;
 mod their_cluster;
 mod volumes;
@@ -131,6 +132,30 @@ impl Reader {
 
     pub(crate) fn is_beside_pods(&self) -> bool {
         self.is_beside_pods
+    }
+
+    /// Opens connections for so many port-forwards that are likely to follow.
+    pub(crate) fn expect_forwards(&self, count: usize) {
+        if !self.is_beside_pods {
+            self.http.session.expect_upgrades(count);
+        }
+    }
+
+    /// Begins `rest` as soon as `first` has a connection to share. Sooner, each of its requests would
+    /// open one of its own.
+    pub(crate) async fn on_one_connection<A, B>(
+        &self,
+        first: impl Future<Output = Result<A, Error>>,
+        rest: impl Future<Output = Result<B, Error>>,
+    ) -> Result<(A, B), Error> {
+        let connected = self.http.session.connected.notified();
+        tokio::pin!(first);
+        let answered = tokio::select! {
+            answer = &mut first => Some(answer?),
+            () = connected => None,
+        };
+        let first = async { if let Some(answer) = answered { Ok(answer) } else { first.await } };
+        tokio::try_join!(first, rest)
     }
 
     /// A time of this machine as the API server has it, if this connection corrects a clock.

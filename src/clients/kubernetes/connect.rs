@@ -12,9 +12,12 @@ mod proxy;
 use std::{path::PathBuf, sync::Arc, time::Duration};
 
 use futures::FutureExt as _;
-use hyper_rustls::{FixedServerNameResolver, HttpsConnector, HttpsConnectorBuilder};
+use hyper_rustls::{FixedServerNameResolver, HttpsConnectorBuilder};
 use hyper_util::{
-    client::legacy::{Client as HyperClient, connect::HttpConnector},
+    client::legacy::{
+        Client as HyperClient,
+        connect::{Connect as Connector, HttpConnector},
+    },
     rt::{TokioExecutor, TokioTimer},
 };
 use kube::{
@@ -28,6 +31,7 @@ use super::{
     Error, plugin,
     request::{Heard, Http},
     session::{Clients, Need, Session},
+    spares::Spares,
 };
 use login::Login;
 
@@ -92,11 +96,11 @@ async fn open(login: &mut Login, need: Need) -> Result<Clients, Error> {
     config.connect_timeout = Some(Duration::from_secs(10));
     let opened = in_time(PLUGIN_DEADLINE, || clients(config)).await;
     let opened = opened.ok_or_else(|| plugin::silent(plugin.as_deref(), PLUGIN_DEADLINE))?;
-    let (requests, upgrades) = opened.map_err(|error| match error {
+    let (requests, upgrades, spares) = opened.map_err(|error| match error {
         kube::Error::Auth(error) => plugin::refused(plugin.as_deref(), &error),
         other => Error::Context(format!("context `{}` cannot be used: {other}", login.context)),
     })?;
-    Ok(Clients::new(requests, upgrades, expiry))
+    Ok(Clients::new(requests, upgrades, spares, expiry))
 }
 
 fn plugin_of(config: &Config) -> Option<String> {
@@ -119,11 +123,11 @@ async fn in_time<T: Send + 'static>(limit: Duration, call: impl FnOnce() -> T + 
 /// One client for requests and one for upgrades, which HTTP/2 does not have.
 /// Requests share a connection over HTTP/2 where the server speaks it: sixty
 /// handshakes would take longer than the sixty answers.
-fn clients(mut config: Config) -> Result<(kube::Client, kube::Client), kube::Error> {
+fn clients(mut config: Config) -> Result<(kube::Client, kube::Client, Option<Spares>), kube::Error> {
     if config.proxy_url.is_some() {
         config.default_retry = false;
         let client = ClientBuilder::try_from(config)?.build();
-        return Ok((client.clone(), client));
+        return Ok((client.clone(), client, None));
     }
     // Each of these two runs the command of an `auth-provider`, so both clients share them.
     let (tls, auth) = (config.rustls_client_config()?, config.auth_layer()?);
@@ -136,14 +140,15 @@ fn clients(mut config: Config) -> Result<(kube::Client, kube::Client), kube::Err
             None => https.enable_http1(),
         }
     };
-    let upgrades = HyperClient::builder(TokioExecutor::new()).build(https().wrap_connector(tcp(&config)));
+    let spares = Spares::new(https().wrap_connector(tcp(&config)), config.cluster_url.clone());
+    let upgrades = HyperClient::builder(TokioExecutor::new()).build(spares.clone());
     let requests = HyperClient::builder(TokioExecutor::new())
         .timer(TokioTimer::new())
         // Otherwise a connection that died silently would be used forever.
         .http2_keep_alive_interval(KEEP_ALIVE)
         .http2_keep_alive_timeout(KEEP_ALIVE)
         .build(https().enable_http2().wrap_connector(tcp(&config)));
-    Ok((client(&config, auth.as_ref(), requests)?, client(&config, auth.as_ref(), upgrades)?))
+    Ok((client(&config, auth.as_ref(), requests)?, client(&config, auth.as_ref(), upgrades)?, Some(spares)))
 }
 
 fn tcp(config: &Config) -> HttpConnector {
@@ -157,7 +162,7 @@ fn tcp(config: &Config) -> HttpConnector {
 fn client(
     config: &Config,
     auth: Option<&AuthLayer>,
-    service: HyperClient<HttpsConnector<HttpConnector>, Body>,
+    service: HyperClient<impl Connector + Clone + Send + Sync + 'static, Body>,
 ) -> Result<kube::Client, kube::Error> {
     let stack = ServiceBuilder::new()
         .layer(config.base_uri_layer())

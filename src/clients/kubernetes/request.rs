@@ -62,7 +62,7 @@ impl Http {
     /// Sends everything through this client.
     #[cfg(test)]
     pub fn of_a_test(client: kube::Client) -> Self {
-        let clients = super::session::Clients::new(client.clone(), client, None);
+        let clients = super::session::Clients::new(client.clone(), client, None, None);
         let session = Arc::new(Session::new(clients, |_| unreachable!("no test answers 401")));
         let server = "https://in-process.invalid/".to_owned();
         Http { session, server, plugin: None, heard: None, clock: None, answers: None }

@@ -11,14 +11,16 @@ use std::{
 
 use futures::{
     FutureExt as _,
-    future::{BoxFuture, Shared, ready},
+    future::{BoxFuture, Shared, pending, ready},
 };
 use http::{Request, Response, StatusCode};
+use hyper_util::client::legacy::connect::capture_connection;
 use jiff::Timestamp;
 use kube::client::Body;
+use tokio::sync::Notify;
 use tower::BoxError;
 
-use super::Error;
+use super::{Error, spares::Spares};
 
 /// Credentials are renewed this long before they expire.
 const MARGIN: Duration = Duration::from_secs(60);
@@ -28,24 +30,47 @@ pub struct Clients {
     requests: kube::Client,
     /// For requests that upgrade their connection.
     upgrades: kube::Client,
+    /// Connections for those, unless there is a proxy.
+    spares: Option<Spares>,
     renew_at: Option<Timestamp>,
 }
 
 impl Clients {
     /// Credentials that are new, but already within the margin, are used to their end: asking again
     /// would only return the same ones from a cache.
-    pub fn new(requests: kube::Client, upgrades: kube::Client, expiry: Option<Timestamp>) -> Self {
+    pub fn new(
+        requests: kube::Client,
+        upgrades: kube::Client,
+        spares: Option<Spares>,
+        expiry: Option<Timestamp>,
+    ) -> Self {
         let early = |end: Timestamp| end.checked_sub(MARGIN).ok().filter(|early| now() < *early);
-        Clients { requests, upgrades, renew_at: expiry.map(|end| early(end).unwrap_or(end)) }
+        Clients { requests, upgrades, spares, renew_at: expiry.map(|end| early(end).unwrap_or(end)) }
     }
 
     fn is_due(&self) -> bool {
         self.renew_at.is_some_and(|time| time <= now())
     }
 
-    async fn send(&self, request: Request<Body>) -> Result<Response<Body>, kube::Error> {
-        let is_upgrade = request.headers().contains_key(http::header::UPGRADE);
-        if is_upgrade { &self.upgrades } else { &self.requests }.send(request).await
+    async fn send(
+        &self,
+        mut request: Request<Body>,
+        connected: &Notify,
+    ) -> Result<Response<Body>, kube::Error> {
+        if request.headers().contains_key(http::header::UPGRADE) {
+            return self.upgrades.send(request).await;
+        }
+        let mut connection = capture_connection(&mut request);
+        let watch = async {
+            if connection.wait_for_connection_metadata().await.is_some() {
+                connected.notify_waiters();
+            }
+            pending().await
+        };
+        tokio::select! {
+            response = self.requests.send(request) => response,
+            never = watch => never,
+        }
     }
 }
 
@@ -66,6 +91,8 @@ pub struct Session {
     log_in: Box<dyn Fn(Need) -> BoxFuture<'static, Result<Clients, Error>> + Send + Sync>,
     /// The latest login, and how many came before it.
     latest: Mutex<(Login, u64)>,
+    /// Wakes those who wait whenever a request has got its connection.
+    pub connected: Notify,
 }
 
 impl Session {
@@ -75,7 +102,7 @@ impl Session {
         log_in: impl Fn(Need) -> BoxFuture<'static, Result<Clients, Error>> + Send + Sync + 'static,
     ) -> Self {
         let latest = Mutex::new((ready(Ok(Arc::new(first))).boxed().shared(), 0));
-        Session { log_in: Box::new(log_in), latest }
+        Session { log_in: Box::new(log_in), latest, connected: Notify::new() }
     }
 
     /// Sends a request, and once more with new credentials after a 401. That is safe for a write
@@ -85,11 +112,20 @@ impl Session {
         let body = body.collect_bytes().await?;
         let request = || Request::from_parts(head.clone(), Body::from(body.clone()));
         let (login, number) = self.current();
-        let response = login.await?.send(request()).await?;
+        let response = login.await?.send(request(), &self.connected).await?;
         if response.status() != StatusCode::UNAUTHORIZED {
             return Ok(response);
         }
-        Ok(self.after(number).await?.send(request()).await?)
+        Ok(self.after(number).await?.send(request(), &self.connected).await?)
+    }
+
+    /// Opens connections for so many upgrades, if the current credentials will be used for them.
+    pub fn expect_upgrades(&self, count: usize) {
+        if let Some(Ok(clients)) = self.current().0.now_or_never()
+            && let Some(spares) = &clients.spares
+        {
+            spares.open(count);
+        }
     }
 
     /// Waits for a login that is under way; `None` if there is none.

@@ -79,6 +79,7 @@ pub fn note(handshakes: &mut Handshakes, said: Said) {
 /// Asks every pod concurrently which authorities it has loaded for other members.
 pub async fn ask_as_peer(reader: &Reader, names: &Names, pods: &Lookup<Vec<Pod>>) -> Said {
     let Some(pods) = pods.found().filter(|pods| !pods.is_empty()) else { return Said::new() };
+    reader.expect_forwards(pods.len());
     let credentials = reader.credentials_in(names, &names.peer_secret()).await;
     let asked = pods.iter().map(async |pod| {
         let said = tunnel::said_to_peers(reader, names, pod, credentials.found()).await?;

@@ -1,4 +1,13 @@
 //! Makes the reads that `reads` asks for, each as early as it can begin.
+//!
+//! ```text
+//! round trip   API server                              each member
+//! 1, 2         TCP, TLS                                TCP, TLS to the API server, ahead of time
+//! 3            objects, pods, what the file names
+//! 4            what the objects call for               port-forward
+//! 5            dry-runs, if anything may change        TLS
+//! 6                                                    status and member list
+//! ```
 
 use std::{collections::BTreeMap, path::Path};
 
@@ -53,8 +62,9 @@ impl<'a> Survey<'a> {
         meanwhile: Meanwhile,
     ) -> Result<(Desired, Observed), Error> {
         let reader = self.reader;
-        let target = reader.target().await?;
-        let (desired, mut observed) = self.stack(wanted, set, meanwhile).await?;
+        reader.expect_forwards(if wanted.stack.hibernate { 0 } else { wanted.stack.members.into() });
+        let (target, (desired, mut observed)) =
+            reader.on_one_connection(reader.target(), self.stack(wanted, set, meanwhile)).await?;
         observed.live.target = target;
         Ok((desired, observed))
     }

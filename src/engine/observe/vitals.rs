@@ -25,6 +25,8 @@ pub async fn read(
     let (Members::Read(reading), Some(pods)) = (&observed.members, observed.live.pods.found()) else {
         return BTreeMap::new();
     };
+    // Metrics come over HTTP/1.1, so each member gets another connection.
+    reader.expect_forwards(links::answering(reading).count());
     let clients =
         if clients.is_empty() { &connect(reader, names, pods).await.unwrap_or_default() } else { clients };
     let asked = links::answering(reading).filter_map(|(name, _)| clients.get_key_value(name));
