@@ -211,11 +211,20 @@ mod tests {
 
     #[test]
     fn every_field_of_an_intent_is_an_operation_or_known_not_to_be_one() {
-        let others = ["end", "delete", "skip_snapshot", "abandon", "verify"];
-        let intent = serde_json::json!(Intent::default());
-        for field in intent.as_object().unwrap().keys() {
-            let has_row = OPERATIONS.iter().any(|one| one.name.trim_end_matches("_ca") == field);
-            assert!(has_row != others.contains(&field.as_str()), "{field}");
+        // A new field does not compile here until it is listed: before the `;` if it is an operation.
+        macro_rules! names {
+            ($($operation:ident),*; $($other:ident),*) => {{
+                let Intent { $($operation: _,)* $($other: _),* } = Intent::default();
+                BTreeSet::from([$(stringify!($operation)),*])
+            }};
         }
+        let fields = names!(
+            replace, restart, rotate, retire, allow_new_certificates, remove, take, adopt, maintain, restore;
+            end, delete, skip_snapshot, stop_first, abandon, verify, scope
+        );
+        // `--recover` is a value of `restore`.
+        let rows =
+            OPERATIONS.iter().map(|one| one.name.trim_end_matches("_ca")).filter(|name| *name != "recover");
+        assert_eq!(fields, rows.collect());
     }
 }
