@@ -108,3 +108,25 @@ fn a_short_digest_is_refused_without_a_terminal_even_with_a_saved_plan() {
         );
     }
 }
+
+/// `plan` drops the whole objects that no page needs, and `show` has them all.
+#[test]
+fn a_plan_prints_what_its_saved_copy_shows() {
+    let folder = folder();
+    let stack = include_str!("../../stacks/quickstart.toml")
+        .replace("[cluster]", "labels = { team = \"db\" }\n[cluster]");
+    let rest = "[service]\ntype = \"NodePort\"\n[resources]\nrequests = { cpu = \"2\" }\n";
+    fs::write(folder.path().join("a.toml"), stack + rest).expect("written");
+    let recording = concat!(env!("CARGO_MANIFEST_DIR"), "/state/quickstart.json");
+    let both = |format| {
+        let plan = ["plan", "a.toml", "--against", recording, "--out", "a.json", "--format", format];
+        [&plan[..], &["show", "a.json", "--format", format]].map(|line| out(&run(folder.path(), line)))
+    };
+    let [printed, shown] = both("markdown");
+    assert!(printed.contains("NodePort"), "{printed}");
+    assert_eq!(printed, shown);
+    let [printed, shown] = both("json").map(|text| serde_json::from_str::<Value>(&text).expect("JSON"));
+    assert!(printed == shown && printed["resource_changes"][0]["change"]["before"].is_object(), "{printed}");
+    let whole = out(&run(folder.path(), &["plan", "a.toml", "--against", recording, "-vv"]));
+    assert!(whole.contains("volumeClaimTemplates"), "{whole}");
+}

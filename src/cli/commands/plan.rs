@@ -71,8 +71,8 @@ async fn single(file: Found, asked: &Asked<'_>, output: &Output) -> Result<Exit,
     asked.save(file, &made, output)?;
     let text = match (asked.format, &made) {
         (Format::Json, _) => format!("{:#}\n", asked.json(file, &made)),
-        (Format::Markdown, _) => document::markdown(&[asked.saved(file, &made)]),
-        (Format::Html, _) => render::plans_html(&[asked.saved(file, &made)], output.now()),
+        (Format::Markdown, _) => document::markdown(&[asked.for_a_page(file, &made)]),
+        (Format::Html, _) => render::plans_html(&[asked.for_a_page(file, &made)], output.now()),
         (Format::Text, Ok(made)) => asked.shown(file, made, output.answer),
         (Format::Text, Err(_)) => String::new(),
     };

@@ -51,7 +51,10 @@ pub struct Asked<'a> {
 /// A file and its plan. What the plan was made from is not kept: there may be hundreds.
 pub struct PlanOfFile<'e> {
     pub loaded: &'e StackFile,
+    /// The [outline](render::outline) of the plan.
     pub plan: Plan,
+    /// Its whole changes as JSON, which takes a tenth of the memory.
+    changes: Box<str>,
     /// The run that it resumes.
     pub unfinished: Option<Unfinished>,
     /// What was requested once.
@@ -69,12 +72,22 @@ impl PlanOfFile<'_> {
         has_work(&self.plan, self.unfinished.as_ref())
     }
 
-    /// As it is saved.
-    pub fn saved(&self) -> Saved {
+    /// The plan with its whole objects.
+    fn whole(&self) -> Plan {
+        let changes = serde_json::from_str(&self.changes).expect("it was written from changes");
+        Plan { changes, ..self.plan.clone() }
+    }
+
+    /// As Markdown and HTML take it.
+    pub fn for_a_page(&self) -> Saved {
+        self.with(self.plan.clone())
+    }
+
+    fn with(&self, plan: Plan) -> Saved {
         let made = Made {
             stack: self.loaded.text.clone(),
             intent: self.intent.clone(),
-            plan: self.plan.clone(),
+            plan,
             unfinished: self.unfinished.clone(),
             last_run: self.last_run,
         };
@@ -158,21 +171,24 @@ impl<'a> Asked<'a> {
         };
         snapshots::announce(&mut planned.plan, &loaded.checked.stack, None);
         let live = &planned.observed.live;
-        Ok(PlanOfFile {
+        let mut made = PlanOfFile {
             loaded,
             unfinished: unfinished(&planned.plan, live, now),
             remedy: (self.format == Format::Text).then(|| planned.remedy(&intent, now)).flatten(),
             last_run: live.journal.found().and_then(|journal| Some(journal.run.as_ref()?.started_at)),
             made_at: now,
             intent,
+            changes: serde_json::to_string(&planned.plan.changes).expect("changes are data").into(),
             plan: planned.plan,
-        })
+        };
+        render::outline(&mut made.plan);
+        Ok(made)
     }
 
-    /// The plan of a file, or why there is none, as it is saved.
-    pub fn saved(&self, file: &Found, made: &Result<PlanOfFile<'_>, Failed>) -> Saved {
+    /// The plan of a file, or why there is none, as Markdown and HTML take it.
+    pub fn for_a_page(&self, file: &Found, made: &Result<PlanOfFile<'_>, Failed>) -> Saved {
         match made {
-            Ok(made) => made.saved(),
+            Ok(made) => made.for_a_page(),
             Err(failed) => {
                 saved(file.name(), Content::NoPlan(failed.diagnostics()), self.global.connection.clock.now())
             }
@@ -186,10 +202,12 @@ impl<'a> Asked<'a> {
         made: &Result<PlanOfFile<'_>, Failed>,
         output: &Output,
     ) -> Result<(), Exit> {
-        match &self.out {
-            Some(out) => plan_file::write(&out.of(file), &self.saved(file, made), output),
-            None => Ok(()),
-        }
+        let Some(out) = &self.out else { return Ok(()) };
+        let saved = match made {
+            Ok(made) => made.with(made.whole()),
+            Err(_) => self.for_a_page(file, made),
+        };
+        plan_file::write(&out.of(file), &saved, output)
     }
 
     /// How to name a saved plan to `apply`: the plan does not say how to connect.
@@ -215,7 +233,7 @@ impl<'a> Asked<'a> {
         let hint = self.hints.then_some(hint);
         let (about, detail) = (self.about(made), Detail::asked(self.global.verbose));
         let remedy = made.remedy.as_ref().map(|one| render::remedy(one, &target, style));
-        render::plan(&made.plan, View { about, detail, made_namespace: false, hint }, style)
+        render::plan(&made.whole(), View { about, detail, made_namespace: false, hint }, style)
             + &remedy.unwrap_or_default()
     }
 
@@ -224,7 +242,7 @@ impl<'a> Asked<'a> {
         match made {
             Ok(made) => {
                 let StackFile { text, checked, .. } = made.loaded;
-                document::json(&made.plan, self.about(made), text, checked, made.made_at)
+                document::json(&made.whole(), self.about(made), text, checked, made.made_at)
             }
             Err(failed) => render::json_without_plan(&file.name(), &failed.diagnostics()),
         }

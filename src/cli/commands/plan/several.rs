@@ -52,7 +52,7 @@ pub async fn many(
         Format::Text => output.answer_on(&as_text(&made, asked, output.answer)),
         Format::Markdown | Format::Html => {
             let plans: Vec<Saved> =
-                made.into_iter().map(|(entry, made)| asked.saved(&entry.found, &made)).collect();
+                made.into_iter().map(|(entry, made)| asked.for_a_page(&entry.found, &made)).collect();
             output.answer_on(&match asked.format {
                 Format::Html => render::plans_html(&plans, output.now()),
                 _ => document::markdown(&plans),
@@ -107,8 +107,11 @@ async fn each<'e>(
     });
     contexts::report(failed, output);
     // A recording may stand in for several clusters.
-    let live = made.iter().flat_map(|(_, made)| made).filter(|_| asked.against.is_none());
-    let planned: Vec<_> = live.map(|made| (made.loaded, &made.plan)).collect();
+    if asked.against.is_some() {
+        return Ok(made);
+    }
+    let planned: Vec<_> =
+        made.iter().flat_map(|(_, made)| made).map(|made| (made.loaded, &made.plan)).collect();
     clashes::same_journal(&planned).map_or(Ok(made), Err)
 }
 

@@ -53,7 +53,7 @@ impl<'a> Approver<'a> {
                 false => Terms::Digest(shown),
             };
             stack.set(self.state(stack, terms).await?);
-            self.reviewed.extend(self.arguments.approved.then(|| made.saved()));
+            self.reviewed.extend(self.arguments.approved.then(|| made.for_a_page()));
         }
         for stack in plans {
             match stack.saved.as_ref().is_some_and(|saved| !saved.has_work) && self.arguments.approved {
