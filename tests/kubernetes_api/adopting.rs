@@ -219,7 +219,7 @@ fn only_ours_is_left(what: &str, wanted: &Object, before: &Value, after: &Value,
 
 /// Checks the API server's log, if it can be read.
 fn nothing_was_forced(namespace: &str) {
-    let Ok(log) = std::env::var("CLUSTER_AUDIT_LOG") else { return };
+    let Some(log) = crate::own_cluster::audit_log() else { return };
     let text = fs::read_to_string(log).expect("the audit log");
     let forced = text.lines().filter(|line| line.contains(namespace) && line.contains("force=true"));
     let stored: Vec<&str> = forced.filter(|line| !line.contains("dryRun=All")).collect();

@@ -83,8 +83,11 @@ fn says_the_same(minor: &str, found: &Kinds) {
         fs::write(&file, format!("{text}\n")).expect("a writable folder");
         return;
     }
-    // The cluster may have a version that is not in the table yet.
-    let Some(known) = table.get(minor) else { return };
+    let Some(known) = table.get(minor) else {
+        return crate::own_cluster::left_out(&format!(
+            "the defaults of Kubernetes {minor}, which the table lacks"
+        ));
+    };
     assert_eq!(known, found, "UPDATE=1 writes {}", file.display());
 }
 

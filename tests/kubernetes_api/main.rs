@@ -17,6 +17,8 @@ mod large;
 mod left_out;
 mod loopback;
 mod oidc;
+#[path = "../real/harness/own_cluster.rs"]
+mod own_cluster;
 mod protecting;
 mod records;
 mod releasing;

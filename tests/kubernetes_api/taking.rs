@@ -77,7 +77,7 @@ async fn only_the_named_field_of_the_named_manager_is_taken() {
 
 /// Checks the API server's log, if it can be read.
 fn forced_once(namespace: &str) {
-    let Ok(log) = std::env::var("CLUSTER_AUDIT_LOG") else { return };
+    let Some(log) = crate::own_cluster::audit_log() else { return };
     let text = fs::read_to_string(log).expect("the audit log");
     let forced: Vec<&str> = text
         .lines()

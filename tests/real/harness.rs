@@ -5,6 +5,7 @@ pub mod identities;
 pub mod kubernetes;
 pub mod link;
 pub mod load;
+pub mod own_cluster;
 pub mod s3;
 pub mod terminal;
 pub mod typing;

@@ -110,8 +110,8 @@ impl Drop for Second {
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
 fn one_name_in_two_clusters_is_two_stacks_and_a_cluster_that_is_gone_fails_only_its_own() {
-    if std::env::var_os("CLUSTER_SECOND").is_none() {
-        return println!("left out: a second API server beside a cluster that is not the tests' own");
+    if crate::harness::own_cluster::own("CLUSTER_SECOND", "a second API server").is_none() {
+        return;
     }
     let (mut fleet, second) = (Fleet::new("contexts"), Second::start());
     let theirs = second.kubectl(&["config", "view", "--raw", "--flatten"]).expect(0).stdout;

@@ -221,11 +221,7 @@ pub fn try_fault(arguments: &[&str]) -> Ended {
 /// Whether nodes and volumes are the tests' own to break; says what is left
 /// out otherwise.
 pub fn may_break(what: &str) -> bool {
-    let own = std::env::var_os("CLUSTER_FAULT").is_some();
-    if !own {
-        println!("left out: {what} on a cluster that is not the tests' own");
-    }
-    own
+    super::own_cluster::own("CLUSTER_FAULT", what).is_some()
 }
 
 /// Runs kubectl to its end.

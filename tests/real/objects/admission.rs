@@ -159,7 +159,7 @@ fn a_dead_webhook_is_named_with_its_configuration_and_asked_once_for_each_object
 
 /// The dry-run of the client Service was sent once by each run of the tool.
 fn asked_once(place: &Place) {
-    let Ok(log) = std::env::var("CLUSTER_AUDIT_LOG") else { return };
+    let Some(log) = crate::harness::own_cluster::audit_log() else { return };
     let text = fs::read_to_string(log).expect("the audit log");
     let path = format!("/namespaces/{}/services/webhook?", place.namespace);
     let done = "\"stage\":\"ResponseComplete\"";

@@ -41,8 +41,7 @@ fn metrics(text: &str) -> BTreeSet<&str> {
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
 fn prometheus_gets_alerts_for_metrics_that_members_have() {
-    if std::env::var_os("CLUSTER_NODES").is_none() {
-        println!("left out: it would add kinds to a cluster that is not the tests' own");
+    if crate::harness::own_cluster::own("CLUSTER_NODES", "adding the kinds of Prometheus").is_none() {
         return;
     }
     let on = "[monitoring]\npod_monitor = true\nrules = true\nlabels = { release = \"prometheus\" }\n";

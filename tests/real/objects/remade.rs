@@ -27,7 +27,9 @@ const KEEPS: &str = r#"{"metadata":{"finalizers":["example.test/keeps"]}}"#;
 fn has_classes() -> bool {
     let there = kubectl(&["get", "storageclass", "grows", "local"]).code == 0;
     if !there {
-        println!("left out: the cluster has no classes `grows` and `local`");
+        crate::harness::own_cluster::left_out(
+            "volumes of the classes `grows` and `local`, which the cluster lacks",
+        );
     }
     there
 }

@@ -95,7 +95,7 @@ fn put_back(place: &Place) {
 }
 
 fn nothing_was_forced(place: &Place) {
-    let Ok(log) = std::env::var("CLUSTER_AUDIT_LOG") else { return };
+    let Some(log) = crate::harness::own_cluster::audit_log() else { return };
     let text = fs::read_to_string(log).expect("the audit log");
     let forced = text.lines().filter(|line| line.contains(&place.namespace) && line.contains("force=true"));
     let stored: Vec<&str> = forced.filter(|line| !line.contains("dryRun=All")).collect();

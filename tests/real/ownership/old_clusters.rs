@@ -123,7 +123,7 @@ fn described(place: &Place) {
 fn refused_without_a_write(place: &Place) {
     place.kubectl(&["create", "pdb", "old", "--selector=app=etcd", "--min-available=2"]).expect(0);
     described(place);
-    let log = std::env::var("CLUSTER_AUDIT_LOG").ok();
+    let log = crate::harness::own_cluster::audit_log();
     let from = log.as_deref().map(lines);
     let set = format!("StatefulSet/{}", place.name);
     let refused = place.tool("apply", &["--auto-approve", "--adopt", &set]).expect(3);

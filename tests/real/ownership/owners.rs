@@ -37,7 +37,7 @@ fn head(place: &Place, api: &str, kind: &str, name: &str) -> Value {
 /// Real requests with force from this line of the audit log on; `None` where
 /// it cannot be read.
 fn forced(from: usize, namespace: &str) -> Option<usize> {
-    let text = fs::read_to_string(std::env::var("CLUSTER_AUDIT_LOG").ok()?).expect("the audit log");
+    let text = fs::read_to_string(crate::harness::own_cluster::audit_log()?).expect("the audit log");
     let ours = |line: &&str| {
         line.contains(&format!("/namespaces/{namespace}/"))
             && line.contains("force=true")

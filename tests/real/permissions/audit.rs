@@ -47,10 +47,7 @@ pub fn lines(log: &str) -> usize {
 #[test]
 #[ignore = "needs a real Kubernetes: make test"]
 fn a_plan_writes_nothing_and_a_second_apply_only_lease_and_journal() {
-    let Ok(log) = std::env::var("CLUSTER_AUDIT_LOG") else {
-        println!("left out: the audit log of a cluster that is not the tests' own cannot be read");
-        return;
-    };
+    let Some(log) = crate::harness::own_cluster::audit_log() else { return };
     let place = Place::new("audit", "[cluster]\nmembers = 1\n");
     let start = lines(&log);
     place.tool("plan", &[]).expect(0);
@@ -107,7 +104,7 @@ fn a_plan_sends_no_dry_run_until_something_is_removed_from_the_stack_file() {
     );
     let place = Place::new("removals", &all);
     place.tool("apply", &["--auto-approve"]).expect(0);
-    if let Ok(log) = std::env::var("CLUSTER_AUDIT_LOG") {
+    if let Some(log) = crate::harness::own_cluster::audit_log() {
         let dry_runs = |flags: &[&str]| {
             let start = lines(&log);
             place.tool("plan", flags).expect(0);
