@@ -1,11 +1,18 @@
 //! What the tests on a real Kubernetes share.
 
+pub mod amid;
+pub mod argo_cd;
+pub mod audit;
 pub mod changing;
 pub mod identities;
+pub mod killing;
 pub mod kubernetes;
 pub mod link;
 pub mod load;
+pub mod nodes;
 pub mod own_cluster;
+pub mod policies;
 pub mod s3;
+pub mod snapshots;
 pub mod terminal;
 pub mod typing;

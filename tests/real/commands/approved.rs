@@ -13,12 +13,10 @@ use etcdctl_stack::{
 };
 use serde_json::{Value, json};
 
-use crate::{
-    harness::{
-        changing::{founded, members},
-        kubernetes::{Ended, Place, run, says, wait_until},
-    },
-    objects::admission::{here, rules, writing},
+use crate::harness::{
+    changing::{founded, members},
+    kubernetes::{Ended, Place, run, says, wait_until},
+    policies::{here, rules, writing},
 };
 
 /// A change of labels, which restarts nobody.

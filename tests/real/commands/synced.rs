@@ -2,13 +2,11 @@
 
 use std::{fs, path::Path, process::Command};
 
-use crate::{
-    harness::{
-        changing::members,
-        identities::Identity,
-        kubernetes::{Place, kubectl, run, wait_until},
-    },
-    ownership::argo_cd::ArgoCd,
+use crate::harness::{
+    argo_cd::ArgoCd,
+    changing::members,
+    identities::Identity,
+    kubernetes::{Place, kubectl, run, wait_until},
 };
 
 /// Commits the example with this digest, as kustomize builds it: this Argo CD has no kustomize.

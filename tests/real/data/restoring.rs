@@ -8,37 +8,13 @@ use std::{
 
 use serde_json::Value;
 
-use crate::{
-    faults::{
-        chaos::amid::names_one_of,
-        interrupted::{When, apply_killed, killed_after_each_step},
-    },
-    harness::{
-        changing::{founded, members},
-        kubernetes::{Ended, Place, run, says, wait_until},
-    },
+use crate::harness::{
+    amid::names_one_of,
+    changing::{founded, members},
+    killing::{When, apply_killed, killed_after_each_step},
+    kubernetes::{Ended, Place, run, says, wait_until},
+    snapshots::{ALLOWED, has, lose_volumes, saved},
 };
-
-pub const ALLOWED: [&str; 2] = ["--allow-downtime", "--allow-rollback"];
-
-/// Saves a snapshot, and returns its file.
-pub fn saved(place: &Place) -> String {
-    place.tool("backup", &[]).expect(0).stdout.trim().to_owned()
-}
-
-/// Deletes the claims of these members, and waits until their new pods say that they have no data.
-pub fn lose_volumes(place: &Place, ordinals: &[usize]) {
-    let lost = || ordinals.iter().map(|ordinal| place.member(*ordinal));
-    for member in lost() {
-        place.kubectl(&["delete", "pvc", &place.claim(&member), "--wait=false"]).expect(0);
-        place.kubectl(&["delete", "pod", &member]).expect(0);
-    }
-    lost().for_each(|member| place.stays_out(&member));
-}
-
-pub fn has(place: &Place, key: &str) -> String {
-    place.etcdctl(&["get", key, "--print-value-only"]).expect(0).stdout.trim().to_owned()
-}
 
 /// Restores with these flags, and then applies without them until nothing is left. Each run is killed
 /// after one step, except the first, which gets as far as stopping the members: until then, every run

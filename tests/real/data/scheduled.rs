@@ -5,14 +5,12 @@ use std::fs;
 use serde_json::Value;
 
 use crate::{
-    data::{
-        restoring::{ALLOWED, has},
-        transfers::{Watched, filled},
-    },
+    data::transfers::{Watched, filled},
     harness::{
         kubernetes::{Place, may_break, says, wait_until},
         link::Link,
         s3::{IMAGE, KEYS, SECRET, server, store_keys, with_keys},
+        snapshots::{ALLOWED, has},
     },
 };
 

@@ -9,12 +9,10 @@ use std::{
 
 use serde_json::{Value, json};
 
-use crate::{
-    data::restoring::{ALLOWED, has},
-    harness::{
-        kubernetes::{Place, kubectl, may_break, says, wait_until},
-        link::Link,
-    },
+use crate::harness::{
+    kubernetes::{Place, kubectl, may_break, says, wait_until},
+    link::Link,
+    snapshots::{ALLOWED, has},
 };
 
 const ONE: &str = "[cluster]\nmembers = 1\n";

@@ -6,9 +6,8 @@
 //! Tests whose names begin with `alone_` or `soak_` may break a node or the API server: no
 //! other test may run beside them.
 
-pub mod amid;
 mod manual_edits;
-pub mod nodes;
+mod nodes;
 mod volumes;
 
 use crate::harness::{

@@ -10,16 +10,12 @@ use std::{
     time::Instant,
 };
 
-use crate::{
-    faults::{
-        chaos::amid::names_one_of,
-        interrupted::{Chance, When, apply_killed, kills_wanted},
-    },
-    harness::{
-        changing::members,
-        kubernetes::{Place, wait_until},
-        load::Load,
-    },
+use crate::harness::{
+    amid::names_one_of,
+    changing::members,
+    killing::{Chance, When, apply_killed, kills_wanted},
+    kubernetes::{Place, wait_until},
+    load::Load,
 };
 
 /// A claim that an earlier member left is deleted when the next one joins.

@@ -3,14 +3,12 @@
 use std::{thread, time::Duration};
 
 use super::{Log, MEMORY, bucket, file, guarded};
-use crate::{
-    faults::chaos::nodes::{Cut, Registered},
-    harness::{
-        identities::Identity,
-        kubernetes::{Place, kubectl, may_break},
-        load::Load,
-        s3::server,
-    },
+use crate::harness::{
+    identities::Identity,
+    kubernetes::{Place, kubectl, may_break},
+    load::Load,
+    nodes::{Cut, Registered},
+    s3::server,
 };
 
 const PODS: &str = "repairs = [\"lost-pod\"]";

@@ -6,12 +6,10 @@ use super::{
     damage::{files, power_cut},
     on_call::OnCall,
 };
-use crate::{
-    faults::chaos::nodes::{Cut, Registered},
-    harness::{
-        changing::{members, steady},
-        kubernetes::{Place, may_break, run, try_fault},
-    },
+use crate::harness::{
+    changing::{members, steady},
+    kubernetes::{Place, may_break, run, try_fault},
+    nodes::{Cut, Registered},
 };
 
 #[test]

@@ -3,12 +3,10 @@
 
 use std::path::PathBuf;
 
-use crate::{
-    faults::interrupted::{When, apply_killed},
-    harness::{
-        changing::members,
-        kubernetes::{Place, says},
-    },
+use crate::harness::{
+    changing::members,
+    killing::{When, apply_killed},
+    kubernetes::{Place, says},
 };
 
 /// The binaries, oldest first.

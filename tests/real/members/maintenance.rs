@@ -3,16 +3,12 @@
 
 use std::fs;
 
-use crate::{
-    data::restoring::{ALLOWED, lose_volumes, saved},
-    faults::{
-        chaos::nodes::{Cut, is_ready},
-        interrupted::{When, apply_killed},
-    },
-    harness::{
-        kubernetes::{Place, kubectl, may_break, says, wait_until},
-        load::Load,
-    },
+use crate::harness::{
+    killing::{When, apply_killed},
+    kubernetes::{Place, kubectl, may_break, says, wait_until},
+    load::Load,
+    nodes::{Cut, is_ready},
+    snapshots::{ALLOWED, lose_volumes, saved},
 };
 
 const NEWEST: &str = "[cluster]\nversion = \"3.7.3\"\n";

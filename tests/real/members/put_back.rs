@@ -3,12 +3,10 @@
 
 use serde_json::json;
 
-use crate::{
-    faults::interrupted::{When, apply_killed},
-    harness::{
-        changing::{founded, members},
-        kubernetes::{Ended, Place, says, wait_until},
-    },
+use crate::harness::{
+    changing::{founded, members},
+    killing::{When, apply_killed},
+    kubernetes::{Ended, Place, says, wait_until},
 };
 
 const ETCD: &str = "spec.template.spec.containers[name=\"etcd\"]";

@@ -1,12 +1,10 @@
 //! Through all minor versions of etcd and back, with hardly any data: then the logs still have
 //! what the first version wrote. `apply` is killed after each step.
 
-use crate::{
-    faults::interrupted::{When, apply_killed, killed_after_each_step},
-    harness::{
-        kubernetes::{Place, wait_until},
-        load::Load,
-    },
+use crate::harness::{
+    killing::{When, apply_killed, killed_after_each_step},
+    kubernetes::{Place, wait_until},
+    load::Load,
 };
 
 /// Applies this version, killed after each step.

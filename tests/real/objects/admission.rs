@@ -5,7 +5,10 @@ use std::fs;
 
 use serde_json::{Value, json};
 
-use crate::harness::kubernetes::{Place, as_service_account, kubectl, run, says, wait_until};
+use crate::harness::{
+    kubernetes::{Place, as_service_account, kubectl, run, says, wait_until},
+    policies::{ClusterWide, here, rules, writing},
+};
 
 pub fn limited(name: &str, rest: &str) -> Place {
     let place = Place::new(name, rest);
@@ -103,35 +106,6 @@ fn the_pods_pass_the_restricted_standard_and_what_breaks_it_is_refused_by_name()
     says(&place.tool("plan", &[]).expect(3), &["runAsUser=0", "forbids root", "`pod.run_as_user`"]);
 }
 
-/// Objects outside of the namespace, removed at the end of the test.
-pub struct ClusterWide(String);
-
-impl ClusterWide {
-    pub fn new(place: &Place, file: &str, objects: &Value) -> Self {
-        let path = place.file.with_file_name(file);
-        fs::write(&path, objects.to_string()).expect("a writable folder");
-        let path = path.to_string_lossy().into_owned();
-        kubectl(&["create", "-f", &path]).expect(0);
-        ClusterWide(path)
-    }
-}
-
-impl Drop for ClusterWide {
-    fn drop(&mut self) {
-        kubectl(&["delete", "-f", &self.0, "--ignore-not-found", "--wait=false"]);
-    }
-}
-
-/// What a rule is limited to: this kind of object in the test's namespace.
-pub fn here(place: &Place) -> Value {
-    json!({ "matchLabels": { "kubernetes.io/metadata.name": place.namespace } })
-}
-
-pub fn rules(group: &str, resource: &str) -> Value {
-    let operations = ["CREATE", "UPDATE"];
-    json!([{ "apiGroups": [group], "apiVersions": ["v1"], "operations": operations, "resources": [resource] }])
-}
-
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
 fn a_dead_webhook_is_named_with_its_configuration_and_asked_once_for_each_object() {
@@ -166,29 +140,6 @@ fn asked_once(place: &Place) {
     let asked = text.lines().filter(|line| line.contains(&path) && line.contains(done));
     let asked = asked.filter(|line| line.contains("\"code\":500")).count();
     assert!((2..=3).contains(&asked), "asked {asked} times by three runs");
-}
-
-/// A policy that writes into objects of this kind.
-pub fn writing(place: &Place, namespaces: &Value, rules: &Value, writes: &str) -> ClusterWide {
-    let name = format!("{}.example.test", place.namespace);
-    // A beta before Kubernetes 1.36.
-    let served = kubectl(&["get", "--raw", "/apis/admissionregistration.k8s.io/v1"]).expect(0).stdout;
-    let version = if served.contains("MutatingAdmissionPolicy") { "v1" } else { "v1beta1" };
-    let group = format!("admissionregistration.k8s.io/{version}");
-    let policy = json!({
-        "apiVersion": group, "kind": "MutatingAdmissionPolicy", "metadata": { "name": name },
-        "spec": {
-            "failurePolicy": "Fail", "reinvocationPolicy": "Never",
-            "matchConstraints": { "namespaceSelector": namespaces, "resourceRules": rules },
-            "mutations": [{ "patchType": "ApplyConfiguration", "applyConfiguration": { "expression": writes } }],
-        },
-    });
-    let binding = json!({
-        "apiVersion": group, "kind": "MutatingAdmissionPolicyBinding", "metadata": { "name": name },
-        "spec": { "policyName": name },
-    });
-    let both = json!({ "apiVersion": "v1", "kind": "List", "items": [policy, binding] });
-    ClusterWide::new(place, "policy.json", &both)
 }
 
 /// A policy that writes into every StatefulSet of the namespace.

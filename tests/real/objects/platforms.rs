@@ -6,8 +6,9 @@ use crate::{
     harness::{
         changing::members,
         kubernetes::{Place, says, wait_until},
+        policies::{ClusterWide, here, rules, writing},
     },
-    objects::admission::{ClusterWide, here, limited, rules, writing},
+    objects::admission::limited,
 };
 
 fn new_pods() -> Value {

@@ -4,12 +4,10 @@
 
 use serde_json::{Value, json};
 
-use crate::{
-    faults::interrupted::{When, apply_killed},
-    harness::{
-        kubernetes::{Place, kubectl, says, wait_until},
-        load::Load,
-    },
+use crate::harness::{
+    killing::{When, apply_killed},
+    kubernetes::{Place, kubectl, says, wait_until},
+    load::Load,
 };
 
 /// Three members with volumes that can grow. The quota would follow the size,

@@ -4,12 +4,10 @@ use std::{fs, os::unix::fs::chown, path::PathBuf};
 
 use serde_json::{Value, json};
 
-use crate::{
-    harness::{
-        changing::members,
-        kubernetes::{Place, may_break, says},
-    },
-    objects::admission::ClusterWide,
+use crate::harness::{
+    changing::members,
+    kubernetes::{Place, may_break, says},
+    policies::ClusterWide,
 };
 
 /// The folder of a member's volume.

@@ -7,13 +7,11 @@ use std::{
     process::{Command, Stdio},
 };
 
-use crate::{
-    harness::{
-        identities::Identity,
-        kubernetes::{Ended, Place, kubectl, run, says, signal, wait_until},
-        load::Load,
-    },
-    permissions::audit::{lines, writes},
+use crate::harness::{
+    audit::{lines, writes},
+    identities::Identity,
+    kubernetes::{Ended, Place, kubectl, run, says, signal, wait_until},
+    load::Load,
 };
 
 mod by_hand;

@@ -5,13 +5,11 @@ use std::fs;
 
 use serde_json::{Value, json};
 
-use crate::{
-    faults::chaos::amid::advised,
-    harness::{
-        changing::{founded, members},
-        kubernetes::{Place, says},
-    },
-    permissions::audit::lines,
+use crate::harness::{
+    amid::advised,
+    audit::lines,
+    changing::{founded, members},
+    kubernetes::{Place, says},
 };
 
 /// Somebody sets fields of one object by an apply of their own, with force:

@@ -1,12 +1,10 @@
 //! Ring 3: `[tls.client]` and `[tls.peer]` change on a running cluster.
 
-use crate::{
-    faults::interrupted::{When, apply_killed},
-    harness::{
-        changing::{founded, members},
-        kubernetes::{Place, run, says, wait_until},
-        load::Load,
-    },
+use crate::harness::{
+    changing::{founded, members},
+    killing::{When, apply_killed},
+    kubernetes::{Place, run, says, wait_until},
+    load::Load,
 };
 
 #[test]

@@ -2,8 +2,8 @@
 //! StatefulSet scaled, a member added. The plan names it and what to do, and
 //! that is enough.
 
-use super::amid::{advised, names_one_of};
 use crate::harness::{
+    amid::{advised, names_one_of},
     changing::{founded, only_these_changed},
     kubernetes::{Ended, Place, says, wait_until},
     load::Load,

@@ -3,12 +3,10 @@
 use std::{fs, path::Path, process::Command};
 
 use super::printed::{ALONE, Adoption, place, plain, serves};
-use crate::{
-    harness::{
-        kubernetes::{Place, run, says, wait_until},
-        typing::after,
-    },
-    ownership::argo_cd::ArgoCd,
+use crate::harness::{
+    argo_cd::ArgoCd,
+    kubernetes::{Place, run, says, wait_until},
+    typing::after,
 };
 
 /// Types every command of the steps that `init` has printed.

@@ -3,13 +3,11 @@
 use std::fs;
 
 use super::printed::{ALONE, Adoption, place, plain, serves};
-use crate::{
-    data::restoring::{ALLOWED, saved},
-    harness::{
-        changing::members,
-        kubernetes::{Place, says},
-        typing::quoted,
-    },
+use crate::harness::{
+    changing::members,
+    kubernetes::{Place, says},
+    snapshots::{ALLOWED, saved},
+    typing::quoted,
 };
 
 const DATA: &str = "- --data-dir=/store/db\n";
