@@ -36,7 +36,7 @@ mod stacks;
 
 use approval::Approver;
 use process::Job;
-use stacks::{Stack, State, Wave};
+use stacks::{Stack, Stage, Wave};
 
 const INTERRUPTED: &str = "the command was interrupted";
 
@@ -62,7 +62,7 @@ pub async fn several(arguments: &Arguments, global: &Global, output: &Output) ->
     let ended = rollout.waves(&mut approver).await;
     rollout.report();
     approver.finish(&stacks).await;
-    let exits = stacks.iter().filter_map(|stack| stack.state().exit());
+    let exits = stacks.iter().filter_map(|stack| stack.stage().exit());
     Ok(exits.fold(ended.err().unwrap_or(Exit::Success), Exit::worse))
 }
 
@@ -101,7 +101,7 @@ impl Rollout<'_> {
                     return Ok(());
                 }
                 self.carry_out(wave, &mut signals).await?;
-                let later: Vec<&Stack> = wave.iter().filter(|stack| stack.state() == State::Later).collect();
+                let later: Vec<&Stack> = wave.iter().filter(|stack| stack.stage() == Stage::Later).collect();
                 if later.is_empty() || self.is_held() {
                     break;
                 }
@@ -122,9 +122,9 @@ impl Rollout<'_> {
 
     /// Holds the others back if this stack is not going to be as its file says.
     fn notice(&self, stack: &Stack) {
-        let what = match stack.state() {
-            State::Refused(_, why) => why,
-            State::Ended(exit) if exit != Exit::Success => "has failed",
+        let what = match stack.stage() {
+            Stage::Refused(_, why) => why,
+            Stage::Ended(exit) if exit != Exit::Success => "has failed",
             _ => return,
         };
         if self.stops {
@@ -151,7 +151,7 @@ impl Rollout<'_> {
     async fn carry_out(&self, wave: &[Stack], signals: &mut Signals) -> Result<(), Exit> {
         let Rollout { arguments, global, output, .. } = *self;
         let ready: Vec<&Stack> =
-            wave.iter().filter(|stack| matches!(stack.state(), State::Approved(_))).collect();
+            wave.iter().filter(|stack| matches!(stack.stage(), Stage::Approved(_))).collect();
         let width = ready.iter().map(|stack| stack.label.chars().count()).max().unwrap_or(0);
         if let Some(first) =
             ready.first().filter(|_| self.stacks.iter().any(|one| matches!(one.wave, Wave::Number(_))))
@@ -160,7 +160,7 @@ impl Rollout<'_> {
         }
         let (signalled, heard) = watch::channel(None);
         let runs = contexts::each(ready, arguments.parallelism, global, async |stack, _| {
-            let State::Approved(terms) = stack.state() else { return };
+            let Stage::Approved(terms) = stack.stage() else { return };
             if self.is_held() {
                 return;
             }
@@ -174,7 +174,7 @@ impl Rollout<'_> {
                 (padded(&stack.label, width), process::command(&job, arguments, global, output));
             let ended = process::apply(command, &label, heard.clone(), output).await;
             let failed = |error| output.error(&format!("{label}  cannot be applied: {error}"), None);
-            stack.set(State::Ended(ended.unwrap_or_else(failed)));
+            stack.set(Stage::Ended(ended.unwrap_or_else(failed)));
             self.notice(stack);
         });
         let mut ended = Ok(());
@@ -225,7 +225,7 @@ impl Rollout<'_> {
     fn report(&self) {
         let say = |text: String| self.output.say(&self.output.progress.wrap("", 2, &text));
         for stack in self.stacks {
-            if let State::Ended(exit) = stack.state()
+            if let Stage::Ended(exit) = stack.stage()
                 && exit != Exit::Success
             {
                 say(format!("{}: {}", stack.entry.found.name(), process::describe(exit)));

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::stacks::{Stack, State, Terms};
+use super::stacks::{Stack, Stage, Terms};
 use crate::{
     cli::{
         approval::{can_ask, subject},
@@ -34,7 +34,7 @@ impl<'a> Approver<'a> {
         Approver { arguments, global, output, reviews: None, reviewed: Vec::new() }
     }
 
-    /// Gives each of these stacks its state. They are in the order of their waves.
+    /// Gives each of these stacks its stage. They are in the order of their waves.
     pub async fn approve(&mut self, stacks: Vec<&Stack>) -> Result<(), Exit> {
         let (plans, files): (Vec<&Stack>, Vec<&Stack>) =
             stacks.into_iter().partition(|stack| stack.saved.is_some());
@@ -52,13 +52,13 @@ impl<'a> Approver<'a> {
                 true => Terms::Any { shown, subject: subject(made.loaded, &made.plan) },
                 false => Terms::Digest(shown),
             };
-            stack.set(self.state(stack, terms).await?);
+            stack.set(self.stage(stack, terms).await?);
             self.reviewed.extend(self.arguments.approved.then(|| made.for_a_page()));
         }
         for stack in plans {
             match stack.saved.as_ref().is_some_and(|saved| !saved.has_work) && self.arguments.approved {
-                true => stack.set(State::Unchanged),
-                false => stack.set(self.state(stack, Terms::Saved).await?),
+                true => stack.set(Stage::Unchanged),
+                false => stack.set(self.stage(stack, Terms::Saved).await?),
             }
         }
         Ok(())
@@ -83,12 +83,12 @@ impl<'a> Approver<'a> {
         let (mut ready, mut later, mut created) = (Vec::new(), Vec::new(), BTreeSet::new());
         for (stack, made) in stacks.into_iter().zip(plans) {
             let Ok(made) = made else {
-                stack.set(State::Refused(Exit::Error, "could not be planned"));
+                stack.set(Stage::Refused(Exit::Error, "could not be planned"));
                 continue;
             };
             let Plan { namespace_exists, namespace, target, .. } = &made.plan;
             match plan::exit(&made.plan, &allowances, false) {
-                Exit::Success if !made.has_work() => stack.set(State::Unchanged),
+                Exit::Success if !made.has_work() => stack.set(Stage::Unchanged),
                 Exit::Success
                     if *namespace_exists || created.insert((target.context.clone(), namespace.clone())) =>
                 {
@@ -97,10 +97,10 @@ impl<'a> Approver<'a> {
                 // The API server can only check it once its namespace exists.
                 Exit::Success => later.push(stack.label.as_str()),
                 Exit::Blocked if made.plan.is_applicable() => {
-                    stack.set(State::Refused(Exit::Blocked, "needs an allowance"))
+                    stack.set(Stage::Refused(Exit::Blocked, "needs an allowance"))
                 }
-                Exit::Blocked => stack.set(State::Refused(Exit::Blocked, "is blocked")),
-                exit => stack.set(State::Refused(exit, "could not be read completely")),
+                Exit::Blocked => stack.set(Stage::Refused(Exit::Blocked, "is blocked")),
+                exit => stack.set(Stage::Refused(exit, "could not be read completely")),
             }
         }
         if !later.is_empty() {
@@ -113,10 +113,10 @@ impl<'a> Approver<'a> {
         Ok(ready)
     }
 
-    /// The state of a stack that is applied on these terms, unless a pull request decides.
-    async fn state(&mut self, stack: &Stack, terms: Terms) -> Result<State, Exit> {
+    /// The stage of a stack that is applied on these terms, unless a pull request decides.
+    async fn stage(&mut self, stack: &Stack, terms: Terms) -> Result<Stage, Exit> {
         if !self.arguments.approved {
-            return Ok(State::Approved(terms));
+            return Ok(Stage::Approved(terms));
         }
         let reviews = match &mut self.reviews {
             Some(reviews) => reviews,
@@ -124,24 +124,24 @@ impl<'a> Approver<'a> {
         };
         // Its run compares the two: the rest of an interrupted run has another digest.
         Ok(match reviews.digest(&stack.sources(), self.output).await {
-            Ok(Some(digest)) => State::Approved(Terms::Digest(digest)),
-            Ok(None) => State::Refused(Exit::Blocked, "is not approved"),
-            Err(exit) => State::Refused(exit, "has an approval that cannot be looked up"),
+            Ok(Some(digest)) => Stage::Approved(Terms::Digest(digest)),
+            Ok(None) => Stage::Refused(Exit::Blocked, "is not approved"),
+            Err(exit) => Stage::Refused(exit, "has an approval that cannot be looked up"),
         })
     }
 
     /// Tells the pull request what was applied.
     pub async fn finish(mut self, stacks: &[Stack]) {
         let Some(reviews) = self.reviews else { return };
-        let files = |state: State| -> Vec<String> {
-            stacks.iter().filter(|stack| stack.state() == state).map(Stack::stack_file).collect()
+        let files = |stage: Stage| -> Vec<String> {
+            stacks.iter().filter(|stack| stack.stage() == stage).map(Stack::stack_file).collect()
         };
-        let applied = files(State::Ended(Exit::Success));
+        let applied = files(Stage::Ended(Exit::Success));
         self.reviewed.retain(|saved| applied.contains(&saved.file));
         let saved = stacks
             .iter()
-            .filter(|stack| stack.saved.is_some() && stack.state() == State::Ended(Exit::Success));
+            .filter(|stack| stack.saved.is_some() && stack.stage() == Stage::Ended(Exit::Success));
         self.reviewed.extend(saved.filter_map(|stack| plan_file::peek(&stack.entry.found.path)?.ok()));
-        reviews.mark(&self.reviewed, &files(State::Unchanged), self.output).await;
+        reviews.mark(&self.reviewed, &files(Stage::Unchanged), self.output).await;
     }
 }

@@ -42,7 +42,7 @@ impl fmt::Display for Wave {
 
 /// How far a stack has come.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum State {
+pub enum Stage {
     /// It has yet to be planned, in the first round or once another stack has created its namespace.
     Later,
     /// There is nothing to do.
@@ -66,12 +66,12 @@ pub enum Terms {
     Any { shown: String, subject: String },
 }
 
-impl State {
+impl Stage {
     /// What it adds to the exit code of the command.
     pub fn exit(&self) -> Option<Exit> {
         match self {
-            State::Refused(exit, _) | State::Ended(exit) => Some(*exit),
-            State::Later | State::Unchanged | State::Approved(_) => None,
+            Stage::Refused(exit, _) | Stage::Ended(exit) => Some(*exit),
+            Stage::Later | Stage::Unchanged | Stage::Approved(_) => None,
         }
     }
 }
@@ -96,7 +96,7 @@ pub struct Stack {
     pub wave: Wave,
     /// `None` for a stack file.
     pub saved: Option<SavedPlan>,
-    state: RefCell<State>,
+    stage: RefCell<Stage>,
 }
 
 impl AsRef<Entry> for Stack {
@@ -118,23 +118,23 @@ impl Stack {
             wave,
             entry,
             saved,
-            state: RefCell::new(State::Later),
+            stage: RefCell::new(Stage::Later),
         }
     }
 
     /// How far it has come.
-    pub fn state(&self) -> State {
-        self.state.borrow().clone()
+    pub fn stage(&self) -> Stage {
+        self.stage.borrow().clone()
     }
 
     /// Records how far it has come.
-    pub fn set(&self, state: State) {
-        self.state.replace(state);
+    pub fn set(&self, stage: Stage) {
+        self.stage.replace(stage);
     }
 
     /// Whether it has a run to come.
     pub fn is_waiting(&self) -> bool {
-        matches!(self.state(), State::Later | State::Approved(_))
+        matches!(self.stage(), Stage::Later | Stage::Approved(_))
     }
 
     /// Its name in a sentence.
