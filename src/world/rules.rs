@@ -10,6 +10,7 @@ pub(crate) mod leftovers;
 pub(crate) mod links;
 pub mod memory;
 pub(crate) mod outage;
+pub(crate) mod placement;
 pub mod restorer;
 pub(crate) mod snapshots;
 pub(crate) mod stop_hooks;

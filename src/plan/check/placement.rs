@@ -13,11 +13,11 @@ use serde_json::Value;
 
 use crate::{
     desired::Desired,
-    value::{
-        object::{ZONE, items},
-        quantity::Quantity,
+    value::{object::items, quantity::Quantity},
+    world::{
+        observed::{Live, Node, Volume},
+        rules::placement::{self, agrees, label, selects_node},
     },
-    world::observed::{Live, Node, Volume},
 };
 
 /// Why nodes cannot run a pod, and how many.
@@ -86,17 +86,12 @@ pub fn holding<'a>(
 
 /// A member's volume, if it is tied to one node, and that node does not exist.
 pub fn without_its_node<'a>(desired: &Desired, live: &'a Live, ordinal: usize) -> Option<&'a Volume> {
-    let (nodes, volume) = (live.nodes.found()?, bound(desired, live.volumes.found()?, ordinal)?);
-    let name = volume.only_node()?;
-    // A node that has just registered lacks the labels of its storage driver.
-    let is_it = |node: &Node| node.name == name || node.traits.is_none() || selects_node(&volume.nodes, node);
-    (!nodes.iter().any(is_it)).then_some(volume)
+    placement::without_its_node(live, &desired.names.claim(ordinal))
 }
 
 /// The volume of a member's claim.
 pub fn bound<'a>(desired: &Desired, volumes: &'a [Volume], ordinal: usize) -> Option<&'a Volume> {
-    let claim = format!("{}/{}", desired.names.namespace, desired.names.claim(ordinal).name);
-    volumes.iter().find(|volume| !volume.released && volume.claim.as_ref() == Some(&claim))
+    placement::bound(volumes, &desired.names.claim(ordinal))
 }
 
 /// Whether a new member would find a volume on a node that does not exist yet.
@@ -120,19 +115,6 @@ fn is_chosen(spec: &Value, node: &Node) -> bool {
     let mut selector = spec["nodeSelector"].as_object().into_iter().flatten();
     let required = &spec["affinity"]["nodeAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"];
     selector.all(|(key, value)| label(node, key) == value.as_str()) && selects_node(required, node)
-}
-
-/// A node selector matches if one of its terms does; an absent one always matches.
-fn selects_node(selector: &Value, node: &Node) -> bool {
-    let holds = |term: &Value| {
-        let (labels, fields) = (&term["matchExpressions"], &term["matchFields"]);
-        let mut both = items(labels).chain(items(fields));
-        // A term without expressions matches nothing.
-        both.next().is_some()
-            && items(labels).all(|one| agrees(one, |key| label(node, key)))
-            && items(fields).all(|one| agrees(one, |_| Some(&node.name)))
-    };
-    selector.is_null() || items(&selector["nodeSelectorTerms"]).any(holds)
 }
 
 /// Required anti-affinity between members: one per node, or what the stack file says.
@@ -207,23 +189,6 @@ fn selects_members(desired: &Desired, selector: &Value) -> bool {
         && items(&selector["matchExpressions"]).all(|one| agrees(one, has))
 }
 
-/// Whether one expression of a selector holds.
-fn agrees<'a>(expression: &Value, has: impl Fn(&str) -> Option<&'a str>) -> bool {
-    let found = has(expression["key"].as_str().unwrap_or_default());
-    let is_one = || items(&expression["values"]).any(|value| value.as_str() == found);
-    let number = |text: Option<&str>| text.and_then(|text| text.parse::<i64>().ok());
-    let limit = number(expression["values"][0].as_str());
-    match expression["operator"].as_str() {
-        Some("In") => found.is_some() && is_one(),
-        Some("NotIn") => found.is_none() || !is_one(),
-        Some("Exists") => found.is_some(),
-        Some("DoesNotExist") => found.is_none(),
-        Some("Gt") => limit.is_some() && number(found) > limit,
-        Some("Lt") => number(found).is_some_and(|found| limit.is_some_and(|limit| found < limit)),
-        _ => false,
-    }
-}
-
 /// <https://kubernetes.io/docs/concepts/scheduling-eviction/taint-and-toleration/>
 fn tolerates(toleration: &Value, taint: &Value) -> bool {
     let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
@@ -232,15 +197,4 @@ fn tolerates(toleration: &Value, taint: &Value) -> bool {
     (effect.is_empty() || taint["effect"] == *effect)
         && (taint["key"] == *key || (key.is_empty() && exists))
         && (exists || text(&toleration["value"]) == text(&taint["value"]))
-}
-
-/// A label of a node. Of a recorded node, only the two that say where it is are known.
-fn label<'a>(node: &'a Node, key: &str) -> Option<&'a str> {
-    let labels = node.traits.as_ref().map(|traits| &traits.labels);
-    match (labels.and_then(|labels| labels.get(key)), key) {
-        (Some(value), _) => Some(value),
-        (None, "kubernetes.io/hostname") => Some(&node.name),
-        (None, ZONE) => node.zone.as_deref(),
-        (None, _) => None,
-    }
 }

@@ -18,8 +18,9 @@ use crate::{
     },
     value::quantity::Quantity,
     world::{
-        observed::{Claim, Live, Lookup, Observed},
+        observed::{Claim, Live, Observed},
         roster::Known,
+        rules::placement::may_grow,
     },
 };
 
@@ -35,13 +36,6 @@ fn claims<'a>(given: Given<'a>, state: &State) -> Vec<(usize, &'a Claim)> {
 fn is_small(claim: &Claim, size: Quantity) -> bool {
     let has = claim.capacity.or(claim.requested);
     claim.phase == "Bound" && !claim.terminating && has.is_some_and(|has| has < size)
-}
-
-/// Whether the class lets a volume grow, as far as is known: without permission to list
-/// classes, the API server says so itself.
-fn may_grow(live: &Live, claim: &Claim) -> bool {
-    let Lookup::Found(classes) = &live.storage_classes else { return true };
-    classes.iter().any(|class| claim.class.as_ref() == Some(&class.name) && class.expandable)
 }
 
 /// Whether a member cannot start because its volume is full, and that volume cannot grow.
