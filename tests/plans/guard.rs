@@ -1,1 +1,136 @@
-//! What a guard decides.
+//! What a guard decides from one observation after another. `tests/interrupted/guard/` carries its tasks out.
+
+use etcdctl_stack::{
+    plan::{
+        guard::{Decision, Inactive, Reason, Task, Waits, decide},
+        settle,
+    },
+    world::observed::{Intended, LeaseHolder, Lookup, guard::Pause, journal::Run},
+};
+use jiff::SignedDuration;
+
+use crate::{
+    harness::worlds::{Change, NOW, World, days, titles},
+    members::{leaving::run, lost::dies},
+};
+
+mod cluster;
+mod members;
+mod vetting;
+
+const EMPTY: &str = "couldn't find local name";
+const LOST_VOLUME: &str = "repairs = [\"lost-volume\"]";
+
+/// A stack file with a bucket, and these lines under `[guard]`.
+fn file(guard: &str) -> String {
+    format!("[backup]\nbucket = \"s3://backups\"\n[guard]\nimage = \"tool\"\n{guard}\n")
+}
+
+/// A world, and a guard that watches it.
+struct Guard {
+    world: World,
+    waits: Waits,
+}
+
+impl Guard {
+    /// Three healthy members, and these lines under `[guard]`.
+    fn with(guard: &str) -> Guard {
+        Guard::of(World::applied(&file(guard)))
+    }
+
+    fn of(mut world: World) -> Guard {
+        world.journal().run = Some(Run { finished_at: Some(NOW), ..run(Intended::default(), None) });
+        Guard { world, waits: Waits::default() }
+    }
+
+    /// Looks at the world, this many seconds after `NOW`.
+    fn decides(&mut self, seconds: i64) -> Decision {
+        let world = &mut self.world;
+        world.desired = settle(&world.desired, &world.live);
+        decide(&world.desired, &world.observed(), &mut self.waits, NOW + SignedDuration::from_secs(seconds))
+    }
+
+    /// The steps that the guard takes then.
+    fn steps(&mut self, seconds: i64) -> Vec<String> {
+        match self.decides(seconds).task {
+            None => Vec::new(),
+            Some(Task::Repair(_, plan)) => titles(&plan).into_iter().map(str::to_owned).collect(),
+            Some(other) => panic!("{other:?}"),
+        }
+    }
+
+    /// Fails unless the guard has such a step then.
+    #[track_caller]
+    fn does(&mut self, seconds: i64, step: &str) {
+        let steps = self.steps(seconds);
+        assert!(
+            steps.iter().any(|one| one.contains(step)),
+            "{steps:#?}\n{:#?}",
+            self.decides(seconds).notices
+        );
+    }
+
+    /// Fails unless the guard does nothing then, and gives such a notice.
+    #[track_caller]
+    fn only_says(&mut self, seconds: i64, reason: Reason, message: &str) {
+        let Decision { task, notices, .. } = self.decides(seconds);
+        assert!(task.is_none(), "{:#?}", self.steps(seconds));
+        assert!(
+            notices.iter().any(|one| one.reason == reason && one.message.contains(message)),
+            "{notices:#?}"
+        );
+    }
+
+    /// Fails unless the guard does nothing within an hour, for this reason.
+    #[track_caller]
+    fn is_blocked(&mut self, message: &str) {
+        assert!(self.steps(0).is_empty());
+        self.only_says(3600, Reason::RepairBlocked, message);
+    }
+}
+
+/// The volume of orders-1 looks empty.
+fn wiped(guard: &str) -> Guard {
+    let mut guard = Guard::with(guard);
+    dies(&mut guard.world, 1, EMPTY);
+    guard
+}
+
+#[test]
+fn a_healthy_cluster_needs_nothing() {
+    let decision = Guard::with(LOST_VOLUME).decides(0);
+    assert!(decision.is_calm && decision.task.is_none() && decision.inactive.is_none(), "{decision:?}");
+    assert_eq!((decision.notices, decision.again_at), ([].into(), None));
+}
+
+#[test]
+fn the_guard_stands_down_for_people_and_for_what_it_cannot_read() {
+    let interrupted = |world: &mut World| world.journal().run = Some(run(Intended::default(), None));
+    let running = |world: &mut World| {
+        interrupted(world);
+        world.live.lease = Lookup::Found(LeaseHolder { identity: "ada@laptop".into(), until: days(1) });
+    };
+    let cases: [(Change, Inactive); 5] = [
+        (&|world| world.live.claims = Lookup::Failed("forbidden".into()), Inactive::Unreadable),
+        (&interrupted, Inactive::RunUnfinished),
+        (&running, Inactive::RunInProgress),
+        (&|world| world.journal().run = None, Inactive::NoCluster),
+        (&|world| world.live.pause = Some(Pause { until: days(1), by: "ada".into() }), Inactive::Paused),
+    ];
+    for (change, expected) in cases {
+        let mut guard = wiped(LOST_VOLUME);
+        change(&mut guard.world);
+        let decision = guard.decides(0);
+        assert_eq!((decision.inactive, decision.task.is_none()), (Some(expected), true));
+    }
+}
+
+#[test]
+fn a_repair_that_is_not_allowed_is_only_reported() {
+    wiped("repairs = [\"certificates\"]").only_says(
+        0,
+        Reason::RepairNeeded,
+        "`guard.repairs` does not name it",
+    );
+    wiped(&format!("{LOST_VOLUME}\nmode = \"report\"")).only_says(0, Reason::RepairNeeded, "`guard.mode`");
+}

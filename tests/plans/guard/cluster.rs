@@ -1,0 +1,92 @@
+//! What a guard does about a full database, certificates that are due, and changed replicas.
+
+use etcdctl_stack::{
+    plan::guard::Reason,
+    value::{
+        member::{Alarm, Id},
+        repair::Repair,
+    },
+};
+use serde_json::json;
+
+use super::Guard;
+use crate::harness::worlds::{World, claim, days, node, pod};
+
+/// etcd has raised NOSPACE, and this many bytes of each database are in use.
+fn full(in_use: u64) -> Guard {
+    let mut guard = Guard::with("repairs = [\"space\", \"history\"]\n[etcd]\nquota = \"1000Mi\"");
+    let reading = guard.world.reading();
+    reading.alarms.push(Alarm { member_id: Id(0xa0), name: "NOSPACE".into() });
+    for status in reading.statuses.values_mut().flatten() {
+        (status.db_size, status.db_size_in_use) = (1000 << 20, in_use.try_into().unwrap());
+    }
+    guard
+}
+
+fn scale(world: &mut World, replicas: usize) {
+    let key = world.desired.names.stateful_set();
+    let body = world.body(&key);
+    body["spec"]["replicas"] = json!(replicas);
+    body["metadata"]["managedFields"] = json!([{
+        "manager": "kubectl", "operation": "Update", "subresource": "scale",
+        "fieldsV1": { "f:spec": { "f:replicas": {} } },
+    }]);
+}
+
+#[test]
+fn history_is_only_deleted_from_four_fifths_of_the_quota_on() {
+    assert_eq!(full((800 << 20) - 1).decides(0).needed, [Repair::Space].into());
+    assert_eq!(full(800 << 20).decides(0).needed, [Repair::History].into());
+}
+
+#[test]
+fn space_is_made_after_a_minute_without_deleting_history() {
+    let mut guard = full(100 << 20);
+    assert!(guard.steps(0).is_empty() && guard.steps(59).is_empty());
+    let steps = guard.steps(60);
+    assert!(steps[0].starts_with("defragment"), "{steps:#?}");
+}
+
+#[test]
+fn a_leaf_that_is_due_is_renewed_at_once_and_alone() {
+    let mut guard = Guard::with("repairs = [\"certificates\"]");
+    let key = guard.world.desired.names.server_secret();
+    guard.world.certificate(&key).not_after = days(3);
+    let steps = guard.steps(0);
+    assert!(steps.len() == 1 && steps[0].starts_with("renew 1 certificate:"), "{steps:#?}");
+}
+
+#[test]
+fn a_size_that_is_not_listed_is_refused() {
+    let mut guard = Guard::with("sizes = [3, 5]");
+    guard.world.journal().guard.size = Some(3);
+    scale(&mut guard.world, 4);
+    guard.only_says(
+        0,
+        Reason::ScaleRefused,
+        "kubectl has set the replicas to 4, which is not one of `guard.sizes`",
+    );
+}
+
+#[test]
+fn a_growth_only_gives_up_claims_that_name_this_cluster() {
+    let growing = |cluster: Option<Id>| {
+        let mut guard = Guard::with("sizes = [3, 5]");
+        let (world, desired) = (&mut guard.world, World::founded().desired);
+        world.journal().guard.size = Some(3);
+        world.live.nodes = world.live.nodes.clone().map(|_| (1..=5).map(node).collect());
+        scale(world, 5);
+        for ordinal in [3, 4] {
+            world.pods().push(pod(&desired, ordinal));
+            world.pods()[ordinal].ready = false;
+            world.claims().push(claim(&desired, ordinal));
+            world.claims()[ordinal].cluster_id = cluster;
+        }
+        guard
+    };
+    let ours = World::founded().journal().cluster_id;
+    growing(ours).does(0, "add orders-3 as a learner");
+    for cluster in [None, Some(Id(9))] {
+        growing(cluster).is_blocked("but the pod of orders-3 has not started yet");
+    }
+}

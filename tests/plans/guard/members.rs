@@ -1,0 +1,174 @@
+//! What proves to a guard that a member has lost its data, and what it does then.
+
+use etcdctl_stack::{
+    plan::guard::{Reason, Task},
+    value::repair::Repair,
+    world::observed::{Lookup, Volume, guard::Counted},
+};
+use serde_json::json;
+
+use super::{EMPTY, Guard, LOST_VOLUME, file, wiped};
+use crate::{
+    harness::worlds::{Change, NOW, World, node},
+    members::{in_pods::founded_with, lost::dies},
+};
+
+const RECREATE: &str = "recreate the pod of orders-1 and keep its claim: a failed mount looks empty too";
+pub const REMOVE: &str = "remove orders-1";
+
+/// orders-1 has exited on a claim that is not the recorded one, so no second pod is needed.
+pub fn on_another_claim() -> Guard {
+    let mut guard = wiped(LOST_VOLUME);
+    let claim = &mut guard.world.claims()[1];
+    (claim.uid, claim.cluster_id) = ("another".into(), None);
+    guard
+}
+
+/// The pod of orders-1 waits, and its volume is tied to this node.
+fn tied_to(name: &str) -> Guard {
+    let mut guard = Guard::with("repairs = [\"lost-node\"]");
+    let world = &mut guard.world;
+    world.reading().statuses.remove("orders-1");
+    let pod = &mut world.pods()[1];
+    (pod.ready, pod.node, pod.phase) = (false, None, "Pending".into());
+    let term = json!({ "matchFields": [{ "key": "metadata.name", "operator": "In", "values": [name] }] });
+    world.live.volumes = Lookup::Found(vec![Volume {
+        name: "local-1".into(),
+        claim: Some("etcd-orders/data-orders-1".into()),
+        released: false,
+        free: false,
+        on_demand: true,
+        emptied: true,
+        capacity: None,
+        access_modes: Vec::new(),
+        mode: "Filesystem".into(),
+        nodes: json!({ "nodeSelectorTerms": [term] }),
+    }]);
+    guard
+}
+
+#[test]
+fn a_claim_is_given_up_after_the_wait_and_a_fresh_exit_in_a_third_pod() {
+    let mut guard = wiped(LOST_VOLUME);
+    assert_eq!(guard.steps(0), [RECREATE]);
+    guard.world.pods()[1].uid = "second".into();
+    guard.only_says(10, Reason::RepairNeeded, "also in a second pod");
+    assert_eq!(guard.decides(309).again_at, Some(NOW + jiff::SignedDuration::from_secs(310)));
+    assert_eq!(guard.steps(310), [RECREATE]);
+    guard.world.pods()[1].uid = "third".into();
+    guard.does(320, "save a snapshot");
+    guard.does(379, REMOVE);
+    // The exit is a minute old, and the volume may be back.
+    assert!(guard.steps(380).is_empty());
+}
+
+#[test]
+fn a_member_on_another_claim_is_replaced_after_the_wait_alone() {
+    let mut guard = on_another_claim();
+    assert!(guard.steps(0).is_empty() && guard.steps(299).is_empty());
+    guard.does(300, REMOVE);
+}
+
+#[test]
+fn an_exit_proves_nothing_if_the_member_may_be_up_or_did_not_choose_to_end() {
+    let answer = World::founded().reading().statuses.clone();
+    let cases: [(&str, Change); 8] = [
+        ("answers", &|world| world.reading().statuses = answer.clone()),
+        ("Ready", &|world| world.pods()[1].ready = true),
+        ("terminating", &|world| world.pods()[1].terminating = true),
+        ("killed", &|world| world.pods()[1].trouble.as_mut().unwrap().exit_code = Some(137)),
+        ("out of memory", &|world| world.pods()[1].trouble.as_mut().unwrap().reason = "OOMKilled".into()),
+        ("removed", &|world| dies(world, 1, "the member has been permanently removed")),
+        ("disk full", &|world| dies(world, 1, "no space left on device")),
+        ("never started", &|world| world.listed()[1].name.clear()),
+    ];
+    for (name, change) in cases {
+        let mut guard = wiped(LOST_VOLUME);
+        change(&mut guard.world);
+        assert_eq!(guard.decides(0).needed, [].into(), "{name}");
+    }
+}
+
+#[test]
+fn a_member_that_only_stops_answering_is_reported_after_a_minute() {
+    let mut guard = wiped(LOST_VOLUME);
+    guard.world.pods()[1].trouble = None;
+    assert!(guard.decides(0).notices.is_empty() && guard.decides(59).notices.is_empty());
+    guard.only_says(60, Reason::RepairBlocked, "nothing proves that its data is lost");
+}
+
+#[test]
+fn no_member_is_replaced_unless_two_others_are_healthy_voters() {
+    let two_voters = |world: &mut World| {
+        world.listed().pop();
+        world.reading().statuses.remove("orders-2");
+    };
+    let cases: [(Change, &str); 3] = [
+        (&|world| world.reading().linearizable = false, "but there is no quorum"),
+        (&|world| world.status("orders-2").errors.push("a disk error".into()), "but orders-2 is not healthy"),
+        (&two_voters, "but there are fewer than three voters"),
+    ];
+    for (change, reason) in cases {
+        let mut guard = on_another_claim();
+        change(&mut guard.world);
+        guard.is_blocked(reason);
+    }
+}
+
+#[test]
+fn a_volume_is_only_lost_with_a_node_that_is_known_not_to_exist() {
+    let mut guard = tied_to("deleted");
+    guard.only_says(
+        0,
+        Reason::RepairNeeded,
+        "the volume of orders-1, `local-1`, is on a node that was deleted",
+    );
+    guard.does(300, REMOVE);
+    let cases: [(&str, Change); 4] = [
+        ("node-2", &|_| {}),
+        ("deleted", &|world| world.live.nodes = Lookup::Failed("forbidden".into())),
+        ("deleted", &|world| world.pods()[1].node = Some(node(2).name)),
+        ("deleted", &|world| world.pods()[1].phase = "Failed".into()),
+    ];
+    for (number, (name, change)) in cases.into_iter().enumerate() {
+        let mut guard = tied_to(name);
+        change(&mut guard.world);
+        assert_eq!(guard.decides(0).needed, [].into(), "case {number}");
+    }
+}
+
+/// Members that keep their data in their pods.
+pub fn in_pods() -> Guard {
+    Guard::of(founded_with(&format!("[storage]\nkind = \"memory\"\n{}", file("repairs = [\"lost-pod\"]"))))
+}
+
+#[test]
+fn a_member_without_a_volume_joins_again_as_soon_as_its_new_pod_runs() {
+    let mut guard = in_pods();
+    let world = &mut guard.world;
+    dies(world, 1, EMPTY);
+    world.claims()[1].uid = "new".into();
+    let pod = &mut world.pods()[1];
+    (pod.uid, pod.phase, pod.trouble) = ("new".into(), "Pending".into(), None);
+    assert_eq!(guard.decides(0).needed, [].into());
+    guard.world.pods()[1].phase = "Running".into();
+    guard.does(0, REMOVE);
+}
+
+#[test]
+fn a_second_lost_volume_within_a_day_opens_the_breaker() {
+    let mut guard = on_another_claim();
+    let (subject, identity) = ("orders-1".into(), "a former ID".into());
+    guard.world.journal().guard.counted.push(Counted {
+        repair: Repair::LostVolume,
+        at: NOW,
+        subject,
+        identity,
+    });
+    guard.decides(0);
+    let Some(Task::OpenBreaker(Repair::LostVolume, reason)) = guard.decides(300).task else {
+        panic!("no breaker")
+    };
+    assert_eq!(reason, "orders-1 has lost its volume twice within a day");
+    guard.does(24 * 3600, REMOVE);
+}

@@ -1,0 +1,39 @@
+//! Plans that a person could apply, and a guard may not.
+
+use etcdctl_stack::{
+    value::repair::Repair,
+    world::observed::{Intended, Lookup},
+};
+
+use super::members::{in_pods, on_another_claim};
+use crate::{harness::worlds::Change, members::leaving::run};
+
+#[test]
+fn no_member_is_removed_unless_it_is_known_that_a_new_one_has_room() {
+    let cases: [Change; 2] = [&|world| world.live.nodes = Lookup::Failed("forbidden".into()), &|world| {
+        world.live.volumes = Lookup::Failed("forbidden".into())
+    }];
+    for change in cases {
+        let mut guard = on_another_claim();
+        change(&mut guard.world);
+        guard.is_blocked("it is not known whether a node has room for a new member");
+    }
+}
+
+#[test]
+fn a_blocked_plan_is_not_carried_out() {
+    let mut guard = on_another_claim();
+    let key = guard.world.desired.names.bootstrap();
+    guard.world.delete(&key);
+    guard.is_blocked("was deleted or replaced since the last apply");
+}
+
+#[test]
+fn an_unfinished_repair_does_not_remove_a_member_that_answers() {
+    let mut guard = in_pods();
+    let repairs = [(Repair::LostPod, "a proof".into())].into();
+    guard.world.journal().run = Some(run(Intended { repairs, ..Intended::default() }, None));
+    // To the planner, another pod than the recorded one has no data.
+    guard.world.journal().members.get_mut("orders-1").unwrap().claim_uid = "an earlier pod".into();
+    guard.is_blocked("only a person may approve this step: remove orders-1");
+}
