@@ -133,7 +133,8 @@ fn without_quorum(given: Given<'_>, plain: &Plan) -> Option<Remedy> {
     let remains = restore::remains(given);
     let is = |code: Code| remains.as_ref().is_err_and(|stop| stop.is(code));
     if is(Code::CannotRecover) {
-        return causes::doubtful_claims(given).filter(|_| !Tried::with(given, Intent::default()).revives());
+        let remedy = causes::stranded_volumes(given).or_else(|| causes::doubtful_claims(given))?;
+        return (!Tried::with(given, Intent::default()).revives()).then_some(remedy);
     }
     // After a restore too, a member with such a volume would not get a node.
     if let Some(remedy) = causes::stranded_volumes(given) {

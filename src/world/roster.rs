@@ -2,19 +2,23 @@
 //!
 //! Kubernetes knows its pod and claim, etcd its list entry and status, and the
 //! journal what earlier runs verified. All of that is joined here, once, for
-//! plans and for `status`.
+//! plans and for `status`. What is wrong with a member is judged in `diagnosis`.
 
 use crate::{
     desired::{Names, ORDINALS},
-    value::{
-        crash_log::DISK_FULL,
-        member::{Id, Member, Status, same_address},
-    },
+    value::member::{Alarm, Id, Member, Role, Status, same_address},
     world::{
-        observed::{Claim, EtcdReading, Members, Node, Observed, Pod, Proposal, journal::RecordedMember},
-        rules::{finalizers::Hold, health, links},
+        observed::{
+            Claim, EtcdReading, Members, Node, Observed, Pod, Proposal, Trouble, journal::RecordedMember,
+        },
+        rules::{health, links},
     },
 };
+
+mod diagnosis;
+
+use diagnosis::Diagnosis;
+pub(crate) use diagnosis::Proof;
 
 /// The members by ordinal, and what the cluster says as a whole.
 #[derive(Debug)]
@@ -45,6 +49,7 @@ pub struct Known<'a> {
     pub claim: Option<&'a Claim>,
     /// Its record in the journal.
     pub record: Option<&'a RecordedMember>,
+    diagnosis: Diagnosis<'a>,
 }
 
 impl<'a> Roster<'a> {
@@ -64,7 +69,7 @@ impl<'a> Roster<'a> {
             let url = names.peer_url(ordinal);
             let mut listed = reading.into_iter().flat_map(|reading| &reading.membership.members);
             let is_used = names.data_in_pods || pod.is_none_or(|pod| !pod.mounts_no_claim);
-            Known {
+            let known = Known {
                 ordinal,
                 listed: listed.find(|member| is_only_at(member, &url)),
                 status: reading.and_then(|reading| reading.statuses.get(&name)),
@@ -76,10 +81,12 @@ impl<'a> Roster<'a> {
                     _ => None,
                 },
                 node: live.nodes.found().into_iter().flatten().find(|one| Some(&one.name) == node),
-                claim: live.claim(&names.claim(ordinal).name).filter(|_| is_used),
+                claim: if is_used { live.claim(&names.claim(ordinal).name) } else { None },
                 record: journal.and_then(|journal| journal.members.get(&name)),
                 name,
-            }
+                diagnosis: Diagnosis::default(),
+            };
+            Known { diagnosis: Diagnosis::of(&known, names, live, reading), ..known }
         };
         Roster { members: (0..ORDINALS).map(known).collect(), reading }
     }
@@ -87,6 +94,16 @@ impl<'a> Roster<'a> {
     /// Every member that exists or could exist, by ordinal.
     pub fn members(&self) -> impl Iterator<Item = &Known<'a>> {
         self.members.iter()
+    }
+
+    /// The highest ordinal that etcd lists.
+    pub(crate) fn highest_listed(&self) -> Option<usize> {
+        self.members.iter().rposition(|known| known.listed.is_some())
+    }
+
+    /// Whether etcd has raised NOSPACE.
+    pub(crate) fn has_space_alarm(&self) -> bool {
+        self.reading.is_some_and(|reading| reading.alarms.iter().any(Alarm::is_of_space))
     }
 
     /// The member with this ordinal.
@@ -144,6 +161,11 @@ impl<'a> Roster<'a> {
     }
 }
 
+/// The names of the claims that these members have.
+pub(crate) fn claims_of<'k, 'a: 'k>(all: impl Iterator<Item = &'k Known<'a>>) -> Vec<&'k str> {
+    all.filter_map(|known| Some(known.claim?.name.as_str())).collect()
+}
+
 /// Whether a member has this address and no other. While TLS between members is switched on
 /// or off, it has two URLs.
 fn is_only_at(member: &Member, url: &str) -> bool {
@@ -155,7 +177,8 @@ impl Known<'_> {
     pub fn named(name: &str) -> Self {
         let name = name.to_owned();
         let (listed, status, pod, node, claim, record) = (None, None, None, None, None, None);
-        Known { ordinal: usize::MAX, name, listed, status, pod, refusal: None, node, claim, record }
+        let (refusal, diagnosis) = (None, Diagnosis::default());
+        Known { ordinal: usize::MAX, name, listed, status, pod, refusal, node, claim, record, diagnosis }
     }
 
     /// Its ID in etcd's list.
@@ -163,25 +186,29 @@ impl Known<'_> {
         self.listed.map(|member| member.id)
     }
 
+    /// Whether etcd lists it as a voter.
+    pub(crate) fn is_voter(&self) -> bool {
+        self.listed.is_some_and(|member| member.role == Role::Voter)
+    }
+
+    /// Whether etcd lists it with a name, which a member gets when it first starts.
+    pub(crate) fn has_started(&self) -> bool {
+        self.listed.is_some_and(|member| !member.name.is_empty())
+    }
+
     /// Its node, if that does not answer: no kubelet would confirm that its pod has stopped.
     pub fn silent_node(&self) -> Option<&str> {
         self.node.filter(|node| !node.ready).map(|node| node.name.as_str())
     }
 
+    /// Why its pod is not running.
+    pub(crate) fn trouble(&self) -> Option<&Trouble> {
+        self.pod?.trouble.as_ref()
+    }
+
     /// What its process logged before it died, while its pod does not run.
     pub(crate) fn last_words(&self) -> Option<&str> {
-        self.pod?.trouble.as_ref()?.last_words.as_deref()
-    }
-
-    /// Whether it does not answer, because its volume is full.
-    pub(crate) fn is_out_of_disk(&self) -> bool {
-        self.answer().is_none() && self.pod.and_then(|pod| pod.trouble.as_ref()?.meaning()) == Some(DISK_FULL)
-    }
-
-    /// What keeps its pod from going or coming, if that is another program or the API server.
-    pub(crate) fn held_up(&self) -> Option<String> {
-        let hold = Hold::on_deletion(self.pod, self.claim).next().map(|hold| hold.to_string());
-        hold.or_else(|| Some(format!("the StatefulSet could not create its pod: {}", self.refusal?)))
+        self.trouble()?.last_words.as_deref()
     }
 
     /// Its own status, if it answers.

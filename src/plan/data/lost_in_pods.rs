@@ -8,40 +8,26 @@ use crate::{
         Blocked, Code,
         model::{blocked::saves, given::Given},
     },
-    value::{
-        crash_log,
-        member::{Role, quorum},
-        repair::Repair,
-    },
+    value::{member::quorum, repair::Repair},
     world::{
         observed::journal::Replaced,
         roster::{Known, Roster},
     },
 };
 
-/// Those that the others can bring back, as members to replace. Members that leave anyway
+/// The members that the others can bring back, as members to replace. Members that leave anyway
 /// are not among them.
 pub fn lost<'a>(roster: &'a Roster<'a>, wanted: usize) -> impl Iterator<Item = (&'a Known<'a>, Replaced)> {
-    let highest = roster.members().filter(|known| known.listed.is_some()).map(|known| known.ordinal).max();
+    let highest = roster.highest_listed();
     roster.members().take(wanted).filter(move |known| Some(known.ordinal) <= highest).filter_map(|known| {
         let claim_uid = known.record.map(|record| record.claim_uid.clone());
         let is_gone = match known.listed {
-            Some(member) => !member.name.is_empty() && !has_data(known),
+            Some(_) => known.has_started() && !known.has_data_in_pod(),
             // A run that was replacing it was interrupted, or someone removed it.
             None => known.record.is_some(),
         };
         is_gone.then(|| (known, Replaced { id: known.id(), started: true, claim_uid }))
     })
-}
-
-/// Whether the pod is still the one with the member's data, as far as anything tells.
-fn has_data(known: &Known<'_>) -> bool {
-    let Some(pod) = known.pod else { return false };
-    let is_recorded = match known.record.filter(|record| known.id() == Some(record.id)) {
-        Some(record) => record.claim_uid == pod.uid,
-        None => true,
-    };
-    is_recorded && known.last_words().and_then(crash_log::loss).is_none()
 }
 
 /// What to know before such a cluster exists.
@@ -63,11 +49,11 @@ pub fn beyond_repair(given: Given<'_>) -> Option<Blocked> {
     let roster = given.roster;
     // A learner may have all the data, but it has no vote. Nor has a member that was removed.
     let votes = |known: &&Known<'_>| match roster.reading {
-        Some(_) => known.listed.is_some_and(|member| member.role == Role::Voter),
+        Some(_) => known.is_voter(),
         None => known.record.is_some(),
     };
-    let voters = || roster.members().filter(votes);
-    let (have, lost): (Vec<_>, Vec<_>) = voters().partition(|known| has_data(known));
+    let (have, lost): (Vec<_>, Vec<_>) =
+        roster.members().filter(votes).partition(|known| known.has_data_in_pod());
     let (all, needed) = (have.len() + lost.len(), quorum(have.len() + lost.len()));
     if !given.desired.names.data_in_pods || roster.has_quorum() || all == 0 || have.len() >= needed {
         return None;

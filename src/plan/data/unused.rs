@@ -1,9 +1,6 @@
 //! Claims that a StatefulSet has created because someone scaled it up.
 
-use crate::{
-    value::crash_log::{self, Loss},
-    world::roster::Known,
-};
+use crate::world::roster::Known;
 
 /// Whether a member can join on this claim as it is: no member was ever recorded on it, and etcd has
 /// found no data there.
@@ -11,5 +8,5 @@ pub fn is_unused(known: &Known<'_>) -> bool {
     known.listed.is_none()
         && known.record.is_none()
         && known.claim.is_some_and(|claim| claim.cluster_id.is_none() && !claim.terminating)
-        && known.last_words().and_then(crash_log::loss) == Some(Loss::VolumeEmpty)
+        && known.has_found_no_data()
 }

@@ -23,7 +23,7 @@ use crate::{
     },
     world::{
         observed::{Claim, Intended, Journal, Live, Lookup, Members, Observed, journal::Ending},
-        roster::{Known, Roster},
+        roster::Roster,
     },
 };
 
@@ -45,7 +45,7 @@ pub fn destroy(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: 
     } else {
         observed
     };
-    let live = &observed.live;
+    let (live, roster) = (&observed.live, &Roster::of(&desired.names, observed));
     plan.intended = intended(plan, desired, live, intent);
     if facts::namespace_goes(desired, live) {
         plan.warnings.push(format!("`{}` is being deleted, with everything in it", desired.namespace.key));
@@ -64,7 +64,7 @@ pub fn destroy(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: 
     }
     goes.data_in_pods = desired.names.data_in_pods && plan.recorded.is_some() && !goes.pods.is_empty();
     goes.stay = keeping::keep(plan, desired, live, &goes);
-    goes.snapshot = snapshot::snapshot(plan, desired, observed, intent, &goes);
+    goes.snapshot = snapshot::snapshot(plan, desired, observed, roster, intent, &goes);
     plan.saved = snapshot::complete(desired, live).cloned();
     deleted_with_owner(plan, live);
     // Disconnecting clients restarts members, with which this data would go.
@@ -75,10 +75,9 @@ pub fn destroy(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: 
     } else if goes.snapshot {
         goes.disconnect = clients::disconnect(desired, observed, &goes);
     }
-    let kept = kept(desired, live, &goes);
     let records = live.journal.found().is_some() || live.lease.found().is_some();
     goes.records = records && goes.namespace.is_none() && left_claims(live, &goes).next().is_none();
-    warn_of_what_stays(plan, desired, observed, &goes, &kept);
+    warn_of_what_stays(plan, desired, live, roster, &goes);
     let found = |target: &Target| live.object(&target.key);
     let gone = goes.applied().chain(&goes.namespace).filter_map(found);
     plan.changes = gone.map(|object| delete(object, "")).collect();
@@ -252,11 +251,11 @@ fn kept(desired: &Desired, live: &Live, goes: &Deletions) -> Vec<String> {
 fn warn_of_what_stays(
     plan: &mut Plan,
     desired: &Desired,
-    observed: &Observed,
+    live: &Live,
+    roster: &Roster<'_>,
     goes: &Deletions,
-    kept: &[String],
 ) {
-    let live = &observed.live;
+    let kept = kept(desired, live, goes);
     if !kept.is_empty() {
         let apply = match some_claims_go(live, goes) {
             true => "Without the deleted claims, `apply` cannot bring the cluster back",
@@ -280,7 +279,8 @@ fn warn_of_what_stays(
         plan.warnings
             .push(format!("there may be more in `{}`: {unread} cannot be listed", desired.namespace.key));
     }
-    let unknown = unknown_members(&Roster::of(&desired.names, observed));
+    let unknown = roster.members().filter(|known| known.has_started() && known.record.is_none());
+    let unknown: Vec<&str> = unknown.map(|known| known.name.as_str()).collect();
     if !unknown.is_empty() && !kept.is_empty() {
         plan.warnings.push(format!(
             "the journal has no record of {}: run `apply` first, because only the volumes of recorded \
@@ -288,11 +288,4 @@ fn warn_of_what_stays(
             unknown.join(", ")
         ));
     }
-}
-
-/// Started members that no run has recorded.
-fn unknown_members(roster: &Roster<'_>) -> Vec<String> {
-    let has_started = |known: &&Known<'_>| known.listed.is_some_and(|member| !member.name.is_empty());
-    let unknown = roster.members().filter(has_started).filter(|known| known.record.is_none());
-    unknown.map(|known| known.name.clone()).collect()
 }

@@ -13,7 +13,7 @@ use crate::{
         },
     },
     value::{
-        member::{Alarm, Id, Role},
+        member::{Alarm, Id},
         repair::Repair,
     },
     world::{observed::Members, roster::Known},
@@ -140,8 +140,10 @@ fn certificates(scene: Scene<'_>) -> Vec<Need> {
 
 /// Defragmenting stalls a member's clients, so it is only done once writes fail anyway.
 fn full_database(scene: Scene<'_>) -> Option<Need> {
-    let reading = scene.roster.reading.filter(|reading| reading.alarms.iter().any(Alarm::is_of_space))?;
-    let used = reading.statuses.values().flatten().map(|status| status.db_size_in_use).max()?;
+    if !scene.roster.has_space_alarm() {
+        return None;
+    }
+    let used = scene.roster.reading?.statuses.values().flatten().map(|status| status.db_size_in_use).max()?;
     let quota = scene.desired.stack.etcd.quota;
     let is_mostly_free = u64::try_from(used).ok()?.saturating_mul(100) < quota.saturating_mul(MOSTLY_FREE);
     let (repair, than) =
@@ -154,8 +156,7 @@ fn full_database(scene: Scene<'_>) -> Option<Need> {
 /// voters healthy but this one.
 fn too_frail(scene: Scene<'_>, but: Option<&Known<'_>>) -> Option<String> {
     let is_other = |known: &&Known<'_>| but.is_none_or(|but| but.ordinal != known.ordinal);
-    let votes = |known: &&Known<'_>| known.listed.is_some_and(|member| member.role == Role::Voter);
-    let others = || scene.roster.members().filter(is_other).filter(votes);
+    let others = || scene.roster.members().filter(is_other).filter(|known| known.is_voter());
     let sick = || others().find(|known| scene.roster.complaint(known).is_some());
     no_quorum(scene).or_else(|| sick().map(|known| format!("{} is not healthy", known.name))).or_else(|| {
         (others().count() + usize::from(but.is_some()) < 3)

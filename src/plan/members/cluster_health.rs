@@ -18,7 +18,7 @@ use crate::{
         version::Version,
     },
     world::{
-        observed::{EtcdReading, Live, Pod, Trouble},
+        observed::{EtcdReading, Live, Trouble},
         roster::{Known, Roster},
         rules::{
             health::{CORRUPT, Health, TooFew, Voter},
@@ -65,9 +65,8 @@ fn largest(reading: &EtcdReading, size: impl Fn(&Status) -> i64) -> i64 {
 pub fn space(given: Given<'_>) -> Space {
     let Some(reading) = given.roster.reading else { return Space::Free };
     let takes = u64::try_from(largest(reading, |status| status.db_size)).unwrap_or(0);
-    let raised = reading.alarms.iter().any(Alarm::is_of_space);
     let etcd = &given.desired.stack.etcd;
-    match raised {
+    match given.roster.has_space_alarm() {
         true if takes + etcd.max_request < etcd.quota => Space::Regained,
         false if takes < etcd.quota => Space::Free,
         _ => Space::Full,
@@ -245,13 +244,10 @@ fn unknown_member_leads(roster: &Roster<'_>, one: &Moved) -> Option<Blocked> {
 }
 
 fn too_few(Given { roster, intended, .. }: Given<'_>, few: &TooFew, health: &Health) -> Blocked {
-    let sick = || health.voters.iter().filter(|voter| voter.complaint.is_some());
-    let pods = || sick().filter_map(|voter| roster.at(voter.ordinal?)?.pod);
-    let cause = |known: &Known<'_>| {
-        let why = known.held_up().or_else(|| Some(known.pod?.trouble.as_ref()?.describe()))?;
-        Some(format!("{}: {why}", known.name))
-    };
-    let held_up: Vec<String> = sick().filter_map(|voter| cause(roster.at(voter.ordinal?)?)).collect();
+    let sick = health.voters.iter().filter(|voter| voter.complaint.is_some());
+    let sick: Vec<&Known<'_>> = sick.filter_map(|voter| roster.at(voter.ordinal?)).collect();
+    let held_up: Vec<String> =
+        sick.iter().filter_map(|known| Some(format!("{}: {}", known.name, known.why_down()?))).collect();
     let cuts: Vec<String> =
         roster.reading.iter().flat_map(|reading| links::cuts(reading)).map(|cut| cut.to_string()).collect();
     let help = match held_up.is_empty() {
@@ -264,7 +260,7 @@ fn too_few(Given { roster, intended, .. }: Given<'_>, few: &TooFew, health: &Hea
         true => "check the pods named here. Revert the stack file if a change to it broke them, or use \
                  `--replace` to replace a member that is lost"
             .to_owned(),
-        false if pods().any(|pod| pod.trouble.as_ref().is_some_and(Trouble::is_of_image)) => {
+        false if sick.iter().any(|known| known.trouble().is_some_and(Trouble::is_of_image)) => {
             format!("if the stack file names the wrong image, correct or revert it ({})", held_up.join("; "))
         }
         // Their data is intact, and a replacement would not start either.
@@ -283,12 +279,10 @@ pub fn warnings(given: Given<'_>, state: &State) -> Vec<String> {
     let Some(reading) = roster.reading.filter(|reading| reading.linearizable) else { return Vec::new() };
     let say = |known: &Known<'_>| {
         let (name, what) = (&known.name, roster.complaint(known)?);
-        let cut =
-            || links::cuts(reading).into_iter().find(|cut| cut.touches(name)).map(|cut| cut.to_string());
-        if let Some(cause) = known.held_up().or_else(cut) {
+        if let Some(cause) = known.outside_cause() {
             return Some(format!("{name} {what}: {cause}"));
         }
-        Some(match known.pod.and_then(|pod| pod.trouble.as_ref()) {
+        Some(match known.trouble() {
             Some(trouble) => format!("{name} {what}: its pod is not running ({})", trouble.describe()),
             None if what == CORRUPT => {
                 format!("{name} {what}; `--replace {name}` rebuilds it from the other members")
@@ -367,8 +361,7 @@ pub fn sick(roster: &Roster<'_>, members: &BTreeMap<usize, Listed>) -> (BTreeSet
     // Without a member list, none counts as healthy.
     let is_sick = |known: &&Known<'_>| roster.reading.is_none() || roster.complaint(known).is_some();
     let sick: Vec<&Known<'_>> = roster.members().filter(votes).filter(is_sick).collect();
-    let is_silent = |known: &&&Known<'_>| known.answer().is_none() && !may_be_serving(known);
-    let silent = sick.iter().filter(is_silent).map(|known| known.ordinal).collect();
+    let silent = sick.iter().filter(|known| !known.may_be_serving()).map(|known| known.ordinal).collect();
     (sick.iter().map(|known| known.ordinal).collect(), silent)
 }
 
@@ -383,15 +376,5 @@ pub fn lagging_voters(roster: &Roster<'_>) -> BTreeSet<usize> {
 
 /// Members that have raised a CORRUPT alarm.
 pub fn corrupt(roster: &Roster<'_>) -> BTreeSet<usize> {
-    let is_corrupt = |known: &&Known<'_>| {
-        roster.reading.zip(known.id()).is_some_and(|(reading, id)| reading.is_corrupt(id))
-    };
-    roster.members().filter(is_corrupt).map(|known| known.ordinal).collect()
-}
-
-/// Whether a member that cannot be asked from here may still serve: its pod is Ready, or
-/// on a node that is unknown or not Ready.
-fn may_be_serving(known: &Known<'_>) -> bool {
-    let is_cut_off = |pod: &Pod| pod.node.is_some() && !known.node.is_some_and(|node| node.ready);
-    known.pod.is_some_and(|pod| pod.ready || is_cut_off(pod))
+    roster.members().filter(|known| known.is_corrupt()).map(|known| known.ordinal).collect()
 }

@@ -18,8 +18,7 @@ use crate::{
     },
     value::quantity::Quantity,
     world::{
-        observed::{Claim, Live, Observed},
-        roster::Known,
+        observed::{Claim, Observed},
         rules::placement::may_grow,
     },
 };
@@ -36,11 +35,6 @@ fn claims<'a>(given: Given<'a>, state: &State) -> Vec<(usize, &'a Claim)> {
 fn is_small(claim: &Claim, size: Quantity) -> bool {
     let has = claim.capacity.or(claim.requested);
     claim.phase == "Bound" && !claim.terminating && has.is_some_and(|has| has < size)
-}
-
-/// Whether a member cannot start because its volume is full, and that volume cannot grow.
-pub fn is_full_for_good(live: &Live, known: &Known<'_>) -> bool {
-    known.is_out_of_disk() && known.claim.is_some_and(|claim| !may_grow(live, claim))
 }
 
 /// Members whose volumes must grow, and can.

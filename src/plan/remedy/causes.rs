@@ -6,13 +6,7 @@ use super::Remedy;
 use crate::{
     plan::{
         Blocked, Plan, Step,
-        data::restore::{is_lost, is_stranded, own_claim},
-        members::{
-            cluster_health,
-            member_state::{current_revision, lost_claim},
-            procedures::Space,
-            volumes::is_full_for_good,
-        },
+        members::{cluster_health, member_state::current_revision, procedures::Space},
         model::given::Given,
         ownership::field_owner::REPLICAS,
     },
@@ -24,30 +18,27 @@ use crate::{
     },
     world::{
         observed::{Pod, Trouble},
-        roster::Known,
+        roster::{Known, claims_of},
     },
 };
 
 /// Nodes that may still run a member, or may never come back.
 pub fn silent_nodes(given: Given<'_>) -> Option<Remedy> {
-    let silent = given.roster.members().filter(|known| known.answer().is_none());
-    let nodes: Vec<&str> =
-        silent.filter_map(Known::silent_node).collect::<BTreeSet<_>>().into_iter().collect();
-    (!nodes.is_empty()).then(|| Remedy::Kubectl {
-        arguments: ["delete", "node"].iter().chain(&nodes).map(|word| (*word).to_owned()).collect(),
-        purpose: format!("only if {} will never come back; otherwise start it again", nodes.join(" and ")),
-    })
+    let nodes: BTreeSet<&str> = given.roster.members().filter_map(Known::unseen_on).collect();
+    let nodes = Vec::from_iter(nodes);
+    let purpose = format!("only if {} will never come back; otherwise start it again", nodes.join(" and "));
+    kubectl(&["delete", "node"], &nodes, purpose)
 }
 
 /// A volume whose node may only be cordoned or full.
 pub fn closed_nodes(given: Given<'_>) -> Option<Remedy> {
     let waits = |known: &Known<'_>| {
-        let trouble =
-            known.pod?.trouble.as_ref().filter(|trouble| is_stranded(known) && trouble.may_pass())?;
+        let trouble = known.trouble().filter(|trouble| known.is_stranded() && trouble.may_pass())?;
         let (name, said) = (&known.name, trouble.message.split(". ").next().unwrap_or_default());
-        let otherwise = match given.roster.has_quorum() {
-            true => format!("etcdctl-stack apply FILE --replace {name}"),
-            false => format!("kubectl -n {} delete pvc {}", given.desired.names.namespace, known.claim?.name),
+        let otherwise = if given.roster.has_quorum() {
+            format!("etcdctl-stack apply FILE --replace {name}")
+        } else {
+            format!("kubectl -n {} delete pvc {}", given.desired.names.namespace, known.claim?.name)
         };
         Some(format!(
             "let the node with the volume of {name} accept its pod, for example with `kubectl uncordon`: {said}. \
@@ -59,47 +50,39 @@ pub fn closed_nodes(given: Given<'_>) -> Option<Remedy> {
 
 /// Volumes that no node can reach.
 pub fn stranded_volumes(given: Given<'_>) -> Option<Remedy> {
-    let stranded = given.roster.members().filter(|known| is_stranded(known));
-    let claims = stranded.filter_map(|known| Some(known.claim?.name.as_str()));
-    delete(given, "pvc", claims, "only if no node will ever reach that data again: it may be the newest")
+    let claims = claims_of(given.roster.members().filter(|known| known.is_stranded()));
+    delete(given, "pvc", &claims, "only if no node will ever reach that data again: it may be the newest")
 }
 
-/// The same, or claims that keep the members from being started: nothing says whose data they hold.
+/// Claims that keep the members from being started: nothing says whose data they hold, while it does of another claim.
 pub fn doubtful_claims(given: Given<'_>) -> Option<Remedy> {
-    let Given { observed, roster, .. } = given;
-    let is_doubtful = |known: &&Known<'_>| known.pod.is_none() && own_claim(&observed.live, known).is_none();
-    let claims = roster.members().filter(is_doubtful).filter_map(|known| Some(known.claim?.name.as_str()));
-    let is_any_own = roster.members().any(|known| own_claim(&observed.live, known).is_some());
+    given.roster.members().find(|known| known.may_hold_data())?;
+    let doubtful = given.roster.members().filter(|known| known.pod.is_none() && !known.may_hold_data());
     let purpose =
         "only if that claim is empty, as one is that was recreated: it is not the one that its member had";
-    stranded_volumes(given).or_else(|| delete(given, "pvc", claims.filter(|_| is_any_own), purpose))
+    delete(given, "pvc", &claims_of(doubtful), purpose)
 }
 
-fn delete<'a>(
-    given: Given<'_>,
-    kind: &str,
-    names: impl Iterator<Item = &'a str>,
-    purpose: &str,
-) -> Option<Remedy> {
-    let mut names = names.map(str::to_owned).peekable();
-    names.peek()?;
-    let command = ["-n", &given.desired.names.namespace, "delete", kind].map(str::to_owned);
-    Some(Remedy::Kubectl {
-        arguments: command.into_iter().chain(names).collect(),
-        purpose: purpose.to_owned(),
-    })
+fn delete(given: Given<'_>, kind: &str, names: &[&str], purpose: &str) -> Option<Remedy> {
+    let command = ["-n", &given.desired.names.namespace, "delete", kind];
+    kubectl(&command, names, purpose.to_owned())
+}
+
+/// A command about these objects, if there are any.
+fn kubectl(command: &[&str], names: &[&str], purpose: String) -> Option<Remedy> {
+    let arguments = command.iter().chain(names).map(|word| (*word).to_owned()).collect();
+    (!names.is_empty()).then_some(Remedy::Kubectl { arguments, purpose })
 }
 
 /// Members whose claims are being deleted, and only exist for as long as their pods do.
-fn keeping_their_claims<'a>(given: Given<'a>) -> impl Iterator<Item = &'a str> {
-    let keeps_one =
-        |known: &&Known<'_>| known.pod.is_some() && known.claim.is_some_and(|claim| claim.terminating);
-    given.roster.members().filter(keeps_one).map(|known| known.name.as_str())
+fn keeping_their_claims(given: Given<'_>) -> Vec<&str> {
+    let keeping = given.roster.members().filter(|known| known.pod.is_some() && known.claim_is_terminating());
+    keeping.map(|known| known.name.as_str()).collect()
 }
 
 /// A cluster that serves, but whose members can neither restart nor be replaced.
 pub fn only_kept_by_pods(given: Given<'_>) -> Option<Remedy> {
-    let pods: Vec<&str> = keeping_their_claims(given).collect();
+    let pods = keeping_their_claims(given);
     (pods.len() >= given.roster.voters()).then(|| Remedy::ByHand {
         what: format!(
             "every claim is being deleted, so the data is lost with the pods. Stop the clients, and run `etcdctl-stack \
@@ -115,7 +98,7 @@ pub fn only_kept_by_pods(given: Given<'_>) -> Option<Remedy> {
 pub fn holding_up_a_restore(given: Given<'_>, plain: &Plan) -> Option<Remedy> {
     let is_saved = given.observed.live.has_snapshot || !plain.steps.iter().any(Step::saves_snapshot);
     let purpose = "lets the restore go on, and deletes the data on a claim that someone has deleted";
-    delete(given, "pod", keeping_their_claims(given).filter(|_| is_saved), purpose)
+    if is_saved { delete(given, "pod", &keeping_their_claims(given), purpose) } else { None }
 }
 
 /// An alarm about a member that is gone. If the cluster was restored, that may have been from its data.
@@ -151,16 +134,16 @@ pub fn in_stack_file(given: Given<'_>, plain: &Plan) -> Option<Remedy> {
         why.push(format!("{} runs out of memory", pod.name));
     }
     let has_no_room = |known: &&Known<'_>| {
-        known.is_out_of_disk()
-            && !is_full_for_good(&observed.live, known)
-            && known.claim.and_then(|claim| claim.requested).is_some_and(|has| has >= stack.storage.size)
+        let has_wanted_size = known.claim.and_then(|claim| claim.requested) >= Some(stack.storage.size);
+        known.is_out_of_disk() && !known.is_full_for_good() && has_wanted_size
     };
-    if let Some(known) = down().find(has_no_room) {
+    if let Some(known) = roster.members().find(has_no_room) {
         set.insert("storage.size", stack.more_disk());
         why.push(format!("the volume of {} is full", known.name));
     }
-    if let Some((size, _)) =
-        full_database(given).filter(|_| !has_free_space(given) && only_kept_by_pods(given).is_none())
+    if let Some((size, _)) = full_database(given)
+        && !has_free_space(given)
+        && only_kept_by_pods(given).is_none()
     {
         let (quota, volume) = stack.more_quota(size);
         set.insert("etcd.quota", quota);
@@ -173,10 +156,11 @@ pub fn in_stack_file(given: Given<'_>, plain: &Plan) -> Option<Remedy> {
 
 /// The size of a database that refuses writes even with the wanted quota, and how much of it is in use.
 fn full_database(given: Given<'_>) -> Option<(u64, u64)> {
-    let reading = given.roster.reading.filter(|reading| reading.alarms.iter().any(Alarm::is_of_space))?;
-    let largest = reading.statuses.values().flatten().max_by_key(|status| status.db_size)?;
-    let sizes = u64::try_from(largest.db_size).ok().zip(u64::try_from(largest.db_size_in_use).ok());
-    sizes.filter(|_| cluster_health::space(given) == Space::Full)
+    if !given.roster.has_space_alarm() || cluster_health::space(given) != Space::Full {
+        return None;
+    }
+    let largest = given.roster.reading?.statuses.values().flatten().max_by_key(|status| status.db_size)?;
+    u64::try_from(largest.db_size).ok().zip(u64::try_from(largest.db_size_in_use).ok())
 }
 
 /// Whether maintenance is sure to free a quarter of a full database.
@@ -186,29 +170,28 @@ pub fn has_free_space(given: Given<'_>) -> bool {
 
 /// Members that stay and cannot go on with their data, unless an unfinished run replaces them anyway.
 pub fn to_replace(given: Given<'_>) -> BTreeSet<String> {
-    let Given { desired, observed, roster, intended, .. } = given;
-    let corrupt = cluster_health::corrupt(roster);
-    let is_full = roster.reading.is_some_and(|reading| reading.alarms.iter().any(Alarm::is_of_space));
-    let highest = roster.members().filter(|known| known.listed.is_some()).map(|known| known.ordinal).max();
+    let Given { desired, roster, intended, .. } = given;
+    if desired.names.data_in_pods {
+        return BTreeSet::new();
+    }
+    let highest = roster.highest_listed();
     let is_due = |known: &&Known<'_>| {
         let begun = intended.replace.get(&known.name);
         let Some(member) = known.listed else { return begun.is_none() && Some(known.ordinal) < highest };
-        match (member.role, member.name.is_empty()) {
-            _ if begun.is_some_and(|old| old.is_still(member.id, !member.name.is_empty())) => false,
-            (Role::Learner, true) => is_full || is_stranded(known),
-            (Role::Voter, true) => true,
-            (role, false) => {
-                role == Role::Learner && is_full
-                    || is_lost(&observed.live, known)
-                    || is_stranded(known)
-                    || is_full_for_good(&observed.live, known)
-                    || corrupt.contains(&known.ordinal)
-                    || lost_claim(given, known.ordinal, member.id).is_some()
-            }
+        match (member.role, known.has_started()) {
+            (_, started) if begun.is_some_and(|old| old.is_still(member.id, started)) => false,
+            (Role::Learner, _) if roster.has_space_alarm() => true,
+            (Role::Learner, false) => known.is_stranded(),
+            (Role::Voter, false) => true,
+            (_, true) => known.should_be_replaced(),
         }
     };
-    let staying = roster.members().take(desired.stack.members.into()).filter(|_| !desired.names.data_in_pods);
-    staying.filter(is_due).map(|known| known.name.clone()).collect()
+    roster
+        .members()
+        .take(desired.stack.members.into())
+        .filter(is_due)
+        .map(|known| known.name.clone())
+        .collect()
 }
 
 /// The replicas, if the plan is blocked because someone else has set them. Other fields may be theirs

@@ -4,32 +4,28 @@
 use std::collections::BTreeSet;
 
 use crate::{
-    plan::{
-        Intent, Plan,
-        data::restore::{is_stranded, own_claim},
-        model::given::Given,
-        needed,
+    plan::{Intent, Plan, model::given::Given, needed},
+    world::{
+        observed::KnownSnapshot,
+        roster::{Known, claims_of},
     },
-    world::{observed::KnownSnapshot, roster::Known},
 };
 
 /// Volumes that may have the data, although no claim of this cluster leads to them.
-pub fn unread_volumes(Given { observed, roster, .. }: Given<'_>) -> String {
+pub fn unread_volumes(Given { roster, .. }: Given<'_>) -> String {
     // A member that has started on a claim has shown what is there.
     let is_unread = |known: &&Known<'_>| {
         known.claim.is_some_and(|claim| claim.phase == "Bound")
-            && own_claim(&observed.live, known).is_none()
-            && known.pod.and_then(|pod| pod.trouble.as_ref()?.last_words.as_ref()).is_none()
+            && !known.may_hold_data()
+            && known.last_words().is_none()
     };
-    let claims = roster.members().filter(is_unread).filter_map(|known| Some(known.claim?.name.as_str()));
-    let claims = claims.collect::<Vec<_>>().join(", ");
+    let claims = claims_of(roster.members().filter(is_unread)).join(", ");
     if !claims.is_empty() {
         return format!(
             ". Nobody has read {claims}, which may have been bound to an old volume with newer data"
         );
     }
-    let is_any_gone = roster.members().next().is_none()
-        || roster.members().any(|known| own_claim(&observed.live, known).is_none());
+    let is_any_gone = roster.members().any(|known| !known.may_hold_data());
     let released =
         ". A volume that `kubectl get pv` lists as Released may still have the data of a deleted claim";
     if is_any_gone { released.to_owned() } else { String::new() }
@@ -48,7 +44,8 @@ pub fn another_cluster(given: Given<'_>, snapshot: &KnownSnapshot) -> String {
 
 /// A pool of nodes that is scaled to zero looks like one that is gone.
 pub fn stranded(given: Given<'_>, replace: &BTreeSet<String>) -> String {
-    let stranded = given.roster.members().filter(|known| replace.contains(&known.name) && is_stranded(known));
+    let stranded =
+        given.roster.members().filter(|known| known.is_stranded() && replace.contains(&known.name));
     let say = |known: &Known<'_>| {
         format!(". Only do that if no node will reach the volume of {} again", known.name)
     };

@@ -2,13 +2,12 @@
 
 use super::Remedy;
 use crate::{
-    plan::{
-        data::{lost_in_pods, restore::own_claim},
-        members::volumes::is_full_for_good,
-        model::given::Given,
-    },
+    plan::{data::lost_in_pods, model::given::Given},
     value::{member::quorum, quantity::Quantity},
-    world::{observed::Claim, roster::Known},
+    world::{
+        observed::Claim,
+        roster::{Known, claims_of},
+    },
 };
 
 /// What keeps the data, which comes before anything else.
@@ -20,11 +19,11 @@ pub fn to_keep(given: Given<'_>) -> Option<Remedy> {
 }
 
 /// Claims that are being deleted, and that only a finalizer keeps.
-fn on_held_claims(Given { observed, roster, .. }: Given<'_>) -> Option<Remedy> {
-    let stopped = roster.members().filter(|known| known.pod.is_none_or(|pod| pod.terminating));
-    let claims = stopped.filter_map(|known| own_claim(&observed.live, known));
+fn on_held_claims(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
+    let going = roster.members().filter(|known| known.may_hold_data() && known.claim_is_terminating());
+    let stopped = going.filter(|known| known.pod.is_none_or(|pod| pod.terminating));
     let held: Vec<&Claim> =
-        claims.filter(|claim| claim.terminating && !claim.finalizers.is_empty()).collect();
+        stopped.filter_map(|known| known.claim).filter(|claim| !claim.finalizers.is_empty()).collect();
     let volumes: Vec<&str> = held.iter().filter_map(|claim| claim.volume.as_deref()).collect();
     volumes.first()?;
     let keep = ["-p", r#"{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}"#];
@@ -56,22 +55,21 @@ fn in_pods(given: Given<'_>) -> Option<Remedy> {
 }
 
 /// Too many members cannot start on their full volumes, which cannot grow.
-fn on_full_volumes(Given { desired, observed, roster, .. }: Given<'_>) -> Option<Remedy> {
+fn on_full_volumes(Given { desired, roster, .. }: Given<'_>) -> Option<Remedy> {
     let voters = roster.members().filter(|known| known.record.is_some()).count();
-    let full = roster.members().filter(|known| is_full_for_good(&observed.live, known));
-    let full: Vec<&str> = full.map(|known| known.name.as_str()).collect();
+    let full: Vec<&str> =
+        roster.members().filter(|known| known.is_full_for_good()).map(|known| known.name.as_str()).collect();
     if full.is_empty() || voters.saturating_sub(full.len()) >= quorum(voters) {
         return None;
     }
     let why = format!("the volumes of {} are full and cannot grow", full.join(", "));
-    let claims: Vec<&str> = roster.members().filter_map(|known| Some(known.claim?.name.as_str())).collect();
     let then = |file: &str| {
         format!(
             "Then move to larger volumes: run `kubectl -n {} delete statefulset/{} pvc/{}`, set `storage.size` to at \
              least \"{}\", and run `apply --restore {file}`",
             desired.names.namespace,
             desired.names.stateful_set().name,
-            claims.join(" pvc/"),
+            claims_of(roster.members()).join(" pvc/"),
             desired.stack.storage.size.max(larger(roster.members())),
         )
     };

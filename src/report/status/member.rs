@@ -10,7 +10,7 @@ use crate::{
     plan::{Outlived, outlived, running_quota},
     value::{member::Member, object::Object},
     world::{
-        observed::{EtcdReading, Node, Observed, Pod},
+        observed::{EtcdReading, Observed},
         roster::{Known, Roster},
         rules::health::complaint,
     },
@@ -106,11 +106,13 @@ fn problem(
     listed: Option<&Member>,
     comes_back: bool,
 ) -> Option<String> {
-    let held_up = known.held_up().filter(|_| known.answer().is_none() && known.silent_node().is_none());
-    if let Some(cause) = held_up {
+    if known.answer().is_none()
+        && known.unseen_on().is_none()
+        && let Some(cause) = known.held_up()
+    {
         return Some(format!("is down: {cause}"));
     }
-    let stopped = known.pod.and_then(|pod| stopped(pod, known.node, comes_back));
+    let stopped = stopped(known, comes_back);
     let Some(reading) = reading else { return stopped };
     let Some(member) = listed else {
         return stopped.or_else(|| Some("is running, but is not in etcd's member list".to_owned()));
@@ -124,11 +126,13 @@ fn problem(
 }
 
 /// Why a pod is down, according to its own status; `None` if it may be up.
-fn stopped(pod: &Pod, node: Option<&Node>, comes_back: bool) -> Option<String> {
-    if let Some(node) = node.filter(|node| pod.terminating && !node.ready) {
+fn stopped(known: &Known<'_>, comes_back: bool) -> Option<String> {
+    let pod = known.pod?;
+    if pod.terminating
+        && let Some(node) = known.silent_node()
+    {
         return Some(format!(
-            "is on {}, which is not Ready: its pod comes back with the node, or once you delete the node",
-            node.name
+            "is on {node}, which is not Ready: its pod comes back with the node, or once you delete the node"
         ));
     }
     if pod.terminating {
@@ -140,7 +144,7 @@ fn stopped(pod: &Pod, node: Option<&Node>, comes_back: bool) -> Option<String> {
         Some(trouble) if trouble.reason == "Completed" => {
             Some("has exited and is being restarted".to_owned())
         }
-        Some(trouble) if pod.mounts_no_claim && trouble.shows_emptiness() => Some(
+        Some(trouble) if pod.mounts_no_claim && trouble.shows_loss() && known.has_found_no_data() => Some(
             "is not running: its data was lost with its last pod, and it cannot start without it".to_owned(),
         ),
         Some(trouble) => Some(format!("is not running: {}", trouble.describe())),

@@ -40,12 +40,6 @@ impl Trouble {
         loss.is_some_and(|loss| loss != crash_log::Loss::RemovedFromCluster)
     }
 
-    /// Whether they say that it found no data at all.
-    pub(crate) fn shows_emptiness(&self) -> bool {
-        self.shows_loss()
-            && self.last_words.as_deref().and_then(crash_log::loss) == Some(crash_log::Loss::VolumeEmpty)
-    }
-
     /// Whether the image is the problem.
     pub fn is_of_image(&self) -> bool {
         matches!(self.reason.as_str(), "ErrImagePull" | "ImagePullBackOff")

@@ -7,7 +7,7 @@
 use std::collections::BTreeSet;
 
 use super::{
-    lost::{is_lost, is_mostly_lost, is_stranded, own_claim, voters},
+    lost::{is_mostly_lost, voters},
     pending,
 };
 use crate::{
@@ -27,7 +27,7 @@ use crate::{
             Journal, KnownSnapshot, Live, Observed,
             journal::{Restored, Source},
         },
-        roster::Known,
+        roster::{Known, claims_of},
         rules::snapshots::{Wanting, wanting},
     },
 };
@@ -53,15 +53,16 @@ pub fn remains(given: Given<'_>) -> Result<Remains, Blocked> {
         all.iter().partition(|known| answers(known));
     let may_have_data = |known: &&Known<'_>| {
         // No new pod can use a claim that is being deleted.
-        own_claim(live, known).is_some_and(|claim| !claim.terminating)
+        known.may_hold_data()
+            && !known.claim_is_terminating()
             && intended.read.get(&known.name) != Some(&None)
     };
     let (stranded, volumes): (Vec<&Known<'_>>, Vec<&Known<'_>>) =
-        silent.into_iter().filter(may_have_data).partition(|known| is_stranded(known));
+        silent.into_iter().filter(may_have_data).partition(|known| known.is_stranded());
     // The first volume takes the recovered data.
     let is_needed =
         stranded.iter().any(|known| known.ordinal == 0) || answering.is_empty() && volumes.is_empty();
-    if let Some(help) = unreachable(&stranded).filter(|_| is_needed) {
+    if is_needed && let Some(help) = unreachable(&stranded) {
         let reason = format!("the volume of {} is out of reach", names(&stranded));
         return Err(Blocked::because(Code::CannotRecover, reason, help));
     }
@@ -97,16 +98,14 @@ fn too_early(given: Given<'_>, all: &[&Known<'_>]) -> Option<Blocked> {
         return stop(reason.to_owned(), "plan again once they can be read".to_owned());
     }
     if roster.has_quorum() {
-        let help = match run.is_some_and(|run| run.intended.restore.is_some()) {
-            true => "`--abandon` drops the unfinished recovery",
-            false => "`status` shows each member, and `--replace` rebuilds a single one from the others",
+        let help = if run.is_some_and(|run| run.intended.restore.is_some()) {
+            "`--abandon` drops the unfinished recovery"
+        } else {
+            "`status` shows each member, and `--replace` rebuilds a single one from the others"
         };
         return stop("the cluster has a quorum, so there is nothing to recover".to_owned(), help.to_owned());
     }
-    let unsure = all
-        .iter()
-        .find_map(|known| Some((&known.name, known.silent_node().filter(|_| known.answer().is_none())?)));
-    if let Some((pod, node)) = unsure {
+    if let Some((pod, node)) = all.iter().find_map(|known| Some((&known.name, known.unseen_on()?))) {
         return stop(
             format!("{pod} is on {node}, which does not answer, so the member may still be running there"),
             format!(
@@ -130,7 +129,7 @@ fn too_early(given: Given<'_>, all: &[&Known<'_>]) -> Option<Blocked> {
     {
         return None;
     }
-    let left: Vec<&Known<'_>> = all.iter().copied().filter(|known| !is_lost(live, known)).collect();
+    let left: Vec<&Known<'_>> = all.iter().copied().filter(|known| !known.cannot_start_again()).collect();
     let (reason, first) = match all.len() {
         1 => (
             format!("{}, the only member, still has its volume", names(&left)),
@@ -147,7 +146,10 @@ fn too_early(given: Given<'_>, all: &[&Known<'_>]) -> Option<Blocked> {
 
 fn data_gone(given: Given<'_>, all: &[&Known<'_>]) -> Blocked {
     let Given { desired, observed: Observed { live, .. }, .. } = given;
-    let going: Vec<&Known<'_>> = being_deleted(live, all);
+    let is_kept_by_its_pod = |known: &&Known<'_>| {
+        known.pod.is_some_and(|pod| !pod.terminating) && known.may_hold_data() && known.claim_is_terminating()
+    };
+    let going: Vec<&Known<'_>> = all.iter().copied().filter(is_kept_by_its_pod).collect();
     if !going.is_empty() {
         return Blocked::because(
             Code::ClaimLost,
@@ -162,7 +164,7 @@ fn data_gone(given: Given<'_>, all: &[&Known<'_>]) -> Blocked {
         [only] => format!("{}, the only member, has lost its data", only.name),
         _ => format!("all {} members have lost their data ({})", all.len(), names(all)),
     };
-    let help = begun(desired, live).unwrap_or_else(|| match snapshot_to_restore(desired, live) {
+    let help = where_saved(given).unwrap_or_else(|| match snapshot_to_restore(desired, live) {
         Some(one) => format!(
             "go back to the newest snapshot ({one}) with `apply FILE --restore {}`",
             quoted(&one.path)
@@ -173,15 +175,6 @@ fn data_gone(given: Given<'_>, all: &[&Known<'_>]) -> Blocked {
         ),
     });
     Blocked::because(Code::DataGone, reason, help)
-}
-
-/// Those whose data is only kept by their pods.
-fn being_deleted<'a>(live: &Live, all: &[&'a Known<'a>]) -> Vec<&'a Known<'a>> {
-    let goes = |known: &&Known<'_>| {
-        known.pod.is_some_and(|pod| !pod.terminating)
-            && own_claim(live, known).is_some_and(|claim| claim.terminating)
-    };
-    all.iter().copied().filter(goes).collect()
 }
 
 /// The newest snapshot of the recorded cluster.
@@ -207,8 +200,7 @@ fn names(all: &[&Known<'_>]) -> String {
 
 /// What to do about volumes that no node can use.
 fn unreachable(among: &[&Known<'_>]) -> Option<String> {
-    let stranded = among.iter().filter(|known| is_stranded(known));
-    let claims: Vec<&str> = stranded.filter_map(|known| Some(known.claim?.name.as_str())).collect();
+    let claims = claims_of(among.iter().copied().filter(|known| known.is_stranded()));
     (!claims.is_empty()).then(|| {
         format!(
             "No node can use the volume of {}. Delete the claim only if the volume is gone for \
@@ -219,7 +211,7 @@ fn unreachable(among: &[&Known<'_>]) -> Option<String> {
 }
 
 /// Where an interrupted run has saved what the last members had.
-fn begun(desired: &Desired, live: &Live) -> Option<String> {
+fn where_saved(Given { desired, observed: Observed { live, .. }, .. }: Given<'_>) -> Option<String> {
     let run = live.journal.found()?.unfinished()?;
     let restored = pending(desired, live, &run.intended)?;
     let path = &run.snapshot.as_ref()?.path;
@@ -245,7 +237,7 @@ pub(super) fn describe_remains(given: Given<'_>) -> String {
         Some(format!("; {} is at revision {revision}", known.name))
     };
     let snapshot = newest_snapshot(desired, live).map(|one| format!("; the newest snapshot has {one}"));
-    let stranded: Vec<&Known<'_>> = roster.members().filter(|known| is_stranded(known)).collect();
+    let stranded: Vec<&Known<'_>> = roster.members().filter(|known| known.is_stranded()).collect();
     let skipped = (!stranded.is_empty()).then(|| {
         format!("; no node can reach the volume of {}, which may have newer data", names(&stranded))
     });
@@ -265,11 +257,11 @@ pub fn recovery_advice(given: Given<'_>) -> Option<Blocked> {
         Ok(remains) => remains,
     };
     let lost: Vec<&Known<'_>> =
-        voters(desired, live, roster).into_iter().filter(|known| is_lost(live, known)).collect();
+        voters(desired, live, roster).into_iter().filter(|known| known.cannot_start_again()).collect();
     let what = match lost.len() {
         // A recovery has stopped them, and is given up.
         0 => return None,
-        _ if lost.iter().any(|known| own_claim(live, known).is_some()) => "cannot start again",
+        _ if lost.iter().any(|known| known.may_hold_data()) => "cannot start again",
         1 => "has lost its data for good",
         _ => "have lost their data for good",
     };

@@ -10,13 +10,19 @@ use crate::{
     value::member::quorum,
     world::{
         observed::{
-            Unread,
+            EtcdReading, Unread,
             journal::{Run, Snapshot},
         },
         roster::Roster,
-        rules::claims::{Doubt, doubt},
     },
 };
+
+/// Why no snapshot can be saved now.
+struct Hindrance {
+    reason: String,
+    /// What to do first, if that is not to bring the members back.
+    first: Option<String>,
+}
 
 /// Whether a snapshot is saved. If data is deleted, this machine must have a snapshot of
 /// it, or the user must say that none is needed.
@@ -24,81 +30,84 @@ pub fn snapshot(
     plan: &mut Plan,
     desired: &Desired,
     observed: &Observed,
+    roster: &Roster<'_>,
     intent: &Intent,
     goes: &Deletions,
 ) -> bool {
-    let live = &observed.live;
     let nothing_left = desired.names.data_in_pods && goes.pods.is_empty();
     if intent.skip_snapshot || nothing_left || is_empty(desired, observed) {
         return false;
     }
-    let back = goes.pods.iter().filter(|ordinal| survives_restart(desired, observed, **ordinal)).count();
-    let lost = without_its_claim(desired, observed).filter(|_| !is_disconnected(desired, live));
-    let replace = lost.as_ref().map(|(name, _)| format!("first run `apply --replace {name}`"));
-    let mut first = None;
-    let why = match &observed.members {
-        // Members that answer now may not answer after a restart.
+    let hindrance = match &observed.members {
         Members::Read(reading) if !reading.linearizable => {
-            let answers = reading.statuses.iter().find(|(_, status)| status.is_ok());
-            plan.blocked.push(Blocked::because(
-                Code::NoSnapshot,
-                "no snapshot can be saved, because the members have no quorum: a member that stops now may \
-                 never answer again"
-                    .to_owned(),
-                format!(
-                    "first save the remaining data with {}, then continue with `--skip-snapshot`",
-                    answers.map(|(name, _)| saves(name)).unwrap_or_default()
-                ),
-            ));
+            plan.blocked.push(no_quorum(reading));
             return false;
         }
         Members::Read(_) if desired.names.data_in_pods => return true,
-        Members::Read(_) if goes.pods.is_empty() && !is_disconnected(desired, live) => {
-            format!("`{}` does not belong to this stack, and keeps running", desired.names.stateful_set())
+        Members::Read(_) if let Some(hindrance) = to_disconnecting(desired, observed, roster, goes) => {
+            hindrance
         }
-        Members::Read(reading)
-            if back < quorum(reading.membership.voters()) && !is_disconnected(desired, live) =>
-        {
-            first = Some("make nodes schedulable first (`kubectl uncordon`)");
-            format!(
-                "members have to restart to disconnect clients, but only {back} of {} could be scheduled \
-                 again",
-                goes.pods.len()
-            )
-        }
-        Members::Read(_) if let Some((name, doubt)) = &lost => {
-            first = replace.as_deref();
-            format!("members have to restart to disconnect clients, but the claim of {name} {doubt}")
-        }
-        Members::Read(_) if is_untried(desired, observed) => {
-            first = Some(
-                "first run `apply`; if the last rollout failed, revert that change in the stack file before you do",
-            );
-            "members have to restart to disconnect clients, but no responding member runs the current pod template"
-                .to_owned()
-        }
-        Members::Read(_) if can_be_disconnected(desired, live) => {
-            plan.warnings.extend(stuck_pod_warning(&Roster::of(&desired.names, observed)));
+        Members::Read(_) => {
+            plan.warnings.extend(stuck_pod_warning(roster));
             return true;
         }
-        // Without a StatefulSet, nothing can tell them to listen elsewhere.
-        Members::Read(_) => {
-            format!("clients cannot be disconnected without `{}`", desired.names.stateful_set())
-        }
-        Members::NotRunning => "no member is running".to_owned(),
-        Members::Failed(reason) => Unread::members(reason).to_string(),
+        Members::NotRunning => Hindrance { reason: "no member is running".to_owned(), first: None },
+        Members::Failed(reason) => Hindrance { reason: Unread::members(reason).to_string(), first: None },
     };
-    without(plan, saved(desired, live), goes.deletes_data(), &why, first);
+    without(plan, saved(desired, &observed.live), goes.deletes_data(), hindrance);
     false
 }
 
-/// A member that `apply` would refuse to restart, and what happened to its claim.
-fn without_its_claim(desired: &Desired, observed: &Observed) -> Option<(String, Doubt)> {
-    let cluster = observed.live.journal.found().and_then(|journal| journal.cluster_id);
-    Roster::of(&desired.names, observed).members().filter(|known| known.pod.is_some()).find_map(|known| {
-        let doubt = doubt(known.claim, known.record, cluster).filter(|doubt| *doubt != Doubt::Unrecorded)?;
-        Some((known.name.clone(), doubt))
-    })
+fn no_quorum(reading: &EtcdReading) -> Blocked {
+    let answers = reading.statuses.iter().find(|(_, status)| status.is_ok());
+    Blocked::because(
+        Code::NoSnapshot,
+        "no snapshot can be saved, because the members have no quorum: a member that stops now may never answer again".to_owned(),
+        format!(
+            "first save the remaining data with {}, then continue with `--skip-snapshot`",
+            answers.map(|(name, _)| saves(name)).unwrap_or_default()
+        ),
+    )
+}
+
+/// What keeps members with a quorum from disconnecting their clients, for which they restart.
+fn to_disconnecting(
+    desired: &Desired,
+    observed: &Observed,
+    roster: &Roster<'_>,
+    goes: &Deletions,
+) -> Option<Hindrance> {
+    let (set, has_clients) = (desired.names.stateful_set(), !is_disconnected(desired, &observed.live));
+    let back = goes.pods.iter().filter(|ordinal| survives_restart(desired, observed, **ordinal)).count();
+    let lost = roster.members().find_map(|known| Some((&known.name, known.doubt_before_last_restart()?)));
+    let cannot_restart = |but: &str, first: &str| {
+        let reason = format!("members have to restart to disconnect clients, but {but}");
+        Some(Hindrance { reason, first: Some(first.to_owned()) })
+    };
+    if has_clients && goes.pods.is_empty() {
+        Some(Hindrance {
+            reason: format!("`{set}` does not belong to this stack, and keeps running"),
+            first: None,
+        })
+    } else if has_clients && back < quorum(roster.voters()) {
+        let but = format!("only {back} of {} could be scheduled again", goes.pods.len());
+        cannot_restart(&but, "make nodes schedulable first (`kubectl uncordon`)")
+    } else if has_clients && let Some((name, doubt)) = lost {
+        cannot_restart(
+            &format!("the claim of {name} {doubt}"),
+            &format!("first run `apply --replace {name}`"),
+        )
+    } else if is_untried(desired, observed) {
+        cannot_restart(
+            "no responding member runs the current pod template",
+            "first run `apply`; if the last rollout failed, revert that change in the stack file before you do",
+        )
+    } else if !can_be_disconnected(desired, &observed.live) {
+        // Without a StatefulSet, nothing can tell the members to listen elsewhere.
+        Some(Hindrance { reason: format!("clients cannot be disconnected without `{set}`"), first: None })
+    } else {
+        None
+    }
 }
 
 /// Warns of a pod whose deletion no kubelet would confirm.
@@ -114,20 +123,15 @@ fn stuck_pod_warning(roster: &Roster<'_>) -> Option<String> {
 
 /// Says why no snapshot can be saved now, and what that means. `saved` is the file from
 /// an earlier run, or what to do without one.
-fn without(
-    plan: &mut Plan,
-    saved: Result<String, String>,
-    deletes_data: bool,
-    why: &str,
-    first: Option<&str>,
-) {
+fn without(plan: &mut Plan, saved: Result<String, String>, deletes_data: bool, hindrance: Hindrance) {
+    let Hindrance { reason, first } = hindrance;
     match (saved, deletes_data) {
         (Ok(path), true) => plan.warnings.push(format!(
             "the data to be deleted was saved to `{path}` after all clients were disconnected"
         )),
         (Err(way_out), true) => plan.blocked.push(Blocked::because(
             Code::NoSnapshot,
-            format!("no snapshot can be saved before the data is deleted: {why}"),
+            format!("no snapshot can be saved before the data is deleted: {reason}"),
             first.map_or(way_out, |first| {
                 format!("{first}, or delete the data without a copy: `--skip-snapshot`")
             }),
@@ -135,7 +139,7 @@ fn without(
         (Ok(_), false) => {}
         (Err(_), false) => plan
             .warnings
-            .push(format!("no snapshot will be saved, because {why}; the volumes keep their data")),
+            .push(format!("no snapshot will be saved, because {reason}; the volumes keep their data")),
     }
 }
 
@@ -187,15 +191,17 @@ fn saved(desired: &Desired, live: &Live) -> Result<String, String> {
         ));
     }
     let who = run.who.split('/').next().unwrap_or_default();
-    match live.has_snapshot {
-        true => Ok(path.clone()),
-        false if path.contains("://") => Err(format!(
+    if live.has_snapshot {
+        Ok(path.clone())
+    } else if path.contains("://") {
+        Err(format!(
             "{who} saved a snapshot to `{path}`, but it is no longer there: {back} first, or delete the data \
              without a copy: `--skip-snapshot`"
-        )),
-        false => Err(format!(
+        ))
+    } else {
+        Err(format!(
             "{who} saved a snapshot to `{path}`, but this machine does not have that file. Run this where \
              the file is, {back}, or delete the data without checking that copy: `--skip-snapshot`"
-        )),
+        ))
     }
 }

@@ -2,55 +2,52 @@
 
 use super::{Need, Scene, Waits, no_quorum, too_frail};
 use crate::{
-    plan::{
-        check::placement,
-        data::{lost_in_pods, restore::is_stranded},
-    },
+    plan::data::lost_in_pods,
     value::repair::Repair,
     world::{
-        observed::{Lookup, Pod},
-        roster::Known,
-        rules::claims::{Doubt, doubt},
+        observed::Lookup,
+        roster::{Known, Proof},
     },
 };
 
 /// Every member that is proven to have lost its data.
 pub fn lost(scene: Scene<'_>, waits: &mut Waits) -> Vec<Need> {
-    let one = |known: &Known<'_>| {
-        let (repair, proof, pod) = proof(scene, known)?;
-        let need =
-            Need { subject: known.name.clone(), ..Need::new(scene, repair, proof, &flags(scene, known)) };
-        if repair == Repair::LostPod {
-            return Some(Need { obstacle: no_quorum(scene), is_free: true, ..need });
-        }
-        let need =
-            Need { identity: known.id()?.to_string(), obstacle: too_frail(scene, Some(known)), ..need };
-        if repair == Repair::LostNode {
-            return Some(need);
-        }
-        let need = Need { pod: Some(pod.uid.clone()), ..need };
-        let (id, is_second_pod) = (known.id()?, waits.is_second_pod(known.id()?, &pod.uid));
-        // Nothing is deleted for a member whose claim is a new one already.
-        if claim_doubt(scene, known) == Some(Doubt::Another) {
-            return Some(need);
-        }
-        if !is_second_pod {
-            return Some(need.recreating(known.ordinal, "only its pod is recreated for now"));
-        }
-        let need = Need { proof: format!("{}, also in a second pod", need.proof), ..need };
-        Some(match waits.is_fresh(id, &pod.uid, scene.now) {
-            true => Need { wait: Default::default(), ..need },
-            false => Need { aged: Some((known.ordinal, id)), ..need },
-        })
-    };
-    scene.roster.members().filter_map(one).collect()
+    scene.roster.members().filter_map(|known| need(scene, waits, known)).collect()
+}
+
+fn need(scene: Scene<'_>, waits: &mut Waits, known: &Known<'_>) -> Option<Need> {
+    let ((repair, proof), subject) = (proof(scene, known)?, known.name.clone());
+    if repair == Repair::LostPod {
+        let need = Need::new(scene, repair, proof, "");
+        return Some(Need { subject, obstacle: no_quorum(scene), is_free: true, ..need });
+    }
+    // At a terminal, `apply` asks before it deletes the claim.
+    let (id, need) = (known.id()?, Need::new(scene, repair, proof, &format!("--replace {subject}")));
+    let need = Need { subject, identity: id.to_string(), obstacle: too_frail(scene, Some(known)), ..need };
+    if repair == Repair::LostNode {
+        return Some(need);
+    }
+    let pod = &known.pod?.uid;
+    let (need, is_second_pod) = (Need { pod: Some(pod.clone()), ..need }, waits.is_second_pod(id, pod));
+    // Nothing is deleted for a member whose claim is a new one already.
+    if known.has_another_claim() {
+        return Some(need);
+    }
+    if !is_second_pod {
+        return Some(need.recreating(known.ordinal, "only its pod is recreated for now"));
+    }
+    let need = Need { proof: format!("{}, also in a second pod", need.proof), ..need };
+    if waits.is_fresh(id, pod, scene.now) {
+        return Some(Need { wait: Default::default(), ..need });
+    }
+    Some(Need { aged: Some((known.ordinal, id)), ..need })
 }
 
 /// Members that are not healthy without such a proof, each in words.
 pub fn unproven<'a>(scene: Scene<'a>) -> impl Iterator<Item = (&'a Known<'a>, String)> {
     scene.roster.members().filter(move |known| proof(scene, known).is_none()).filter_map(move |known| {
         let live = &scene.observed.live;
-        let what = match (known.listed, known.pod.and_then(|pod| pod.trouble.as_ref())) {
+        let what = match (known.listed, known.trouble()) {
             (None, _) => known.record.map(|_| "is not in etcd's member list".to_owned())?,
             (_, Some(trouble)) if known.answer().is_none() => {
                 format!("does not run ({})", trouble.describe())
@@ -58,51 +55,36 @@ pub fn unproven<'a>(scene: Scene<'a>) -> impl Iterator<Item = (&'a Known<'a>, St
             _ => scene.roster.complaint(known)?,
         };
         let unknown = match (&live.nodes, &live.volumes) {
-            (Lookup::Failed(why), _) | (_, Lookup::Failed(why)) if is_stranded(known) => format!(" ({why})"),
+            (Lookup::Failed(why), _) | (_, Lookup::Failed(why)) if known.is_stranded() => {
+                format!(" ({why})")
+            }
             _ => String::new(),
         };
         Some((known, format!("{} {what}, but nothing proves that its data is lost{unknown}", known.name)))
     })
 }
 
-fn proof<'a>(scene: Scene<'_>, known: &Known<'a>) -> Option<(Repair, String, &'a Pod)> {
-    let Scene { desired, observed, roster, .. } = scene;
-    let (name, wanted) = (&known.name, usize::from(desired.stack.members));
-    let is_down = |pod: &&Pod| !pod.terminating && !pod.ready && known.answer().is_none();
-    let pod = known.pod.filter(is_down).filter(|_| known.ordinal < wanted)?;
-    if desired.names.data_in_pods {
-        lost_in_pods::lost(roster, wanted).find(|(lost, _)| lost.ordinal == known.ordinal)?;
-        let is_new = pod.phase == "Running" && known.record.is_some_and(|record| record.claim_uid != pod.uid);
-        let proof = match is_new {
-            true => format!("{name} kept its data in its pod, and a new pod has started without it"),
-            false => format!("etcd says of {name}, which keeps its data in its pod, that {}", loss(pod)?),
-        };
-        return Some((Repair::LostPod, proof, pod));
-    }
-    // The pod of a member that never started may have read an old bootstrap list.
-    known.listed.filter(|member| !member.name.is_empty())?;
-    if let Some(loss) = loss(pod) {
-        return Some((Repair::LostVolume, format!("etcd says of {name} that {loss}"), pod));
-    }
-    let volume = placement::without_its_node(desired, &observed.live, known.ordinal);
-    let volume = volume.filter(|_| pod.phase == "Pending" && pod.node.is_none())?;
-    Some((
-        Repair::LostNode,
-        format!("the volume of {name}, `{}`, is on a node that was deleted", volume.name),
-        pod,
-    ))
-}
-
-/// What the last words of a pod prove about its data.
-fn loss(pod: &Pod) -> Option<&'static str> {
-    pod.trouble.as_ref().filter(|trouble| trouble.shows_loss())?.meaning()
-}
-
-fn claim_doubt(scene: Scene<'_>, known: &Known<'_>) -> Option<Doubt> {
-    doubt(known.claim, known.record, scene.journal.cluster_id)
-}
-
-/// What a person would add to `apply`. At a terminal, it asks before it deletes the claim.
-fn flags(scene: Scene<'_>, known: &Known<'_>) -> String {
-    if scene.desired.names.data_in_pods { String::new() } else { format!("--replace {}", known.name) }
+/// The repair that a member needs, and its proof in words.
+fn proof(Scene { desired, roster, .. }: Scene<'_>, known: &Known<'_>) -> Option<(Repair, String)> {
+    let (name, wanted, in_pods) = (&known.name, desired.stack.members.into(), desired.names.data_in_pods);
+    let can_be_replaced = if in_pods {
+        lost_in_pods::lost(roster, wanted).any(|(lost, _)| lost.ordinal == known.ordinal)
+    } else {
+        // The pod of a member that never started may have read an old bootstrap list.
+        known.ordinal < wanted && known.has_started()
+    };
+    Some(match known.proof_of_loss()? {
+        _ if !can_be_replaced => return None,
+        Proof::NewPod => (
+            Repair::LostPod,
+            format!("{name} kept its data in its pod, and a new pod has started without it"),
+        ),
+        Proof::Exit(loss) if in_pods => {
+            (Repair::LostPod, format!("etcd says of {name}, which keeps its data in its pod, that {loss}"))
+        }
+        Proof::Exit(loss) => (Repair::LostVolume, format!("etcd says of {name} that {loss}")),
+        Proof::NodeDeleted(volume) => {
+            (Repair::LostNode, format!("the volume of {name}, `{volume}`, is on a node that was deleted"))
+        }
+    })
 }

@@ -1,0 +1,229 @@
+//! What is wrong with one member, and how much evidence each decision needs.
+//!
+//! The thresholds differ on purpose: a guard that deletes a claim needs more than a person who is
+//! advised to. `tests/diagnosis/table.txt` shows them for each combination of evidence. Pod, claim
+//! and answer are read at different moments, so no state of one rules out a state of another.
+
+use super::Known;
+use crate::{
+    desired::Names,
+    value::crash_log::{self, DISK_FULL, Loss},
+    world::{
+        observed::{EtcdReading, Live, Lookup, Trouble},
+        rules::{
+            claims::{Doubt, doubt},
+            finalizers::Hold,
+            links::{self, Gap},
+            placement::{may_grow, without_its_node},
+        },
+    },
+};
+
+/// What a member's pod and claim mean, given the rest of what was read. Only the methods in this
+/// file draw conclusions from it.
+#[derive(Debug, Default)]
+pub struct Diagnosis<'a> {
+    /// What is wrong with the claim. One that could not be read looks absent.
+    doubt: Option<Doubt>,
+    are_claims_read: bool,
+    /// Whether the claim names this cluster, or any cluster if the journal names none.
+    is_annotated: bool,
+    cannot_grow: bool,
+    /// The volume of the claim, if its only node does not exist.
+    volume_without_node: Option<&'a str>,
+    /// Whether the data was in a pod, and the journal records another pod than the present one.
+    is_new_pod: bool,
+    /// What the last words of the process say about its data.
+    loss: Option<Loss>,
+    is_corrupt: bool,
+    /// A proven gap between the member and another voter.
+    cut: Option<Gap>,
+}
+
+impl<'a> Diagnosis<'a> {
+    pub(super) fn of(
+        known: &Known<'_>,
+        names: &Names,
+        live: &'a Live,
+        reading: Option<&EtcdReading>,
+    ) -> Self {
+        let Known { pod, claim, record, .. } = *known;
+        let cluster = live.journal.found().and_then(|journal| journal.cluster_id);
+        let volume = without_its_node(live, &names.claim(known.ordinal));
+        Diagnosis {
+            doubt: doubt(claim, record, cluster),
+            are_claims_read: !matches!(live.claims, Lookup::Failed(_)),
+            is_annotated: claim.and_then(|it| it.cluster_id).is_some_and(|id| cluster.unwrap_or(id) == id),
+            cannot_grow: claim.is_some_and(|claim| !may_grow(live, claim)),
+            volume_without_node: if names.data_in_pods { None } else { volume.map(|it| it.name.as_str()) },
+            is_new_pod: names.data_in_pods
+                && pod.zip(record).is_some_and(|(pod, it)| it.claim_uid != pod.uid),
+            loss: known.last_words().and_then(crash_log::loss),
+            is_corrupt: reading.zip(known.id()).is_some_and(|(reading, id)| reading.is_corrupt(id)),
+            cut: reading.into_iter().flat_map(links::cuts).find(|cut| cut.touches(&known.name)),
+        }
+    }
+}
+
+/// Why a member's data is certainly lost.
+pub enum Proof<'a> {
+    /// The data was in a pod, and another pod has started.
+    NewPod,
+    /// etcd has exited, with this meaning.
+    Exit(&'static str),
+    /// The only node of this volume does not exist.
+    NodeDeleted(&'a str),
+}
+
+/// Whether the member's data is lost, from the most evidence to the least.
+impl Known<'_> {
+    /// What lets a guard give the data up without asking. A member that may be up has no proof.
+    pub(crate) fn proof_of_loss(&self) -> Option<Proof<'_>> {
+        let pod = self.pod.filter(|pod| !pod.terminating && !pod.ready && self.answer().is_none())?;
+        if self.diagnosis.is_new_pod && pod.phase == "Running" {
+            Some(Proof::NewPod)
+        } else if self.trouble().is_some_and(Trouble::shows_loss) {
+            self.logged_loss().map(Proof::Exit)
+        } else if pod.phase == "Pending" && pod.node.is_none() {
+            self.diagnosis.volume_without_node.map(Proof::NodeDeleted)
+        } else {
+            None
+        }
+    }
+
+    /// The loss that the process has logged, even if it was killed then or answers again.
+    pub(crate) fn logged_loss(&self) -> Option<&'static str> {
+        self.diagnosis.loss.filter(|loss| *loss != Loss::RemovedFromCluster)?;
+        crash_log::meaning(self.last_words()?)
+    }
+
+    /// Whether the member can never start again. It [may hold data](Self::may_hold_data) all the same.
+    pub(crate) fn cannot_start_again(&self) -> bool {
+        let lacks_its_claim = match self.diagnosis.doubt {
+            Some(Doubt::Absent) => self.diagnosis.are_claims_read,
+            Some(Doubt::Terminating | Doubt::Another) => true,
+            // A claim that was bound again may have all its data: only a member that starts shows it.
+            Some(Doubt::Recreated) => self.pod.is_some(),
+            Some(Doubt::Unrecorded) | None => false,
+        };
+        self.answer().is_none() && (lacks_its_claim || self.diagnosis.loss.is_some() || self.volume_is_gone())
+    }
+
+    /// Whether a person is advised to replace the member.
+    pub(crate) fn should_be_replaced(&self) -> bool {
+        let is_stuck = self.is_stranded() || self.is_full_for_good();
+        self.cannot_start_again() || self.lost_claim().is_some() || is_stuck || self.is_corrupt()
+    }
+
+    /// Whether the claim is the one that the member had its data on. Only reading it shows what is left.
+    pub(crate) fn may_hold_data(&self) -> bool {
+        let Some(claim) = self.claim.filter(|claim| claim.phase == "Bound") else { return false };
+        self.diagnosis.is_annotated || self.record.is_some_and(|record| record.claim_uid == claim.uid)
+    }
+
+    /// Whether a member without a volume still has the pod with its data, as far as anything tells.
+    pub(crate) fn has_data_in_pod(&self) -> bool {
+        let is_replaced = self.diagnosis.is_new_pod && self.record.map(|record| record.id) == self.id();
+        self.pod.is_some() && !is_replaced && self.diagnosis.loss.is_none()
+    }
+
+    /// Whether etcd has found no data at all, even if it was killed then.
+    pub(crate) fn has_found_no_data(&self) -> bool {
+        self.diagnosis.loss == Some(Loss::VolumeEmpty)
+    }
+
+    /// Whether the member has raised CORRUPT: its data differs from that of the others.
+    pub(crate) fn is_corrupt(&self) -> bool {
+        self.diagnosis.is_corrupt
+    }
+}
+
+/// Whether the member would come back on its claim. A running member does not show that it would not.
+impl Known<'_> {
+    /// What happened to the claim with which this very member was recorded. `apply` does not restart it.
+    pub(crate) fn lost_claim(&self) -> Option<Doubt> {
+        let is_recorded = self.record.is_some_and(|record| self.id().is_none_or(|id| id == record.id));
+        let is_known = is_recorded && self.diagnosis.are_claims_read;
+        self.diagnosis.doubt.filter(|doubt| is_known || *doubt == Doubt::Terminating)
+    }
+
+    /// The same for `destroy`, which also minds a claim that is unread, or recorded for a former member.
+    pub(crate) fn doubt_before_last_restart(&self) -> Option<Doubt> {
+        self.diagnosis.doubt.filter(|doubt| self.pod.is_some() && *doubt != Doubt::Unrecorded)
+    }
+
+    /// Whether the recorded claim is gone, and nothing says that its successor holds any data.
+    pub(crate) fn has_another_claim(&self) -> bool {
+        self.diagnosis.doubt == Some(Doubt::Another)
+    }
+
+    /// Whether the claim only exists for as long as a pod or a finalizer keeps it.
+    pub(crate) fn claim_is_terminating(&self) -> bool {
+        self.diagnosis.doubt == Some(Doubt::Terminating)
+    }
+
+    /// Whether the volume of the claim was deleted, so that no pod can use the claim.
+    pub(crate) fn volume_is_gone(&self) -> bool {
+        self.claim.is_some_and(|claim| claim.phase == "Lost")
+    }
+}
+
+/// Why the member is down, and whether it really is.
+impl Known<'_> {
+    /// Whether the member answers, or its pod is Ready, or on a node that is unknown or not Ready.
+    pub(crate) fn may_be_serving(&self) -> bool {
+        let is_cut_off = !self.node.is_some_and(|node| node.ready);
+        self.answer().is_some() || self.pod.is_some_and(|pod| pod.ready || pod.node.is_some() && is_cut_off)
+    }
+
+    /// The node of the member, if neither answers: the member may still be running there.
+    pub(crate) fn unseen_on(&self) -> Option<&str> {
+        if self.answer().is_none() { self.silent_node() } else { None }
+    }
+
+    /// Whether no node can reach the volume. Only people know whether such a node comes back.
+    pub(crate) fn is_stranded(&self) -> bool {
+        self.claim.is_some() && self.trouble().is_some_and(Trouble::is_of_stranded_volume)
+    }
+
+    /// Whether the member does not answer, because its volume is full.
+    pub(crate) fn is_out_of_disk(&self) -> bool {
+        self.answer().is_none() && self.trouble().and_then(Trouble::meaning) == Some(DISK_FULL)
+    }
+
+    /// The same, on a volume that cannot grow.
+    pub(crate) fn is_full_for_good(&self) -> bool {
+        self.is_out_of_disk() && self.diagnosis.cannot_grow
+    }
+
+    /// Whether the API server refuses the pod, for another reason than a claim that is being deleted.
+    pub(crate) fn is_refused(&self) -> bool {
+        self.refusal.is_some() && !self.claim_is_terminating()
+    }
+
+    /// The finalizers that keep the pod of a member that is down, or the claim of one that was removed.
+    pub(crate) fn hold_to_lift(&self, has_quorum: bool) -> Option<Hold> {
+        let pod = if self.answer().is_none() { self.pod } else { None };
+        Hold::on_deletion(pod, if has_quorum && self.listed.is_none() { self.claim } else { None }).next()
+    }
+
+    /// What keeps the pod from going or coming, if that is another program or the API server.
+    pub(crate) fn held_up(&self) -> Option<String> {
+        let hold = Hold::on_deletion(self.pod, self.claim).next().map(|hold| hold.to_string());
+        hold.or_else(|| Some(format!("the StatefulSet could not create its pod: {}", self.refusal?)))
+    }
+
+    /// The same, or else a voter that the member cannot reach.
+    pub(crate) fn outside_cause(&self) -> Option<String> {
+        self.held_up().or_else(|| self.diagnosis.cut.as_ref().map(Gap::to_string))
+    }
+
+    /// What holds the pod up, or else why it is not running.
+    pub(crate) fn why_down(&self) -> Option<String> {
+        self.held_up().or_else(|| Some(self.trouble()?.describe()))
+    }
+}
+
+#[cfg(test)]
+#[path = "../../../tests/diagnosis/table.rs"]
+mod tests;

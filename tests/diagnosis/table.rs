@@ -1,0 +1,274 @@
+//! Every verdict about a member, for each state of its claim and each state of its process and pod.
+//!
+//! The diagnosis is not public, so this is a module of `src/world/roster/diagnosis.rs`:
+//! `cargo test --lib diagnosis`.
+
+use serde::de::DeserializeOwned;
+use serde_json::{Value, json};
+
+use super::Proof;
+use crate::{
+    desired::{Desired, desired},
+    stack::parse_and_check,
+    value::member::{Alarm, Id, Role},
+    world::{
+        observed::{
+            Claim, EtcdReading, Journal, Lookup, Members, Node, Observed, Pod, Proposal, Traits, Trouble,
+            journal::RecordedMember,
+        },
+        recording::Recording,
+        roster::Roster,
+    },
+};
+
+const NAME: &str = "orders-0";
+const EMPTY: &str = "couldn't find local name";
+
+/// A name in the table, and how it differs from a healthy member.
+type State = (&'static str, fn(&mut Case));
+
+const CLAIMS: &[State] = &[
+    ("own", |_| {}),
+    ("own, not annotated", |case| case.claim().cluster_id = None),
+    ("own, cannot grow", |case| case.claim().class = None),
+    ("only annotated", |case| case.journal.members.clear()),
+    ("annotated, no journal", |case| case.journal = Journal::default()),
+    ("unrecorded", |case| (case.claim().cluster_id, case.journal.members) = (None, [].into())),
+    ("recreated", |case| case.claim().uid = "new".into()),
+    ("another", |case| (case.claim().uid, case.claim().cluster_id) = ("new".into(), None)),
+    ("of another cluster", |case| (case.claim().uid, case.claim().cluster_id) = ("new".into(), Some(Id(9)))),
+    ("after a former member", |case| (case.claim().uid, case.record().id) = ("new".into(), Id(9))),
+    ("not bound", |case| case.claim().phase = "Pending".into()),
+    ("volume gone", |case| case.claim().phase = "Lost".into()),
+    ("terminating", |case| case.claim().terminating = true),
+    ("terminating, unrecorded", |case| (case.claim().terminating, case.journal.members) = (true, [].into())),
+    ("held", |case| (case.claim().terminating, case.claim().finalizers) = (true, vec!["backup".into()])),
+    ("absent", |case| case.claims = Lookup::Found(Vec::new())),
+    ("never recorded", |case| (case.claims, case.journal.members) = (Lookup::Found(Vec::new()), [].into())),
+    ("not read", |case| case.claims = Lookup::Failed("forbidden".into())),
+    ("its pod", |case| (case.in_pod, case.record().claim_uid) = (true, "pod".into())),
+    ("an earlier pod", |case| (case.in_pod, case.record().claim_uid) = (true, "old pod".into())),
+];
+
+const PROCESSES: &[State] = &[
+    ("answers", |_| {}),
+    ("answers, corrupt", |case| {
+        case.reading().alarms.push(Alarm { member_id: Id(1), name: "CORRUPT".into() })
+    }),
+    ("answers after an exit", |case| case.ended(1, EMPTY).pod().ready = false),
+    ("answers after a full disk", |case| case.ended(1, "no space left on device").pod().ready = false),
+    ("answers, held", |case| case.held().pod().ready = false),
+    ("answers, node silent", |case| case.nodes[0].ready = false),
+    ("silent", |case| case.down().pod().ready = false),
+    ("silent, Ready", |case| case.down().pod().ready = true),
+    ("silent, Ready after an exit", |case| case.down().ended(1, EMPTY).pod().ready = true),
+    ("silent, node silent", |case| case.down().nodes[0].ready = false),
+    ("silent, node unknown", |case| case.down().nodes.clear()),
+    ("silent, nobody answers", |case| case.down().reading = None),
+    ("exits, empty", |case| case.exits(1, EMPTY)),
+    ("exits, damaged", |case| case.exits(1, "walpb: crc mismatch")),
+    ("exits, removed", |case| case.exits(1, "the member has been permanently removed")),
+    ("exits, disk full", |case| case.exits(1, "no space left on device")),
+    ("exits otherwise", |case| case.exits(1, "address already in use")),
+    ("killed, damaged", |case| case.exits(137, "walpb: crc mismatch")),
+    ("terminating, empty", |case| case.down().ended(1, EMPTY).pod().terminating = true),
+    ("terminating, held", |case| case.down().held().pod().ready = false),
+    ("waits", |case| case.waits("Insufficient cpu", "node")),
+    ("stranded", |case| case.waits("had volume node affinity conflict", "node")),
+    ("node deleted", |case| case.waits("had volume node affinity conflict", "deleted")),
+    ("no pod", |case| case.down().pod = None),
+    ("no pod, refused", |case| (case.down().pod, case.is_refused) = (None, true)),
+];
+
+#[test]
+fn each_combination_of_evidence_has_its_verdicts() {
+    let (rows, expected) = (table(), include_str!("table.txt").lines());
+    assert_eq!(rows.len(), expected.clone().count());
+    let wrong = rows.iter().zip(expected).filter(|(row, expected)| row != expected);
+    let wrong: Vec<String> = wrong.map(|(row, expected)| format!("- {expected}\n+ {row}")).collect();
+    assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
+}
+
+/// The verdicts that hold. Only members that etcd lists are replaced.
+fn verdicts(desired: &Desired, observed: &Observed) -> Vec<Option<String>> {
+    let roster = Roster::of(&desired.names, observed);
+    let it = roster.at(0).unwrap();
+    let (is_listed, in_pod) = (it.listed.is_some(), desired.names.data_in_pods);
+    let flag = |name: &str, holds: bool| holds.then(|| name.to_owned());
+    vec![
+        match it.proof_of_loss() {
+            Some(Proof::NewPod) => flag("proof=new-pod", is_listed),
+            Some(Proof::Exit(_)) => flag("proof=exit", is_listed),
+            Some(Proof::NodeDeleted(_)) => flag("proof=node", is_listed),
+            None => None,
+        },
+        flag("logged-loss", it.logged_loss().is_some()),
+        flag("cannot-start", it.cannot_start_again()),
+        flag("replace", it.should_be_replaced() && is_listed && !in_pod),
+        flag("may-hold-data", it.may_hold_data()),
+        flag("data-in-pod", it.has_data_in_pod() && in_pod),
+        it.lost_claim().map(|doubt| format!("apply={doubt:?}")),
+        it.doubt_before_last_restart().map(|doubt| format!("destroy={doubt:?}")),
+        flag("another-claim", it.has_another_claim()),
+        flag("volume-gone", it.volume_is_gone()),
+        flag("may-serve", it.may_be_serving()),
+        flag("unseen", it.unseen_on().is_some()),
+        flag("stranded", it.is_stranded()),
+        flag("more-disk", it.is_out_of_disk() && !it.is_full_for_good()),
+        flag("full-for-good", it.is_full_for_good()),
+        flag("held-up", it.held_up().is_some()),
+        flag("dead-pod-held", it.hold_to_lift(roster.has_quorum()).is_some()),
+        flag("refused", it.is_refused()),
+    ]
+}
+
+fn stack(rest: &str) -> Desired {
+    let text = format!("[stack]\nname = \"orders\"\nnamespace = \"ns\"\n{rest}");
+    desired(&parse_and_check("orders.toml", &text).unwrap().stack)
+}
+
+/// Any observation: a case replaces all that a diagnosis looks at.
+fn base() -> Observed {
+    let mut observed = Recording::read(include_str!("../recordings/1.4.json")).unwrap().observed();
+    observed.live.objects.clear();
+    observed
+}
+
+fn table() -> Vec<String> {
+    let (on_volumes, in_pods, base) = (stack(""), stack("[storage]\nkind = \"memory\"\n"), base());
+    let mut rows = Vec::new();
+    for (claim, change_claim) in CLAIMS {
+        for (process, change_process) in PROCESSES {
+            let mut case = Case::healthy(&on_volumes);
+            change_claim(&mut case);
+            change_process(&mut case);
+            let desired = if case.in_pod { &in_pods } else { &on_volumes };
+            let all = verdicts(desired, &case.observed(desired, base.clone()));
+            let all: Vec<String> = all.into_iter().flatten().collect();
+            rows.push(format!("{claim:23} | {process:27} | {}", all.join(" ")).trim_end().to_owned());
+        }
+    }
+    rows
+}
+
+/// What is read about one member.
+struct Case {
+    claims: Lookup<Vec<Claim>>,
+    in_pod: bool,
+    journal: Journal,
+    pod: Option<Pod>,
+    is_refused: bool,
+    reading: Option<EtcdReading>,
+    nodes: Vec<Node>,
+    node_of_volume: &'static str,
+}
+
+fn from<T: DeserializeOwned>(value: Value) -> T {
+    serde_json::from_value(value).unwrap()
+}
+
+impl Case {
+    fn healthy(desired: &Desired) -> Case {
+        let (cluster, id, peer_url) = (Id(7), Id(1), desired.names.peer_url(0));
+        let member = json!({ "id": id, "name": NAME, "peer_urls": [peer_url], "client_urls": [], "role": Role::Voter });
+        let status = json!({
+            "cluster_id": cluster, "member_id": id, "leader": id, "role": Role::Voter, "version": "3.6.16",
+            "storage_version": "", "db_size": 1, "db_size_in_use": 1, "db_size_quota": 0, "raft_index": 1,
+            "raft_applied_index": 1, "raft_term": 1, "revision": 1, "errors": [],
+        });
+        let claim = json!({
+            "name": desired.names.claim(0).name, "uid": "claim", "version": "1", "phase": "Bound",
+            "cluster_id": cluster, "terminating": false, "owners": [], "class": "grows",
+        });
+        let members = [(NAME.to_owned(), RecordedMember { peer_url, id, claim_uid: "claim".into() })].into();
+        let traits = Some(Traits::default());
+        Case {
+            claims: Lookup::Found(vec![from(claim)]),
+            in_pod: false,
+            journal: Journal { cluster_id: Some(cluster), members, ..Journal::default() },
+            pod: from(json!({
+                "name": NAME, "uid": "pod", "node": "node", "phase": "Running", "ready": true,
+                "terminating": false, "restarts": 0,
+            })),
+            is_refused: false,
+            reading: from(json!({
+                "membership": { "cluster_id": cluster, "members": [member] }, "linearizable": true,
+                "statuses": { NAME: { "Ok": status } }, "alarms": [], "due": 0, "auth": "absent",
+            })),
+            nodes: vec![Node { name: "node".into(), ready: true, traits, ..Node::default() }],
+            node_of_volume: "node",
+        }
+    }
+
+    fn observed(self, desired: &Desired, Observed { mut live, .. }: Observed) -> Observed {
+        let names = &desired.names;
+        let tie = json!({ "key": "metadata.name", "operator": "In", "values": [self.node_of_volume] });
+        live.volumes = Lookup::Found(from(json!([{
+            "name": "volume", "claim": format!("ns/{}", names.claim(0).name), "free": false, "emptied": true,
+            "access_modes": [], "mode": "Filesystem", "nodes": { "nodeSelectorTerms": [{ "matchFields": [tie] }] },
+        }])));
+        let class = json!({ "name": "grows", "is_default": true, "expandable": true, "binding_mode": "" });
+        live.storage_classes = Lookup::Found(vec![from(class)]);
+        let mut set = desired.stateful_set.clone();
+        set.body["spec"]["replicas"] = json!(3);
+        live.objects.insert(names.stateful_set(), Lookup::Found(set));
+        let of_pods = Lookup::Found(self.pod.iter().map(Claim::of_pod).collect());
+        live.claims = if self.in_pod { of_pods } else { self.claims };
+        live.pods = Lookup::Found(self.pod.into_iter().collect());
+        (live.journal, live.nodes) = (Lookup::Found(self.journal), Lookup::Found(self.nodes));
+        let refusal = (names.pod(0), Proposal::Rejected { message: "denied".into(), fields: Vec::new() });
+        Observed {
+            live,
+            proposals: self.is_refused.then_some(refusal).into_iter().collect(),
+            members: self.reading.map_or(Members::Failed("nobody listens".into()), Members::Read),
+            handshakes: [].into(),
+        }
+    }
+
+    fn claim(&mut self) -> &mut Claim {
+        let Lookup::Found(claims) = &mut self.claims else { panic!("the claims were not read") };
+        &mut claims[0]
+    }
+
+    fn record(&mut self) -> &mut RecordedMember {
+        self.journal.members.get_mut(NAME).unwrap()
+    }
+
+    fn pod(&mut self) -> &mut Pod {
+        self.pod.as_mut().unwrap()
+    }
+
+    fn reading(&mut self) -> &mut EtcdReading {
+        self.reading.as_mut().unwrap()
+    }
+
+    fn down(&mut self) -> &mut Self {
+        self.reading().statuses.insert(NAME.into(), Err("nobody listens".into()));
+        self.pod().ready = false;
+        self
+    }
+
+    fn held(&mut self) -> &mut Self {
+        (self.pod().terminating, self.pod().finalizers) = (true, vec!["mesh".into()]);
+        self
+    }
+
+    /// The pod shows that a process has ended.
+    fn ended(&mut self, code: i64, words: &str) -> &mut Self {
+        let (reason, message, last_words) = ("Error".into(), String::new(), Some(words.into()));
+        self.pod().trouble = Some(Trouble { reason, message, last_words, exit_code: Some(code) });
+        self
+    }
+
+    fn exits(&mut self, code: i64, words: &str) {
+        self.down().ended(code, words);
+    }
+
+    /// No node takes the pod, and the scheduler says why.
+    fn waits(&mut self, message: &str, node_of_volume: &'static str) {
+        self.node_of_volume = node_of_volume;
+        let pod = self.down().pod();
+        (pod.node, pod.phase) = (None, "Pending".into());
+        pod.trouble = from(json!({ "reason": "Unschedulable", "message": message }));
+    }
+}
