@@ -1,4 +1,4 @@
-//! Ring 2: `cluster` on a real API server, because its merging, defaulting and
+//! Ring 2: `clients::kubernetes` on a real API server, because its merging, defaulting and
 //! admission cannot be imitated.
 //!
 //! `tests/cluster/enter` provides the cluster; `make test` runs all of this. The tests

@@ -29,6 +29,7 @@ struct Shared {
     is_closed: AtomicBool,
     /// Bytes to the server, and from it.
     passed: [AtomicU64; 2],
+    connections: AtomicU64,
 }
 
 impl Shared {
@@ -62,10 +63,12 @@ impl Link {
             breaks_bulk: false.into(),
             is_closed: false.into(),
             passed: Default::default(),
+            connections: 0.into(),
         });
         let link = Link { address: listener.local_addr().expect("bound"), shared: shared.clone() };
         thread::spawn(move || {
             for client in listener.incoming().flatten().take_while(|_| !shared.is_closed.load(SeqCst)) {
+                shared.connections.fetch_add(1, SeqCst);
                 let Ok(server) = TcpStream::connect(server) else { continue };
                 for (direction, (from, to)) in
                     [(&client, &server), (&server, &client)].into_iter().enumerate()
@@ -102,6 +105,11 @@ impl Link {
     /// Whether a connection breaks once it has carried a megabyte.
     pub fn break_snapshots(&self, breaks: bool) {
         self.shared.breaks_bulk.store(breaks, SeqCst);
+    }
+
+    /// How many connections were opened, since this was last asked.
+    pub fn connections(&self) -> u64 {
+        self.shared.connections.swap(0, SeqCst)
     }
 
     /// Bytes to the server and from it, since this was last asked.

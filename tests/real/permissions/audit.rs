@@ -6,6 +6,7 @@ use std::fs;
 use crate::harness::{
     audit::{lines, writes},
     kubernetes::Place,
+    link::Link,
 };
 
 #[test]
@@ -29,7 +30,9 @@ fn a_plan_writes_nothing_and_a_second_apply_only_lease_and_journal() {
     );
 
     let start = lines(&log);
-    place.tool("plan", &[]).expect(0);
+    let (link, kubeconfig) = Link::to_api_server(&place, 0);
+    place.tool("plan", &["--kubeconfig", &kubeconfig]).expect(0);
+    assert_eq!(link.connections(), 2, "all requests share one connection, and the member gets the spare");
     // A plan without changes may skip the peer port, but `status` always checks it.
     assert!(place.status()["members"][0]["tls"]["peer"].is_object(), "{:#}", place.status());
     assert_eq!(
