@@ -18,7 +18,6 @@ pub mod image;
 mod scheduled;
 pub mod snapshot;
 pub(crate) mod store;
-mod volume;
 
 use std::{path::Path, time::Duration};
 

@@ -6,7 +6,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
-use super::{Error, Sender, Source, snapshot::Saved};
+use super::{Error, Sender, Source, follow::Errand, snapshot::Saved};
 use crate::{
     desired::{Desired, Saving, saving_pod, storing_pod},
     value::{
@@ -15,7 +15,7 @@ use crate::{
     },
     world::{
         observed::Observed,
-        rules::restorer::{Progress, result},
+        rules::restorer::{Task, result},
     },
 };
 
@@ -58,26 +58,16 @@ impl Source<'_> {
         time: Duration,
     ) -> Result<Stored, Error> {
         if saving.is_proven {
-            self.can_restore().map_err(before_it_began)?;
+            self.can_restore().map_err(|error| Error::NeedsHelp(error.to_string()))?;
         }
-        let pod = saving_pod(&self.desired.stack, &self.desired.names, key, saving);
-        let pod = pod.ok_or_else(no_image)?;
-        let (name, mut has_begun) = (&pod.key.name, false);
-        let act = async |found: &Object, progress: Progress| {
-            has_begun = true;
-            match progress {
-                Progress::Failed(why) => Err(Error::NotStored(format!("{name} failed: {why}"))),
-                Progress::Done => {
-                    let reported = result(found).and_then(|json| serde_json::from_str::<Reported>(json).ok());
-                    let unknown = || Error::NotStored(format!("{name} did not say what it has stored"));
-                    reported.and_then(|reported| reported.stored).map(Ok).ok_or_else(unknown)
-                }
-                _ if saving.is_proven => Ok(Err(format!("{name} to restore a copy and read all of it"))),
-                _ => Ok(Err(format!("{name} to store the snapshot"))),
-            }
+        let pod = &saving_pod(&self.desired.stack, &self.desired.names, key, saving).ok_or_else(no_image)?;
+        let reported = async |found: &Object| {
+            let reported = result(found).and_then(|json| serde_json::from_str::<Reported>(json).ok());
+            let unknown = || Error::NotStored(format!("{} did not say what it has stored", pod.key.name));
+            reported.and_then(|reported| reported.stored).map(Some).ok_or_else(unknown)
         };
-        let saved = self.follow(&pod, time, act).await;
-        saved.map_err(|error| if has_begun { error } else { before_it_began(error) })
+        let task = Task::Save { is_proven: saving.is_proven };
+        self.follow(Errand { task, pod, unsent: None, time }, reported).await
     }
 
     /// Lets a pod store a snapshot that is on this machine, which may have no access to the bucket.
@@ -87,30 +77,11 @@ impl Source<'_> {
         let file = saved.path.file_name().unwrap_or_default().to_string_lossy();
         let pod = storing_pod(stack, names, &file, saved.bytes).zip(stack.bucket_for_pods());
         let (pod, bucket) = pod.ok_or_else(no_image)?;
-        let (name, mut is_sent) = (&pod.key.name, false);
-        let act = async |_: &Object, progress: Progress| {
-            match progress {
-                Progress::Failed(why) => return Err(Error::NotStored(format!("{name} failed: {why}"))),
-                Progress::Done => return Ok(Ok(bucket.below(&file).to_string())),
-                Progress::Receives if !is_sent => is_sent = self.send(&pod.key, &saved.path).await?,
-                _ => {}
-            }
-            Ok(Err(format!("{name} to store the snapshot")))
-        };
-        let stored = self.follow(&pod, time, act).await;
-        stored.map_err(|error| if is_sent { error } else { before_it_began(error) })
+        let errand = Errand { task: Task::Store, pod: &pod, unsent: Some(&saved.path), time };
+        self.follow(errand, async |_| Ok(Some(bucket.below(&file).to_string()))).await
     }
 }
 
 fn no_image() -> Error {
     Error::NeedsHelp("the stack file has no `backup.image`".to_owned())
-}
-
-/// A pod that is refused or never starts is no reason to go without a snapshot.
-fn before_it_began(error: Error) -> Error {
-    match error {
-        Error::NoSecret(why) => Error::NeedsHelp(why),
-        Error::Cluster(_) | Error::Late { .. } | Error::TooOld(_) => Error::NeedsHelp(error.to_string()),
-        other => other,
-    }
 }

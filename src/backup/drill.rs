@@ -1,8 +1,8 @@
-//! Proves a snapshot in a pod: a copy is restored, started, and read to the end.
+//! Proves a snapshot, or the database on a volume, in a pod: a copy is restored, started, and read to the end.
 
 use std::{path::Path, time::Duration};
 
-use super::{Copy, Error, Source, snapshot};
+use super::{Copy, Error, Source, follow::Errand, snapshot};
 use crate::{
     clients::{
         etcd,
@@ -14,7 +14,7 @@ use crate::{
         object::{Object, ObjectKey},
         transfer::Update,
     },
-    world::rules::restorer::Progress,
+    world::rules::restorer::Task,
 };
 
 /// What is to be proven.
@@ -58,26 +58,28 @@ impl Source<'_> {
     pub(crate) async fn prove(
         &self,
         pod: &Object,
-        mut unsent: Option<&Path>,
+        unsent: Option<&Path>,
         revision: Option<i64>,
         time: Duration,
     ) -> Result<Copy, Error> {
         self.can_restore()?;
-        let (key, restoring) =
-            (&pod.key, || format!("{} to restore a copy and read all of it", pod.key.name));
-        let act = async |_: &Object, progress: Progress| match (progress, unsent) {
-            (Progress::Failed(why), _) => Err(Error::Bad(why)),
-            (Progress::Done, _) => Err(Error::Bad("etcd exited in the drill pod".to_owned())),
-            (Progress::Receives, Some(path)) => {
-                if !self.send(key, path).await? {
-                    return Ok(Err(format!("{} to start", key.name)));
-                }
-                unsent = None;
-                Ok(Err(restoring()))
-            }
-            _ => Ok(self.copy(key, revision).await.map(|(_, copy)| copy).map_err(|_| restoring())),
+        let read = async |_: &Object| Ok(self.copy(&pod.key, revision).await.ok().map(|(_, copy)| copy));
+        self.follow(Errand { task: Task::Prove, pod, unsent, time }, read).await
+    }
+
+    /// Proves the database on the volume of a member that cannot be asked, and hands the copy and its revision
+    /// to `keep`. [`Error::Bad`] if there is no usable database.
+    pub(crate) async fn read_volume<T>(
+        &self,
+        pod: &Object,
+        time: Duration,
+        keep: impl AsyncFn(&etcd::Client, i64) -> Result<T, snapshot::Error>,
+    ) -> Result<T, Error> {
+        let read = async |_: &Object| match self.copy(&pod.key, None).await {
+            Ok((client, copy)) => Ok(Some(keep(&client, copy.revision).await?)),
+            Err(_) => Ok(None),
         };
-        self.follow(pod, time, act).await
+        self.follow(Errand { task: Task::ReadVolume, pod, unsent: None, time }, read).await
     }
 
     pub(super) fn can_restore(&self) -> Result<(), Error> {
@@ -86,7 +88,7 @@ impl Source<'_> {
     }
 
     /// Lets the copy that a pod serves read all of its data.
-    pub(super) async fn copy(
+    async fn copy(
         &self,
         pod: &ObjectKey,
         revision: Option<i64>,
@@ -95,9 +97,11 @@ impl Source<'_> {
         let dial = tunnel::dial(&self.reader, pod.clone(), COPY_PORT);
         let refused = |error: Error| etcd::Error::Unusable(error.to_string());
         let Operator { credentials, password } = self.operator().await.map_err(refused)?;
-        let client = match credentials.filter(|_| self.desired.uses_tls()) {
-            Some(credentials) => etcd::Client::new(&names.host(0), dial, &credentials)?,
-            None => etcd::Client::plain(&names.host(0), dial, password)?,
+        let client = match credentials {
+            Some(credentials) if self.desired.uses_tls() => {
+                etcd::Client::new(&names.host(0), dial, &credentials)?
+            }
+            _ => etcd::Client::plain(&names.host(0), dial, password)?,
         };
         let status = client.status().await?;
         let hash = client.hash(revision.unwrap_or(status.revision)).await?;

@@ -1,6 +1,6 @@
 //! Runs a pod that works on a snapshot, and tells what it is doing.
 
-use std::{path::Path, time::Duration};
+use std::{mem::discriminant, path::Path, time::Duration};
 
 use tokio::time::Instant;
 
@@ -17,7 +17,7 @@ use crate::{
         observed::Lookup,
         rules::{
             memory::REPORTED_WITHIN,
-            restorer::{Progress, finished_transfers, progress},
+            restorer::{Next, Progress, Task, finished_transfers, progress},
         },
     },
 };
@@ -44,25 +44,41 @@ pub async fn as_nodes_allow(reader: &Reader, pod: &Object) -> Object {
     pod
 }
 
+/// A pod to run.
+pub(super) struct Errand<'a> {
+    pub task: Task,
+    pub pod: &'a Object,
+    /// The snapshot that is still to be sent to the pod.
+    pub unsent: Option<&'a Path>,
+    /// How long nothing may happen.
+    pub time: Duration,
+}
+
 impl Source<'_> {
-    /// Creates the pod, and lets `act` deal with each state that is not the same for all pods, until it
-    /// has a result. `time` is how long nothing may happen. The pod is deleted afterwards.
+    /// Creates the pod, and follows it until `finish` has a result. The pod is deleted afterwards.
     pub(super) async fn follow<T>(
         &self,
-        pod: &Object,
-        time: Duration,
-        act: impl AsyncFnMut(&Object, Progress) -> Result<Result<T, String>, Error>,
+        errand: Errand<'_>,
+        finish: impl AsyncFn(&Object) -> Result<Option<T>, Error>,
     ) -> Result<T, Error> {
-        let done = match self.watch(pod, time, act).await {
+        let (key, mut has_begun) = (&errand.pod.key, false);
+        let stores = matches!(errand.task, Task::Save { .. } | Task::Store);
+        let done = match self.watch(errand, &mut has_begun, finish).await {
             // A connection breaks before the kubelet says why.
-            Err(error @ Error::NotSent(_)) => Err(self.taken_away(&pod.key).await.unwrap_or(error)),
+            Err(error @ Error::NotSent(_)) => Err(self.taken_away(key).await.unwrap_or(error)),
+            Err(Error::Bad(why)) if stores => Err(Error::NotStored(format!("{} failed: {why}", key.name))),
+            // A pod that is refused or never starts is no reason to go without a snapshot.
+            Err(Error::NoSecret(why)) if stores && !has_begun => Err(Error::NeedsHelp(why)),
+            Err(error @ (Error::Cluster(_) | Error::Late { .. })) if stores && !has_begun => {
+                Err(Error::NeedsHelp(error.to_string()))
+            }
             done => done,
         };
-        self.end(&pod.key).await;
+        self.end(key).await;
         done
     }
 
-    /// Deletes such a pod. If that fails, it ends by itself.
+    /// Deletes such a pod. If that fails, the pod ends by itself.
     pub async fn end(&self, pod: &ObjectKey) {
         if let Lookup::Found(found) = self.reader.object(pod).await
             && let Some(uid) = found.uid()
@@ -73,16 +89,17 @@ impl Source<'_> {
 
     async fn watch<T>(
         &self,
-        pod: &Object,
-        time: Duration,
-        mut act: impl AsyncFnMut(&Object, Progress) -> Result<Result<T, String>, Error>,
+        Errand { task, pod, mut unsent, time }: Errand<'_>,
+        has_begun: &mut bool,
+        finish: impl AsyncFn(&Object) -> Result<Option<T>, Error>,
     ) -> Result<T, Error> {
         self.writer.create(&as_nodes_allow(&self.reader, pod).await).await?;
+        let (key, name) = (&pod.key, &pod.key.name);
         let (mut last, mut since, mut moved, mut finished) = (String::new(), Instant::now(), 0, 0);
         let mut stage = None;
         loop {
-            let waits_for = match self.reader.object(&pod.key).await {
-                Lookup::Absent => return Err(Error::Deleted(pod.key.clone())),
+            let waits_for = match self.reader.object(key).await {
+                Lookup::Absent => return Err(Error::Deleted(key.clone())),
                 Lookup::Failed(reason) => Some(format!("the API server to answer: {reason}")),
                 Lookup::Found(found) => {
                     for transfer in finished_transfers(&found).skip(finished) {
@@ -90,14 +107,14 @@ impl Source<'_> {
                         finished += 1;
                     }
                     let now = progress(&found);
-                    let is_new =
-                        stage.replace(std::mem::discriminant(&now)) != Some(std::mem::discriminant(&now));
-                    let waits_for = match now {
-                        Progress::Evicted(how) => return Err(Error::Evicted(pod.key.clone(), how)),
-                        Progress::NeedsHelp(why) => return Err(Error::NeedsHelp(why)),
-                        Progress::Waits(why) => Some(self.why_it_waits(&found, why).await?),
-                        Progress::Moves => {
-                            if let Some(transfer) = transfer_in(&self.reader, &pod.key).await {
+                    let is_new = stage.replace(discriminant(&now)) != Some(discriminant(&now));
+                    let waits_for = match task.next(name, now, unsent.is_some()) {
+                        Next::Evicted(how) => return Err(Error::Evicted(key.clone(), how)),
+                        Next::DoWithout(why) => return Err(Error::NeedsHelp(why)),
+                        Next::Failed(why) => return Err(Error::Bad(why)),
+                        Next::AwaitStart(why) => Some(self.why_it_waits(&found, why).await?),
+                        Next::Watch => {
+                            if let Some(transfer) = transfer_in(&self.reader, key).await {
                                 if std::mem::replace(&mut moved, transfer.bytes) != transfer.bytes {
                                     since = Instant::now();
                                 }
@@ -106,10 +123,20 @@ impl Source<'_> {
                             tokio::time::sleep(PAUSE).await;
                             None
                         }
-                        other => match act(&found, other).await? {
-                            Ok(done) => return Ok(done),
-                            Err(waits_for) => Some(waits_for),
-                        },
+                        Next::Finish if let Some(done) = finish(&found).await? => return Ok(done),
+                        Next::Send => {
+                            if let Some(file) = unsent
+                                && self.send(key, file).await?
+                            {
+                                (unsent, *has_begun) = (None, true);
+                            }
+                            let starts = task == Task::Prove && unsent.is_some();
+                            Some(if starts { format!("{name} to start") } else { task.awaited(name) })
+                        }
+                        Next::Finish | Next::Wait | Next::MarkStopped => {
+                            *has_begun |= unsent.is_none();
+                            Some(task.awaited(name))
+                        }
                     };
                     if is_new {
                         since = Instant::now();
@@ -122,8 +149,8 @@ impl Source<'_> {
                 report(Update::Waits(what));
             }
             if since.elapsed() >= time {
-                let is_moving = stage == Some(std::mem::discriminant(&Progress::Moves));
-                let last = if is_moving { format!("{} to move the snapshot", pod.key.name) } else { last };
+                let is_moving = stage == Some(discriminant(&Progress::Moves));
+                let last = if is_moving { format!("{name} to move the snapshot") } else { last };
                 return Err(Error::Late { time, last: format!("waiting for {last}") });
             }
             tokio::time::sleep(PAUSE).await;
@@ -131,7 +158,7 @@ impl Source<'_> {
     }
 
     /// Sends a file to a pod that receives; `false` if it does not listen yet.
-    pub(super) async fn send(&self, pod: &ObjectKey, file: &Path) -> Result<bool, Error> {
+    async fn send(&self, pod: &ObjectKey, file: &Path) -> Result<bool, Error> {
         match snapshot::send(&tunnel::dial(&self.reader, pod.clone(), RECEIVER), file, None).await {
             Ok(()) => Ok(true),
             Err(snapshot::Error::Member(etcd::Error::Unreachable(_))) => Ok(false),

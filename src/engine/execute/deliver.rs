@@ -1,7 +1,5 @@
 //! Gets a snapshot into a pod, once, and follows that pod until it has done its part.
 
-use std::time::Duration;
-
 use super::{
     Failure, Halt, Run, World,
     until::{Deadline, HALF_A_SECOND, Probe, SOON, or_later},
@@ -11,60 +9,51 @@ use crate::{
     plan::SnapshotFile,
     report::Event,
     value::object::{Object, ObjectKey},
-    world::rules::restorer::{Progress, finished_transfers, is_of_use, progress},
+    world::rules::{
+        memory::REPORTED_WITHIN,
+        restorer::{Next, Progress, Task, finished_transfers, is_of_use, progress},
+    },
 };
-
-/// How long the kubelet can take to say why it has ended a pod.
-const REPORTED_WITHIN: Duration = Duration::from_secs(5);
-
-/// How far a pod is to get.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Goal {
-    /// It has verified the snapshot, and waits for the members to stop.
-    Held,
-    /// It has restored the snapshot.
-    Restored,
-}
 
 /// One snapshot on its way.
 struct Shipment<'a> {
-    /// The pod that this tool sends it to.
+    /// The pod that this tool sends the snapshot to.
     pod: Object,
-    /// The pod that reads it from its bucket, until that has failed.
+    /// The pod that reads the snapshot from its bucket, until that has failed.
     fetching: Option<Object>,
     file: &'a SnapshotFile,
-    goal: Goal,
+    task: Task,
     /// The pod that is followed, by uid.
     uid: Option<String>,
     /// Whether that pod needs nothing more to be sent, whatever its status says yet.
     has_all: bool,
-    /// How many bytes it has fetched.
+    /// How many bytes that pod has fetched.
     fetched: u64,
 }
 
 impl<W: World> Run<'_, W> {
-    /// Returns the uid of the pod once it has reached the goal. One that an earlier run has left is used
+    /// Returns the uid of the pod once it has done its task. A pod that an earlier run has left is used
     /// if it has the snapshot.
     pub(super) async fn deliver(
         &mut self,
         pod: Object,
         file: &SnapshotFile,
-        goal: Goal,
+        task: Task,
     ) -> Result<String, Halt> {
         let left = self.look(&pod.key).await?;
         let has_all = left.as_ref().is_some_and(|left| is_of_use(left, &pod, SNAPSHOT_LABEL));
-        if let Some(left) = left.filter(|_| !has_all) {
+        if !has_all && let Some(left) = left {
             self.end_pod(&pod.key, left.uid().unwrap_or_default()).await?;
         }
         let receives = pod.body["spec"].get("initContainers").is_some();
         let pod = if receives { self.world.with_room(pod, file).await } else { pod };
-        let fetching = self.world.fetching(&pod, file).filter(|_| receives);
-        let mut shipment = Shipment { pod, fetching, file, goal, uid: None, has_all, fetched: 0 };
+        let fetching = if receives { self.world.fetching(&pod, file) } else { None };
+        let mut shipment = Shipment { pod, fetching, file, task, uid: None, has_all, fetched: 0 };
         self.until_nothing_lacks_every(HALF_A_SECOND, async |run| Box::pin(run.advance(&mut shipment)).await)
             .await
     }
 
-    /// Does the next thing for it.
+    /// Does the next thing for the shipment.
     async fn advance(&mut self, shipment: &mut Shipment<'_>) -> Result<Probe<String, String>, Halt> {
         let (key, name) = (shipment.pod.key.clone(), shipment.pod.key.name.clone());
         let Some(found) = self.look(&key).await? else { return self.create_for(shipment).await };
@@ -76,28 +65,24 @@ impl<W: World> Run<'_, W> {
             (shipment.fetched, shipment.has_all) = (transfer.bytes, true);
             (self.events)(Event::StepTransfer { number, transfer });
         }
-        let working = match shipment.goal {
-            Goal::Held => format!("{name} to verify the snapshot"),
-            Goal::Restored => format!("{name} to restore the snapshot"),
-        };
-        Ok(match progress(&found) {
-            Progress::Done => Probe::Done(uid),
-            Progress::Holds if shipment.goal == Goal::Held => Probe::Done(uid),
-            Progress::Holds => match or_later(self.world.mark_stopped(&key).await)? {
+        let working = shipment.task.awaited(&name);
+        Ok(match shipment.task.next(&name, progress(&found), !shipment.has_all) {
+            Next::Finish => Probe::Done(uid),
+            Next::MarkStopped => match or_later(self.world.mark_stopped(&key).await)? {
                 Ok(()) => Probe::NotYet(working),
                 Err(reason) => Probe::NotYet(format!("{name} to answer ({reason})")),
             },
-            Progress::Failed(why) => {
+            Next::Failed(why) => {
                 return self.give_up(&key, &uid, format!("the snapshot could not be restored: {why}")).await;
             }
-            Progress::Evicted(how) => return self.give_up(&key, &uid, format!("{name} {how}")).await,
-            Progress::NeedsHelp(why) => {
+            Next::Evicted(how) => return self.give_up(&key, &uid, format!("{name} {how}")).await,
+            Next::DoWithout(why) => {
                 self.end_pod(&key, &uid).await?;
                 self.go_through_this_machine(shipment, &why);
                 Probe::Again
             }
-            Progress::Waits(why) => Probe::NotYet(format!("{name} to start{why}")),
-            Progress::Moves => {
+            Next::AwaitStart(why) => Probe::NotYet(format!("{name} to start{why}")),
+            Next::Watch => {
                 let fetching = format!("{name} to read the snapshot from the bucket");
                 let Some(transfer) = self.world.transfer_in(&key).await else {
                     return Ok(Probe::NotYet(fetching));
@@ -108,7 +93,7 @@ impl<W: World> Run<'_, W> {
                 self.pause(HALF_A_SECOND).await?;
                 if has_moved { Probe::Progress(fetching) } else { Probe::NotYet(fetching) }
             }
-            Progress::Receives if !shipment.has_all => {
+            Next::Send => {
                 self.say(format!("{name} to receive the snapshot"));
                 match self.moving(async |world| world.send_snapshot(&key, shipment.file).await).await? {
                     Ok(()) => {
@@ -127,7 +112,7 @@ impl<W: World> Run<'_, W> {
                     Err(failure) => return Err(failure.into()),
                 }
             }
-            Progress::Receives | Progress::Restores => Probe::NotYet(working),
+            Next::Wait => Probe::NotYet(working),
         })
     }
 

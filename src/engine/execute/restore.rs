@@ -4,7 +4,7 @@
 //! The snapshot is complete in its folder, and recorded in the journal, before any member looks
 //! there. Members look there once the bootstrap ConfigMap names the folder, which is one write.
 
-use super::{Halt, Run, World, deliver::Goal, until::SOON};
+use super::{Halt, Run, World, until::SOON};
 use crate::{
     desired::{
         ORDINALS, SNAPSHOT_LABEL, data_folder, for_snapshot, from_holder, holder, is_job_of, restored_folder,
@@ -16,7 +16,7 @@ use crate::{
         observed::{Conflict, DormantCluster, journal::BootstrapRecord},
         rules::{
             leftovers::abandons_restore,
-            restorer::{Progress, is_of_use, progress},
+            restorer::{Progress, Task, is_of_use, progress},
         },
     },
 };
@@ -50,12 +50,10 @@ impl<W: World> Run<'_, W> {
     /// Deletes the pods that an interrupted run has left, and that this one does not need. Those of a
     /// restore would keep the first member's volume.
     pub(super) async fn end_former_pods(&mut self, plan: &Plan) -> Result<(), Halt> {
-        let mut left: Vec<ObjectKey> = self
-            .journal
-            .unfinished()
-            .into_iter()
-            .flat_map(|_| [saver(self.names), volume_reader(self.names)])
-            .collect();
+        let mut left = Vec::new();
+        if self.journal.unfinished().is_some() {
+            left.extend([saver(self.names), volume_reader(self.names)]);
+        }
         if abandons_restore(&self.journal, &plan.steps) {
             left.extend([restorer(self.names), holder(self.names)]);
         }
@@ -80,11 +78,12 @@ impl<W: World> Run<'_, W> {
         if self.restored(&file.sha256).await?.is_some() {
             return Ok(());
         }
-        match self.deliver(for_snapshot(pod.clone(), &file.sha256), file, Goal::Held).await {
+        match self.deliver(for_snapshot(pod.clone(), &file.sha256), file, Task::Hold).await {
             Err(Halt::Stopped { reason, mut details }) => {
-                let way_out = match self.cannot_start(&pod.key).await {
-                    true => "; if that pod cannot run beside the members, add `--stop-first`",
-                    false => "",
+                let way_out = if self.cannot_start(&pod.key).await {
+                    "; if that pod cannot run beside the members, add `--stop-first`"
+                } else {
+                    ""
                 };
                 details.push(format!("no member was stopped{way_out}"));
                 Err(Halt::Stopped { reason, details })
@@ -137,7 +136,7 @@ impl<W: World> Run<'_, W> {
             {
                 pod = from_holder(pod, &held);
             }
-            let restored = self.deliver(pod, &file, Goal::Restored).await;
+            let restored = self.deliver(pod, &file, Task::Restore).await;
             // The two volumes may not fit on one node. The next run then sends the snapshot again.
             if matches!(restored, Err(Halt::Stopped { .. })) && self.cannot_start(&restorer(self.names)).await
             {
@@ -161,9 +160,9 @@ impl<W: World> Run<'_, W> {
     async fn restored(&mut self, sha256: &str) -> Result<Option<String>, Halt> {
         let Some(claim) = self.claim(0).await? else { return Ok(None) };
         let is_it = |(_, one): &(&String, &DormantCluster)| {
-            let founding = one.founding.as_ref().filter(|_| one.is_new);
-            founding.is_some_and(|founding| {
-                founding.snapshot.as_deref() == Some(sha256)
+            one.founding.as_ref().is_some_and(|founding| {
+                one.is_new
+                    && founding.snapshot.as_deref() == Some(sha256)
                     && founding.claim_uid.as_ref() == Some(&claim.uid)
             })
         };

@@ -8,6 +8,10 @@ use crate::value::{
     transfer::Transfer,
 };
 
+mod next;
+
+pub(crate) use next::{Next, Task};
+
 /// The exit code with which this tool says in a pod that a snapshot is damaged.
 pub const DAMAGED: u8 = 65;
 
@@ -44,7 +48,9 @@ pub fn progress(pod: &Object) -> Progress {
         .find(|one| ["restore", "serve", "store"].iter().any(|name| one["name"] == *name));
     let has_ended_well = last.is_some_and(|one| exit_code(one) == Some(0));
     // etcd exits with 0 if it is asked to stop.
-    if let Some(how) = eviction(pod).filter(|_| !has_ended_well || last == of("serve")) {
+    if let Some(how) = eviction(pod)
+        && (!has_ended_well || last == of("serve"))
+    {
         return Progress::Evicted(how);
     }
     if has_ended_well || status["phase"] == "Succeeded" {
@@ -111,9 +117,9 @@ pub fn is_of_use(left: &Object, wanted: &Object, label: &str) -> bool {
 
 /// Whether a pod that reads a volume and has [`Progress::Failed`] for this reason proves that there is no
 /// usable database. Any other reason may be a fault of the pod, its node or the moment.
-pub(crate) fn proves_no_database(why: &str) -> bool {
+fn proves_no_database(why: &str) -> bool {
     let known = ["snap/db: no such file or directory", "checksum error", "file size too small"];
-    crash_log::loss(why).is_some() || known.iter().any(|words| why.contains(words))
+    crash_log::loss(why).is_some() || known.iter().any(|message| why.contains(message))
 }
 
 /// What the container that stored a snapshot has reported.
@@ -140,7 +146,7 @@ fn exit_code(container: &Value) -> Option<i64> {
 }
 
 fn last_words(container: &Value) -> Option<&str> {
-    container["state"]["terminated"]["message"].as_str().filter(|words| !words.trim().is_empty())
+    container["state"]["terminated"]["message"].as_str().filter(|message| !message.trim().is_empty())
 }
 
 fn text(value: &Value) -> &str {
@@ -173,8 +179,8 @@ fn cannot_get(container: &Value) -> Option<Progress> {
 
 /// Why a container with this tool does not even begin its work.
 fn cannot_run(container: &Value) -> Option<String> {
-    // It complains about an argument that it does not know.
-    let is_older = last_words(container).is_some_and(|words| words.contains("Usage:"));
+    // An older image complains about an argument that it does not know.
+    let is_older = last_words(container).is_some_and(|message| message.contains("Usage:"));
     cannot_start(container).or_else(|| is_older.then(|| "`backup.image` is of an earlier release".to_owned()))
 }
 
@@ -191,19 +197,17 @@ fn failure(container: &Value) -> Progress {
     if container["state"]["terminated"]["reason"] == "OOMKilled" {
         return Progress::Failed("its pod was killed for memory: raise `resources.limits.memory`".to_owned());
     }
-    let words = last_words(container).unwrap_or_default();
-    // This tool's own errors can span lines.
-    let why = match words
-        .rsplit_once("error: ")
-        .filter(|_| ["fetch", "save", "store"].iter().any(|name| container["name"] == *name))
-    {
-        Some((_, error)) => error.split_whitespace().collect::<Vec<_>>().join(" "),
-        None => cause(words),
+    let message = last_words(container).unwrap_or_default();
+    let runs_this_tool = ["fetch", "save", "store"].iter().any(|name| container["name"] == *name);
+    let why = match message.rsplit_once("error: ") {
+        // This tool's own errors can span lines.
+        Some((_, error)) if runs_this_tool => error.split_whitespace().collect::<Vec<_>>().join(" "),
+        _ => cause(message),
     };
-    match why.to_lowercase().contains("no space left on device") {
-        true => Progress::Evicted(format!("has run out of disk: {why}")),
-        false => Progress::Failed(why),
+    if why.to_lowercase().contains("no space left on device") {
+        return Progress::Evicted(format!("has run out of disk: {why}"));
     }
+    Progress::Failed(why)
 }
 
 fn waits(pod: &Object) -> Progress {
