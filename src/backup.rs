@@ -15,6 +15,7 @@ mod by_pod;
 mod drill;
 mod follow;
 pub mod image;
+pub(crate) mod route;
 mod scheduled;
 pub mod snapshot;
 pub(crate) mod store;
@@ -48,10 +49,11 @@ use crate::{
     },
 };
 
-pub(crate) use by_pod::{Reported, Stored};
+pub(crate) use by_pod::Reported;
 pub use drill::Drill;
 pub(crate) use follow::{as_nodes_allow, transfer_in};
 pub use scheduled::Members;
+pub(crate) use store::Stored;
 
 /// Why there is no backup, or no proof.
 #[derive(Debug, Error)]

@@ -39,7 +39,7 @@ const GROUPS: &[(&str, &[&str])] = &[
     ("plan", &[]),
     ("report", &[]),
     ("clients", &["etcd", "input", "kubernetes", "pki", "progress", "tunnel"]),
-    ("backup", &["bucket", "image", "snapshot", "store"]),
+    ("backup", &["bucket", "image", "route", "snapshot", "store"]),
     ("engine", &["apply", "execute", "guard", "handle", "identity", "observe", "stack_file"]),
     ("output", &["plan_file", "render"]),
     ("review", &["comment", "forge"]),
@@ -65,8 +65,9 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
     ("tunnel", &["kubernetes", "desired", "observed", "etcd", "pki"]),
     ("snapshot", &["etcd", "input"]),
     ("bucket", &["stack", "snapshot", "input", "progress"]),
-    ("store", &["stack", "snapshot", "bucket"]),
+    ("store", &["stack", "desired", "observed", "snapshot", "bucket"]),
     ("image", &["desired"]),
+    ("route", &["stack", "plan"]),
     ("observe", &["stack", "desired", "observed", "rules", "plan", "kubernetes", "etcd", "tunnel", "store"]),
     (
         "execute",
@@ -83,11 +84,12 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
             "tunnel",
             "progress",
             "backup",
+            "route",
             "snapshot",
             "store",
         ],
     ),
-    ("apply", &["execute", "observe", "plan", "report", "observed", "desired", "kubernetes"]),
+    ("apply", &["execute", "observe", "plan", "report", "observed", "desired", "kubernetes", "route"]),
     ("identity", &["input"]),
     (
         "guard",
@@ -96,6 +98,7 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
             "handle",
             "identity",
             "observe",
+            "route",
             "kubernetes",
             "plan",
             "report",
@@ -132,7 +135,11 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
             "kubernetes",
             "etcd",
             "tunnel",
+            "stack",
             "snapshot",
+            "bucket",
+            "store",
+            "route",
             "input",
             "progress",
         ],
@@ -209,7 +216,8 @@ const WITHIN_PLAN: &[&str] = &[
 ];
 
 /// The groups and modules that only compute.
-const PURE: &[&str] = &["value", "stack", "desired", "world", "plan", "report", "plan_file", "comment"];
+const PURE: &[&str] =
+    &["value", "stack", "desired", "world", "plan", "report", "route", "plan_file", "comment"];
 
 /// What a pure module may not name: clients, files, environment, clock, chance.
 const IMPURE: &[&str] = &[

@@ -3,10 +3,14 @@
 
 use std::time::Duration;
 
-use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
-use super::{Error, Sender, Source, follow::Errand, snapshot::Saved};
+use super::{
+    Error, Sender, Source,
+    follow::Errand,
+    snapshot::Saved,
+    store::{Location, Stored},
+};
 use crate::{
     desired::{Desired, Saving, saving_pod, storing_pod},
     value::{
@@ -18,21 +22,6 @@ use crate::{
         rules::restorer::{Task, result},
     },
 };
-
-/// A snapshot that is in its place.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct Stored {
-    /// The file, or its address.
-    pub path: String,
-    /// The revision that it includes at least.
-    pub revision: i64,
-    /// The SHA-256 of its database.
-    pub sha256: String,
-    /// Its size.
-    pub bytes: u64,
-    /// When a copy was restored and read.
-    pub proven_at: Option<Timestamp>,
-}
 
 /// What a container of this tool leaves in its pod's status.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -50,7 +39,7 @@ impl Source<'_> {
         Ok(Saving { ordinal, bytes, has_quorum: true, is_proven })
     }
 
-    /// Saves it in a pod of this name. [`Error::NeedsHelp`] if the pod did not get the snapshot.
+    /// Saves a snapshot in a pod of this name. [`Error::NeedsHelp`] if the pod did not get the snapshot.
     pub(crate) async fn save_by_pod(
         &self,
         key: ObjectKey,
@@ -71,14 +60,13 @@ impl Source<'_> {
     }
 
     /// Lets a pod store a snapshot that is on this machine, which may have no access to the bucket.
-    /// Returns its address.
-    pub(crate) async fn store_by_pod(&self, saved: &Saved, time: Duration) -> Result<String, Error> {
+    pub(crate) async fn store_by_pod(&self, saved: &Saved, time: Duration) -> Result<Location, Error> {
         let Desired { stack, names, .. } = self.desired;
         let file = saved.path.file_name().unwrap_or_default().to_string_lossy();
         let pod = storing_pod(stack, names, &file, saved.bytes).zip(stack.bucket_for_pods());
         let (pod, bucket) = pod.ok_or_else(no_image)?;
         let errand = Errand { task: Task::Store, pod: &pod, unsent: Some(&saved.path), time };
-        self.follow(errand, async |_| Ok(Some(bucket.below(&file).to_string()))).await
+        self.follow(errand, async |_| Ok(Some(Location::Bucket(bucket.below(&file))))).await
     }
 }
 

@@ -6,15 +6,19 @@ use std::{
     time::Duration,
 };
 
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
 use super::{
     bucket::{self, Bucket, Described},
-    snapshot::{self, Kept, Place, TRAILER},
+    snapshot::{self, Kept, Place, Saved, TRAILER},
 };
 use crate::{
+    desired::BUCKET_SECRET,
     stack::{Address, Backup, Cloud, Stack},
     value::canonical::hex,
+    world::observed::journal::Snapshot,
 };
 
 /// How long a bucket has to answer a question that a run can do without.
@@ -28,11 +32,42 @@ pub struct Store<'a> {
     /// How the bucket is reached, as far as the environment does not say.
     settings: Option<&'a Backup>,
     /// An authority to trust besides those of the machine.
-    authority: Option<&'a Path>,
+    authority: Option<PathBuf>,
+}
+
+/// A snapshot that was saved or proven, wherever it is. Pods report it in this form, also to other releases,
+/// and `backup --json` prints it.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Stored {
+    /// The file, or its address.
+    #[serde(rename = "path")]
+    pub location: Location,
+    /// The revision that it includes at least.
+    pub revision: i64,
+    /// The SHA-256 of its database.
+    pub sha256: String,
+    /// Its size.
+    pub bytes: u64,
+    /// When a copy was restored and read.
+    pub proven_at: Option<Timestamp>,
+}
+
+impl From<Saved> for Stored {
+    fn from(Saved { path, bytes, sha256, revision }: Saved) -> Self {
+        Stored { location: Location::Local(path), revision, sha256, bytes, proven_at: None }
+    }
+}
+
+impl Stored {
+    /// What the journal keeps of the snapshot.
+    pub fn recorded(self, saved_at: Timestamp) -> Snapshot {
+        Snapshot { path: self.location.into(), revision: self.revision, sha256: self.sha256, saved_at }
+    }
 }
 
 /// A snapshot, or the folder that holds it.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[serde(into = "String", try_from = "String")]
 pub enum Location {
     /// On this machine.
     Local(PathBuf),
@@ -74,10 +109,10 @@ impl Error {
 impl Location {
     /// A path, or an address such as `s3://bucket/name`.
     pub fn named(name: &str) -> Result<Self, Error> {
-        match Cloud::of(name).is_some() {
-            true => name.parse().map(Location::Bucket).map_err(|why| Error::Address(name.to_owned(), why)),
-            false => Ok(Location::Local(name.into())),
+        if Cloud::of(name).is_none() {
+            return Ok(Location::Local(name.into()));
         }
+        name.parse().map(Location::Bucket).map_err(|why| Error::Address(name.to_owned(), why))
     }
 
     /// The snapshot as a file on this machine. One in a bucket is copied to the folder, unless it
@@ -159,6 +194,25 @@ impl fmt::Display for Location {
     }
 }
 
+impl From<Location> for String {
+    fn from(location: Location) -> Self {
+        location.to_string()
+    }
+}
+
+impl TryFrom<String> for Location {
+    type Error = Error;
+
+    fn try_from(name: String) -> Result<Self, Error> {
+        Location::named(&name)
+    }
+}
+
+/// The authority that a pod trusts for its bucket, besides those of its image.
+pub fn authority_in_pod() -> PathBuf {
+    Path::new(BUCKET_SECRET).join("ca.crt")
+}
+
 impl<'a> Store<'a> {
     fn of(stack: &'a Stack, place: Location) -> Self {
         Store {
@@ -181,8 +235,14 @@ impl<'a> Store<'a> {
     }
 
     /// The same for a pod of the CronJob, which has no stack file.
-    pub fn of_job(namespace: &'a str, stack: &'a str, below: Address, authority: &'a Path) -> Self {
-        Store { namespace, stack, place: Location::Bucket(below), settings: None, authority: Some(authority) }
+    pub fn of_job(namespace: &'a str, stack: &'a str, below: Address) -> Self {
+        Store {
+            namespace,
+            stack,
+            place: Location::Bucket(below),
+            settings: None,
+            authority: Some(authority_in_pod()),
+        }
     }
 
     async fn ask<T>(
@@ -190,7 +250,7 @@ impl<'a> Store<'a> {
         address: &Address,
         ask: impl AsyncFnOnce(&Bucket) -> Result<T, bucket::Error>,
     ) -> Result<T, Error> {
-        let asked = async { ask(&Bucket::open(address, self.settings, self.authority)?).await };
+        let asked = async { ask(&Bucket::open(address, self.settings, self.authority.as_deref())?).await };
         asked.await.map_err(|error| Error::Bucket(address.cloud, error))
     }
 
@@ -290,8 +350,6 @@ pub fn latest(all: &[Kept], place: &str) -> Result<String, String> {
 
 #[cfg(test)]
 mod tests {
-    use jiff::Timestamp;
-
     use super::*;
 
     #[test]
@@ -319,5 +377,13 @@ mod tests {
         assert!(latest(&all[..1], "here").unwrap_err().contains("no proven snapshot"));
         all[0].unreadable = Some("AccessDenied".to_owned());
         assert!(latest(&all[..2], "here").unwrap_err().ends_with("AccessDenied"));
+    }
+
+    #[test]
+    fn pods_of_every_release_report_the_location_as_a_path() {
+        let json = r#"{"path":"s3://backups/a.db","revision":7,"sha256":"5a","bytes":9,"proven_at":null}"#;
+        let stored: Stored = serde_json::from_str(json).unwrap();
+        assert!(matches!(stored.location, Location::Bucket(_)));
+        assert_eq!(serde_json::to_string(&stored).unwrap(), json);
     }
 }

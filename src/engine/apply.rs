@@ -14,6 +14,7 @@ use std::{path::PathBuf, time::Duration};
 use jiff::Timestamp;
 
 use crate::{
+    backup::route::{FolderFrom, Risk, Route, Saver},
     clients::kubernetes::{self, Cluster},
     engine::{
         execute::{LiveWorld, Options, Stop, World as _, execute, finished},
@@ -59,6 +60,8 @@ pub struct Runner<'a, P> {
 pub struct Locked<'a, P> {
     runner: Runner<'a, P>,
     world: LiveWorld,
+    /// Who has chosen the folder for snapshots.
+    pub(crate) folder_from: FolderFrom,
 }
 
 /// The plan that was made under the lock. It is not blocked.
@@ -108,7 +111,7 @@ where
         let (for_guard, pause) = (lock_timeout.max(step_timeout), Duration::from_secs(1));
         let wait = LockWait { cluster, clock, names, who, for_guard, for_person: lock_timeout, pause };
         let world = wait.until(lock, waits_for).await?.with_stack(&approved.desired, step_timeout);
-        Ok(Locked { runner: self, world })
+        Ok(Locked { folder_from: FolderFrom::setting(self.snapshots.as_deref()), runner: self, world })
     }
 
     /// Creates the namespace, and returns true, if that is the plan's first step.
@@ -129,11 +132,6 @@ where
     /// How many steps were done before the lock was taken.
     pub fn steps_before(&self) -> usize {
         self.runner.options.steps_before
-    }
-
-    /// Saves snapshots in the stack's bucket if a pod can do that, and only otherwise in the folder.
-    pub(crate) fn prefer_bucket(&self) {
-        self.world.prefer_bucket();
     }
 
     /// Carries the plan out, if it is still the approved one.
@@ -164,13 +162,8 @@ where
         }
         let (plan, names) = (&planned.plan, &planned.desired.names);
         let options = Options { approved: digest.to_owned(), ..self.runner.options.clone() };
-        // A folder only takes the place of the bucket with the allowance that the plan then needs.
-        let mut in_folder = plan.clone();
-        in_folder.saves_to_folder();
-        if plan.relies_on_bucket() && !self.runner.permissions.missing(&in_folder).is_empty() {
-            self.world.prefer_bucket();
-        }
-        self.world.hold_to_bucket_of(plan);
+        let risk = Risk::of(plan, |in_folder| self.runner.permissions.missing(in_folder).is_empty());
+        self.world.follow(Route::of(&planned.desired.stack, Saver::Run(self.folder_from, risk))).await;
         let mut report = execute(plan, names, &self.world, &options, stop, events).await;
         if report.outcome == Outcome::Completed {
             self.check_again(plan, &mut report).await;

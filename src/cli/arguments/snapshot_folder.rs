@@ -6,21 +6,27 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use crate::backup::route::FolderFrom;
+
 /// The variable that names the folder for a whole pipeline.
 pub const VARIABLE: &str = "ESTACK_SNAPSHOT_DIR";
 
 /// The folder that was given, by flag or variable, or else the default one.
 pub fn folder(given: Option<&Path>) -> Option<PathBuf> {
-    given.map(Path::to_owned).or_else(chosen).or_else(default_folder)
+    given.map(Path::to_owned).or_else(in_variable).or_else(default_folder)
 }
 
-fn chosen() -> Option<PathBuf> {
+/// Who has chosen that folder.
+pub fn folder_from(given: Option<&Path>) -> FolderFrom {
+    match (given, in_variable()) {
+        (Some(_), _) => FolderFrom::Argument,
+        (None, Some(_)) => FolderFrom::Variable,
+        (None, None) => FolderFrom::Default,
+    }
+}
+
+fn in_variable() -> Option<PathBuf> {
     env::var_os(VARIABLE).filter(|folder| !folder.is_empty()).map(PathBuf::from)
-}
-
-/// Whether the user has named a folder, which then takes the place of the bucket in a run.
-pub fn is_named(given: Option<&Path>) -> bool {
-    given.is_some() || chosen().is_some()
 }
 
 /// The folder below the user's state: `$XDG_STATE_HOME`, else `~/.local/state`.

@@ -124,8 +124,8 @@ fn show(
         output.say("The plan of this stack is now:");
     }
     let mut text = render::plan(plan, view(about, global.verbose), style);
-    if let Some(remedy) =
-        planned.remedy(&arguments.intents.intent(), now).filter(|_| !plan.is_applicable() || plan.is_empty())
+    if (!plan.is_applicable() || plan.is_empty())
+        && let Some(remedy) = planned.remedy(&arguments.intents.intent(), now)
     {
         text.push_str(&render::remedy(&remedy, &stacks::target(loaded, global), style));
     }

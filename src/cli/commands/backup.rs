@@ -7,11 +7,13 @@ use serde_json::json;
 
 use crate::{
     backup::{
-        self, Copy, Source, Stored, snapshot,
+        self, Copy, Source, Stored,
+        route::{Route, Saver},
+        snapshot,
         store::{self, Location},
     },
     cli::{
-        arguments::{Backup, Drill, Folder, Global},
+        arguments::{Backup, Drill, Folder, Global, snapshot_folder::folder_from},
         exit::Exit,
         files::{
             snapshots::{self, all, failed, required_folder},
@@ -33,14 +35,15 @@ pub async fn backup(arguments: &Backup, global: &Global, output: &Output) -> Res
     let loaded = stacks::load(&arguments.file, output)?;
     let (cluster, desired, observed) = looked(&loaded, global, output).await?;
     let mut work = Work::new(&cluster, &desired, arguments.how.step_timeout, output);
-    let by_pod = desired.stack.bucket_for_pods().is_some() && arguments.folder.snapshot_dir.is_none();
+    let saver = Saver::Backup(folder_from(arguments.folder.snapshot_dir.as_deref()));
+    let by_pod = matches!(Route::of(&desired.stack, saver), Route::ByPod(_));
     let stored = match if by_pod { work.save_by_pod(&observed, !arguments.no_drill).await? } else { None } {
         Some(stored) => stored,
         None => work.save_here(&observed, arguments).await?,
     };
     Ok(output.answer(&match arguments.how.json {
         true => format!("{:#}\n", json!(stored)),
-        false => format!("{}\n", stored.path),
+        false => format!("{}\n", stored.location),
     }))
 }
 
@@ -178,8 +181,8 @@ impl<'a> Work<'a> {
         }
         let store = snapshots::store(&self.source.desired.stack, given, output)?;
         let kept = self.run(store.keep(&path, |text| output.say(text))).await?;
-        let path = kept.map_err(|error| failed(&error, output))?.to_string();
-        Ok(Stored { path, revision, sha256, bytes, proven_at })
+        let location = kept.map_err(|error| failed(&error, output))?;
+        Ok(Stored { location, revision, sha256, bytes, proven_at })
     }
 
     fn saved(&self, member: &str, bytes: u64, observed: &Observed) {

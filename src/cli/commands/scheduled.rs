@@ -19,7 +19,7 @@ use crate::{
         Backup, Copy, Members, Stored,
         bucket::{self, Bucket},
         snapshot::{self, Place},
-        store::Store,
+        store::{Store, authority_in_pod},
     },
     cli::{
         arguments::{Color, Global, OfMembers, Scheduled},
@@ -28,7 +28,7 @@ use crate::{
         terminal::{output::Output, signal::Signals},
     },
     clients::input,
-    desired::{BUCKET_SECRET, SHARED, SNAPSHOT, mark_file, received_file},
+    desired::{SHARED, SNAPSHOT, mark_file, received_file},
     output::render,
     stack::Address,
     value::{canonical::hex, certificate::Credentials, limit, transfer::Mark},
@@ -103,7 +103,7 @@ async fn save(of: &OfMembers, no_quorum: bool, output: &Output) -> Result<(), Ex
 async fn fetch(from: &Address, sha256: &str, output: &Output) -> Result<(), Exit> {
     let file = PathBuf::from(received_file());
     let read = async {
-        let bucket = Bucket::open(from, None, Some(&authority()))?;
+        let bucket = Bucket::open(from, None, Some(&authority_in_pod()))?;
         snapshot::receive(&file, bucket.get(from).await?).await?;
         match snapshot::tail(&file).is_ok_and(|tail| hex(&tail) == sha256) {
             true => Ok(()),
@@ -123,13 +123,9 @@ async fn forward(to: &Address, output: &Output) -> Result<(), Exit> {
     let file = PathBuf::from(received_file());
     let stored = async {
         snapshot::sha256(&file)?;
-        Bucket::open(to, None, Some(&authority()))?.put(&file, to).await
+        Bucket::open(to, None, Some(&authority_in_pod()))?.put(&file, to).await
     };
     stored.await.map_err(|error| output.error(&error.to_string(), None))
-}
-
-fn authority() -> PathBuf {
-    Path::new(BUCKET_SECRET).join("ca.crt")
 }
 
 /// Compares the copy with the member, and stores the snapshot.
@@ -145,8 +141,7 @@ async fn store(
         input::file(file(), limit::PROOF).and_then(|bytes| Ok(serde_json::from_slice::<Backup>(&bytes)?));
     let made = made.map_err(|error| failed(format!("cannot read what was saved: {error}")))?;
     let proven_at = if no_drill { None } else { Some(prove(of, &made, output).await?) };
-    let authority = authority();
-    let store = Store::of_job(&of.namespace, &of.stack, below.clone(), &authority);
+    let store = Store::of_job(&of.namespace, &of.stack, below.clone());
     let stored = store.keep(&made.saved.path, |text| output.say(text)).await;
     let stored = stored.map_err(|error| failed(error.to_string()))?;
     let snapshot::Saved { bytes, sha256, revision, .. } = made.saved;
@@ -155,7 +150,7 @@ async fn store(
     if let Some(keep) = keep {
         store.prune(&stored, keep, |text| output.say(text)).await;
     }
-    Ok(Stored { path: stored.to_string(), revision, sha256, bytes, proven_at })
+    Ok(Stored { location: stored, revision, sha256, bytes, proven_at })
 }
 
 /// Compares the copy with the member, and records that.

@@ -8,13 +8,14 @@ use std::{
 use crate::{
     backup::{
         bucket::Described,
+        route::{Fallback, FolderFrom, Risk, Route, Saver},
         snapshot::Kept,
         store::{self, Location, Store},
     },
     cli::{
         arguments::{
             restored,
-            snapshot_folder::{VARIABLE, folder, is_named},
+            snapshot_folder::{VARIABLE, folder, folder_from},
         },
         exit::Exit,
         terminal::{output::Output, transfers::shown},
@@ -31,24 +32,27 @@ pub fn announce(plan: &mut Plan, stack: &Stack, given: Option<&Path>) {
     if !plan.steps.iter().any(Step::saves_snapshot) {
         return;
     }
-    if is_named(given) {
+    let from = folder_from(given);
+    // The plan is yet to be shown, and asks for whatever allowance its route needs.
+    let route = Route::of(stack, Saver::Run(from, Risk::of(plan, |_| true)));
+    if route == Route::Folder {
         plan.saves_to_folder();
     }
     let in_folder = folder(given).map(|folder| {
-        let fate = why_not_kept(&folder, &env::temp_dir(), crate::cli::automated() && !is_named(given));
-        (folder.display().to_string(), fate)
+        let of_a_runner = crate::cli::automated() && from == FolderFrom::Default;
+        (folder.display().to_string(), why_not_kept(&folder, &env::temp_dir(), of_a_runner))
     });
-    let to = match (stack.bucket_for_pods().filter(|_| !is_named(given)), in_folder) {
-        (None, None) => return,
-        (Some(bucket), None) => format!("`{bucket}` by a pod"),
-        (Some(bucket), _) if plan.relies_on_bucket() => format!("`{bucket}` by a pod"),
-        (Some(bucket), Some((folder, fate))) => {
+    let bucket = stack.bucket_for_pods().map(ToString::to_string).unwrap_or_default();
+    let to = match (route, in_folder) {
+        (Route::ByPod(Fallback::Folder), Some((folder, fate))) => {
             let fate =
                 fate.map_or(" on the machine that applies this plan".to_owned(), |fate| format!(", {fate}"));
             format!("`{bucket}` by a pod; if that pod cannot run, to `{folder}`{fate}")
         }
-        (None, Some((folder, None))) => format!("`{folder}` on the machine that applies this plan"),
-        (None, Some((folder, Some(fate)))) => {
+        (Route::ByPod(_), _) => format!("`{bucket}` by a pod"),
+        (_, None) => return,
+        (_, Some((folder, None))) => format!("`{folder}` on the machine that applies this plan"),
+        (_, Some((folder, Some(fate)))) => {
             format!("`{folder}`, {fate}: choose a folder that is kept, with `--snapshot-dir` or {VARIABLE}")
         }
     };
@@ -69,13 +73,15 @@ pub async fn fetched(
     };
     if name == LATEST {
         // With a bucket, the folder is only where the copy goes.
-        let (all, place) = all(stack, folder.filter(|_| stack.backup.is_none()), output).await?;
+        let (all, place) = all(stack, if stack.backup.is_some() { None } else { folder }, output).await?;
         name = store::latest(&all, &place).map_err(|what| {
             output.error(&what, Some("`etcdctl-stack backups FILE` lists them all: name the one to restore"))
         })?;
     }
     let location = Location::named(&name).map_err(|error| failed(&error, output))?;
-    if let Some(address) = location.for_pods(stack).filter(|_| !is_named(folder)) {
+    if let Some(address) = location.for_pods(stack)
+        && folder_from(folder) == FolderFrom::Default
+    {
         let Described { sha256, bytes, contents } =
             store::describe(address, stack).await.map_err(|error| failed(&error, output))?;
         return Ok(Restore::Snapshot { path: address.to_string(), sha256, bytes, contents });
@@ -88,17 +94,17 @@ pub async fn fetched(
 
 /// Why a folder will not be kept.
 fn why_not_kept(folder: &Path, temporary: &Path, of_a_runner: bool) -> Option<&'static str> {
-    match folder.starts_with(temporary) {
-        true => Some("a temporary folder"),
-        false => of_a_runner.then_some("which is deleted together with this CI runner"),
+    if folder.starts_with(temporary) {
+        return Some("a temporary folder");
     }
+    of_a_runner.then_some("which is deleted together with this CI runner")
 }
 
-/// The folder that was typed, or else the stack file's bucket, or else the usual folder.
+/// Where `backup` puts the snapshots of a stack.
 pub fn store<'a>(stack: &'a Stack, given: Option<&Path>, output: &Output) -> Result<Store<'a>, Exit> {
-    match Store::in_bucket(stack).filter(|_| given.is_none()) {
-        Some(store) => Ok(store),
-        None => Ok(Store::in_folder(stack, required_folder(given, output)?)),
+    match Store::in_bucket(stack) {
+        Some(store) if Route::of(stack, Saver::Backup(folder_from(given))) != Route::Folder => Ok(store),
+        _ => Ok(Store::in_folder(stack, required_folder(given, output)?)),
     }
 }
 

@@ -7,6 +7,7 @@ use tokio::time::sleep;
 
 use super::{Ended, Guard, carry_out, pace::Next, repair::STEP_TIMEOUT};
 use crate::{
+    backup::route::{Route, Saver},
     clients::kubernetes::{Error, Since},
     desired::{
         Desired, Names,
@@ -80,12 +81,13 @@ impl Guard<'_> {
             folder,
         );
         let world = match locked.await {
-            Ok(world) => world.with_stack(&desired, STEP_TIMEOUT).uploading(),
+            Ok(world) => world.with_stack(&desired, STEP_TIMEOUT),
             Err(Error::Locked { .. } | Error::Unrenewed { .. }) => {
                 return Ok(Next::Soon(self.handle.now().checked_add(Duration::from_secs(3)).ok()));
             }
             Err(error) => return Err(error.into()),
         };
+        world.follow(Route::of(&desired.stack, Saver::Guard)).await;
         let done = self.under_the_lock(&desired, &world).await;
         world.unlock().await;
         done

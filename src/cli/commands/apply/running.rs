@@ -4,7 +4,7 @@ use super::{Turn, present, resume, view};
 use crate::{
     cli::{
         approval::Approving,
-        arguments::{Global, snapshot_folder},
+        arguments::{Global, snapshot_folder::folder_from},
         commands::plan,
         exit::Exit,
         files::stacks,
@@ -60,11 +60,9 @@ impl Applying<'_> {
             self.output.say(&format!("Waiting: {error}"));
             events.line(&render::lock_json(render::Lock::Waiting, &error.to_string(), self.output.now()));
         };
-        let locked =
+        let mut locked =
             self.cluster.lock(ready, &self.settings, waits).await.map_err(|error| events.failed(&error))?;
-        if !snapshot_folder::is_named(self.approving.arguments.how.snapshot_dir.as_deref()) {
-            locked.prefer_bucket();
-        }
+        locked.folder_from = folder_from(self.approving.arguments.how.snapshot_dir.as_deref());
         // Until here nothing is in progress, and a signal may end the process.
         let mut requests = Requests::listen(parent);
         events.line(&render::lock_json(render::Lock::Held, self.cluster.who(), self.output.now()));

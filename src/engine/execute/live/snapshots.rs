@@ -3,7 +3,6 @@
 use std::{
     collections::BTreeMap,
     path::{Path, PathBuf},
-    sync::atomic::{AtomicBool, Ordering},
     time::Duration,
 };
 
@@ -13,15 +12,13 @@ use super::LiveWorld;
 use crate::{
     backup::{
         self, Source, Stored,
+        route::{Fallback, FolderFrom, Risk, Route, Saver},
         snapshot::{self, Confirmed, Place},
         store::{Location, Store},
     },
     clients::{etcd, progress::report, tunnel},
-    desired::{
-        BUCKET_SECRET, Desired, RECEIVER, Saving, is_without_clients, reserve_nothing, saver, with_disk,
-    },
+    desired::{Desired, RECEIVER, Saving, is_without_clients, reserve_nothing, saver, with_disk},
     engine::execute::{Failure, OnVolume, World as _},
-    plan::Plan,
     plan::SnapshotFile,
     value::{
         member::Id,
@@ -36,11 +33,7 @@ pub(super) struct Places {
     folder: Option<PathBuf>,
     /// The stack, whose file says how pods reach the bucket.
     pub(super) desired: Option<Desired>,
-    prefers_bucket: AtomicBool,
-    /// Whether the folder is no substitute if no pod can reach the bucket.
-    needs_bucket: AtomicBool,
-    /// Whether this program runs in a pod that can reach the bucket, and whose folder does not last.
-    uploads: bool,
+    route: Mutex<Route>,
     /// How long a pod that saves a snapshot may do nothing.
     idle: Duration,
     /// The sizes of what pods have saved, by address: this machine may not be able to ask.
@@ -50,11 +43,9 @@ pub(super) struct Places {
 impl Places {
     pub(super) fn new(folder: Option<PathBuf>) -> Self {
         Places {
-            prefers_bucket: folder.is_none().into(),
-            needs_bucket: false.into(),
             folder,
-            uploads: false,
             desired: None,
+            route: Route::Folder.into(),
             idle: Duration::ZERO,
             sizes: Mutex::default(),
         }
@@ -65,25 +56,15 @@ impl LiveWorld {
     /// Lets pods move snapshots to and from this stack's bucket, and waits for each as long as for a step.
     #[must_use]
     pub fn with_stack(mut self, desired: &Desired, step_timeout: Duration) -> Self {
+        let saver = Saver::Run(FolderFrom::setting(self.snapshots.folder.as_deref()), Risk::None);
+        self.snapshots.route = Route::of(&desired.stack, saver).into();
         (self.snapshots.desired, self.snapshots.idle) = (Some(desired.clone()), step_timeout);
         self
     }
 
-    /// Moves every snapshot on to the bucket by itself. One that does not arrive there does not count.
-    #[must_use]
-    pub(crate) fn uploading(mut self) -> Self {
-        self.snapshots.uploads = true;
-        self
-    }
-
-    /// Saves snapshots in the bucket, although there is a folder.
-    pub(crate) fn prefer_bucket(&self) {
-        self.snapshots.prefers_bucket.store(true, Ordering::Relaxed);
-    }
-
-    /// Fails instead of keeping a snapshot in the folder, if this plan was allowed because of the bucket.
-    pub(crate) fn hold_to_bucket_of(&self, plan: &Plan) {
-        self.snapshots.needs_bucket.store(plan.relies_on_bucket(), Ordering::Relaxed);
+    /// Sends snapshots this way from now on.
+    pub(crate) async fn follow(&self, route: Route) {
+        *self.snapshots.route.lock().await = route;
     }
 
     pub(super) fn snapshot_folder(&self) -> Result<&Path, Failure> {
@@ -92,67 +73,69 @@ impl LiveWorld {
         })
     }
 
+    fn place(&self) -> Result<Place<'_>, Failure> {
+        Ok(Place {
+            folder: self.snapshot_folder()?,
+            namespace: &self.names.namespace,
+            stack: &self.names.stack,
+        })
+    }
+
+    /// What runs pods.
+    fn source(&self) -> Result<Source<'_>, Failure> {
+        let desired = self.snapshots.desired.as_ref();
+        let desired =
+            desired.ok_or_else(|| Failure::Refused("this run was not given its stack".to_owned()))?;
+        Ok(Source { reader: self.reader.clone(), writer: self.writer.clone(), desired })
+    }
+
     pub(super) async fn save_snapshot(&self, via: usize, confirmed: Confirmed) -> Result<Snapshot, Failure> {
-        let saved_at = self.now();
-        // Before a stack is destroyed, nothing but a port-forward can reach its members.
-        let is_cut_off =
-            self.reader.object(&self.names.pod(via)).await.found().is_some_and(is_without_clients);
-        if !is_cut_off && let Some(source) = self.bucket() {
+        let (saved_at, mut route) = (self.now(), *self.snapshots.route.lock().await);
+        if self.reader.object(&self.names.pod(via)).await.found().is_some_and(is_without_clients) {
+            route = route.by_port_forward();
+        }
+        if let Route::ByPod(fallback) = route {
+            let source = self.source()?;
             let bytes =
                 u64::try_from(self.status(via).await?.db_size).unwrap_or(source.desired.stack.etcd.quota);
-            let saving = Saving {
-                ordinal: via,
-                bytes,
-                has_quorum: confirmed == Confirmed::ByQuorum,
-                is_proven: false,
-            };
+            let has_quorum = confirmed == Confirmed::ByQuorum;
+            let saving = Saving { ordinal: via, bytes, has_quorum, is_proven: false };
             let save = source.save_by_pod(saver(&self.names), saving, self.snapshots.idle);
-            if let Some(Stored { path, revision, sha256, bytes, .. }) = self.by_pod(&source, save).await? {
-                self.snapshots.sizes.lock().await.insert(path.clone(), bytes);
-                return Ok(Snapshot { path, revision, sha256, saved_at });
+            if let Some(stored) = self.by_pod(save, fallback).await? {
+                self.snapshots.sizes.lock().await.insert(stored.location.to_string(), stored.bytes);
+                return Ok(stored.recorded(saved_at));
             }
         }
-        let folder = self.snapshot_folder()?;
-        let place = Place { folder, namespace: &self.names.namespace, stack: &self.names.stack };
-        let save = async |client| snapshot::save(&client, confirmed, place, saved_at).await;
-        let saved = self.download(via, save).await?;
-        if self.snapshots.uploads {
-            // Deleted however this ends: the folder only has room for one.
-            let file = tempfile::TempPath::try_from_path(&saved.path)
-                .map_err(|error| Failure::Refused(error.to_string()))?;
-            let path = self.while_moving(self.upload(&file)).await?;
-            return Ok(Snapshot { path, revision: saved.revision, sha256: saved.sha256, saved_at });
-        }
-        let stored = match self.bucket() {
-            Some(source) => self.by_pod(&source, source.store_by_pod(&saved, self.snapshots.idle)).await?,
-            None => None,
-        };
-        let here = saved.path.display().to_string();
-        if stored.is_some() {
+        let place = self.place()?;
+        let saved = self
+            .download(via, async |client| snapshot::save(&client, confirmed, place, saved_at).await)
+            .await?;
+        let mut stored = Stored::from(saved.clone());
+        if route == Route::Uploaded {
+            stored.location = self.while_moving(self.upload(&saved.path)).await?;
+        } else if let Route::ThroughHere(fallback) = route
+            && let Some(there) =
+                self.by_pod(self.source()?.store_by_pod(&saved, self.snapshots.idle), fallback).await?
+        {
+            let here = std::mem::replace(&mut stored.location, there);
             report(Update::Note(format!(
                 "the snapshot had to go through this machine, which keeps a copy: {here}"
             )));
         }
-        Ok(Snapshot {
-            path: stored.unwrap_or(here),
-            revision: saved.revision,
-            sha256: saved.sha256,
-            saved_at,
-        })
+        Ok(stored.recorded(saved_at))
     }
 
-    /// Returns its address.
-    async fn upload(&self, file: &Path) -> Result<String, Failure> {
-        let backup = self.snapshots.desired.as_ref().and_then(|desired| desired.stack.backup.as_ref());
+    /// Moves a guard's snapshot to the bucket. One that does not arrive there does not count.
+    async fn upload(&self, file: &Path) -> Result<Location, Failure> {
+        // Deleted however this ends: the folder only has room for one.
+        let file =
+            tempfile::TempPath::try_from_path(file).map_err(|error| Failure::Refused(error.to_string()))?;
+        let backup = self.source()?.desired.stack.backup.as_ref();
         let backup =
             backup.ok_or_else(|| Failure::Refused("the stack file has no `backup.bucket`".to_owned()))?;
-        let authority = Path::new(BUCKET_SECRET).join("ca.crt");
-        let store =
-            Store::of_job(&self.names.namespace, &self.names.stack, backup.bucket.clone(), &authority);
-        let stored = Box::pin(store.keep(file, |_| {})).await;
-        stored
-            .map(|place| place.to_string())
-            .map_err(|error| Failure::Refused(format!("the snapshot was not stored: {error}")))
+        let store = Store::of_job(&self.names.namespace, &self.names.stack, backup.bucket.clone());
+        let stored = Box::pin(store.keep(&file, |_| {})).await;
+        stored.map_err(|error| Failure::Refused(format!("the snapshot was not stored: {error}")))
     }
 
     pub(super) async fn save_from_volume(
@@ -161,52 +144,30 @@ impl LiveWorld {
         cluster: Id,
         above: i64,
     ) -> Result<OnVolume, Failure> {
-        let desired = self.snapshots.desired.as_ref();
-        let desired =
-            desired.ok_or_else(|| Failure::Refused("this run was not given its stack".to_owned()))?;
-        let source = Source { reader: self.reader.clone(), writer: self.writer.clone(), desired };
-        let (folder, saved_at) = (self.snapshot_folder()?, self.now());
-        let place = Place { folder, namespace: &self.names.namespace, stack: &self.names.stack };
+        let (source, place, saved_at) = (self.source()?, self.place()?, self.now());
         let keep = async |copy: &etcd::Client, revision: i64| {
             if revision <= above {
                 return Ok(OnVolume::Older(revision));
             }
             let saved = snapshot::save_as(copy, cluster, revision, place, saved_at).await?;
-            let path = saved.path.display().to_string();
-            Ok(OnVolume::Saved(Snapshot { path, revision, sha256: saved.sha256, saved_at }))
+            Ok(OnVolume::Saved(Stored::from(saved).recorded(saved_at)))
         };
-        let read = async {
-            self.make_way(&source, &pod.key).await;
-            Ok(Box::pin(source.read_volume(pod, self.snapshots.idle, keep)).await)
-        };
-        match self.while_moving(read).await? {
+        match self.in_pod(&pod.key, source.read_volume(pod, self.snapshots.idle, keep)).await? {
             Err(backup::Error::Bad(why)) => Ok(OnVolume::Nothing(why)),
             Err(backup::Error::Snapshot(error)) => Err(error.into()),
             found => found.map_err(|error| Failure::Refused(error.to_string())),
         }
     }
 
-    /// What runs pods, if snapshots go to the bucket.
-    fn bucket(&self) -> Option<Source<'_>> {
-        let Places { desired, prefers_bucket, .. } = &self.snapshots;
-        let desired = desired.as_ref().filter(|desired| desired.stack.bucket_for_pods().is_some())?;
-        let source = || Source { reader: self.reader.clone(), writer: self.writer.clone(), desired };
-        prefers_bucket.load(Ordering::Relaxed).then(source)
-    }
-
     /// What the pod for a snapshot has done; `None` if it cannot run, so that the folder has to do.
     async fn by_pod<T>(
         &self,
-        source: &Source<'_>,
         work: impl Future<Output = Result<T, backup::Error>>,
+        fallback: Fallback,
     ) -> Result<Option<T>, Failure> {
-        let work = async {
-            self.make_way(source, &saver(&self.names)).await;
-            Ok(Box::pin(work).await)
-        };
-        match self.while_moving(work).await? {
+        match self.in_pod(&saver(&self.names), work).await? {
             Ok(done) => Ok(Some(done)),
-            Err(backup::Error::NeedsHelp(why)) if self.snapshots.needs_bucket.load(Ordering::Relaxed) => {
+            Err(backup::Error::NeedsHelp(why)) if fallback == Fallback::Stop => {
                 Err(Failure::Refused(format!(
                     "no pod can save the snapshot in the bucket: {why}; `--snapshot-dir` saves it on this machine \
                      instead, which needs `--allow-data-loss` because of the autoscaler"
@@ -216,7 +177,7 @@ impl LiveWorld {
                 report(Update::Note(format!(
                     "no pod can save the snapshot in the bucket, so it stays on this machine: {why}"
                 )));
-                self.snapshots.prefers_bucket.store(false, Ordering::Relaxed);
+                self.follow(Route::Folder).await;
                 Ok(None)
             }
             Err(error) => Err(Failure::Refused(format!(
@@ -225,15 +186,20 @@ impl LiveWorld {
         }
     }
 
-    /// Waits for the pod of the last snapshot to be gone, which has the same name.
-    async fn make_way(&self, source: &Source<'_>, key: &ObjectKey) {
+    /// Lets a pod do this work, once the last pod of that name is gone.
+    async fn in_pod<T>(&self, key: &ObjectKey, work: impl Future<Output = T>) -> Result<T, Failure> {
+        let source = self.source()?;
         let gone = async {
             while matches!(self.reader.object(key).await, Lookup::Found(_)) {
                 source.end(key).await;
                 tokio::time::sleep(Duration::from_millis(500)).await;
             }
         };
-        let _late = tokio::time::timeout(Duration::from_secs(60), gone).await;
+        self.while_moving(async {
+            let _late = tokio::time::timeout(Duration::from_secs(60), gone).await;
+            Ok(Box::pin(work).await)
+        })
+        .await
     }
 
     /// The pod with the disk for this snapshot. If its size is not known, the pod may use enough for a full
