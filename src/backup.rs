@@ -2,10 +2,10 @@
 //! prove much, because etcd verifies what it restores, not what it saves.
 //!
 //! ```text
-//! through this machine   cli/commands/backup.rs, then this file, backup/drill.rs and backup/store.rs
-//! in a pod               desired/jobs/backup.rs makes it, for the CronJob or for backup/by_pod.rs;
-//!                        it runs cli/commands/scheduled.rs, then backup/scheduled.rs and
-//!                        backup/store.rs
+//! route.rs        where a snapshot goes, and who takes it there
+//! on_request.rs   `backup` and `drill`: by_pod.rs, or else this file, drill.rs and store.rs
+//! in_pod.rs       this tool in the pods of desired/jobs/backup.rs: scheduled.rs, then store.rs
+//! follow.rs       runs such a pod
 //! ```
 //!
 //! Nothing here changes the cluster.
@@ -13,8 +13,11 @@
 pub mod bucket;
 mod by_pod;
 mod drill;
+mod failure;
 mod follow;
 pub mod image;
+pub(crate) mod in_pod;
+mod on_request;
 pub(crate) mod route;
 mod scheduled;
 pub mod snapshot;
@@ -51,7 +54,9 @@ use crate::{
 
 pub(crate) use by_pod::Reported;
 pub use drill::Drill;
+pub(crate) use failure::Failure;
 pub(crate) use follow::{as_nodes_allow, transfer_in};
+pub(crate) use on_request::{Taken, Work};
 pub use scheduled::Members;
 pub(crate) use store::Stored;
 
@@ -140,6 +145,10 @@ impl Backup {
         let hash = self.hash.filter(|it| it.compacted == copy.hash.compacted && *it != copy.hash)?;
         let (member, is) = (&self.member, copy.hash.hash);
         Some(format!("the restored copy differs from {member}: its hash is {is:x}, not {:x}", hash.hash))
+    }
+
+    fn agrees_with(&self, copy: &Copy) -> Result<(), Failure> {
+        self.differs_from(copy).map_or(Ok(()), |difference| Err(Failure::Differs(difference)))
     }
 }
 

@@ -39,7 +39,7 @@ const GROUPS: &[(&str, &[&str])] = &[
     ("plan", &[]),
     ("report", &[]),
     ("clients", &["etcd", "input", "kubernetes", "pki", "progress", "tunnel"]),
-    ("backup", &["bucket", "image", "route", "snapshot", "store"]),
+    ("backup", &["bucket", "image", "in_pod", "route", "snapshot", "store"]),
     ("engine", &["apply", "execute", "guard", "handle", "identity", "observe", "stack_file"]),
     ("output", &["plan_file", "render"]),
     ("review", &["comment", "forge"]),
@@ -67,6 +67,7 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
     ("bucket", &["stack", "snapshot", "input", "progress"]),
     ("store", &["stack", "desired", "observed", "snapshot", "bucket"]),
     ("image", &["desired"]),
+    ("in_pod", &["backup", "bucket", "snapshot", "store", "stack", "desired", "kubernetes", "input"]),
     ("route", &["stack", "plan"]),
     ("observe", &["stack", "desired", "observed", "rules", "plan", "kubernetes", "etcd", "tunnel", "store"]),
     (

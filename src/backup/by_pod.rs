@@ -34,7 +34,7 @@ pub struct Reported {
 
 impl Source<'_> {
     /// What to ask a pod for: a snapshot of a healthy follower, or of the leader if there is none.
-    pub(crate) fn saving(&self, observed: &Observed, is_proven: bool) -> Result<Saving, Error> {
+    pub(super) fn saving(&self, observed: &Observed, is_proven: bool) -> Result<Saving, Error> {
         let Sender { ordinal, bytes, .. } = self.sender(observed)?;
         Ok(Saving { ordinal, bytes, has_quorum: true, is_proven })
     }

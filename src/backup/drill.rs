@@ -48,14 +48,14 @@ impl Source<'_> {
     }
 
     /// The same for a caller that watches.
-    pub(crate) async fn prove_file(&self, drill: Drill<'_>, pod: &Object) -> Result<Copy, Error> {
+    pub(super) async fn prove_file(&self, drill: Drill<'_>, pod: &Object) -> Result<Copy, Error> {
         let in_file = |reason| snapshot::Error::File { path: drill.path.to_owned(), reason };
         let bytes = drill.path.metadata().map_err(in_file)?.len();
         self.prove(&with_disk(pod.clone(), bytes), Some(drill.path), drill.revision, drill.time).await
     }
 
     /// The same with a pod that has its disk. Without a file, the pod gets the snapshot by itself.
-    pub(crate) async fn prove(
+    pub(super) async fn prove(
         &self,
         pod: &Object,
         unsent: Option<&Path>,

@@ -55,7 +55,7 @@ impl Members<'_> {
     }
 
     /// Saves a snapshot of the first member, which has no quorum to confirm it.
-    pub(crate) async fn save_unconfirmed(&self, place: Place<'_>, now: Timestamp) -> Result<Backup, Error> {
+    pub(super) async fn save_unconfirmed(&self, place: Place<'_>, now: Timestamp) -> Result<Backup, Error> {
         let url = self.urls.first().ok_or_else(|| Error::Nobody("there is no member".to_owned()))?;
         Ok(Backup::of(&self.member(url).map_err(nobody)?, name(url), Confirmed::No, place, now).await?)
     }

@@ -78,6 +78,8 @@ pub enum Location {
 /// Why a store cannot be used.
 #[derive(Debug, Error)]
 pub enum Error {
+    #[error("there is no home directory to save snapshots in")]
+    NoFolder,
     #[error("`{0}` {1}")]
     Address(String, String),
     #[error("cannot read the folder `{}`: {error}", folder.display())]
@@ -101,6 +103,7 @@ impl Error {
                 Some(format!("set {usual}, or the other {others} variables for credentials"))
             }
             Error::NotStored { file, .. } => Some(format!("the snapshot is still in `{}`", file.display())),
+            Error::NoFolder => Some("choose one with --snapshot-dir".to_owned()),
             _ => None,
         }
     }

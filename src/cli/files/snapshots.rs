@@ -100,17 +100,12 @@ fn why_not_kept(folder: &Path, temporary: &Path, of_a_runner: bool) -> Option<&'
     of_a_runner.then_some("which is deleted together with this CI runner")
 }
 
-/// Where `backup` puts the snapshots of a stack.
-pub fn store<'a>(stack: &'a Stack, given: Option<&Path>, output: &Output) -> Result<Store<'a>, Exit> {
-    match Store::in_bucket(stack) {
-        Some(store) if Route::of(stack, Saver::Backup(folder_from(given))) != Route::Folder => Ok(store),
-        _ => Ok(Store::in_folder(stack, required_folder(given, output)?)),
-    }
-}
-
-/// The snapshots of a stack, the newest first, and where they are.
+/// The snapshots of a stack, the newest first, and where they are: where `backup` puts them.
 pub async fn all(stack: &Stack, given: Option<&Path>, output: &Output) -> Result<(Vec<Kept>, String), Exit> {
-    let store = store(stack, given, output)?;
+    let store = match Store::in_bucket(stack) {
+        Some(store) if Route::of(stack, Saver::Backup(folder_from(given))) != Route::Folder => store,
+        _ => Store::in_folder(stack, required_folder(given, output)?),
+    };
     Ok((store.list().await.map_err(|error| failed(&error, output))?, store.place().to_string()))
 }
 
@@ -119,10 +114,8 @@ pub fn failed(error: &store::Error, output: &Output) -> Exit {
     output.error(&error.to_string(), error.help().as_deref())
 }
 
-/// The folder for snapshots.
-pub fn required_folder(given: Option<&Path>, output: &Output) -> Result<PathBuf, Exit> {
-    let help = "choose one with --snapshot-dir";
-    folder(given).ok_or_else(|| output.error("there is no home directory to save snapshots in", Some(help)))
+fn required_folder(given: Option<&Path>, output: &Output) -> Result<PathBuf, Exit> {
+    folder(given).ok_or_else(|| failed(&store::Error::NoFolder, output))
 }
 
 #[cfg(test)]

@@ -1,0 +1,83 @@
+//! Why a backup or a drill has failed, and what to do about it.
+
+use std::{
+    io,
+    path::{Path, PathBuf},
+};
+
+use super::{Error, bucket, snapshot, store};
+use crate::{
+    clients::etcd,
+    desired::{DISK, SHARED},
+};
+
+/// Why the work of `backup`, of `drill` or of one of their pods has ended early.
+#[derive(Debug, thiserror::Error)]
+pub enum Failure {
+    #[error("{0}")]
+    NotSaved(#[from] Error),
+    /// A pod has failed to save the snapshot.
+    #[error("{0}")]
+    InPod(Error),
+    /// The snapshot is in this file, without a proof.
+    #[error("{0}")]
+    NotProven(Error, PathBuf),
+    /// The restored copy differs from the member.
+    #[error("{0}")]
+    Differs(String),
+    #[error("{0}")]
+    Damaged(snapshot::Error),
+    #[error("{0}")]
+    Store(#[from] store::Error),
+    #[error("{0}")]
+    Bucket(#[from] bucket::Error),
+    #[error("{0}")]
+    NoTemporaryFolder(io::Error),
+    #[error("cannot write the proof next to `{}`: {reason}", .file.display())]
+    ProofNotWritten { file: PathBuf, reason: io::Error },
+    #[error("cannot write to `{SHARED}`: {0}")]
+    NotShared(io::Error),
+    #[error("cannot read what was saved: {0}")]
+    NotHandedOver(io::Error),
+    #[error("the copy cannot be read: {0}")]
+    CopyUnread(etcd::Error),
+}
+
+impl Failure {
+    /// What a person can do about it.
+    pub fn help(&self) -> Option<String> {
+        let (error, then) = match self {
+            Failure::NotSaved(error) => (error, None),
+            Failure::InPod(error) => {
+                (error, Some("`--snapshot-dir DIR` saves the snapshot on this machine instead".to_owned()))
+            }
+            Failure::NotProven(error, file) => (error, Some(kept(file))),
+            Failure::Differs(_) => {
+                return Some("check the members with `status`, then save another one".to_owned());
+            }
+            Failure::Damaged(_) => return Some("`etcdctl-stack backups FILE` lists the others".to_owned()),
+            Failure::Store(error) => return error.help(),
+            _ => return None,
+        };
+        let first = match error {
+            Error::Evicted(..) => "this says nothing about the snapshot: try again",
+            _ if error.is_about_disk() => {
+                "a drill needs twice the snapshot's size: ask for a LimitRange or quota that allows that"
+            }
+            _ => return then,
+        };
+        Some(then.map_or(first.to_owned(), |then| format!("{first}; {then}")))
+    }
+}
+
+impl Error {
+    /// Whether the API server has refused a pod for the disk that it asks for.
+    pub(super) fn is_about_disk(&self) -> bool {
+        matches!(self, Error::Cluster(error) if error.to_string().contains(DISK))
+    }
+}
+
+/// Says that a snapshot without a proof is still there.
+pub(super) fn kept(file: &Path) -> String {
+    format!("the file was kept: {}", file.display())
+}

@@ -1,0 +1,101 @@
+//! The parts that containers with this tool play, such as those of the CronJob. They hand the snapshot to
+//! each other in a shared folder.
+
+use std::{
+    fs,
+    path::{Path, PathBuf},
+    time::Duration,
+};
+
+use jiff::Timestamp;
+use tokio::time::{Instant, sleep};
+
+use super::{
+    Backup, Failure, Members,
+    bucket::{self, Bucket},
+    snapshot::{self, Confirmed, Place},
+    store::{Store, Stored, authority_in_pod},
+};
+use crate::{
+    clients::{input, kubernetes::Clock},
+    desired::{SHARED, SNAPSHOT, mark_file, received_file},
+    stack::Address,
+    value::{canonical::hex, limit, transfer::Mark},
+};
+
+/// How long the copy can take to start and to be read.
+const LONG: Duration = Duration::from_secs(15 * 60);
+
+/// Where `save` tells `store` what the member has.
+fn handover() -> PathBuf {
+    Path::new(SHARED).join("backup.json")
+}
+
+/// Saves a snapshot of a healthy member, or of the first one if no quorum is to confirm it.
+pub async fn save(
+    members: &Members<'_>,
+    confirmed: Confirmed,
+    place: Place<'_>,
+    now: Timestamp,
+) -> Result<Backup, Failure> {
+    let made = match confirmed {
+        Confirmed::ByQuorum => members.save(place, now).await?,
+        Confirmed::No => members.save_unconfirmed(place, now).await?,
+    };
+    let linked = fs::hard_link(&made.saved.path, Path::new(SHARED).join(SNAPSHOT));
+    linked.and_then(|()| fs::write(handover(), serde_json::to_vec(&made)?)).map_err(Failure::NotShared)?;
+    Ok(made)
+}
+
+/// Stores the snapshot that was saved. With `members`, its restored copy is compared with its member first.
+pub async fn store(
+    store: &Store<'_>,
+    members: Option<&Members<'_>>,
+    clock: &Clock,
+    say: impl FnMut(&str),
+) -> Result<Stored, Failure> {
+    let made = input::file(handover(), limit::PROOF).and_then(|bytes| Ok(serde_json::from_slice(&bytes)?));
+    let made: Backup = made.map_err(Failure::NotHandedOver)?;
+    let proven_at = match members {
+        Some(members) => Some(prove(members, &made, clock).await?),
+        None => None,
+    };
+    Ok(Stored { location: store.keep(&made.saved.path, say).await?, proven_at, ..made.saved.into() })
+}
+
+/// Compares the copy with the member as soon as it is served, and records that.
+async fn prove(members: &Members<'_>, made: &Backup, clock: &Clock) -> Result<Timestamp, Failure> {
+    let end = Instant::now() + LONG;
+    loop {
+        match members.copy(made.saved.revision).await {
+            Ok(copy) => break made.agrees_with(&copy)?,
+            Err(error) if Instant::now() > end => return Err(Failure::CopyUnread(error)),
+            Err(_) => sleep(Duration::from_secs(1)).await,
+        }
+    }
+    let now = clock.now();
+    snapshot::record_proof(&made.saved.path, &made.saved.sha256, now).map_err(Failure::NotShared)?;
+    Ok(now)
+}
+
+/// Reads a snapshot from its bucket, to where the receiver would have put it. [`Failure::Damaged`] if it
+/// would be of no use by any other way either.
+pub async fn fetch(from: &Address, sha256: &str) -> Result<(), Failure> {
+    let file = PathBuf::from(received_file());
+    let bucket = Bucket::open(from, None, Some(&authority_in_pod()))?;
+    match snapshot::receive(&file, bucket.get(from).await?).await {
+        Err(error) if error.is_damage() => return Err(Failure::Damaged(error)),
+        received => received.map_err(bucket::Error::from)?,
+    }
+    if !snapshot::tail(&file).is_ok_and(|tail| hex(&tail) == sha256) {
+        return Err(Failure::Damaged(snapshot::Error::Another(from.to_string().into())));
+    }
+    fs::write(mark_file(Mark::Arrived), "").map_err(Failure::NotShared)
+}
+
+/// Verifies the snapshot that the receiver has, and stores it.
+pub async fn forward(to: &Address) -> Result<(), Failure> {
+    let file = PathBuf::from(received_file());
+    snapshot::sha256(&file).map_err(bucket::Error::from)?;
+    Ok(Bucket::open(to, None, Some(&authority_in_pod()))?.put(&file, to).await?)
+}

@@ -1,0 +1,181 @@
+//! The work of `backup` and `drill`. A pod moves the snapshot if it can, and otherwise this machine does.
+
+use std::{
+    path::{Path, PathBuf},
+    time::Duration,
+};
+
+use jiff::Timestamp;
+
+use super::{
+    Backup, Copy, Drill, Error, Failure, Source,
+    bucket::Described,
+    failure,
+    route::Route,
+    snapshot,
+    store::{self, Location, Store, Stored},
+};
+use crate::{
+    clients::{kubernetes::Clock, progress::report},
+    desired::{drill_pod, fetching, with_disk},
+    stack::Address,
+    value::{
+        object::{Object, ObjectKey},
+        transfer::Update,
+    },
+    world::observed::Observed,
+};
+
+/// One backup or drill. Call [`Work::abandon`] after dropping one of its futures.
+pub struct Work<'a> {
+    source: Source<'a>,
+    clock: Clock,
+    /// How long a pod may do nothing.
+    time: Duration,
+    /// The last pod that was created.
+    pod: Option<ObjectKey>,
+    /// The file that is being proven.
+    unproven: Option<PathBuf>,
+}
+
+/// A snapshot that a member has sent.
+pub enum Taken {
+    /// A pod has got it from the member with this name, and has done the rest too.
+    ByPod(String, Stored),
+    /// It is in the folder.
+    Here(Backup),
+}
+
+impl<'a> Work<'a> {
+    pub fn new(source: Source<'a>, clock: Clock, time: Duration) -> Self {
+        Work { source, clock, time, pod: None, unproven: None }
+    }
+
+    /// The first half of a backup.
+    pub async fn take(
+        &mut self,
+        observed: &Observed,
+        route: Route,
+        folder: Option<&Path>,
+        is_proven: bool,
+    ) -> Result<Taken, Failure> {
+        if let Route::ByPod(_) = route {
+            let (names, saving) = (&self.source.desired.names, self.source.saving(observed, is_proven)?);
+            let key = ObjectKey { name: format!("{}-backup-{}", names.stack, self.run_id()), ..names.pod(0) };
+            self.pod = Some(key.clone());
+            let stored = self.source.save_by_pod(key, saving, self.time).await;
+            if let Some(stored) = or_here(stored).map_err(Failure::InPod)? {
+                return Ok(Taken::ByPod(names.member(saving.ordinal), stored));
+            }
+        }
+        let folder = folder.ok_or(store::Error::NoFolder)?;
+        Ok(Taken::Here(self.source.save(observed, folder, self.clock.now()).await?))
+    }
+
+    /// The second half: proves a snapshot that is in the folder, and moves it to the end of its route.
+    pub async fn keep(
+        &mut self,
+        taken: Taken,
+        route: Route,
+        is_proven: bool,
+        say: impl FnMut(&str),
+    ) -> Result<Stored, Failure> {
+        let made = match taken {
+            Taken::ByPod(_, stored) => return Ok(stored),
+            Taken::Here(made) => made,
+        };
+        let (file, mut stored) = (&made.saved.path, Stored::from(made.saved.clone()));
+        if is_proven {
+            made.agrees_with(&self.prove_file(file, Some(stored.revision)).await?)?;
+            stored.proven_at = Some(self.record_proof(file, &stored.sha256)?);
+        }
+        if route != Route::Folder
+            && let Some(bucket) = Store::in_bucket(&self.source.desired.stack)
+        {
+            stored.location = bucket.keep(file, say).await?;
+        }
+        Ok(stored)
+    }
+
+    /// Proves an older snapshot, and keeps the proof with it. `sha256` is known if its file was verified.
+    pub async fn drill(&mut self, location: Location, sha256: Option<String>) -> Result<Stored, Failure> {
+        let stack = &self.source.desired.stack;
+        // For the proof of a snapshot in a bucket, and for a copy if that is needed.
+        let folder = tempfile::tempdir().map_err(Failure::NoTemporaryFolder)?;
+        let (file, mut stored) = if let Some(address) = location.for_pods(stack)
+            && let Some(stored) = self.prove_in_bucket(address).await?
+        {
+            (folder.path().join(address.name()), stored)
+        } else {
+            let file = location.fetch(stack, folder.path()).await?;
+            let sha256 = sha256.map_or_else(|| snapshot::sha256(&file), Ok).map_err(Failure::Damaged)?;
+            let Copy { revision, .. } = self.prove_file(&file, None).await?;
+            let bytes = file.metadata().map_or(0, |found| found.len());
+            (file, Stored { location, revision, sha256, bytes, proven_at: None })
+        };
+        stored.proven_at = Some(self.record_proof(&file, &stored.sha256)?);
+        stored.location.keep_proof(stack, &file).await?;
+        Ok(stored)
+    }
+
+    /// Deletes the pod that was at work. Returns a sentence about a file that is left without a proof.
+    pub async fn abandon(&self) -> Option<String> {
+        if let Some(pod) = &self.pod {
+            self.source.end(pod).await;
+        }
+        self.unproven.as_deref().map(failure::kept)
+    }
+
+    async fn prove_file(&mut self, path: &Path, revision: Option<i64>) -> Result<Copy, Failure> {
+        let pod = self.drill_pod();
+        self.unproven = Some(path.to_owned());
+        let copy = self.source.prove_file(Drill { path, revision, time: self.time }, &pod).await;
+        self.unproven = None;
+        copy.map_err(|error| Failure::NotProven(error, path.to_owned()))
+    }
+
+    /// `None` if no pod can read the snapshot.
+    async fn prove_in_bucket(&mut self, address: &Address) -> Result<Option<Stored>, Failure> {
+        let stack = &self.source.desired.stack;
+        let Described { sha256, bytes, .. } = store::describe(address, stack).await?;
+        let Some(pod) = fetching(&with_disk(self.drill_pod(), bytes), stack, address, &sha256) else {
+            return Ok(None);
+        };
+        let copy = self.source.prove(&pod, None, None, self.time).await.map_err(|error| match error {
+            // The pod's ServiceAccount may not exist.
+            Error::Cluster(_) if !error.is_about_disk() => Error::NeedsHelp(error.to_string()),
+            other => other,
+        });
+        let location = Location::Bucket(address.clone());
+        Ok(or_here(copy)?.map(|Copy { revision, .. }| Stored {
+            location,
+            revision,
+            sha256,
+            bytes,
+            proven_at: None,
+        }))
+    }
+
+    fn drill_pod(&mut self) -> Object {
+        let pod = drill_pod(&self.source.desired.stack, &self.source.desired.names, &self.run_id());
+        self.pod = Some(pod.key.clone());
+        pod
+    }
+
+    fn run_id(&self) -> String {
+        format!("{:x}", self.clock.now().as_millisecond())
+    }
+
+    fn record_proof(&self, file: &Path, sha256: &str) -> Result<Timestamp, Failure> {
+        let now = self.clock.now();
+        let written = snapshot::record_proof(file, sha256, now);
+        written.map(|()| now).map_err(|reason| Failure::ProofNotWritten { file: file.to_owned(), reason })
+    }
+}
+
+/// What a pod has done; `None` if this machine has to do it.
+fn or_here<T>(done: Result<T, Error>) -> Result<Option<T>, Error> {
+    let Err(Error::NeedsHelp(why)) = done else { return done.map(Some) };
+    report(Update::Note(format!("no pod can move the snapshot, so it goes through this machine: {why}")));
+    Ok(None)
+}
