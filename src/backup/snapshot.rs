@@ -340,10 +340,7 @@ impl Hash {
         let Hash { sha256, tail, bytes } = self;
         has_trailer(bytes)?;
         let (got, wanted) = (hex(&sha256.finalize()), hex(&tail));
-        match got == wanted {
-            true => Ok(Verified { bytes, sha256: got }),
-            false => Err(Error::Damaged { got, wanted }),
-        }
+        if got == wanted { Ok(Verified { bytes, sha256: got }) } else { Err(Error::Damaged { got, wanted }) }
     }
 }
 

@@ -38,7 +38,7 @@ impl Connection {
 
     /// The context that a stack file names, if it may choose one.
     pub fn chosen<'a>(&self, named: Option<&'a str>) -> Option<&'a str> {
-        named.filter(|_| !self.stays.load(Ordering::Relaxed))
+        if self.stays.load(Ordering::Relaxed) { None } else { named }
     }
 
     /// Connects, the first time.

@@ -54,7 +54,8 @@ fn complete(plan: &mut Value, text: &str, places: &Places, made_at: Timestamp) {
 /// The key in the file that requests a field; `None` if it could be one of several.
 fn asked(kind: Kind, field: &str, places: &Places) -> Option<&'static str> {
     let mut typed = keys(kind, field).iter().filter(|key| places.keys.contains_key(**key));
-    typed.next().filter(|_| typed.next().is_none()).copied()
+    let (Some(only), None) = (typed.next(), typed.next()) else { return None };
+    Some(only)
 }
 
 fn span(key: &str, places: &Places) -> Option<Value> {

@@ -64,17 +64,12 @@ const OF_ALL: &[(&str, &[&str])] = &[("metadata.labels", &["stack.labels"])];
 
 /// The keys that can determine a field; none if they are not known.
 pub fn keys(kind: Kind, field: &str) -> &'static [&'static str] {
-    let in_etcd = field.strip_prefix(ETCD).and_then(|rest| OF_ETCD.iter().find(|row| is_in(rest, row.0)));
+    let of_etcd = if kind == Kind::StatefulSet { field.strip_prefix(ETCD) } else { None };
+    let in_etcd = of_etcd.and_then(|rest| OF_ETCD.iter().find(|row| is_in(rest, row.0)));
     // In a cluster that another tool made, the template can have any name.
     let claim = field.strip_prefix("spec.volumeClaimTemplates[").and_then(|rest| rest.split_once("]."));
     let in_claims = || OF_CLAIMS.iter().find(|row| claim.is_some_and(|(_, rest)| is_in(rest, row.0)));
     let of_kind = || OF_A_KIND.iter().find(|row| row.0 == kind && is_in(field, row.1)).map(|row| row.2);
     let of_all = || OF_ALL.iter().find(|row| is_in(field, row.0)).map(|row| row.1);
-    in_etcd
-        .filter(|_| kind == Kind::StatefulSet)
-        .or_else(in_claims)
-        .map(|row| row.1)
-        .or_else(of_kind)
-        .or_else(of_all)
-        .unwrap_or_default()
+    in_etcd.or_else(in_claims).map(|row| row.1).or_else(of_kind).or_else(of_all).unwrap_or_default()
 }

@@ -112,16 +112,18 @@ fn alerts(stack: &Stack, names: &Names) -> Vec<Value> {
             "{{ $labels.pod }} needs more than 25 ms to write its database: the disk is too slow",
         ),
     ];
-    let absent = absent.into_iter().filter(|_| !stack.hibernate);
+    let absent = if stack.hibernate { Vec::new() } else { absent.into() };
     let room = memory_alert(stack, names, &of).into_iter().chain(volume_alert(names));
-    absent.chain(running).chain(room).chain(guard_alerts::alerts(stack, names)).collect()
+    absent.into_iter().chain(running).chain(room).chain(guard_alerts::alerts(stack, names)).collect()
 }
 
 /// The smallest heap of a while is what no garbage collection frees. Resident memory would also count the
 /// database, which the kernel can drop.
 fn memory_alert(stack: &Stack, names: &Names, of: &str) -> Option<Value> {
-    let is_of_others = stack.ownership.tolerate.iter().any(|one| one.field.ends_with("limits.memory"));
-    let most = stack.heap_limit().filter(|_| !is_of_others)? / 5 * 4;
+    if stack.ownership.tolerate.iter().any(|one| one.field.ends_with("limits.memory")) {
+        return None;
+    }
+    let most = stack.heap_limit()? / 5 * 4;
     Some(alert(
         names,
         "EtcdMemoryNearlyFull",

@@ -309,8 +309,10 @@ impl<'a, W: World> Run<'a, W> {
         }
         // What held before a wait may no longer hold after it.
         let has_waited = self.may_stop(stops).await?;
-        for precondition in before.iter().filter(|_| has_waited) {
-            self.precondition(precondition).await?;
+        if has_waited {
+            for precondition in before {
+                self.precondition(precondition).await?;
+            }
         }
         Ok(())
     }

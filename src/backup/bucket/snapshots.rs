@@ -57,8 +57,9 @@ impl Bucket {
                 }
                 (at.checked_add(into.len() as u64)? <= bytes).then_some(())
             });
-            let Some(block) = lacks.get().filter(|_| blocks.len() < BLOCKS) else {
-                return Ok(Described { sha256, bytes, contents });
+            let block = match lacks.get() {
+                Some(block) if blocks.len() < BLOCKS => block,
+                _ => return Ok(Described { sha256, bytes, contents }),
             };
             blocks.insert(block, self.range(snapshot, block * BLOCK..bytes.min((block + 1) * BLOCK)).await?);
         }

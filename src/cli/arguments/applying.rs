@@ -58,10 +58,10 @@ pub struct Applies {
 
 /// Standard output has the run, which a recording cannot be mixed with.
 fn a_file(path: PathBuf) -> Result<PathBuf, &'static str> {
-    match path == Path::new("-") {
-        true => Err("--record needs a file: `etcdctl-stack record --out -` prints the live state"),
-        false => Ok(path),
+    if path == Path::new("-") {
+        return Err("--record needs a file: `etcdctl-stack record --out -` prints the live state");
     }
+    Ok(path)
 }
 
 impl Applies {

@@ -23,10 +23,8 @@ pub async fn backups(arguments: &Backups, output: &Output) -> Result<Exit, Exit>
     let (all, place) =
         snapshots::all(&loaded.checked.stack, arguments.folder.snapshot_dir.as_deref(), output).await?;
     let now = output.now();
-    let text = match arguments.json {
-        true => format!("{:#}\n", json!(all)),
-        false => listed(&all, &place, now, output.answer),
-    };
+    let text =
+        if arguments.json { format!("{:#}\n", json!(all)) } else { listed(&all, &place, now, output.answer) };
     let printed = output.answer(&text);
     let is_young = |one: &Kept| {
         let age =

@@ -45,9 +45,10 @@ pub async fn comment(arguments: &Arguments, output: &Output) -> Result<Exit, Exi
     }
     let file = if let [only] = &task.plans[..] { std::slice::from_ref(&only.file) } else { &[] };
     job.resolve(&mut forge, file, output).await?;
-    let written = match follows {
-        true => follow::follow(&task, &forge).await,
-        false => task.write(&forge, &state).await.map(|url| (url, state.clone())),
+    let written = if follows {
+        follow::follow(&task, &forge).await
+    } else {
+        task.write(&forge, &state).await.map(|url| (url, state.clone()))
     };
     match written {
         Ok((url, state)) => {

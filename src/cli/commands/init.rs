@@ -138,8 +138,10 @@ fn starter(arguments: &Init) -> Result<String, String> {
 
 /// The name of a stack whose file has this name.
 fn default_name(file: &Path) -> String {
-    let stem = file.file_stem().filter(|_| !to_stdout(file));
-    stem.map_or_else(|| "orders".to_owned(), |stem| stem.to_string_lossy().into_owned())
+    match file.file_stem() {
+        Some(stem) if !to_stdout(file) => stem.to_string_lossy().into_owned(),
+        _ => "orders".to_owned(),
+    }
 }
 
 /// The StatefulSet that `NAMESPACE/NAME` names. The path of a file may look like that, too.

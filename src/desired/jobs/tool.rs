@@ -67,7 +67,10 @@ pub fn open_bucket(pod: &mut Value, container: &mut Value, backup: &Backup, pods
 /// Turns a pod that takes a snapshot into one that reads it from the bucket first; `None` if this
 /// stack's pods cannot.
 pub fn fetching(pod: &Object, stack: &Stack, snapshot: &Address, sha256: &str) -> Option<Object> {
-    let backup = stack.backup.as_ref().filter(|_| stack.can_fetch(snapshot))?;
+    if !stack.can_fetch(snapshot) {
+        return None;
+    }
+    let backup = stack.backup.as_ref()?;
     let (mut pod, pods) = (pod.clone(), backup.pods()?);
     let mut fetch =
         container(stack, &pods, "fetch", vec![format!("--from={snapshot}"), format!("--sha256={sha256}")]);

@@ -112,8 +112,8 @@ fn environment(stack: &Stack, names: &Names) -> Value {
     let scheme = if is_plain { "http" } else { "https" };
     let endpoints = (is_plain || names.ports.client != 2379)
         .then(|| value("ETCDCTL_ENDPOINTS", &format!("{scheme}://localhost:{}", names.ports.client)));
-    let heap = stack.heap_limit().filter(|_| !stack.etcd.extra_env.contains_key(GO_MEMORY_LIMIT));
-    let heap = heap.map(go_memory_limit);
+    let is_overridden = stack.etcd.extra_env.contains_key(GO_MEMORY_LIMIT);
+    let heap = if is_overridden { None } else { stack.heap_limit().map(go_memory_limit) };
     let extra = stack.etcd.extra_env.iter().map(|(name, text)| value(name, text));
     let log = names.inherited.wal_dir.as_ref().map(|_| key("ETCD_WAL_DIR", crate::desired::LOG_FOLDER));
     ours.into_iter().chain(log).chain(endpoints).chain(heap).chain(extra).collect()

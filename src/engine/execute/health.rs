@@ -63,7 +63,7 @@ impl<W: World> Run<'_, W> {
         let target = health.target(precondition);
         let concerns = target.is_some() || *precondition == Precondition::VotersHealthy;
         let alarm = health.forbidding(precondition).first().map(|alarm| alarm.describe());
-        let alarm = alarm.or(unread.filter(|_| concerns));
+        let alarm = if concerns { alarm.or(unread) } else { alarm };
         let few = health.too_few(precondition);
         let reason = few.as_ref().map(ToString::to_string).or_else(|| alarm.clone())?;
         let whom = match few {

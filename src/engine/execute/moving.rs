@@ -15,9 +15,12 @@ impl<W: World> Run<'_, W> {
         // Boxed, or the future of a run is nested too deeply for the compiler of a program that uses it.
         let (mut call, number) = (Box::pin(call(world)), *number);
         // Whoever watches a transfer polls it every second.
-        let until_stopped = poll_fn(|context| match stop.is_immediate() {
-            true => Poll::Ready(Err(Halt::BrokenOff)),
-            false => call.as_mut().poll(context).map(Ok),
+        let until_stopped = poll_fn(|context| {
+            if stop.is_immediate() {
+                Poll::Ready(Err(Halt::BrokenOff))
+            } else {
+                call.as_mut().poll(context).map(Ok)
+            }
         });
         let show = |update: Update| {
             events(match update {

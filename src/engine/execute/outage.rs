@@ -17,10 +17,10 @@ impl<W: World> Run<'_, W> {
     pub(super) async fn report_outage(&mut self, plan: &Plan, done: usize) {
         let instead_of = plan.intended.restore.as_ref().and_then(|restored| restored.instead_of.as_deref());
         let acted = self.has_begun.then_some(self.acted.len());
-        let step = plan.steps.get(done).filter(|_| self.has_begun);
-        let returning = match step.filter(|_| self.stop.is_immediate()) {
-            Some(step) => self.returning(step).await,
-            None => Vec::new(),
+        let step = if self.has_begun { plan.steps.get(done) } else { None };
+        let returning = match step {
+            Some(step) if self.stop.is_immediate() => self.returning(step).await,
+            _ => Vec::new(),
         };
         let is_passing = !returning.is_empty() && instead_of.is_none();
         let of_image = if step.is_some() && !is_passing { self.without_image().await } else { None };

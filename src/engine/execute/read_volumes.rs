@@ -32,8 +32,8 @@ impl<W: World> Run<'_, W> {
         newest: Option<&NewestSnapshot>,
     ) -> Result<(), Halt> {
         let cluster = self.journal.cluster_id.unwrap_or(Id(0));
-        let mut best =
-            self.journal.run.as_ref().and_then(|run| run.snapshot.clone()).filter(|_| after_survivors);
+        let saved = self.journal.run.as_ref().and_then(|run| run.snapshot.clone());
+        let mut best = if after_survivors { saved } else { None };
         let mut read = BTreeMap::new();
         for (name, pod) in pods {
             let above = best.as_ref().map_or(EMPTY_REVISION, |best| best.revision);

@@ -53,12 +53,14 @@ impl<W: World> Run<'_, W> {
     /// Records that a claim will have data of a former member. Otherwise one that was restored
     /// later, or never recorded, would pass for unused.
     async fn remember_data(&mut self, ordinal: Option<usize>) -> Result<(), Halt> {
-        let Some(ordinal) = ordinal.filter(|_| self.journal.is_restored()) else { return Ok(()) };
-        let claim = self.claim(ordinal).await?;
-        match claim.is_some_and(|claim| self.journal.left.insert(claim.uid)) {
-            true => self.write_journal().await,
-            false => Ok(()),
+        if self.journal.is_restored()
+            && let Some(ordinal) = ordinal
+            && let Some(claim) = self.claim(ordinal).await?
+            && self.journal.left.insert(claim.uid)
+        {
+            self.write_journal().await?;
         }
+        Ok(())
     }
 
     /// Requests the removal. Returns the reason if the list must be read again.

@@ -34,8 +34,10 @@ impl<W: World> Run<'_, W> {
     /// The member that answers in this pod, until a cluster is recorded: another tool may have listed it at
     /// any address.
     async fn in_pod_of(&self, name: &str) -> Option<Id> {
-        let ordinal = self.names.ordinal_named(name).filter(|_| self.journal.cluster_id.is_none())?;
-        Some(self.world.status(ordinal).await.ok()?.member_id)
+        if self.journal.cluster_id.is_some() {
+            return None;
+        }
+        Some(self.world.status(self.names.ordinal_named(name)?).await.ok()?.member_id)
     }
 
     /// Fails unless every pod of a listed member was started with TLS between members, or

@@ -164,14 +164,10 @@ impl Guard<'_> {
         let lacking = self.reader.lacking(&desired.names, &rules_to_repair(desired, repairs)).await?;
         let lacking: Vec<String> =
             lacking.iter().map(|one| format!("{} {}", one.verb, one.resource)).collect();
-        match lacking.is_empty() {
-            true => Ok(()),
-            false => Err(Error::Forbidden(format!(
-                "a repair is due, but the guard may not {}",
-                lacking.join(", ")
-            ))
-            .into()),
+        if lacking.is_empty() {
+            return Ok(());
         }
+        Err(Error::Forbidden(format!("a repair is due, but the guard may not {}", lacking.join(", "))).into())
     }
 
     /// Decides again, now that nobody else can change anything, and does that.
