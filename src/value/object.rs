@@ -135,6 +135,9 @@ pub fn words(value: &Value) -> String {
 /// The label that all objects of a stack have.
 pub const STACK_LABEL: &str = "etcdctl-stack/stack";
 
+/// The disk of a node, as Kubernetes calls that resource.
+pub(crate) const DISK: &str = "ephemeral-storage";
+
 /// The label that names the program that manages an object.
 /// <https://kubernetes.io/docs/concepts/overview/working-with-objects/common-labels/>
 pub const MANAGED_BY: &str = "app.kubernetes.io/managed-by";

@@ -3,13 +3,11 @@
 
 use serde_json::{Value, json};
 
+pub(crate) use crate::value::object::DISK;
 use crate::value::{
     object::{Object, items},
     quantity::Quantity,
 };
-
-/// The resource, as Kubernetes calls it.
-pub const DISK: &str = "ephemeral-storage";
 
 /// The containers that restore a copy beside the snapshot.
 const COPYING: [&str; 2] = ["restore", "verify"];
