@@ -254,7 +254,7 @@ mod tests {
 
     use super::*;
     use crate::{
-        engine::execute::fake::{Fake, State},
+        engine::execute::fake::{Fake, FakeState},
         world::observed::Trouble,
     };
 
@@ -264,7 +264,7 @@ mod tests {
 
     #[test]
     fn a_pod_goes_only_while_its_claim_stays() {
-        let changes: [fn(&mut State); 4] = [
+        let changes: [fn(&mut FakeState); 4] = [
             |state| state.pods.get_mut(&1).unwrap().mounts_no_claim = true,
             |state| state.claims.get_mut(&1).unwrap().terminating = true,
             |state| drop(state.claims.remove(&1)),
