@@ -1,10 +1,10 @@
 //! What a guard does next: only a repair that is named, only on proof, and only as an ordinary plan.
 //!
 //! ```text
-//! standing   whether it may act at all: people come first
+//! standing   whether the guard may act at all: people come first
 //! proofs     what is proven to be needed, and what is wrong without a proof
-//! waits      for how long that has been so
-//! limits     how often it was done before, and the circuit breaker
+//! waits      for how long each proof has held
+//! limits     how often a repair was made before, and the circuit breaker
 //! vetting    the fixed list of what the plan of each repair may contain
 //! ```
 //!
@@ -45,9 +45,9 @@ pub use waits::Waits;
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct Decision {
-    /// What it does now, if anything.
+    /// What the guard does now, if anything.
     pub task: Option<Task>,
-    /// Why it does not act, whatever is wrong.
+    /// Why the guard does not act, whatever is wrong.
     pub inactive: Option<Inactive>,
     /// The repairs that are proven to be needed or unfinished, whether or not they are allowed.
     pub needed: BTreeSet<Repair>,
@@ -63,9 +63,9 @@ pub struct Decision {
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub enum Task {
-    /// It carries out the plan of these repairs.
+    /// Carry out the plan of these repairs.
     Repair(Proofs, Box<Plan>),
-    /// It stops a repair, for this reason.
+    /// Stop a repair, for this reason.
     OpenBreaker(Repair, String),
 }
 
@@ -86,9 +86,9 @@ pub fn decide(desired: &Desired, observed: &Observed, waits: &mut Waits, now: Ti
     let (roster, no_journal) = (&Roster::of(&desired.names, observed), Journal::default());
     let journal = observed.live.journal.found().unwrap_or(&no_journal);
     let scene = Scene { desired, observed, roster, journal, now };
-    if let Some((why, words)) = standing::stands_down(scene) {
+    if let Some((why, message)) = standing::stands_down(scene) {
         decision.inactive = Some(why);
-        decision.notices.extend(words.map(Notice::stood_down));
+        decision.notices.extend(message.map(Notice::stood_down));
         // What a person does looks like damage, and must not count towards any wait.
         if why != Inactive::Paused {
             (*waits, decision.is_calm) = (Waits::default(), why != Inactive::Unreadable);
@@ -144,8 +144,8 @@ impl Decision {
         false
     }
 
-    /// The needs that nothing holds up. A repair is made for all of its subjects, or for none. What was begun
-    /// and may not go on is taken out.
+    /// The needs that nothing holds up. A repair is made for all of its subjects, or for none. Unfinished
+    /// repairs that may not resume are taken out of `begun`.
     fn due<'a>(
         &mut self,
         scene: Scene<'_>,
@@ -157,17 +157,17 @@ impl Decision {
         for repair in Repair::ALL.iter().copied() {
             let needs: Vec<&Need> = all.iter().filter(|need| need.repair == repair).collect();
             // A cluster that is being resized follows its plan, whatever it looks like in between.
-            let goes_on = repair == Repair::Sizes && begun.contains_key(&repair);
+            let resumes = repair == Repair::Sizes && begun.contains_key(&repair);
             let ends = needs.iter().map(|need| waits.until(&need.key(), need.wait, scene.now)).max();
             let Some(ends) = ends.filter(|_| scene.is_named(repair)) else { continue };
             let has_waited = self.is_due(ends, scene.now);
-            if let Some(why) = needs.iter().find_map(|need| need.obstacle.as_ref()).filter(|_| !goes_on) {
+            if let Some(why) = needs.iter().find_map(|need| need.obstacle.as_ref()).filter(|_| !resumes) {
                 self.notices.insert(Notice::blocked(repair, why, &needs));
                 begun.retain(|one, _| !(one.defragments() && repair.defragments()));
             } else if has_waited && self.is_within_limits(scene, repair, &needs) {
                 due.extend(needs);
             } else if repair == Repair::Replicas {
-                // The rest of an earlier run would set them back too, without the wait and the limit.
+                // The rest of an earlier run would set the replicas back too, without the wait and the limit.
                 begun.retain(|one, _| !one.scales());
             }
         }
@@ -211,7 +211,8 @@ impl Decision {
             self.notices.extend(scope.repairs.keys().map(|repair| Notice::blocked(*repair, &why, needs)));
             return None;
         }
-        // Only now, so that no pod is recreated again and again while its member cannot be replaced anyway.
+        // The pod is only recreated after vetting, or it would be again and again while its member cannot be
+        // replaced anyway.
         if let Some((need, (ordinal, id))) = needs.iter().find_map(|need| Some((*need, need.aged?))) {
             waits.retry(id, need.pod.as_deref()?, now);
             let need = need
@@ -236,7 +237,7 @@ fn request(scene: Scene<'_>, needs: &[&Need], begun: Proofs) -> (Scope, Intent) 
     if scope.recreate.is_some() {
         scope.repairs.retain(|repair, _| *repair == Repair::LostVolume);
     }
-    // Members without volumes lose their data when they are scaled away, and no other joins while one is dead.
+    // Members without volumes lose their data when they are scaled away, and no member joins while another is dead.
     if scope.any(Repair::scales) && scene.is_named(Repair::LostPod) && proofs::has_lost_pods(scene) {
         scope
             .repairs

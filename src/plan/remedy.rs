@@ -36,40 +36,40 @@ mod surroundings;
 pub enum Remedy {
     /// Run `apply`.
     Apply {
-        /// Its operations and allowances, each as it is typed in a shell.
+        /// The operations and allowances of `apply`, each as it is typed in a shell.
         flags: Vec<String>,
         /// What that achieves.
         purpose: String,
     },
     /// Run `kubectl`, if something holds that only people can know.
     Kubectl {
-        /// Its arguments.
+        /// The arguments of `kubectl`.
         arguments: Vec<String>,
         /// What must hold.
         purpose: String,
     },
     /// Save a snapshot of one member with `connect`, which needs no quorum.
     Save {
-        /// Its name, which the file gets too.
+        /// The member's name, which the file gets too.
         member: String,
-        /// Why, and what comes after that.
+        /// Why the snapshot is saved, and what comes after that.
         purpose: String,
     },
     /// Change the stack file.
     Edit {
         /// The values, by key.
         set: BTreeMap<String, String>,
-        /// Why.
+        /// What the new values remedy.
         purpose: String,
     },
     /// Do something that no command of this tool can.
     ByHand {
-        /// What.
+        /// What to do.
         what: String,
     },
     /// Nothing: no copy of the data is left.
     NoCopy {
-        /// Where it was looked for.
+        /// Where a copy was looked for.
         what: String,
     },
 }
@@ -131,12 +131,12 @@ fn without_quorum(given: Given<'_>, plain: &Plan) -> Option<Remedy> {
         return causes::holding_up_a_restore(given, plain);
     }
     let remains = restore::remains(given);
-    let is = |code: Code| remains.as_ref().is_err_and(|stop| stop.is(code));
+    let is = |code: Code| remains.as_ref().is_err_and(|reason| reason.is(code));
     if is(Code::CannotRecover) {
         let remedy = causes::stranded_volumes(given).or_else(|| causes::doubtful_claims(given))?;
         return (!Tried::with(given, Intent::default()).revives()).then_some(remedy);
     }
-    // After a restore too, a member with such a volume would not get a node.
+    // A member with a stranded volume would not get a node after a restore either.
     if let Some(remedy) = causes::stranded_volumes(given) {
         return Some(remedy);
     }
@@ -180,7 +180,9 @@ fn repair(given: Given<'_>, plain: &Plan) -> Option<Remedy> {
     let (replace, maintain) = (causes::to_replace(given), causes::has_free_space(given));
     let names = replace.iter().cloned().collect::<Vec<_>>().join(", ");
     let purpose = match (replace.is_empty(), maintain) {
-        (true, false) if !plain.blocked.iter().any(|stop| is_lifted(stop) || stop.is(Code::ClaimLost)) => {
+        (true, false)
+            if !plain.blocked.iter().any(|reason| is_lifted(reason) || reason.is(Code::ClaimLost)) =>
+        {
             return None;
         }
         (true, false) => "makes the cluster match the stack file again".to_owned(),
@@ -198,20 +200,20 @@ fn repair(given: Given<'_>, plain: &Plan) -> Option<Remedy> {
     }
     // Members may have to come back before any can be replaced.
     let first = Tried::with(given, Intent::default());
-    if let Some(stop) = first.plan.blocked.iter().find(|stop| stop.is(Code::ClaimLost)) {
-        return Some(Remedy::ByHand { what: describe(stop) });
+    if let Some(reason) = first.plan.blocked.iter().find(|reason| reason.is(Code::ClaimLost)) {
+        return Some(Remedy::ByHand { what: describe(reason) });
     }
     (first.intent != Intent::default() && first.plan.is_applicable())
         .then(|| first.advise("brings the members back"))
 }
 
-fn describe(stop: &Blocked) -> String {
-    format!("{}; {}", stop.reason, stop.help.as_deref().unwrap_or_default())
+fn describe(Blocked { reason, help, .. }: &Blocked) -> String {
+    format!("{reason}; {}", help.as_deref().unwrap_or_default())
 }
 
-/// Whether a flag lifts this reason that suits any other operation.
-fn is_lifted(stop: &Blocked) -> bool {
-    stop.is(Code::AuthorityLost) || causes::scaled_by(stop).is_some()
+/// Whether this reason is lifted by a flag that can be combined with any operation.
+fn is_lifted(reason: &Blocked) -> bool {
+    reason.is(Code::AuthorityLost) || causes::scaled_by(reason).is_some()
 }
 
 /// An intent with everything that it turns out to need, and its plan.
@@ -225,7 +227,7 @@ impl Tried {
         loop {
             let (before, plan) = (intent.clone(), plan(given.desired, given.observed, &intent, given.now));
             // An authority that only differs from a certificate may be the right one of the two.
-            intent.allow_new_certificates |= plan.blocked.iter().any(|stop| stop.is(Code::AuthorityLost));
+            intent.allow_new_certificates |= plan.blocked.iter().any(|reason| reason.is(Code::AuthorityLost));
             intent.take.extend(plan.blocked.iter().filter_map::<Owned, _>(causes::scaled_by));
             if intent == before {
                 return Tried { intent, plan };
@@ -233,7 +235,7 @@ impl Tried {
         }
     }
 
-    /// Whether it starts members that are down.
+    /// Whether the plan starts members that are down.
     fn revives(&self) -> bool {
         let waits = |wait: &Wait| matches!(wait, Wait::Back { .. } | Wait::Restarted { .. });
         self.plan.is_applicable() && self.plan.steps.iter().flat_map(|step| &step.after).any(waits)

@@ -279,8 +279,9 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     }
     status.notes.extend(live.snapshots.unread.clone());
     // Members that run or sleep do not show that their claims are going.
-    let lost = plan.blocked.iter().filter(|stop| stop.is(Code::DataGone) || stop.is(Code::ClaimLost));
-    status.attention.extend(lost.filter(|_| state != State::Unhealthy).map(|stop| stop.reason.clone()));
+    let lost =
+        plan.blocked.iter().filter(|blocked| blocked.is(Code::DataGone) || blocked.is(Code::ClaimLost));
+    status.attention.extend(lost.filter(|_| state != State::Unhealthy).map(|blocked| blocked.reason.clone()));
     status.attention.extend(attention::attention(&status));
     status.attention.extend(disks::attention(desired, &roster));
     status.attention.extend(plan::guard_notices(desired, live, now));

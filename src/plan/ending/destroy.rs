@@ -51,16 +51,16 @@ pub fn destroy(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: 
         plan.warnings.push(format!("`{}` is being deleted, with everything in it", desired.namespace.key));
         return;
     }
-    if let Some(stop) = hidden_claims(desired, observed).filter(|_| plan.recorded.is_some()) {
-        return plan.blocked.push(stop);
+    if let Some(reason) = hidden_claims(desired, observed).filter(|_| plan.recorded.is_some()) {
+        return plan.blocked.push(reason);
     }
     let mut goes = Deletions { claims: claims(plan, desired, live), ..objects(plan, desired, live) };
     goes.namespace = namespace::namespace(plan, desired, live, &goes);
     goes.pods = pods(desired, live, &goes);
-    if let Some(stop) =
+    if let Some(reason) =
         crate::plan::ownership::adopt_cluster::half_adopted(desired, live).filter(|_| !goes.pods.is_empty())
     {
-        return plan.blocked.push(stop);
+        return plan.blocked.push(reason);
     }
     goes.data_in_pods = desired.names.data_in_pods && plan.recorded.is_some() && !goes.pods.is_empty();
     goes.stay = keeping::keep(plan, desired, live, &goes);

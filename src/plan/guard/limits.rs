@@ -21,11 +21,11 @@ const OFTEN: usize = 3;
 
 /// Why a repair is not made.
 pub enum Limited {
-    /// Its breaker is open.
+    /// The repair's breaker is open.
     Stopped,
-    /// Its breaker has to be opened.
+    /// The repair has reached a limit, so its breaker has to be opened.
     UsedUp(String),
-    /// It is too early.
+    /// The last attempt was too recent.
     Until(Timestamp, String),
 }
 
@@ -46,7 +46,7 @@ pub fn counted(scene: Scene<'_>, need: &Need) -> Option<Counted> {
     })
 }
 
-/// Judges a repair of these needs, or without any the rest of an unfinished one.
+/// Judges a repair of these needs, or, if there are no needs, the rest of an unfinished repair.
 pub fn limited(scene: Scene<'_>, repair: Repair, needs: &[&Need]) -> Option<Limited> {
     let Scene { journal, now, .. } = scene;
     if journal.guard.breakers.contains_key(&repair) {
@@ -63,7 +63,7 @@ pub fn limited(scene: Scene<'_>, repair: Repair, needs: &[&Need]) -> Option<Limi
         later(failures.at, time, "its last run has failed")
     };
     let too_soon = || {
-        // What is about no member or Secret is about the whole cluster: it is defragmented, or it grows.
+        // A repair without a subject is about the whole cluster, which is defragmented or grows.
         let is_alike = |one: &&Counted| {
             one.subject.is_empty()
                 && (one.repair.defragments() && repair.defragments()

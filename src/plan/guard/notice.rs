@@ -16,11 +16,11 @@ use crate::{
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
 pub struct Notice {
-    /// What kind of thing.
+    /// The Event's reason.
     pub reason: Reason,
-    /// The repair that it is about, if any.
+    /// The repair that the notice is about, if any.
     pub repair: Option<Repair>,
-    /// In words.
+    /// The Event's message.
     pub message: String,
 }
 
@@ -34,9 +34,9 @@ pub enum Reason {
     ScaleRefused,
     /// A run begins.
     RepairStarted,
-    /// It has finished.
+    /// A run has finished.
     RepairCompleted,
-    /// It has stopped with an error.
+    /// A run has stopped with an error.
     RepairFailed,
     /// Something is wrong, and the guard cannot repair it now.
     RepairBlocked,
@@ -54,8 +54,8 @@ impl fmt::Display for Reason {
 
 impl Notice {
     /// A notice about a repair.
-    pub fn about(reason: Reason, repair: Repair, words: &str) -> Self {
-        Notice { reason, repair: Some(repair), message: format!("{repair}: {words}") }
+    pub fn about(reason: Reason, repair: Repair, message: &str) -> Self {
+        Notice { reason, repair: Some(repair), message: format!("{repair}: {message}") }
     }
 
     /// The guard does nothing, for this reason.
@@ -65,12 +65,12 @@ impl Notice {
 
     /// The guard could not make this repair, because it may not list these resources.
     pub(crate) fn without_view(repair: Repair, lacks: &[String], names: &Names) -> Self {
-        let words = format!(
+        let message = format!(
             "it cannot be made, because the guard may not list {}. {}",
             lacks.join(", "),
             how_to_grant(names)
         );
-        Notice::about(Reason::RepairBlocked, repair, &words)
+        Notice::about(Reason::RepairBlocked, repair, &message)
     }
 
     /// Whether all is well as far as this notice goes.
@@ -94,27 +94,27 @@ impl Notice {
     }
 
     pub(super) fn blocked(repair: Repair, why: &str, needs: &[&Need]) -> Self {
-        let words = match needs.iter().find(|need| need.repair == repair) {
+        let message = match needs.iter().find(|need| need.repair == repair) {
             Some(need) => format!("{}, but {why}. {STATUS}", need.proof),
             None => format!("it is unfinished, but {why}. {STATUS}"),
         };
-        Notice::about(Reason::RepairBlocked, repair, &words)
+        Notice::about(Reason::RepairBlocked, repair, &message)
     }
 
     pub(super) fn unproven(concern: &Concern) -> Self {
         Notice {
             reason: Reason::RepairBlocked,
             repair: None,
-            message: format!("{}. {STATUS}", concern.words),
+            message: format!("{}. {STATUS}", concern.message),
         }
     }
 
     pub(super) fn breaker(repair: Repair, breaker: &Breaker) -> Self {
-        let words =
+        let message =
             format!("stopped, because {}. `etcdctl-stack guard resume FILE` allows it again", breaker.reason);
-        Notice::about(Reason::BreakerOpened, repair, &words)
+        Notice::about(Reason::BreakerOpened, repair, &message)
     }
 }
 
-/// It only advises what it has planned, with everything that is wrong taken together.
+/// `status` only advises what it has planned, with everything that is wrong taken together.
 const STATUS: &str = "`etcdctl-stack status FILE` says what to do";

@@ -42,27 +42,27 @@ pub struct Need {
     pub command: String,
     /// How long the proof must hold.
     pub wait: SignedDuration,
-    /// Why it cannot be repaired now, whatever its plan says.
+    /// Why the repair cannot be made now, whatever its plan says.
     pub obstacle: Option<String>,
     /// The member whose pod is recreated first, which is all that happens for now.
     pub recreate: Option<usize>,
     /// The ordinal and ID of the member, if its proof may be too old to delete its claim on.
     pub aged: Option<(usize, Id)>,
-    /// Whether no limit counts it.
+    /// Whether no limit counts the repair.
     pub is_free: bool,
 }
 
 /// Something that is wrong, and that no repair is for.
 pub struct Concern {
-    /// What it is about, for as long as it lasts.
+    /// What identifies the concern for as long as it lasts.
     pub key: String,
-    pub words: String,
-    /// How long it must last to be worth telling; no time for what does not pass by itself.
+    pub message: String,
+    /// How long the concern must last to be reported; zero if it does not pass by itself.
     pub wait: SignedDuration,
 }
 
 impl Need {
-    /// One about the whole cluster, which `apply` with these flags would repair.
+    /// A need of the whole cluster, which `apply` with these flags would repair.
     fn new(scene: Scene<'_>, repair: Repair, proof: String, flags: &str) -> Self {
         Need {
             repair,
@@ -85,7 +85,7 @@ impl Need {
         Need { proof, wait, recreate: Some(ordinal), aged: None, is_free: true, ..self }
     }
 
-    /// What it is about, for as long as it lasts.
+    /// What identifies the need for as long as it lasts.
     pub fn key(&self) -> String {
         match &self.pod {
             Some(uid) => Need::key_of_lost_volume(uid),
@@ -171,17 +171,19 @@ fn no_quorum(scene: Scene<'_>) -> Option<String> {
 /// What is wrong without being a need.
 pub fn concerns(scene: Scene<'_>) -> Vec<Concern> {
     let Scene { desired, observed, roster, now, .. } = scene;
-    let concern = |key: String, words: String| Concern { key, words, wait: up_to(scene, 60) };
+    let concern = |key: String, message: String| Concern { key, message, wait: up_to(scene, 60) };
     let (live, mut all) = (&observed.live, Vec::new());
     match &observed.members {
         Members::Failed(why) => {
             all.push(concern("members".to_owned(), format!("no member answers the guard: {why}")))
         }
         _ if !roster.has_quorum() => {
-            let words = "there is no quorum, and the guard replaces no member without one".to_owned();
-            all.push(concern("quorum".to_owned(), words));
+            let message = "there is no quorum, and the guard replaces no member without one".to_owned();
+            all.push(concern("quorum".to_owned(), message));
         }
-        _ => all.extend(members::unproven(scene).map(|(known, words)| concern(known.name.clone(), words))),
+        _ => {
+            all.extend(members::unproven(scene).map(|(known, message)| concern(known.name.clone(), message)))
+        }
     }
     let alarms = roster.reading.into_iter().flat_map(|reading| &reading.alarms);
     let alarms = alarms.filter(|alarm| !alarm.is_of_space()).map(Alarm::describe);
@@ -193,8 +195,8 @@ pub fn concerns(scene: Scene<'_>) -> Vec<Concern> {
             facts.not_after.duration_since(now) < facts.not_after.duration_since(facts.not_before) / 4;
         if is_late && !was_renewed(live, key, facts, now) {
             let end = end(days_left(facts, now));
-            let words = format!("the certificate in `{}` {end}, and the guard cannot renew it", key.name);
-            all.push(Concern { wait: SignedDuration::ZERO, ..concern(key.to_string(), words) });
+            let message = format!("the certificate in `{}` {end}, and the guard cannot renew it", key.name);
+            all.push(Concern { wait: SignedDuration::ZERO, ..concern(key.to_string(), message) });
         }
     }
     all

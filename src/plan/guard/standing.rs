@@ -10,15 +10,15 @@ use crate::{
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Inactive {
-    /// It cannot read the stack.
+    /// The guard cannot read the stack.
     Unreadable,
     /// The journal does not match the mandate, or either is of another version.
     Mandate,
-    /// It lacks a permission for a repair that is due.
+    /// The guard lacks a permission for a repair that is due.
     Forbidden,
-    /// It reaches no member, although some are Ready.
+    /// The guard reaches no member, although some are Ready.
     Unreachable,
-    /// Someone has paused it.
+    /// Someone has paused the guard.
     Paused,
     /// A person's run is in progress.
     RunInProgress,
@@ -44,7 +44,7 @@ impl Inactive {
     }
 }
 
-/// The reason, and the same in words unless it is nothing to report.
+/// Why the guard does nothing, with a message if people should know.
 pub fn stands_down(
     Scene { desired, observed, journal, now, .. }: Scene<'_>,
 ) -> Option<(Inactive, Option<String>)> {
@@ -61,11 +61,11 @@ pub fn stands_down(
             return Some((Inactive::RunInProgress, None));
         }
         let (done, all) = (run.steps.done, run.steps.all);
-        let words = format!(
+        let message = format!(
             "a person's run has stopped after {done} of {all} steps, and nothing is repaired until it is finished. \
              `etcdctl-stack apply FILE` resumes it"
         );
-        return Some((Inactive::RunUnfinished, Some(words)));
+        return Some((Inactive::RunUnfinished, Some(message)));
     }
     let has_ended = journal.run.as_ref().is_none_or(|run| run.intended.end.is_some());
     if desired.stack.hibernate || has_ended || journal.cluster_id.is_none() {
@@ -73,7 +73,7 @@ pub fn stands_down(
     }
     let pause = live.paused(now)?;
     let until = pause.until.strftime("%Y-%m-%d %H:%M UTC");
-    let words =
+    let message =
         format!("{} has paused it until {until}. `etcdctl-stack guard resume FILE` ends that", pause.by);
-    Some((Inactive::Paused, Some(words)))
+    Some((Inactive::Paused, Some(message)))
 }

@@ -16,7 +16,7 @@ pub fn objection(scene: Scene<'_>, scope: &Scope, plan: &Plan) -> Option<String>
         step.actions.iter().all(is_listed) && step.costs.iter().all(is_harmless)
     };
     let beyond = || plan.steps.iter().find(|step| !is_allowed(step));
-    (plan.blocked.first().map(|stop| stop.reason.clone()))
+    (plan.blocked.first().map(|blocked| blocked.reason.clone()))
         .or_else(|| plan.unread.first().map(ToString::to_string))
         .or_else(|| beyond().map(|step| format!("only a person may approve this step: {}", step.title)))
         .or_else(|| without_a_node(scene, scope, plan))

@@ -13,7 +13,7 @@ use crate::{value::member::Id, world::roster::Known};
 /// For how long the exit of etcd in a new pod justifies deleting its claim.
 const FRESH: SignedDuration = SignedDuration::from_mins(1);
 
-/// How long that pod may take to get so far. Attaching a volume to another node takes minutes.
+/// How long a new pod may take to start etcd. Attaching a volume to another node takes minutes.
 const STARTS_WITHIN: SignedDuration = SignedDuration::from_mins(15);
 
 /// What a guard remembers from one observation to the next.
@@ -22,7 +22,7 @@ pub struct Waits {
     since: BTreeMap<String, Timestamp>,
     /// For each member that is down, the pod in which its volume first looked lost.
     first_pods: BTreeMap<Id, String>,
-    /// For each of these whose wait is over, the pod that is recreated to try the volume once more.
+    /// For each such member whose wait is over, the pod that is recreated to try the volume once more.
     retries: BTreeMap<Id, Retry>,
 }
 
@@ -35,7 +35,7 @@ struct Retry {
 }
 
 impl Waits {
-    /// When something has lasted long enough. It begins with the first call.
+    /// When the wait for this key ends. The wait begins with the first call.
     pub(super) fn until(&mut self, key: &str, wait: SignedDuration, now: Timestamp) -> Timestamp {
         let since = *self.since.entry(key.to_owned()).or_insert(now);
         since.saturating_add(wait).unwrap_or(Timestamp::MAX)

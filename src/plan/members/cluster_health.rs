@@ -112,8 +112,8 @@ fn no_room(desired: &Desired, reading: &EtcdReading) -> (String, String) {
 pub fn unhealthy(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
     let roster = given.roster;
     let Some(reading) = roster.reading else { return Vec::new() };
-    if let Some(stop) = full_learner(roster, moves) {
-        return vec![stop];
+    if let Some(reason) = full_learner(roster, moves) {
+        return vec![reason];
     }
     let guarded: Vec<(&State, &Precondition)> = moves
         .iter()

@@ -54,7 +54,8 @@ pub fn stranded_volumes(given: Given<'_>) -> Option<Remedy> {
     delete(given, "pvc", &claims, "only if no node will ever reach that data again: it may be the newest")
 }
 
-/// Claims that keep the members from being started: nothing says whose data they hold, while it does of another claim.
+/// Claims that keep the members from being started, because nothing says whose data they hold. They are
+/// only deleted if another claim may hold the data.
 pub fn doubtful_claims(given: Given<'_>) -> Option<Remedy> {
     given.roster.members().find(|known| known.may_hold_data())?;
     let doubtful = given.roster.members().filter(|known| known.pod.is_none() && !known.may_hold_data());
@@ -94,14 +95,14 @@ pub fn only_kept_by_pods(given: Given<'_>) -> Option<Remedy> {
 }
 
 /// Pods that keep a claim which is being deleted, once an interrupted restore has saved what it could.
-/// It does not stop them by itself.
+/// The restore does not stop these pods by itself.
 pub fn holding_up_a_restore(given: Given<'_>, plain: &Plan) -> Option<Remedy> {
     let is_saved = given.observed.live.has_snapshot || !plain.steps.iter().any(Step::saves_snapshot);
     let purpose = "lets the restore go on, and deletes the data on a claim that someone has deleted";
     if is_saved { delete(given, "pod", &keeping_their_claims(given), purpose) } else { None }
 }
 
-/// An alarm about a member that is gone. If the cluster was restored, that may have been from its data.
+/// An alarm about a member that is gone. The cluster may have been restored from that member's data.
 pub fn inherited_alarm(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
     let is_inherited = |alarm: &Alarm| {
         alarm.is_of_corruption() && alarm.member_id.0 != 0 && roster.with_id(alarm.member_id).is_none()
@@ -194,10 +195,10 @@ pub fn to_replace(given: Given<'_>) -> BTreeSet<String> {
         .collect()
 }
 
-/// The replicas, if the plan is blocked because someone else has set them. Other fields may be theirs
-/// for a reason.
-pub fn scaled_by(stop: &Blocked) -> Option<Owned> {
-    let contested = stop.contested.as_ref().filter(|contested| contested.field == REPLICAS)?;
+/// The replicas, if the plan is blocked because someone else has set them. Other foreign fields may
+/// have been set for a reason.
+pub fn scaled_by(reason: &Blocked) -> Option<Owned> {
+    let contested = reason.contested.as_ref().filter(|contested| contested.field == REPLICAS)?;
     let (kind, name) = (contested.object.kind, contested.object.name.clone());
     Some(Owned { kind, name, field: contested.field.clone(), manager: contested.manager.clone() })
 }

@@ -41,7 +41,7 @@ fn on_held_claims(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
 
 /// Too many members have lost their data with their pods.
 fn in_pods(given: Given<'_>) -> Option<Remedy> {
-    let stop = lost_in_pods::beyond_repair(given)?;
+    let reason = lost_in_pods::beyond_repair(given)?;
     Some(match given.roster.newest_voter() {
         Some(Known { name, .. }) => Remedy::Save {
             member: name.clone(),
@@ -50,7 +50,7 @@ fn in_pods(given: Given<'_>) -> Option<Remedy> {
                  with volumes (`apply --restore {name}.db`), or start over without data: `destroy --skip-snapshot`, then `apply`"
             ),
         },
-        None => Remedy::ByHand { what: stop.help? },
+        None => Remedy::ByHand { what: reason.help? },
     })
 }
 

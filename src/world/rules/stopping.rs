@@ -78,8 +78,8 @@ pub fn obstacles(stop: &Stop, evidence: &Evidence<'_>) -> Vec<Obstacle> {
     if stop.needs_a_pod() {
         let freed = evidence.pod.map(|pod| &pod.counted);
         let judged = evidence.admission.map(|answer| admission::of_successor(answer, freed));
-        if let Some(Admission::Refused(words)) = judged {
-            all.push(Obstacle::Refused(words.to_owned()));
+        if let Some(Admission::Refused(message)) = judged {
+            all.push(Obstacle::Refused(message.to_owned()));
         }
         for (key, held) in &evidence.mounted {
             all.extend(
@@ -160,7 +160,7 @@ impl fmt::Display for Obstacle {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Obstacle::Cut(cut) => cut.fmt(f),
-            Obstacle::Refused(words) => write!(f, "the API server would refuse a new pod: {words}"),
+            Obstacle::Refused(message) => write!(f, "the API server would refuse a new pod: {message}"),
             Obstacle::Held(hold) => hold.fmt(f),
             Obstacle::Flawed(key, flaw) => write!(f, "`{key}` cannot be used: {flaw}"),
             Obstacle::Misfit(misfit) => misfit.fmt(f),

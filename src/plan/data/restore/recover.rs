@@ -45,8 +45,8 @@ pub struct Remains {
 pub fn remains(given: Given<'_>) -> Result<Remains, Blocked> {
     let Given { desired, observed: Observed { live, .. }, roster, intended, .. } = given;
     let all = voters(desired, live, roster);
-    if let Some(stop) = too_early(given, &all) {
-        return Err(stop);
+    if let Some(reason) = too_early(given, &all) {
+        return Err(reason);
     }
     let answers = |known: &Known<'_>| known.answer().is_some() && !lost_authority::locks_us_out(intended);
     let (answering, silent): (Vec<&Known<'_>>, Vec<&Known<'_>>) =
@@ -91,11 +91,11 @@ pub fn remains(given: Given<'_>) -> Result<Remains, Blocked> {
 /// Why nothing may be given up yet.
 fn too_early(given: Given<'_>, all: &[&Known<'_>]) -> Option<Blocked> {
     let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
-    let stop = |reason: String, help: String| Some(Blocked::because(Code::CannotRecover, reason, help));
+    let not_yet = |reason: String, help: String| Some(Blocked::because(Code::CannotRecover, reason, help));
     let run = live.journal.found().and_then(Journal::unfinished);
     if !live.shows_what_is_left() {
         let reason = "its claims, pods or journal could not be read, so nothing is known to be lost";
-        return stop(reason.to_owned(), "plan again once they can be read".to_owned());
+        return not_yet(reason.to_owned(), "plan again once they can be read".to_owned());
     }
     if roster.has_quorum() {
         let help = if run.is_some_and(|run| run.intended.restore.is_some()) {
@@ -103,10 +103,13 @@ fn too_early(given: Given<'_>, all: &[&Known<'_>]) -> Option<Blocked> {
         } else {
             "`status` shows each member, and `--replace` rebuilds a single one from the others"
         };
-        return stop("the cluster has a quorum, so there is nothing to recover".to_owned(), help.to_owned());
+        return not_yet(
+            "the cluster has a quorum, so there is nothing to recover".to_owned(),
+            help.to_owned(),
+        );
     }
     if let Some((pod, node)) = all.iter().find_map(|known| Some((&known.name, known.unseen_on()?))) {
-        return stop(
+        return not_yet(
             format!("{pod} is on {node}, which does not answer, so the member may still be running there"),
             format!(
                 "bring {node} back. If it is gone for good, delete it (`kubectl delete node {node}`), and plan again"
@@ -120,7 +123,7 @@ fn too_early(given: Given<'_>, all: &[&Known<'_>]) -> Option<Blocked> {
             "save a snapshot from a member that still answers: run {}, then use `--restore SNAPSHOT`",
             saves(member)
         );
-        return stop("the journal does not record enough of the members".to_owned(), help);
+        return not_yet("the journal does not record enough of the members".to_owned(), help);
     }
     // Stopped members have no logs to show that they cannot start.
     let begun = run.and_then(|run| pending(desired, live, &run.intended));
@@ -141,7 +144,7 @@ fn too_early(given: Given<'_>, all: &[&Known<'_>]) -> Option<Blocked> {
         ),
     };
     let stranded = unreachable(&left).map(|how| format!(". {how}")).unwrap_or_default();
-    stop(reason, format!("{first}, the cluster recovers by itself, and nothing is lost{stranded}"))
+    not_yet(reason, format!("{first}, the cluster recovers by itself, and nothing is lost{stranded}"))
 }
 
 fn data_gone(given: Given<'_>, all: &[&Known<'_>]) -> Blocked {
@@ -253,7 +256,7 @@ pub fn recovery_advice(given: Given<'_>) -> Option<Blocked> {
         return None;
     }
     let Remains { answering, volumes } = match remains(given) {
-        Err(stop) => return Some(stop).filter(|stop| !stop.is(Code::CannotRecover)),
+        Err(reason) => return Some(reason).filter(|reason| !reason.is(Code::CannotRecover)),
         Ok(remains) => remains,
     };
     let lost: Vec<&Known<'_>> =

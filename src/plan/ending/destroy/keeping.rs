@@ -51,8 +51,9 @@ fn policy(desired: &Desired, live: &Live, goes: &Deletions) -> Option<Blocked> {
 
 fn owned(desired: &Desired, goes: &Deletions, kept: &[&Claim]) -> Option<Blocked> {
     let tied = |claim: &&&Claim| !claim.owners.is_empty();
-    let words = |claim: &&Claim| format!("{} belongs to {}", named(desired, claim), claim.owners.join(", "));
-    let owned: Vec<String> = kept.iter().filter(tied).map(words).collect();
+    let describe =
+        |claim: &&Claim| format!("{} belongs to {}", named(desired, claim), claim.owners.join(", "));
+    let owned: Vec<String> = kept.iter().filter(tied).map(describe).collect();
     (stops(desired, goes) && !owned.is_empty()).then(|| {
         Blocked::because(
             Code::ClaimsNotKept,

@@ -15,18 +15,18 @@ pub fn namespace(plan: &mut Plan, desired: &Desired, live: &Live, goes: &Deletio
         return None;
     }
     let made = known(desired, live).uid(key).is_none_or(|uid| found.uid() == Some(uid));
-    let mut stop =
+    let mut block =
         |code: Code, reason: String, help: &str| plan.blocked.push(Blocked::because(code, reason, help));
     if !made || found.label(MANAGED_BY) != Some(FIELD_MANAGER) {
         let reason = format!("`{key}` existed before this stack, so it will not be deleted");
-        stop(Code::NamespaceNotMade, reason, "delete it with kubectl, or leave it out of `--delete`");
+        block(Code::NamespaceNotMade, reason, "delete it with kubectl, or leave it out of `--delete`");
         return None;
     }
     let mut kept = kept(desired, live, goes);
     kept.extend(left_alone(desired, live, goes));
     if !kept.is_empty() {
         let reason = format!("deleting `{key}` would also delete {}", kept.join(", "));
-        stop(
+        block(
             Code::NamespaceNotEmpty,
             reason,
             "name these with `--delete` as well where possible, or leave the namespace out of `--delete`",
@@ -34,7 +34,7 @@ pub fn namespace(plan: &mut Plan, desired: &Desired, live: &Live, goes: &Deletio
     }
     if let Some(others) = live.neighbours.describe() {
         let reason = format!("`{key}` contains objects that do not belong to this stack: {others}");
-        stop(
+        block(
             Code::NamespaceNotEmpty,
             reason,
             "leave it out of `--delete`, or delete those objects \
@@ -43,7 +43,7 @@ pub fn namespace(plan: &mut Plan, desired: &Desired, live: &Live, goes: &Deletio
     }
     if let Some(unread) = live.neighbours.describe_unread() {
         let reason = format!("cannot tell what else is in `{key}`: {unread} cannot be listed");
-        stop(
+        block(
             Code::NamespaceNotRead,
             reason,
             "ask for permission to list these, or leave the namespace out of `--delete`",

@@ -15,7 +15,7 @@ pub fn scaled(scene: Scene<'_>) -> Vec<Need> {
     let Scene { desired, observed, journal, .. } = scene;
     let Some(set) = observed.live.object(&desired.names.stateful_set()) else { return Vec::new() };
     let Some(scaled) = who_has_scaled(set) else { return Vec::new() };
-    // Each change waits and counts by itself, also one that has ended the run for the last.
+    // Each change waits and counts by itself, even if it has interrupted the repair of the one before.
     let set_back = |proof: String, flags: &str| {
         let need = Need {
             identity: generation(set).to_string(),
@@ -74,7 +74,7 @@ fn who_has_scaled(set: &Object) -> Option<String> {
     Some(format!("{who} has set the replicas to {}", replicas(set)))
 }
 
-/// The same, if that was after this repair was planned. `before` is the StatefulSet when its run began.
+/// Who has set the replicas, if that was after this repair was planned. `before` is the StatefulSet when its run began.
 pub fn scaled_during(plan: &Plan, before: &Object, now: &Object) -> Option<String> {
     let is_unexpected = |one: &Precondition| matches!(one, Precondition::Replicas { one_of } if !one_of.contains(&replicas(before)));
     let has_changed =
@@ -82,7 +82,7 @@ pub fn scaled_during(plan: &Plan, before: &Object, now: &Object) -> Option<Strin
     who_has_scaled(now).filter(|_| has_changed)
 }
 
-/// It rises with every change of the spec.
+/// The generation rises with every change of the spec.
 fn generation(set: &Object) -> u64 {
     set.body["metadata"]["generation"].as_u64().unwrap_or_default()
 }
