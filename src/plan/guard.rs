@@ -159,9 +159,12 @@ impl Decision {
             // A cluster that is being resized follows its plan, whatever it looks like in between.
             let resumes = repair == Repair::Sizes && begun.contains_key(&repair);
             let ends = needs.iter().map(|need| waits.until(&need.key(), need.wait, scene.now)).max();
-            let Some(ends) = ends.filter(|_| scene.is_named(repair)) else { continue };
+            let Some(ends) = ends else { continue };
+            if !scene.is_named(repair) {
+                continue;
+            }
             let has_waited = self.is_due(ends, scene.now);
-            if let Some(why) = needs.iter().find_map(|need| need.obstacle.as_ref()).filter(|_| !resumes) {
+            if !resumes && let Some(why) = needs.iter().find_map(|need| need.obstacle.as_ref()) {
                 self.notices.insert(Notice::blocked(repair, why, &needs));
                 begun.retain(|one, _| !(one.defragments() && repair.defragments()));
             } else if has_waited && self.is_within_limits(scene, repair, &needs) {

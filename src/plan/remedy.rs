@@ -101,11 +101,13 @@ pub fn remedy(desired: &Desired, observed: &Observed, plain: &Plan, now: Timesta
         restore: None,
         now,
     };
-    if let Some(remedy) = last_copy::to_keep(given).filter(|_| intended.restore.is_none()) {
-        return Some(remedy);
-    }
-    if let Some(snapshot) = vanished::snapshot(desired, live).filter(|_| intended.restore.is_none()) {
-        return Some(going_back(given, snapshot));
+    if intended.restore.is_none() {
+        if let Some(remedy) = last_copy::to_keep(given) {
+            return Some(remedy);
+        }
+        if let Some(snapshot) = vanished::snapshot(desired, live) {
+            return Some(going_back(given, snapshot));
+        }
     }
     let first = surroundings::misfit(given)
         .or_else(|| causes::silent_nodes(given))

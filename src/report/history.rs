@@ -100,7 +100,7 @@ fn past(run: &PastRun) -> Entry {
 pub(crate) fn repairs_since_last_apply(journal: &Journal) -> Option<String> {
     let all = history("", "", journal, None).runs;
     let since = all.iter().take_while(|run| !run.repairs.is_empty()).count();
-    let (newest, earlier) = (all.first().filter(|_| since > 0)?, since - 1);
+    let (newest, earlier) = (all.first()?, since.checked_sub(1)?);
     let proofs: Vec<String> =
         newest.repairs.iter().map(|(repair, proof)| format!("`{repair}`: {proof}")).collect();
     let earlier = if earlier == 0 { String::new() } else { format!("; `history` shows {earlier} more") };

@@ -140,7 +140,9 @@ pub fn of_stack(desired: &Desired, observed: &Observed) -> Vec<Sample> {
         let alarm = |name: &str| {
             flag(ALARM, reading.alarms.iter().any(|alarm| alarm.name == name)).with("name", name)
         };
-        all.extend(["NOSPACE", "CORRUPT"].into_iter().filter(|_| reading.linearizable).map(alarm));
+        if reading.linearizable {
+            all.extend(["NOSPACE", "CORRUPT"].map(alarm));
+        }
     }
     for (key, secret) in &live.secrets {
         let ends = secret.certificate.iter().flatten().map(|facts| seconds(facts.not_after));

@@ -237,9 +237,9 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     let busy = live.lease.found().filter(|holder| holder.until > now).map(|holder| holder.identity.as_str());
     let next = next(plan, state, learner || recorded.is_none() || is_unfinished, busy.is_some());
     let remedy = plan::remedy(desired, observed, plan, now).or_else(|| resuming(plan, next));
+    let interrupted = if busy.is_none() { interrupted(live) } else { None };
     let mut status = ClusterStatus {
-        attention: interrupted(live)
-            .filter(|_| busy.is_none())
+        attention: interrupted
             .into_iter()
             .chain(others.into_iter().map(deleted))
             .chain(new_defaults::dangers(desired))
@@ -266,7 +266,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
         last_backup: last_backup(desired, live),
         auth: reading.and_then(|reading| reading.auth.found()).map(|auth| auth.enabled),
         pending: pending(plan, &unread),
-        changed_by_others: changed_by_others.filter(|_| unread.is_empty()),
+        changed_by_others: if unread.is_empty() { changed_by_others } else { None },
         next,
         remedy,
         snapshot: plan::snapshot_of_vanished(desired, live).cloned(),
@@ -278,16 +278,22 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
         status.problems.push(format!("it does not exist, but snapshots of it do; the newest has {newest}"));
     }
     status.notes.extend(live.snapshots.unread.clone());
-    // Members that run or sleep do not show that their claims are going.
-    let lost =
-        plan.blocked.iter().filter(|blocked| blocked.is(Code::DataGone) || blocked.is(Code::ClaimLost));
-    status.attention.extend(lost.filter(|_| state != State::Unhealthy).map(|blocked| blocked.reason.clone()));
+    if state != State::Unhealthy {
+        // Members that run or sleep do not show that their claims are going.
+        let lost =
+            plan.blocked.iter().filter(|blocked| blocked.is(Code::DataGone) || blocked.is(Code::ClaimLost));
+        status.attention.extend(lost.map(|blocked| blocked.reason.clone()));
+    }
     status.attention.extend(attention::attention(&status));
     status.attention.extend(disks::attention(desired, &roster));
     status.attention.extend(plan::guard_notices(desired, live, now));
-    let jobs = [("backup", desired.names.backup()), ("defragmentation", desired.names.defragment())];
-    let jobs = jobs.iter().filter(|_| !desired.stack.hibernate);
-    status.attention.extend(jobs.filter_map(|(what, key)| schedule::trouble(what, live.object(key)?, now)));
+    if !desired.stack.hibernate {
+        for (what, key) in
+            [("backup", desired.names.backup()), ("defragmentation", desired.names.defragment())]
+        {
+            status.attention.extend(live.object(&key).and_then(|job| schedule::trouble(what, job, now)));
+        }
+    }
     status
 }
 
@@ -427,7 +433,7 @@ fn notes(plan: &Plan, learner: bool, busy: Option<&str>, remedy: Option<&Remedy>
     };
     // Whoever was woken up needs to know what not to do now.
     let safe = plan.blocked.iter().find(|blocked| blocked.is(Code::NoQuorum) || blocked.is(Code::DataGone));
-    let safe = safe.filter(|_| !matches!(remedy, Some(Remedy::Save { .. })));
+    let safe = if let Some(Remedy::Save { .. }) = remedy { None } else { safe };
     note.into_iter().chain(safe.and_then(|blocked| blocked.help.clone())).collect()
 }
 
@@ -472,8 +478,8 @@ fn certificates(live: &Live, now: Timestamp) -> Vec<CertificateStatus> {
 /// What differs from the last apply, and how much of it others changed.
 pub(super) fn changed_by_others(desired: &Desired, observed: &Observed) -> Option<(Drift, usize)> {
     let journal = observed.live.journal.found()?;
-    let run = journal.run.as_ref()?;
-    let since = run.finished_at.filter(|_| run.intended.end.is_none())?;
+    let run = journal.run.as_ref().filter(|run| run.intended.end.is_none())?;
+    let since = run.finished_at?;
     let since = journal.before_repairs().and_then(|run| run.finished_at).unwrap_or(since);
     let drift = plan::drift(desired, observed, since);
     // If the file has changed since then, the difference is no drift, but looks like

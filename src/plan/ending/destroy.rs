@@ -14,7 +14,7 @@ use crate::{
             self,
             end_of_stack::{Deletions, Target},
         },
-        ownership::{inventory::known, prune::delete},
+        ownership::{adopt_cluster::half_adopted, inventory::known, prune::delete},
         recorded_cluster,
     },
     value::{
@@ -51,14 +51,16 @@ pub fn destroy(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: 
         plan.warnings.push(format!("`{}` is being deleted, with everything in it", desired.namespace.key));
         return;
     }
-    if let Some(reason) = hidden_claims(desired, observed).filter(|_| plan.recorded.is_some()) {
+    if plan.recorded.is_some()
+        && let Some(reason) = hidden_claims(desired, observed)
+    {
         return plan.blocked.push(reason);
     }
     let mut goes = Deletions { claims: claims(plan, desired, live), ..objects(plan, desired, live) };
     goes.namespace = namespace::namespace(plan, desired, live, &goes);
     goes.pods = pods(desired, live, &goes);
-    if let Some(reason) =
-        crate::plan::ownership::adopt_cluster::half_adopted(desired, live).filter(|_| !goes.pods.is_empty())
+    if !goes.pods.is_empty()
+        && let Some(reason) = half_adopted(desired, live)
     {
         return plan.blocked.push(reason);
     }
@@ -209,10 +211,12 @@ fn claims(plan: &Plan, desired: &Desired, live: &Live) -> Vec<(Target, &'static 
     let claims = live.claims.found().into_iter().flatten();
     let goes = claims.filter_map(|claim| {
         let key = claim_key(desired, claim);
-        let why = match plan.intended.delete.uid(&key) == Some(&claim.uid) {
-            true => "requested with `--delete`",
-            false if by_file && holds_data_of(plan, live, claim) => "`storage.on_destroy` is `delete`",
-            false => return None,
+        let why = if plan.intended.delete.uid(&key) == Some(&claim.uid) {
+            "requested with `--delete`"
+        } else if by_file && holds_data_of(plan, live, claim) {
+            "`storage.on_destroy` is `delete`"
+        } else {
+            return None;
         };
         Some((Target { key, uid: claim.uid.clone() }, why))
     });
@@ -231,11 +235,6 @@ fn holds_data_of(plan: &Plan, live: &Live, claim: &Claim) -> bool {
 fn left_claims<'a>(live: &'a Live, goes: &'a Deletions) -> impl Iterator<Item = &'a Claim> {
     let all = live.claims.found().into_iter().flatten();
     all.filter(|claim| !goes.claims.iter().any(|(target, _)| target.uid == claim.uid))
-}
-
-/// Whether some claims are deleted and others stay.
-fn some_claims_go(live: &Live, goes: &Deletions) -> bool {
-    !goes.claims.is_empty() && left_claims(live, goes).next().is_some()
 }
 
 /// What stays of the stack, as `--delete` would name it.
@@ -257,12 +256,12 @@ fn warn_of_what_stays(
 ) {
     let kept = kept(desired, live, goes);
     if !kept.is_empty() {
-        let apply = match some_claims_go(live, goes) {
-            true => "Without the deleted claims, `apply` cannot bring the cluster back",
-            false if left_claims(live, goes).next().is_none() => {
-                "`apply` would use them for a new, empty cluster"
-            }
-            false => "`apply` with the same stack file brings the cluster back with them",
+        let apply = if left_claims(live, goes).next().is_none() {
+            "`apply` would use them for a new, empty cluster"
+        } else if goes.claims.is_empty() {
+            "`apply` with the same stack file brings the cluster back with them"
+        } else {
+            "Without the deleted claims, `apply` cannot bring the cluster back"
         };
         plan.warnings.push(format!(
             "kept: {}. {apply}; to delete them as well, name them with `--delete`",

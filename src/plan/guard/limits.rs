@@ -85,12 +85,14 @@ fn used_up(
         let more = new.iter().filter(|one| is(one)).count();
         more > 0 && journal.guard.within(time, now).filter(|one| is(one)).count() + more > most
     };
-    let again = new.iter().filter(|_| repair == Repair::LostVolume).find(|lost| {
+    let again = new.iter().find(|lost| {
         journal.guard.within(DAY, now).any(|one| one.repair == repair && one.subject == lost.subject)
     });
     let most = desired.stack.guard.as_ref()?.max_replacements;
     let gives_up_a_claim = |one: &Counted| one.repair.deletes_claims(false) && !one.subject.is_empty();
-    if let Some(Counted { subject, .. }) = again {
+    if repair == Repair::LostVolume
+        && let Some(Counted { subject, .. }) = again
+    {
         Some(format!("{subject} has lost its volume twice within a day"))
     } else if exceeds(DAY, usize::try_from(most).unwrap_or(usize::MAX), &gives_up_a_claim) {
         Some(format!("it would give up more claims within a day than `guard.max_replacements`, {most}"))

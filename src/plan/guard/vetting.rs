@@ -30,12 +30,14 @@ fn waits_for(scene: Scene<'_>) -> &'static str {
 
 /// A removed member cannot come back, so it must be known that a new one has somewhere to run.
 fn without_a_node(scene: Scene<'_>, scope: &Scope, plan: &Plan) -> Option<String> {
-    let removes = crate::plan::removed(&plan.steps).next().is_some() && scope.any(Repair::replaces);
+    if !scope.any(Repair::replaces) || crate::plan::removed(&plan.steps).next().is_none() {
+        return None;
+    }
     let is_unknown = |check: &&Check| {
         check.name == Check::VOLUMES && check.outcome == Outcome::Unchecked
             || check.name == "nodes" && scene.observed.live.nodes.found().is_none()
     };
-    let unknown = plan.checks.iter().find(is_unknown).filter(|_| removes)?;
+    let unknown = plan.checks.iter().find(is_unknown)?;
     Some(format!(
         "it is not known whether a node has room for a new member ({}); `deploy/guard.yaml` has the permissions",
         unknown.detail

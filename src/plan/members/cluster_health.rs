@@ -66,10 +66,14 @@ pub fn space(given: Given<'_>) -> Space {
     let Some(reading) = given.roster.reading else { return Space::Free };
     let takes = u64::try_from(largest(reading, |status| status.db_size)).unwrap_or(0);
     let etcd = &given.desired.stack.etcd;
-    match given.roster.has_space_alarm() {
-        true if takes + etcd.max_request < etcd.quota => Space::Regained,
-        false if takes < etcd.quota => Space::Free,
-        _ => Space::Full,
+    let raised = given.roster.has_space_alarm();
+    let needs = if raised { takes + etcd.max_request } else { takes };
+    if needs >= etcd.quota {
+        Space::Full
+    } else if raised {
+        Space::Regained
+    } else {
+        Space::Free
     }
 }
 
@@ -84,23 +88,23 @@ fn no_room(desired: &Desired, reading: &EtcdReading) -> (String, String) {
     let raised = reading.alarms.iter().any(Alarm::is_of_space);
     let request = Quantity::from_bytes(if raised { desired.stack.etcd.max_request } else { 0 });
     let quota_is = Quantity::from_bytes(quota);
-    let reason = match raised {
-        true => format!(
+    let reason = if raised {
+        format!(
             "etcd refuses every write: the database takes up {takes}, and `etcd.quota`, {quota_is}, leaves no room for \
              another request"
-        ),
-        false => {
-            format!(
-                "the database takes up {takes}, but `etcd.quota` is {quota_is}: etcd would refuse every write"
-            )
-        }
+        )
+    } else {
+        format!(
+            "the database takes up {takes}, but `etcd.quota` is {quota_is}: etcd would refuse every write"
+        )
     };
     let more = Quantity::in_mebibytes(takes.bytes() + request.bytes()).max(Quantity::from_bytes(quota));
-    let help = match used.bytes() < quota {
-        true => format!(
+    let help = if used.bytes() < quota {
+        format!(
             "run `apply --maintain`, because only {used} of the database is in use; or set `etcd.quota` above {more}"
-        ),
-        false => format!("set `etcd.quota` above {more}, or delete keys and run `apply --maintain`"),
+        )
+    } else {
+        format!("set `etcd.quota` above {more}, or delete keys and run `apply --maintain`")
     };
     (reason, help)
 }
@@ -126,8 +130,7 @@ pub fn unhealthy(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
     let few = asked().find_map(|(health, precondition)| {
         // The alarm is reported below, with its cure.
         let is_told = health.voters.iter().all(Voter::votes) && !health.forbidding(precondition).is_empty();
-        let few = health.too_few(precondition).filter(|_| !is_told)?;
-        Some(too_few(given, &few, &health))
+        if is_told { None } else { Some(too_few(given, &health.too_few(precondition)?, &health)) }
     });
     let needs_room = |state: &State, precondition: &Precondition| match precondition {
         Precondition::MayPause { .. } => false,
@@ -154,8 +157,8 @@ pub fn unhealthy(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
     // A restart may be what brings the members back to one version.
     let changes = |precondition: &Precondition| !matches!(precondition, Precondition::MayRestart { .. });
     let is_resized = moves.first().map(|one| one.before.size()) != moves.last().map(|one| one.after.size());
-    let skew =
-        skew(reading).filter(|_| is_resized && guarded.iter().any(|(_, precondition)| changes(precondition)));
+    let changes_members = guarded.iter().any(|(_, precondition)| changes(precondition));
+    let skew = if is_resized && changes_members { skew(reading) } else { None };
     leads.or(few).into_iter().chain(full).chain(raised).chain(skew).collect()
 }
 
@@ -163,8 +166,11 @@ pub fn unhealthy(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
 /// the alarm again.
 fn full_learner(roster: &Roster<'_>, moves: &[Moved]) -> Option<Blocked> {
     let (first, last) = (&moves.first()?.before, &moves.last()?.after);
+    if !first.has_alarm || !first.quorum {
+        return None;
+    }
     let stays = |known: &&Known<'_>| first.learns(known.ordinal) && !last.left.contains(&known.ordinal);
-    let name = &roster.members().find(stays).filter(|_| first.has_alarm && first.quorum)?.name;
+    let name = &roster.members().find(stays)?.name;
     let room = if last.space == Space::Full {
         " together with either `--maintain` or a larger `etcd.quota`"
     } else {
@@ -199,7 +205,7 @@ fn health(given: Given<'_>, state: &State) -> Health {
     let ours = state.members.keys().filter(|ordinal| !state.learns(**ordinal)).map(|ordinal| {
         // Nothing is wrong with members that join along the way.
         let known = roster.at(*ordinal).filter(|known| known.listed.is_some());
-        let sick = known.filter(|_| state.is_dead(*ordinal));
+        let sick = if state.is_dead(*ordinal) { known } else { None };
         Voter {
             name: desired.names.member(*ordinal),
             id: known.and_then(Known::id).unwrap_or(Id(0)),
@@ -250,21 +256,21 @@ fn too_few(Given { roster, intended, .. }: Given<'_>, few: &TooFew, health: &Hea
         sick.iter().filter_map(|known| Some(format!("{}: {}", known.name, known.why_down()?))).collect();
     let cuts: Vec<String> =
         roster.reading.iter().flat_map(|reading| links::cuts(reading)).map(|cut| cut.to_string()).collect();
-    let help = match held_up.is_empty() {
-        true if !cuts.is_empty() => format!("first fix the network ({})", cuts.join("; ")),
-        _ if intended.maintain && (held_up.is_empty() || !intended.replace.is_empty()) => {
-            "check the pods named here. To replace a member that is lost, use \
-             `--abandon` and `--replace`, without `--maintain`"
-                .to_owned()
-        }
-        true => "check the pods named here. Revert the stack file if a change to it broke them, or use \
-                 `--replace` to replace a member that is lost"
-            .to_owned(),
-        false if sick.iter().any(|known| known.trouble().is_some_and(Trouble::is_of_image)) => {
-            format!("if the stack file names the wrong image, correct or revert it ({})", held_up.join("; "))
-        }
-        // Their data is intact, and a replacement would not start either.
-        false => format!("first fix what keeps these pods from running ({})", held_up.join("; ")),
+    let help = if held_up.is_empty() && !cuts.is_empty() {
+        format!("first fix the network ({})", cuts.join("; "))
+    } else if intended.maintain && (held_up.is_empty() || !intended.replace.is_empty()) {
+        "check the pods named here. To replace a member that is lost, use `--abandon` and `--replace`, without \
+         `--maintain`"
+            .to_owned()
+    } else if held_up.is_empty() {
+        "check the pods named here. Revert the stack file if a change to it broke them, or use `--replace` to \
+         replace a member that is lost"
+            .to_owned()
+    } else if sick.iter().any(|known| known.trouble().is_some_and(Trouble::is_of_image)) {
+        format!("if the stack file names the wrong image, correct or revert it ({})", held_up.join("; "))
+    } else {
+        // The data of these members is intact, and a replacement would not start either.
+        format!("first fix what keeps these pods from running ({})", held_up.join("; "))
     };
     Blocked::because(
         Code::Unhealthy,
@@ -304,8 +310,8 @@ pub fn warnings(given: Given<'_>, state: &State) -> Vec<String> {
 
 /// Why the first member of a cluster that is being bootstrapped does not run, if that is known.
 pub fn founder_is_down(given: Given<'_>) -> Option<String> {
-    let pod = given.roster.at(0)?.pod.filter(|_| !given.bootstrapped && given.restore.is_none())?;
-    Some(format!("{} is not running: {}", pod.name, pod.trouble.as_ref()?.describe()))
+    let (founder, is_new) = (given.roster.at(0)?, !given.bootstrapped && given.restore.is_none());
+    is_new.then_some(format!("{} is not running: {}", founder.name, founder.trouble()?.describe()))
 }
 
 fn raised(roster: &Roster<'_>, alarms: &[&Alarm]) -> Option<Blocked> {
@@ -327,7 +333,9 @@ fn remedy(alarm: &Alarm, whose: Option<&Known<'_>>) -> String {
         "clear the alarm with `etcdctl alarm disarm`, then plan again; if the members still run with a \
          smaller quota, first stop all clients that write, or the alarm will return"
             .to_owned()
-    } else if let Some(Known { name, .. }) = whose.filter(|_| alarm.is_of_corruption()) {
+    } else if alarm.is_of_corruption()
+        && let Some(Known { name, .. }) = whose
+    {
         format!("`--replace {name}` rebuilds it from the other members")
     } else {
         "fix the cause, then clear the alarm with `etcdctl alarm disarm`".to_owned()

@@ -24,7 +24,10 @@ pub fn attention(desired: &Desired, roster: &Roster<'_>) -> Vec<String> {
 fn large_log(desired: &Desired, roster: &Roster<'_>) -> Option<String> {
     let storage = &desired.stack.storage;
     // The disk of a node has no size of its own.
-    let vitals = &roster.reading.filter(|_| storage.kind != StorageKind::Node)?.vitals;
+    if storage.kind == StorageKind::Node {
+        return None;
+    }
+    let vitals = &roster.reading?.vitals;
     let usage = |known: &Known<'_>| {
         let log = vitals.get(&known.name)?.as_ref().ok()?.log_bytes;
         let size = known.claim.and_then(|claim| claim.capacity).unwrap_or(storage.size);

@@ -38,7 +38,7 @@ impl Journal {
     /// The version of the data in this folder, if an unfinished restore replaces that data.
     pub fn version_being_replaced(&self, folder: &str) -> Option<&str> {
         let restored = self.unfinished()?.intended.restore.as_ref()?;
-        restored.old_version.as_deref().filter(|_| restored.instead_of.as_deref() == Some(folder))
+        if restored.instead_of.as_deref() == Some(folder) { restored.old_version.as_deref() } else { None }
     }
 
     /// How many clusters the members have had, with the current one.

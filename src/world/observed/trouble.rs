@@ -36,8 +36,8 @@ impl Trouble {
 
     /// Whether the last words of the process say that its data is gone.
     pub(crate) fn shows_loss(&self) -> bool {
-        let loss = self.last_words.as_deref().filter(|_| !self.was_killed()).and_then(crash_log::loss);
-        loss.is_some_and(|loss| loss != crash_log::Loss::RemovedFromCluster)
+        let loss = self.last_words.as_deref().and_then(crash_log::loss);
+        !self.was_killed() && loss.is_some_and(|loss| loss != crash_log::Loss::RemovedFromCluster)
     }
 
     /// Whether the image is the problem.
@@ -71,7 +71,7 @@ impl Trouble {
                  shows which",
             );
         }
-        // It did not choose to end, so what it logged last need not be the reason.
+        // The process did not choose to end, so what it logged last need not be the reason.
         if self.exit_code == Some(KILLED) {
             let killed = "it was killed (SIGKILL), by a failing probe or by something on its node";
             return self.last_words.as_deref().and_then(crash_log::fault).or(Some(killed));
@@ -81,8 +81,8 @@ impl Trouble {
 
     /// What the process logged last, if anything.
     pub fn said(&self) -> Option<String> {
-        let words = self.last_words.as_deref().filter(|_| !self.is_of_memory())?;
-        Some(crash_log::said(words)).filter(|said| !said.is_empty())
+        let said = crash_log::said(self.last_words.as_deref()?);
+        (!said.is_empty() && !self.is_of_memory()).then_some(said)
     }
 
     /// A one-line summary. For a process that keeps crashing, it does not change
@@ -106,9 +106,9 @@ impl Trouble {
             return message.split_once("ErrImagePull: ").map_or(message, |(_, cause)| cause);
         }
         // The rest is about preemption.
-        match message.split_once(". ").filter(|_| self.reason == "Unschedulable") {
-            Some((cause, _)) => cause,
-            None => message,
+        match message.split_once(". ") {
+            Some((cause, _)) if self.reason == "Unschedulable" => cause,
+            _ => message,
         }
     }
 

@@ -84,11 +84,11 @@ impl Past {
             Some(Run { finished_at: Some(at), intended, snapshot, .. }) => {
                 let end = intended.end;
                 let counts = has_snapshot && end == Some(Ending::Destroy);
-                let snapshot = snapshot.filter(|_| counts).map(without_folder);
+                let snapshot = if counts { snapshot.map(without_folder) } else { None };
                 (Some(Finished { at, end, snapshot }), None)
             }
             Some(run) => {
-                let snapshot = run.snapshot.filter(|_| has_snapshot).map(without_folder);
+                let snapshot = if has_snapshot { run.snapshot.map(without_folder) } else { None };
                 let intended = without_path(run.intended);
                 (None, Some(Run { snapshot, stack: String::new(), intended, ..run }))
             }

@@ -22,5 +22,5 @@ pub fn armed(pod: &Pod) -> Option<Armed<'_>> {
 
 /// The same at the moment when the pod is stopped: only a container that runs has a hook to run.
 pub fn armed_now(pod: &Pod) -> Option<Armed<'_>> {
-    armed(pod).filter(|_| !pod.terminating && pod.phase == "Running" && pod.trouble.is_none())
+    if !pod.terminating && pod.phase == "Running" && pod.trouble.is_none() { armed(pod) } else { None }
 }

@@ -66,13 +66,15 @@ pub enum Obstacle {
 /// Everything that stands against a stop, whether or not the member [serves](Evidence::serves).
 pub fn obstacles(stop: &Stop, evidence: &Evidence<'_>) -> Vec<Obstacle> {
     let mut all = Vec::new();
-    if let Some(reading) = evidence.reading.filter(|_| stop.others_serve) {
+    if stop.others_serve
+        && let Some(reading) = evidence.reading
+    {
         all.extend(
             links::cuts(reading).into_iter().filter(|cut| !cut.touches(&stop.name)).map(Obstacle::Cut),
         );
     }
-    let pod = evidence.pod.filter(|_| stop.deletes_pod).and_then(Hold::of_pod);
-    let claim = evidence.claim.filter(|_| stop.deletes_claim).and_then(Hold::of_claim);
+    let pod = if stop.deletes_pod { evidence.pod.and_then(Hold::of_pod) } else { None };
+    let claim = if stop.deletes_claim { evidence.claim.and_then(Hold::of_claim) } else { None };
     let untrusted = |hold: Hold| hold.only(|one| !evidence.trusted_finalizers.contains(one));
     all.extend(pod.into_iter().chain(claim).filter_map(untrusted).map(Obstacle::Held));
     if stop.needs_a_pod() {

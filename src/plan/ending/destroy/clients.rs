@@ -52,7 +52,10 @@ fn disconnects(stateful_set: &Object) -> bool {
 /// How to disconnect clients; `None` if they already are.
 pub fn disconnect(desired: &Desired, observed: &Observed, goes: &Deletions) -> Option<Disconnect> {
     let live = &observed.live;
-    let set = stateful_set(desired, live).filter(|_| !is_disconnected(desired, live))?;
+    if is_disconnected(desired, live) {
+        return None;
+    }
+    let set = stateful_set(desired, live)?;
     let stateful_set = without_clients(&as_unchanged_apply(set))?;
     let back =
         goes.pods.iter().copied().filter(|ordinal| survives_restart(desired, observed, *ordinal)).collect();

@@ -39,8 +39,7 @@ pub fn takes_claims_along(set: &Object) -> bool {
 
 fn policy(desired: &Desired, live: &Live, goes: &Deletions) -> Option<Blocked> {
     let set = desired.names.stateful_set();
-    let found = live.object(&set).filter(|_| goes.has(&set))?;
-    takes_claims_along(found).then(|| {
+    (goes.has(&set) && takes_claims_along(live.object(&set)?)).then(|| {
         Blocked::because(
             Code::ClaimsNotKept,
             format!("deleting `{set}` would delete its claims and their data (`spec.{POLICY}`)"),

@@ -162,8 +162,8 @@ pub fn complete<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Snapshot> {
 
 /// The last run and its snapshot, if that run was destroying the stack.
 fn last(live: &Live) -> Option<(&Run, &Snapshot)> {
-    let run = live.journal.found()?.run.as_ref()?;
-    Some((run, run.snapshot.as_ref()?)).filter(|_| run.intended.end == Some(Ending::Destroy))
+    let run = live.journal.found()?.run.as_ref().filter(|run| run.intended.end == Some(Ending::Destroy))?;
+    Some((run, run.snapshot.as_ref()?))
 }
 
 /// The file that an earlier run saved, if this machine still has it; otherwise what to do

@@ -79,7 +79,7 @@ pub fn scaled_during(plan: &Plan, before: &Object, now: &Object) -> Option<Strin
     let is_unexpected = |one: &Precondition| matches!(one, Precondition::Replicas { one_of } if !one_of.contains(&replicas(before)));
     let has_changed =
         generation(before) != generation(now) || plan.steps.first()?.before.iter().any(is_unexpected);
-    who_has_scaled(now).filter(|_| has_changed)
+    if has_changed { who_has_scaled(now) } else { None }
 }
 
 /// The generation rises with every change of the spec.
