@@ -1,0 +1,46 @@
+//! A recovery that could not finish, or could give up too much, does not begin.
+
+use etcdctl_stack::{plan::Restore, world::observed::Trouble};
+
+use crate::{
+    harness::worlds::{World, reasons},
+    members::lost::dies,
+};
+
+/// These members exit with a damaged log, and a recovery is requested.
+fn recovering(damaged: [usize; 2]) -> World {
+    let mut world = World::founded();
+    for ordinal in damaged {
+        dies(&mut world, ordinal, "walpb: crc mismatch");
+    }
+    world.reading().linearizable = false;
+    world.intent.restore = Some(Restore::Survivors);
+    world
+}
+
+/// No node can reach the volume of a member.
+fn strand(world: &mut World, ordinal: usize) {
+    dies(world, ordinal, "");
+    let (reason, message) = ("Unschedulable".into(), "1 node(s) had volume node affinity conflict".into());
+    let pod = &mut world.pods()[ordinal];
+    pod.trouble = Some(Trouble { reason, message, last_words: None, exit_code: None });
+    (pod.node, pod.phase) = (None, "Pending".into());
+}
+
+#[test]
+fn only_the_first_volume_has_to_be_within_reach_because_it_takes_the_data() {
+    let mut world = recovering([1, 2]);
+    strand(&mut world, 0);
+    assert_eq!(reasons(&world.plan()), [("plan::cannot_recover", "the volume of orders-0 is out of reach")]);
+    let mut world = recovering([0, 1]);
+    strand(&mut world, 2);
+    assert_eq!(reasons(&world.plan()), []);
+}
+
+#[test]
+fn a_journal_with_fewer_members_than_a_quorum_does_not_say_what_is_lost() {
+    let mut world = recovering([0, 1]);
+    world.journal().members.retain(|name, _| name == "orders-0");
+    let reason = "the journal does not record enough of the members";
+    assert_eq!(reasons(&world.plan()), [("plan::cannot_recover", reason)]);
+}
