@@ -7,3 +7,4 @@ pub mod remains;
 pub mod restoring;
 pub mod restoring_versions;
 pub mod staging;
+pub mod too_early;
