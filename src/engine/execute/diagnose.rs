@@ -211,37 +211,14 @@ fn adds(event: &Event, pod: &Pod) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use std::collections::BTreeSet;
-
     use jiff::SignedDuration;
 
     use super::*;
     use crate::engine::execute::fake::Fake;
 
     fn pod() -> Pod {
-        Pod {
-            ip: None,
-            name: "orders-0".to_owned(),
-            uid: "1".to_owned(),
-            created: None,
-            node: Some("node-1".to_owned()),
-            phase: "Running".to_owned(),
-            ready: false,
-            terminating: false,
-            image: None,
-            client_port: None,
-            plain: BTreeSet::new(),
-            stop_hook: None,
-            mounts_no_claim: false,
-            killed_for_memory: None,
-            evicted: None,
-            counted: [].into(),
-            finalizers: Vec::new(),
-            restarts: 3,
-            revision: None,
-            owner: None,
-            trouble: None,
-        }
+        let healthy = Fake::of(1).state().pods[&0].clone();
+        Pod { node: Some("node-1".to_owned()), ready: false, restarts: 3, ..healthy }
     }
 
     fn died(reason: &str, exit_code: Option<i64>, last_words: Option<&str>) -> Pod {
@@ -321,24 +298,9 @@ mod tests {
 
     #[test]
     fn a_claim_is_told_of_when_its_volume_is_gone_or_it_goes_itself() {
-        let claim = |phase: &str, terminating| Claim {
-            name: "data-orders-0".to_owned(),
-            uid: "1".to_owned(),
-            version: "1".into(),
-            phase: phase.to_owned(),
-            cluster_id: None,
-            terminating,
-            owners: Vec::new(),
-            class: None,
-            requested: None,
-            capacity: None,
-            growing: None,
-            prunable: false,
-            is_exclusive: false,
-            finalizers: Vec::new(),
-            volume: None,
-            folder: None,
-        };
+        let bound = Fake::of(1).state().claims[&0].clone();
+        let claim =
+            |phase: &str, terminating| Claim { phase: phase.to_owned(), terminating, ..bound.clone() };
         assert_eq!(describe_claim(&claim("Bound", false)), None);
         assert_eq!(
             describe_claim(&claim("Lost", false)).as_deref(),

@@ -213,8 +213,6 @@ fn past(run: journal::Run) -> PastRun {
 
 #[cfg(test)]
 mod tests {
-    use std::collections::BTreeSet;
-
     use jiff::Timestamp;
 
     use super::*;
@@ -225,22 +223,9 @@ mod tests {
     };
 
     fn run(digest: &str, seconds: i64) -> journal::Run {
-        journal::Run {
-            digest: digest.to_owned(),
-            actions: Vec::new(),
-            removed: BTreeSet::new(),
-            not_ours: BTreeSet::new(),
-            who: "you".to_owned(),
-            tool_version: "1".to_owned(),
-            started_at: Timestamp::constant(seconds, 0),
-            finished_at: None,
-            earliest_start: None,
-            intended: Intended::default(),
-            summary: "1 to add".to_owned(),
-            steps: StepCount { all: 3, done: 1 },
-            snapshot: None,
-            stack: String::new(),
-        }
+        let (digest, started_at) = (digest.to_owned(), Timestamp::constant(seconds, 0));
+        let begun = Fake::of(1).state().journal.run.clone().unwrap();
+        journal::Run { digest, started_at, steps: StepCount { all: 3, done: 1 }, ..begun }
     }
 
     fn saved() -> Option<Snapshot> {
