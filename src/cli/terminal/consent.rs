@@ -222,29 +222,21 @@ mod tests {
     use crate::{
         desired::desired,
         plan::{Cost, Intent, Step, plan},
-        stack::parse_and_check,
+        stack::{Stack, parse_and_check},
         world::{observed::journal::StepCount, recording::Recording},
     };
 
-    fn names() -> Names {
+    fn stack() -> Stack {
         let text = "[stack]\nname = \"orders\"\nnamespace = \"etcd-orders\"\n";
-        Names::of(&parse_and_check("orders.toml", text).unwrap().stack)
+        parse_and_check("orders.toml", text).unwrap().stack
     }
 
     /// A plan that deletes the data of one claim, and nothing else.
     fn deletes(claim: &str) -> Plan {
-        let text = "[stack]\nname = \"orders\"\nnamespace = \"etcd-orders\"\n";
-        let desired = desired(&parse_and_check("orders.toml", text).unwrap().stack);
         let observed = Recording::read(include_str!("../../../state/quickstart.json")).unwrap().observed();
-        let step = Step {
-            title: "delete it".into(),
-            actions: Vec::new(),
-            before: Vec::new(),
-            after: Vec::new(),
-            tally: None,
-            costs: vec![Cost::DataLoss { claim: claim.into() }],
-        };
-        let made = plan(&desired, &observed, &Intent::default(), Timestamp::UNIX_EPOCH);
+        let costs = vec![Cost::DataLoss { claim: claim.into() }];
+        let step = Step { costs, ..Step::new("delete it", Vec::new()) };
+        let made = plan(&desired(&stack()), &observed, &Intent::default(), Timestamp::UNIX_EPOCH);
         Plan { steps: vec![step], blocked: Vec::new(), unread: Vec::new(), changes: Vec::new(), ..made }
     }
 
@@ -255,14 +247,14 @@ mod tests {
 
     #[test]
     fn an_allowance_for_a_claim_that_is_kept_is_refused() {
-        let plan = deletes("data-orders-4");
-        let wrong = |claims: &[&str]| explain_unneeded(&allow(claims), &plan, &names(), None);
+        let (plan, names) = (deletes("data-orders-4"), Names::of(&stack()));
+        let wrong = |claims: &[&str]| explain_unneeded(&allow(claims), &plan, &names, None);
         assert_eq!(wrong(&["data-orders-4"]), None);
         let (what, help) = wrong(&["data-orders-4", "data-orders-3"]).unwrap();
         assert_eq!(what, "--allow-data-loss names data-orders-3, which the plan does not delete");
         assert_eq!(help, "the plan deletes the data of data-orders-4");
         let nothing = Plan { steps: Vec::new(), ..plan.clone() };
-        assert_eq!(explain_unneeded(&allow(&["data-orders-3"]), &nothing, &names(), None), None);
+        assert_eq!(explain_unneeded(&allow(&["data-orders-3"]), &nothing, &names, None), None);
     }
 
     #[test]
@@ -275,9 +267,9 @@ mod tests {
             asked_for: Vec::new(),
             holds_lock: false,
         };
-        let plan = deletes("data-orders-3");
+        let (plan, names) = (deletes("data-orders-3"), Names::of(&stack()));
         let wrong =
-            |claims: &[&str]| explain_unneeded(&allow(claims), &plan, &names(), Some(&unfinished)).is_some();
+            |claims: &[&str]| explain_unneeded(&allow(claims), &plan, &names, Some(&unfinished)).is_some();
         assert_eq!([wrong(&["data-orders-4", "data-orders-3"]), wrong(&["data-others-4"])], [false, true]);
     }
 

@@ -18,6 +18,14 @@ fn new_authority(subject: &str) -> Pair {
     authority(&request(subject, Usage::Authority, 3650), NOW).unwrap()
 }
 
+/// An authority that another one has signed.
+fn below(root: &Pair, request: &Request) -> Pair {
+    let (key, (issuer, _)) = (new_key().unwrap(), issuer(root).unwrap());
+    let mut params = params(request, &key, NOW, ends(request, NOW).unwrap()).unwrap();
+    params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
+    Pair { certificate_pem: params.signed_by(&key, &issuer).unwrap().pem(), key_pem: key.serialize_pem() }
+}
+
 fn server() -> Request {
     Request {
         dns_names: ["localhost", "*.orders-peer.shop.svc"].map(str::to_owned).into(),
@@ -271,14 +279,8 @@ fn an_authority_that_is_expired_or_not_valid_yet_is_renewed_too() {
 
 #[test]
 fn an_authority_that_another_one_signed_is_not_renewed_here() {
-    let key = new_key().unwrap();
-    let (issuer, _) = issuer(&new_authority("root")).unwrap();
     let request = request("below", Usage::Authority, 30);
-    let mut params = params(&request, &key, NOW, ends(&request, NOW).unwrap()).unwrap();
-    params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
-    let certificate_pem = params.signed_by(&key, &issuer).unwrap().pem();
-    let below = Pair { certificate_pem, key_pem: key.serialize_pem() };
-    assert_eq!(renew(&below, &request, NOW), Err(Error::OfAnother));
+    assert_eq!(renew(&below(&new_authority("root"), &request), &request, NOW), Err(Error::OfAnother));
 }
 
 fn credentials(pair: &Pair, ca_pem: String) -> Credentials {
@@ -352,15 +354,7 @@ fn everybody_trusts_both_authorities_until_the_next_one_takes_over() {
 #[test]
 fn an_imported_authority_signs_and_only_clients_trust_those_above_it() {
     let root = new_authority("root");
-    let (issuer, _) = issuer(&root).unwrap();
-    let key = new_key().unwrap();
-    let below = request("issuing", Usage::Authority, 300);
-    let mut params = params(&below, &key, NOW, ends(&below, NOW).unwrap()).unwrap();
-    params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
-    let issuing = Pair {
-        certificate_pem: params.signed_by(&key, &issuer).unwrap().pem(),
-        key_pem: key.serialize_pem(),
-    };
+    let issuing = below(&root, &request("issuing", Usage::Authority, 300));
     let copied = credentials(&issuing, root.certificate_pem.clone());
     let ca = request("ca", Usage::Authority, 3650);
     let issue = |request: &Request, signer| certify(request, signer, NOW).unwrap();
