@@ -15,7 +15,7 @@ pub fn send(id: u32, number: u8) {
 }
 
 /// The signals that a terminal sends when keys are pressed, Ctrl-C and Ctrl-\.
-const BY_KEYS: [u8; 2] = [2, 3];
+pub const BY_KEYS: [u8; 2] = [2, 3];
 
 /// Passes a signal on to a process that we started, unless it has already received it.
 pub fn forward_signal(id: u32, number: u8) {

@@ -1,9 +1,11 @@
 //! The signals that ask to stop: Ctrl-C, Ctrl-\, SIGTERM, and a terminal that
 //! closes. None may end the process before it has cleaned up.
 
-use std::time::Duration;
+use std::{future::poll_fn, task::Poll, time::Duration};
 
-use tokio::signal::unix::{SignalKind, signal};
+use tokio::signal::unix::{Signal, SignalKind, signal};
+
+use crate::cli::process::{BY_KEYS, HANG_UP};
 
 /// The number of SIGTERM.
 pub const TERMINATE: u8 = 15;
@@ -12,33 +14,26 @@ pub const TERMINATE: u8 = 15;
 const ECHO: Duration = Duration::from_millis(50);
 
 /// The signals that ask to stop, by number.
-pub struct Signals {
-    interrupt: Option<tokio::signal::unix::Signal>,
-    terminate: Option<tokio::signal::unix::Signal>,
-    hang_up: Option<tokio::signal::unix::Signal>,
-    quit: Option<tokio::signal::unix::Signal>,
-}
+pub struct Signals(Vec<(u8, Signal)>);
 
 impl Signals {
     /// Begins to listen; from here on none of them ends the process by itself.
     pub fn listen() -> Self {
-        let listen = |kind| signal(kind).ok();
-        Signals {
-            interrupt: listen(SignalKind::interrupt()),
-            terminate: listen(SignalKind::terminate()),
-            hang_up: listen(SignalKind::hangup()),
-            quit: listen(SignalKind::quit()),
-        }
+        let listen = |number: u8| Some((number, signal(SignalKind::from_raw(number.into())).ok()?));
+        Signals(BY_KEYS.into_iter().chain([TERMINATE, HANG_UP]).filter_map(listen).collect())
     }
 
     /// The number of the next one.
     pub async fn next(&mut self) -> u8 {
-        tokio::select! {
-            () = arrives(&mut self.interrupt) => 2,
-            () = arrives(&mut self.terminate) => TERMINATE,
-            () = arrives(&mut self.hang_up) => 1,
-            () = arrives(&mut self.quit) => 3,
-        }
+        poll_fn(|context| {
+            for (number, signal) in &mut self.0 {
+                if signal.poll_recv(context) == Poll::Ready(Some(())) {
+                    return Poll::Ready(*number);
+                }
+            }
+            Poll::Pending
+        })
+        .await
     }
 
     /// Drops those that follow another at once, and says whether there were any. `timeout` sends its signal
@@ -50,15 +45,6 @@ impl Signals {
         }
         has_arrived
     }
-}
-
-async fn arrives(signal: &mut Option<tokio::signal::unix::Signal>) {
-    if let Some(signal) = signal
-        && signal.recv().await.is_some()
-    {
-        return;
-    }
-    std::future::pending().await
 }
 
 #[cfg(test)]
