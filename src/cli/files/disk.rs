@@ -3,6 +3,7 @@
 use std::{
     fs::{self, Permissions},
     io::{self, Write as _},
+    os::unix::fs::PermissionsExt as _,
     path::Path,
 };
 
@@ -21,8 +22,9 @@ pub enum Readers {
 pub fn write(path: &Path, text: &str, readers: Readers) -> io::Result<()> {
     let mut file = tempfile::Builder::new().prefix(".etcdctl-stack-").tempfile_in(folder_of(path))?;
     file.write_all(text.as_bytes())?;
-    if let Some(permissions) = permissions(readers) {
-        file.as_file().set_permissions(permissions)?;
+    // A temporary file can only be read by its owner.
+    if readers == Readers::All {
+        file.as_file().set_permissions(Permissions::from_mode(0o644))?;
     }
     file.as_file().sync_all()?;
     file.persist(path)?;
@@ -32,16 +34,4 @@ pub fn write(path: &Path, text: &str, readers: Readers) -> io::Result<()> {
 /// Creates the folder of a file.
 pub fn make_folder(path: &Path) -> io::Result<()> {
     path.parent().map_or(Ok(()), fs::create_dir_all)
-}
-
-/// A temporary file can only be read by its owner anyway.
-#[cfg(unix)]
-fn permissions(readers: Readers) -> Option<Permissions> {
-    use std::os::unix::fs::PermissionsExt as _;
-    (readers == Readers::All).then(|| Permissions::from_mode(0o644))
-}
-
-#[cfg(not(unix))]
-fn permissions(_: Readers) -> Option<Permissions> {
-    None
 }
