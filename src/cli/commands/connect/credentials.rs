@@ -25,9 +25,8 @@ const KEY: &str = "client.key";
 
 /// Credentials as files, for as long as this lives.
 pub struct Files {
-    key: PathBuf,
-    certificate: PathBuf,
-    authority: PathBuf,
+    /// In the order of [`NAMES`].
+    paths: [PathBuf; 3],
     _open: Vec<File>,
     folder: Option<TempDir>,
 }
@@ -36,10 +35,7 @@ impl Files {
     /// Makes three files that only we can read.
     pub fn new(credentials: &Credentials) -> io::Result<Self> {
         remove_abandoned(&std::env::temp_dir());
-        match Files::in_memory(credentials) {
-            Some(files) => Ok(files),
-            None => Files::in_folder(credentials),
-        }
+        Files::in_memory(credentials).map_or_else(|| Files::in_folder(credentials), Ok)
     }
 
     /// `None` where the system has no such files.
@@ -47,8 +43,7 @@ impl Files {
         let open: Vec<_> =
             texts(credentials).into_iter().map(process::file_in_memory).collect::<Option<_>>()?;
         let (open, paths): (Vec<File>, Vec<PathBuf>) = open.into_iter().unzip();
-        let [key, certificate, authority] = paths.try_into().ok()?;
-        Some(Files { key, certificate, authority, _open: open, folder: None })
+        Some(Files { paths: paths.try_into().ok()?, _open: open, folder: None })
     }
 
     /// The key is locked before anything is written to it: a key with text but
@@ -64,18 +59,14 @@ impl Files {
             file.write_all(text.as_bytes())?;
             open.push(file);
         }
-        let [key, certificate, authority] = NAMES.map(|name| folder.path().join(name));
-        Ok(Files { key, certificate, authority, _open: open, folder: Some(folder) })
+        Ok(Files { paths: NAMES.map(|name| folder.path().join(name)), _open: open, folder: Some(folder) })
     }
 
     /// What etcdctl reads. It complains, values included, of every variable
     /// with its prefix that it does not know: there must be no others.
     pub fn environment(&self) -> Vec<(&'static str, OsString)> {
-        vec![
-            ("ETCDCTL_CACERT", self.authority.clone().into()),
-            ("ETCDCTL_CERT", self.certificate.clone().into()),
-            ("ETCDCTL_KEY", self.key.clone().into()),
-        ]
+        let [key, certificate, authority] = self.paths.clone().map(OsString::from);
+        vec![("ETCDCTL_CACERT", authority), ("ETCDCTL_CERT", certificate), ("ETCDCTL_KEY", key)]
     }
 
     /// Removes them.
@@ -148,10 +139,10 @@ mod tests {
         assert_eq!([read(&files), read(&files)], [held(), held()]);
         let script = "sh -c 'cat \"$1\" \"$1\"' - \"$0\"";
         let mut shell = std::process::Command::new("sh");
-        let said = shell.args(["-c", script]).arg(&files.key).output().unwrap();
+        let said = shell.args(["-c", script]).arg(&files.paths[0]).output().unwrap();
         assert_eq!(String::from_utf8_lossy(&said.stdout), "keykey");
         // Another thread may get the number of the closed file for one of its own.
-        let path = files.key.clone();
+        let path = files.paths[0].clone();
         let file = || fs::metadata(&path).ok().map(|facts| (facts.dev(), facts.ino()));
         let open = file();
         files.close().unwrap();
@@ -163,7 +154,7 @@ mod tests {
         let files = Files::in_folder(&credentials()).unwrap();
         let path = files.folder.as_ref().unwrap().path().to_owned();
         let mode = |path: &Path| fs::metadata(path).unwrap().permissions().mode() & 0o777;
-        assert_eq!((mode(&path), mode(&files.key), mode(&files.certificate)), (0o700, 0o600, 0o600));
+        assert_eq!((mode(&path), files.paths.each_ref().map(|file| mode(file))), (0o700, [0o600; 3]));
         assert_eq!(read(&files), held());
         files.close().unwrap();
         assert!(!path.exists());
