@@ -39,7 +39,7 @@ pub fn select(entries: &mut Vec<impl AsRef<Entry>>, global: &Global, output: &Ou
 pub fn check(entries: &[impl AsRef<Entry>], global: &Global, output: &Output) -> Result<(), Refusal> {
     let loaded = entries.iter().flat_map(|entry| &entry.as_ref().loaded);
     let stacks: Vec<(&str, &Stack)> = loaded.map(|one| (one.file.as_str(), &one.checked.stack)).collect();
-    let Contexts { named, unnamed } = Contexts::of(&stacks);
+    let (named, unnamed) = named_and_unnamed(&stacks);
     let refuse = |what: String, help| {
         Err(Refusal { what: format!("these stacks are for {} contexts, but {what}", named.len()), help })
     };
@@ -71,28 +71,16 @@ pub fn check(entries: &[impl AsRef<Entry>], global: &Global, output: &Output) ->
 pub const NAME_ALL: &str = "set `stack.context` for all of them, for example in a shared file";
 
 /// The contexts that stacks name, and the files that name none.
-struct Contexts<'a> {
-    named: BTreeSet<&'a str>,
-    unnamed: Vec<&'a str>,
-}
-
-impl<'a> Contexts<'a> {
-    fn of(stacks: &[(&'a str, &'a Stack)]) -> Self {
-        Contexts {
-            named: stacks.iter().filter_map(|(_, stack)| stack.context.as_deref()).collect(),
-            unnamed: stacks
-                .iter()
-                .filter(|(_, stack)| stack.context.is_none())
-                .map(|(file, _)| *file)
-                .collect(),
-        }
-    }
+fn named_and_unnamed<'a>(stacks: &[(&'a str, &'a Stack)]) -> (BTreeSet<&'a str>, Vec<&'a str>) {
+    let named = stacks.iter().filter_map(|(_, stack)| stack.context.as_deref());
+    let unnamed = stacks.iter().filter(|(_, stack)| stack.context.is_none());
+    (named.collect(), unnamed.map(|(file, _)| *file).collect())
 }
 
 /// If only some stacks name a context: the first file that does not, and a sentence about all of them.
 pub fn mixed<'a>(stacks: &[(&'a str, &'a Stack)], gets: &str) -> Option<(&'a str, String)> {
-    let Contexts { named, unnamed } = Contexts::of(stacks);
-    let first = *unnamed.first().filter(|_| !named.is_empty())?;
+    let (named, unnamed) = named_and_unnamed(stacks);
+    let (Some(first), Some(_)) = (unnamed.first(), named.first()) else { return None };
     let (contexts, none) = (listed(&Vec::from_iter(named)), names_none(&unnamed));
     Some((first, format!("some stacks name a context ({contexts}), but {none}, and will get {gets}")))
 }
@@ -103,10 +91,8 @@ fn names_none(files: &[&str]) -> String {
 
 fn listed(names: &[&str]) -> String {
     const SHOWN: usize = 10;
-    let shown: Vec<String> = names.iter().take(SHOWN).map(|name| format!("`{name}`")).collect();
-    let more =
-        names.len().checked_sub(SHOWN).filter(|more| *more > 0).map(|more| format!(" and {more} more"));
-    shown.join(", ") + &more.unwrap_or_default()
+    let shown = names.iter().take(SHOWN).map(|name| format!("`{name}`")).collect::<Vec<_>>().join(", ");
+    if names.len() > SHOWN { format!("{shown} and {} more", names.len() - SHOWN) } else { shown }
 }
 
 /// One look at the stacks of a context.
