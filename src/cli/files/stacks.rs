@@ -61,18 +61,16 @@ pub fn read(path: &Path, wanted: Wanted, output: &Output) -> Result<String, Valu
         let is_plan = wanted == Wanted::Plan || Saved::looks_like_one(start.trim_start_matches('\u{feff}'));
         if is_plan { limit::SAVED_PLAN } else { limit::STACK_FILE }
     };
-    let (what, help) = match input::text_by_start(path, limit) {
-        Ok(text) => return Ok(text),
-        Err(error) => unreadable(&error, wanted),
-    };
-    let what = format!("cannot read `{}`: {what}", path.display());
-    output.error(&what, help);
-    Err(unusable(&path.display().to_string(), what, help.unwrap_or_default()))
+    input::text_by_start(path, limit).map_err(|error| {
+        let what = format!("cannot read `{}`: {}", path.display(), why_unreadable(&error));
+        unusable(&path.display().to_string(), what, help_for_unreadable(&error, wanted), output)
+    })
 }
 
-/// A finding about a file that has no text to point at.
-fn unusable(file: &str, what: String, help: &str) -> Value {
-    unplaced("stack::unreadable", file, what, help)
+/// Reports a file that has no text to point at, and returns the finding.
+fn unusable(file: &str, what: String, help: Option<&str>, output: &Output) -> Value {
+    output.error(&what, help);
+    unplaced("stack::unreadable", file, what, help.unwrap_or_default())
 }
 
 /// A finding about a whole file.
@@ -88,32 +86,31 @@ pub fn unplaced(code: &str, file: &str, what: String, help: &str) -> Value {
     })
 }
 
-/// Why a file has no text, and what to do.
-fn unreadable(error: &io::Error, wanted: Wanted) -> (String, Option<&'static str>) {
-    let help = |stack: &'static str, plan: &'static str| match wanted {
-        Wanted::Stack => Some(stack),
-        Wanted::Plan => Some(plan),
-    };
-    let create = "create one with `etcdctl-stack plan FILE --out PLAN`";
+/// Why a file has no text.
+pub fn why_unreadable(error: &io::Error) -> String {
     match error.kind() {
-        ErrorKind::InvalidData => (error.to_string(), help("save the stack file as UTF-8 text", create)),
-        ErrorKind::FileTooLarge => {
-            let shorten =
-                "check that this is the right file; the journal in the cluster cannot hold a longer one";
-            (error.to_string(), help(shorten, "check that this is the right file"))
-        }
-        ErrorKind::NotFound => {
-            ("it does not exist".to_owned(), help("create one with `etcdctl-stack init FILE`", create))
-        }
-        ErrorKind::IsADirectory => {
-            let many = "name one stack file; only `plan`, `apply`, `status` and `check` accept folders";
-            (
-                "it is a folder".to_owned(),
-                help(many, "name one saved plan; only `apply` and `comment` accept folders"),
-            )
-        }
-        _ => (error.to_string(), None),
+        ErrorKind::NotFound => "it does not exist".to_owned(),
+        ErrorKind::IsADirectory => "it is a folder".to_owned(),
+        _ => error.to_string(),
     }
+}
+
+fn help_for_unreadable(error: &io::Error, wanted: Wanted) -> Option<&'static str> {
+    let create = "create one with `etcdctl-stack plan FILE --out PLAN`";
+    let (for_stack, for_plan) = match error.kind() {
+        ErrorKind::InvalidData => ("save the stack file as UTF-8 text", create),
+        ErrorKind::FileTooLarge => (
+            "check that this is the right file; the journal in the cluster cannot hold a longer one",
+            "check that this is the right file",
+        ),
+        ErrorKind::NotFound => ("create one with `etcdctl-stack init FILE`", create),
+        ErrorKind::IsADirectory => (
+            "name one stack file; only `plan`, `apply`, `status` and `check` accept folders",
+            "name one saved plan; only `apply` and `comment` accept folders",
+        ),
+        _ => return None,
+    };
+    Some(if wanted == Wanted::Stack { for_stack } else { for_plan })
 }
 
 /// Reads and checks a file; prints its findings.
@@ -137,8 +134,7 @@ pub fn checked(
     if Saved::looks_like_one(text) {
         let what = format!("`{file}` is not a stack file: it is JSON");
         let help = "if it is a saved plan, use `etcdctl-stack show` or `etcdctl-stack apply`";
-        output.error(&what, Some(help));
-        return Err(vec![unusable(file, what, help)]);
+        return Err(vec![unusable(file, what, Some(help), output)]);
     }
     match StackFile::of(file, text) {
         Ok(loaded) => {
@@ -160,18 +156,16 @@ pub fn checked(
 /// Reports a shared file that was named in the place of a stack file.
 pub fn not_a_stack(file: &str, output: &Output) -> Value {
     let what = format!("`{file}` is not a stack file: its name starts with `_`, and it has no `stack.name`");
-    let help = "name the stack files that extend it, or their folder";
-    output.error(&what, Some(help));
-    unusable(file, what, help)
+    unusable(file, what, Some("name the stack files that extend it, or their folder"), output)
 }
 
 /// How many findings there are, and in which shared files: those may have been shown for another stack.
 pub fn verdict(file: &str, findings: &Findings) -> String {
     let shared: BTreeSet<&str> = findings.all.iter().map(Finding::file).filter(|its| *its != file).collect();
-    match shared.is_empty() {
-        true => findings.to_string(),
-        false => format!("{findings} (see {})", Vec::from_iter(shared).join(", ")),
+    if shared.is_empty() {
+        return findings.to_string();
     }
+    format!("{findings} (see {})", Vec::from_iter(shared).join(", "))
 }
 
 /// The findings that were shown. One in a shared file is the same for all of its stacks.

@@ -4,7 +4,7 @@ use std::io;
 
 use super::{default_name, write};
 use crate::{
-    cli::{arguments::Init, exit::Exit, terminal::output::Output},
+    cli::{arguments::Init, exit::Exit, files::stacks::why_unreadable, terminal::output::Output},
     clients::input,
     stack::{self, CHARTS, FromValues, StackNames, UnusableValues, ValuesChoice, ValuesFile},
     value::{limit, shell},
@@ -37,13 +37,8 @@ fn read(from: &str, output: &Output) -> Result<ValuesFile, Exit> {
         _ => (format!("`{}`", shell::plain(from)), input::file(from, limit::VALUES)),
     };
     let text = bytes.and_then(input::decode).map_err(|error| {
-        let error = match error.kind() {
-            io::ErrorKind::NotFound => "it does not exist".to_owned(),
-            io::ErrorKind::IsADirectory => "it is a folder".to_owned(),
-            _ => error.to_string(),
-        };
         let help = "write the values to a file: `helm get values RELEASE > values.yaml`";
-        output.error(&format!("cannot read {name}: {error}"), Some(help))
+        output.error(&format!("cannot read {name}: {}", why_unreadable(&error)), Some(help))
     })?;
     Ok(ValuesFile { name, text })
 }
