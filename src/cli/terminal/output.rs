@@ -71,10 +71,7 @@ impl Output {
     /// Prints the answer. A reader that has gone, as in `| head`, has seen
     /// enough; a full disk is an error.
     pub fn answer(&self, text: &str) -> Exit {
-        match self.answer_on(text) {
-            Ok(()) => Exit::Success,
-            Err(exit) => exit,
-        }
+        self.answer_on(text).err().unwrap_or(Exit::Success)
     }
 
     /// Prints one answer of many. An error ends them; if the reader has gone, the
@@ -109,23 +106,17 @@ impl Output {
 
     /// Prints a warning and what to do about it.
     pub fn warning(&self, what: &str, help: &str) {
-        let style = self.progress;
-        self.say(&format!(
-            "{}\n{}",
-            style.wrap(&style.mind("warning: "), 2, what),
-            style.wrap("  help: ", 8, help)
-        ));
+        self.say(&self.with_help(&self.progress.mind("warning: "), what, Some(help)));
     }
 
     /// An error as text, without a line break at its end.
     pub fn error_text(&self, what: &str, help: Option<&str>) -> String {
-        let style = self.progress;
-        let mut text = style.wrap(&style.bad("error: "), 2, what);
-        if let Some(help) = help {
-            text.push('\n');
-            text.push_str(&style.wrap("  help: ", 8, help));
-        }
-        text
+        self.with_help(&self.progress.bad("error: "), what, help)
+    }
+
+    fn with_help(&self, label: &str, what: &str, help: Option<&str>) -> String {
+        let help = help.map(|help| format!("\n{}", self.progress.wrap("  help: ", 8, help)));
+        self.progress.wrap(label, 2, what) + &help.unwrap_or_default()
     }
 
     /// Prints an error of the API server.
