@@ -83,32 +83,26 @@ impl Approving<'_> {
     /// answer and a short digest is not enough, and a saved plan takes no operations.
     fn is_possible(&self, output: &Output) -> Result<(), Exit> {
         let Approving { arguments, saved } = self;
-        if let Some(expected) = &arguments.how.expect
-            && !is_digest(expected)
-        {
-            let what = format!("--expect {expected} is not a digest");
-            let help = "pass at least eight hexadecimal digits of the digest that `plan` shows";
-            return Err(output.error(&what, Some(help)));
-        }
-        match &arguments.how.expect {
-            _ if can_ask() => self.check_flags_for_saved_plan(output),
-            Some(expected) if digits(expected).len() < 32 => {
-                let what =
-                    format!("--expect {expected} is too short: without a terminal, 32 digits are needed");
-                let help =
-                    "copy the whole digest from `plan --json`; the short form only works at a terminal";
-                Err(output.error(&what, Some(help)))
-            }
-            None if !arguments.how.auto_approve && saved.is_none() => {
-                let help = "pass --auto-approve, pass --expect with the digest of an approved plan, or apply a plan that `plan --out` saved";
-                let what = format!(
+        let (what, help) = match &arguments.how.expect {
+            Some(expected) if !is_digest(expected) => (
+                format!("--expect {expected} is not a digest"),
+                "pass at least eight hexadecimal digits of the digest that `plan` shows",
+            ),
+            Some(expected) if !can_ask() && digits(expected).len() < 32 => (
+                format!("--expect {expected} is too short: without a terminal, 32 digits are needed"),
+                "copy the whole digest from `plan --json`; the short form only works at a terminal",
+            ),
+            None if !can_ask() && !arguments.how.auto_approve && saved.is_none() => (
+                format!(
                     "{} asks for approval, but there is no terminal to ask on",
                     command(arguments.intents.end)
-                );
-                Err(output.error(&what, Some(help)))
-            }
-            _ => self.check_flags_for_saved_plan(output),
-        }
+                ),
+                "pass --auto-approve, pass --expect with the digest of an approved plan, or apply a plan that \
+                 `plan --out` saved",
+            ),
+            _ => return self.check_flags_for_saved_plan(output),
+        };
+        Err(output.error(&what, Some(help)))
     }
 
     /// A saved plan contains its operations; only allowances are given on top.
@@ -120,17 +114,12 @@ impl Approving<'_> {
         let (flags, end) = (self.arguments.intents.flags(), self.arguments.intents.end);
         let file = render::quoted(&self.arguments.file.display().to_string());
         let help = format!("`etcdctl-stack apply {file}` carries out the plan as it was saved");
-        match (end, flags.first()) {
-            (Some(_), _) => {
-                let what = format!("{} takes a stack file, not a saved plan", command(end));
-                Err(output.error(&what, Some(&help)))
-            }
-            (None, Some(flag)) => {
-                let what = format!("{flag} cannot be added to a saved plan");
-                Err(output.error(&what, Some(&help)))
-            }
-            (None, None) => Ok(()),
-        }
+        let what = match (end, flags.first()) {
+            (Some(_), _) => format!("{} takes a stack file, not a saved plan", command(end)),
+            (None, Some(flag)) => format!("{flag} cannot be added to a saved plan"),
+            (None, None) => return Ok(()),
+        };
+        Err(output.error(&what, Some(&help)))
     }
 
     /// Says why the approval does not cover a plan.
@@ -183,13 +172,9 @@ impl Approving<'_> {
         match typed {
             Some(typed) if !digest.0.starts_with(&typed) => {
                 let what = format!("the saved plan is {}, but --expect names {typed}", digest.short());
-                output.error(
-                    &what,
-                    Some(
-                        "nothing was changed. Apply the saved plan that was approved, or \
-                                          have this one approved",
-                    ),
-                );
+                let help =
+                    "nothing was changed. Apply the saved plan that was approved, or have this one approved";
+                output.error(&what, Some(help));
                 Err(Exit::Mismatch)
             }
             _ => Ok(Some(digest.0.clone())),

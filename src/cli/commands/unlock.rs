@@ -54,17 +54,14 @@ fn describe_lock(held: &Held, life: Liveness, output: &Output) -> String {
              lock that has not been renewed for {LOCK_SECONDS} s."
         ),
     };
-    let breaks = match life {
-        Liveness::Over => String::new(),
-        Liveness::Alive | Liveness::Unknown => format!(
-            "If you take the lock away from a run that is alive, it stops within {NOTICE} s, possibly in the middle of \
-             a step. No other run can start before that, and the next apply resumes."
-        ),
-    };
+    let breaks = format!(
+        "If you take the lock away from a run that is alive, it stops within {NOTICE} s, possibly in the middle of \
+         a step. No other run can start before that, and the next apply resumes."
+    );
     let style = output.answer;
     let lines =
         [style.wrap("The lock is held by ", 2, &format!("{identity}{since}.")), style.wrap("", 0, &known)];
-    let breaks = (!breaks.is_empty()).then(|| style.wrap("", 0, &breaks));
+    let breaks = (life != Liveness::Over).then(|| style.wrap("", 0, &breaks));
     lines.into_iter().chain(breaks).map(|line| format!("{line}\n")).collect()
 }
 
@@ -74,13 +71,8 @@ fn confirmed(arguments: &Arguments, held: &Held, names: &Names, output: &Output)
         Some(named) if named == identity => Ok(()),
         Some(named) => {
             let what = format!("the lock is held by {identity}, not by {named}");
-            output.error(
-                &what,
-                Some(
-                    "nothing was changed; pass the run that holds the lock, exactly as \
-                                      shown",
-                ),
-            );
+            let help = "nothing was changed; pass the run that holds the lock, exactly as shown";
+            output.error(&what, Some(help));
             Err(Exit::Locked)
         }
         None if approval::can_ask() => {
@@ -109,10 +101,8 @@ async fn free(
     output: &Output,
 ) -> Result<Exit, Exit> {
     let failed = |error: kubernetes::Error| {
-        output.error(
-            &error.to_string(),
-            error.help().or(Some("run `unlock` again to see who holds the lock now")),
-        )
+        let help = error.help().unwrap_or("run `unlock` again to see who holds the lock now");
+        output.error(&error.to_string(), Some(help))
     };
     let writer = cluster.writer();
     let me = identity::outliving_this_run(cluster.now());

@@ -83,18 +83,17 @@ fn folder(path: &Path, kind: Kind, depth: Depth, output: &Output) -> Result<Vec<
     }
     let deeper = listed(path, Path::new(""), Depth { recursive: true }).unwrap_or_default();
     let has_deeper = !of_kind(deeper, kind).is_empty();
+    let recursive = "add --recursive to include its subfolders";
     let (what, help) = match kind {
-        Kind::Remaining if !has_deeper => return Ok(found),
-        Kind::Stacks | Kind::Remaining => ("stack files", "the name of a stack file ends in `.toml`"),
+        Kind::Stacks | Kind::Remaining if has_deeper => ("stack files", recursive),
+        Kind::Plans if has_deeper => ("saved plans", recursive),
+        Kind::Either if has_deeper => ("stack files or saved plans", recursive),
+        Kind::Remaining => return Ok(found),
+        Kind::Stacks => ("stack files", "the name of a stack file ends in `.toml`"),
         Kind::Plans | Kind::Either => (
             "saved plans",
             "create one with `etcdctl-stack plan FILE --out PLAN`; its name must end in `.json`",
         ),
-    };
-    let (what, help) = match (!has_deeper, kind) {
-        (true, _) => (what, help),
-        (false, Kind::Either) => ("stack files or saved plans", "add --recursive to include its subfolders"),
-        (false, _) => (what, "add --recursive to include its subfolders"),
     };
     Err(output.error(&format!("folder `{}` contains no {what}", path.display()), Some(help)))
 }
