@@ -65,19 +65,13 @@ async fn resume(file: &Path, global: &Global, output: &Output) -> Result<Exit, E
     let (closed, paused) =
         cluster.resume_guard(&names).await.map_err(|error| output.cluster_error(&error))?;
     let stack = &names.stack;
-    let closed =
-        closed.iter().map(|repair| format!("The guard of {stack} may make the repair `{repair}` again.\n"));
-    let text: String = paused
-        .map(|_| format!("The guard of {stack} is no longer paused.\n"))
-        .into_iter()
-        .chain(closed)
-        .collect();
-    match text.is_empty() {
-        true => {
-            Ok(output.answer(&format!("The guard of {stack} is not paused, and has stopped no repair.\n")))
-        }
-        false => Ok(output.answer(&text)),
+    let paused = paused.map(|_| "is no longer paused".to_owned());
+    let closed = closed.iter().map(|repair| format!("may make the repair `{repair}` again"));
+    let mut news: Vec<String> = paused.into_iter().chain(closed).collect();
+    if news.is_empty() {
+        news.push("is not paused, and has stopped no repair".to_owned());
     }
+    Ok(output.answer(&news.iter().map(|one| format!("The guard of {stack} {one}.\n")).collect::<String>()))
 }
 
 /// The cluster, the names of a stack that has a guard there, and how commands name its file.

@@ -11,7 +11,7 @@ use crate::{
         terminal::output::Output,
     },
     output::{
-        plan_file::{Content, Made, Saved},
+        plan_file::{Content, Saved},
         render::{self, About, Detail, Hint, View},
     },
     report::Allowances,
@@ -63,13 +63,10 @@ fn as_text(saved: &Saved, target: &str, verbose: u8, output: &Output) -> String 
 
 /// The same as `plan --json` printed, without the allowances that were given.
 fn as_json(saved: &Saved) -> Value {
-    match &saved.content {
-        Content::Plan(made) => plan_json(saved, made),
-        Content::NoPlan(diagnostics) => render::json_without_plan(&saved.file, diagnostics),
-    }
-}
-
-fn plan_json(saved: &Saved, made: &Made) -> Value {
+    let made = match &saved.content {
+        Content::Plan(made) => made,
+        Content::NoPlan(diagnostics) => return render::json_without_plan(&saved.file, diagnostics),
+    };
     let allowances = Allowances::default();
     let about = About { file: &saved.file, permissions: &allowances, unfinished: made.unfinished.as_ref() };
     match parse_stored(&saved.file, &made.stack) {

@@ -121,8 +121,7 @@ fn is_of_another_stack(file: &Path, recording: &Recording) -> bool {
 }
 
 fn is_of_the_same_stack(one: &Recording, other: &Recording) -> bool {
-    let same = |one: &Recording| (one.stack.clone(), one.namespace.clone(), one.cluster_uid.clone());
-    same(one) == same(other)
+    one.stack == other.stack && one.namespace == other.namespace && one.cluster_uid == other.cluster_uid
 }
 
 /// Plans a stack against a recording: a file, or the stack's file in a folder. If it
@@ -146,16 +145,13 @@ pub fn plan(
 fn read(loaded: &StackFile, file: &Path) -> Result<Recording, (String, String)> {
     let shown = file.display();
     let out = (file != usual(loaded)).then(|| format!(" --out {}", quoted(&shown.to_string())));
-    let write_it = || {
-        format!(
-            "create one with `etcdctl-stack record {}{}`",
-            quoted(&loaded.file),
-            out.as_deref().unwrap_or_default()
-        )
-    };
-    let text = input::text(file, limit::RECORDING).map_err(|error| match error.kind() {
-        ErrorKind::NotFound => (format!("there is no recording `{shown}`"), write_it()),
-        _ => (format!("cannot read `{shown}`: {error}"), write_it()),
+    let record = format!("etcdctl-stack record {}{}", quoted(&loaded.file), out.unwrap_or_default());
+    let text = input::text(file, limit::RECORDING).map_err(|error| {
+        let reason = match error.kind() {
+            ErrorKind::NotFound => format!("there is no recording `{shown}`"),
+            _ => format!("cannot read `{shown}`: {error}"),
+        };
+        (reason, format!("create one with `{record}`"))
     })?;
     let unusable =
         |why: String, help: &str| (format!("cannot plan against `{shown}`: {why}"), help.to_owned());
@@ -166,10 +162,8 @@ fn read(loaded: &StackFile, file: &Path) -> Result<Recording, (String, String)> 
             "it is a recording of stack `{}` in namespace `{}`, but `{}` describes stack `{}` in namespace `{}`",
             recording.stack, recording.namespace, loaded.file, stack.name, stack.namespace
         );
-        return Err(unusable(
-            why,
-            "name the recording of this stack, or create one with `etcdctl-stack record FILE`",
-        ));
+        let help = "name the recording of this stack, or create one with `etcdctl-stack record FILE`";
+        return Err(unusable(why, help));
     }
     Ok(recording)
 }
