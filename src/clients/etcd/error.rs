@@ -8,7 +8,7 @@
 
 use std::{
     error::{self, Error as _},
-    fmt, io,
+    io,
     time::Duration,
 };
 
@@ -210,12 +210,7 @@ fn known(text: &str) -> Option<Error> {
 /// There was no answer. Without a connection, nothing was sent. A TLS alert may
 /// arrive later, but the member has not read anything then either.
 fn without_answer(cause: &(dyn error::Error + 'static)) -> Error {
-    let mut chain = vec![cause];
-    let mut next = cause.source();
-    while let Some(cause) = next {
-        chain.push(cause);
-        next = cause.source();
-    }
+    let chain: Vec<_> = std::iter::successors(Some(cause), |&cause| cause.source()).collect();
     let text = chain.last().map(ToString::to_string).unwrap_or_default();
     if chain.iter().any(|cause| cause.is::<DialFailed>()) {
         return Error::Unreachable(text);
@@ -279,17 +274,9 @@ fn describe(text: &str) -> String {
 
 /// The caller's `dial` failed: nothing was sent to the member. This is not a
 /// failure of the member's TLS, even though `dial` may use TLS as well.
-#[derive(Debug)]
+#[derive(Debug, Error)]
+#[error("{0}")]
 pub(super) struct DialFailed(pub io::Error);
-
-impl fmt::Display for DialFailed {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let DialFailed(error) = self;
-        error.fmt(f)
-    }
-}
-
-impl error::Error for DialFailed {}
 
 #[cfg(test)]
 mod tests {

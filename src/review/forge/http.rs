@@ -371,13 +371,8 @@ fn innermost_cause(error: &reqwest::Error) -> String {
     if error.is_timeout() {
         return format!("no answer within {} s", DEADLINE.as_secs());
     }
-    let mut source = std::error::Error::source(error);
-    let mut last = "the connection broke".to_owned();
-    while let Some(cause) = source {
-        last = cause.to_string();
-        source = cause.source();
-    }
-    last
+    let causes = std::iter::successors(std::error::Error::source(error), |cause| cause.source());
+    causes.last().map_or_else(|| "the connection broke".to_owned(), ToString::to_string)
 }
 
 /// `reqwest` is built without a provider: `ring` is used everywhere.
