@@ -2,16 +2,14 @@
 
 use std::time::Duration;
 
-use tonic::{
-    Request, Response,
-    metadata::{Ascii, MetadataValue},
-    transport::Channel,
-};
+use futures::TryFutureExt as _;
+use tonic::{Request, Response, transport::Channel};
 
 use super::{
     CHANGE_DEADLINE, CONNECT_TIMEOUT, Dial, Entry, Error, Hello, READ_DEADLINE, STATUS_DEADLINE, answer,
     channel::Route,
     deadlines::{HASH_DEADLINE, LONG_DEADLINE},
+    http::in_time,
     login::Login,
     proto::{
         self, cluster_client::ClusterClient, downgrade_request::DowngradeAction, kv_client::KvClient,
@@ -249,29 +247,20 @@ impl Client {
     ) -> Result<A, Error> {
         let mut request = self.request(message).await?;
         request.set_timeout(deadline);
-        let whole = CONNECT_TIMEOUT + deadline;
-        match tokio::time::timeout(whole, call(self.channel.clone(), request)).await {
-            Ok(Ok(answer)) => Ok(answer.into_inner()),
-            Ok(Err(status)) => Err(Error::from(status).within(deadline)),
-            Err(_) => Err(Error::Ambiguous(format!("no answer within {} s", whole.as_secs()))),
-        }
+        let answer =
+            call(self.channel.clone(), request).map_err(|status| Error::from(status).within(deadline));
+        Ok(in_time(CONNECT_TIMEOUT + deadline, answer).await?.into_inner())
     }
 
     /// A request, and who sends it.
     pub(super) async fn request<M>(&self, message: M) -> Result<Request<M>, Error> {
         let mut request = Request::new(message);
-        if let Some(token) = self.token().await? {
+        if let Some(login) = &self.login
+            && let Some(token) = login.token(self.channel.clone()).await?
+        {
             request.metadata_mut().insert("token", token);
         }
         Ok(request)
-    }
-
-    /// What a password was exchanged for, if there is one and auth is enabled.
-    async fn token(&self) -> Result<Option<MetadataValue<Ascii>>, Error> {
-        match &self.login {
-            Some(login) => login.token(self.channel.clone()).await,
-            None => Ok(None),
-        }
     }
 }
 

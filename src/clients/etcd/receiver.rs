@@ -26,6 +26,7 @@ use tokio::io::{AsyncRead, AsyncReadExt};
 use super::{
     Dial, Error,
     http::{ask, get, in_time},
+    snapshot::interrupted,
 };
 use crate::{
     clients::{
@@ -115,10 +116,7 @@ pub async fn send_snapshot(
         sent = sending => sent,
         time = silence => Err(Error::Ambiguous(format!("nothing has moved for {} s", time.as_secs()))),
     };
-    sent.map_err(|error| match error {
-        Error::Ambiguous(reason) => Error::BrokenOff { received: meter.bytes(), reason },
-        other => other,
-    })?;
+    sent.map_err(|error| interrupted(meter.bytes(), error))?;
     meter.finish();
     send_mark(dial, Mark::Arrived)
         .await
@@ -179,15 +177,14 @@ async fn post(
         .body(BodyExt::boxed(StreamBody::new(pieces)));
     let answer = ask(dial().await, request).await?;
     let status = answer.status();
-    let words = match input::body(answer.into_body(), limit::ETCD_REPLY).await {
-        Err(Cut::Exceeded(exceeded)) => exceeded.to_string().into_bytes(),
-        read => read.unwrap_or_default(),
+    let body = match input::body(answer.into_body(), limit::ETCD_REPLY).await {
+        Err(Cut::Exceeded(exceeded)) => exceeded.to_string(),
+        read => String::from_utf8_lossy(&read.unwrap_or_default()).trim().to_owned(),
     };
-    let words = String::from_utf8_lossy(&words).trim().to_owned();
-    match status == StatusCode::NO_CONTENT || words.contains(KEPT) {
-        true => Ok(()),
-        false => Err(Error::Ambiguous(format!("the receiver answered {status}: {words}"))),
+    if status == StatusCode::NO_CONTENT || body.contains(KEPT) {
+        return Ok(());
     }
+    Err(Error::Ambiguous(format!("the receiver answered {status}: {body}")))
 }
 
 fn pieces(

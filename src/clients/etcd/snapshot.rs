@@ -109,8 +109,8 @@ fn silent(received: u64, silence: Duration) -> Error {
     Error::BrokenOff { received, reason: format!("no data for {} s", silence.as_secs()) }
 }
 
-/// Reading changes nothing, so its outcome cannot be unknown.
-fn interrupted(received: u64, error: Error) -> Error {
+/// Moving a snapshot changes nothing in the cluster, so its outcome cannot be unknown.
+pub(super) fn interrupted(received: u64, error: Error) -> Error {
     match error {
         Error::Ambiguous(reason) => Error::BrokenOff { received, reason },
         other => other,
