@@ -139,17 +139,14 @@ impl Writer {
         uid: &str,
         seconds: Option<u32>,
     ) -> Result<(), Error> {
-        let mut options =
-            json!({ "apiVersion": "v1", "kind": "DeleteOptions", "preconditions": { "uid": uid } });
+        let mut options = json!({ "preconditions": { "uid": uid } });
         seconds.into_iter().for_each(|seconds| options["gracePeriodSeconds"] = json!(seconds));
-        match self.http.send(Method::DELETE, &path::object(key), Content::Json(&options)).await {
-            Ok(_) | Err(Error::NotFound(_)) => Ok(()),
-            Err(error @ Error::Stale(_)) => match self.http.get(&path::object(key)).await {
-                Ok(live) if live.body["metadata"]["uid"] == uid => Err(error),
-                Ok(_) | Err(Error::NotFound(_)) => Ok(()),
-                Err(error) => Err(error),
+        match self.send_delete(key, options).await {
+            Err(error @ Error::Stale(_)) => match self.find(key).await? {
+                Some(live) if live["metadata"]["uid"] == uid => Err(error),
+                _ => Ok(()),
             },
-            Err(error) => Err(error),
+            deleted => deleted,
         }
     }
 
@@ -161,16 +158,8 @@ impl Writer {
     /// [`Error::Stale`] if it was recreated or modified.
     pub async fn delete_as_read(&self, object: &Object) -> Result<(), Error> {
         let preconditions = json!({ "uid": object.uid(), "resourceVersion": object.resource_version() });
-        let options = json!({
-            "apiVersion": "v1",
-            "kind": "DeleteOptions",
-            "preconditions": preconditions,
-            "propagationPolicy": "Background",
-        });
-        match self.http.send(Method::DELETE, &path::object(&object.key), Content::Json(&options)).await {
-            Ok(_) | Err(Error::NotFound(_)) => Ok(()),
-            Err(error) => Err(error),
-        }
+        let options = json!({ "preconditions": preconditions, "propagationPolicy": "Background" });
+        self.send_delete(&object.key, options).await
     }
 
     /// Deletes the object with this UID and version, but not what it owns: a
@@ -180,12 +169,12 @@ impl Writer {
     ///
     /// [`Error::Stale`] if it was recreated or modified.
     pub async fn orphan(&self, key: &ObjectKey, uid: &str, version: &str) -> Result<(), Error> {
-        let options = json!({
-            "apiVersion": "v1",
-            "kind": "DeleteOptions",
-            "propagationPolicy": "Orphan",
-            "preconditions": { "uid": uid, "resourceVersion": version },
-        });
+        let preconditions = json!({ "uid": uid, "resourceVersion": version });
+        self.send_delete(key, json!({ "preconditions": preconditions, "propagationPolicy": "Orphan" })).await
+    }
+
+    async fn send_delete(&self, key: &ObjectKey, mut options: Value) -> Result<(), Error> {
+        (options["apiVersion"], options["kind"]) = (json!("v1"), json!("DeleteOptions"));
         match self.http.send(Method::DELETE, &path::object(key), Content::Json(&options)).await {
             Ok(_) | Err(Error::NotFound(_)) => Ok(()),
             Err(error) => Err(error),
@@ -299,7 +288,7 @@ impl Writer {
             // meantime. Nothing is lost then: without force, foreign fields are a
             // conflict.
             Expect::Absent => {
-                if self.exists(key).await? {
+                if self.find(key).await?.is_some() {
                     return Err(Error::AlreadyExists(format!("`{key}` already exists")));
                 }
             }
@@ -319,10 +308,10 @@ impl Writer {
         Ok(secret::object(key, answer.body, &body))
     }
 
-    async fn exists(&self, key: &ObjectKey) -> Result<bool, Error> {
+    async fn find(&self, key: &ObjectKey) -> Result<Option<Value>, Error> {
         match self.http.get(&path::object(key)).await {
-            Ok(_) => Ok(true),
-            Err(Error::NotFound(_)) => Ok(false),
+            Ok(answer) => Ok(Some(answer.body)),
+            Err(Error::NotFound(_)) => Ok(None),
             Err(error) => Err(error),
         }
     }
