@@ -6,10 +6,14 @@ use std::collections::BTreeSet;
 use futures::{StreamExt as _, stream};
 use serde_json::Value;
 
-use super::{Error, Reader, content::Content};
+use super::{
+    Error, Reader,
+    content::Content,
+    parse::{metadata, owners},
+};
 use crate::{
     desired::{Names, STACK_LABEL},
-    value::object::ObjectKey,
+    value::object::{ObjectKey, items},
     world::observed::Neighbours,
 };
 
@@ -50,15 +54,11 @@ impl Reader {
         let lists = in_turns(lists.collect()).await?;
         let mut all = Vec::new();
         for (resource, answer) in resources.iter().zip(lists) {
-            let items = match answer {
-                Ok(items) => items,
-                Err(Error::NotFound(_)) => Vec::new(),
-                Err(_) => {
-                    unread.insert(resource.kind.clone());
-                    continue;
-                }
-            };
-            all.extend(items.into_iter().map(|item| (resource.kind.as_str(), item)));
+            match answer {
+                Ok(found) => all.extend(found.into_iter().map(|item| (resource.kind.as_str(), item))),
+                Err(Error::NotFound(_)) => {}
+                Err(_) => drop(unread.insert(resource.kind.clone())),
+            }
         }
         let mut neighbours = neighbours_among(&all, &ours);
         // Endpoints have the name of their Service.
@@ -75,12 +75,8 @@ impl Reader {
     /// kinds cannot be listed.
     async fn resources(&self, namespace: &str) -> Result<(Vec<Resource>, BTreeSet<String>), Error> {
         let groups = self.http.get("/apis").await?.body;
-        let groups = groups["groups"].as_array().cloned().unwrap_or_default();
-        let versions = groups.iter().flat_map(versions);
-        let roots: Vec<String> = ["/api/v1".to_owned()]
-            .into_iter()
-            .chain(versions.map(|version| format!("/apis/{version}")))
-            .collect();
+        let mut roots = vec!["/api/v1".to_owned()];
+        roots.extend(items(&groups["groups"]).flat_map(versions).map(|version| format!("/apis/{version}")));
         let lists = in_turns(roots.iter().map(|root| self.http.get(root)).collect()).await?;
         let (mut resources, mut unread) = (Vec::new(), BTreeSet::new());
         let mut seen = BTreeSet::new();
@@ -121,8 +117,7 @@ async fn in_turns<T>(
 /// of them.
 fn versions(group: &Value) -> Vec<&str> {
     let preferred = group["preferredVersion"]["groupVersion"].as_str();
-    let all = group["versions"].as_array().map_or(&[][..], Vec::as_slice);
-    let others = all.iter().filter_map(|version| version["groupVersion"].as_str());
+    let others = items(&group["versions"]).filter_map(|version| version["groupVersion"].as_str());
     preferred.into_iter().chain(others.filter(|version| Some(*version) != preferred)).collect()
 }
 
@@ -134,10 +129,8 @@ fn listed(root: &str, list: &Value, namespace: &str) -> Vec<Resource> {
         return Vec::new();
     }
     let group = root.strip_prefix("/apis/").and_then(|rest| rest.split('/').next());
-    let all = list["resources"].as_array().map_or(&[][..], Vec::as_slice);
     let lists = |one: &&Value| {
-        let verbs = one["verbs"].as_array().map_or(&[][..], Vec::as_slice);
-        one["namespaced"] == true && verbs.iter().any(|verb| verb == "list") && one["kind"] != "Event"
+        one["namespaced"] == true && items(&one["verbs"]).any(|verb| verb == "list") && one["kind"] != "Event"
     };
     let resource = |one: &Value| {
         let (kind, name) = (one["kind"].as_str()?, one["name"].as_str()?);
@@ -145,11 +138,7 @@ fn listed(root: &str, list: &Value, namespace: &str) -> Vec<Resource> {
         let path = format!("{root}/namespaces/{namespace}/{name}");
         Some(Resource { kind: grouped(kind), name: grouped(name), path })
     };
-    all.iter().filter(lists).filter_map(resource).collect()
-}
-
-fn text<'a>(item: &'a Value, field: &str) -> &'a str {
-    item["metadata"][field].as_str().unwrap_or_default()
+    items(&list["resources"]).filter(lists).filter_map(resource).collect()
 }
 
 impl<'a> Ours<'a> {
@@ -163,28 +152,25 @@ impl<'a> Ours<'a> {
 
     fn has(&self, kind: &str, item: &Value) -> bool {
         let labelled = item["metadata"]["labels"][STACK_LABEL] == *self.stack;
-        (labelled && DERIVED.contains(&kind)) || self.objects.contains(&(kind.to_owned(), text(item, "name")))
+        (labelled && DERIVED.contains(&kind))
+            || self.objects.contains(&(kind.to_owned(), metadata(item, "name")))
     }
 }
 
 /// The objects in the namespace that do not belong to the stack.
 fn neighbours_among(all: &[(&str, Value)], ours: &Ours<'_>) -> Neighbours {
     let mut neighbours = Neighbours::default();
-    let here: BTreeSet<&str> = all.iter().map(|(_, item)| text(item, "uid")).collect();
+    let here: BTreeSet<&str> = all.iter().map(|(_, item)| metadata(item, "uid")).collect();
     let of_stack = all.iter().filter(|(kind, item)| ours.has(kind, item));
-    let of_stack: BTreeSet<&str> = of_stack.map(|(_, item)| text(item, "uid")).collect();
+    let of_stack: BTreeSet<&str> = of_stack.map(|(_, item)| metadata(item, "uid")).collect();
     for (kind, item) in all.iter().filter(|(kind, item)| is_foreign(kind, item, ours, &here)) {
-        let name = text(item, "name").to_owned();
-        if owners(item).iter().any(|owner| owner["uid"].as_str().is_some_and(|uid| of_stack.contains(uid))) {
+        let name = metadata(item, "name").to_owned();
+        if owners(item).any(|owner| owner["uid"].as_str().is_some_and(|uid| of_stack.contains(uid))) {
             neighbours.owned.insert(format!("{kind}/{name}"));
         }
         neighbours.objects.entry((*kind).to_owned()).or_default().insert(name);
     }
     neighbours
-}
-
-fn owners(item: &Value) -> &[Value] {
-    item["metadata"]["ownerReferences"].as_array().map_or(&[], Vec::as_slice)
 }
 
 /// An object that a controller derived from one that is `here` is left out,
@@ -194,8 +180,8 @@ fn is_foreign(kind: &str, item: &Value, ours: &Ours<'_>, here: &BTreeSet<&str>) 
     // Kubernetes creates these in every namespace, and recreates them.
     let everywhere = [("ConfigMap", "kube-root-ca.crt"), ("ServiceAccount", "default")];
     let is_here = |owner: &Value| owner["uid"].as_str().is_some_and(|uid| here.contains(uid));
-    let derived = owners(item).iter().any(|owner| owner["controller"] == true && is_here(owner));
-    !(ours.has(kind, item) || everywhere.contains(&(kind, text(item, "name"))) || derived)
+    let derived = owners(item).any(|owner| owner["controller"] == true && is_here(owner));
+    !(ours.has(kind, item) || everywhere.contains(&(kind, metadata(item, "name"))) || derived)
 }
 
 #[cfg(test)]

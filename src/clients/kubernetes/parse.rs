@@ -23,12 +23,13 @@ fn text(value: &Value, pointer: &str) -> Option<String> {
     value.pointer(pointer)?.as_str().map(str::to_owned)
 }
 
-fn name(value: &Value) -> String {
-    text(value, "/metadata/name").unwrap_or_default()
+/// A field of an object's metadata; empty if it has none.
+pub fn metadata<'a>(object: &'a Value, field: &str) -> &'a str {
+    object["metadata"][field].as_str().unwrap_or_default()
 }
 
-fn uid(value: &Value) -> String {
-    text(value, "/metadata/uid").unwrap_or_default()
+fn name(value: &Value) -> String {
+    metadata(value, "name").to_owned()
 }
 
 fn condition<'a>(value: &'a Value, kind: &str) -> Option<&'a Value> {
@@ -43,7 +44,7 @@ fn holds(value: &Value, kind: &str) -> bool {
 pub fn pod(value: &Value) -> Pod {
     Pod {
         name: name(value),
-        uid: uid(value),
+        uid: metadata(value, "uid").to_owned(),
         created: text(value, "/metadata/creationTimestamp").and_then(|time| time.parse().ok()),
         ip: text(value, "/status/podIP").and_then(|ip| ip.parse().ok()),
         node: text(value, "/spec/nodeName"),
@@ -105,8 +106,8 @@ pub fn revision(value: &Value) -> Option<Revision> {
 }
 
 /// The owners of an object, with which it is deleted.
-fn owners(value: &Value) -> &[Value] {
-    value.pointer("/metadata/ownerReferences").and_then(Value::as_array).map_or(&[], Vec::as_slice)
+pub fn owners(value: &Value) -> impl Iterator<Item = &Value> {
+    items(&value["metadata"]["ownerReferences"])
 }
 
 fn describe(owner: &Value) -> String {
@@ -116,7 +117,7 @@ fn describe(owner: &Value) -> String {
 
 /// The owner that creates and deletes it.
 fn controller(value: &Value) -> Option<String> {
-    text(owners(value).iter().find(|owner| owner["controller"] == true)?, "/uid")
+    text(owners(value).find(|owner| owner["controller"] == true)?, "/uid")
 }
 
 const CONTAINERS: &str = "/spec/containers";
@@ -136,8 +137,7 @@ fn stop_hook(value: &Value) -> Option<StopHook> {
     let labels = value.pointer("/metadata/labels")?;
     let etcd = etcd_container(value, CONTAINERS).filter(|_| labels.get(STACK_LABEL).is_none())?;
     let hook = etcd.pointer("/lifecycle/preStop").filter(|hook| hook.get("sleep").is_none())?;
-    let words = hook.pointer("/exec/command").and_then(Value::as_array);
-    let words: Vec<&str> = words.into_iter().flatten().filter_map(Value::as_str).collect();
+    let words: Vec<&str> = items(&hook["exec"]["command"]).filter_map(Value::as_str).collect();
     let command = if words.is_empty() { hook.to_string() } else { words.join(" ") };
     let waits = |word: &str| {
         let plain = word.trim_start_matches("/bin/");
@@ -259,13 +259,13 @@ pub fn claim(value: &Value) -> Claim {
     let annotation = |name: &str| value["metadata"]["annotations"][name].as_str();
     Claim {
         name: name(value),
-        uid: uid(value),
-        version: text(value, "/metadata/resourceVersion").unwrap_or_default(),
+        uid: metadata(value, "uid").to_owned(),
+        version: metadata(value, "resourceVersion").to_owned(),
         phase: text(value, "/status/phase").unwrap_or_default(),
         cluster_id: annotation(CLUSTER_ID).and_then(|id| id.parse().ok()),
         folder: annotation(FOLDER).map(str::to_owned),
         terminating: value.pointer("/metadata/deletionTimestamp").is_some(),
-        owners: owners(value).iter().map(describe).collect(),
+        owners: owners(value).map(describe).collect(),
         class: text(value, "/spec/storageClassName"),
         requested: amount(value, "/spec/resources/requests/storage"),
         capacity: amount(value, "/status/capacity/storage"),
@@ -286,11 +286,9 @@ fn amount(value: &Value, pointer: &str) -> Option<Quantity> {
 
 /// A StorageClass.
 pub fn storage_class(value: &Value) -> StorageClass {
-    let annotations = value.pointer("/metadata/annotations");
-    let default = annotations.and_then(|all| all.get("storageclass.kubernetes.io/is-default-class"));
     StorageClass {
         name: name(value),
-        is_default: default.is_some_and(|value| value == "true"),
+        is_default: value["metadata"]["annotations"]["storageclass.kubernetes.io/is-default-class"] == "true",
         expandable: value["allowVolumeExpansion"] == true,
         binding_mode: text(value, "/volumeBindingMode").unwrap_or_else(|| "Immediate".to_owned()),
     }
@@ -298,32 +296,27 @@ pub fn storage_class(value: &Value) -> StorageClass {
 
 /// A node.
 pub fn node(value: &Value) -> Node {
-    let labels = value.pointer("/metadata/labels");
-    let taints = value.pointer("/spec/taints").and_then(Value::as_array);
-    let mut taints = taints.cloned().unwrap_or_default();
+    let labels = &value["metadata"]["labels"];
+    let mut taints: Vec<Value> = items(&value["spec"]["taints"]).cloned().collect();
     // A cordoned node. The taint of this name follows shortly.
     if value.pointer("/spec/unschedulable") == Some(&Value::Bool(true)) {
         taints.push(json!({ "key": "node.kubernetes.io/unschedulable", "effect": "NoSchedule" }));
     }
-    let named = labels.and_then(Value::as_object).into_iter().flatten();
+    let named = labels.as_object().into_iter().flatten();
+    let named = named.filter_map(|(key, value)| Some((key.clone(), value.as_str()?.to_owned())));
     Node {
         name: name(value),
-        zone: labels.and_then(|labels| labels.get(ZONE)?.as_str()).map(str::to_owned),
+        zone: labels[ZONE].as_str().map(str::to_owned),
         ready: holds(value, "Ready"),
         schedulable: taints.iter().all(|taint| taint["effect"] == "PreferNoSchedule"),
-        traits: Some(Traits {
-            labels: named
-                .filter_map(|(key, value)| Some((key.clone(), value.as_str()?.to_owned())))
-                .collect(),
-            taints,
-        }),
+        traits: Some(Traits { labels: named.collect(), taints }),
     }
 }
 
 /// A volume that can be bound to a claim.
 pub fn volume(value: &Value) -> Volume {
     let claim = value.pointer("/spec/claimRef");
-    let modes = value.pointer("/spec/accessModes").and_then(Value::as_array);
+    let modes = items(&value["spec"]["accessModes"]);
     Volume {
         name: name(value),
         claim: claim
@@ -333,7 +326,7 @@ pub fn volume(value: &Value) -> Volume {
         on_demand: false,
         emptied: value.pointer("/spec/persistentVolumeReclaimPolicy") == Some(&json!("Delete")),
         capacity: amount(value, "/spec/capacity/storage"),
-        access_modes: modes.into_iter().flatten().filter_map(Value::as_str).map(str::to_owned).collect(),
+        access_modes: modes.filter_map(Value::as_str).map(str::to_owned).collect(),
         mode: text(value, "/spec/volumeMode").unwrap_or_else(|| "Filesystem".to_owned()),
         nodes: value.pointer("/spec/nodeAffinity/required").cloned().unwrap_or_default(),
     }

@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use super::{Error, Writer, content::Content, path};
 use crate::{
     desired::{FIELD_MANAGER, MANAGED_BY, STACK_LABEL},
-    value::object::{Kind, Object},
+    value::object::{Kind, Object, items},
 };
 
 impl Writer {
@@ -31,17 +31,15 @@ impl Writer {
 
 /// The patch; `None` if the tool does not manage the object.
 fn patch(object: &Object) -> Option<Value> {
-    let entries = object.body.pointer("/metadata/managedFields").and_then(Value::as_array);
-    let entries: Vec<&Value> = entries.into_iter().flatten().collect();
-    let is_ours = |entry: &&&Value| entry["manager"] == FIELD_MANAGER;
-    let others: Vec<&Value> = entries.iter().filter(|entry| !is_ours(entry)).copied().collect();
+    let entries = items(&object.body["metadata"]["managedFields"]);
+    let (ours, others): (Vec<_>, Vec<_>) = entries.partition(|entry| entry["manager"] == FIELD_MANAGER);
     // A claim has its labels from the StatefulSet's template.
     let labels = [STACK_LABEL, MANAGED_BY].into_iter();
     let labels = labels
         .filter(|label| object.key.kind != Kind::PersistentVolumeClaim && object.label(label).is_some());
     let labels: serde_json::Map<String, Value> =
         labels.map(|label| (label.to_owned(), Value::Null)).collect();
-    if labels.is_empty() && others.len() == entries.len() {
+    if labels.is_empty() && ours.is_empty() {
         return None;
     }
     let managed = if others.is_empty() { json!([{}]) } else { json!(others) };

@@ -12,7 +12,7 @@ use crate::{
         access::SecretVersion,
         certificate::{Authority, Credentials, Pair, Usage},
         field::{self, OURS},
-        object::{Kind, NOT_SHOWN, Object, ObjectKey},
+        object::{Kind, NOT_SHOWN, Object, ObjectKey, items},
         options,
     },
     world::observed::{Password, SecretFacts},
@@ -247,16 +247,16 @@ fn hide_annotations(body: &mut Value, sent: &Value, ours: &BTreeSet<String>, pla
 }
 
 fn hide_variables(body: &mut Value, sent: &Value, ours: &BTreeSet<String>, list: &str) {
-    let sent = items(sent.pointer(list));
+    let sent = sent.pointer(list).unwrap_or(&Value::Null);
     let containers = body.pointer_mut(list).and_then(Value::as_array_mut);
     for (number, container) in containers.into_iter().flatten().enumerate() {
-        let wanted = sent.iter().find(|one| one["name"] == container["name"]);
-        let wanted = items(wanted.and_then(|one| one.get("env")));
+        let wanted = items(sent).find(|one| one["name"] == container["name"]).unwrap_or(&Value::Null);
+        let wanted: Vec<&Value> = items(&wanted["env"]).collect();
         let harmless = options::read_by_plans(container);
         let variables = container.get_mut("env").and_then(Value::as_array_mut);
         for (index, variable) in variables.into_iter().flatten().enumerate() {
             let is_ours =
-                ours.contains(&format!("{list}/{number}/env/{index}/value")) || wanted.contains(variable);
+                ours.contains(&format!("{list}/{number}/env/{index}/value")) || wanted.contains(&&*variable);
             let is_harmless = variable["name"].as_str().is_some_and(|name| harmless.contains(name));
             if let Some(text) = variable.get_mut("value").filter(|_| !is_ours && !is_harmless) {
                 *text = json!(NOT_SHOWN);
@@ -265,13 +265,9 @@ fn hide_variables(body: &mut Value, sent: &Value, ours: &BTreeSet<String>, list:
     }
 }
 
-fn items(list: Option<&Value>) -> &[Value] {
-    list.and_then(Value::as_array).map_or(&[], Vec::as_slice)
-}
-
 /// Removes the values of a Secret, and the copy of the object that
 /// `kubectl apply` keeps to know what it set: no user added that field.
-fn strip(body: &mut Value) -> Option<Value> {
+fn strip(body: &mut Value) {
     if let Some(annotations) = body.pointer_mut("/metadata/annotations").and_then(Value::as_object_mut) {
         annotations.remove("kubectl.kubernetes.io/last-applied-configuration");
         if annotations.is_empty()
@@ -280,12 +276,12 @@ fn strip(body: &mut Value) -> Option<Value> {
             metadata.remove("annotations");
         }
     }
-    if body["kind"] != "Secret" {
-        return None;
+    if body["kind"] == "Secret"
+        && let Some(fields) = body.as_object_mut()
+    {
+        fields.remove("stringData");
+        fields.remove("data");
     }
-    let fields = body.as_object_mut()?;
-    fields.remove("stringData");
-    fields.remove("data")
 }
 
 #[cfg(test)]
