@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
 
-use super::{Error, Reader, path};
+use super::{Error, Reader};
 use crate::{
     desired::Names,
     value::{
@@ -34,14 +34,9 @@ impl Reader {
 
     /// Other budgets that select the members' pods.
     async fn budgets(&self, names: &Names) -> Result<BTreeSet<String>, Error> {
-        let path = path::collection(Kind::PodDisruptionBudget, Some(&names.namespace));
         let labels: BTreeMap<String, String> = names.selector();
         let is_for_them = |budget: &&Value| selects(&budget["spec"]["selector"]["matchLabels"], &labels);
-        let all = match self.http.items(&path).await? {
-            Lookup::Found(all) => all,
-            Lookup::Absent => Vec::new(),
-            Lookup::Failed(reason) => return Err(Error::Server(reason)),
-        };
+        let all = self.everything(Kind::PodDisruptionBudget, Some(&names.namespace)).await?;
         let named = all.iter().filter(is_for_them).filter_map(|one| one["metadata"]["name"].as_str());
         Ok(named.filter(|name| *name != names.budget().name).map(str::to_owned).collect())
     }

@@ -33,9 +33,9 @@ impl Reader {
         let Some(body) = self.get(key).await? else { return Ok(None) };
         let stateful_set = Object { key: key.clone(), body };
         let (services, pods, claims) = tokio::join!(
-            self.everything(Kind::Service, key),
+            self.everything(Kind::Service, key.namespace.as_deref()),
             self.their_pods(&stateful_set),
-            self.everything(Kind::PersistentVolumeClaim, key),
+            self.everything(Kind::PersistentVolumeClaim, key.namespace.as_deref()),
         );
         let service = |body: Value| {
             let name = body["metadata"]["name"].as_str().unwrap_or_default().to_owned();
@@ -60,13 +60,13 @@ impl Reader {
     }
 
     async fn their_pods(&self, stateful_set: &Object) -> Result<Vec<Value>, Error> {
-        let mut pods = self.everything(Kind::Pod, &stateful_set.key).await?;
+        let mut pods = self.everything(Kind::Pod, stateful_set.key.namespace.as_deref()).await?;
         pods.retain(|pod| parse::pod(pod).owner.as_deref() == stateful_set.uid());
         Ok(pods)
     }
 
-    async fn everything(&self, kind: Kind, beside: &ObjectKey) -> Result<Vec<Value>, Error> {
-        match self.http.items(&path::collection(kind, beside.namespace.as_deref())).await? {
+    pub(super) async fn everything(&self, kind: Kind, namespace: Option<&str>) -> Result<Vec<Value>, Error> {
+        match self.http.items(&path::collection(kind, namespace)).await? {
             Lookup::Found(all) => Ok(all),
             Lookup::Absent => Ok(Vec::new()),
             Lookup::Failed(reason) => Err(Error::Server(reason)),
