@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use futures::future::join_all;
 use http::Method;
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::{Error, Reader, content::Content, request::Http};
 use crate::{
@@ -101,9 +101,7 @@ impl Reader {
         .map(|(verb, group, resource)| permission(verb, group, resource, Some(&names.namespace)));
         join_all(needed.map(|asked| ask(&self.http, asked))).await.into_iter().collect()
     }
-}
 
-impl Reader {
     /// Whether the stack's guard may list nodes, if one of its repairs depends on that. That is the one
     /// request that a plan can afford.
     pub(crate) async fn view_of_guard(&self, desired: &Desired) -> ClusterView {
@@ -156,8 +154,7 @@ async fn ask_for_guard(http: &Http, names: &Names, asked: Permission) -> Result<
                     { "verb": asked.verb, "group": asked.group, "resource": asked.resource, "namespace": within },
             },
         });
-        let path = format!("/apis/authorization.k8s.io/v1/{path}");
-        Ok(http.ask(Method::POST, &path, Content::Json(&review)).await?.body["status"]["allowed"] == true)
+        is_allowed(http, &path, &review).await
     };
     let allowed = match review("SubjectAccessReview", "subjectaccessreviews".to_owned(), None).await {
         Err(Error::Forbidden(_)) => {
@@ -205,11 +202,12 @@ async fn ask_about(http: &Http, asked: Permission, name: Option<&String>) -> Res
             "name": name,
         } },
     });
-    let path = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews";
-    let is_allowed = async {
-        Ok::<_, Error>(
-            http.ask(Method::POST, path, Content::Json(&review)).await?.body["status"]["allowed"] == true,
-        )
-    };
-    Ok(Permission { allowed: http.once(review.to_string(), is_allowed).await?, ..asked })
+    let allowed =
+        http.once(review.to_string(), is_allowed(http, "selfsubjectaccessreviews", &review)).await?;
+    Ok(Permission { allowed, ..asked })
+}
+
+async fn is_allowed(http: &Http, path: &str, review: &Value) -> Result<bool, Error> {
+    let path = format!("/apis/authorization.k8s.io/v1/{path}");
+    Ok(http.ask(Method::POST, &path, Content::Json(review)).await?.body["status"]["allowed"] == true)
 }
