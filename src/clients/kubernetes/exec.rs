@@ -1,5 +1,6 @@
 //! Runs a command in a container, through the API server and the kubelet.
 
+use futures::future::OptionFuture;
 use k8s_openapi::api::core::v1::Pod;
 use kube::{Api, api::AttachParams};
 use tokio::io::AsyncRead;
@@ -47,11 +48,7 @@ pub(super) async fn run(
         let mut process = started.map_err(|error| Error::Server(innermost(&error)))?;
         let status = process.take_status();
         let (output, errors) = tokio::try_join!(text(process.stdout()), text(process.stderr()))?;
-        let status = match status {
-            Some(status) => status.await,
-            None => None,
-        };
-        match status {
+        match OptionFuture::from(status).await.flatten() {
             Some(status) if status.status.as_deref() == Some("Success") => Ok(output),
             Some(status) => {
                 let reason = status.message.unwrap_or_default();

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use futures::TryFutureExt as _;
 use serde_json::Value;
 
 use super::{Error, Reader, parse};
@@ -47,14 +48,10 @@ impl Reader {
 
     async fn provisioned(&self, namespace: &str) -> Result<Lookup<Vec<Volume>>, Error> {
         let here = self.volumes_with(|listed| listed.namespace.as_deref() == Some(namespace)).await?;
-        Ok(
-            match here
-                .map(|all| all.into_iter().map(|one| Volume { on_demand: true, ..one }).collect::<Vec<_>>())
-            {
-                Lookup::Found(here) if here.is_empty() => Lookup::Absent,
-                other => other,
-            },
-        )
+        if here.found().is_some_and(Vec::is_empty) {
+            return Ok(Lookup::Absent);
+        }
+        Ok(here.map(|all| all.into_iter().map(|one| Volume { on_demand: true, ..one }).collect()))
     }
 
     async fn volumes_with(&self, is_wanted: impl Fn(&Listed) -> bool) -> Result<Lookup<Vec<Volume>>, Error> {
@@ -63,11 +60,8 @@ impl Reader {
             namespace: one["spec"]["claimRef"]["namespace"].as_str().map(str::to_owned),
             volume: parse::volume(one),
         };
-        let all = async {
-            Ok::<_, Error>(
-                self.http.optional(VOLUMES, "volumes", |one| Some(listed(one))).await?.map(Arc::new),
-            )
-        };
+        let all =
+            self.http.optional(VOLUMES, "volumes", |one| Some(listed(one))).map_ok(|all| all.map(Arc::new));
         let wanted = |all: Arc<Vec<Listed>>| {
             all.iter().filter(|one| is_wanted(one)).map(|one| one.volume.clone()).collect()
         };
