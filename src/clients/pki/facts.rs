@@ -33,17 +33,10 @@ pub fn facts(
     key_pem: Option<&[u8]>,
     authority_pem: Option<&[u8]>,
 ) -> Result<Facts, Error> {
-    let chain: Vec<_> = CertificateDer::pem_slice_iter(certificate_pem).filter_map(Result::ok).collect();
-    of(&first_certificate(certificate_pem)?, chain.get(1..).unwrap_or_default(), key_pem, authority_pem)
-}
-
-/// `chain` has the certificates that follow it, which may lead to the authority.
-fn of(
-    der: &CertificateDer<'_>,
-    chain: &[CertificateDer<'_>],
-    key_pem: Option<&[u8]>,
-    authority_pem: Option<&[u8]>,
-) -> Result<Facts, Error> {
+    let der = &first_certificate(certificate_pem)?;
+    // The certificates that follow it may lead to the authority.
+    let chain: Vec<_> =
+        CertificateDer::pem_slice_iter(certificate_pem).filter_map(Result::ok).skip(1).collect();
     let certificate = parse(der)?;
     let key_matches = match key_pem {
         Some(pem) => key::belongs(&key::read(pem, &certificate)?, &certificate),
@@ -61,7 +54,7 @@ fn of(
         sha256: sha256(der),
         key_sha256: sha256(certificate.public_key().raw),
         key_matches,
-        signed_by: signed(&certificate, chain, authority_pem)?,
+        signed_by: signed(&certificate, &chain, authority_pem)?,
     })
 }
 
@@ -154,12 +147,9 @@ fn names(certificate: &X509Certificate<'_>) -> Result<(BTreeSet<String>, BTreeSe
 }
 
 fn address(bytes: &[u8]) -> Result<IpAddr, Error> {
-    let wrong = || Error::NotCertificate(format!("it contains an address of {} bytes", bytes.len()));
-    match bytes.len() {
-        4 => <[u8; 4]>::try_from(bytes).map(IpAddr::from).map_err(|_| wrong()),
-        16 => <[u8; 16]>::try_from(bytes).map(IpAddr::from).map_err(|_| wrong()),
-        _ => Err(wrong()),
-    }
+    let v4 = <[u8; 4]>::try_from(bytes).map(IpAddr::from);
+    let address = v4.or_else(|_| <[u8; 16]>::try_from(bytes).map(IpAddr::from));
+    address.map_err(|_| Error::NotCertificate(format!("it contains an address of {} bytes", bytes.len())))
 }
 
 /// No extended key usage at all means any (RFC 5280, 4.2.1.12).
