@@ -44,8 +44,8 @@ const COMMIT: Purpose = Purpose {
 #[derive(Debug)]
 pub struct GitHub {
     http: Http,
-    api: String,
     graphql: String,
+    /// The URL of the repository in the REST API.
     repository: String,
     pub(super) number: u64,
 }
@@ -133,19 +133,10 @@ impl GitHub {
             ("accept", HeaderValue::from_static("application/vnd.github+json")),
             ("x-github-api-version", HeaderValue::from_static("2022-11-28")),
         ];
-        if let Some(token) = token {
-            let unusable = |message| Error::Unauthorized { server: api.to_owned(), message };
-            headers.push(("authorization", token.bearer().map_err(unusable)?));
-        }
+        headers.extend(token.map(|token| ("authorization", token.bearer())));
         let http = Http::new(api, &headers, patience)?;
-        let plain = |url: &str| url.trim_end_matches('/').to_owned();
-        Ok(GitHub {
-            http,
-            api: plain(api),
-            graphql: plain(graphql),
-            repository: repository.to_owned(),
-            number,
-        })
+        let repository = format!("{}/repos/{repository}", api.trim_end_matches('/'));
+        Ok(GitHub { http, graphql: graphql.trim_end_matches('/').to_owned(), repository, number })
     }
 
     /// <https://docs.github.com/en/graphql/reference/objects#user>
@@ -193,7 +184,7 @@ impl GitHub {
     }
 
     fn comments(&self) -> String {
-        format!("{}/repos/{}/issues/{}/comments", self.api, self.repository, self.number)
+        format!("{}/issues/{}/comments", self.repository, self.number)
     }
 
     /// <https://docs.github.com/en/rest/issues/comments#create-an-issue-comment>
@@ -208,7 +199,7 @@ impl GitHub {
 
     /// <https://docs.github.com/en/rest/issues/comments#update-an-issue-comment>
     pub(super) async fn update(&self, id: u64, body: &str) -> Result<Note, Error> {
-        let url = format!("{}/repos/{}/issues/comments/{id}", self.api, self.repository);
+        let url = format!("{}/issues/comments/{id}", self.repository);
         let sent = Sent { method: "PATCH", url, body: Some(json!({ "body": body })) };
         self.http.shaped(self.http.send(&sent, UPDATE).await?.body).map(note)
     }
@@ -222,8 +213,8 @@ impl GitHub {
 
     /// <https://docs.github.com/en/rest/pulls/pulls#get-a-pull-request>
     pub(super) async fn request(&self) -> Result<Request, Error> {
-        let url = format!("{}/repos/{}/pulls/{}", self.api, self.repository, self.number);
-        let pull: Pull = self.http.shaped(self.http.get(url, LOOK).await?.body)?;
+        let url = format!("{}/pulls/{}", self.repository, self.number);
+        let pull: Pull = self.http.read(url, LOOK).await?;
         let id = |side: &Side| side.repo.as_ref().map(|repository| repository.id);
         Ok(Request {
             number: pull.number,
@@ -239,7 +230,7 @@ impl GitHub {
     /// `author_association` is no help: it shows private members of an organization as outsiders.
     /// <https://docs.github.com/en/rest/pulls/reviews#list-reviews-for-a-pull-request>
     pub(super) async fn reviews(&self) -> Result<Vec<Review>, Error> {
-        let url = format!("{}/repos/{}/pulls/{}/reviews", self.api, self.repository, self.number);
+        let url = format!("{}/pulls/{}/reviews", self.repository, self.number);
         let all: Vec<ReviewOf> = self.http.all(is_last, &format!("{url}?"), LOOK).await?;
         let (mut reviews, mut known) = (Vec::new(), BTreeMap::new());
         for one in all {
@@ -264,18 +255,16 @@ impl GitHub {
 
     /// <https://docs.github.com/en/rest/collaborators/collaborators#get-repository-permissions-for-a-user>
     async fn may_write(&self, user: &str) -> Result<bool, Error> {
-        let url =
-            format!("{}/repos/{}/collaborators/{}/permission", self.api, self.repository, segment(user));
-        let level: Level = match self.http.get(url, LEVEL).await {
-            Err(Error::NotFound { .. }) => return Ok(false),
-            answer => self.http.shaped(answer?.body)?,
-        };
-        Ok(matches!(level.permission.as_str(), "admin" | "write"))
+        let url = format!("{}/collaborators/{}/permission", self.repository, segment(user));
+        match self.http.read::<Level>(url, LEVEL).await {
+            Err(Error::NotFound { .. }) => Ok(false),
+            level => Ok(matches!(level?.permission.as_str(), "admin" | "write")),
+        }
     }
 
     /// <https://docs.github.com/en/rest/commits/commits#list-pull-requests-associated-with-a-commit>
     pub(super) async fn merged(&self, commit: &str, into: Option<&str>) -> Result<Option<u64>, Error> {
-        let url = format!("{}/repos/{}/commits/{}/pulls", self.api, self.repository, segment(commit));
+        let url = format!("{}/commits/{}/pulls", self.repository, segment(commit));
         let all: Vec<Pull> = self.http.all(is_last, &format!("{url}?"), COMMIT).await?;
         let mut merged = all
             .iter()
@@ -286,7 +275,7 @@ impl GitHub {
 
     /// <https://docs.github.com/en/rest/pulls/pulls#list-pull-requests-files>
     pub(super) async fn files(&self, number: u64) -> Result<Vec<String>, Error> {
-        let url = format!("{}/repos/{}/pulls/{number}/files?", self.api, self.repository);
+        let url = format!("{}/pulls/{number}/files?", self.repository);
         let all: Vec<Changed> = self.http.all(is_last, &url, LOOK).await?;
         Ok(all.into_iter().map(|one| one.filename).collect())
     }

@@ -33,6 +33,7 @@ const OUTDATED: &str = "*Outdated: another comment on this merge request has the
 pub struct GitLab {
     http: Http,
     api: String,
+    /// The URL of the project in the API.
     project: String,
     pub(super) number: u64,
 }
@@ -103,15 +104,14 @@ impl GitLab {
         let headers: Vec<(&'static str, HeaderValue)> =
             token.map(|token| ("private-token", token.plain())).into_iter().collect();
         let http = Http::new(api, &headers, patience)?;
-        Ok(GitLab { http, api: api.trim_end_matches('/').to_owned(), project: segment(project), number })
+        let api = api.trim_end_matches('/').to_owned();
+        Ok(GitLab { http, project: format!("{api}/projects/{}", segment(project)), api, number })
     }
 
     /// <https://docs.gitlab.com/api/users/#retrieve-the-current-user>
     pub(super) async fn me(&self) -> Result<String, Error> {
         let purpose = Purpose { what: "look up the user of the token", ..LOOK };
-        let user: User =
-            self.http.shaped(self.http.get(format!("{}/user", self.api), purpose).await?.body)?;
-        Ok(user.username)
+        Ok(self.http.read::<User>(format!("{}/user", self.api), purpose).await?.username)
     }
 
     /// <https://docs.gitlab.com/api/notes/#list-all-merge-request-notes>
@@ -138,7 +138,7 @@ impl GitLab {
     }
 
     fn merge_request(&self) -> String {
-        format!("{}/projects/{}/merge_requests/{}", self.api, self.project, self.number)
+        format!("{}/merge_requests/{}", self.project, self.number)
     }
 
     fn notes_url(&self) -> String {
@@ -162,37 +162,32 @@ impl GitLab {
 
     /// <https://docs.gitlab.com/api/notes/#modify-existing-merge-request-note>
     pub(super) async fn update(&self, id: u64, body: &str) -> Result<Note, Error> {
+        self.with_url(self.put(id, body).await?).await
+    }
+
+    async fn put(&self, id: u64, body: &str) -> Result<Answer, Error> {
         let url = format!("{}/{id}", self.notes_url());
-        let sent = Sent { method: "PUT", url, body: Some(json!({ "body": body })) };
-        let answer = self.http.send(&sent, UPDATE).await?;
-        self.with_url(answer).await
+        self.http.send(&Sent { method: "PUT", url, body: Some(json!({ "body": body })) }, UPDATE).await
     }
 
     /// A note that was written, with its URL, which only the request provides.
     async fn with_url(&self, answer: Answer) -> Result<Note, Error> {
         let mut note = self.note(self.http.shaped(answer.body)?);
-        let page = self.page().await.ok().filter(|page| !page.is_empty());
+        let request = self.http.read::<MergeRequest>(self.merge_request(), LOOK).await;
+        let page = request.ok().map(|request| request.web_url).filter(|page| !page.is_empty());
         note.url = page.map(|page| format!("{page}#note_{}", note.id));
         Ok(note)
-    }
-
-    async fn page(&self) -> Result<String, Error> {
-        let request: MergeRequest =
-            self.http.shaped(self.http.get(self.merge_request(), LOOK).await?.body)?;
-        Ok(request.web_url)
     }
 
     /// A note cannot be hidden: a single line replaces its text, without a marker, so
     /// that it is not found again.
     pub(super) async fn hide(&self, note: &Note) -> Result<(), Error> {
-        let url = format!("{}/{}", self.notes_url(), note.id);
-        let sent = Sent { method: "PUT", url, body: Some(json!({ "body": OUTDATED })) };
-        self.http.send(&sent, UPDATE).await.map(|_| ())
+        self.put(note.id, OUTDATED).await.map(drop)
     }
 
     /// <https://docs.gitlab.com/api/merge_requests/#retrieve-a-merge-request>
     pub(super) async fn request(&self) -> Result<Request, Error> {
-        let one: MergeRequest = self.http.shaped(self.http.get(self.merge_request(), LOOK).await?.body)?;
+        let one: MergeRequest = self.http.read(self.merge_request(), LOOK).await?;
         Ok(Request {
             number: one.iid,
             author: one.author.username,
@@ -212,7 +207,7 @@ impl GitLab {
     /// <https://docs.gitlab.com/api/merge_requests/#list-merge-request-diff-versions>
     pub(super) async fn reviews(&self) -> Result<Vec<Review>, Error> {
         let url = format!("{}/approvals", self.merge_request());
-        let approvals: Approvals = self.http.shaped(self.http.get(url, LOOK).await?.body)?;
+        let approvals: Approvals = self.http.read(url, LOOK).await?;
         let versions: Vec<Version> =
             self.http.all(is_last, &format!("{}/versions?", self.merge_request()), LOOK).await?;
         let said: Vec<NoteOf> = self.http.all(is_last, &self.in_order(), READ).await?;
@@ -236,23 +231,18 @@ impl GitLab {
 
     /// <https://docs.gitlab.com/api/members/#retrieve-a-member-including-inherited-and-invited-members>
     async fn may_push(&self, user: u64) -> Result<bool, Error> {
-        let url = format!("{}/projects/{}/members/all/{user}", self.api, self.project);
-        match self.http.get(url, Purpose { what: "read the permissions of an approver", ..LOOK }).await {
-            Ok(answer) => Ok(self.http.shaped::<Member>(answer.body)?.access_level >= DEVELOPER),
+        let url = format!("{}/members/all/{user}", self.project);
+        let purpose = Purpose { what: "read the permissions of an approver", ..LOOK };
+        match self.http.read::<Member>(url, purpose).await {
             Err(Error::NotFound { .. }) => Ok(false),
-            Err(error) => Err(error),
+            member => Ok(member?.access_level >= DEVELOPER),
         }
     }
 
     /// <https://docs.gitlab.com/api/commits/#list-merge-requests-associated-with-a-commit>
     pub(super) async fn merged(&self, commit: &str) -> Result<Option<u64>, Error> {
-        let url = format!(
-            "{}/projects/{}/repository/commits/{}/merge_requests",
-            self.api,
-            self.project,
-            segment(commit)
-        );
-        let all: Vec<MergeRequest> = self.http.shaped(self.http.get(url, LOOK).await?.body)?;
+        let url = format!("{}/repository/commits/{}/merge_requests", self.project, segment(commit));
+        let all: Vec<MergeRequest> = self.http.read(url, LOOK).await?;
         let mut merged = all.iter().filter(|one| one.state == "merged");
         Ok(merged.next().map(|one| one.iid).filter(|_| merged.next().is_none()))
     }

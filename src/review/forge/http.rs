@@ -23,7 +23,10 @@ use serde_json::Value;
 use super::Error;
 use crate::{
     clients::input::{self, Cut},
-    value::limit,
+    value::{
+        limit,
+        object::{items, words},
+    },
 };
 
 /// The largest page size, on GitHub and on GitLab.
@@ -60,11 +63,11 @@ impl Token {
     }
 
     /// The token in the form for `Authorization`.
-    pub(super) fn bearer(&self) -> Result<HeaderValue, String> {
+    pub(super) fn bearer(&self) -> HeaderValue {
         let text = [b"Bearer ", self.0.as_bytes()].concat();
-        let mut value = HeaderValue::from_bytes(&text).map_err(|_| "the token cannot be sent in a header")?;
+        let mut value = HeaderValue::from_bytes(&text).expect("checked by `Token::new`");
         value.set_sensitive(true);
-        Ok(value)
+        value
     }
 
     pub(super) fn plain(&self) -> HeaderValue {
@@ -284,8 +287,9 @@ impl Http {
         Some(after.or_else(|| if is_used_up { until() } else { None }).unwrap_or(MINUTE))
     }
 
-    pub(super) async fn get(&self, url: String, purpose: Purpose) -> Result<Answer, Error> {
-        self.send(&Sent { method: "GET", url, body: None }, purpose).await
+    /// What is at a URL.
+    pub(super) async fn read<T: DeserializeOwned>(&self, url: String, purpose: Purpose) -> Result<T, Error> {
+        self.shaped(self.send(&Sent { method: "GET", url, body: None }, purpose).await?.body)
     }
 
     /// Every page of a list; the URL ends where a parameter can follow. Pages are
@@ -300,7 +304,8 @@ impl Http {
         let mut all = Vec::new();
         for page in 1.. {
             limit::FORGE_LIST.admit(page).map_err(|exceeded| self.unexpected(&exceeded.to_string()))?;
-            let answer = self.get(format!("{url}per_page={PAGE}&page={page}"), purpose).await?;
+            let url = format!("{url}per_page={PAGE}&page={page}");
+            let answer = self.send(&Sent { method: "GET", url, body: None }, purpose).await?;
             all.extend(self.shaped::<Vec<T>>(answer.body)?);
             if is_last(&answer.headers) {
                 break;
@@ -339,26 +344,13 @@ enum Failure {
 /// The message of the server: GitHub has `message` and `errors`, GitLab a `message`
 /// that may be a map, or `error`.
 fn message(status: StatusCode, body: Option<&Value>) -> String {
-    let text = |value: &Value| match value {
-        Value::String(text) => text.clone(),
-        Value::Null => String::new(),
-        other => other.to_string(),
-    };
-    let said = body.map(|body| {
-        let first = if body["message"].is_null() { &body["error"] } else { &body["message"] };
-        let errors = body["errors"].as_array().into_iter().flatten();
-        let errors =
-            errors.map(|error| text(if error["message"].is_null() { error } else { &error["message"] }));
-        std::iter::once(text(first))
-            .chain(errors)
-            .filter(|text| !text.is_empty())
-            .collect::<Vec<_>>()
-            .join(": ")
-    });
-    match said.filter(|text| !text.is_empty()) {
-        Some(said) => format!("{said} ({})", status.as_u16()),
-        None => status.to_string(),
-    }
+    let body = body.unwrap_or(&Value::Null);
+    let first = if body["message"].is_null() { &body["error"] } else { &body["message"] };
+    let errors =
+        items(&body["errors"]).map(|one| if one["message"].is_null() { one } else { &one["message"] });
+    let parts = std::iter::once(first).chain(errors).filter(|part| !part.is_null());
+    let parts: Vec<String> = parts.map(words).filter(|text| !text.is_empty()).collect();
+    if parts.is_empty() { status.to_string() } else { format!("{} ({})", parts.join(": "), status.as_u16()) }
 }
 
 /// A URL without the page parameters.
