@@ -11,10 +11,7 @@ use super::{
 use crate::{
     desired::{CLUSTER_ID, STACK_LABEL, set_folder},
     plan::{Action, Expects, Fill},
-    value::{
-        certificate::{Request, Writes},
-        object::{Kind, Object, ObjectKey},
-    },
+    value::object::{Kind, Object, ObjectKey},
     world::observed::{Claim, Conflict, Lookup, Pod},
 };
 
@@ -27,7 +24,12 @@ impl<W: World> Run<'_, W> {
         match action {
             Action::CreateNamespace { object } => self.create_namespace(object).await,
             Action::Issue { object, request, authority, writes, reason: _, expects, take } => {
-                self.issue(object, request, authority.as_ref(), expects, *writes, take).await
+                self.repeated(SOON, async |run| {
+                    let live = run.expected(object, expects).await?;
+                    let uid = live.as_ref().and_then(Object::uid);
+                    Ok(run.world.issue(object, request, authority.as_ref(), uid, *writes, take).await)
+                })
+                .await
             }
             Action::Apply { object, expects, fill, take } => self.apply(object, expects, fill, take).await,
             Action::Adopt { object, uid, from } => self.adopt(object, uid, from).await,
@@ -178,24 +180,6 @@ impl<W: World> Run<'_, W> {
         .await?;
         self.expect_replicas_of(object);
         if object.key == self.names.bootstrap() { self.follow_folder().await } else { Ok(()) }
-    }
-
-    /// Issues a certificate, and repeats that until the outcome is known.
-    async fn issue(
-        &mut self,
-        object: &Object,
-        request: &Request,
-        authority: Option<&ObjectKey>,
-        expects: &Expects,
-        writes: Writes,
-        take: &[Conflict],
-    ) -> Result<(), Halt> {
-        self.repeated(SOON, async |run| {
-            let live = run.expected(object, expects).await?;
-            let uid = live.as_ref().and_then(Object::uid);
-            Ok(run.world.issue(object, request, authority, uid, writes, take).await)
-        })
-        .await
     }
 
     /// The body with its holes filled in.
