@@ -241,7 +241,9 @@ impl World for LiveWorld {
         version: Option<&str>,
         take: &[Conflict],
     ) -> Result<(), Failure> {
-        let expect = expect(uid, version);
+        let resource_version = version.map(str::to_owned);
+        let expect =
+            uid.map_or(Expect::Absent, |uid| Expect::Present { uid: uid.to_owned(), resource_version });
         let applied = match take {
             [] => self.writer.apply(object, &expect).await,
             take => self.writer.apply_taking(object, &expect, take).await,
@@ -479,38 +481,33 @@ impl World for LiveWorld {
     }
 
     async fn journal(&self) -> Result<Journal, Failure> {
-        match self.reader.journal(&self.names).await? {
-            Lookup::Found((journal, version)) => {
-                *self.journal.lock().await = Some(version);
-                Ok(journal)
-            }
-            Lookup::Absent => {
-                *self.journal.lock().await = None;
-                Ok(Journal::default())
-            }
-            Lookup::Failed(reason) => Err(Failure::Refused(reason)),
-        }
+        let (journal, version) = match self.reader.journal(&self.names).await? {
+            Lookup::Found((journal, version)) => (journal, Some(version)),
+            Lookup::Absent => (Journal::default(), None),
+            Lookup::Failed(reason) => return Err(Failure::Refused(reason)),
+        };
+        *self.journal.lock().await = version;
+        Ok(journal)
     }
 
     async fn write_journal(&self, journal: &Journal) -> Result<(), Failure> {
         let mut version = self.journal.lock().await;
-        let written = self.writer.write_journal(&self.names, journal, version.as_ref()).await;
-        match written {
-            Ok(new) => {
-                *version = Some(new);
-                Ok(())
-            }
+        let new = match self.writer.write_journal(&self.names, journal, version.as_ref()).await {
             // The answer to our own last write may have been lost. We hold the lock, so
             // if the journal says what we wrote, it is ours.
             Err(error) if error.is_stale() => match self.reader.journal(&self.names).await? {
-                Lookup::Found((found, new)) if found == *journal => {
-                    *version = Some(new);
-                    Ok(())
+                Lookup::Found((found, new)) if found == *journal => new,
+                _ => {
+                    return Err(Failure::Stale(format!(
+                        "`{}` was written by another run",
+                        self.names.journal()
+                    )));
                 }
-                _ => Err(Failure::Stale(format!("`{}` was written by another run", self.names.journal()))),
             },
-            Err(error) => Err(Failure::from(error)),
-        }
+            written => written?,
+        };
+        *version = Some(new);
+        Ok(())
     }
 
     async fn hold_lock(&self) -> Result<(), Failure> {
@@ -518,12 +515,5 @@ impl World for LiveWorld {
             None => Ok(()),
             Some(error) => Err(Failure::LockLost(format!("it could not be renewed: {error}"))),
         }
-    }
-}
-
-fn expect(uid: Option<&str>, version: Option<&str>) -> Expect {
-    match uid {
-        Some(uid) => Expect::Present { uid: uid.to_owned(), resource_version: version.map(str::to_owned) },
-        None => Expect::Absent,
     }
 }
