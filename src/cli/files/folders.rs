@@ -56,11 +56,11 @@ pub fn only<'a>(found: &'a [Found], named: &[PathBuf]) -> Option<&'a Found> {
 pub fn files(named: &[PathBuf], kind: Kind, depth: Depth, output: &Output) -> Result<Vec<Found>, Exit> {
     let mut all = Vec::new();
     for path in named {
-        match path.is_dir() {
-            true => all.extend(folder(path, kind, depth, output)?),
-            // As the shell puts it among `stacks/*.toml`.
-            false if named.len() > 1 && is_shared_file(path) => {}
-            false => all.push(Found::named(path)),
+        // The shell puts a shared file among `stacks/*.toml`.
+        if path.is_dir() {
+            all.extend(folder(path, kind, depth, output)?);
+        } else if named.len() == 1 || !is_shared_file(path) {
+            all.push(Found::named(path));
         }
     }
     // Then the error is that it is no stack file.

@@ -149,8 +149,8 @@ fn colored(color: Color, terminal: bool, environment: impl Fn(&str) -> Option<St
 /// The terminal's columns, else `COLUMNS` if it is set, else a hundred.
 fn width(terminal: bool, environment: impl Fn(&str) -> Option<String>) -> usize {
     let set = environment("COLUMNS").and_then(|text| text.parse().ok());
-    let measured = terminal_size::terminal_size().map(|(width, _)| usize::from(width.0));
-    measured.filter(|_| terminal).or(set).unwrap_or(100).max(40)
+    let measured = if terminal { terminal_size::terminal_size() } else { None };
+    measured.map(|(width, _)| usize::from(width.0)).or(set).unwrap_or(100).max(40)
 }
 
 #[cfg(test)]

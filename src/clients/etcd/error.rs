@@ -224,11 +224,11 @@ fn without_answer(cause: &(dyn error::Error + 'static)) -> Error {
     if chain.iter().any(|cause| cause.is::<TimeoutExpired>()) {
         return Error::Ambiguous(NO_ANSWER.to_owned());
     }
-    match chain.iter().any(|cause| cause.is::<ConnectError>()) {
-        true if chain.iter().any(|cause| is_broken(*cause)) => Error::Unreachable(broken(&text)),
-        true => Error::Refused(describe(&text)),
-        false => Error::Ambiguous(broken(&text)),
+    if !chain.iter().any(|cause| cause.is::<ConnectError>()) {
+        return Error::Ambiguous(broken(&text));
     }
+    let has_broken = chain.iter().any(|cause| is_broken(*cause));
+    if has_broken { Error::Unreachable(broken(&text)) } else { Error::Refused(describe(&text)) }
 }
 
 fn is_connect_timeout(cause: &(dyn error::Error + 'static)) -> bool {

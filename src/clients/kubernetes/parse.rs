@@ -134,8 +134,10 @@ fn port(value: &Value, name: &str) -> Option<u16> {
 
 /// The `preStop` hook of a pod that another tool made, unless it only waits.
 fn stop_hook(value: &Value) -> Option<StopHook> {
-    let labels = value.pointer("/metadata/labels")?;
-    let etcd = etcd_container(value, CONTAINERS).filter(|_| labels.get(STACK_LABEL).is_none())?;
+    if value.pointer("/metadata/labels")?.get(STACK_LABEL).is_some() {
+        return None;
+    }
+    let etcd = etcd_container(value, CONTAINERS)?;
     let hook = etcd.pointer("/lifecycle/preStop").filter(|hook| hook.get("sleep").is_none())?;
     let words: Vec<&str> = items(&hook["exec"]["command"]).filter_map(Value::as_str).collect();
     let command = if words.is_empty() { hook.to_string() } else { words.join(" ") };
@@ -150,13 +152,15 @@ fn stop_hook(value: &Value) -> Option<StopHook> {
     let is_on = |name: &str| {
         option(etcd, name).is_some_and(|value| ["yes", "true", "1"].contains(&value.to_lowercase().as_str()))
     };
-    let needs = match can_write_programs(value, etcd) {
-        // Also in a script of its own, which cannot be seen here.
-        true if has("etcdctl") || has("etcd-prestop") => Some(Needs::Etcdctl),
-        // Bitnami's hook then asks the cluster for the ID.
-        _ if is_on("disable-store-member-id") && !is_on("disable-prestop") => None,
-        _ if has("ETCD_DATA_DIR/member_id") || has("/scripts/etcd/prestop") => Some(Needs::MemberId),
-        _ => None,
+    // Also in a script of its own, which cannot be seen here.
+    let runs_etcdctl = has("etcdctl") || has("etcd-prestop");
+    let reads_its_id = has("ETCD_DATA_DIR/member_id") || has("/scripts/etcd/prestop");
+    // Bitnami's hook then asks the cluster for the ID.
+    let asks_for_its_id = is_on("disable-store-member-id") && !is_on("disable-prestop");
+    let needs = if runs_etcdctl && can_write_programs(value, etcd) {
+        Some(Needs::Etcdctl)
+    } else {
+        (reads_its_id && !asks_for_its_id).then_some(Needs::MemberId)
     };
     let command = super::secret::without_passwords(&command);
     let container = etcd["name"].as_str().unwrap_or_default().to_owned();

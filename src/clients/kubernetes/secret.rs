@@ -80,7 +80,7 @@ fn trusted_by(values: &BTreeMap<String, Vec<u8>>, trusts: Vec<Authority>) -> Vec
 fn next(values: &BTreeMap<String, Vec<u8>>) -> Option<Authority> {
     let [certificate, key] = ["next.crt", "next.key"].map(|key| values.get(key).map(Vec::as_slice));
     let facts = pki::facts(certificate?, key, None).ok()?;
-    pki::authorities(certificate?).into_iter().next().filter(|_| facts.key_matches)
+    if facts.key_matches { pki::authorities(certificate?).into_iter().next() } else { None }
 }
 
 /// The credentials in an operator's or user's Secret.
@@ -258,7 +258,10 @@ fn hide_variables(body: &mut Value, sent: &Value, ours: &BTreeSet<String>, list:
             let is_ours =
                 ours.contains(&format!("{list}/{number}/env/{index}/value")) || wanted.contains(&&*variable);
             let is_harmless = variable["name"].as_str().is_some_and(|name| harmless.contains(name));
-            if let Some(text) = variable.get_mut("value").filter(|_| !is_ours && !is_harmless) {
+            if !is_ours
+                && !is_harmless
+                && let Some(text) = variable.get_mut("value")
+            {
                 *text = json!(NOT_SHOWN);
             }
         }

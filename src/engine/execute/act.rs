@@ -174,7 +174,8 @@ impl<W: World> Run<'_, W> {
             let body = run.filled(object, fill, live.as_ref())?;
             run.replicas_may_change(&body, live.as_ref()).await?;
             let uid = live.as_ref().and_then(Object::uid);
-            let version = live.as_ref().filter(|_| exact(object.key.kind)).and_then(Object::resource_version);
+            let version =
+                if exact(object.key.kind) { live.as_ref().and_then(Object::resource_version) } else { None };
             Ok(run.world.apply(&body, uid, version, take).await)
         })
         .await?;

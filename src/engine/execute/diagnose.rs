@@ -61,8 +61,10 @@ impl<W: World> Run<'_, W> {
 
     /// Says that a pod's node is not Ready, if that is the case.
     async fn lost_node(&self, pod: &Pod) -> Option<String> {
-        let name = pod.node.as_deref().filter(|_| pod.terminating || !pod.ready)?;
-        self.world.node(name).await.found().and_then(|node| lost(pod, node))
+        if pod.ready && !pod.terminating {
+            return None;
+        }
+        self.world.node(pod.node.as_deref()?).await.found().and_then(|node| lost(pod, node))
     }
 
     /// Ends a wait with everything that the person on call would look up next.

@@ -24,7 +24,9 @@ impl<W: World> Run<'_, W> {
         // adoption records it itself, after its snapshot.
         let mut actions = plan.steps.iter().flat_map(|step| &step.actions);
         let adopts = actions.any(|action| matches!(action, crate::plan::Action::AdoptCluster { .. }));
-        self.journal.cluster_id = self.journal.cluster_id.or(plan.recorded.filter(|_| !adopts));
+        if !adopts {
+            self.journal.cluster_id = self.journal.cluster_id.or(plan.recorded);
+        }
         let Options { approved, steps_before, who, tool_version, stack, .. } = self.options;
         let run = journal::Run {
             digest: approved.clone(),
@@ -147,7 +149,7 @@ pub async fn finished<W: World>(world: &W) -> Result<(), Failure> {
 /// so what an earlier run has recorded still counts.
 fn from_version(journal: &Journal, etcd: Option<&Etcd>) -> Option<String> {
     let is_whole = etcd.is_some_and(|etcd| etcd.healthy.len() == etcd.members.len());
-    let earlier = journal.from_version.as_ref().filter(|_| !is_whole);
+    let earlier = if is_whole { None } else { journal.from_version.as_ref() };
     earlier.or_else(|| etcd?.oldest_version.as_ref()).or(journal.version.as_ref()).cloned()
 }
 

@@ -266,11 +266,12 @@ impl GitHub {
     pub(super) async fn merged(&self, commit: &str, into: Option<&str>) -> Result<Option<u64>, Error> {
         let url = format!("{}/commits/{}/pulls", self.repository, segment(commit));
         let all: Vec<Pull> = self.http.all(is_last, &format!("{url}?"), COMMIT).await?;
-        let mut merged = all
+        let merged = all
             .iter()
             .filter(|pull| pull.merged_at.is_some() && pull.merge_commit_sha.as_deref() == Some(commit))
             .filter(|pull| into.is_none() || pull.base.branch.as_deref() == into);
-        Ok(merged.next().map(|pull| pull.number).filter(|_| merged.next().is_none()))
+        let [only] = merged.collect::<Vec<_>>()[..] else { return Ok(None) };
+        Ok(Some(only.number))
     }
 
     /// <https://docs.github.com/en/rest/pulls/pulls#list-pull-requests-files>

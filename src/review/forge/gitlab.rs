@@ -243,8 +243,8 @@ impl GitLab {
     pub(super) async fn merged(&self, commit: &str) -> Result<Option<u64>, Error> {
         let url = format!("{}/repository/commits/{}/merge_requests", self.project, segment(commit));
         let all: Vec<MergeRequest> = self.http.read(url, LOOK).await?;
-        let mut merged = all.iter().filter(|one| one.state == "merged");
-        Ok(merged.next().map(|one| one.iid).filter(|_| merged.next().is_none()))
+        let merged: Vec<_> = all.iter().filter(|one| one.state == "merged").collect();
+        Ok(if let [only] = merged[..] { Some(only.iid) } else { None })
     }
 }
 

@@ -238,10 +238,12 @@ impl Http {
     /// The error of the connection, without the URL, which says nothing new.
     fn failed(&self, error: &reqwest::Error) -> Failure {
         let (server, reason) = (self.server.clone(), innermost_cause(error));
-        Failure::Passing(match error.is_connect() {
-            true => Error::Unreachable { server, reason },
-            false => Error::Lost { server, reason },
-        })
+        let error = if error.is_connect() {
+            Error::Unreachable { server, reason }
+        } else {
+            Error::Lost { server, reason }
+        };
+        Failure::Passing(error)
     }
 
     fn refused(
