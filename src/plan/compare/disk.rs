@@ -32,8 +32,7 @@ impl Comparison {
             self.blocked.extend(of_file.or(added));
         } else if of_file.is_none() {
             // A limit in the file is among the dangers, which every plan lists.
-            self.warnings
-                .extend(added.map(|stop| format!("{}; {}", stop.reason, stop.help.unwrap_or_default())));
+            self.warnings.extend(added.map(Blocked::into_warning));
         }
     }
 }

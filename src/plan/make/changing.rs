@@ -7,7 +7,13 @@ use crate::plan::{
     approval::resolve,
     check::placement,
     data::snapshot::Snapshot,
-    members::{budget, hibernate, member_state, membership, peer_urls, procedures::State, upgrade},
+    members::{
+        budget, hibernate,
+        member_state::{self, MemberState},
+        membership, peer_urls,
+        procedures::State,
+        upgrade,
+    },
     model::given::Given,
     order::StepsAround,
     ownership::adopt_cluster,
@@ -38,10 +44,13 @@ pub fn plan(mut request: Request<'_>, snapshot: Snapshot) -> Plan {
     let inputs = Inputs::of(given, &found, snapshot);
     // An adoption saves it first, then an upgrade, then the first move that deletes something.
     let snapshot = snapshot.after(adopt_cluster::is_recorded_first(given));
-    let state = member_state::state(given, &found, snapshot.after(upgrade::is_saved_first(given)));
-    let state = state.map(|state| State { is_crowded: is_crowded(given, &state), ..state });
-    found.blocked.extend(state.iter().filter_map(|state| hibernate::refused(given, state, &access)));
-    let members = membership::membership(given, state, &inputs, &mut found);
+    let mut state = member_state::state(given, &found, snapshot.after(upgrade::is_saved_first(given)));
+    if let MemberState::Known(state) = &mut state {
+        state.is_crowded = is_crowded(given, state);
+        found.blocked.extend(hibernate::refused(given, state, &access));
+    }
+    let (members, findings) = membership::membership(given, &state, &inputs, &found);
+    findings.add_to(&mut found);
     let around = StepsAround {
         peer_urls: peer_urls::peer_urls(given, &members.moves, &mut found),
         upgrade: upgrade::upgrade(given, snapshot, &members.moves, &mut found),

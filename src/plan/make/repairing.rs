@@ -16,7 +16,8 @@ use crate::{
         data::{snapshot::Snapshot, unused::is_unused},
         empty::empty,
         members::{
-            budget, member_state,
+            budget,
+            member_state::{self, MemberState},
             membership::{self, Moves},
             procedures::{State, Volume},
         },
@@ -129,8 +130,13 @@ fn removed_by_others(change: &Change) -> Option<Blocked> {
 }
 
 fn members(plan: &mut Plan, given: Given<'_>, scope: &Scope, inputs: &Inputs<'_>, found: &mut Comparison) {
-    let state = member_state::state(given, found, inputs.snapshot).map(|state| within(given, scope, state));
-    let Moves { moves, voters, can_lose, complete } = membership::membership(given, state, inputs, found);
+    let state = match member_state::state(given, found, inputs.snapshot) {
+        MemberState::Known(state) => MemberState::Known(Box::new(within(given, scope, *state))),
+        other => other,
+    };
+    let (Moves { moves, voters, can_lose, complete }, findings) =
+        membership::membership(given, &state, inputs, found);
+    findings.add_to(found);
     let complete = complete && unplaced(given).is_empty();
     let (checks, failed) = check::checks(given, &moves, &BTreeMap::new(), &mut found.warnings);
     // A member without a volume has its new pod already.

@@ -6,20 +6,21 @@ use crate::{
     plan::{
         Blocked, Code, Plan,
         actions::Inputs,
+        compare::Comparison,
         data::{
             restore::{self, Delivery, Remains},
             snapshot::Snapshot,
         },
         members::{
             budget,
-            member_state::{objects, unused},
-            membership,
+            member_state::{MemberState, objects, unused},
+            membership::{Draft, Findings, Moves},
             procedures::{Restoring, State},
         },
         model::given::Given,
         new_defaults,
         order::StepsAround,
-        trust::access,
+        trust::{access, lost_authority},
     },
     world::observed::{
         Observed,
@@ -39,7 +40,9 @@ pub fn plan(request: &Request<'_>, restored: &Restored, snapshot: Snapshot) -> P
     found.warnings.extend(delivery.unverified(given));
     let recreate = found.recreated.contains_key(&desired.names.stateful_set());
     let state = state(given, restored, delivery, snapshot, recreate);
-    let members = membership::membership(given, state, &inputs, &mut found);
+    let state = state.map_or_else(MemberState::Blocked, |state| MemberState::Known(Box::new(state)));
+    let (members, findings) = members(given, &state, &inputs, &found);
+    findings.add_to(&mut found);
     let budget = budget::schedule(given, &members.moves, &mut found);
     let around = StepsAround { peer_urls: Default::default(), upgrade: Default::default(), budget };
     let access = access::deferred_to_next_plan(desired, &observed.live);
@@ -48,6 +51,31 @@ pub fn plan(request: &Request<'_>, restored: &Restored, snapshot: Snapshot) -> P
     // An authority is replaced by the next plan.
     plan.complete &= intended.rotate.is_empty();
     plan.sealed(desired, observed)
+}
+
+/// The health of the members now does not matter to those that will be there.
+fn members(
+    given: Given<'_>,
+    state: &MemberState,
+    inputs: &Inputs<'_>,
+    found: &Comparison,
+) -> (Moves, Findings) {
+    // Whoever is told to give up on the last members must know why these cannot be asked.
+    let gives_up = state.reasons().iter().any(|reason| reason.is(Code::DataGone));
+    let draft = Draft::new(given, state, inputs, found, gives_up);
+    let has_new_authority = lost_authority::creates_client_authority(given.desired, &found.issues)
+        || lost_authority::locks_clients_out(given.intended, &found.issues);
+    let saves = state.known().is_some_and(|state| {
+        let rescues = |left: &Restoring| !left.to_rescue.is_empty() || !left.to_read.is_empty();
+        state.snapshot.is_owed() || state.restore.as_ref().is_some_and(rescues)
+    });
+    let warnings = [
+        has_new_authority.then(|| lost_authority::what_clients_need(given.desired)),
+        restore::unmeasured(given),
+        draft.to_revert(),
+        restore::warning(given, saves),
+    ];
+    draft.finish(given.roster.voters(), warnings, Vec::new())
 }
 
 /// Members that are to have other data: what they have now does not matter.

@@ -13,7 +13,7 @@ use super::{
 use crate::{
     desired::Window,
     plan::{
-        Blocked, Code,
+        Blocked,
         compare::{
             Comparison,
             template::{self, Template},
@@ -43,28 +43,54 @@ mod reasons;
 
 pub use reasons::{lost_claim, to_replace};
 
-/// The state, or every reason why it cannot be determined. `Err` is empty if the members
-/// could not be read, which is reported elsewhere, or are cut off: then nothing is
-/// decided about them.
-pub fn state(given: Given<'_>, found: &Comparison, snapshot: Snapshot) -> Result<State, Vec<Blocked>> {
+/// Whether membership can be decided.
+pub enum MemberState {
+    /// It is decided from this.
+    Known(Box<State>),
+    /// It cannot be, for these reasons.
+    Blocked(Vec<Blocked>),
+    /// Nothing is decided: the members could not be read, are cut off or would move to another port, which is
+    /// reported elsewhere.
+    Unknown,
+}
+
+impl MemberState {
+    /// The state, unless there is a reason against it.
+    fn unless(reasons: Vec<Blocked>, state: State) -> Self {
+        if reasons.is_empty() { MemberState::Known(Box::new(state)) } else { MemberState::Blocked(reasons) }
+    }
+
+    pub fn known(&self) -> Option<&State> {
+        if let MemberState::Known(state) = self { Some(state) } else { None }
+    }
+
+    pub fn reasons(&self) -> &[Blocked] {
+        if let MemberState::Blocked(reasons) = self { reasons } else { &[] }
+    }
+}
+
+/// The state of members that keep their data, or every reason why it cannot be determined.
+pub fn state(given: Given<'_>, found: &Comparison, snapshot: Snapshot) -> MemberState {
     let Given { desired, observed, roster, intended, now, .. } = given;
     let live = &observed.live;
     let recreate = found.recreated.contains_key(&desired.names.stateful_set());
-    let recorded = recorded_cluster(desired, live).map_err(|blocked| vec![blocked])?.or(given.recorded);
+    let recorded = match recorded_cluster(desired, live) {
+        Ok(recorded) => recorded.or(given.recorded),
+        Err(reason) => return MemberState::Blocked(vec![reason]),
+    };
     let mut outlived = loaded_authorities::outlived(desired, observed, &intended.rotate, now);
     outlived.refusing.extend(with_lost_authority(given));
     let rotations = rotation::rotations(desired, observed, &found.issues);
     let plain =
         State { wanted: desired.stack.members.into(), recreate, snapshot, rotations, ..objects(given) };
     let Some(id) = recorded else {
-        let blocked = reasons::against_bootstrap(given);
         // A founder that refuses every connection never shows that it leads.
         let state = State { refusing: outlived.refusing, ..plain };
-        return if blocked.is_empty() { Ok(state) } else { Err(blocked) };
+        return MemberState::unless(reasons::against_bootstrap(given), state);
     };
     let cut_off = found.cut_off && outlived.refusing.is_empty() && !roster.has_quorum();
     if cut_off || other_peer_port(desired, live, None).is_some() {
-        return Err(Vec::new());
+        return MemberState::Unknown;
     }
     let state = bootstrapped_state(given, &found.template, outlived, plain);
     let mut blocked = Vec::new();
@@ -74,7 +100,7 @@ pub fn state(given: Given<'_>, found: &Comparison, snapshot: Snapshot) -> Result
     blocked.extend(reasons::unknown_member_count(given, id, &state));
     blocked.extend(reasons::cannot_restart(given, &state));
     if !blocked.is_empty() {
-        return Err(blocked);
+        return MemberState::Blocked(blocked);
     }
     blocked.extend(reasons::foreign_members(given));
     blocked.extend(reasons::lost_claims(given, &state));
@@ -89,10 +115,11 @@ pub fn state(given: Given<'_>, found: &Comparison, snapshot: Snapshot) -> Result
             Members::NotRunning if state.gone.is_some() || (state.replicas == 0 && !blocked.is_empty()) => {}
             Members::NotRunning => blocked.push(reasons::not_running(desired, &state, id)),
             // Reported once, as something that could not be read.
-            Members::Failed(_) => return Err(blocked),
+            Members::Failed(_) if blocked.is_empty() => return MemberState::Unknown,
+            Members::Failed(_) => {}
         }
     }
-    if blocked.is_empty() { Ok(state) } else { Err(blocked) }
+    MemberState::unless(blocked, state)
 }
 
 /// Members that will refuse the certificates that this plan issues. Those that keep their data in their
@@ -106,11 +133,6 @@ fn with_lost_authority(given: Given<'_>) -> Vec<usize> {
             && (known.pod.is_some_and(|pod| pod.ready) || !restore::is_lost(&given.observed.live, known))
     };
     given.roster.members().filter(may_run).map(|known| known.ordinal).collect()
-}
-
-/// Whether a reason means leaving members alone, but not objects.
-pub fn is_for_want_of_a_quorum(reason: &Blocked) -> bool {
-    reason.is(Code::NoQuorum) || reason.is(Code::NotRunning)
 }
 
 /// What the objects alone say.

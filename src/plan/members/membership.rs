@@ -2,7 +2,8 @@
 //! about them.
 
 use super::{
-    cluster_health, member_state,
+    cluster_health,
+    member_state::{self, MemberState},
     procedures::{self, Moved, State},
     protect, unreachable, volumes,
 };
@@ -11,12 +12,13 @@ use crate::{
         Action, BeforeAfter, Blocked, Change, Code,
         actions::Inputs,
         compare::{self, Comparison},
-        data::{lost_in_pods, restore, vanished},
+        data::{lost_in_pods, vanished},
         model::{facts, given::Given},
         ownership::{adopt_cluster, field_owner},
         trust::{lost_authority, rotation},
     },
     value::{certificate::Side, field::Path, object::Object},
+    world::observed::Unread,
 };
 
 /// What happens to the members.
@@ -31,108 +33,188 @@ pub struct Moves {
     pub complete: bool,
 }
 
-/// Plans the moves from a state, or says why there is none. Reasons and warnings are
-/// added to the result of comparing objects.
+/// What the members add to the comparison of objects.
+#[derive(Default)]
+pub struct Findings {
+    changes: Vec<Change>,
+    blocked: Vec<Blocked>,
+    unread: Option<Unread>,
+    warnings: Vec<String>,
+}
+
+impl Findings {
+    pub fn add_to(self, found: &mut Comparison) {
+        let Findings { changes, blocked, unread, warnings } = self;
+        found.changes.extend(changes);
+        found.blocked.extend(blocked);
+        found.unread.extend(unread);
+        found.warnings.extend(warnings);
+    }
+}
+
+/// Plans the members of a cluster that keeps its data.
 pub fn membership(
     given: Given<'_>,
-    state: Result<State, Vec<Blocked>>,
+    state: &MemberState,
     inputs: &Inputs<'_>,
-    found: &mut Comparison,
-) -> Moves {
-    let Given { desired, observed, roster, bootstrapped, .. } = given;
+    found: &Comparison,
+) -> (Moves, Findings) {
     // Pods are brought back without asking any member.
-    let emergency = state.as_ref().is_ok_and(|state| state.recorded && !state.quorum);
-    if !emergency {
-        // Whoever is told to give up on the last members must know why these cannot be asked.
-        let gives_up = given.restore.is_some()
-            && state.as_ref().is_err_and(|all| all.iter().any(|stop| stop.is(Code::DataGone)));
-        found.unread.extend(compare::silent_members(observed, gives_up || (bootstrapped && !found.cut_off)));
-    }
-    let moves = match &state {
-        Ok(state) if found.unread.is_empty() && !facts::namespace_goes(desired, &observed.live) => {
-            procedures::moves(state.clone(), inputs).unwrap_or_else(|endless| {
-                found.blocked.push(endless);
-                Vec::new()
-            })
+    let is_emergency = state.known().is_some_and(|state| state.recorded && !state.quorum);
+    let must_answer = given.bootstrapped && !found.cut_off && !is_emergency;
+    let draft = Draft::new(given, state, inputs, found, must_answer);
+    let is_locked_out = lost_authority::locks_clients_out(given.intended, &found.issues);
+    let warnings = [
+        cluster_health::founder_is_down(given),
+        vanished::warning(given),
+        is_locked_out.then(|| lost_authority::what_clients_need(given.desired)),
+        draft.to_revert(),
+    ];
+    let unhealthy = cluster_health::unhealthy(given, &draft.moves);
+    draft.finish(state.known().map_or_else(|| given.roster.voters(), State::voters), warnings, unhealthy)
+}
+
+/// The moves from a state, before their warnings and reasons are known.
+pub struct Draft<'a> {
+    given: Given<'a>,
+    state: &'a MemberState,
+    found: &'a Comparison,
+    moves: Vec<Moved>,
+    /// Why there are no moves, although there is a state.
+    endless: Option<Blocked>,
+    unread: Option<Unread>,
+}
+
+impl<'a> Draft<'a> {
+    /// `must_answer` says whether nothing can be planned unless the members could be asked.
+    pub fn new(
+        given: Given<'a>,
+        state: &'a MemberState,
+        inputs: &Inputs<'_>,
+        found: &'a Comparison,
+        must_answer: bool,
+    ) -> Self {
+        let unread = compare::silent_members(given.observed, must_answer);
+        let is_read = unread.is_none() && found.unread.is_empty();
+        let mut draft = Draft { given, state, found, moves: Vec::new(), endless: None, unread };
+        if let Some(state) = state.known()
+            && is_read
+            && !facts::namespace_goes(given.desired, &given.observed.live)
+        {
+            match procedures::moves(state.clone(), inputs) {
+                Ok(moves) => draft.moves = moves,
+                Err(reason) => draft.endless = Some(reason),
+            }
         }
-        _ => Vec::new(),
-    };
-    if found.cut_off && state.is_err() {
-        found.warnings.push(
-            "the members cannot connect to each other or be checked until certificates are issued: plan \
-             again after that"
-                .to_owned(),
-        );
+        draft
     }
-    found.warnings.extend(state.iter().filter_map(|_| member_state::known_by_claims_warning(given)));
-    found.warnings.extend(adopt_cluster::former_owners::warnings(given));
-    found.warnings.extend(adopt_cluster::dropped(given));
-    found.warnings.extend(adopt_cluster::unchecked_folder(given));
-    found.warnings.extend(lost_in_pods::warning(given));
-    found.warnings.extend(cluster_health::founder_is_down(given));
-    found.warnings.extend(vanished::warning(given));
-    found.warnings.extend(lost_authority::what_clients_need(given, &found.issues));
-    found.warnings.extend(restore::unmeasured(given));
-    found.warnings.extend(unreachable::to_revert(given, &state));
-    let saves = state.as_ref().is_ok_and(|state| {
-        let rescues = |one: &procedures::Restoring| !one.to_rescue.is_empty() || !one.to_read.is_empty();
-        state.snapshot.is_owed() || state.restore.as_ref().is_some_and(rescues)
-    });
-    found.warnings.extend(restore::warning(given, saves));
-    match &state {
-        Ok(state) if moves.is_empty() => found.warnings.extend(cluster_health::warnings(given, state)),
-        _ => found.warnings.extend(volumes::left_behind(desired, &moves)),
+
+    /// Adds what holds for every plan to the `warnings` and `reasons` of this kind of plan. `before` is the
+    /// number of voters now.
+    pub fn finish(
+        self,
+        before: usize,
+        warnings: impl IntoIterator<Item = Option<String>>,
+        reasons: Vec<Blocked>,
+    ) -> (Moves, Findings) {
+        let (given, state) = (self.given, self.state.known());
+        let mut findings = Findings { warnings: self.about_the_cluster(), ..Findings::default() };
+        findings.warnings.extend(warnings.into_iter().flatten());
+        if let Some(state) = state {
+            findings.warnings.extend(self.about_the_moves(state));
+            findings.changes = self.of_volumes(state).changes;
+        }
+        let mut complete = state.map_or(!self.found.cut_off, |state| is_complete(state, &self.moves));
+        if self.may_regain_quorum() {
+            complete = false;
+            findings.warnings.extend(self.state.reasons().iter().cloned().map(Blocked::into_warning));
+        } else {
+            findings.blocked.extend_from_slice(self.state.reasons());
+        }
+        let Draft { moves, endless, unread, .. } = self;
+        findings.blocked.extend(endless.into_iter().chain(reasons));
+        // Scaling up by hand settles who owns the replicas, too.
+        let too_few = needs_our_stateful_set(given, &moves);
+        findings.blocked.extend(too_few.map_or_else(|| shared_fields(given, &moves), |reason| vec![reason]));
+        let voters = BeforeAfter { before, after: moves.last().map_or(before, |last| last.after.voters()) };
+        findings.warnings.extend(tolerates_no_failure(voters));
+        let can_lose = state.map_or(0, |state| state.tally().can_lose);
+        (Moves { moves, voters, can_lose, complete }, Findings { unread, ..findings })
     }
-    let last = moves.last().map(|last| &last.after).or(state.as_ref().ok());
-    if last.is_some_and(State::has_waiting_joins) {
-        found.warnings.push(
-            "members cannot join during a downgrade or a change of `tls.peer.mode`: this plan finishes the change. \
-             Apply again afterwards to let them join"
-                .to_owned(),
-        );
+
+    /// Warns of a member that has not answered since its pod changed, unless the plan restarts it or is blocked.
+    pub fn to_revert(&self) -> Option<String> {
+        match self.state {
+            MemberState::Known(state) => unreachable::to_revert(self.given, &state.outdated),
+            MemberState::Unknown => unreachable::to_revert(self.given, &[].into()),
+            MemberState::Blocked(_) => None,
+        }
     }
-    if last.is_some_and(|last| last.rotations.contains_key(&Side::Client)) {
-        found.warnings.extend(rotation::clients_to_move(desired, &observed.live));
-        found.warnings.extend(rotation::already_begun(desired, &observed.live, given.intended));
+
+    /// Warnings about where the members and their data come from.
+    fn about_the_cluster(&self) -> Vec<String> {
+        let given = self.given;
+        let mut all = Vec::from_iter(match self.state {
+            MemberState::Known(_) => member_state::known_by_claims_warning(given),
+            _ => self.found.cut_off.then(|| CUT_OFF.to_owned()),
+        });
+        all.extend(adopt_cluster::former_owners::warnings(given));
+        all.extend(adopt_cluster::dropped(given));
+        all.extend(adopt_cluster::unchecked_folder(given));
+        all.extend(lost_in_pods::warning(given));
+        all
     }
-    let state_now = state.as_ref().ok();
-    if let Some(state) = state_now {
-        volumes::add_to_plan(given, state, found);
-        found.warnings.extend(member_state::to_replace(given, state));
-        found.warnings.extend(unreachable::learner(given, state));
+
+    /// Warnings about what the moves leave behind, or leave as it is.
+    fn about_the_moves(&self, state: &State) -> Vec<String> {
+        let given @ Given { desired, observed, .. } = self.given;
+        let (last, mut all) = match self.moves.last() {
+            None => (state, cluster_health::warnings(given, state)),
+            Some(last) => (&last.after, Vec::from_iter(volumes::left_behind(desired, &self.moves))),
+        };
+        all.extend(last.has_waiting_joins().then(|| JOINS_WAIT.to_owned()));
+        if last.rotations.contains_key(&Side::Client) {
+            all.extend(rotation::clients_to_move(desired, &observed.live));
+            all.extend(rotation::already_begun(desired, &observed.live, given.intended));
+        }
+        all.extend(self.of_volumes(state).warnings);
+        all.extend(member_state::to_replace(given, state));
+        all.extend(unreachable::learner(given, state));
+        all
     }
-    let before = state_now.filter(|_| given.restore.is_none()).map_or_else(|| roster.voters(), State::voters);
-    let mut complete = state_now.map_or(!found.cut_off, |state| is_complete(state, &moves));
-    let can_lose = state_now.map_or(0, |state| state.tally().can_lose);
-    let mut stops = state.err().unwrap_or_default();
-    // Changed objects may be just what the members need. But only a move recreates the StatefulSet.
-    let gone = Some(desired.names.stateful_set()).filter(|key| observed.live.object(key).is_none());
-    let may_help = |change: &Change| {
-        change.key != desired.names.budget()
-            && Some(&change.key) != gone.as_ref()
-            && !protect::only_protects(change)
-    };
-    if found.changes.iter().any(may_help) && stops.iter().all(member_state::is_for_want_of_a_quorum) {
-        complete &= stops.is_empty();
-        let all = |stop: Blocked| format!("{}; {}", stop.reason, stop.help.unwrap_or_default());
-        found.warnings.extend(stops.drain(..).map(all));
+
+    fn of_volumes(&self, state: &State) -> Comparison {
+        let mut found = Comparison::default();
+        volumes::add_to_plan(self.given, state, &mut found);
+        found
     }
-    found.blocked.extend(stops);
-    // What members are like now does not matter to those that will be there.
-    if given.restore.is_none() {
-        found.blocked.extend(cluster_health::unhealthy(given, &moves));
+
+    /// Whether only a quorum is missing, and changed objects may be just what the members need for one.
+    fn may_regain_quorum(&self) -> bool {
+        let Given { desired, observed, .. } = self.given;
+        let MemberState::Blocked(reasons) = self.state else { return false };
+        // Only a move recreates the StatefulSet.
+        let gone = Some(desired.names.stateful_set()).filter(|key| observed.live.object(key).is_none());
+        let may_help = |change: &Change| {
+            change.key != desired.names.budget()
+                && Some(&change.key) != gone.as_ref()
+                && !protect::only_protects(change)
+        };
+        self.found.changes.iter().any(may_help)
+            && reasons.iter().all(|reason| reason.is(Code::NoQuorum) || reason.is(Code::NotRunning))
     }
-    // Scaling up by hand settles who owns the replicas, too.
-    let too_few = needs_our_stateful_set(given, &moves);
-    found.blocked.extend(too_few.map_or_else(|| shared_fields(given, &moves), |stop| vec![stop]));
-    let voters = BeforeAfter { before, after: moves.last().map_or(before, |last| last.after.voters()) };
-    if voters.after < voters.before && (1..3).contains(&voters.after) {
-        let copy = if voters.after == 1 { ", and one member has the only copy of the data" } else { "" };
-        found.warnings.push(format!(
-            "afterwards the cluster tolerates no failures: every restart means downtime{copy}"
-        ));
-    }
-    Moves { moves, voters, can_lose, complete }
+}
+
+const CUT_OFF: &str = "the members cannot connect to each other or be checked until certificates are issued: plan \
+                       again after that";
+
+const JOINS_WAIT: &str = "members cannot join during a downgrade or a change of `tls.peer.mode`: this plan finishes \
+                          the change. Apply again afterwards to let them join";
+
+fn tolerates_no_failure(BeforeAfter { before, after }: BeforeAfter) -> Option<String> {
+    let copy = if after == 1 { ", and one member has the only copy of the data" } else { "" };
+    (after < before && (1..3).contains(&after))
+        .then(|| format!("afterwards the cluster tolerates no failures: every restart means downtime{copy}"))
 }
 
 /// Whether nothing is left after the last move. If pods outlived their StatefulSet, their
@@ -168,6 +250,6 @@ fn shared_fields(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
     let size = [Path::of(&["spec", "replicas"])];
     let sizes = found(set).filter(is_scaled).map(|live| contested(set, live, &size));
     let window = ["initial-cluster", "initial-cluster-state"].map(|key| Path::of(&["data", key]));
-    let windows = found(list).filter(|_| opens).map(|live| contested(list, live, &window));
+    let windows = if opens { found(list).map(|live| contested(list, live, &window)) } else { None };
     sizes.into_iter().chain(windows).flatten().collect()
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use super::procedures::{Listed, State};
 use crate::{
-    plan::{Blocked, model::given::Given},
+    plan::model::given::Given,
     world::{
         observed::{Journal, Pod, journal::Run},
         roster::Known,
@@ -38,14 +38,10 @@ pub fn silent_since_restart(given: Given<'_>) -> BTreeSet<usize> {
     given.roster.members().filter(is_it).map(|known| known.ordinal).collect()
 }
 
-/// What to do about such a member while the stack file still has the change.
-pub fn to_revert(given: Given<'_>, state: &Result<State, Vec<Blocked>>) -> Option<String> {
-    let stays = |ordinal: &usize| match state {
-        Ok(state) => !state.outdated.contains(ordinal),
-        // An empty list means that nothing else blocks the plan, and no restart is planned.
-        Err(reasons) => reasons.is_empty(),
-    };
-    let name = given.desired.names.member(silent_since_restart(given).into_iter().find(stays)?);
+/// What to do about such a member while the stack file still has the change. `restarted` are the members
+/// that the plan restarts anyway.
+pub fn to_revert(given: Given<'_>, restarted: &BTreeSet<usize>) -> Option<String> {
+    let name = given.desired.names.member(*silent_since_restart(given).difference(restarted).next()?);
     Some(format!(
         "{name} has not answered since its pod changed. If a change to the stack file caused that, revert it \
          and apply"

@@ -88,6 +88,11 @@ impl Blocked {
         Blocked::new(code.as_str(), reason, help)
     }
 
+    /// The reason and its help in one line, for a plan that it does not block.
+    pub(crate) fn into_warning(self) -> String {
+        format!("{}; {}", self.reason, self.help.unwrap_or_default())
+    }
+
     pub(crate) fn is(&self, code: Code) -> bool {
         self.code == code.as_str()
     }

@@ -63,17 +63,24 @@ pub fn locks_us_out(intended: &Intended) -> bool {
     intended.reissue.contains(&Side::Client)
 }
 
-/// What clients have to do if data that they know is served under a new authority.
-pub fn what_clients_need(given: Given<'_>, issues: &BTreeMap<ObjectKey, IssueReason>) -> Option<String> {
-    let Given { desired, intended, restore, .. } = given;
+/// Whether the plan creates the authority for clients.
+pub fn creates_client_authority(desired: &Desired, issues: &BTreeMap<ObjectKey, IssueReason>) -> bool {
     let key = desired.names.client_authority();
     let is_own = desired.secrets.iter().any(|secret| secret.object.key == key && secret.copy_of.is_none());
-    let is_new = restore.is_some() && is_own && issues.get(&key) == Some(&IssueReason::Missing);
-    (is_new || locks_us_out(intended) && !issues.is_empty()).then(|| {
-        format!(
-            "clients need new certificates, because the authority in `{key}` is new. Afterwards, give the new \
-             `ca.crt` and certificate to {}, and restart it: until then it cannot connect",
-            rotation::every_client(desired)
-        )
-    })
+    is_own && issues.get(&key) == Some(&IssueReason::Missing)
+}
+
+/// Whether the plan issues certificates under another authority than clients trust.
+pub fn locks_clients_out(intended: &Intended, issues: &BTreeMap<ObjectKey, IssueReason>) -> bool {
+    locks_us_out(intended) && !issues.is_empty()
+}
+
+/// What clients have to do if data that they know is served under a new authority.
+pub fn what_clients_need(desired: &Desired) -> String {
+    format!(
+        "clients need new certificates, because the authority in `{}` is new. Afterwards, give the new \
+         `ca.crt` and certificate to {}, and restart it: until then it cannot connect",
+        desired.names.client_authority(),
+        rotation::every_client(desired)
+    )
 }
