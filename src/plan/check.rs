@@ -8,12 +8,14 @@ use std::collections::BTreeMap;
 
 use super::{
     Action, Blocked, Check, Code, Outcome, RestartReason,
-    members::procedures::{Listed, Moved},
+    members::{
+        membership::Moves,
+        procedures::{Listed, Moved},
+    },
     model::{admission_help, blocked::NOBODY_ASKED, facts::namespace_goes, given::Given},
     objects::{
-        dry_runs::{next_claim, next_pod},
+        dry_runs::{next_backup_pod, next_claim, next_pod},
         recreate::Recreated,
-        snapshot_pods::scheduled,
     },
 };
 use crate::{
@@ -34,71 +36,70 @@ const SHARE_NODES: &str = "unless nodes are added, `apply` stops at the first me
 /// few nodes or volumes for a growing stack are only a warning: an autoscaler may help.
 pub fn checks(
     given: Given<'_>,
-    moves: &[Moved],
+    members: &Moves,
     recreated: &BTreeMap<ObjectKey, Recreated>,
     warnings: &mut Vec<String>,
 ) -> (Vec<Check>, Vec<Blocked>) {
-    let Given { desired, observed, .. } = given;
-    let stateful_set = observed.live.objects.get(&desired.names.stateful_set());
-    let creating = stateful_set.is_some_and(Lookup::is_absent);
-    let growing = moves.iter().any(|one| one.after.members.len() > one.before.members.len());
-    let replaced: Vec<usize> = moves.iter().filter_map(replaced).collect();
-    // A restore stops a cluster that serves, and needs these members to end the outage.
-    let first = given.restore.filter(|_| given.roster.has_quorum()).map_or(0..0, |one| match one.source {
-        crate::world::observed::journal::Source::Folder(_) => 0..given.roster.members().count(),
-        _ => 0..1,
-    });
-    let restarted: Vec<usize> = moves.iter().filter_map(restarted).chain(first).collect();
-    let mut checks = Vec::new();
-    let mut blocked = Vec::new();
-    let mut add = |(check, stop): (Check, Option<Blocked>)| {
-        checks.push(check);
-        blocked.extend(stop);
-    };
-    add(permissions(&observed.live.rights));
-    let recreating = recreated.contains_key(&desired.names.stateful_set());
-    if desired.claim.is_some() && (creating || growing || recreating) {
-        add(storage_class(given));
+    let (Given { desired, observed, .. }, moves) = (given, &members.moves);
+    let stateful_set = desired.names.stateful_set();
+    let creating = observed.live.objects.get(&stateful_set).is_some_and(Lookup::is_absent);
+    let growing = creating || moves.iter().any(|one| one.after.members.len() > one.before.members.len());
+    let mut all = vec![permissions(&observed.live.rights)];
+    if desired.claim.is_some() && (growing || recreated.contains_key(&stateful_set)) {
+        all.push(storage_class(given));
     }
-    if creating || growing {
-        let check = nodes(given);
-        warnings.extend((check.outcome == Outcome::Fail).then(|| format!("{}: {SHARE_NODES}", check.detail)));
-        add((check, None));
-    }
-    if let Some(check) = volumes(given).filter(|_| creating || growing || !replaced.is_empty()) {
-        warnings.extend((check.outcome == Outcome::Fail).then(|| check.detail.clone()));
-        add((check, None));
-    }
-    if !restarted.is_empty() {
-        room::no_node_accepts(given, warnings).into_iter().for_each(&mut add);
-    }
-    for ordinal in restarted {
-        room::volume_out_of_place(given, ordinal).into_iter().for_each(&mut add);
-    }
-    for ordinal in replaced {
-        add(room::for_replacement(given, ordinal, replicas_at_join(moves, ordinal), warnings));
-    }
+    all.extend(room_for(given, members, growing, warnings));
     if !namespace_goes(desired, &observed.live) {
         let (pod, claim) = (next_pod(desired, &observed.live), next_claim(desired, &observed.live));
         let more = creating || claim.is_some();
-        for (name, object) in Check::DRY_RUNS.into_iter().zip([pod, claim]) {
-            if let Some(object) = object {
-                add(dry_run(name, &object.key, observed, more));
-            }
-        }
+        let asked = Check::DRY_RUNS.into_iter().zip([pod, claim]);
+        all.extend(asked.filter_map(|(name, object)| Some(dry_run(name, &object?.key, observed, more))));
     }
-    if let Some((check, stops)) = quota::quotas(given, moves) {
-        blocked.retain(|stop| stops.is_empty() || !admission_help::is_quota_exceeded(&stop.reason));
+    let (mut checks, failed): (Vec<Check>, Vec<Option<Blocked>>) = all.into_iter().unzip();
+    let mut blocked: Vec<Blocked> = failed.into_iter().flatten().collect();
+    if let Some((check, exceeded)) = quota::quotas(given, moves) {
+        blocked.retain(|one| exceeded.is_empty() || !admission_help::is_quota_exceeded(&one.reason));
         checks.push(check);
-        blocked.extend(stops);
+        blocked.extend(exceeded);
     }
     blocked.extend(no_disk_for_backups(given));
     (checks, blocked)
 }
 
+/// Whether there are nodes and volumes for members that are new, restart or are replaced.
+fn room_for(
+    given: Given<'_>,
+    Moves { moves, to_return, .. }: &Moves,
+    growing: bool,
+    warnings: &mut Vec<String>,
+) -> Vec<(Check, Option<Blocked>)> {
+    let replaced: Vec<usize> = moves.iter().filter_map(replaced).collect();
+    let restarted: Vec<usize> = moves.iter().filter_map(restarted).chain(to_return.clone()).collect();
+    let mut all = Vec::new();
+    if growing {
+        let check = nodes(given);
+        warnings.extend((check.outcome == Outcome::Fail).then(|| format!("{}: {SHARE_NODES}", check.detail)));
+        all.push((check, None));
+    }
+    if (growing || !replaced.is_empty())
+        && let Some(check) = volumes(given)
+    {
+        warnings.extend((check.outcome == Outcome::Fail).then(|| check.detail.clone()));
+        all.push((check, None));
+    }
+    if !restarted.is_empty() {
+        all.extend(room::no_node_accepts(given, warnings));
+    }
+    all.extend(restarted.into_iter().filter_map(|ordinal| room::volume_out_of_place(given, ordinal)));
+    for ordinal in replaced {
+        all.push(room::for_replacement(given, ordinal, replicas_at_join(moves, ordinal), warnings));
+    }
+    all
+}
+
 /// A CronJob is accepted even if its pods are not.
 fn no_disk_for_backups(Given { desired, observed, .. }: Given<'_>) -> Option<Blocked> {
-    let pod = scheduled(desired, &observed.live)?;
+    let pod = next_backup_pod(desired, &observed.live)?;
     let Proposal::Rejected { message, .. } = observed.proposals.get(&pod.key)? else { return None };
     message.contains(DISK).then(|| {
         Blocked::because(

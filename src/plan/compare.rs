@@ -9,7 +9,7 @@ use super::{
     compare::template::Template,
     model::{
         defaults::Defaults,
-        facts::{self, namespace_goes, other_peer_port},
+        facts::{self, namespace_goes},
         given::Given,
         object_owner::others,
         removal::Removal,
@@ -296,14 +296,14 @@ impl Comparison {
         found: Option<&Object>,
         unchangeable: &[Unchangeable],
     ) -> Verdict {
-        let Given { desired, observed, bootstrapped, now, .. } = given;
+        let Given { desired, observed, now, .. } = given;
         // A founder that has started depends on the authorities it found.
         let founding = observed.live.journal.found().and_then(|journal| journal.founding.as_ref());
         // The members of another tool use none of ours.
         let theirs = adopt_cluster::theirs(desired, &observed.live, &given.intended.adopt);
-        let has_run = bootstrapped || given.restore.is_some_and(|one| one.instead_of.is_some());
-        let held = has_run && theirs.is_none() && !adopt_cluster::was_deleted_early(desired, &observed.live)
-            || founding.is_some_and(|founding| founding.claim_uid.is_some());
+        let held =
+            given.has_run() && theirs.is_none() && !adopt_cluster::was_deleted_early(desired, &observed.live)
+                || founding.is_some_and(|founding| founding.claim_uid.is_some());
         let held = held && !lost_authority::is_given_up(given, secret);
         let frozen = found.and_then(immutable::frozen);
         let judge =
@@ -376,7 +376,7 @@ impl Comparison {
         let is_gone = live.object(&names.stateful_set()).is_none();
         let moves = |url: &&str| is_gone && names.ordinal_of(url).is_none();
         let wanted = given.desired.stack.ports.peer;
-        if let Some(port) = other_peer_port(given.desired, live, given.restore) {
+        if let Some(port) = given.other_peer_port() {
             self.stop(
                 Code::NotSupportedYet,
                 format!(
@@ -385,7 +385,7 @@ impl Comparison {
                 ),
                 &format!("set `ports.peer` to {port}"),
             );
-        } else if let Some(url) = facts::recorded_urls(live, given.restore).find(moves) {
+        } else if let Some(url) = given.recorded_urls().find(moves) {
             self.stop(
                 Code::Immutable,
                 format!("the members' addresses would change, but their data still has the old ones, such as {url}"),

@@ -65,8 +65,13 @@ fn plan_for_intent(desired: &Desired, observed: &Observed, intent: &Intent, now:
         return with(Snapshot::Skipped);
     }
     // A snapshot is good for what is left of the run that saved it, and for nothing more.
-    let rest = snapshot::saved_by(desired, live, intent, now).and_then(|run| {
-        Some(with(Snapshot::Saved)).filter(|plan| resumes(&run.actions, &action_hashes(&plan.steps)))
-    });
-    rest.unwrap_or_else(|| with(Snapshot::Owed))
+    if let Some(run) = snapshot::saved_by(live, intent, now)
+        && !restore::saves_again(desired, live)
+    {
+        let rest = with(Snapshot::Saved);
+        if resumes(&run.actions, &action_hashes(&rest.steps)) {
+            return rest;
+        }
+    }
+    with(Snapshot::Owed)
 }

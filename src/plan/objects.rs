@@ -10,4 +10,3 @@ pub mod recreate;
 pub mod same_value;
 pub mod settle;
 mod size;
-pub mod snapshot_pods;

@@ -33,8 +33,16 @@ use crate::{
     },
 };
 
-/// The requested identities, including those of an unfinished run, and why some requests
-/// have none.
+/// What was asked for, by identity.
+pub struct Resolved {
+    /// The identities, including those of an unfinished run.
+    pub intended: Intended,
+    /// Why some requests have none.
+    pub unresolved: Vec<Blocked>,
+    /// What to know about the requests, if all have one.
+    pub warning: Option<String>,
+}
+
 pub fn resolve(
     desired: &Desired,
     observed: &Observed,
@@ -42,92 +50,99 @@ pub fn resolve(
     intent: &Intent,
     foreign: &[Foreign],
     now: Timestamp,
-) -> (Intended, Vec<Blocked>) {
-    let begun = intent.unfinished_run(&observed.live);
-    let mut intended = begun.map(|run| run.intended.clone()).unwrap_or_default();
+) -> Resolved {
+    let live = &observed.live;
+    let mut intended = intent.unfinished_run(live).map(|run| run.intended.clone()).unwrap_or_default();
     // A person who resumes a repair makes it their own run. A member that is back needs none.
     if !std::mem::take(&mut intended.repairs).is_empty() {
         let is_back =
             |old: &Replaced| old.id.and_then(|id| roster.with_id(id)).and_then(Known::answer).is_some();
         intended.replace.retain(|_, old| !is_back(old));
     }
-    let mut blocked = Vec::new();
-    for name in &intent.replace {
-        if intended.replace.get(name).is_some_and(|old| is_pending(roster, name, old)) {
-            continue;
-        }
-        match replaced(desired, roster, name) {
-            Ok(one) => drop(intended.replace.insert(name.clone(), one)),
-            Err(stop) => blocked.push(stop),
-        }
-    }
-    for known in roster.members().filter(|known| adopt_cluster::has_no_volume(desired, observed, known)) {
-        let replaced = Replaced { id: known.id(), started: true, claim_uid: None };
-        // The start script of a chart may have added it again, with another ID.
-        let votes = known.listed.is_some_and(|member| member.role == Role::Voter);
-        if votes || !intended.replace.contains_key(&known.name) {
-            intended.replace.insert(known.name.clone(), replaced);
-        }
-    }
-    if desired.names.data_in_pods && roster.has_quorum() {
-        for (known, lost) in lost_in_pods::lost(roster, desired.stack.members.into()) {
-            let old = intended.replace.get(&known.name);
-            if !old.is_some_and(|old| is_pending(roster, &known.name, old)) {
-                intended.replace.insert(known.name.clone(), lost);
-            }
-        }
-    }
-    let every_pod = every_pod(&observed.live);
+    let mut unresolved = replacements(desired, observed, roster, intent, &mut intended.replace);
+    let every_pod = every_pod(live);
     let left = every_pod.iter().any(|(name, uid)| intended.restart.get(name) == Some(uid));
     if intent.restart && !left {
         intended.restart = every_pod;
     }
-    for id in intent.remove.difference(&intended.remove.clone()) {
-        match check_unknown_member(desired, roster, *id) {
-            Ok(()) => drop(intended.remove.insert(*id)),
-            Err(stop) => blocked.push(stop),
+    for id in &intent.remove - &intended.remove {
+        match check_unknown_member(desired, roster, id) {
+            Ok(()) => drop(intended.remove.insert(id)),
+            Err(reason) => unresolved.push(reason),
         }
     }
-    let standing = &desired.stack.ownership.take;
-    let asked: BTreeSet<Owned> = intended.take.iter().chain(&intent.take).chain(standing).cloned().collect();
-    let may_take = |one: &Owned| {
-        let live = takeable(desired, observed, one)?;
-        foreign::check_removal(foreign, live, &asked, one)
-    };
-    for one in intent.take.difference(&intended.take.clone()) {
-        match may_take(one) {
-            Ok(()) => drop(intended.take.insert(one.clone())),
-            Err(stop) => blocked.push(stop),
-        }
-    }
-    intended.take.extend(standing.iter().filter(|one| may_take(one).is_ok()).cloned());
-    if desired.stack.sizes().is_some() || intent.scope.as_ref().is_some_and(|scope| scope.any(Repair::scales))
-    {
-        intended
-            .take
-            .extend(observed.live.object(&desired.names.stateful_set()).into_iter().flat_map(scalers));
-    }
-    blocked.extend(adopt::resolve(desired, &observed.live, intent, &mut intended));
-    blocked.extend(rotation::resolve(desired, &observed.live, intent, &mut intended));
-    lost_authority::resolve(desired, &observed.live, intent, &mut intended, now);
-    if intent.restore.is_some() {
-        // A volume may have been repaired since.
-        intended.read.clear();
-    }
-    let (restore, stops) = restore::resolve(desired, &observed.live, roster, intent);
-    intended.restore = restore;
     if intent.maintain {
-        // Asked again, it begins again: there may be more to free by now.
+        // Asked again, maintenance begins again: there may be more to free by now.
         (intended.maintain, intended.maintained) = (true, None);
     }
-    blocked.extend(stops);
-    if restore::pending(desired, &observed.live, &intended).is_some() {
-        blocked.extend(restore::dropped(intent));
-        // The rest is about members that the restored cluster does not have.
-        let Intended { rotate, take, adopt, restore, read, reissue, .. } = intended;
-        intended = Intended { rotate, take, adopt, restore, read, reissue, ..Intended::default() };
+    unresolved.extend(takes(desired, observed, intent, foreign, &mut intended.take));
+    unresolved.extend(adopt::resolve(desired, live, intent, &mut intended));
+    unresolved.extend(rotation::resolve(desired, live, intent, &mut intended));
+    lost_authority::resolve(desired, live, intent, &mut intended, now);
+    unresolved.extend(restore::resolve(desired, live, roster, intent, &mut intended));
+    let warning = if unresolved.is_empty() { restore::stays_full(desired, roster, intent) } else { None };
+    Resolved { intended, unresolved, warning }
+}
+
+/// Adds the members to replace: those that were named, and those that have no volume or have lost their pod.
+fn replacements(
+    desired: &Desired,
+    observed: &Observed,
+    roster: &Roster<'_>,
+    intent: &Intent,
+    replace: &mut BTreeMap<String, Replaced>,
+) -> Vec<Blocked> {
+    let mut blocked = Vec::new();
+    for name in &intent.replace {
+        if !is_pending(roster, replace, name) {
+            match replaced(desired, roster, name) {
+                Ok(one) => drop(replace.insert(name.clone(), one)),
+                Err(reason) => blocked.push(reason),
+            }
+        }
     }
-    (intended, blocked)
+    for known in roster.members().filter(|known| adopt_cluster::has_no_volume(desired, observed, known)) {
+        // The start script of a chart may have added the member again, with another ID.
+        let votes = known.listed.is_some_and(|member| member.role == Role::Voter);
+        if votes || !replace.contains_key(&known.name) {
+            replace.insert(known.name.clone(), Replaced { id: known.id(), started: true, claim_uid: None });
+        }
+    }
+    if desired.names.data_in_pods && roster.has_quorum() {
+        for (known, lost) in lost_in_pods::lost(roster, desired.stack.members.into()) {
+            if !is_pending(roster, replace, &known.name) {
+                replace.insert(known.name.clone(), lost);
+            }
+        }
+    }
+    blocked
+}
+
+/// Adds the fields to take: those that were named, those in the stack file, and replicas that others may set.
+fn takes(
+    desired: &Desired,
+    observed: &Observed,
+    intent: &Intent,
+    foreign: &[Foreign],
+    take: &mut BTreeSet<Owned>,
+) -> Vec<Blocked> {
+    let standing = &desired.stack.ownership.take;
+    let asked: BTreeSet<Owned> = take.iter().chain(&intent.take).chain(standing).cloned().collect();
+    let may_take =
+        |one: &Owned| foreign::check_removal(foreign, takeable(desired, observed, one)?, &asked, one);
+    let mut blocked = Vec::new();
+    for one in &intent.take - &*take {
+        match may_take(&one) {
+            Ok(()) => drop(take.insert(one)),
+            Err(reason) => blocked.push(reason),
+        }
+    }
+    take.extend(standing.iter().filter(|one| may_take(one).is_ok()).cloned());
+    let scales = intent.scope.as_ref().is_some_and(|scope| scope.any(Repair::scales));
+    if desired.stack.sizes().is_some() || scales {
+        take.extend(observed.live.object(&desired.names.stateful_set()).into_iter().flat_map(scalers));
+    }
+    blocked
 }
 
 /// The pods that exist now, each with its UID.
@@ -167,7 +182,8 @@ fn takeable<'a>(desired: &Desired, observed: &'a Observed, one: &Owned) -> Resul
 
 /// Whether a replacement is unfinished: the old member is still listed, or none is. Once
 /// a new one is listed, the name means that one.
-fn is_pending(roster: &Roster<'_>, name: &str, old: &Replaced) -> bool {
+fn is_pending(roster: &Roster<'_>, replace: &BTreeMap<String, Replaced>, name: &str) -> bool {
+    let Some(old) = replace.get(name) else { return false };
     let listed = roster.members().find(|known| known.name == name).and_then(|known| known.listed);
     listed.is_none_or(|member| old.is_still(member.id, !member.name.is_empty()))
 }

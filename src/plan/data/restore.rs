@@ -17,7 +17,6 @@ use crate::{
             facts::{can_log_in, data_folder, recorded_cluster},
             given::Given,
         },
-        objects::snapshot_pods::largest_database,
         ownership::adopt_cluster,
         trust::lost_authority,
     },
@@ -46,12 +45,36 @@ pub use lost::{is_lost, is_stranded, own_claim, volume_is_gone};
 use recover::describe_remains;
 pub use recover::{Remains, newest_snapshot, recovery_advice, remains, snapshot_to_restore};
 pub use saving::{already_saved, are_exclusive, saves_again, to_rescue};
-pub use staging::Delivery;
+use staging::largest_database;
+pub use staging::{Delivery, recovering_pod, restoring_pod, snapshot_pods};
 pub use version::{changes_version, old_version};
 use version::{needs_etcdutl, version_for_data, wrong_version};
 
-/// What is to be restored, as it was requested now or by an unfinished run, and why it cannot be.
+/// Adds what is to be restored to the other operations, and says why it cannot be.
 pub fn resolve(
+    desired: &Desired,
+    live: &Live,
+    roster: &Roster<'_>,
+    intent: &Intent,
+    intended: &mut Intended,
+) -> Vec<Blocked> {
+    if intent.restore.is_some() {
+        // A volume may have been repaired since.
+        intended.read.clear();
+    }
+    let mut blocked;
+    (intended.restore, blocked) = requested(desired, live, roster, intent);
+    if pending(desired, live, intended).is_some() {
+        blocked.extend(dropped(intent));
+        // The rest is about members that the restored cluster does not have.
+        let Intended { rotate, take, adopt, restore, read, reissue, .. } = std::mem::take(intended);
+        *intended = Intended { rotate, take, adopt, restore, read, reissue, ..Intended::default() };
+    }
+    blocked
+}
+
+/// What is to be restored, as it was requested now or by an unfinished run, and why it cannot be.
+fn requested(
     desired: &Desired,
     live: &Live,
     roster: &Roster<'_>,
@@ -344,7 +367,7 @@ pub fn warning(given: Given<'_>, saves: bool) -> Option<String> {
 }
 
 /// Refuses a request that a restore would not carry out.
-pub fn dropped(intent: &Intent) -> Option<Blocked> {
+fn dropped(intent: &Intent) -> Option<Blocked> {
     let flag = OPERATIONS.iter().find(|one| one.waits_for_restore && one.is_in(intent))?.flag();
     Some(Blocked::because(
         Code::CannotRestore,

@@ -3,9 +3,7 @@
 
 use jiff::{SignedDuration, Timestamp};
 
-use super::restore;
 use crate::{
-    desired::Desired,
     plan::Intent,
     world::observed::{Live, journal::Run},
 };
@@ -37,8 +35,7 @@ impl Snapshot {
 }
 
 /// The interrupted run, if its snapshot is recent and this machine has the file.
-pub fn saved_by<'a>(desired: &Desired, live: &'a Live, intent: &Intent, now: Timestamp) -> Option<&'a Run> {
-    let run =
-        intent.unfinished_run(live).filter(|_| live.has_snapshot && !restore::saves_again(desired, live))?;
-    (now.duration_since(run.snapshot.as_ref()?.saved_at) < GOOD_FOR).then_some(run)
+pub fn saved_by<'a>(live: &'a Live, intent: &Intent, now: Timestamp) -> Option<&'a Run> {
+    let run = intent.unfinished_run(live)?;
+    (live.has_snapshot && now.duration_since(run.snapshot.as_ref()?.saved_at) < GOOD_FOR).then_some(run)
 }

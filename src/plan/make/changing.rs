@@ -28,10 +28,7 @@ pub fn plan(mut request: Request<'_>, snapshot: Snapshot) -> Plan {
         recorded.or_else(|| adopt_cluster::cluster(desired, observed, &request.intended.adopt))
     });
     let bootstrapped = !matches!(recorded, Ok(None));
-    let access = match live.is_restored() && !bootstrapped {
-        true => access::deferred_to_next_plan(desired, live),
-        false => access::changes(desired, observed, intent, bootstrapped),
-    };
+    let access = access::changes(desired, observed, intent, bootstrapped);
     if access.restarts {
         request.intended.restart = resolve::every_pod(live);
     }

@@ -134,11 +134,11 @@ fn members(plan: &mut Plan, given: Given<'_>, scope: &Scope, inputs: &Inputs<'_>
         MemberState::Known(state) => MemberState::Known(Box::new(within(given, scope, *state))),
         other => other,
     };
-    let (Moves { moves, voters, can_lose, complete }, findings) =
-        membership::membership(given, &state, inputs, found);
+    let (members, findings) = membership::membership(given, &state, inputs, found);
     findings.add_to(found);
+    let (checks, failed) = check::checks(given, &members, &BTreeMap::new(), &mut found.warnings);
+    let Moves { moves, voters, can_lose, complete, .. } = members;
     let complete = complete && unplaced(given).is_empty();
-    let (checks, failed) = check::checks(given, &moves, &BTreeMap::new(), &mut found.warnings);
     // A member without a volume has its new pod already.
     found.blocked.extend(failed.into_iter().filter(|_| !given.desired.names.data_in_pods));
     // A member that is down does not count for the budget, whether or not etcd lists it.

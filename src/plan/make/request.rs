@@ -7,10 +7,9 @@ use crate::{
     plan::{
         Blocked, Foreign, Intent, Plan,
         actions::Inputs,
-        approval::resolve,
+        approval::resolve::{self, Resolved},
         check,
         compare::{self, Comparison},
-        data::restore,
         empty::empty,
         members::{membership::Moves, protect},
         model::{given::Given, removal::Removal},
@@ -36,6 +35,7 @@ pub struct Request<'a> {
     pub intended: Intended,
     /// Why some of the intent has no identity.
     unresolved: Vec<Blocked>,
+    warning: Option<String>,
     removals: Vec<Removal>,
     /// The foreign fields that stay.
     foreign: Vec<Foreign>,
@@ -46,32 +46,22 @@ impl<'a> Request<'a> {
     pub fn resolve(desired: &'a Desired, observed: &'a Observed, intent: &'a Intent, now: Timestamp) -> Self {
         let roster = Roster::of(&desired.names, observed);
         let foreign = foreign::foreign(desired, &observed.live);
-        let (intended, unresolved) = resolve::resolve(desired, observed, &roster, intent, &foreign, now);
+        let Resolved { intended, unresolved, warning } =
+            resolve::resolve(desired, observed, &roster, intent, &foreign, now);
         let (removals, foreign) = foreign::split(foreign, &intended.take);
-        Request { desired, observed, intent, roster, intended, unresolved, removals, foreign, now }
+        Request { desired, observed, intent, roster, intended, unresolved, warning, removals, foreign, now }
     }
 
     /// What a plan is made from, as if no cluster were recorded.
     pub fn given(&self) -> Given<'_> {
         let Request { desired, observed, roster, intended, removals, now, .. } = self;
-        Given {
-            desired,
-            observed,
-            roster,
-            intended,
-            removals,
-            bootstrapped: false,
-            recorded: None,
-            restore: None,
-            now: *now,
-        }
+        Given { removals, ..Given::new(desired, observed, roster, intended, *now) }
     }
 
     /// Compares the objects.
     pub fn compare(&self, given: Given<'_>) -> Comparison {
         let mut found = compare::compare(given);
-        let stays_full = restore::stays_full(self.desired, &self.roster, self.intent);
-        found.warnings.extend(stays_full.filter(|_| self.unresolved.is_empty()));
+        found.warnings.extend(self.warning.clone());
         found.blocked.extend(self.unresolved.iter().cloned());
         found.blocked.extend(fit::locked_out(self.desired, self.observed));
         found.unread.extend(Unread::of("the other tool's objects", &self.observed.live.former));
@@ -122,14 +112,14 @@ impl Parts<'_> {
     pub fn into_plan(self) -> Plan {
         let Parts { given, inputs, found, foreign, access, members, around } = self;
         let Given { desired, observed, roster, intended, .. } = given;
-        let Moves { moves, voters, can_lose, complete } = members;
-        let steps = order::steps(&inputs, &access, around, &moves);
+        let Moves { voters, can_lose, complete, .. } = members;
+        let steps = order::steps(&inputs, &access, around, &members.moves);
         let Comparison { mut changes, mut unchanged, mut blocked, unread, mut warnings, .. } = found;
         let is_idle = steps.is_empty() && changes.is_empty() && blocked.is_empty() && unread.is_empty();
         let mut checks = Vec::new();
         if !is_idle {
             let failed;
-            (checks, failed) = check::checks(given, &moves, &inputs.recreated, &mut warnings);
+            (checks, failed) = check::checks(given, &members, &inputs.recreated, &mut warnings);
             blocked.extend(failed);
         }
         warnings.extend(protect::exposed_pods(&inputs));

@@ -3,6 +3,7 @@
 
 use super::request::{Parts, Request};
 use crate::{
+    desired::ORDINALS,
     plan::{
         Blocked, Code, Plan,
         actions::Inputs,
@@ -41,7 +42,10 @@ pub fn plan(request: &Request<'_>, restored: &Restored, snapshot: Snapshot) -> P
     let recreate = found.recreated.contains_key(&desired.names.stateful_set());
     let state = state(given, restored, delivery, snapshot, recreate);
     let state = state.map_or_else(MemberState::Blocked, |state| MemberState::Known(Box::new(state)));
-    let (members, findings) = members(given, &state, &inputs, &found);
+    let (mut members, findings) = members(given, &state, &inputs, &found);
+    if given.roster.has_quorum() {
+        members.to_return = if matches!(restored.source, Source::Folder(_)) { 0..ORDINALS } else { 0..1 };
+    }
     findings.add_to(&mut found);
     let budget = budget::schedule(given, &members.moves, &mut found);
     let around = StepsAround { peer_urls: Default::default(), upgrade: Default::default(), budget };

@@ -20,7 +20,7 @@ use crate::{
         },
         data::{lost_in_pods, restore, snapshot::Snapshot},
         model::{
-            facts::{data_folder, other_peer_port, recorded_cluster, replicas},
+            facts::{data_folder, recorded_cluster, replicas},
             given::Given,
         },
         ownership::adopt_cluster,
@@ -86,10 +86,13 @@ pub fn state(given: Given<'_>, found: &Comparison, snapshot: Snapshot) -> Member
     let Some(id) = recorded else {
         // A founder that refuses every connection never shows that it leads.
         let state = State { refusing: outlived.refusing, ..plain };
-        return MemberState::unless(reasons::against_bootstrap(given), state);
+        return MemberState::unless(
+            reasons::against_bootstrap(given, |claim| restore::is_elsewhere(live, claim)),
+            state,
+        );
     };
     let cut_off = found.cut_off && outlived.refusing.is_empty() && !roster.has_quorum();
-    if cut_off || other_peer_port(desired, live, None).is_some() {
+    if cut_off || given.other_peer_port().is_some() {
         return MemberState::Unknown;
     }
     let state = bootstrapped_state(given, &found.template, outlived, plain);

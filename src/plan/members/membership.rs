@@ -1,6 +1,8 @@
 //! What happens to the members: the remaining moves, and what a reviewer should know
 //! about them.
 
+use std::ops::Range;
+
 use super::{
     cluster_health,
     member_state::{self, MemberState},
@@ -31,6 +33,8 @@ pub struct Moves {
     pub can_lose: usize,
     /// Whether nothing is left to do after the last move.
     pub complete: bool,
+    /// If all members of a cluster that serves stop: those that must find a node to end the outage.
+    pub to_return: Range<usize>,
 }
 
 /// What the members add to the comparison of objects.
@@ -139,7 +143,7 @@ impl<'a> Draft<'a> {
         let voters = BeforeAfter { before, after: moves.last().map_or(before, |last| last.after.voters()) };
         findings.warnings.extend(tolerates_no_failure(voters));
         let can_lose = state.map_or(0, |state| state.tally().can_lose);
-        (Moves { moves, voters, can_lose, complete }, Findings { unread, ..findings })
+        (Moves { moves, voters, can_lose, complete, to_return: 0..0 }, Findings { unread, ..findings })
     }
 
     /// Warns of a member that has not answered since its pod changed, unless the plan restarts it or is blocked.

@@ -9,13 +9,10 @@ use crate::{
         field::{self, Owned, Owner, Path},
         member::{Id, Status},
         object::Object,
-        options::{option, port_of},
+        options::option,
         version::Version,
     },
-    world::observed::{
-        Live, Members, Observed,
-        journal::{Restored, Source},
-    },
+    world::observed::{Live, Members, Observed},
 };
 
 /// The folder that members look for their data in. A restore may have changed it, and the
@@ -81,21 +78,6 @@ pub fn can_log_in(desired: &Desired) -> bool {
 pub fn namespace_goes(desired: &Desired, live: &Live) -> bool {
     let found = live.object(&desired.namespace.key);
     found.is_some_and(|found| found.body.pointer("/status/phase") == Some(&json!("Terminating")))
-}
-
-/// The peer port in the members' data, if it differs from the wanted one; changing it would make
-/// them unreachable. The journal records it even without a StatefulSet.
-pub fn other_peer_port(desired: &Desired, live: &Live, restore: Option<&Restored>) -> Option<u64> {
-    let recorded = recorded_urls(live, restore).find_map(port_of).map(u64::from);
-    let port = recorded.or_else(|| live_port(desired, live, "peer"));
-    port.filter(|port| *port != u64::from(desired.stack.ports.peer))
-}
-
-/// The peer URLs in the members' data. Empty when restoring a snapshot, which replaces them.
-pub fn recorded_urls<'a>(live: &'a Live, restore: Option<&Restored>) -> impl Iterator<Item = &'a str> {
-    let keeps_data = !restore.is_some_and(|one| matches!(one.source, Source::Snapshot { .. }));
-    let journal = live.journal.found().filter(|_| keeps_data);
-    journal.into_iter().flat_map(|journal| journal.members.values()).map(|member| member.peer_url.as_str())
 }
 
 /// The port with this name that members start with now.

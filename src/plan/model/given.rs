@@ -5,7 +5,7 @@ use jiff::Timestamp;
 use super::{facts, removal::Removal};
 use crate::{
     desired::Desired,
-    value::member::Id,
+    value::{member::Id, options::port_of},
     world::{
         observed::{
             Intended, Observed,
@@ -38,7 +38,42 @@ pub struct Given<'a> {
     pub now: Timestamp,
 }
 
-impl Given<'_> {
+impl<'a> Given<'a> {
+    /// As if no cluster were recorded, and nothing were to be removed or restored.
+    pub fn new(
+        desired: &'a Desired,
+        observed: &'a Observed,
+        roster: &'a Roster<'a>,
+        intended: &'a Intended,
+        now: Timestamp,
+    ) -> Self {
+        let (removals, bootstrapped, recorded, restore) = (&[], false, None, None);
+        Given { desired, observed, roster, intended, removals, bootstrapped, recorded, restore, now }
+    }
+
+    /// Whether members have run here, whatever data they continue with.
+    pub fn has_run(self) -> bool {
+        self.bootstrapped || self.restore.is_some_and(|one| one.instead_of.is_some())
+    }
+
+    /// The peer URLs in the data that members continue with. A restored snapshot gets new ones.
+    pub fn recorded_urls(self) -> impl Iterator<Item = &'a str> {
+        let is_snapshot = self.restore.is_some_and(|one| matches!(one.source, Source::Snapshot { .. }));
+        let journal = if is_snapshot { None } else { self.observed.live.journal.found() };
+        journal
+            .into_iter()
+            .flat_map(|journal| journal.members.values())
+            .map(|member| member.peer_url.as_str())
+    }
+
+    /// The members' peer port, if it differs from the wanted one; changing it would make them
+    /// unreachable. The journal records it even without a StatefulSet.
+    pub fn other_peer_port(self) -> Option<u64> {
+        let recorded = self.recorded_urls().find_map(port_of).map(u64::from);
+        let port = recorded.or_else(|| facts::live_port(self.desired, &self.observed.live, "peer"));
+        port.filter(|port| *port != u64::from(self.desired.stack.ports.peer))
+    }
+
     /// The folder that members will look for their data in; `None` if the run has yet to make it.
     pub fn data_folder(self) -> Option<String> {
         match self.restore.map(|restored| &restored.source) {

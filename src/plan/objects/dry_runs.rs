@@ -7,7 +7,7 @@ use std::ops::Range;
 
 use super::{between_moves::settled, immutable, same_value::is_still_wanted};
 use crate::{
-    desired::Desired,
+    desired::{Desired, disk_of, scheduled_pod},
     plan::model::{change, facts::replicas},
     value::{
         field::{self, Owner, Path},
@@ -78,6 +78,15 @@ pub fn next_claim(desired: &Desired, live: &Live) -> Option<Object> {
         Lookup::Found(set) if grows(desired, set) => desired.claim_of(replicas(set)),
         Lookup::Found(_) | Lookup::Failed(_) => None,
     }
+}
+
+/// A pod of the CronJob for backups, if the disk that those request is new.
+pub fn next_backup_pod(desired: &Desired, live: &Live) -> Option<Object> {
+    live.object(&desired.namespace.key)?;
+    let key = desired.names.backup();
+    let wanted = desired.objects().into_iter().find(|object| object.key == key)?;
+    let disk = |job: &Object| disk_of(&job.body["spec"]["jobTemplate"]["spec"]["template"]["spec"]);
+    (live.object(&key).map(disk) != Some(disk(wanted))).then(|| scheduled_pod(wanted, &desired.names))
 }
 
 fn members(desired: &Desired) -> Range<usize> {

@@ -90,10 +90,13 @@ pub fn deferred_to_next_plan(desired: &Desired, live: &Live) -> Changes {
     Changes { later: is_managed(desired, live), ..Changes::default() }
 }
 
-/// Plans all changes. `founded` says whether there is a cluster already.
+/// Plans all changes. `bootstrapped` says whether there is a cluster already.
 pub fn changes(desired: &Desired, observed: &Observed, intent: &Intent, bootstrapped: bool) -> Changes {
-    // A new cluster has none, whatever runs made of an earlier one.
-    let journal = observed.live.journal.found().filter(|_| bootstrapped);
+    if !bootstrapped && observed.live.is_restored() {
+        return deferred_to_next_plan(desired, &observed.live);
+    }
+    // A new cluster has no users or roles, whatever runs made of an earlier one.
+    let journal = if bootstrapped { observed.live.journal.found() } else { None };
     let made = journal.map(|journal| journal.auth.clone()).unwrap_or_default();
     let mut changes = Changes::default();
     if desired.stack.auth.is_none() && made.is_nothing() {

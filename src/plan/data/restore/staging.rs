@@ -1,18 +1,21 @@
 //! Whether the snapshot comes into the cluster before the members stop, what can keep it out, and how
-//! long they are stopped.
+//! long they are stopped. The pods that this takes are built here too, for their dry-runs.
 
 use crate::{
-    desired::{DISK, holder_claim, restorer, with_disk},
+    desired::{DISK, Desired, Staging, holder_claim, restore_pod, restorer, staged, with_disk},
     plan::{
-        Blocked, Code, Intent,
-        model::{admission_help, given::Given},
-        objects::snapshot_pods::{size, staged_pod},
+        Blocked, Code, Intent, Restore,
+        model::{admission_help, facts::replicas, given::Given},
+        objects::dry_runs::next_backup_pod,
     },
     value::{
         object::{Object, ObjectKey},
         quantity::Quantity,
     },
-    world::observed::{Proposal, journal::Source},
+    world::{
+        observed::{Journal, Live, Observed, Proposal, journal::Source},
+        roster::{Known, Roster},
+    },
 };
 
 /// How long one pod takes to stop, and two to start.
@@ -35,7 +38,7 @@ impl Delivery {
         let Given { desired, observed, roster, .. } = given;
         let serves = roster.has_quorum() || roster.serves_unseen();
         let is_snapshot = given.restore.is_some_and(|one| matches!(one.source, Source::Snapshot { .. }));
-        let staged = staged_pod(desired, &observed.live, intent).filter(|_| serves && is_snapshot);
+        let staged = if serves && is_snapshot { staged_pod(desired, &observed.live, intent) } else { None };
         Delivery { staged, bytes: size(intent) }
     }
 
@@ -102,3 +105,65 @@ impl Delivery {
 
 const STOP_FIRST: &str = "Or add `--stop-first`, which needs half the disk and takes the members' place, but \
                           keeps the cluster down while the snapshot is sent";
+
+/// The pods for snapshots that the API server is asked about, each with the disk that it would request.
+pub fn snapshot_pods(desired: &Desired, live: &Live, intent: &Intent) -> Vec<Object> {
+    let restoring = restoring_pod(desired, live, intent);
+    let staged = restoring.as_ref().and_then(|_| staged_pod(desired, live, intent));
+    let staged = staged.map(|pod| with_disk(pod, size(intent)));
+    let claim = staged.as_ref().and_then(holder_claim);
+    // The staged one either restores too, or has the snapshot on a volume that the other one reads.
+    let restoring = match &staged {
+        Some(_) => claim.as_ref().map(|_| restore_pod(&desired.stack, &desired.names, 0)),
+        None => restoring,
+    };
+    let scheduled = if intent.end.is_none() { next_backup_pod(desired, live) } else { None };
+    [restoring, staged, claim, scheduled].into_iter().flatten().collect()
+}
+
+/// The pod that a requested restore needs once all members have stopped.
+pub fn restoring_pod(desired: &Desired, live: &Live, intent: &Intent) -> Option<Object> {
+    live.object(&desired.namespace.key)?;
+    let needs_one = matches!(intent.restore, Some(Restore::Snapshot { .. } | Restore::Survivors));
+    needs_one.then(|| with_disk(restore_pod(&desired.stack, &desired.names, 0), size(intent)))
+}
+
+/// The same for a recovery, whose size is only known once the members have answered.
+pub fn recovering_pod(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Object> {
+    if intent.restore != Some(Restore::Survivors) {
+        return None;
+    }
+    let pod = restoring_pod(desired, &observed.live, intent)?;
+    Some(with_disk(pod, largest_database(&Roster::of(&desired.names, observed))?))
+}
+
+/// The size of the largest database among the members that answer.
+pub fn largest_database(roster: &Roster<'_>) -> Option<u64> {
+    u64::try_from(roster.members().filter_map(Known::answer).map(|one| one.db_size).max()?).ok()
+}
+
+/// The size of the snapshot to restore; 0 if it is not known.
+fn size(intent: &Intent) -> u64 {
+    if let Some(Restore::Snapshot { bytes, .. }) = intent.restore { bytes } else { 0 }
+}
+
+/// The pod that takes the snapshot first, if members may still be serving.
+fn staged_pod(desired: &Desired, live: &Live, intent: &Intent) -> Option<Object> {
+    let (stack, names) = (&desired.stack, &desired.names);
+    let runs = live.object(&names.stateful_set()).is_some_and(|set| replicas(set) > 0)
+        && live.pods.found().is_some_and(|pods| pods.iter().any(|pod| pod.ready));
+    if !runs || intent.stop_first || intent.restore == Some(Restore::Survivors) {
+        return None;
+    }
+    let has_node = live.pod(&names.member(0)).is_some_and(|pod| pod.node.is_some());
+    let claim = live.claim(&names.claim(0).name);
+    let is_shared =
+        claim.is_some_and(|claim| claim.phase == "Bound" && !claim.terminating && !claim.is_exclusive);
+    // Without the member's pod, nothing keeps a second volume in the zone of the first.
+    if !has_node && !is_shared && claim.is_some_and(|claim| claim.phase == "Bound") {
+        return None;
+    }
+    let class = claim.and_then(|claim| claim.class.clone()).or_else(|| stack.storage.class.clone());
+    let pod = restore_pod(stack, names, live.journal.found().map_or(0, Journal::clusters));
+    Some(staged(pod, stack, names, &Staging { has_node, is_shared, class }))
+}

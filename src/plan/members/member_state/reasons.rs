@@ -17,7 +17,7 @@ use crate::{
         member::{Id, Role, quorum},
     },
     world::{
-        observed::{EtcdReading, Lookup},
+        observed::{Claim, EtcdReading, Lookup},
         roster::{Known, Roster},
         rules::{
             claims::{Doubt, doubt},
@@ -374,8 +374,8 @@ fn leaving_anyway(desired: &Desired, state: &State) -> Vec<Blocked> {
 }
 
 /// Before a cluster is recorded, nothing that holds data may exist, except what the
-/// bootstrap recorded in the journal created.
-pub fn against_bootstrap(given: Given<'_>) -> Vec<Blocked> {
+/// bootstrap recorded in the journal created, and claims that only have the data of a dormant cluster.
+pub fn against_bootstrap(given: Given<'_>, is_dormant: impl Fn(&Claim) -> bool) -> Vec<Blocked> {
     let Given { desired, observed, roster, .. } = given;
     let names = &desired.names;
     let founding = observed.live.journal.found().and_then(|journal| journal.founding.as_ref());
@@ -405,20 +405,13 @@ pub fn against_bootstrap(given: Given<'_>) -> Vec<Blocked> {
         ),
         None => "delete the claim if its data is not needed, or choose another stack name".to_owned(),
     };
-    for claim in claims {
-        match founding {
-            Some(_) if claim.name == first => {}
-            _ if restore::is_elsewhere(&observed.live, claim) => {}
-            _ => blocked.push(Blocked::because(
-                Code::ClaimExists,
-                format!(
-                    "claim `{}` exists, but no cluster is recorded, so it is unclear whose data it holds",
-                    claim.name
-                ),
-                help.as_str(),
-            )),
-        }
-    }
+    let is_expected = |claim: &Claim| founding.is_some() && claim.name == first || is_dormant(claim);
+    blocked.extend(claims.iter().filter(|claim| !is_expected(claim)).map(|Claim { name, .. }| {
+        let reason = format!(
+            "claim `{name}` exists, but no cluster is recorded, so it is unclear whose data it holds"
+        );
+        Blocked::because(Code::ClaimExists, reason, help.as_str())
+    }));
     let listed = roster.reading.map_or(0, |reading| reading.membership.members.len());
     if listed > 1 {
         blocked.push(Blocked::because(
