@@ -35,7 +35,7 @@ use crate::{
     value::{
         certificate::Usage,
         field::Owned,
-        object::{Kind, Object, ObjectKey},
+        object::{Object, ObjectKey},
     },
     world::observed::{Live, Lookup, Members, Observed, Proposal, Unread},
 };
@@ -225,7 +225,7 @@ impl Comparison {
 
     /// Compares an object that is this stack's, or becomes so.
     fn ours(&mut self, given: Given<'_>, object: &Object, found: Option<&Object>, adopted: Option<&Object>) {
-        let Given { desired, observed, bootstrapped, .. } = given;
+        let Given { desired, observed, .. } = given;
         let secret = desired.secrets.iter().find(|secret| secret.object.key == object.key);
         let mut unchangeable = found.map(|found| immutable::unchangeable(object, found)).unwrap_or_default();
         if let Some(blocked) = immutable::refused(&object.key, &unchangeable) {
@@ -236,7 +236,9 @@ impl Comparison {
             Some(Verdict::Issue(reason)) => Some(reason),
             Some(Verdict::Stop(blocked)) => return self.blocked.push(blocked),
         };
-        unchangeable.extend(found.filter(|_| issue.is_some()).and_then(immutable::frozen));
+        if issue.is_some() {
+            unchangeable.extend(found.and_then(immutable::frozen));
+        }
         let refused = match found {
             Some(found) if !unchangeable.is_empty() => {
                 recreate::refused(desired, &observed.live, found, &unchangeable)
@@ -277,16 +279,25 @@ impl Comparison {
         if one.verb == Verb::Update && one.fields.is_empty() && issue.is_none() {
             return self.unchanged.push(object.key.clone());
         }
-        if bootstrapped && object.key == desired.names.stateful_set() && one.verb == Verb::Create {
-            one.notes = vec!["for the recorded members; their data and any running pods are kept".to_owned()];
-        }
-        if let Some(found) = found.filter(|_| object.key.kind == Kind::StatefulSet) {
-            self.template = match immutable::is_replaced(object, found) {
-                true => Template::Changes,
-                false => Template::after(&one, found, after, given.removals),
-            };
+        if object.key == desired.names.stateful_set() {
+            self.stateful_set(given, &mut one, found, after);
         }
         self.changes.push(one);
+    }
+
+    /// Notes what a change of the StatefulSet means for the members.
+    fn stateful_set(&mut self, given: Given<'_>, one: &mut Change, found: Option<&Object>, after: Value) {
+        match found {
+            Some(found) if immutable::is_replaced(&given.desired.stateful_set, found) => {
+                self.template = Template::Changes
+            }
+            Some(found) => self.template = Template::after(one, found, after, given.removals),
+            None if given.bootstrapped => {
+                one.notes =
+                    vec!["for the recorded members; their data and any running pods are kept".to_owned()];
+            }
+            None => {}
+        }
     }
 
     fn certificate(

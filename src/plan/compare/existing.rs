@@ -29,122 +29,113 @@ impl Comparison {
             let is = |mounted: ObjectKey| mounted == key;
             let sides: Vec<Side> = Side::BOTH.into_iter().filter(|side| is(names.mounted(*side))).collect();
             let [ca, certificate, private] = &provided.keys;
-            match self.foreign_certificate(given, &key, &sides) {
-                Ok(()) => {}
-                Err((why, help)) => self.blocked.push(Blocked {
-                    key: Some("tls.existing".into()),
-                    ..Blocked::because(
-                        Code::ExistingCertificate,
-                        format!("`{key}` cannot be used: {why}"),
-                        help.unwrap_or_else(|| {
-                            format!(
-                                "it needs the keys `{certificate}` and `{private}`, and the authorities in `{}`",
-                                provided.trust.as_ref().map_or(ca.clone(), ToString::to_string)
-                            )
-                        }),
-                    )
-                }),
+            match usable(given, &key, &sides) {
+                Ok(warnings) => self.warnings.extend(warnings),
+                Err(Unusable { reason, help }) => {
+                    let trust = provided.trust.as_ref().map_or(ca.clone(), ToString::to_string);
+                    let help = help.unwrap_or_else(|| {
+                        format!("it needs the keys `{certificate}` and `{private}`, and the authorities in `{trust}`")
+                    });
+                    let reason = format!("`{key}` cannot be used: {reason}");
+                    self.blocked.push(Blocked {
+                        key: Some("tls.existing".into()),
+                        ..Blocked::because(Code::ExistingCertificate, reason, help)
+                    });
+                }
             }
         }
     }
+}
 
-    fn foreign_certificate(
-        &mut self,
-        given: Given<'_>,
-        key: &ObjectKey,
-        sides: &[Side],
-    ) -> Result<(), (String, Option<String>)> {
-        let Some(held) = given.observed.live.secrets.get(key) else {
-            return Err((
-                Flaw::Missing.to_string(),
-                Some("create it, or name another Secret under `[tls.existing]`".to_owned()),
-            ));
-        };
-        let facts = whole(held).map_err(|flaw| (flaw.to_string(), None))?;
-        let left = days_left(facts, given.now);
-        let signers = held.trusts.iter().filter(|one| facts.signed_by.as_ref() == Some(&one.key_sha256));
-        let signer_left = signers.map(|one| days_until(one.not_after, given.now)).max().unwrap_or(left);
-        let is_presented =
-            *key == given.desired.names.operator_secret() && given.desired.checks_certificates();
-        match facts {
-            _ if left < 0 => {
-                return Err((format!("the certificate {}", end(left)), Some("renew it".to_owned())));
-            }
-            _ if signer_left < 0 => {
-                let help = "add the renewed authority to the trusted ones; with cert-manager, renew the authority first, then this certificate";
-                return Err((format!("its authority {}", end(signer_left)), Some(help.to_owned())));
-            }
-            _ if sides.contains(&Side::Peer) && facts.usage != Usage::ServerAndClient => {
-                return Err((
-                    "members use the certificate as servers and as clients, but it is only for one of them"
-                        .to_owned(),
-                    Some("issue it with the usages `server auth` and `client auth`".to_owned()),
-                ));
-            }
-            _ if is_presented && facts.usage == Usage::Server => {
-                return Err((
-                    "this tool uses the certificate as a client, but it is only for servers".to_owned(),
-                    Some(
-                        "add the usage `client auth`, or name a client certificate in `operator_secret`"
-                            .to_owned(),
-                    ),
-                ));
-            }
-            _ if sides.contains(&Side::Client) && facts.usage == Usage::Client => {
-                return Err((
-                    "members present the certificate to clients, but it is not for servers".to_owned(),
-                    Some("add the usage `server auth`".to_owned()),
-                ));
-            }
-            _ if *key == given.desired.names.operator_secret()
-                && facts.subject != ROOT
-                && checks_permissions(given) =>
-            {
-                return Err((
-                    format!(
-                        "its common name must be `{ROOT}`, because this tool uses it and auth is enabled"
-                    ),
-                    Some(format!(
-                        "issue a client certificate for `{ROOT}`, and name its Secret in `operator_secret`"
-                    )),
-                ));
-            }
-            _ => {}
-        }
-        let missing = missing(given, facts, sides);
-        if !missing.is_empty() {
-            let names = &given.desired.names;
-            let (service, namespace) = (names.client_service().name, &names.namespace);
-            let too = sides.contains(&Side::Client).then(|| {
-                format!(". Clients also need the name {service}.{namespace}.svc, and `connect` needs the address 127.0.0.1")
-            });
-            return Err((
-                format!("the certificate lacks {} of the members' names", missing.len()),
-                Some(format!(
-                    "add them to the certificate: dnsNames: [{}]{}",
-                    missing.join(", "),
-                    too.unwrap_or_default()
-                )),
-            ));
-        }
-        if let Some(host) = uncovered_address(given, facts).filter(|_| sides.contains(&Side::Client)) {
-            self.warnings.push(format!(
-                "the certificate in `{key}` is not for {host}, so clients that use `service.advertised_address` \
-                 will reject it: add that name"
-            ));
-        }
-        if signer_left < left.min(FORGOTTEN) {
-            self.warnings
-                .push(format!("the authority of `{key}` {}, before the certificate does", end(signer_left)));
-        }
-        if left < FORGOTTEN
-            && facts.not_after.duration_since(given.now) * 3 < given.now.duration_since(facts.not_before)
-        {
-            self.warnings
-                .push(format!("the certificate in `{key}` {}, and nobody has renewed it", end(left)));
-        }
-        Ok(())
+/// Why a Secret cannot be used.
+struct Unusable {
+    reason: String,
+    /// `None` if the Secret lacks one of its parts.
+    help: Option<String>,
+}
+
+fn unusable<T>(reason: impl Into<String>, help: impl Into<String>) -> Result<T, Unusable> {
+    Err(Unusable { reason: reason.into(), help: Some(help.into()) })
+}
+
+/// The warnings about a Secret that members mount on these sides, or why it cannot be used at all.
+fn usable(given: Given<'_>, key: &ObjectKey, sides: &[Side]) -> Result<Vec<String>, Unusable> {
+    let Some(held) = given.observed.live.secrets.get(key) else {
+        return unusable(
+            Flaw::Missing.to_string(),
+            "create it, or name another Secret under `[tls.existing]`",
+        );
+    };
+    let facts = whole(held).map_err(|flaw| Unusable { reason: flaw.to_string(), help: None })?;
+    let left = days_left(facts, given.now);
+    let signers = held.trusts.iter().filter(|one| facts.signed_by.as_ref() == Some(&one.key_sha256));
+    let signer_left = signers.map(|one| days_until(one.not_after, given.now)).max().unwrap_or(left);
+    if left < 0 {
+        return unusable(format!("the certificate {}", end(left)), "renew it");
     }
+    if signer_left < 0 {
+        let help = "add the renewed authority to the trusted ones; with cert-manager, renew the authority first, then this certificate";
+        return unusable(format!("its authority {}", end(signer_left)), help);
+    }
+    check_usage(given, key, facts, sides)?;
+    check_names(given, facts, sides)?;
+    let mut warnings = Vec::new();
+    if sides.contains(&Side::Client)
+        && let Some(host) = uncovered_address(given, facts)
+    {
+        warnings.push(format!(
+            "the certificate in `{key}` is not for {host}, so clients that use `service.advertised_address` \
+             will reject it: add that name"
+        ));
+    }
+    if signer_left < left.min(FORGOTTEN) {
+        warnings.push(format!("the authority of `{key}` {}, before the certificate does", end(signer_left)));
+    }
+    if left < FORGOTTEN
+        && facts.not_after.duration_since(given.now) * 3 < given.now.duration_since(facts.not_before)
+    {
+        warnings.push(format!("the certificate in `{key}` {}, and nobody has renewed it", end(left)));
+    }
+    Ok(warnings)
+}
+
+/// Whether the certificate is for what members and this tool do with it.
+fn check_usage(given: Given<'_>, key: &ObjectKey, facts: &Facts, sides: &[Side]) -> Result<(), Unusable> {
+    let is_ours = *key == given.desired.names.operator_secret();
+    match facts.usage {
+        usage if sides.contains(&Side::Peer) && usage != Usage::ServerAndClient => unusable(
+            "members use the certificate as servers and as clients, but it is only for one of them",
+            "issue it with the usages `server auth` and `client auth`",
+        ),
+        Usage::Server if is_ours && given.desired.checks_certificates() => unusable(
+            "this tool uses the certificate as a client, but it is only for servers",
+            "add the usage `client auth`, or name a client certificate in `operator_secret`",
+        ),
+        Usage::Client if sides.contains(&Side::Client) => unusable(
+            "members present the certificate to clients, but it is not for servers",
+            "add the usage `server auth`",
+        ),
+        _ if is_ours && facts.subject != ROOT && checks_permissions(given) => unusable(
+            format!("its common name must be `{ROOT}`, because this tool uses it and auth is enabled"),
+            format!("issue a client certificate for `{ROOT}`, and name its Secret in `operator_secret`"),
+        ),
+        _ => Ok(()),
+    }
+}
+
+fn check_names(given: Given<'_>, facts: &Facts, sides: &[Side]) -> Result<(), Unusable> {
+    let missing = missing(given, facts, sides);
+    if missing.is_empty() {
+        return Ok(());
+    }
+    let (service, namespace) = (given.desired.names.client_service().name, &given.desired.names.namespace);
+    let too = sides.contains(&Side::Client).then(|| {
+        format!(". Clients also need the name {service}.{namespace}.svc, and `connect` needs the address 127.0.0.1")
+    });
+    unusable(
+        format!("the certificate lacks {} of the members' names", missing.len()),
+        format!("add them to the certificate: dnsNames: [{}]{}", missing.join(", "), too.unwrap_or_default()),
+    )
 }
 
 /// Warns if other holders of a certificate from the peer authority can pose as members.
@@ -202,13 +193,13 @@ fn missing(given: Given<'_>, facts: &Facts, sides: &[Side]) -> Vec<String> {
 
 /// The host that members advertise, if clients cannot verify a certificate for it.
 fn uncovered_address<'a>(given: Given<'a>, facts: &Facts) -> Option<&'a str> {
-    let advertised = given.desired.stack.service.advertised.as_ref().filter(|_| given.desired.uses_tls())?;
+    let advertised = given.desired.stack.service.advertised.as_ref()?;
     let host = &advertised.host;
     let is_covered = match advertised.ip_address() {
         Some(address) => facts.ip_addresses.contains(&address),
         None => facts.dns_names.contains(host) || has_wildcard_for(facts, host),
     };
-    (!is_covered).then_some(host)
+    (given.desired.uses_tls() && !is_covered).then_some(host)
 }
 
 fn has_wildcard_for(facts: &Facts, host: &str) -> bool {

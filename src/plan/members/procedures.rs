@@ -82,42 +82,49 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
     if let Some(gone) = &state.gone {
         return Some(recreate::recreate_move(state, gone));
     }
-    let first = || {
-        recreate::raise_replicas(state)
-            .or_else(|| resize::for_crashing_member(state))
-            .or_else(|| restart::revive(state))
-    };
-    let seal = || (state.window != Some(Window::Sealed)).then(grow::seal);
-    if !state.quorum {
-        return first().or_else(|| grow::rescue(state)).or_else(seal);
+    let urgent = recreate::raise_replicas(state)
+        .or_else(|| resize::for_crashing_member(state))
+        .or_else(|| restart::revive(state));
+    if state.quorum {
+        urgent.or_else(|| with_quorum(state))
+    } else {
+        urgent.or_else(|| grow::rescue(state)).or_else(|| seal(state))
     }
-    let restart = || restart::next(state);
-    let may_join =
-        |one: Option<Box<dyn Move>>| one.filter(|_| !state.joins_wait && state.space != Space::Regained);
-    first()
-        // No member pauses while another is dead.
-        .or_else(|| maintain::next(state).map(|next| replace::dead(state).unwrap_or(next)))
+}
+
+fn seal(state: &State) -> Option<Box<dyn Move>> {
+    (state.window != Some(Window::Sealed)).then(grow::seal)
+}
+
+/// The next move of a cluster that serves.
+fn with_quorum(state: &State) -> Option<Box<dyn Move>> {
+    let when =
+        |applies: bool, next: fn(&State) -> Option<Box<dyn Move>>| if applies { next(state) } else { None };
+    let may_join = !state.joins_wait && state.space != Space::Regained;
+    // No member pauses while another is dead.
+    maintain::next(state)
+        .map(|next| replace::dead(state).unwrap_or(next))
         .or_else(|| disarm::next(state))
         .or_else(|| recreate::before_rejoining(state))
         .or_else(|| recreate::before_replacing(state))
         .or_else(|| replace::dead(state))
         .or_else(|| grow::join(state))
-        .or_else(seal)
+        .or_else(|| seal(state))
         .or_else(|| grow::record(state))
         .or_else(|| shrink::before_a_replacement(state))
-        .or_else(|| may_join(replace::rejoin(state)))
+        .or_else(|| when(may_join, replace::rejoin))
         .or_else(|| restart::resizing(state))
         .or_else(|| resize::next(state))
         .or_else(|| recreate::next(state))
         // Writes are refused until every member has the larger quota.
-        .or_else(|| restart().filter(|_| state.space == Space::Regained))
+        .or_else(|| when(state.space == Space::Regained, restart::next))
         .or_else(|| replace::next(state))
         .or_else(|| shrink::next(state))
         // New members may depend on a change to the running ones, such as being allowed
         // next to them.
-        .or_else(|| restart().filter(|_| can_lose(state.voters()) > 0))
-        .or_else(|| may_join(grow::next(state)))
-        .or_else(restart)
+        .or_else(|| when(can_lose(state.voters()) > 0, restart::next))
+        .or_else(|| when(may_join, grow::next))
+        .or_else(|| restart::next(state))
         // By then every member has loaded the authorities that it needs.
         .or_else(|| rotate::next(state))
 }

@@ -104,34 +104,17 @@ pub fn conflict_reason(
     ];
     let facts =
         facts.into_iter().filter_map(|(label, text)| Some(Fact { label: label.to_owned(), text: text? }));
-    let shown = |value: Option<Value>| value.filter(|_| !is_hidden(field));
+    let shown = |object| if is_hidden(field) { None } else { part(object) };
     let contested = Contested {
         object: key.clone(),
         field: field.clone(),
         path: found.map(|(_, path)| path.keys()).unwrap_or_default(),
-        yours: shown(part(wanted)),
-        theirs: shown(part(live)),
+        yours: shown(wanted),
+        theirs: shown(live),
         manager: manager.clone(),
         subresource: found.and_then(|(owner, _)| owner.subresource.clone()),
         time: found.and_then(|(owner, _)| owner.time.clone()),
         meaning: meaning(key.kind, field).map(str::to_owned),
-    };
-    let help = match take.needed() {
-        None => "put their value into the stack file, take the field back, or leave it to them under \
-                 `[[ownership.tolerate]]`"
-            .to_owned(),
-        // Replicas follow etcd's member list, whatever `cluster.members` says.
-        Some(why) if key.kind == Kind::StatefulSet && field == REPLICAS => {
-            format!(
-                "take the field back, then change `cluster.members` if you want another size; it cannot be left to them: {why}"
-            )
-        }
-        Some(why) => {
-            format!(
-                "put their value into the stack file, or take the field back; it cannot be left to them: \
-                     {why}"
-            )
-        }
     };
     Blocked {
         facts: facts.collect(),
@@ -139,9 +122,24 @@ pub fn conflict_reason(
         ..Blocked::because(
             Code::Conflict,
             format!("`{field}` of `{key}` was set by {manager}, and the plan would change it"),
-            help,
+            ways_out(&take),
         )
     }
+}
+
+fn ways_out(take: &Owned) -> String {
+    let Some(why) = take.needed() else {
+        return "put their value into the stack file, take the field back, or leave it to them under \
+                `[[ownership.tolerate]]`"
+            .to_owned();
+    };
+    // Replicas follow etcd's member list, whatever `cluster.members` says.
+    let how = if take.kind == Kind::StatefulSet && take.field == REPLICAS {
+        "take the field back, then change `cluster.members` if you want another size"
+    } else {
+        "put their value into the stack file, or take the field back"
+    };
+    format!("{how}; it cannot be left to them: {why}")
 }
 
 /// Environment variables of others may be secret.

@@ -16,7 +16,7 @@ use crate::{
         version::Version,
     },
     world::{
-        observed::{Former, HelmRelease, Live, Lookup, Members, Observed},
+        observed::{Former, HelmRelease, Live, Lookup, Members, Observed, Pod},
         roster::{Known, Roster},
         rules::stop_hooks::{Armed, armed},
     },
@@ -149,7 +149,7 @@ fn against_members(
         let why = format!("its members use peer port {port}, not {}", desired.names.ports.peer);
         return vec![(why, format!("set `ports.peer` to {port}"))];
     }
-    let Some(reading) = roster.reading.filter(|_| roster.has_quorum()) else {
+    let Some(reading) = roster.reading.filter(|reading| reading.linearizable) else {
         return vec![unanswered(observed)];
     };
     if let Some(Refusal { why, help }) = addresses::refusal(desired, observed, roster) {
@@ -188,30 +188,34 @@ fn against_members(
             "add a label that only the members' pods have".to_owned(),
         )
     }));
-    let complaint = |known: &Known<'_>| {
-        let name = &known.name;
-        let Some(member) = known.listed else { return Some(format!("etcd does not list {name}")) };
-        let is_learner = (member.role == Role::Learner).then(|| format!("{name} is a learner"));
-        is_learner.or_else(|| Some(format!("{name} {}", roster.complaint(known)?)))
+    why.extend(ailments(roster, replicas).into_iter().map(|why| (why, AGAIN.to_owned())));
+    why.extend(roster.members().filter_map(|known| against_stop_hook(known.pod?)));
+    why
+}
+
+/// What is wrong with the members, in etcd's list or in their health.
+fn ailments(roster: &Roster<'_>, replicas: usize) -> Vec<String> {
+    let complaint = |known: &Known<'_>| match (&known.name, known.listed) {
+        (name, None) => Some(format!("etcd does not list {name}")),
+        (name, Some(member)) if member.role == Role::Learner => Some(format!("{name} is a learner")),
+        (name, Some(_)) => Some(format!("{name} {}", roster.complaint(known)?)),
     };
-    let complaints = roster.members().take(replicas).filter_map(complaint);
     let unknown = roster.unknown().map(|member| {
         format!("etcd lists member {} at {}, which has no pod", member.id, member.peer_urls.join(", "))
     });
-    let alarms = reading.alarms.iter().map(|alarm| alarm.describe());
-    why.extend(complaints.chain(unknown).chain(alarms).map(|why| (why, AGAIN.to_owned())));
-    let pods = roster.members().filter_map(|known| known.pod);
-    why.extend(pods.filter_map(|pod| {
-        let Armed::Unknown { command } = armed(pod)? else { return None };
-        Some((
-            format!(
-                "{} runs `{command}` before it stops, and that may remove its member from the cluster",
-                pod.name
-            ),
-            "use its old tool to restart the pods without that `preStop` hook".to_owned(),
-        ))
-    }));
-    why
+    let alarms = roster.reading.into_iter().flat_map(|reading| &reading.alarms).map(|alarm| alarm.describe());
+    roster.members().take(replicas).filter_map(complaint).chain(unknown).chain(alarms).collect()
+}
+
+fn against_stop_hook(pod: &Pod) -> Option<(String, String)> {
+    let Armed::Unknown { command } = armed(pod)? else { return None };
+    Some((
+        format!(
+            "{} runs `{command}` before it stops, and that may remove its member from the cluster",
+            pod.name
+        ),
+        "use its old tool to restart the pods without that `preStop` hook".to_owned(),
+    ))
 }
 
 /// Why no quorum of members could be asked.
@@ -278,9 +282,8 @@ fn named_claim(set: &Object) -> Option<&str> {
     let has_data =
         |volume: &&Value| volume["name"].as_str().is_some_and(|name| data_folder(etcd, name).is_some());
     let volume = items(&spec["volumes"]).find(has_data)?;
-    volume["persistentVolumeClaim"]["claimName"]
-        .as_str()
-        .filter(|_| volume["name"].as_str() != set.claim_template())
+    let is_templated = volume["name"].as_str() == set.claim_template();
+    if is_templated { None } else { volume["persistentVolumeClaim"]["claimName"].as_str() }
 }
 
 /// The peer port of the first member that etcd lists.
@@ -302,7 +305,7 @@ fn against_new_volumes(
             INTO_A_NEW_STACK.to_owned(),
         ));
     }
-    // It would add a voter instead, without saying so.
+    // Adding a learner to etcd 3.3 silently adds a voter.
     let mut versions = roster.members().filter_map(|known| known.answer()?.version.parse::<Version>().ok());
     if let Some(version) = versions.find(|version| version.minor < 4) {
         return Some((
