@@ -29,6 +29,8 @@ pub mod placement;
 pub mod quota;
 mod room;
 
+const NO_DEFAULT_CLASS: &str = "the cluster has no default StorageClass, and the stack file names none";
+
 const SHARE_NODES: &str = "unless nodes are added, `apply` stops at the first member without one. With `nodes = \
                            \"preferred\"` under `[placement]`, members can share a node";
 
@@ -132,18 +134,14 @@ fn restarted(Moved { before, step, .. }: &Moved) -> Option<usize> {
     ordinals.into_iter().find(|ordinal| !before.silent.contains(ordinal))
 }
 
-fn check(name: &str, outcome: Outcome, detail: String) -> Check {
-    Check { name: name.to_owned(), outcome, detail }
-}
-
 pub fn permissions(rights: &[Permission]) -> (Check, Option<Blocked>) {
     if rights.is_empty() {
-        return (check("rights", Outcome::Unchecked, NOBODY_ASKED.to_owned()), None);
+        return (Check::new("rights", Outcome::Unchecked, NOBODY_ASKED), None);
     }
     let missing: Vec<String> =
         rights.iter().filter(|right| !right.allowed).map(describe_permission).collect();
     if missing.is_empty() {
-        return (check("rights", Outcome::Pass, format!("{} permissions", rights.len())), None);
+        return (Check::new("rights", Outcome::Pass, format!("{} permissions", rights.len())), None);
     }
     let blocked = Blocked::because(
         Code::MissingPermissions,
@@ -156,7 +154,10 @@ pub fn permissions(rights: &[Permission]) -> (Check, Option<Blocked>) {
         ),
         "ask an administrator for a Role with these; `deploy/` has one to copy",
     );
-    (check("rights", Outcome::Fail, format!("{} of {} missing", missing.len(), rights.len())), Some(blocked))
+    (
+        Check::new("rights", Outcome::Fail, format!("{} of {} missing", missing.len(), rights.len())),
+        Some(blocked),
+    )
 }
 
 /// A permission as a person reads it: `patch statefulsets.apps in etcd-orders`.
@@ -173,44 +174,37 @@ fn storage_class(given: Given<'_>) -> (Check, Option<Blocked>) {
         Lookup::Found(all) => all,
         Lookup::Absent => {
             return (
-                check(NAME, Outcome::Unchecked, "the cluster does not support StorageClasses".to_owned()),
+                Check::new(NAME, Outcome::Unchecked, "the cluster does not support StorageClasses"),
                 None,
             );
         }
-        Lookup::Failed(reason) => return (check(NAME, Outcome::Unchecked, reason.clone()), None),
+        Lookup::Failed(reason) => return (Check::new(NAME, Outcome::Unchecked, reason), None),
     };
     let names = all.iter().map(|class| format!("`{}`", class.name)).collect::<Vec<_>>().join(", ");
     let names = if names.is_empty() { "none".to_owned() } else { names };
-    let stop = |reason: String, help: String| {
-        let blocked = Blocked::because(Code::StorageClass, reason.clone(), help);
-        (check(NAME, Outcome::Fail, reason), Some(blocked))
-    };
     let found = match given.desired.stack.storage.class.as_deref() {
         Some("") => {
-            return (check(NAME, Outcome::Pass, "no StorageClass, as the stack file says".to_owned()), None);
+            return (Check::new(NAME, Outcome::Pass, "no StorageClass, as the stack file says"), None);
         }
-        Some(name) => match all.iter().find(|class| class.name == name) {
-            Some(class) => class,
-            None => {
-                return stop(
-                    format!("StorageClass `{name}` does not exist"),
-                    format!("set `storage.class` to one of: {names}"),
-                );
-            }
-        },
-        None => match all.iter().find(|class| class.is_default) {
-            Some(class) => class,
-            None => {
-                return stop(
-                    "the cluster has no default StorageClass, and the stack file names none".to_owned(),
-                    format!("set `storage.class` to one of: {names}"),
-                );
-            }
-        },
+        Some(name) => all
+            .iter()
+            .find(|class| class.name == name)
+            .ok_or_else(|| format!("StorageClass `{name}` does not exist")),
+        None => all.iter().find(|class| class.is_default).ok_or_else(|| NO_DEFAULT_CLASS.to_owned()),
+    };
+    let found = match found {
+        Ok(found) => found,
+        Err(reason) => {
+            let help = format!("set `storage.class` to one of: {names}");
+            return (
+                Check::new(NAME, Outcome::Fail, &reason),
+                Some(Blocked::because(Code::StorageClass, reason, help)),
+            );
+        }
     };
     let grows = if found.expandable { "expandable" } else { "not expandable" };
     let detail = format!("StorageClass {} ({grows}, {})", found.name, found.binding_mode);
-    (check(NAME, Outcome::Pass, detail), None)
+    (Check::new(NAME, Outcome::Pass, detail), None)
 }
 
 /// Says why nodes were not checked.
@@ -219,7 +213,7 @@ fn without_nodes(given: Given<'_>) -> Check {
         Lookup::Failed(reason) => reason,
         _ => "not allowed to list nodes",
     };
-    check("nodes", Outcome::Unchecked, detail.to_owned())
+    Check::new("nodes", Outcome::Unchecked, detail)
 }
 
 /// Counts nodes, if they may be listed.
@@ -238,13 +232,15 @@ fn nodes(given: Given<'_>) -> Check {
             _ => format!("{detail}, but {members} members need one each"),
         };
         return match desired.stack.placement.autoscaler {
-            true => {
-                check("nodes", Outcome::Unchecked, format!("{detail}; the autoscaler has to add the rest"))
-            }
-            false => check("nodes", Outcome::Fail, detail),
+            true => Check::new(
+                "nodes",
+                Outcome::Unchecked,
+                format!("{detail}; the autoscaler has to add the rest"),
+            ),
+            false => Check::new("nodes", Outcome::Fail, detail),
         };
     }
-    check("nodes", Outcome::Pass, detail)
+    Check::new("nodes", Outcome::Pass, detail)
 }
 
 /// Counts volumes, if none are provisioned on demand.
@@ -254,7 +250,7 @@ fn volumes(given: Given<'_>) -> Option<Check> {
     let all = match &observed.live.volumes {
         Lookup::Found(all) if placement::are_limited(all) => all,
         Lookup::Found(_) | Lookup::Absent => return None,
-        Lookup::Failed(reason) => return Some(check(NAME, Outcome::Unchecked, reason.clone())),
+        Lookup::Failed(reason) => return Some(Check::new(NAME, Outcome::Unchecked, reason)),
     };
     let claims = observed.live.claims.found().map_or(0, Vec::len);
     let (new, free) =
@@ -262,21 +258,20 @@ fn volumes(given: Given<'_>) -> Option<Check> {
     let suitable = count(free, "suitable free volume");
     if free < new {
         let detail = format!("too few volumes: {suitable} for {}", count(new, "new member"));
-        return Some(check(NAME, Outcome::Fail, detail));
+        return Some(Check::new(NAME, Outcome::Fail, detail));
     }
-    Some(check(NAME, Outcome::Pass, suitable))
+    Some(Check::new(NAME, Outcome::Pass, suitable))
 }
 
 fn dry_run(name: &str, key: &ObjectKey, observed: &Observed, more: bool) -> (Check, Option<Blocked>) {
-    let fine = |detail: String| (check(name, Outcome::Pass, detail), None);
+    let fine = |detail: String| (Check::new(name, Outcome::Pass, detail), None);
     let is_of = |place: &ObjectKey| place.namespace.is_none() && key.namespace.as_ref() == Some(&place.name);
     let there = observed.live.objects.iter().any(|(key, found)| is_of(key) && found.found().is_some());
     match observed.proposals.get(key) {
-        None if there => (check(name, Outcome::Unchecked, NOBODY_ASKED.to_owned()), None),
+        None if there => (Check::new(name, Outcome::Unchecked, NOBODY_ASKED), None),
         None | Some(Proposal::NamespaceMissing) => {
-            let detail =
-                "the namespace does not exist yet; this is checked again once it has been created".to_owned();
-            (check(name, Outcome::Unchecked, detail), None)
+            let detail = "the namespace does not exist yet; this is checked again once it has been created";
+            (Check::new(name, Outcome::Unchecked, detail), None)
         }
         Some(Proposal::Accepted { warnings, .. }) if warnings.is_empty() => {
             fine(format!("{} dry-run", key.kind))
@@ -286,7 +281,7 @@ fn dry_run(name: &str, key: &ObjectKey, observed: &Observed, more: bool) -> (Che
         }
         // Reported as something that could not be read.
         Some(Proposal::Failed(_)) => {
-            (check(name, Outcome::Unchecked, format!("{} could not be checked", key.kind)), None)
+            (Check::new(name, Outcome::Unchecked, format!("{} could not be checked", key.kind)), None)
         }
         // Pods that restart free their own share of the quota.
         Some(Proposal::Rejected { message, .. }) if !more && admission_help::is_quota_exceeded(message) => {
@@ -294,10 +289,10 @@ fn dry_run(name: &str, key: &ObjectKey, observed: &Observed, more: bool) -> (Che
         }
         Some(Proposal::Rejected { message, .. }) => {
             let blocked = admission_help::refused(key, message);
-            (check(name, Outcome::Fail, format!("{} refused", key.kind)), Some(blocked))
+            (Check::new(name, Outcome::Fail, format!("{} refused", key.kind)), Some(blocked))
         }
         Some(Proposal::Conflict { .. } | Proposal::Exists) => {
-            (check(name, Outcome::Unchecked, format!("{} already exists", key.kind)), None)
+            (Check::new(name, Outcome::Unchecked, format!("{} already exists", key.kind)), None)
         }
     }
 }

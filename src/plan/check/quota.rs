@@ -35,9 +35,8 @@ pub fn quotas(given: Given<'_>, moves: &[Moved]) -> Option<(Check, Vec<Blocked>)
     if !need.is_any() {
         return None;
     }
-    let check = |outcome, detail: String| Check { name: "quota".to_owned(), outcome, detail };
     let all = match &given.observed.live.quotas {
-        Lookup::Failed(reason) => return Some((check(Outcome::Unchecked, reason.clone()), Vec::new())),
+        Lookup::Failed(reason) => return Some((Check::new("quota", Outcome::Unchecked, reason), Vec::new())),
         Lookup::Absent => return None,
         Lookup::Found(all) if all.is_empty() => return None,
         Lookup::Found(all) => all,
@@ -46,7 +45,7 @@ pub fn quotas(given: Given<'_>, moves: &[Moved]) -> Option<(Check, Vec<Blocked>)
     let names: Vec<String> = all.iter().map(|quota| format!("`{}`", quota.name)).collect();
     let what = if names.len() == 1 { "quota" } else { "quotas" };
     let outcome = if blocked.is_empty() { Outcome::Pass } else { Outcome::Fail };
-    Some((check(outcome, format!("{what} {}", names.join(", "))), blocked))
+    Some((Check::new("quota", outcome, format!("{what} {}", names.join(", "))), blocked))
 }
 
 /// What replacing members takes from each class, and gives back, if their new volumes differ.

@@ -3,7 +3,7 @@
 //! An autoscaler only adds a node for a pod that is already waiting, so with `placement.autoscaler`
 //! a missing node is only a warning. A new node does not help if the volume cannot follow.
 
-use super::{check, placement, without_nodes};
+use super::{placement, without_nodes};
 use crate::{
     plan::{Blocked, Check, Code, Outcome, model::given::Given},
     world::{
@@ -30,11 +30,11 @@ pub fn for_replacement(
     let reasons = match placement::room(desired, live, ordinal, replicas, false) {
         Ok(node) if node.traits.is_none() => {
             let detail = "the recording has no node labels or taints".to_owned();
-            return (check("nodes", Outcome::Unchecked, detail), None);
+            return (Check::new("nodes", Outcome::Unchecked, detail), None);
         }
         Ok(node) => {
             let detail = format!("{} could run {member}, if it has enough CPU and memory", node.name);
-            return (check("nodes", Outcome::Pass, detail), None);
+            return (Check::new("nodes", Outcome::Pass, detail), None);
         }
         Err(reasons) => reasons,
     };
@@ -43,7 +43,7 @@ pub fn for_replacement(
             "the only free volume for {member} is its own, and the data on it has to be \
                               deleted first"
         );
-        return (check("nodes", Outcome::Unchecked, detail), None);
+        return (Check::new("nodes", Outcome::Unchecked, detail), None);
     }
     let help = "the old member cannot come back once it is removed, so first bring a node back, add one, relax `[placement]`, or lower `members` by 2 (to no fewer than 3)";
     no_node(given, &member, &reasons, help, placement::new_node_has_a_volume(desired, live), warnings)
@@ -69,12 +69,12 @@ pub fn volume_out_of_place(given: Given<'_>, ordinal: usize) -> Option<(Check, O
         Lookup::Found(all) => placement::holding(desired, live, all, ordinal)?,
         Lookup::Absent => return None,
         Lookup::Failed(reason) => {
-            return Some((check(Check::VOLUMES, Outcome::Unchecked, reason.clone()), None));
+            return Some((Check::new(Check::VOLUMES, Outcome::Unchecked, reason.clone()), None));
         }
     };
     let can_follow = volume.reaches_new_nodes();
     if can_follow && desired.stack.placement.autoscaler {
-        return Some((check("nodes", Outcome::Unchecked, waits(member)), None));
+        return Some((Check::new("nodes", Outcome::Unchecked, waits(member)), None));
     }
     let on = &node.name;
     let reason = format!("{member} would not start again: its volume is on {on}, which is {why}");
@@ -100,7 +100,7 @@ fn no_node(
         warnings.push(format!(
             "no node can run {whom} now ({why}): it stays down until the autoscaler adds one, and `apply` waits for that"
         ));
-        return (check("nodes", Outcome::Unchecked, waits(whom)), None);
+        return (Check::new("nodes", Outcome::Unchecked, waits(whom)), None);
     }
     blocked(whom, format!("no node could run {whom} again: {why}"), help, a_node_helps)
 }
@@ -111,6 +111,6 @@ fn waits(whom: &str) -> String {
 
 fn blocked(whom: &str, reason: String, help: &str, a_node_helps: bool) -> (Check, Option<Blocked>) {
     let help = if a_node_helps { format!("{help}. {AUTOSCALER}") } else { help.to_owned() };
-    let check = check("nodes", Outcome::Fail, format!("no node can run {whom}"));
+    let check = Check::new("nodes", Outcome::Fail, format!("no node can run {whom}"));
     (check, Some(Blocked::because(Code::NoNode, reason, help)))
 }

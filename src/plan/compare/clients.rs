@@ -57,9 +57,7 @@ impl Comparison {
             // etcd 3.4 and older cannot reliably serve TLS and plaintext on one port.
             let upgrade =
                 if given.desired.stack.version.is_on_the_way() { "upgrade to etcd 3.5. Then " } else { "" };
-            return self.blocked.push(Blocked {
-                key: Some("tls.client".into()),
-                ..Blocked::because(
+            return self.blocked.push(Blocked::because(
                     Code::ClientsCutOff,
                     "`[tls.client]` would cut off every client: there is no way to connect both before and \
                      after the change"
@@ -68,8 +66,7 @@ impl Comparison {
                         "first {upgrade}apply a TLS mode with `accept_plain = true`, move the clients, and then apply \
                          the mode that you want"
                     ),
-                )
-            });
+                ).about("tls.client"));
         }
         let how: Vec<String> = refused.into_iter().map(ToString::to_string).collect();
         self.warnings.push(format!(
@@ -98,14 +95,14 @@ impl Comparison {
 fn loses_authorities(Given { desired, observed, .. }: Given<'_>, loaded: &[String]) -> Option<Blocked> {
     let trusts = &observed.live.secrets.get(&desired.names.mounted(Side::Client))?.trusts;
     let lost = loaded.iter().find(|name| trusts.iter().all(|one| one.name != **name))?;
-    desired.checks_certificates().then(|| Blocked {
-        key: Some("tls.existing".into()),
-        ..Blocked::because(
+    desired.checks_certificates().then(|| {
+        Blocked::because(
             Code::ClientsCutOff,
             format!("the members accept client certificates from `{lost}`, but would not after the adoption"),
             "set `tls.existing.client_trust` to a ConfigMap or Secret whose `ca.crt` has that authority, and \
              the one that signed the members' certificate",
         )
+        .about("tls.existing")
     })
 }
 
@@ -117,12 +114,12 @@ fn locks_us_out(given: Given<'_>) -> Option<Blocked> {
         // Only running members can disable it.
         None => (is_ours, "at least until the members are running and auth can be disabled"),
     };
-    (stays_on && !can_log_in(given.desired)).then(|| Blocked {
-        key: Some("tls.client".into()),
-        ..Blocked::because(
+    (stays_on && !can_log_in(given.desired)).then(|| {
+        Blocked::because(
             Code::ClientsCutOff,
             "auth is enabled, so members that check no certificates would refuse this tool".to_owned(),
             format!("keep `tls.client.mode = \"mutual\"`, {help}"),
         )
+        .about("tls.client")
     })
 }

@@ -41,7 +41,7 @@ fn in_stack_file(desired: &Desired) -> Option<Blocked> {
     let (key, limit) = (format!("resources.limits.{DISK}"), desired.stack.evicting_disk_limit()?);
     let help = format!("remove it, or raise it to {}", desired.stack.lowest_disk_limit());
     let stop = evicts(&format!("`{key}` limits the disk of each member to {limit}"), help);
-    Some(Blocked { key: Some(key.into()), ..stop })
+    Some(stop.about(&key))
 }
 
 /// What a LimitRange, a policy or the platform makes of a member's pod.

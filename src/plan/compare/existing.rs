@@ -37,10 +37,9 @@ impl Comparison {
                         format!("it needs the keys `{certificate}` and `{private}`, and the authorities in `{trust}`")
                     });
                     let reason = format!("`{key}` cannot be used: {reason}");
-                    self.blocked.push(Blocked {
-                        key: Some("tls.existing".into()),
-                        ..Blocked::because(Code::ExistingCertificate, reason, help)
-                    });
+                    self.blocked.push(
+                        Blocked::because(Code::ExistingCertificate, reason, help).about("tls.existing"),
+                    );
                 }
             }
         }

@@ -28,10 +28,9 @@ impl Comparison {
             mesh.name, SIDECAR_ADDRESSES[0]
         );
         match seen {
-            Some(_) => self.blocked.push(Blocked {
-                key: Some("tls.peer".into()),
-                ..Blocked::because(Code::Sidecar, reason, help(given, mesh))
-            }),
+            Some(_) => self
+                .blocked
+                .push(Blocked::because(Code::Sidecar, reason, help(given, mesh)).about("tls.peer")),
             None => self.warnings.push(format!(
                 "labels ask for a sidecar in each new pod, and with it {reason}. To prevent that, {}",
                 help(given, mesh)

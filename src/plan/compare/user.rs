@@ -50,12 +50,11 @@ fn has_user(pod: &Object) -> bool {
 
 /// The kubelet would refuse etcd's image, whose own user is root.
 fn nothing_assigns() -> Blocked {
-    Blocked {
-        key: Some("pod.platform_ids".into()),
-        ..Blocked::because(
-            Code::PodRefused,
-            "members would not start: `pod.platform_ids` is set, but this cluster assigns no user to their pods".to_owned(),
-            "remove `pod.platform_ids`",
-        )
-    }
+    Blocked::because(
+        Code::PodRefused,
+        "members would not start: `pod.platform_ids` is set, but this cluster assigns no user to their pods"
+            .to_owned(),
+        "remove `pod.platform_ids`",
+    )
+    .about("pod.platform_ids")
 }

@@ -37,12 +37,12 @@ pub fn moved(desired: &Desired, live: &Live) -> Option<Blocked> {
         },
         _ => return None,
     };
-    Some(Blocked {
-        key: Some(key.into()),
-        ..Blocked::because(
+    Some(
+        Blocked::because(
             Code::Immutable,
             format!("`{key}` cannot change: the members keep their data {place}"),
             format!("set `{key}` back to {old}. To move the data, restore a snapshot into a new stack"),
         )
-    })
+        .about(key),
+    )
 }

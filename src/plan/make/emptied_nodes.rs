@@ -105,7 +105,7 @@ fn check(live: &Live, local: &[&Kept<'_>], unknown: &[&Kept<'_>]) -> Check {
             (Outcome::Unchecked, format!("whether other nodes can mount {}", claims.join(", ")))
         }
     };
-    Check { name: Check::VOLUMES.to_owned(), outcome, detail }
+    Check::new(Check::VOLUMES, outcome, detail)
 }
 
 fn risk(kept: &[&Kept<'_>]) -> String {

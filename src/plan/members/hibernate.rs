@@ -35,8 +35,8 @@ pub fn refused(given: Given<'_>, state: &State, access: &access::Changes) -> Opt
         () => return None,
     };
     let help = "first apply without `cluster.hibernate`, then set it again";
-    Some(Blocked {
-        key: Some("cluster.hibernate".into()),
-        ..Blocked::because(Code::Hibernate, format!("the cluster cannot hibernate {when}"), help)
-    })
+    Some(
+        Blocked::because(Code::Hibernate, format!("the cluster cannot hibernate {when}"), help)
+            .about("cluster.hibernate"),
+    )
 }

@@ -177,8 +177,8 @@ fn prevented(given: Given<'_>, can_be_set: bool, begins_sick: bool, moves: &[Mov
         }
         () => return None,
     };
-    Some(Blocked {
-        key: Some("tls.peer".into()),
-        ..Blocked::because(Code::PeerTls, format!("`tls.peer.mode` cannot change now: {why}"), help)
-    })
+    Some(
+        Blocked::because(Code::PeerTls, format!("`tls.peer.mode` cannot change now: {why}"), help)
+            .about("tls.peer"),
+    )
 }

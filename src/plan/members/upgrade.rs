@@ -314,20 +314,15 @@ fn only_if_never_started(runs: Version, wanted: Version) -> String {
 
 /// etcd 3.5 accepts the request to downgrade, and then no member starts again.
 fn no_way_back(runs: Version, wanted: Version) -> Blocked {
-    Blocked {
-        key: Some("cluster.version".into()),
-        ..Blocked::because(
-            Code::Upgrade,
-            format!(
-                "etcd cannot be downgraded from {runs} to {wanted}: {} cannot read its data",
-                text(wanted)
-            ),
-            format!(
-                "set `cluster.version` to \"{runs}\". The only way back is the snapshot from before the upgrade, \
+    Blocked::because(
+        Code::Upgrade,
+        format!("etcd cannot be downgraded from {runs} to {wanted}: {} cannot read its data", text(wanted)),
+        format!(
+            "set `cluster.version` to \"{runs}\". The only way back is the snapshot from before the upgrade, \
                  restored into a cluster that you create without this tool"
-            ),
-        )
-    }
+        ),
+    )
+    .about("cluster.version")
 }
 
 /// On the way back from a half-done upgrade, a member without the new version must stay listed.
@@ -353,9 +348,8 @@ fn loses_its_last_old_member(given: Given<'_>, moves: &[Moved]) -> Option<Blocke
         && !given.desired.names.data_in_pods
         && half_adopted(given.desired, &given.observed.live).is_none();
     let or = if is_requested { "; or go back first, without replacing or removing that member" } else { "" };
-    Some(Blocked {
-        key: Some("cluster.version".into()),
-        ..Blocked::because(
+    Some(
+        Blocked::because(
             Code::Upgrade,
             format!(
                 "etcd cannot go back to {wanted} now: {name} would leave the cluster, and the other members \
@@ -364,19 +358,18 @@ fn loses_its_last_old_member(given: Given<'_>, moves: &[Moved]) -> Option<Blocke
             ),
             format!("set `cluster.version` to \"{runs}\" and apply{or}"),
         )
-    })
+        .about("cluster.version"),
+    )
 }
 
 fn half_done(now: &Now, wanted: Version) -> Blocked {
     let minors: Vec<String> = now.minors.iter().map(|minor| format!("3.{minor}")).collect();
-    Blocked {
-        key: Some("cluster.version".into()),
-        ..Blocked::because(
-            Code::Upgrade,
-            format!("etcd cannot change to {wanted} now: some members run {}", minors.join(" and others ")),
-            "first set `cluster.version` to one of these and apply",
-        )
-    }
+    Blocked::because(
+        Code::Upgrade,
+        format!("etcd cannot change to {wanted} now: some members run {}", minors.join(" and others ")),
+        "first set `cluster.version` to one of these and apply",
+    )
+    .about("cluster.version")
 }
 
 /// Why the minor version cannot change now. `is_told` says whether it is already known that
@@ -384,14 +377,14 @@ fn half_done(now: &Now, wanted: Version) -> Blocked {
 fn prevented(given: Given<'_>, now: &Now, moves: &[Moved], is_told: bool) -> Option<Blocked> {
     let wanted = given.desired.stack.version;
     let stop = |why: String, help: String| {
-        Some(Blocked {
-            key: Some("cluster.version".into()),
-            ..Blocked::because(
+        Some(
+            Blocked::because(
                 Code::Upgrade,
                 format!("etcd cannot change from {} to {wanted} now: {why}", now.oldest),
                 help,
             )
-        })
+            .about("cluster.version"),
+        )
     };
     let first = |version: Version| format!("first set `cluster.version` to \"{version}\" and apply");
     let floor =

@@ -32,7 +32,7 @@ pub fn of_platform(code: Code, reason: &str, message: &str) -> Option<Blocked> {
     } else {
         return None;
     };
-    Some(Blocked { key: Some(key.into()), ..Blocked::because(code, reason.to_owned(), help) })
+    Some(Blocked::because(code, reason.to_owned(), help).about(key))
 }
 
 /// Whether a quota is the reason.

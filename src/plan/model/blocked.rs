@@ -88,6 +88,11 @@ impl Blocked {
         Blocked::new(code.as_str(), reason, help)
     }
 
+    /// The same reason, as one about this key of the stack file.
+    pub(crate) fn about(self, key: &str) -> Self {
+        Blocked { key: Some(key.into()), ..self }
+    }
+
     /// The reason and its help in one line, for a plan that it does not block.
     pub(crate) fn into_warning(self) -> String {
         format!("{}; {}", self.reason, self.help.unwrap_or_default())
@@ -119,6 +124,10 @@ impl Check {
     pub(crate) const VOLUMES: &str = "volumes";
     /// The names of the checks of admission: for the next pod, and for the next claim.
     pub(crate) const DRY_RUNS: [&str; 2] = ["pod", "claim"];
+
+    pub(crate) fn new(name: &str, outcome: Outcome, detail: impl Into<String>) -> Self {
+        Check { name: name.to_owned(), outcome, detail: detail.into() }
+    }
 }
 
 /// The result of a check.

@@ -421,14 +421,14 @@ impl Changes {
                 .push(format!("`Secret/{name}` {lacks}, so the user `{user}` keeps its old password"));
             return None;
         }
-        self.blocked.push(Blocked {
-            key: Some("auth.users".into()),
-            ..Blocked::because(
+        self.blocked.push(
+            Blocked::because(
                 Code::NoPassword,
                 format!("`Secret/{name}` {lacks}, but the user `{user}` needs a password from it"),
                 "store the password under `password` in that Secret, then plan again",
             )
-        });
+            .about("auth.users"),
+        );
         None
     }
 

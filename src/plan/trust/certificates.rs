@@ -79,14 +79,11 @@ impl Judge<'_> {
         let live = self.live;
         let ours = certificate(secret, live).ok();
         let refused = |why: &str| {
-            Verdict::Stop(Blocked {
-                key: Some("tls.ca".into()),
-                ..Blocked::because(
+            Verdict::Stop(Blocked::because(
                     Code::ImportedAuthority,
                     format!("`{source}` cannot be the authority for clients: {why}"),
                     "`tls.crt` must hold a valid CA certificate, and `tls.key` its private key without a password",
-                )
-            })
+                ).about("tls.ca"))
         };
         let Some(theirs) = live.secrets.get(source) else {
             // The copy is all that is needed.

@@ -27,8 +27,5 @@ pub fn locked_out(desired: &Desired, observed: &Observed) -> Option<Blocked> {
     let misfit =
         misfit(desired, observed).filter(|_| Roster::of(&desired.names, observed).reading.is_none())?;
     let reason = format!("this tool cannot connect to the members: {misfit}");
-    Some(Blocked {
-        key: Some("tls.existing".into()),
-        ..Blocked::because(Code::ExistingCertificate, reason, Misfit::HELP)
-    })
+    Some(Blocked::because(Code::ExistingCertificate, reason, Misfit::HELP).about("tls.existing"))
 }

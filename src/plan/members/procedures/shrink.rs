@@ -150,33 +150,18 @@ fn delete_claim(inputs: &Inputs<'_>, ordinal: usize) -> Step {
 
 fn delete_claim_and_pod(inputs: &Inputs<'_>, ordinal: usize) -> Step {
     let names = &inputs.desired.names;
-    let (name, claim_uid) = (names.member(ordinal), claim_uid(inputs, ordinal));
-    if names.data_in_pods {
-        return recreate_pod(inputs, ordinal, name, claim_uid);
-    }
-    Step {
-        before: vec![Precondition::NotListed { peer_url: names.peer_url(ordinal) }],
-        after: vec![Wait::Emptied { ordinal, claim_uid: claim_uid.clone() }],
-        costs: vec![Cost::DataLoss { claim: names.claim(ordinal).name }],
-        ..Step::new(
-            format!(
-                "delete {} and the pod of {name}, then wait until both are recreated",
-                names.claim(ordinal)
-            ),
-            vec![Action::Empty { ordinal, name, claim_uid }],
-        )
-    }
-}
-
-/// The other members have all the data that is deleted with the pod.
-fn recreate_pod(inputs: &Inputs<'_>, ordinal: usize, name: String, uid: String) -> Step {
-    let delete = Action::DeleteClaim { ordinal, claim: name.clone(), uid: uid.clone() };
-    Step {
-        before: vec![Precondition::NotListed { peer_url: inputs.desired.names.peer_url(ordinal) }],
-        after: vec![Wait::Emptied { ordinal, claim_uid: uid }],
-        costs: vec![Cost::Restart { member: name.clone() }],
-        ..Step::new(format!("recreate the pod of {name}, without data"), vec![delete])
-    }
+    let (name, key, uid) = (names.member(ordinal), names.claim(ordinal), claim_uid(inputs, ordinal));
+    let after = vec![Wait::Emptied { ordinal, claim_uid: uid.clone() }];
+    let (title, cost, action) = if names.data_in_pods {
+        // The other members have all the data that is deleted with the pod.
+        let title = format!("recreate the pod of {name}, without data");
+        (title, Cost::Restart { member: name.clone() }, Action::DeleteClaim { ordinal, claim: name, uid })
+    } else {
+        let title = format!("delete {key} and the pod of {name}, then wait until both are recreated");
+        (title, Cost::DataLoss { claim: key.name }, Action::Empty { ordinal, name, claim_uid: uid })
+    };
+    let before = vec![Precondition::NotListed { peer_url: names.peer_url(ordinal) }];
+    Step { before, after, costs: vec![cost], ..Step::new(title, vec![action]) }
 }
 
 /// The call that removes a member of this stack from the list.

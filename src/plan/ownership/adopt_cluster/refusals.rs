@@ -30,57 +30,58 @@ pub fn refused(desired: &Desired, observed: &Observed, intent: &Intent) -> Optio
     let found = theirs(desired, &observed.live, &adopt)?;
     let found = &*observed.live.as_started(found);
     let roster = Roster::of(&desired.names, observed);
-    let stop = |why: String, help: &str| {
+    let blocked = |Refusal { why, help }| {
         Blocked::because(Code::AdoptCluster, format!("`{}` cannot be adopted: {why}", found.key), help)
     };
     let unread = running_options::unread(desired, &observed.live, found);
     // Any other reason would be a guess.
     if !unread.is_empty() {
-        return Some(unread.into_iter().map(|Refusal { why, help }| stop(why, &help)).collect());
+        return Some(unread.into_iter().map(blocked).collect());
     }
     let folders = running_options::misplaced_data(desired, &observed.live, found).into_iter();
-    let names = other_names(desired, found)
-        .into_iter()
-        .chain(folders.map(|Refusal { why, help }| ("inherited.data_dir", why, help)))
-        .chain(other_port(desired, &observed.live))
-        .map(|(key, why, help)| Blocked { key: Some(key.into()), ..stop(why, &help) });
-    let others = former_owners::still_applied(desired, &observed.live, found);
-    let former = against_surroundings(&desired.names.namespace, &observed.live.former)
-        .into_iter()
-        .map(|(why, help)| stop(why, &help));
-    let members = against_members(desired, observed, &roster, found);
-    let members = members.into_iter().map(|(why, help)| stop(why, &help));
-    Some(names.chain(others).chain(former).chain(members).collect())
+    let mut all: Vec<Blocked> =
+        other_names(desired, found).into_iter().map(|(key, one)| blocked(one).about(key)).collect();
+    all.extend(folders.map(|one| blocked(one).about("inherited.data_dir")));
+    all.extend(other_port(desired, &observed.live).map(|one| blocked(one).about("inherited.client_service")));
+    all.extend(former_owners::still_applied(desired, &observed.live, found));
+    all.extend(
+        against_surroundings(&desired.names.namespace, &observed.live.former).into_iter().map(blocked),
+    );
+    all.extend(against_members(desired, observed, &roster, found).into_iter().map(blocked));
+    Some(all)
+}
+
+fn refusal(why: impl Into<String>, help: impl Into<String>) -> Refusal {
+    Refusal { why: why.into(), help: help.into() }
 }
 
 /// What another tool has around the cluster that would harm it.
-fn against_surroundings(namespace: &str, former: &Lookup<Former>) -> Vec<(String, String)> {
+fn against_surroundings(namespace: &str, former: &Lookup<Former>) -> Vec<Refusal> {
     let former = match former {
         Lookup::Found(former) => former,
         Lookup::Absent => return Vec::new(),
         Lookup::Failed(reason) => {
             let help = "adopting it needs permission to list Secrets and disruption budgets in its namespace";
-            return vec![(
+            return vec![refusal(
                 format!("the other objects in its namespace cannot be read: {reason}"),
-                help.to_owned(),
+                help,
             )];
         }
     };
     let cannot_be_taken_out = |release: &&HelmRelease| release.part.is_none() && !release.runs.is_empty();
     let release = former.release.as_ref().filter(cannot_be_taken_out).map(|release| {
         let runs = release.runs.iter().cloned().collect::<Vec<_>>().join(", ");
-        (
+        refusal(
             format!(
                 "Helm release `{}` also runs {runs}, and etcd cannot be taken out of its manifest",
                 release.name
             ),
             "if this plan is against a recording, record again. Otherwise annotate etcd's objects with \
-             `helm.sh/resource-policy=keep`, and upgrade the release with etcd switched off"
-                .to_owned(),
+             `helm.sh/resource-policy=keep`, and upgrade the release with etcd switched off",
         )
     });
     let budgets = former.budgets.iter().map(|name| {
-        (
+        refusal(
             format!("PodDisruptionBudget `{name}` also selects its pods, and Kubernetes refuses to evict a pod that has two budgets"),
             format!("delete that budget: `kubectl --namespace {namespace} delete pdb {name}`. The stack has one of its own"),
         )
@@ -90,7 +91,7 @@ fn against_surroundings(namespace: &str, former: &Lookup<Former>) -> Vec<(String
 
 /// Names in the stack file that differ from those of the cluster: its members would not find
 /// each other, or their data.
-fn other_names(desired: &Desired, found: &Object) -> Vec<(&'static str, String, String)> {
+fn other_names(desired: &Desired, found: &Object) -> Vec<(&'static str, Refusal)> {
     let names = &desired.names;
     let text = |pointer: &str| found.body.pointer(pointer).and_then(Value::as_str);
     let claim = found.claim_template();
@@ -103,36 +104,31 @@ fn other_names(desired: &Desired, found: &Object) -> Vec<(&'static str, String, 
         ("inherited.data_dir", "the folder with its data", folder, names.data_folder().to_owned()),
     ];
     let outside = etcd.zip(claim).and_then(|(etcd, claim)| data_outside(etcd, claim)).map(|path| {
-        let help = format!("before any pod restarts, {INTO_A_NEW_STACK}");
-        (
-            "inherited.claim",
-            format!("its data is in `{path}`, which is not on the volume of its first claim template"),
-            help,
-        )
+        let why = format!("its data is in `{path}`, which is not on the volume of its first claim template");
+        ("inherited.claim", refusal(why, format!("before any pod restarts, {INTO_A_NEW_STACK}")))
     });
     let is_hidden = claim.is_some() && all[2].2.is_none() && names.inherited.data_dir.is_none();
     let hidden = is_hidden.then(|| {
-        (
-            "inherited.data_dir",
-            "it does not show which folder has its data".to_owned(),
-            "set `inherited.data_dir` to that folder, relative to the volume".to_owned(),
-        )
+        let help = "set `inherited.data_dir` to that folder, relative to the volume";
+        ("inherited.data_dir", refusal("it does not show which folder has its data", help))
     });
     let differs = |(key, what, has, wanted): (&'static str, &str, Option<String>, String)| {
         let has = has.filter(|has| *has != wanted)?;
-        Some((key, format!("{what} is `{has}`, not `{wanted}`"), format!("set `{key}` to \"{has}\"")))
+        Some((
+            key,
+            refusal(format!("{what} is `{has}`, not `{wanted}`"), format!("set `{key}` to \"{has}\"")),
+        ))
     };
     all.into_iter().filter_map(differs).chain(outside.or(hidden)).collect()
 }
 
 /// A Service whose clients would be cut off, because the stack gives it etcd's own port.
-fn other_port(desired: &Desired, live: &Live) -> Option<(&'static str, String, String)> {
+fn other_port(desired: &Desired, live: &Live) -> Option<Refusal> {
     let (service, port) = (live.object(&desired.names.client_service())?, desired.names.ports.client);
     items(&service.body["spec"]["ports"]).all(|one| one["port"] != port).then(|| {
-        (
-            "inherited.client_service",
+        refusal(
             format!("Service `{}` would move to port {port}, which cuts off its clients", service.key.name),
-            "set `inherited.client_service` to a new name, so that this Service stays as it is".to_owned(),
+            "set `inherited.client_service` to a new name, so that this Service stays as it is",
         )
     })
 }
@@ -143,35 +139,35 @@ fn against_members(
     observed: &Observed,
     roster: &Roster<'_>,
     found: &Object,
-) -> Vec<(String, String)> {
+) -> Vec<Refusal> {
     // No member would be recognised.
     if let Some(port) = listed_port(roster).filter(|port| *port != desired.names.ports.peer) {
         let why = format!("its members use peer port {port}, not {}", desired.names.ports.peer);
-        return vec![(why, format!("set `ports.peer` to {port}"))];
+        return vec![refusal(why, format!("set `ports.peer` to {port}"))];
     }
     let Some(reading) = roster.reading.filter(|reading| reading.linearizable) else {
         return vec![unanswered(observed)];
     };
-    if let Some(Refusal { why, help }) = addresses::refusal(desired, observed, roster) {
-        return vec![(why, help)];
+    if let Some(one) = addresses::refusal(desired, observed, roster) {
+        return vec![one];
     }
     if found.claim_template().is_none() && is_self_signed(found, &observed.live) {
         let why = "its members have no volumes, and a new member could not join them, because they use \
                    self-signed peer certificates";
-        return vec![(why.to_owned(), INTO_A_NEW_STACK.to_owned())];
+        return vec![refusal(why, INTO_A_NEW_STACK)];
     }
     let mut why = Vec::new();
     let (replicas, members) = (found.replicas().unwrap_or(1), usize::from(desired.stack.members));
     if let Some(claim) = named_claim(found) {
-        why.push((
+        why.push(refusal(
             format!("its data is on claim `{claim}`, which does not come from a claim template"),
-            INTO_A_NEW_STACK.to_owned(),
+            INTO_A_NEW_STACK,
         ));
     } else if found.claim_template().is_none() {
         why.extend(against_new_volumes(desired, &observed.live, roster, replicas));
     }
     if replicas != members {
-        why.push((
+        why.push(refusal(
             format!("it has {}, but the stack file says {members}", count(replicas, "member")),
             format!(
                 "set `cluster.members` to {replicas}, and change it once the cluster belongs to this stack"
@@ -183,12 +179,12 @@ fn against_members(
     let others = observed.live.pods.found().into_iter().flatten();
     let others = others.filter(|pod| desired.names.ordinal_named(&pod.name).is_none());
     why.extend(others.map(|pod| {
-        (
+        refusal(
             format!("pod {} also has the labels in `inherited.labels`, but is not a member", pod.name),
-            "add a label that only the members' pods have".to_owned(),
+            "add a label that only the members' pods have",
         )
     }));
-    why.extend(ailments(roster, replicas).into_iter().map(|why| (why, AGAIN.to_owned())));
+    why.extend(ailments(roster, replicas).into_iter().map(|why| refusal(why, AGAIN)));
     why.extend(roster.members().filter_map(|known| against_stop_hook(known.pod?)));
     why
 }
@@ -207,25 +203,22 @@ fn ailments(roster: &Roster<'_>, replicas: usize) -> Vec<String> {
     roster.members().take(replicas).filter_map(complaint).chain(unknown).chain(alarms).collect()
 }
 
-fn against_stop_hook(pod: &Pod) -> Option<(String, String)> {
+fn against_stop_hook(pod: &Pod) -> Option<Refusal> {
     let Armed::Unknown { command } = armed(pod)? else { return None };
-    Some((
+    Some(refusal(
         format!(
             "{} runs `{command}` before it stops, and that may remove its member from the cluster",
             pod.name
         ),
-        "use its old tool to restart the pods without that `preStop` hook".to_owned(),
+        "use its old tool to restart the pods without that `preStop` hook",
     ))
 }
 
 /// Why no quorum of members could be asked.
-fn unanswered(observed: &Observed) -> (String, String) {
+fn unanswered(observed: &Observed) -> Refusal {
     let mut pods = observed.live.pods.found().into_iter().flatten();
     if let Some((pod, trouble)) = pods.find_map(|pod| Some((&pod.name, pod.trouble.as_ref()?))) {
-        return (
-            format!("it has no quorum, and {pod} is not running: {}", trouble.describe()),
-            AGAIN.to_owned(),
-        );
+        return refusal(format!("it has no quorum, and {pod} is not running: {}", trouble.describe()), AGAIN);
     }
     let why = match &observed.members {
         Members::NotRunning => "no pod has the labels in `inherited.labels`".to_owned(),
@@ -241,11 +234,11 @@ fn unanswered(observed: &Observed) -> (String, String) {
         ),
         _ => AGAIN.to_owned(),
     };
-    (why, help)
+    Refusal { why, help }
 }
 
 /// Why this tool cannot act as `root`.
-fn against_login(desired: &Desired, auth: &Lookup<Auth>) -> Option<(String, String)> {
+fn against_login(desired: &Desired, auth: &Lookup<Auth>) -> Option<Refusal> {
     let (has_certificate, has_password) =
         (desired.names.existing.client.is_some(), desired.names.root_password().is_some());
     let (why, help) = match auth {
@@ -271,7 +264,7 @@ fn against_login(desired: &Desired, auth: &Lookup<Auth>) -> Option<(String, Stri
             "set `inherited.root_password` to the Secret with the password of `root`",
         ),
     };
-    Some((why, help.to_owned()))
+    Some(refusal(why, help))
 }
 
 /// A claim with the data that the pod template names, as one member alone may have. A claim
@@ -297,46 +290,45 @@ fn against_new_volumes(
     live: &Live,
     roster: &Roster<'_>,
     replicas: usize,
-) -> Option<(String, String)> {
+) -> Option<Refusal> {
     let they = "its members keep their data in their pods";
     if replicas < 3 {
-        return Some((
+        return Some(refusal(
             format!("{they}, and with fewer than 3 there is no quorum while one gets a volume"),
-            INTO_A_NEW_STACK.to_owned(),
+            INTO_A_NEW_STACK,
         ));
     }
     // Adding a learner to etcd 3.3 silently adds a voter.
     let mut versions = roster.members().filter_map(|known| known.answer()?.version.parse::<Version>().ok());
     if let Some(version) = versions.find(|version| version.minor < 4) {
-        return Some((
+        return Some(refusal(
             format!("{they} and must join again as learners, which etcd {version} does not support"),
-            "upgrade it to 3.4 with its old tool, or copy its keys to a new stack with `etcdctl make-mirror`"
-                .to_owned(),
+            "upgrade it to 3.4 with its old tool, or copy its keys to a new stack with `etcdctl make-mirror`",
         ));
     }
     let claim = roster.members().find_map(|known| live.claim(&desired.names.claim(known.ordinal).name))?;
-    Some((
+    Some(refusal(
         format!("{they} and need empty volumes, but claim `{}` already exists", claim.name),
-        "delete that claim, or set `inherited.claim` to another name".to_owned(),
+        "delete that claim, or set `inherited.claim` to another name",
     ))
 }
 
 /// Why the first member that restarts could not reach the others.
-fn against_peers(desired: &Desired, live: &Live, roster: &Roster<'_>) -> Option<(String, String)> {
+fn against_peers(desired: &Desired, live: &Live, roster: &Roster<'_>) -> Option<Refusal> {
     let names = &desired.names;
     let known =
         roster.members().find(|known| known.pod.is_some_and(|pod| !pod.plain.contains(&Side::Peer)))?;
     if known.listed?.peer_urls.iter().all(|url| url.starts_with("http://")) {
-        return Some((
+        return Some(refusal(
             format!("{} is listed without TLS, but its pod does not show how it listens", known.name),
-            "use its old tool to set `--listen-peer-urls` in the container's arguments".to_owned(),
+            "use its old tool to set `--listen-peer-urls` in the container's arguments",
         ));
     }
     let has_authority = names.existing.peer.is_some() || live.object(&names.peer_secret()).is_some();
     (names.peer_tls && !has_authority).then(|| {
-        (
-            "its members use TLS among themselves, and would reject a new certificate authority".to_owned(),
-            "set `tls.existing.peer_secret` to a Secret with a certificate that they accept".to_owned(),
+        refusal(
+            "its members use TLS among themselves, and would reject a new certificate authority",
+            "set `tls.existing.peer_secret` to a Secret with a certificate that they accept",
         )
     })
 }
