@@ -231,13 +231,10 @@ fn nodes(given: Given<'_>) -> Check {
             1 => detail,
             _ => format!("{detail}, but {members} members need one each"),
         };
-        return match desired.stack.placement.autoscaler {
-            true => Check::new(
-                "nodes",
-                Outcome::Unchecked,
-                format!("{detail}; the autoscaler has to add the rest"),
-            ),
-            false => Check::new("nodes", Outcome::Fail, detail),
+        return if desired.stack.placement.autoscaler {
+            Check::new("nodes", Outcome::Unchecked, format!("{detail}; the autoscaler has to add the rest"))
+        } else {
+            Check::new("nodes", Outcome::Fail, detail)
         };
     }
     Check::new("nodes", Outcome::Pass, detail)

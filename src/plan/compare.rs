@@ -177,14 +177,14 @@ impl Comparison {
         let Given { desired, observed, .. } = given;
         let key = &desired.namespace.key;
         match observed.live.objects.get(key) {
-            Some(Lookup::Found(_)) if namespace_goes(desired, &observed.live) => self.stop(
+            Some(Lookup::Found(_)) if namespace_goes(desired, &observed.live) => self.block(
                 Code::NamespaceTerminating,
                 format!("`{key}` is being deleted"),
                 "wait until it is gone, then plan again; or choose another namespace",
             ),
             Some(Lookup::Found(_)) => self.unchanged.push(key.clone()),
             Some(Lookup::Failed(reason)) => self.unread.push(Unread::read(format!("`{key}`"), reason)),
-            Some(Lookup::Absent) | None if !desired.stack.create_namespace => self.stop(
+            Some(Lookup::Absent) | None if !desired.stack.create_namespace => self.block(
                 Code::NamespaceMissing,
                 format!("`{key}` does not exist, and `create_namespace` is false"),
                 "create it, or leave `create_namespace` out",
@@ -388,7 +388,7 @@ impl Comparison {
         let moves = |url: &&str| is_gone && names.ordinal_of(url).is_none();
         let wanted = given.desired.stack.ports.peer;
         if let Some(port) = given.other_peer_port() {
-            self.stop(
+            self.block(
                 Code::NotSupportedYet,
                 format!(
                     "`ports.peer` would change from {port} to {wanted}, which is not supported yet: the port \
@@ -397,7 +397,7 @@ impl Comparison {
                 &format!("set `ports.peer` to {port}"),
             );
         } else if let Some(url) = given.recorded_urls().find(moves) {
-            self.stop(
+            self.block(
                 Code::Immutable,
                 format!("the members' addresses would change, but their data still has the old ones, such as {url}"),
                 "undo the change to `[inherited]`: its `peer_service` is part of every member's address",
@@ -411,7 +411,7 @@ impl Comparison {
         let live = observed.live.object(&desired.names.bootstrap()).and_then(data_folder);
         let wanted = facts::data_folder(desired, &observed.live);
         if let Some(live) = live.filter(|live| bootstrapped && **live != wanted) {
-            self.stop(
+            self.block(
                 Code::OtherDataFolder,
                 format!(
                     "`inherited.data_dir` would change from `{live}` to `{wanted}`, where no member has data"
@@ -423,7 +423,7 @@ impl Comparison {
         let live = observed.live.object(&desired.names.bootstrap()).and_then(crate::desired::log_path_in);
         let wanted = crate::desired::log_path(&desired.names, &wanted);
         if let Some(live) = live.filter(|live| bootstrapped && *live != wanted) {
-            self.stop(
+            self.block(
                 Code::OtherDataFolder,
                 format!(
                     "the write-ahead log would move from `{live}` to `{wanted}`, where no member has one"
@@ -449,7 +449,7 @@ impl Comparison {
         }
     }
 
-    fn stop(&mut self, code: Code, reason: String, help: &str) {
+    fn block(&mut self, code: Code, reason: String, help: &str) {
         self.blocked.push(Blocked::because(code, reason, help));
     }
 }

@@ -46,7 +46,7 @@ pub fn empty(desired: &Desired, observed: &Observed, roster: &Roster<'_>) -> Pla
 /// What is recorded about the guard ends with the guard.
 fn guard(desired: &Desired, observed: &Observed) -> GuardRecord {
     let stack = &desired.stack;
-    let journal = observed.live.journal.found().filter(|_| stack.guard.is_some());
+    let journal = stack.guard.as_ref().and(observed.live.journal.found());
     let recorded = journal.map(|journal| journal.guard.clone()).unwrap_or_default();
     GuardRecord { size: stack.sizes().map(|_| stack.members), ..recorded }
 }

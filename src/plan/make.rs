@@ -44,11 +44,13 @@ pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, now: Timest
 
 fn plan_for_intent(desired: &Desired, observed: &Observed, intent: &Intent, now: Timestamp) -> Plan {
     let live = &observed.live;
-    let mut stops = name_taken::occupied(desired, observed, intent);
+    let mut blocked = name_taken::occupied(desired, observed, intent);
     // A release touches no data, and is the way out if the journal is wrong.
-    stops.extend(data_place::moved(desired, live).filter(|_| intent.end != Some(Ending::Release)));
-    if !stops.is_empty() {
-        return end_of_stack::blocked(desired, observed, intent, stops);
+    if intent.end != Some(Ending::Release) {
+        blocked.extend(data_place::moved(desired, live));
+    }
+    if !blocked.is_empty() {
+        return end_of_stack::blocked(desired, observed, intent, blocked);
     }
     if let Some(plan) = end_of_stack::ending(desired, observed, intent) {
         return plan;

@@ -78,14 +78,16 @@ impl Approval {
                 return Err(NotApproved::OtherCluster { approved: approved.clone(), found: found.clone() });
             }
             let used = journal.and_then(|journal| carried_out(&self.digest, *last_run, journal));
-            if let Some((who, at)) = used.filter(|_| !plan.is_empty()) {
+            if let Some((who, at)) = used
+                && !plan.is_empty()
+            {
                 return Err(NotApproved::CarriedOut { who: who.to_owned(), at });
             }
         }
         if let Some(digest) = plan.digest.as_ref().filter(|digest| digest.0.starts_with(&self.digest)) {
             return Ok(digest.0.clone());
         }
-        // It was carried out, and the guard has only repaired since.
+        // The approved plan was carried out, and the guard has only repaired since.
         let before = journal.and_then(Journal::before_repairs).filter(|run| run.finished_at.is_some());
         if let Some(run) = before.filter(|run| plan.is_empty() && run.digest.starts_with(&self.digest)) {
             return Ok(run.digest.clone());
@@ -103,7 +105,7 @@ impl Approval {
         let run =
             journal.and_then(|journal| journal.run.as_ref()).filter(is_this).ok_or(NotApproved::Changed)?;
         let new = not_ours(plan).into_iter().filter(|(hash, _)| !run.not_ours.contains(hash));
-        let new: Vec<String> = new.map(|(_, words)| words).collect();
+        let new: Vec<String> = new.map(|(_, message)| message).collect();
         if plan.is_empty() || new.is_empty() { Ok(run.digest.clone()) } else { Err(NotApproved::Added(new)) }
     }
 

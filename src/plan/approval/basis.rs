@@ -96,7 +96,7 @@ fn asked_for(intended: &Intended, live: &Live) -> Value {
     let mut value = json!(intended);
     let runs = live.journal.found().into_iter().flat_map(|journal| &journal.run);
     let last = runs.filter(|run| run.finished_at.is_some()).map(|run| run.started_at).next();
-    let since = last.filter(|_| !intended.restart.is_empty());
+    let since = if intended.restart.is_empty() { None } else { last };
     value["restart"] = json!([intended.restart.keys().collect::<Vec<_>>(), since]);
     // The file may be elsewhere on another machine.
     if let Some(snapshot) = value.pointer_mut("/restore/source/snapshot").and_then(Value::as_object_mut) {

@@ -166,7 +166,9 @@ fn takeable<'a>(desired: &Desired, observed: &'a Observed, one: &Owned) -> Resul
         !owner.is_us() && owner.fields.iter().any(|path| path.is_shown_as(&one.field))
     };
     let others: Vec<&str> = owners.iter().filter(sets).map(|owner| owner.manager.as_str()).collect();
-    if let Some(live) = live.filter(|_| others.contains(&one.manager.as_str())) {
+    if let Some(live) = live
+        && others.contains(&one.manager.as_str())
+    {
         return Ok(live);
     }
     let help = match others.as_slice() {
@@ -207,9 +209,10 @@ fn replaced(desired: &Desired, roster: &Roster<'_>, name: &str) -> Result<Replac
         return Err(Blocked::because(
             Code::NoSuchMember,
             format!("there is no member `{name}` to replace"),
-            match highest.is_some() && all.contains(&name) {
-                true => format!("leave out `--replace`: {name} will join as a new member anyway"),
-                false => format!("the members are {}", all.join(", ")),
+            if highest.is_some() && all.contains(&name) {
+                format!("leave out `--replace`: {name} will join as a new member anyway")
+            } else {
+                format!("the members are {}", all.join(", "))
             },
         ));
     };
@@ -217,7 +220,7 @@ fn replaced(desired: &Desired, roster: &Roster<'_>, name: &str) -> Result<Replac
     let is_used = !desired.names.data_in_pods && known.claim.is_some_and(|claim| claim.cluster_id.is_some());
     // Without a claim there is nothing to delete: the next one is new.
     let is_gone = !desired.names.data_in_pods && known.claim.is_none();
-    let claim_uid = recorded.filter(|_| !is_used && !is_gone).map(|recorded| &recorded.claim_uid);
+    let claim_uid = if is_used || is_gone { None } else { recorded.map(|recorded| &recorded.claim_uid) };
     Ok(Replaced {
         id: known.id(),
         started: known.listed.is_none_or(|member| !member.name.is_empty()),

@@ -81,7 +81,7 @@ pub fn not_ours(plan: &Plan) -> BTreeMap<String, String> {
             (json!([key.to_string(), path, after]), format!("{} {path}, by admission", named(key)))
         })
     });
-    set.chain(admitted).map(|(field, words)| (sha256(&field), words)).collect()
+    set.chain(admitted).map(|(field, message)| (sha256(&field), message)).collect()
 }
 
 /// Whether a run was to save a snapshot but has not.

@@ -50,10 +50,13 @@ pub fn quotas(given: Given<'_>, moves: &[Moved]) -> Option<(Check, Vec<Blocked>)
 
 /// What replacing members takes from each class, and gives back, if their new volumes differ.
 fn replaced(given: Given<'_>) -> Vec<(Option<String>, Quantity)> {
+    if given.desired.claim.is_none() {
+        return Vec::new();
+    }
     let storage = &given.desired.stack.storage;
     let members = given.roster.members().filter(|known| given.intended.replace.contains_key(&known.name));
     let changes = members.filter_map(|known| {
-        let old = known.claim.filter(|_| given.desired.claim.is_some())?;
+        let old = known.claim?;
         let (class, size) = (storage.class.clone().or_else(|| old.class.clone()), old.requested?);
         (class != old.class || size != storage.size)
             .then(|| [(class, storage.size), (old.class.clone(), Quantity::ZERO - size)])
@@ -114,15 +117,16 @@ impl<'a> Need<'a> {
 
     /// Each resource that the quota has too little of.
     fn exceeded_resources(&self, quota: &Quota) -> Vec<Blocked> {
-        let counts = quota.scopes.iter().all(|scope| self.is_counted(scope));
-        let hard = quota.hard.iter().filter(|_| counts);
-        hard.filter_map(|(name, hard)| {
+        if !quota.scopes.iter().all(|scope| self.is_counted(scope)) {
+            return Vec::new();
+        }
+        let exceeded = quota.hard.iter().filter_map(|(name, hard)| {
             let used = quota.used.get(name).copied().unwrap_or(Quantity::ZERO);
             let left = *hard - used;
             let need = self.needed_amount(name, quota.scopes.is_empty())?;
             (need.is_positive() && need > left).then(|| self.too_little(&quota.name, name, need, left, *hard))
-        })
-        .collect()
+        });
+        exceeded.collect()
     }
 
     fn too_little(&self, quota: &str, name: &str, need: Quantity, left: Quantity, hard: Quantity) -> Blocked {
@@ -256,8 +260,7 @@ fn pod_request(pod: &Value, kind: &str, name: &str) -> Quantity {
     let containers = pod.pointer("/spec/containers").and_then(Value::as_array);
     let of = |container: &Value| {
         let resources = &container["resources"];
-        let own = resources[kind].get(name);
-        amount(own.or_else(|| resources["limits"].get(name).filter(|_| kind == "requests")))
+        amount(resources[kind].get(name).or(resources["limits"].get(name)))
     };
     containers.into_iter().flatten().map(of).fold(Quantity::ZERO, |all, one| all + one)
 }

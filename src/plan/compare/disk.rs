@@ -40,8 +40,8 @@ impl Comparison {
 fn in_stack_file(desired: &Desired) -> Option<Blocked> {
     let (key, limit) = (format!("resources.limits.{DISK}"), desired.stack.evicting_disk_limit()?);
     let help = format!("remove it, or raise it to {}", desired.stack.lowest_disk_limit());
-    let stop = evicts(&format!("`{key}` limits the disk of each member to {limit}"), help);
-    Some(stop.about(&key))
+    let reason = evicts(&format!("`{key}` limits the disk of each member to {limit}"), help);
+    Some(reason.about(&key))
 }
 
 /// What a LimitRange, a policy or the platform makes of a member's pod.

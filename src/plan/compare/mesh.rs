@@ -75,9 +75,10 @@ fn help(Given { desired, .. }: Given<'_>, mesh: &Mesh) -> String {
             provided.secret
         ),
     };
-    let off = match desired.stack.version.is_before_3_5() {
-        true => "",
-        false => "set `check_addresses = false` under `[tls.peer]`, or ",
+    let off = if desired.stack.version.is_before_3_5() {
+        ""
+    } else {
+        "set `check_addresses = false` under `[tls.peer]`, or "
     };
     format!(
         "{off}{add}, or let peers bypass the sidecar with `\"{}\" = \"{}\"` under `[pod.annotations]`",

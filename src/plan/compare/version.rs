@@ -32,7 +32,7 @@ impl Comparison {
         let Some(runs) = runs.or_else(|| configured_version(desired, &observed.live)) else { return };
         let usable = runs.usable();
         match image_without_version(desired) {
-            Some(what) if image_changes(desired, observed) => self.stop(
+            Some(what) if image_changes(desired, observed) => self.block(
                 Code::UnknownVersion,
                 format!(
                     "the members run etcd {runs}, but {what} does not say which version is in the new image"
@@ -40,7 +40,7 @@ impl Comparison {
                 "set `cluster.version` to the etcd version in that image",
             ),
             // Otherwise the default version would be treated as the requested one.
-            Some(what) if runs.minor != desired.stack.version.minor => self.stop(
+            Some(what) if runs.minor != desired.stack.version.minor => self.block(
                 Code::UnknownVersion,
                 format!("the members run etcd {runs}, but {what} names no version and `cluster.version` is not set"),
                 &format!("set `cluster.version` to \"{usable}\""),
@@ -49,7 +49,7 @@ impl Comparison {
             None if changes_version(given) => {
                 self.warnings.push(format!("the restored cluster will run etcd {}, not {runs}", desired.stack.version));
             }
-            None if runs.minor != desired.stack.version.minor && is_newly_restored(given) => self.stop(
+            None if runs.minor != desired.stack.version.minor && is_newly_restored(given) => self.block(
                 Code::Upgrade,
                 format!(
                     "etcd cannot change from {runs} to {} now: the members have already switched to the restored data",
@@ -64,7 +64,7 @@ impl Comparison {
                 && runs.minor != desired.stack.version.minor =>
             {
                 let flag = if old_version(given).is_some() { " with `--abandon`" } else { "" };
-                self.stop(
+                self.block(
                     Code::Upgrade,
                     format!(
                         "etcd cannot change from {runs} to {} while no member is running",
@@ -73,7 +73,7 @@ impl Comparison {
                     &format!("first set `cluster.version` to \"{usable}\" and apply{flag}, so that the members start with their data"),
                 );
             }
-            None if runs.minor != desired.stack.version.minor && is_blind(given) => self.stop(
+            None if runs.minor != desired.stack.version.minor && is_blind(given) => self.block(
                 Code::Upgrade,
                 format!("etcd cannot change from {runs} to {} while no member answers", desired.stack.version),
                 &format!("first fix what `status` reports; if that takes an apply, keep `cluster.version` at \"{usable}\" for it"),
@@ -90,7 +90,7 @@ impl Comparison {
             let between = if runs < wanted { runs.minor + 1 } else { runs.minor - 1 };
             let next = Version::newest(&format!("3.{between}"));
             let next = next.or_else(|| Version::ON_THE_WAY.into_iter().find(|one| one.minor == between));
-            self.stop(
+            self.block(
                 Code::Upgrade,
                 format!(
                     "the members run etcd {runs}, and {wanted} is more than one minor version away: etcd can \

@@ -14,6 +14,7 @@ use crate::{
     plan::{
         Blocked, Code, Intent, OPERATIONS, Restore,
         model::{
+            blocked,
             facts::{can_log_in, data_folder, recorded_cluster},
             given::Given,
         },
@@ -94,7 +95,7 @@ fn requested(
         Some(Restore::Snapshot { path, sha256, bytes, contents }) => {
             blocked.extend(unusable(desired, *contents));
             let is_down = !roster.has_quorum() && live.object(&desired.names.stateful_set()).is_some();
-            let is_full = || over_quota(desired, *bytes).filter(|_| !is_down);
+            let is_full = || if is_down { None } else { over_quota(desired, *bytes) };
             blocked.extend(no_room(roster, *bytes).or_else(is_full));
             Source::Snapshot { sha256: sha256.clone(), path: path.clone(), contents: *contents }
         }
@@ -103,7 +104,7 @@ fn requested(
         Some(Restore::Previous) if returns => return (begun, blocked),
         Some(Restore::Previous) => match previous(desired, live) {
             Ok(folder) => Source::Folder(folder),
-            Err(stop) => return (None, vec![stop]),
+            Err(reason) => return (None, vec![reason]),
         },
     };
     let is_same = |begun: &Restored| intent.restore.as_ref().is_some_and(|asked| asked.is(&begun.source));
@@ -120,13 +121,16 @@ fn requested(
     (Some(restored), blocked)
 }
 
+fn cannot(reason: impl Into<String>, help: impl Into<String>) -> Blocked {
+    Blocked::because(Code::CannotRestore, reason.into(), help)
+}
+
 /// Why the members, once they are stopped, could not continue with a snapshot.
 fn unusable(desired: &Desired, contents: Contents) -> Option<Blocked> {
-    let stop = |reason: String, help: String| Blocked::because(Code::CannotRestore, reason, help);
     let runs = desired.stack.version;
     // Newer versions start anyway, and the restore then cancels the downgrade.
     if let Some(to) = contents.downgrade.filter(|to| runs.minor == 5 && *to != 5) {
-        return Some(stop(
+        return Some(cannot(
             format!(
                 "the snapshot was saved during a downgrade to etcd 3.{to}, so {runs} would refuse to start with it"
             ),
@@ -137,16 +141,15 @@ fn unusable(desired: &Desired, contents: Contents) -> Option<Blocked> {
     }
     // etcd 3.5 ignores the format, but its next upgrade would not.
     if let Some(format) = contents.format.filter(|format| *format > runs.minor.max(6)) {
-        return Some(stop(
+        return Some(cannot(
             format!("the snapshot has the data format of etcd 3.{format}, which is too new for {runs}"),
             format!("choose an older snapshot, or restore this one into a stack that runs etcd 3.{format}"),
         ));
     }
     (contents.has_auth && !can_log_in(desired)).then(|| {
-        stop(
-            "the snapshot has auth enabled, so members that check no certificates would refuse this tool"
-                .to_owned(),
-            "under `[tls.client]`, set `mode = \"mutual\"`".to_owned(),
+        cannot(
+            "the snapshot has auth enabled, so members that check no certificates would refuse this tool",
+            "under `[tls.client]`, set `mode = \"mutual\"`",
         )
     })
 }
@@ -239,18 +242,18 @@ pub fn cluster_id(live: &Live, restored: &Restored) -> Option<Id> {
 
 /// The folder with the data that the members had before the last restore.
 fn previous(desired: &Desired, live: &Live) -> Result<String, Blocked> {
-    let stop = |reason: String, help: &str| Err(Blocked::because(Code::NothingToRestore, reason, help));
+    let refuse = |reason: String, help: &str| Err(Blocked::because(Code::NothingToRestore, reason, help));
     let journal = live.journal.found();
     let begun = journal.and_then(Journal::unfinished).and_then(|run| pending(desired, live, &run.intended));
     if begun.is_some_and(|begun| !matches!(begun.source, Source::Folder(_))) {
-        return stop(
+        return refuse(
             "the unfinished restore has not changed the members' data yet, so there is nothing to undo"
                 .to_owned(),
             "use `--abandon` instead of `--restore previous`: the members start again with the data that they have",
         );
     }
     let Some((folder, previous)) = journal.and_then(|journal| journal.previous()) else {
-        return stop(
+        return refuse(
             format!(
                 "the journal of stack `{}` records no restore, so there is no earlier data to return to",
                 desired.stack.name
@@ -261,7 +264,7 @@ fn previous(desired: &Desired, live: &Live) -> Result<String, Blocked> {
     match cannot_return(desired, live, previous) {
         None => Ok(folder.to_owned()),
         Some(why) => {
-            stop(why, "restore a snapshot instead: if the last restore saved one, `history` names the file")
+            refuse(why, "restore a snapshot instead: if the last restore saved one, `history` names the file")
         }
     }
 }
@@ -309,19 +312,16 @@ pub fn cannot_return(desired: &Desired, live: &Live, previous: &DormantCluster) 
 /// What to know before it begins. `saves` says whether the plan saves a snapshot.
 pub fn warning(given: Given<'_>, saves: bool) -> Option<String> {
     let (live, roster, restored) = (&given.observed.live, given.roster, given.restore?);
-    let folder = restored.instead_of.as_ref().filter(|_| !given.desired.names.data_in_pods)?;
-    let journal = live.journal.found()?;
-    journal.cluster_id?;
+    let (folder, journal) = (restored.instead_of.as_ref()?, live.journal.found()?);
+    if given.desired.names.data_in_pods || journal.cluster_id.is_none() {
+        return None;
+    }
     if let Some(known) = roster.members().find(|known| known.claim.is_some_and(|claim| claim.terminating)) {
         let name = &known.name;
-        let first = match restored.is_recovery() || saves {
-            true => "Once a snapshot is saved".to_owned(),
-            false => {
-                format!(
-                    "This plan saves no snapshot, so first run {}. Then",
-                    crate::plan::model::blocked::saves(name)
-                )
-            }
+        let first = if restored.is_recovery() || saves {
+            "Once a snapshot is saved".to_owned()
+        } else {
+            format!("This plan saves no snapshot, so first run {}. Then", blocked::saves(name))
         };
         return Some(format!(
             "the claim of {name} is being deleted, so `apply` will refuse to stop the members. {first}, \
@@ -369,73 +369,57 @@ pub fn warning(given: Given<'_>, saves: bool) -> Option<String> {
 /// Refuses a request that a restore would not carry out.
 fn dropped(intent: &Intent) -> Option<Blocked> {
     let flag = OPERATIONS.iter().find(|one| one.waits_for_restore && one.is_in(intent))?.flag();
-    Some(Blocked::because(
-        Code::CannotRestore,
-        format!("`{flag}` cannot be combined with a restore"),
-        format!("finish the restore first, then apply again with `{flag}`"),
-    ))
+    let help = format!("finish the restore first, then apply again with `{flag}`");
+    Some(cannot(format!("`{flag}` cannot be combined with a restore"), help))
 }
 
 /// Why nothing can be restored now. `recreate` says whether the StatefulSet would have to be recreated.
 pub fn refused(given: Given<'_>, recreate: bool) -> Vec<Blocked> {
     let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
-    let stop = |reason: String, help: String| Blocked::because(Code::CannotRestore, reason, help);
-    let in_pods = desired.names.data_in_pods.then(|| {
-        stop(
-            "a snapshot cannot be restored here, because the members keep their data in their pods"
-                .to_owned(),
-            "restore the snapshot into a stack with volumes".to_owned(),
-        )
+    let mut all = Vec::from_iter(if desired.names.data_in_pods {
+        let reason = "a snapshot cannot be restored here, because the members keep their data in their pods";
+        Some(cannot(reason, "restore the snapshot into a stack with volumes"))
+    } else {
+        adopt_cluster::half_adopted(desired, live)
     });
-    let is_gone = live.object(&desired.names.stateful_set()).is_none();
-    let pods = live.pods.found().is_some_and(|pods| !pods.is_empty());
-    let orphans = (is_gone && pods && (roster.has_quorum() || roster.serves_unseen())).then(|| {
-        stop(
-            format!("`{}` does not exist, but its pods are running", desired.names.stateful_set()),
-            "first run `apply` without `--restore`, which creates it again".to_owned(),
-        )
-    });
-    let asleep = desired.stack.hibernate.then(|| {
-        stop(
-            "the cluster is set to hibernate".to_owned(),
-            "first remove `cluster.hibernate` from the stack file".to_owned(),
-        )
-    });
-    let combined = match adopt_cluster::is_recorded_first(given) {
-        true => {
-            Some(("a cluster cannot be adopted and restored in one plan", "adopt it first, then restore"))
-        }
-        false => recreate.then_some((
-            "a restore cannot also recreate the StatefulSet",
-            "change `[storage]` before or after the restore; if the old storage is gone, delete the \
-             StatefulSet and plan again",
-        )),
-    };
-    let combined = combined.map(|(reason, help)| stop(reason.to_owned(), help.to_owned()));
-    // The others would be down while its pod is waited for.
+    all.extend(wrong_version(given));
+    let (set, has_pods) =
+        (desired.names.stateful_set(), live.pods.found().is_some_and(|pods| !pods.is_empty()));
+    if live.object(&set).is_none() && has_pods && (roster.has_quorum() || roster.serves_unseen()) {
+        let help = "first run `apply` without `--restore`, which creates it again";
+        all.push(cannot(format!("`{set}` does not exist, but its pods are running"), help));
+    }
+    if desired.stack.hibernate {
+        let help = "first remove `cluster.hibernate` from the stack file";
+        all.push(cannot("the cluster is set to hibernate", help));
+    }
+    if adopt_cluster::is_recorded_first(given) {
+        all.push(cannot(
+            "a cluster cannot be adopted and restored in one plan",
+            "adopt it first, then restore",
+        ));
+    } else if recreate {
+        let help = "change `[storage]` before or after the restore; if the old storage is gone, delete the \
+                    StatefulSet and plan again";
+        all.push(cannot("a restore cannot also recreate the StatefulSet", help));
+    }
     // A recovery has checks of its own.
     let recovers = given.restore.is_some_and(Restored::is_recovery);
-    let checks_nodes = roster.has_quorum() || !recovers && roster.has_answers();
-    let cut_off = roster.members().filter(|_| checks_nodes).find_map(|known| {
-        let node = known.silent_node()?;
-        Some(stop(
-            format!("{} cannot be stopped, because {node} does not answer", known.name),
-            format!("bring {node} back, or delete it if it is gone for good"),
-        ))
-    });
-    let cut_off = cut_off.or_else(|| unplaced(given).filter(|_| checks_nodes));
-    let in_pods = in_pods.or_else(|| adopt_cluster::half_adopted(desired, live));
-    let locked_out = (roster.has_quorum() && lost_authority::is_pending(given)).then(|| {
-        stop(
-            "the members would refuse the new certificates, so their data could not be saved first"
-                .to_owned(),
-            "first apply with `--allow-new-certificates` alone, then restore".to_owned(),
-        )
-    });
-    [in_pods, wrong_version(given), orphans, asleep, combined, cut_off, locked_out]
-        .into_iter()
-        .flatten()
-        .collect()
+    if roster.has_quorum() || !recovers && roster.has_answers() {
+        all.extend(on_silent_node(roster).or_else(|| unplaced(given)));
+    }
+    if roster.has_quorum() && lost_authority::is_pending(given) {
+        let reason = "the members would refuse the new certificates, so their data could not be saved first";
+        all.push(cannot(reason, "first apply with `--allow-new-certificates` alone, then restore"));
+    }
+    all
+}
+
+/// The other members would be down while the pod of this one is waited for.
+fn on_silent_node(roster: &Roster<'_>) -> Option<Blocked> {
+    let (name, node) = roster.members().find_map(|known| Some((&known.name, known.silent_node()?)))?;
+    let help = format!("bring {node} back, or delete it if it is gone for good");
+    Some(cannot(format!("{name} cannot be stopped, because {node} does not answer"), help))
 }
 
 /// Members start in order, so one whose volume no node can reach holds up all after it. Without a
@@ -448,17 +432,12 @@ fn unplaced(given: Given<'_>) -> Option<Blocked> {
     };
     let mut members = roster.members().take(needed).filter(keeps_volume);
     let name = &members.find_map(|known| known.pod.filter(|pod| pod.node.is_none()))?.name;
-    let help = match roster.has_quorum() {
-        true => format!("first get its pod running again, or use `--replace {name}`"),
-        false => {
-            "first get its pod running again, or delete its claim if the volume is gone for good".to_owned()
-        }
+    let help = if roster.has_quorum() {
+        format!("first get its pod running again, or use `--replace {name}`")
+    } else {
+        "first get its pod running again, or delete its claim if the volume is gone for good".to_owned()
     };
-    Some(Blocked::because(
-        Code::CannotRestore,
-        format!("{name} has no node, and the restore would wait for it"),
-        help,
-    ))
+    Some(cannot(format!("{name} has no node, and the restore would wait for it"), help))
 }
 
 /// Whether a claim has no data in the folder that members use, whatever else is on it: that

@@ -39,7 +39,7 @@ pub fn plan(mut request: Request<'_>, snapshot: Snapshot) -> Plan {
     found.warnings.extend(access.warnings.iter().cloned());
     let foreign = request.foreign_fields(&mut found);
     let inputs = Inputs::of(given, &found, snapshot);
-    // An adoption saves it first, then an upgrade, then the first move that deletes something.
+    // An adoption saves the snapshot first, then an upgrade, then the first move that deletes something.
     let snapshot = snapshot.after(adopt_cluster::is_recorded_first(given));
     let mut state = member_state::state(given, &found, snapshot.after(upgrade::is_saved_first(given)));
     if let MemberState::Known(state) = &mut state {

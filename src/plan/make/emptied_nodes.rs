@@ -69,7 +69,7 @@ fn kept<'a>(plan: &Plan, step: &Step, desired: &Desired, live: &'a Live) -> Vec<
             deleted.contains(&claim) || placement::without_its_node(desired, live, ordinal).is_some();
         (!is_gone && is_autoscaled(desired, live, node)).then_some(Kept { claim, node, is_local })
     };
-    step.after.iter().filter(|_| !names.data_in_pods).filter_map(one).collect()
+    if names.data_in_pods { Vec::new() } else { step.after.iter().filter_map(one).collect() }
 }
 
 fn is_autoscaled(desired: &Desired, live: &Live, name: &str) -> bool {

@@ -69,12 +69,13 @@ fn narrow(request: &mut Request<'_>, scope: &Scope) {
     if !scope.is_about_members() {
         return;
     }
-    // A member that was not removed yet needs a new proof. One that has lost its pod is its own.
+    // A member that was not removed yet needs a new proof. For a member that kept its data in
+    // its pod, the lost pod is proof enough.
     let is_untouched = |old: &Replaced| old.id.is_some_and(|id| roster.with_id(id).is_some());
     intended.replace.retain(|name, old| {
         desired.names.data_in_pods || intent.replace.contains(name) || !is_untouched(old)
     });
-    // Of the repairs that are left out, one that has removed a member must be finished later, and so must a
+    // Of the repairs outside the scope, one that has removed a member must be finished later, and so must a
     // resize: the journal has its size already, so nothing else would prove that it is needed.
     let is_stopped =
         |repair| observed.live.journal.found().is_some_and(|one| one.guard.breakers.contains_key(&repair));
@@ -97,17 +98,20 @@ fn compare(request: &Request<'_>, given: Given<'_>, scope: &Scope) -> Comparison
     let mut leaves = due_leaves(desired, &observed.live, now);
     leaves.retain(|_, _| scope.has(Repair::Certificates));
     let of_members = [desired.names.stateful_set(), desired.names.bootstrap()];
-    let of_members: Vec<ObjectKey> = of_members.into_iter().filter(|_| scope.is_about_members()).collect();
-    let of_size = desired.following_the_size().filter(|_| scope.has(Repair::Sizes));
-    let keys: Vec<ObjectKey> =
-        leaves.keys().copied().cloned().chain(of_members.clone()).chain(of_size).collect();
+    let mut keys: Vec<ObjectKey> = leaves.keys().copied().cloned().collect();
+    if scope.is_about_members() {
+        keys.extend(of_members.clone());
+    }
+    if scope.has(Repair::Sizes) {
+        keys.extend(desired.following_the_size());
+    }
     let mut found = compare::only(given, &keys);
     found.blocked.extend(request.obstacles(&keys));
     let changes = std::mem::take(&mut found.changes).into_iter();
     let (kept, applied): (Vec<Change>, Vec<Change>) =
         changes.partition(|change| of_members.contains(&change.key));
     found.blocked.extend(kept.iter().filter_map(removed_by_others));
-    // One that was deleted stays so.
+    // An object that was deleted stays deleted.
     found.changes = applied.into_iter().filter(|change| change.verb != Verb::Create).collect();
     found.template = Default::default();
     // The authority may be due as well, but it stays as it is.
@@ -116,7 +120,7 @@ fn compare(request: &Request<'_>, given: Given<'_>, scope: &Scope) -> Comparison
     found
 }
 
-/// A value that someone has changed is a conflict. Any other that differs comes from admission.
+/// A value that someone has changed is a conflict. Any other value that differs comes from admission.
 fn removed_by_others(change: &Change) -> Option<Blocked> {
     let key = &change.key;
     let reason = match change.verb {
@@ -140,13 +144,17 @@ fn members(plan: &mut Plan, given: Given<'_>, scope: &Scope, inputs: &Inputs<'_>
     let Moves { moves, voters, can_lose, complete, .. } = members;
     let complete = complete && unplaced(given).is_empty();
     // A member without a volume has its new pod already.
-    found.blocked.extend(failed.into_iter().filter(|_| !given.desired.names.data_in_pods));
+    if !given.desired.names.data_in_pods {
+        found.blocked.extend(failed);
+    }
     // A member that is down does not count for the budget, whether or not etcd lists it.
     let budget =
         if scope.has(Repair::Sizes) { budget::schedule(given, &moves, found) } else { Default::default() };
     let mut steps = order::of_a_repair(inputs, &budget, &moves);
     let compacts = steps.iter().position(|step| step.actions.contains(&Action::Compact));
-    if let Some(index) = compacts.filter(|_| inputs.snapshot.is_owed()) {
+    if inputs.snapshot.is_owed()
+        && let Some(index) = compacts
+    {
         steps.insert(index, Step::snapshot());
     }
     for step in &mut steps {
@@ -187,15 +195,15 @@ fn within(given: Given<'_>, scope: &Scope, mut state: State) -> State {
 
 /// Members without volumes that are to join again, but whose new pods do not run yet. Such a learner would
 /// keep every other from joining.
-fn unplaced(Given { desired, observed, roster, intended, .. }: Given<'_>) -> BTreeSet<usize> {
+fn unplaced(given @ Given { desired, observed, intended, .. }: Given<'_>) -> BTreeSet<usize> {
     let has_pods = observed.live.object(&desired.names.stateful_set()).map_or(0, replicas);
-    let waits = |known: &&Known<'_>| {
+    let waits = |known: &Known<'_>| {
         let is_out =
             |old: &Replaced| known.listed.is_none_or(|one| old.is_still(one.id, !one.name.is_empty()));
         let runs = known.pod.is_some_and(|pod| pod.phase == "Running" && !pod.terminating);
         desired.names.data_in_pods && !runs && intended.replace.get(&known.name).is_some_and(is_out)
     };
-    roster.members().take(has_pods).filter(waits).map(|known| known.ordinal).collect()
+    given.ordinals(|known| known.ordinal < has_pods && waits(known))
 }
 
 /// A snapshot takes a while, and the member may have come back by then.
@@ -209,8 +217,8 @@ fn only_while_down(given: Given<'_>, step: &mut Step) {
     step.before.extend(replaced.map(|ordinal| Precondition::StillDown { ordinal }));
 }
 
-/// A claim only names its cluster once its member votes. That of a learner which leaves in a shrink has
-/// data too, and without the mark the guard could neither use nor delete it when the cluster grows again.
+/// A claim only names its cluster once its member votes. The claim of a learner that leaves in a shrink
+/// has data too, and without the mark the guard could neither use nor delete it when the cluster grows again.
 fn mark_claim_of_learner(inputs: &Inputs<'_>, scope: &Scope, step: &mut Step) {
     let mark = |action: &Action| {
         let Action::RemoveMember { name, .. } = action else { return None };
@@ -220,9 +228,12 @@ fn mark_claim_of_learner(inputs: &Inputs<'_>, scope: &Scope, step: &mut Step) {
         let (object, expects) = (bare_claim(inputs, known.ordinal), Expects::Uid(claim.uid.clone()));
         Some(Action::Apply { object, expects, fill: vec![Fill::ClusterId], take: Vec::new() })
     };
-    let has_claims = scope.has(Repair::Sizes) && !inputs.desired.names.data_in_pods;
-    let marked = step.actions.iter().find_map(mark).filter(|_| has_claims);
-    step.actions.splice(..0, marked);
+    if scope.has(Repair::Sizes)
+        && !inputs.desired.names.data_in_pods
+        && let Some(marked) = step.actions.iter().find_map(mark)
+    {
+        step.actions.insert(0, marked);
+    }
 }
 
 /// Whoever scales the StatefulSet comes first: each step only holds for the replicas that it expects to
@@ -241,7 +252,7 @@ fn unless_scaled(Given { desired, observed, .. }: Given<'_>, steps: &mut [Step])
             }
         }
         one_of.dedup();
-        // It comes last, because the others may take a while.
+        // The replicas are checked last, because the other preconditions may take a while.
         step.before.retain(|one| !matches!(one, Precondition::Replicas { .. }));
         step.before.push(Precondition::Replicas { one_of });
     }

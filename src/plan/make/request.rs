@@ -63,7 +63,7 @@ impl<'a> Request<'a> {
         let mut found = compare::compare(given);
         found.warnings.extend(self.warning.clone());
         found.blocked.extend(self.unresolved.iter().cloned());
-        found.blocked.extend(fit::locked_out(self.desired, self.observed));
+        found.blocked.extend(fit::locked_out(given));
         found.unread.extend(Unread::of("the other tool's objects", &self.observed.live.former));
         found
     }
@@ -85,12 +85,9 @@ impl<'a> Request<'a> {
         foreign.iter_mut().for_each(|one| one.lost = found.recreated.contains_key(&one.key));
         found.blocked.extend(inventory::foreign(desired, live));
         found.warnings.extend(inventory::ignored(desired, live));
-        found.warnings.extend(live.unknown_kinds.iter().map(|kind| {
-        format!(
-            "Kubernetes does not know the kind {kind}: install the Prometheus operator, and apply again to \
-             create it"
-        )
-    }));
+        let help = "install the Prometheus operator, and apply again to create it";
+        let unknown = |kind| format!("Kubernetes does not know the kind {kind}: {help}");
+        found.warnings.extend(live.unknown_kinds.iter().map(unknown));
         found.blocked.extend(foreign::dangerous(&foreign));
         foreign
     }

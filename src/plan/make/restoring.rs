@@ -100,20 +100,17 @@ fn state(
         Source::Snapshot { .. } | Source::Survivors => None,
         Source::Folder(folder) => {
             let earlier = live.journal.found().and_then(|journal| journal.set_aside.get(folder));
-            // An unfinished run may have asked for this long ago.
+            // An unfinished run may have asked for this folder long ago.
             if let Some(why) = earlier.and_then(|earlier| restore::cannot_return(desired, live, earlier)) {
-                return Err(vec![Blocked::because(
-                    Code::NothingToRestore,
-                    why,
-                    "`--abandon` keeps the current data",
-                )]);
+                let help = "`--abandon` keeps the current data";
+                return Err(vec![Blocked::because(Code::NothingToRestore, why, help)]);
             }
             let names = earlier.into_iter().flat_map(|earlier| earlier.members.keys());
             Some(names.filter_map(|name| desired.names.ordinal_named(name)).collect())
         }
     };
     let Remains { answering, volumes } =
-        restore::to_rescue(given, &restored.source, snapshot.is_owed()).map_err(|stop| vec![stop])?;
+        restore::to_rescue(given, &restored.source, snapshot.is_owed()).map_err(|reason| vec![reason])?;
     if roster.serves_unseen() && snapshot.is_owed() {
         return Err(vec![Blocked::because(
             Code::NoSnapshot,

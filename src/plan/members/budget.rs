@@ -57,7 +57,7 @@ pub fn schedule(given: Given<'_>, moves: &[Moved], found: &mut Comparison) -> Sc
     let raise = needs.iter().position(|need| *need > first).map(|index| (index, peak));
     let held = raise.map_or(first, |(_, raised)| raised);
     let after = needs.iter().rposition(|need| *need > last).or(moves.len().checked_sub(1));
-    let lower = after.filter(|_| held > last).map(|index| (index, last));
+    let lower = if held > last { after.map(|index| (index, last)) } else { None };
     let ends = lower.map_or(held, |(_, lowered)| lowered);
     let has_other_changes = other_changes(found, budget);
     if Some(ends) == has && ends != wanted {
@@ -66,7 +66,10 @@ pub fn schedule(given: Given<'_>, moves: &[Moved], found: &mut Comparison) -> Sc
     let first = (has_other_changes || is_changed && has.is_none() || has.is_some_and(|has| has != first))
         .then_some(first);
     // The dry-run only finds other owners if the value that it asks about differs.
-    if let Some(live) = live.filter(|_| has == Some(wanted) && held != wanted) {
+    if let Some(live) = live
+        && has == Some(wanted)
+        && held != wanted
+    {
         let field = [Path::of(&["spec", "minAvailable"])];
         found.blocked.extend(field_owner::contested(&given.intended.take, budget, live, &field));
     }

@@ -127,15 +127,15 @@ pub fn state(given: Given<'_>, found: &Comparison, snapshot: Snapshot) -> Member
 
 /// Members that will refuse the certificates that this plan issues. Those that keep their data in their
 /// pods are left to the next plan.
-fn with_lost_authority(given: Given<'_>) -> Vec<usize> {
+fn with_lost_authority(given: Given<'_>) -> BTreeSet<usize> {
     if given.desired.names.data_in_pods || !lost_authority::is_pending(given) {
-        return Vec::new();
+        return BTreeSet::new();
     }
-    let may_run = |known: &&Known<'_>| {
+    let may_run = |known: &Known<'_>| {
         known.pod.is_some_and(|pod| pod.node.is_some() && !pod.terminating)
             && (known.pod.is_some_and(|pod| pod.ready) || !restore::is_lost(&given.observed.live, known))
     };
-    given.roster.members().filter(may_run).map(|known| known.ordinal).collect()
+    given.ordinals(may_run)
 }
 
 /// What the objects alone say.
@@ -215,8 +215,8 @@ fn bootstrapped_state(given: Given<'_>, template: &Template, outlived: Outlived,
     State { resizing: volumes::resizing(given, &small), small, ..state }
 }
 
-/// Members that refuse each other restart together. One that would lose its data with that stays as it
-/// is, and is dead to the others from then on.
+/// Members that refuse each other restart together. A member that would lose its data with that
+/// stays as it is, and is dead to the others from then on.
 fn without_those_left_behind(mut state: State) -> State {
     let left: BTreeSet<usize> = state.refusing.intersection(&state.without_claim).copied().collect();
     if !state.in_pods && state.voters().saturating_sub(left.len()) >= quorum(state.voters()) {
@@ -252,8 +252,7 @@ fn gone(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> Option<Gone> {
         _ => !roster.has_quorum() && (has_pod(known) || known.record.is_some()),
     };
     let highest = roster.members().filter(is_needed).map(|known| known.ordinal).max();
-    let pods = roster.members().filter(|known| has_pod(known)).map(|known| known.ordinal);
-    Some(Gone { replicas: highest.map_or(0, |highest| highest + 1), pods: pods.collect() })
+    Some(Gone { replicas: highest.map_or(0, |highest| highest + 1), pods: given.ordinals(has_pod) })
 }
 
 /// Members by ordinal, with their IDs: from etcd's list if there is one, otherwise as
@@ -286,7 +285,7 @@ fn known_by_claims(given: Given<'_>) -> BTreeSet<usize> {
     let knows = match &live.journal {
         Lookup::Found(journal) => journal.founding.is_some() || !journal.members.is_empty(),
         Lookup::Absent => false,
-        // It may: it could not be read.
+        // A journal that could not be read may know them.
         Lookup::Failed(_) => true,
     };
     let claims = live.claims.found().map_or(&[][..], Vec::as_slice);
@@ -336,7 +335,7 @@ fn replace(given: Given<'_>, ids: &BTreeMap<usize, (Id, Listed)>) -> BTreeMap<us
                 Some((ordinal, Replacing::Listed))
             }
             Some(_) => None,
-            // One that is no longer wanted does not come back.
+            // A member that is no longer wanted does not come back.
             None => (ordinal < given.desired.stack.members.into()).then_some((ordinal, Replacing::Removed)),
         }
     };
@@ -354,7 +353,7 @@ fn unrecorded(given: Given<'_>, ids: &BTreeMap<usize, (Id, Listed)>) -> BTreeSet
         known.record.is_some_and(|recorded| recorded.id == id && (recorded.peer_url == url || !is_there))
     };
     let missing = |known: &&Known<'_>| match ids.get(&known.ordinal) {
-        // One without a volume joins again.
+        // A member without a volume joins again.
         Some((id, Listed::Voter)) => {
             known.claim.is_some_and(|claim| misleads(claim) || !is_known(known, *id))
         }

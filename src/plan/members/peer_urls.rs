@@ -46,11 +46,12 @@ pub fn peer_urls(given: Given<'_>, moves: &[Moved], found: &mut Comparison) -> P
     };
     let is_sick = moves.first().is_some_and(|one| !one.before.sick.is_empty());
     if !is_switched(given) {
-        let step = alone().filter(|_| bootstrapped && is_confirmed);
+        let step = if bootstrapped && is_confirmed { alone() } else { None };
         // It needs every voter, so a restart that may heal one comes first.
-        return match is_sick && !changes_members(moves) {
-            true => PeerUrls { first: None, last: step },
-            false => PeerUrls { first: step, last: None },
+        return if is_sick && !changes_members(moves) {
+            PeerUrls { first: None, last: step }
+        } else {
+            PeerUrls { first: step, last: None }
         };
     }
     let both = |ordinal: usize| names.both_peer_urls(ordinal).to_vec();
@@ -61,8 +62,8 @@ pub fn peer_urls(given: Given<'_>, moves: &[Moved], found: &mut Comparison) -> P
     let first = if is_sick && has_no_old_mode(given) { first.map(despite) } else { first };
     let is_listed = roster.members().any(|known| known.listed.is_some());
     let can_be_set = is_confirmed || is_listed && first.is_none();
-    if let Some(stop) = prevented(given, can_be_set, first.is_some() && is_sick, moves) {
-        found.blocked.push(stop);
+    if let Some(reason) = prevented(given, can_be_set, first.is_some() && is_sick, moves) {
+        found.blocked.push(reason);
         return PeerUrls::default();
     }
     let last = moves.last().filter(|_| leaves_no_restarts(moves)).and_then(|last| {

@@ -14,8 +14,8 @@ use crate::{
 
 /// Members that are Ready, but have not answered since they got another pod template.
 pub fn silent_since_restart(given: Given<'_>) -> BTreeSet<usize> {
-    let answers = |known: &&Known<'_>| known.answer().is_some();
-    let answering: Vec<&Pod> = given.roster.members().filter(answers).filter_map(|known| known.pod).collect();
+    let answering = given.roster.members().filter(|known| known.answer().is_some());
+    let answering: Vec<&Pod> = answering.filter_map(|known| known.pod).collect();
     let since = given.observed.live.journal.found().and_then(Journal::unfinished).map(Run::changing_since);
     // Pods are dated in whole seconds.
     let is_from_unfinished_run =
@@ -32,10 +32,8 @@ pub fn silent_since_restart(given: Given<'_>) -> BTreeSet<usize> {
                 && (is_from_unfinished_run(pod) || others.iter().any(|other| other.created < pod.created))
         }
     };
-    let is_it = |known: &&Known<'_>| {
-        !answers(known) && known.pod.is_some_and(|pod| pod.ready && !pod.terminating && has_changed(pod))
-    };
-    given.roster.members().filter(is_it).map(|known| known.ordinal).collect()
+    let runs_changed = |pod: &Pod| pod.ready && !pod.terminating && has_changed(pod);
+    given.ordinals(|known| known.answer().is_none() && known.pod.is_some_and(runs_changed))
 }
 
 /// What to do about such a member while the stack file still has the change. `restarted` are the members

@@ -84,8 +84,9 @@ pub fn is_downgrade(given: Given<'_>) -> bool {
 pub fn upgrade(given: Given<'_>, snapshot: Snapshot, moves: &[Moved], found: &mut Comparison) -> Upgrade {
     let Some(now) = Now::of(given) else { return Upgrade::default() };
     let wanted = given.desired.stack.version;
-    if let Some(stop) = unreachable_version(given, &now).or_else(|| loses_its_last_old_member(given, moves)) {
-        found.blocked.push(stop);
+    if let Some(reason) = unreachable_version(given, &now).or_else(|| loses_its_last_old_member(given, moves))
+    {
+        found.blocked.push(reason);
         return Upgrade::default();
     }
     let begins = now.begins(wanted);
@@ -101,13 +102,13 @@ pub fn upgrade(given: Given<'_>, snapshot: Snapshot, moves: &[Moved], found: &mu
         return Upgrade { first: snapshot.into_iter().collect(), ..Upgrade::default() };
     }
     // Another reason would only say the same.
-    let is_said = |stop: &Blocked| stop.is(Code::UnknownVersion) || (begins && stop.is(Code::Upgrade));
+    let is_said = |reason: &Blocked| reason.is(Code::UnknownVersion) || (begins && reason.is(Code::Upgrade));
     if found.blocked.iter().any(is_said) {
         return Upgrade::default();
     }
-    let is_told = found.blocked.iter().any(|stop| stop.is(Code::Unhealthy));
-    if begins && let Some(stop) = prevented(given, &now, moves, is_told) {
-        found.blocked.push(stop);
+    let is_told = found.blocked.iter().any(|reason| reason.is(Code::Unhealthy));
+    if begins && let Some(reason) = prevented(given, &now, moves, is_told) {
+        found.blocked.push(reason);
         return Upgrade::default();
     }
     let preparation = preparation(given, &now);
@@ -194,7 +195,7 @@ struct Now {
 impl Now {
     /// `None` if nobody answers, or if no cluster is recorded.
     fn of(given: Given<'_>) -> Option<Now> {
-        let reading = given.roster.reading.filter(|_| given.bootstrapped)?;
+        let (true, Some(reading)) = (given.bootstrapped, given.roster.reading) else { return None };
         let statuses: Vec<&Status> = reading.statuses.values().flatten().collect();
         let versions = reading.versions();
         let oldest = *versions.first()?;
@@ -340,7 +341,7 @@ fn loses_its_last_old_member(given: Given<'_>, moves: &[Moved]) -> Option<Blocke
     let old = |state: &State| {
         state.members.keys().copied().find(|one| newer(*one).is_none() || !state.outdated.contains(one))
     };
-    let leaves = |one: &Moved| old(&one.before).filter(|_| old(&one.after).is_none());
+    let leaves = |one: &Moved| if old(&one.after).is_none() { old(&one.before) } else { None };
     let name = given.desired.names.member(moves.iter().find_map(leaves)?);
     let runs = given.roster.members().find_map(|known| newer(known.ordinal))?;
     let has_lost = moves.first().is_some_and(|first| !first.before.without_claim.is_empty());
@@ -376,7 +377,7 @@ fn half_done(now: &Now, wanted: Version) -> Blocked {
 /// members are not healthy.
 fn prevented(given: Given<'_>, now: &Now, moves: &[Moved], is_told: bool) -> Option<Blocked> {
     let wanted = given.desired.stack.version;
-    let stop = |why: String, help: String| {
+    let refuse = |why: String, help: String| {
         Some(
             Blocked::because(
                 Code::Upgrade,
@@ -391,15 +392,15 @@ fn prevented(given: Given<'_>, now: &Now, moves: &[Moved], is_told: bool) -> Opt
         FROM.into_iter().find(|floor| floor.minor + 1 == wanted.minor && now.oldest.minor < wanted.minor);
     if let Some(floor) = floor.filter(|floor| now.oldest < *floor) {
         let newest = Version::newest(&text(floor)).unwrap_or(floor);
-        return stop(format!("that needs {floor} or newer"), first(newest));
+        return refuse(format!("that needs {floor} or newer"), first(newest));
     }
     if given.observed.live.object(&given.desired.names.stateful_set()).is_none() {
         let why = format!("`{}` does not exist", given.desired.names.stateful_set());
-        return stop(why, first(now.oldest));
+        return refuse(why, first(now.oldest));
     }
     let is_half_adopted = half_adopted(given.desired, &given.observed.live).is_some();
     if (given.desired.names.data_in_pods || is_half_adopted) && is_downgrade(given) {
-        return stop(
+        return refuse(
             "members that keep their data in their pods rejoin after each restart, and none can join during a \
              downgrade"
                 .to_owned(),
@@ -408,15 +409,21 @@ fn prevented(given: Given<'_>, now: &Now, moves: &[Moved], is_told: bool) -> Opt
     }
     // Members that did not get to the newer version may be why.
     let is_early = now.is_early(wanted);
-    let sick = given.roster.members().filter(|_| !is_told && !is_early).find_map(|known| {
+    let sick = given.roster.members().find_map(|known| {
         known.listed?;
         Some(format!("{} {}", known.name, given.roster.complaint(known)?))
     });
-    if let Some(why) = sick {
-        return stop(why, format!("{}; change the version once every member is healthy", first(now.oldest)));
+    if !is_told
+        && !is_early
+        && let Some(why) = sick
+    {
+        return refuse(
+            why,
+            format!("{}; change the version once every member is healthy", first(now.oldest)),
+        );
     }
     moves.first().is_some_and(|one| one.before.size() != one.before.wanted).then(|| {
-        stop(
+        refuse(
             "members join or leave in the same plan".to_owned(),
             "first apply one of the two changes, then the other".to_owned(),
         )
@@ -444,11 +451,12 @@ fn lower_data_format(wanted: Version) -> Step {
 
 fn settle(wanted: Version, is_up: bool) -> Step {
     let minor = text(wanted);
-    let title = match is_up {
-        true => format!(
+    let title = if is_up {
+        format!(
             "wait until the data has the format of {minor}: from then on, going back requires a downgrade"
-        ),
-        false => "wait until etcd has finished the downgrade".to_owned(),
+        )
+    } else {
+        "wait until etcd has finished the downgrade".to_owned()
     };
     Step { after: vec![Wait::DataOf { minor, settled: true }], ..Step::new(title, Vec::new()) }
 }

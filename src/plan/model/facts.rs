@@ -68,9 +68,10 @@ pub fn recorded_cluster(desired: &Desired, live: &Live) -> Result<Option<Id>, Bl
 /// the password of `root`.
 pub fn can_log_in(desired: &Desired) -> bool {
     let accepted = desired::accepted_clients(&desired.stateful_set).unwrap_or_default();
-    match accepted.contains(&Shows::Certificate) {
-        true => !accepted.contains(&Shows::Tls),
-        false => desired.names.root_password().is_some(),
+    if accepted.contains(&Shows::Certificate) {
+        !accepted.contains(&Shows::Tls)
+    } else {
+        desired.names.root_password().is_some()
     }
 }
 

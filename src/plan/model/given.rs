@@ -1,5 +1,7 @@
 //! What a plan is made from.
 
+use std::collections::BTreeSet;
+
 use jiff::Timestamp;
 
 use super::{facts, removal::Removal};
@@ -11,7 +13,7 @@ use crate::{
             Intended, Observed,
             journal::{Restored, Source},
         },
-        roster::Roster,
+        roster::{Known, Roster},
     },
 };
 
@@ -49,6 +51,11 @@ impl<'a> Given<'a> {
     ) -> Self {
         let (removals, bootstrapped, recorded, restore) = (&[], false, None, None);
         Given { desired, observed, roster, intended, removals, bootstrapped, recorded, restore, now }
+    }
+
+    /// The ordinals of the members that pass a test.
+    pub fn ordinals(self, test: impl Fn(&Known<'a>) -> bool) -> BTreeSet<usize> {
+        self.roster.members().filter(|known| test(known)).map(|known| known.ordinal).collect()
     }
 
     /// Whether members have run here, whatever data they continue with.

@@ -42,7 +42,7 @@ pub fn why_not_ours(object: &Object, known: &Inventory, named: bool, stack: &str
 /// and claims have no such labels: what is planned for them is decided by their names.
 pub fn stays_because(object: &Object, stack: &str) -> Option<String> {
     let labelled = !matches!(object.key.kind, Kind::PersistentVolumeClaim | Kind::Namespace);
-    let alien = others(object, stack).filter(|_| labelled);
+    let alien = if labelled { others(object, stack) } else { None };
     alien.or_else(|| Some(format!("it belongs to {}", owner(object)?)))
 }
 

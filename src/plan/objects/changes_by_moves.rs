@@ -44,7 +44,9 @@ pub fn add_to_plan(
         let Some(found) = live.object(key).filter(|found| !immutable::is_replaced(wanted, found)) else {
             continue;
         };
-        if let Some(note) = issued_by_moves(desired, steps, key).filter(|_| unchanged.contains(key)) {
+        if unchanged.contains(key)
+            && let Some(note) = issued_by_moves(desired, steps, key)
+        {
             let notes = vec![note];
             changes.push(Change { notes, ..without_changes(found) });
             unchanged.retain(|one| one != key);
@@ -105,9 +107,10 @@ impl<'a> Sent<'a> {
         };
         let paths: BTreeSet<String> =
             bodies.iter().flat_map(|body| differing(body)).map(|one| one.path).collect();
-        let body = bodies.last().copied().filter(|_| !paths.is_empty())?;
+        let body = *bodies.last()?;
         let last = differing(body).into_iter().filter_map(|one| one.after);
-        Some(Sent { paths, last: last.map(|part| (part.pointer, part.value)).collect(), body })
+        let last = last.map(|part| (part.pointer, part.value)).collect();
+        (!paths.is_empty()).then_some(Sent { paths, last, body })
     }
 
     /// The change, with what the moves add to it.

@@ -69,8 +69,11 @@ fn with_live_fields(mut settled: Desired, live: &Live) -> Desired {
 /// Someone may have protected the stack's objects before this tool did, with other options. These
 /// are left to them, unless the stack file names the annotation.
 fn leave_protection(object: &mut Object, live: &Object) {
+    if live.label(STACK_LABEL).is_none() {
+        return;
+    }
     let owners = LazyCell::new(|| field::owners(&live.body));
-    for (name, ours) in PROTECTION.into_iter().filter(|_| live.label(STACK_LABEL).is_some()) {
+    for (name, ours) in PROTECTION {
         let path = Path::of(&["metadata", "annotations", name]);
         let is_theirs = || owners.iter().any(|owner| !owner.is_us() && owner.fields.contains(&path));
         if object.annotation(name) == Some(ours) && live.annotation(name) != Some(ours) && is_theirs() {

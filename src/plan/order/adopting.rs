@@ -20,7 +20,7 @@ pub fn waits(inputs: &Inputs<'_>, key: &ObjectKey) -> bool {
 
 pub fn adoption(inputs: &Inputs<'_>, object: &Object) -> Option<Step> {
     let key = &object.key;
-    let from = inputs.adopting.get(key).filter(|_| !inputs.recreated.contains_key(key))?;
+    let (Some(from), None) = (inputs.adopting.get(key), inputs.recreated.get(key)) else { return None };
     let uid = inputs.live.object(key)?.uid()?.to_owned();
     let action = Action::Adopt { object: as_between_moves(inputs, object), uid, from: from.clone() };
     Some(Step::new(format!("adopt {key} from {}", adopt::makers(from)), vec![action]))

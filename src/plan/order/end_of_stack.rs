@@ -120,7 +120,10 @@ pub fn destroy(desired: &Desired, goes: &Deletions) -> Vec<Step> {
     if goes.records {
         steps.push(records());
     }
-    if let Some(first) = steps.first_mut().filter(|_| goes.snapshot && goes.deletes_data()) {
+    if goes.snapshot
+        && goes.deletes_data()
+        && let Some(first) = steps.first_mut()
+    {
         first.before.push(Precondition::SameData);
     }
     steps
@@ -180,8 +183,8 @@ fn stop(desired: &Desired, goes: &Deletions, stateful_set: Option<&Target>) -> O
     let actions = stateful_set.map(Target::delete).into_iter().chain([end]).collect();
     let after = ordinals.into_iter().map(|ordinal| Wait::Gone { ordinal }).collect();
     let before = if goes.stay.is_empty() { Vec::new() } else { vec![stay] };
-    let lost = goes.pods.iter().filter(|_| goes.data_in_pods);
-    let costs = lost.map(|ordinal| Cost::DataLoss { claim: desired.names.claim(*ordinal).name }).collect();
+    let loses = |ordinal: &usize| Cost::DataLoss { claim: desired.names.claim(*ordinal).name };
+    let costs = if goes.data_in_pods { goes.pods.iter().map(loses).collect() } else { Vec::new() };
     Some(Step { before, after, costs, ..Step::new(title, actions) })
 }
 

@@ -83,8 +83,8 @@ pub fn was_deleted_early(desired: &Desired, live: &Live) -> bool {
 /// The unfinished run that was adopting that StatefulSet, if the StatefulSet is gone.
 pub fn deleted_during<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Run> {
     let key = desired.names.stateful_set();
-    let run = live.journal.found()?.unfinished().filter(|_| live.object(&key).is_none())?;
-    run.intended.adopt.iter().any(|one| one.object == key).then_some(run)
+    let run = live.journal.found()?.unfinished()?;
+    (live.object(&key).is_none() && run.intended.adopt.iter().any(|one| one.object == key)).then_some(run)
 }
 
 /// The ID of the cluster that is to be adopted, until it is recorded.

@@ -26,7 +26,7 @@ use crate::{
 /// adopted.
 pub fn occupied(desired: &Desired, observed: &Observed, intent: &Intent) -> Vec<Blocked> {
     let is_new = adopt_cluster::is_new(desired, &observed.live);
-    let refused = adopt_cluster::refused(desired, observed, intent).filter(|_| is_new);
+    let refused = if is_new { adopt_cluster::refused(desired, observed, intent) } else { None };
     let other =
         || blocking_object(desired, observed, intent).or_else(|| cannot_resume(desired, observed, intent));
     refused.unwrap_or_else(|| other().into_iter().collect())
@@ -36,10 +36,12 @@ pub fn occupied(desired: &Desired, observed: &Observed, intent: &Intent) -> Vec<
 /// changed the mode of peer TLS, or the quorum is gone.
 fn cannot_resume(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Blocked> {
     let live = &observed.live;
-    let found = adopt_cluster::theirs(desired, live, &adopt::requested(desired, live, intent));
-    let found = found.filter(|_| intent.end.is_none())?;
-    if let Some(stop) = adopt_cluster::loses_data(desired, live, found) {
-        return Some(stop);
+    let found = adopt_cluster::theirs(desired, live, &adopt::requested(desired, live, intent))?;
+    if intent.end.is_some() {
+        return None;
+    }
+    if let Some(reason) = adopt_cluster::loses_data(desired, live, found) {
+        return Some(reason);
     }
     if desired.names.peer_tls && adopt_cluster::is_self_signed(found, live) {
         return Some(Blocked::because(
@@ -70,9 +72,11 @@ fn blocking_object(desired: &Desired, observed: &Observed, intent: &Intent) -> O
         None => (format!("`{}` is a pod", pod(desired, observed)?), Vec::new()),
     };
     facts.extend(uses(desired, live));
-    let help = match theirs.filter(|_| !desired.names.inherited.is_nothing()) {
-        Some(found) => format!("`--adopt {}/{}` adopts it", found.key.kind, found.key.name),
-        None => format!(
+    let help = match theirs {
+        Some(found) if !desired.names.inherited.is_nothing() => {
+            format!("`--adopt {}/{}` adopts it", found.key.kind, found.key.name)
+        }
+        _ => format!(
             "leave it alone, and choose another stack name or namespace; or adopt it: `init --from {}/{}` \
              writes its stack file",
             desired.names.namespace, desired.names.stack

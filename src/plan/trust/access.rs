@@ -109,9 +109,10 @@ pub fn changes(desired: &Desired, observed: &Observed, intent: &Intent, bootstra
         }
         Ok(Some(there)) => {
             let wanted = with_root(desired.stack.auth.clone().unwrap_or_default());
-            let origin = match observed.live.is_restored() {
-                true => "restored from a snapshot or created by others",
-                false => "created by others",
+            let origin = if observed.live.is_restored() {
+                "restored from a snapshot or created by others"
+            } else {
+                "created by others"
             };
             let parts =
                 Compared { wanted: &wanted, there: &there, made: &made, delete: &intent.delete, origin };
@@ -124,9 +125,9 @@ pub fn changes(desired: &Desired, observed: &Observed, intent: &Intent, bootstra
                                `apply --restart` afterwards";
                 changes.warnings.push(warning.to_owned());
             }
-            changes
-                .warnings
-                .extend(tampering_warning(&wanted, &there, &made).filter(|_| enable.is_some() && serves));
+            if enable.is_some() && serves {
+                changes.warnings.extend(tampering_warning(&wanted, &there, &made));
+            }
             changes.steps(parts, enable);
         }
         Ok(None) => changes.later = true,
@@ -350,12 +351,12 @@ fn user(
     let user = || name.to_owned();
     let secret = wanted.password_secret.as_ref();
     let had_password = known.is_some_and(Option::is_some);
-    let may_stay = has.filter(|_| had_password == secret.is_some());
+    let may_stay = if had_password == secret.is_some() { has } else { None };
     let now =
         secret.and_then(|secret| changes.password(name, secret, passwords.get(secret)?, may_stay.is_some()));
     // etcd reports success for changing the password of a user that has none, but changes nothing.
     let is_restored = known == Some(&Some(SecretVersion::UNKNOWN));
-    let kept = may_stay.filter(|_| !is_restored || now.is_none());
+    let kept = if is_restored && now.is_some() { None } else { may_stay };
     let mut parts = Parts::default();
     if kept.is_none() {
         if let Some(has) = has {

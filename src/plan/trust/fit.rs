@@ -3,7 +3,7 @@
 
 use crate::{
     desired::Desired,
-    plan::{Blocked, Code},
+    plan::{Blocked, Code, model::given::Given},
     world::{
         observed::Observed,
         roster::Roster,
@@ -23,9 +23,11 @@ pub fn misfit(desired: &Desired, observed: &Observed) -> Option<Misfit> {
 }
 
 /// The same as a reason to do nothing at all, if no member answers.
-pub fn locked_out(desired: &Desired, observed: &Observed) -> Option<Blocked> {
-    let misfit =
-        misfit(desired, observed).filter(|_| Roster::of(&desired.names, observed).reading.is_none())?;
+pub fn locked_out(Given { desired, observed, roster, .. }: Given<'_>) -> Option<Blocked> {
+    if roster.reading.is_some() {
+        return None;
+    }
+    let misfit = misfit(desired, observed)?;
     let reason = format!("this tool cannot connect to the members: {misfit}");
     Some(Blocked::because(Code::ExistingCertificate, reason, Misfit::HELP).about("tls.existing"))
 }

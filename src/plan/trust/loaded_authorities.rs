@@ -122,7 +122,7 @@ impl<'a> Mounted<'a> {
     /// Whether another program has changed its authorities but kept their names, as cert-manager
     /// does. That shows only in their number, or in one being younger than the pod.
     fn was_reissued(&self, said: &Handshake, pod_created: Option<Timestamp>, now: Timestamp) -> bool {
-        let Some(loaded) = said.accepts.as_ref().filter(|_| self.is_provided) else { return false };
+        let (true, Some(loaded)) = (self.is_provided, &said.accepts) else { return false };
         let distinct: BTreeSet<&String> = self.authorities.iter().map(|one| &one.sha256).collect();
         let is_younger =
             |one: &Authority| one.is_valid(now) && pod_created.is_some_and(|pod| pod < one.not_before);
@@ -137,6 +137,6 @@ impl<'a> Mounted<'a> {
         let loaded = said.accepts.iter().flatten().filter(|name| **name == newest.name).count();
         let lacks = (of_it().count() + usize::from(self.is_renewed)).checked_sub(loaded)?;
         // Those that it lacks are the newest.
-        of_it().nth(lacks.checked_sub(usize::from(self.is_renewed))?).filter(|_| lacks > 0)
+        if lacks > 0 { of_it().nth(lacks - usize::from(self.is_renewed)) } else { None }
     }
 }

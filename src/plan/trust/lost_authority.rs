@@ -21,15 +21,15 @@ use crate::{
 };
 
 /// Whether `--allow-new-certificates` lifts this reason.
-fn is_reason(stop: &Blocked) -> bool {
-    stop.is(Code::AuthorityLost) || stop.is(Code::AuthorityReplaced)
+fn is_reason(reason: &Blocked) -> bool {
+    reason.is(Code::AuthorityLost) || reason.is(Code::AuthorityReplaced)
 }
 
 /// The sides on which certificates do not go with an authority that this tool has.
 fn lost(desired: &Desired, live: &Live, now: Timestamp) -> BTreeSet<Side> {
     let judge = Judge { desired, live, rotate: &BTreeMap::new(), bootstrapped: true, now };
     let is_stuck =
-        |secret: &&SecretRequest| matches!(judge.judge(secret), Verdict::Stop(stop) if is_reason(&stop));
+        |secret: &&SecretRequest| matches!(judge.judge(secret), Verdict::Stop(reason) if is_reason(&reason));
     desired.secrets.iter().filter(is_stuck).filter_map(|secret| side(desired, secret)).collect()
 }
 

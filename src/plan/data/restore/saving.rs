@@ -69,10 +69,10 @@ pub fn already_saved(given: Given<'_>) -> Option<&Snapshot> {
 /// have had a quorum again for a while.
 fn unsaved(given: Given<'_>) -> Result<Remains, Blocked> {
     let Given { desired, observed, roster, intended, .. } = given;
-    let Some(saved) = already_saved(given).filter(|_| !roster.has_quorum()) else { return remains(given) };
+    let (Some(saved), false) = (already_saved(given), roster.has_quorum()) else { return remains(given) };
     let is_stopped = is_scaled_to_zero(desired, &observed.live);
     let Remains { mut answering, mut volumes } = match remains(given) {
-        Err(stop) if stop.is(Code::DataGone) || is_stopped && !stop.is(Code::SnapshotIsNewer) => {
+        Err(reason) if reason.is(Code::DataGone) || is_stopped && !reason.is(Code::SnapshotIsNewer) => {
             Remains::default()
         }
         other => other?,
@@ -91,6 +91,6 @@ fn unsaved(given: Given<'_>) -> Result<Remains, Blocked> {
 
 /// The restore of an interrupted run and the snapshot that it saved, if this machine has the file.
 fn interrupted<'a>(desired: &Desired, live: &'a Live) -> Option<(&'a Restored, &'a Snapshot)> {
-    let run = live.journal.found()?.unfinished().filter(|_| live.has_snapshot)?;
-    pending(desired, live, &run.intended).zip(run.snapshot.as_ref())
+    let run = live.journal.found()?.unfinished()?;
+    if live.has_snapshot { pending(desired, live, &run.intended).zip(run.snapshot.as_ref()) } else { None }
 }

@@ -70,11 +70,10 @@ impl Delivery {
         let beside = staged.iter().cloned().chain(staged.as_ref().and_then(holder_claim));
         if let Some((key, message)) = beside.into_iter().find_map(|object| rejection(&object.key)) {
             let refused = admission_help::refused(&key, message);
-            let help = match admission_help::is_about_room(message) {
-                true => format!("{}. {STOP_FIRST}", self.room(message)),
-                false => return Some(refused),
-            };
-            return Some(Blocked { help: Some(help), ..refused });
+            if !admission_help::is_about_room(message) {
+                return Some(refused);
+            }
+            return Some(Blocked { help: Some(format!("{}. {STOP_FIRST}", self.room(message))), ..refused });
         }
         let (key, message) = rejection(&restorer(&given.desired.names))?;
         let is_disk = message.contains(DISK);
@@ -93,12 +92,13 @@ impl Delivery {
 
     fn room(&self, message: &str) -> String {
         let what = if admission_help::is_quota_exceeded(message) { "quota" } else { "LimitRange" };
-        match message.contains("storage") && self.bytes > 0 {
-            true => format!(
+        if message.contains("storage") && self.bytes > 0 {
+            format!(
                 "ask for a {what} that allows this much disk: the snapshot has {}",
                 Quantity::in_mebibytes(self.bytes)
-            ),
-            false => format!("ask for a {what} that allows this pod beside the members"),
+            )
+        } else {
+            format!("ask for a {what} that allows this pod beside the members")
         }
     }
 }

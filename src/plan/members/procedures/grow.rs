@@ -181,7 +181,7 @@ fn unused_claim(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Option<P
         // The controller may have created an empty one.
         None if inputs.roster.at(ordinal)?.pod.is_some_and(|pod| pod.mounts_no_claim) => return None,
         None => return Some(Precondition::ClaimAbsent { ordinal }),
-        // It looks for data in a folder that is not there.
+        // The member looks for data in a folder that is not there.
         Some(Volume::Elsewhere) => return None,
         Some(_) => {}
     }
@@ -194,9 +194,10 @@ fn start(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
     let names = &inputs.desired.names;
     let (name, peer_url) = (names.member(ordinal), names.peer_url(ordinal));
     let replicas = before.replicas.max(ordinal + 1);
-    let title = match before.replicas <= ordinal {
-        true => format!("replicas {ordinal} -> {replicas}, then wait until {name} has joined"),
-        false => format!("start {name} and wait until it has joined"),
+    let title = if before.replicas <= ordinal {
+        format!("replicas {ordinal} -> {replicas}, then wait until {name} has joined")
+    } else {
+        format!("start {name} and wait until it has joined")
     };
     // A pod that existed before the window opened is waiting out its back-off.
     let again = Action::StartAgain { ordinal, name, peer_url: peer_url.clone() };
@@ -221,8 +222,8 @@ fn create_pod_directly(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> O
     let desired = inputs.desired;
     let lacks_volume = |lower: &usize| !before.claims.contains_key(lower);
     let stops = before.replace.keys().any(|lower| *lower < ordinal && lacks_volume(lower));
-    let claim = desired.claim_of(ordinal).filter(|_| stops)?;
-    Some(Action::CreatePod { ordinal, claim, pod: desired.pod_of(ordinal) })
+    let claim = desired.claim_of(ordinal)?;
+    stops.then(|| Action::CreatePod { ordinal, claim, pod: desired.pod_of(ordinal) })
 }
 
 fn promote(inputs: &Inputs<'_>, ordinal: usize) -> Step {

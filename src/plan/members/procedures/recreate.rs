@@ -44,10 +44,14 @@ pub fn before_replacing(state: &State) -> Option<Box<dyn Move>> {
     let can_grow = state.resizing.is_empty() && state.small.is_disjoint(&state.sick);
     let needs_it = |one: &usize| state.is_theirs || state.claims.get(one) == Some(&Volume::Held);
     let is_dead = |one: &usize| state.is_dead(*one) && needs_it(one);
-    let recreate = next(state).filter(|_| can_grow && state.replace.keys().any(is_dead))?;
-    match state.window == Some(Window::Sealed) {
-        true => resize::next(state).or(Some(recreate)),
-        false => state.is_theirs.then(grow::seal),
+    if !can_grow || !state.replace.keys().any(is_dead) {
+        return None;
+    }
+    let recreate = next(state)?;
+    if state.window == Some(Window::Sealed) {
+        resize::next(state).or(Some(recreate))
+    } else {
+        state.is_theirs.then(grow::seal)
     }
 }
 
@@ -55,9 +59,8 @@ pub fn before_replacing(state: &State) -> Option<Box<dyn Move>> {
 pub fn before_rejoining(state: &State) -> Option<Box<dyn Move>> {
     let all_have_pods = state.members.keys().all(|ordinal| *ordinal < state.replicas);
     let is_due = state.is_theirs && state.recreate && all_have_pods && state.members.len() < state.replicas;
-    is_due.then(|| match state.window == Some(Window::Sealed) {
-        true => Box::new(Recreate::KeepingPods) as _,
-        false => grow::seal(),
+    is_due.then(|| {
+        if state.window == Some(Window::Sealed) { Box::new(Recreate::KeepingPods) as _ } else { grow::seal() }
     })
 }
 
@@ -79,7 +82,7 @@ pub fn recreate_move(state: &State, gone: &Gone) -> Box<dyn Move> {
     if state.window != Some(Window::Sealed) {
         return grow::seal();
     }
-    let record = grow::record(state).filter(|_| state.quorum);
+    let record = if state.quorum { grow::record(state) } else { None };
     record.unwrap_or_else(|| Box::new(Recreate::MakeAgain(gone.replicas)))
 }
 
@@ -124,7 +127,7 @@ fn gets_a_pod(state: &mut State, ordinal: usize) {
     }
 }
 
-/// Whether to wait for it: a member that is being replaced, or is a learner, may not start.
+/// Whether to wait for a member: one that is being replaced, or is a learner, may not start.
 fn votes(state: &State, ordinal: usize) -> bool {
     state.members.get(&ordinal) == Some(&Listed::Voter)
         && !state.replace.contains_key(&ordinal)

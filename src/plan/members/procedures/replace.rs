@@ -49,20 +49,24 @@ pub fn dead(state: &State) -> Option<Box<dyn Move>> {
         let leaves = **ordinal >= state.wanted && state.voters() > 1;
         // The last learner leaves together with its pod instead.
         let is_below = state.members.keys().next_back() > Some(*ordinal);
-        match state.learns(**ordinal) {
-            true => asked || (leaves && is_below),
-            false => (asked || leaves) && state.is_dead(**ordinal),
+        if state.learns(**ordinal) {
+            asked || (leaves && is_below)
+        } else {
+            (asked || leaves) && state.is_dead(**ordinal)
         }
     };
     let stranger = state.unknown_members.first_key_value().map(|(id, _)| Replace::RemoveStranger(*id));
     // A corrupt member still votes, and the removal of the others may need that.
     let ours = state.members.keys().filter(useless).min_by_key(|ordinal| state.corrupt.contains(ordinal));
-    // Someone has scaled them away. They leave as in any shrink, which also takes them out of the journal.
+    // Members that someone has scaled away leave as in any shrink, which also takes them out of the journal.
     let has_no_pod =
         |ordinal: &&usize| state.follows_replicas && **ordinal >= state.wanted.max(state.replicas);
     let is_idle = |ordinal: &&usize| useless(ordinal) || state.learns(**ordinal);
     let highest = state.members.keys().next_back().filter(is_idle).filter(has_no_pod);
-    if let Some(ordinal) = highest.filter(|_| stranger.is_none() && state.corrupt.is_empty()) {
+    if let Some(ordinal) = highest
+        && stranger.is_none()
+        && state.corrupt.is_empty()
+    {
         return Some(saved_before(state, retire(*ordinal)));
     }
     let one = stranger.or(ours.map(|ordinal| Replace::Remove(*ordinal)))?;

@@ -172,12 +172,13 @@ fn refusing(inputs: &Inputs<'_>, before: &State, ordinals: &BTreeSet<usize>) -> 
         Action::Restart { ordinal: *ordinal, name, pod_uid, why, hand_over: Vec::new() }
     };
     // Before a cluster is recorded, no one is being served, and the next step waits.
-    let (after, costs) = match before.recorded {
-        true => (
+    let (after, costs) = if before.recorded {
+        (
             ordinals.iter().map(|ordinal| restarted(inputs, *ordinal)).collect(),
             members.iter().map(|member| Cost::Downtime { member: member.clone() }).collect(),
-        ),
-        false => (Vec::new(), Vec::new()),
+        )
+    } else {
+        (Vec::new(), Vec::new())
     };
     let title = format!("restart {}{how}: {they} new connections", members.join(", "));
     Step { after, costs, ..Step::new(title, ordinals.iter().map(restart).collect()) }

@@ -43,9 +43,10 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
     if highest < state.wanted {
         return None;
     }
-    Some(match state.members.contains_key(&highest) {
-        true => saved_before(state, retire(highest)),
-        false => retire(highest),
+    Some(if state.members.contains_key(&highest) {
+        saved_before(state, retire(highest))
+    } else {
+        retire(highest)
     })
 }
 
@@ -54,7 +55,7 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
 pub fn before_a_replacement(state: &State) -> Option<Box<dyn Move>> {
     let are_removed = state.replace.values().all(|how| *how == Replacing::Removed);
     let least = if state.is_crowded { 1 } else { state.wanted };
-    next(state).filter(|_| !state.replace.is_empty() && are_removed && state.voters() > least)
+    if !state.replace.is_empty() && are_removed && state.voters() > least { next(state) } else { None }
 }
 
 pub fn retire(ordinal: usize) -> Box<dyn Move> {
@@ -135,9 +136,10 @@ fn leave(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
 fn delete_claim(inputs: &Inputs<'_>, ordinal: usize) -> Step {
     let names = &inputs.desired.names;
     let (key, uid) = (names.claim(ordinal), claim_uid(inputs, ordinal));
-    let why = match ordinal < usize::from(inputs.desired.stack.members) {
-        true => "a joining member needs an empty volume",
-        false => "`storage.on_scale_down` is `delete`",
+    let why = if ordinal < usize::from(inputs.desired.stack.members) {
+        "a joining member needs an empty volume"
+    } else {
+        "`storage.on_scale_down` is `delete`"
     };
     let claim = key.name.clone();
     Step {
@@ -167,7 +169,7 @@ fn delete_claim_and_pod(inputs: &Inputs<'_>, ordinal: usize) -> Step {
 /// The call that removes a member of this stack from the list.
 pub fn remove_member(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Action {
     let names = &inputs.desired.names;
-    // One that was left out of a restart may lead, but refuses to be asked. The others elect a leader.
+    // A member that was left out of a restart may lead, but refuses to be asked. The others elect a leader.
     let is_left_behind = before.silent.contains(&ordinal) && before.without_claim.contains(&ordinal);
     Action::RemoveMember {
         name: names.member(ordinal),

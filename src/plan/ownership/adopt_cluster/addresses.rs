@@ -48,8 +48,11 @@ fn at_its_pod(desired: &Desired, ordinal: usize, member: &Member) -> String {
 
 /// Why the others might not reach such a member at its pod's address.
 pub fn refusal(desired: &Desired, observed: &Observed, roster: &Roster<'_>) -> Option<Refusal> {
+    if roster.voters() < 2 {
+        return None;
+    }
     let all = elsewhere(desired, roster);
-    let ((known, member), names) = (all.first().filter(|_| roster.voters() > 1)?, &desired.names);
+    let ((known, member), names) = (all.first()?, &desired.names);
     let why =
         format!("etcd lists {} at {}, which is not its pod's name", known.name, member.peer_urls.join(", "));
     let (service, namespace) = (names.peer_service(), &names.namespace);

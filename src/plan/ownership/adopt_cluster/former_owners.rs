@@ -29,9 +29,10 @@ pub fn helm_lets_go(live: &Live) -> Option<Step> {
             format!("set Helm release `{release}` aside, so that `helm uninstall` cannot delete the cluster");
         return Some(Step::new(title, vec![Action::SetAside { namespace, release }]));
     };
-    let hooks = match part.hooks.is_empty() {
-        true => String::new(),
-        false => format!(" and the hooks of etcd's chart ({})", listed(&part.hooks)),
+    let hooks = if part.hooks.is_empty() {
+        String::new()
+    } else {
+        format!(" and the hooks of etcd's chart ({})", listed(&part.hooks))
     };
     let title = format!(
         "take {}{hooks} out of every revision of Helm release `{release}`, so that no upgrade, rollback or uninstall \
@@ -52,9 +53,8 @@ fn listed(objects: &BTreeSet<String>) -> String {
 pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<String> {
     let live = &observed.live;
     let Some(set) = theirs(desired, live, &intended.adopt) else { return Vec::new() };
-    let unfound = set
-        .annotation("meta.helm.sh/release-name")
-        .filter(|_| release(live).is_none() && is_new(desired, live));
+    let is_unfound = release(live).is_none() && is_new(desired, live);
+    let unfound = if is_unfound { set.annotation("meta.helm.sh/release-name") } else { None };
     let unfound = unfound.map(|name| {
         format!(
             "Helm release `{name}` was not found in Secrets or ConfigMaps that you may list. If it is stored \
@@ -257,7 +257,7 @@ fn to_keep(desired: &Desired, live: &Live, set: &Object, applier: Applier) -> Ve
     // Argo CD may take them for its own while the StatefulSet is recreated.
     if applier == Applier::Application {
         all.extend(live.pods.found().into_iter().flatten().map(|pod| format!("pod/{}", pod.name)));
-        let claims = live.claims.found().into_iter().flatten().filter(|_| set.claim_template().is_some());
+        let claims = set.claim_template().and(live.claims.found()).into_iter().flatten();
         all.extend(claims.map(|claim| format!("pvc/{}", claim.name)));
     }
     all.iter().map(|name| name.to_lowercase()).collect()

@@ -78,7 +78,8 @@ fn others(live: &Object, field: &str) -> impl Iterator<Item = String> {
     let owners = field::owners(&live.body);
     let whole = owners.iter().flat_map(|owner| &owner.fields).find(|path| path.is_shown_as(field)).cloned();
     owners.into_iter().filter_map(move |owner| {
-        let whole = whole.as_ref().filter(|_| owner.manager != OURS)?;
-        owner.fields.iter().any(|path| path.is_within(whole)).then_some(owner.manager)
+        let whole = whole.as_ref()?;
+        (owner.manager != OURS && owner.fields.iter().any(|path| path.is_within(whole)))
+            .then_some(owner.manager)
     })
 }
