@@ -23,7 +23,7 @@ use crate::{
     },
     value::{
         field::{self, Owned},
-        member::{Id, Role},
+        member::Id,
         object::Object,
         repair::Repair,
     },
@@ -103,8 +103,7 @@ fn replacements(
     }
     for known in roster.members().filter(|known| adopt_cluster::has_no_volume(desired, observed, known)) {
         // The start script of a chart may have added the member again, with another ID.
-        let votes = known.listed.is_some_and(|member| member.role == Role::Voter);
-        if votes || !replace.contains_key(&known.name) {
+        if known.is_voter() || !replace.contains_key(&known.name) {
             replace.insert(known.name.clone(), Replaced { id: known.id(), started: true, claim_uid: None });
         }
     }
@@ -193,7 +192,7 @@ fn is_pending(roster: &Roster<'_>, replace: &BTreeMap<String, Replaced>, name: &
 /// The member and the claim that have this name now. A claim that was recreated since the
 /// member was recorded holds none of its data, unless it came from a backup and names a cluster.
 fn replaced(desired: &Desired, roster: &Roster<'_>, name: &str) -> Result<Replaced, Blocked> {
-    let highest = roster.members().filter(|known| known.listed.is_some()).map(|known| known.ordinal).max();
+    let highest = roster.highest_listed();
     // A member that does not exist yet joins without being asked to.
     let is_there = |known: &&Known<'_>| known.name == name && Some(known.ordinal) <= highest;
     if highest.is_none() && roster.members().any(|known| known.name == name && known.record.is_some()) {

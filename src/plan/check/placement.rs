@@ -16,7 +16,7 @@ use crate::{
     value::{object::items, quantity::Quantity},
     world::{
         observed::{Live, Node, Volume},
-        rules::placement::{self, agrees, label, selects_node},
+        rules::placement::{agrees, bound, label, selects_node},
     },
 };
 
@@ -78,20 +78,10 @@ pub fn holding<'a>(
     volumes: &'a [Volume],
     ordinal: usize,
 ) -> Option<&'a Volume> {
-    let volume = bound(desired, volumes, ordinal)?;
+    let volume = bound(volumes, &desired.names.claim(ordinal))?;
     let nodes = live.nodes.found().into_iter().flatten();
     let mut reached = nodes.filter(|node| selects_node(&volume.nodes, node));
     reached.all(|node| closed(desired, node).is_some()).then_some(volume)
-}
-
-/// A member's volume, if it is tied to one node, and that node does not exist.
-pub fn without_its_node<'a>(desired: &Desired, live: &'a Live, ordinal: usize) -> Option<&'a Volume> {
-    placement::without_its_node(live, &desired.names.claim(ordinal))
-}
-
-/// The volume of a member's claim.
-pub fn bound<'a>(desired: &Desired, volumes: &'a [Volume], ordinal: usize) -> Option<&'a Volume> {
-    placement::bound(volumes, &desired.names.claim(ordinal))
 }
 
 /// Whether a new member would find a volume on a node that does not exist yet.
@@ -147,7 +137,7 @@ fn too_many(desired: &Desired, node: &Node, all: &[Node], taken: &[&Node]) -> Op
         let enough = rule["minDomains"]
             .as_u64()
             .is_none_or(|least| u64::try_from(members.len()).is_ok_and(|all| all >= least));
-        let fewest = members.values().min().copied().filter(|_| enough).unwrap_or(0);
+        let fewest = if enough { members.values().min().copied().unwrap_or(0) } else { 0 };
         let here = label(node, key).and_then(|place| members.get(place));
         here.is_none_or(|count| count + 1 - fewest > rule["maxSkew"].as_i64().unwrap_or(1))
     };

@@ -42,7 +42,7 @@ mod staging;
 mod version;
 
 use lost::is_mostly_lost;
-pub use lost::{is_lost, is_stranded, own_claim, volume_is_gone};
+
 use recover::describe_remains;
 pub use recover::{Remains, newest_snapshot, recovery_advice, remains, snapshot_to_restore};
 pub use saving::{already_saved, are_exclusive, saves_again, to_rescue};
@@ -316,7 +316,7 @@ pub fn warning(given: Given<'_>, saves: bool) -> Option<String> {
     if given.desired.names.data_in_pods || journal.cluster_id.is_none() {
         return None;
     }
-    if let Some(known) = roster.members().find(|known| known.claim.is_some_and(|claim| claim.terminating)) {
+    if let Some(known) = roster.members().find(|known| known.claim_is_terminating()) {
         let name = &known.name;
         let first = if restored.is_recovery() || saves {
             "Once a snapshot is saved".to_owned()
@@ -344,7 +344,7 @@ pub fn warning(given: Given<'_>, saves: bool) -> Option<String> {
             describe_remains(given)
         ),
         Source::Snapshot { .. }
-            if roster.members().any(|known| known.record.is_some() && is_lost(live, known)) =>
+            if roster.members().any(|known| known.record.is_some() && known.cannot_start_again()) =>
         {
             format!(
                 "do not count on undoing this restore, because not every member still has its data. Whatever is left \
@@ -425,11 +425,10 @@ fn on_silent_node(roster: &Roster<'_>) -> Option<Blocked> {
 /// Members start in order, so one whose volume no node can reach holds up all after it. Without a
 /// quorum, even one member is a gain.
 fn unplaced(given: Given<'_>) -> Option<Blocked> {
-    let Given { desired, observed, roster, .. } = given;
+    let Given { desired, roster, .. } = given;
     let needed = if roster.has_quorum() { usize::from(desired.stack.members).max(2) - 1 } else { 1 };
-    let keeps_volume = |known: &&Known<'_>| {
-        !volume_is_gone(known) && (roster.has_quorum() || !is_lost(&observed.live, known))
-    };
+    let keeps_volume =
+        |known: &&Known<'_>| !known.volume_is_gone() && (roster.has_quorum() || !known.cannot_start_again());
     let mut members = roster.members().take(needed).filter(keeps_volume);
     let name = &members.find_map(|known| known.pod.filter(|pod| pod.node.is_none()))?.name;
     let help = if roster.has_quorum() {

@@ -6,9 +6,12 @@ use std::collections::BTreeSet;
 
 use crate::{
     desired::Desired,
-    plan::{Action, Check, Cost, Intent, Outcome, Plan, Step, Wait, check::placement},
+    plan::{Action, Check, Cost, Intent, Outcome, Plan, Step, Wait},
     value::quantity::count,
-    world::observed::{Live, Lookup, Node},
+    world::{
+        observed::{Live, Lookup, Node},
+        rules::placement,
+    },
 };
 
 /// What keeps the cluster autoscaler and Karpenter from removing a node.
@@ -59,14 +62,14 @@ fn kept<'a>(plan: &Plan, step: &Step, desired: &Desired, live: &'a Live) -> Vec<
     let one = |wait: &Wait| {
         let Wait::Gone { ordinal } = *wait else { return None };
         let node = live.pod(&names.member(ordinal))?.node.as_deref()?;
-        let claim = live.claim(&names.claim(ordinal).name)?.name.clone();
-        let volume = live.volumes.found().and_then(|all| placement::bound(desired, all, ordinal));
+        let key = names.claim(ordinal);
+        let claim = live.claim(&key.name)?.name.clone();
+        let volume = live.volumes.found().and_then(|all| placement::bound(all, &key));
         let is_local = volume.and_then(|volume| match volume.only_node() {
             Some(_) => Some(true),
             None => volume.reaches_new_nodes().then_some(false),
         });
-        let is_gone =
-            deleted.contains(&claim) || placement::without_its_node(desired, live, ordinal).is_some();
+        let is_gone = deleted.contains(&claim) || placement::without_its_node(live, &key).is_some();
         (!is_gone && is_autoscaled(desired, live, node)).then_some(Kept { claim, node, is_local })
     };
     if names.data_in_pods { Vec::new() } else { step.after.iter().filter_map(one).collect() }

@@ -25,7 +25,7 @@ use crate::{
         order, recorded_cluster,
         trust::{certificates::days_left, due_leaves::due_leaves},
     },
-    value::{member::Alarm, object::ObjectKey, repair::Repair},
+    value::{object::ObjectKey, repair::Repair},
     world::{observed::journal::Replaced, roster::Known},
 };
 
@@ -84,7 +84,7 @@ fn narrow(request: &mut Request<'_>, scope: &Scope) {
         _ => repair.replaces() && !intended.replace.is_empty(),
     };
     intended.repairs.retain(|repair, _| scope.has(*repair) || is_owed(*repair));
-    let is_full = roster.reading.is_some_and(|reading| reading.alarms.iter().any(Alarm::is_of_space));
+    let is_full = roster.has_space_alarm();
     intended.maintain = scope.any(Repair::defragments) && (is_full || !roster.has_quorum());
     if intended.maintain && !scope.has(Repair::History) {
         // As if the history were deleted already, so that it is not.
@@ -172,9 +172,7 @@ fn within(given: Given<'_>, scope: &Scope, mut state: State) -> State {
         let size = given.observed.live.journal.found().and_then(|journal| journal.guard.size);
         let was_unused = |known: &Known<'_>| {
             let is_bare = known.claim.is_some_and(|claim| claim.cluster_id.is_none() && !claim.terminating);
-            let is_out = known.pod.is_none()
-                && known.record.is_none()
-                && known.listed.is_none_or(|one| one.name.is_empty());
+            let is_out = known.pod.is_none() && known.record.is_none() && !known.has_started();
             size == Some(given.desired.stack.members) && is_bare && is_out
         };
         let unused = given.roster.members().filter(|known| is_unused(known) || was_unused(known));
@@ -223,7 +221,7 @@ fn mark_claim_of_learner(inputs: &Inputs<'_>, scope: &Scope, step: &mut Step) {
     let mark = |action: &Action| {
         let Action::RemoveMember { name, .. } = action else { return None };
         let known = inputs.roster.at(inputs.desired.names.ordinal_named(name)?)?;
-        known.listed.filter(|member| !member.name.is_empty())?;
+        known.has_started().then_some(())?;
         let claim = known.claim.filter(|claim| claim.cluster_id.is_none() && known.record.is_none())?;
         let (object, expects) = (bare_claim(inputs, known.ordinal), Expects::Uid(claim.uid.clone()));
         Some(Action::Apply { object, expects, fill: vec![Fill::ClusterId], take: Vec::new() })

@@ -127,7 +127,7 @@ fn state(
         to_rescue: answering,
         to_read: volumes,
         has_survivors: restore::already_saved(given).is_some(),
-        has_no_volume: roster.at(0).is_some_and(restore::volume_is_gone),
+        has_no_volume: roster.at(0).is_some_and(|known| known.volume_is_gone()),
     };
     Ok(State {
         wanted: desired.stack.members.into(),

@@ -30,7 +30,7 @@ use crate::{
         },
     },
     value::{
-        member::{Alarm, Id, Member, Role, quorum},
+        member::{Id, Member, Role, quorum},
         object::Object,
     },
     world::{
@@ -41,7 +41,7 @@ use crate::{
 
 mod reasons;
 
-pub use reasons::{lost_claim, to_replace};
+pub use reasons::to_replace;
 
 /// Whether membership can be decided.
 pub enum MemberState {
@@ -133,7 +133,7 @@ fn with_lost_authority(given: Given<'_>) -> BTreeSet<usize> {
     }
     let may_run = |known: &Known<'_>| {
         known.pod.is_some_and(|pod| pod.node.is_some() && !pod.terminating)
-            && (known.pod.is_some_and(|pod| pod.ready) || !restore::is_lost(&given.observed.live, known))
+            && (known.pod.is_some_and(|pod| pod.ready) || !known.cannot_start_again())
     };
     given.ordinals(may_run)
 }
@@ -167,15 +167,14 @@ fn bootstrapped_state(given: Given<'_>, template: &Template, outlived: Outlived,
     let (sick, silent) = cluster_health::sick(roster, &members);
     let outdated = outdated(given, template);
     let lost = |ordinal: usize| {
-        let id = ids.get(&ordinal).map(|(id, _)| *id);
-        id.is_some_and(|id| reasons::lost_claim(given, ordinal, id).is_some())
+        ids.contains_key(&ordinal) && roster.at(ordinal).and_then(Known::lost_claim).is_some()
     };
     // A list that no quorum confirmed may be incomplete.
     let is_left = |known: &&Known<'_>| {
         let (ordinal, recorded) = (known.ordinal, known.record.is_some());
         quorum && recorded && !members.contains_key(&ordinal) && !replace.contains_key(&ordinal)
     };
-    let crashes = |known: &&Known<'_>| known.pod.and_then(|pod| pod.trouble.as_ref()?.exit_code).is_some();
+    let crashes = |known: &&Known<'_>| known.trouble().is_some_and(|trouble| trouble.exit_code.is_some());
     let state = State {
         recorded: true,
         quorum,
@@ -195,7 +194,7 @@ fn bootstrapped_state(given: Given<'_>, template: &Template, outlived: Outlived,
         clients_moved: rotation::retires(given.desired, &given.observed.live, given.intended),
         refusing: outlived.refusing,
         space: cluster_health::space(given),
-        has_alarm: roster.reading.is_some_and(|reading| reading.alarms.iter().any(Alarm::is_of_space)),
+        has_alarm: roster.has_space_alarm(),
         maintain: given.intended.maintain.then(|| to_defragment(given, &members)),
         is_compacted: given.intended.maintained.is_some(),
         gone: gone(given, &members),
@@ -372,7 +371,7 @@ fn claims_with_dormant_data(given: Given<'_>) -> impl Iterator<Item = (usize, Vo
 
 /// A claim that the next member can use as it is, unless its volume was deleted.
 pub fn unused(known: &Known<'_>) -> (usize, Volume) {
-    (known.ordinal, if restore::volume_is_gone(known) { Volume::Old } else { Volume::Elsewhere })
+    (known.ordinal, if known.volume_is_gone() { Volume::Old } else { Volume::Elsewhere })
 }
 
 fn claims(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> BTreeMap<usize, Volume> {

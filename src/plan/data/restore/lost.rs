@@ -4,7 +4,7 @@ use crate::{
     desired::{CLUSTER_ID, Desired},
     value::member::quorum,
     world::{
-        observed::{Claim, Live},
+        observed::Live,
         roster::{Known, Roster},
     },
 };
@@ -38,24 +38,4 @@ pub fn is_mostly_lost(desired: &Desired, live: &Live, roster: &Roster<'_>) -> bo
     };
     let left = all.iter().filter(|known| !known.cannot_start_again() && !is_removed(known));
     !all.is_empty() && left.count() < quorum(all.len())
-}
-
-/// Whether a member can never start again. Its volume may still hold a database.
-pub fn is_lost(_: &Live, known: &Known<'_>) -> bool {
-    known.cannot_start_again()
-}
-
-/// Whether the volume of a claim was deleted: no pod can use it.
-pub fn volume_is_gone(known: &Known<'_>) -> bool {
-    known.volume_is_gone()
-}
-
-/// A member's claim, if it is the one that it had its data on.
-pub fn own_claim<'a>(_: &Live, known: &Known<'a>) -> Option<&'a Claim> {
-    if known.may_hold_data() { known.claim } else { None }
-}
-
-/// Whether no node can reach a member's volume.
-pub fn is_stranded(known: &Known<'_>) -> bool {
-    known.is_stranded()
 }

@@ -7,22 +7,15 @@ use crate::{
     desired::{CLUSTER_ID, Desired, Window},
     plan::{
         Blocked, Code,
-        data::restore,
         members::procedures::due_for_restart,
         model::{blocked::saves, given::Given},
         ownership::adopt_cluster,
     },
-    value::{
-        crash_log::{self, Loss},
-        member::{Id, Role, quorum},
-    },
+    value::member::{Id, Role, quorum},
     world::{
         observed::{Claim, EtcdReading, Lookup},
         roster::{Known, Roster},
-        rules::{
-            claims::{Doubt, doubt},
-            links,
-        },
+        rules::{claims::Doubt, links},
     },
 };
 
@@ -120,33 +113,17 @@ pub fn foreign_members(given: Given<'_>) -> Vec<Blocked> {
         .collect()
 }
 
-/// What happened to the claim with which a member was recorded, if it no longer holds the
-/// member's data. The pod may not show it until its next start.
-pub fn lost_claim(given: Given<'_>, ordinal: usize, id: Id) -> Option<Doubt> {
-    let live = &given.observed.live;
-    let known = given.roster.at(ordinal).filter(|_| live.claims.found().is_some())?;
-    let recorded = known.record.filter(|recorded| recorded.id == id);
-    let cluster = live.journal.found().and_then(|journal| journal.cluster_id);
-    doubt(known.claim, recorded, cluster).filter(|doubt| match doubt {
-        // Nothing says that there ever was a claim.
-        Doubt::Absent => recorded.is_some(),
-        Doubt::Terminating | Doubt::Recreated | Doubt::Another => true,
-        Doubt::Unrecorded => false,
-    })
-}
-
 /// Voters that have lost their data, if pods of others are to come back and are a quorum then. Their
 /// own pods wait on empty volumes: a sealed cluster starts no member without data.
 pub fn dispensable(given: Given<'_>, state: &State) -> BTreeSet<usize> {
-    let is_lost = |ordinal: usize, id: Id| match given.roster.at(ordinal) {
-        Some(known) if known.pod.is_some() => restore::is_lost(&given.observed.live, known),
-        Some(known) if id == super::NOT_KNOWN => known.claim.is_none(),
+    let listed = super::listed(given);
+    let lost = given.ordinals(|known| match listed.get(&known.ordinal) {
+        None => false,
+        Some(_) if known.pod.is_some() => known.cannot_start_again(),
+        Some((super::NOT_KNOWN, _)) => known.claim.is_none(),
         // Another claim may hold older data of this member.
-        _ => lost_claim(given, ordinal, id) == Some(Doubt::Absent),
-    };
-    let listed = super::listed(given).into_iter();
-    let lost: BTreeSet<usize> =
-        listed.filter(|(ordinal, (id, _))| is_lost(*ordinal, *id)).map(|(ordinal, _)| ordinal).collect();
+        Some(_) => known.lost_claim() == Some(Doubt::Absent),
+    });
     let is_enough = state.voters().saturating_sub(lost.len()) >= quorum(state.voters());
     // Without a bootstrap list, the new one is sealed before any pod starts.
     let is_sealed = state.window.as_ref().map_or(!state.is_theirs, |window| *window == Window::Sealed);
@@ -158,7 +135,7 @@ pub fn dispensable(given: Given<'_>, state: &State) -> BTreeSet<usize> {
     if all { lost } else { BTreeSet::new() }
 }
 
-/// Says what becomes of them.
+/// Says what becomes of the voters that have lost their data.
 pub fn to_replace(given: Given<'_>, state: &State) -> Vec<String> {
     let one = |ordinal: &usize| {
         let member = given.desired.names.member(*ordinal);
@@ -177,26 +154,19 @@ pub fn lost_claims(given: Given<'_>, state: &State) -> Vec<Blocked> {
             || state.lost.contains(ordinal)
             || (state.quorum && *ordinal >= state.wanted)
     };
-    let listed = super::listed(given).into_iter();
-    // What its process said is told by `lost_volumes`.
-    let has_said =
-        |ordinal: usize| state.silent.contains(&ordinal) && given.roster.at(ordinal).and_then(loss).is_some();
+    let listed = || state.members.keys().filter_map(|ordinal| given.roster.at(*ordinal));
+    // A loss that a member has logged is reported by `lost_volumes`.
+    let has_said = |known: &Known<'_>| state.silent.contains(&known.ordinal) && known.logged_loss().is_some();
     // As after a namespace came back from a backup.
-    let are_all_recreated = state.quorum
-        && !state.in_pods
-        && super::listed(given)
-            .into_iter()
-            .all(|(ordinal, (id, _))| lost_claim(given, ordinal, id) == Some(Doubt::Recreated));
-    let lost = listed.filter(|(ordinal, _)| !goes(ordinal) && !has_said(*ordinal));
-    let lost = lost.filter_map(|(ordinal, (id, _))| {
-        let what = lost_claim(given, ordinal, id)?;
-        let (member, holder) = (names.member(ordinal), names.holder(ordinal));
+    let are_all_recreated =
+        state.quorum && !state.in_pods && listed().all(|known| known.lost_claim() == Some(Doubt::Recreated));
+    let effect =
+        if are_all_recreated { "may not have its latest data" } else { "cannot restart with its data" };
+    let lost = listed().filter(|known| !goes(&known.ordinal) && !has_said(known)).filter_map(|known| {
+        let (what, member) = (known.lost_claim()?, &known.name);
         Some(Blocked::because(
             Code::ClaimLost,
-            match are_all_recreated {
-                true => format!("{holder} {what}, so {member} may not have its latest data"),
-                false => format!("{holder} {what}, so {member} cannot restart with its data"),
-            },
+            format!("{} {what}, so {member} {effect}", names.holder(known.ordinal)),
             match what {
                 Doubt::Recreated if !state.has_pods || are_all_recreated => format!(
                     "if every claim holds the data that its member had when it stopped, delete `{}` and apply. \
@@ -206,7 +176,7 @@ pub fn lost_claims(given: Given<'_>, state: &State) -> Vec<Blocked> {
                 Doubt::Another if !state.has_pods => {
                     "if the claim is empty, delete it: the others then start without this member".to_owned()
                 }
-                _ => what_replaces(given.roster, state, &member),
+                _ => what_replaces(given.roster, state, member),
             },
         ))
     });
@@ -215,7 +185,7 @@ pub fn lost_claims(given: Given<'_>, state: &State) -> Vec<Blocked> {
 
 /// What helps a member that has lost its data.
 fn what_replaces(roster: &Roster<'_>, state: &State, member: &str) -> String {
-    let has_data = |ordinal: &usize| roster.at(*ordinal).and_then(loss).is_none();
+    let has_data = |ordinal: &usize| roster.at(*ordinal).and_then(Known::logged_loss).is_none();
     let may_revive = due_for_restart(state, &state.silent).iter().any(has_data);
     match state.voters() {
         1 => format!(
@@ -238,10 +208,8 @@ fn what_replaces(roster: &Roster<'_>, state: &State, member: &str) -> String {
 
 /// Members that refuse every connection until they restart, which would delete their data.
 pub fn cannot_restart(Given { desired, roster, .. }: Given<'_>, state: &State) -> Option<Blocked> {
-    let claim_goes = |ordinal: usize| {
-        roster.at(ordinal).and_then(|known| known.claim).is_some_and(|claim| claim.terminating)
-    };
-    let loses_data = |ordinal: &&usize| state.in_pods || claim_goes(**ordinal);
+    let loses_data =
+        |ordinal: &&usize| state.in_pods || roster.at(**ordinal).is_some_and(Known::claim_is_terminating);
     let names = state.refusing.iter().filter(loses_data).map(|ordinal| desired.names.member(*ordinal));
     let names: Vec<String> = names.collect();
     let first = names.first()?;
@@ -269,17 +237,6 @@ pub fn cannot_restart(Given { desired, roster, .. }: Given<'_>, state: &State) -
     ))
 }
 
-/// What the last words of a member's process prove about its volume.
-fn loss<'a>(known: &Known<'a>) -> Option<&'a str> {
-    let words = known.pod?.trouble.as_ref()?.last_words.as_deref()?;
-    match crash_log::loss(words)? {
-        Loss::VolumeEmpty | Loss::VolumeBehind | Loss::DatabaseGone | Loss::Damaged => {
-            crash_log::meaning(words)
-        }
-        Loss::RemovedFromCluster => None,
-    }
-}
-
 /// Members whose last words say that their data is gone. A joining member whose window is
 /// open may have read the bootstrap list before that.
 pub fn lost_volumes(roster: &Roster<'_>, state: &State) -> Vec<Blocked> {
@@ -292,7 +249,7 @@ pub fn lost_volumes(roster: &Roster<'_>, state: &State) -> Vec<Blocked> {
     let lost = all.filter(asked).filter_map(|ordinal| {
         // The status of a pod can still show a crash when its member already answers again.
         let known = roster.at(*ordinal).filter(|known| known.answer().is_none())?;
-        let why = format!("{} is lost: {}", known.name, loss(known)?);
+        let why = format!("{} is lost: {}", known.name, known.logged_loss()?);
         Some(Blocked::because(Code::MemberLost, why, what_replaces(roster, state, &known.name)))
     });
     lost.collect()
@@ -333,12 +290,13 @@ fn unstarted_voters(desired: &Desired, state: &State) -> Vec<Blocked> {
     };
     let voter = |(ordinal, _): (&usize, &Listed)| {
         let (member, url) = (desired.names.member(*ordinal), desired.names.peer_url(*ordinal));
-        let help = match state.quorum {
-            true => format!("`--replace {member}` removes it and lets it join as a learner"),
-            false => format!(
+        let help = if state.quorum {
+            format!("`--replace {member}` removes it and lets it join as a learner")
+        } else {
+            format!(
                 "adding it cost the cluster its quorum, and only starting it restores the quorum: `--replace \
                  {member}` starts its pod"
-            ),
+            )
         };
         let reason = format!("etcd lists voter {member} at {url}, which has never started: someone added it");
         Blocked::because(Code::UnstartedVoter, reason, help)
@@ -432,11 +390,8 @@ pub fn no_quorum(Given { desired, roster, .. }: Given<'_>, reading: &EtcdReading
         match roster.with_id(member.id) {
             Some(known) if known.answer().is_some() => answer.push(known.name.as_str()),
             Some(known) => {
-                let of_pod = || {
-                    known.pod.map_or(Some("no pod".to_owned()), |pod| Some(pod.trouble.as_ref()?.describe()))
-                };
-                let why = known.held_up().or_else(of_pod).map(|why| format!(" ({why})"));
-                silent.push(format!("{}{}", known.name, why.unwrap_or_default()));
+                let why = known.why_down().or_else(|| known.pod.is_none().then(|| "no pod".to_owned()));
+                silent.push(why.map_or(known.name.clone(), |why| format!("{} ({why})", known.name)));
             }
             None => silent.push(format!("{} (no pod)", member.peer_urls.join(", "))),
         }
