@@ -43,7 +43,7 @@ pub fn plan(mut request: Request<'_>, snapshot: Snapshot) -> Plan {
     let snapshot = snapshot.after(adopt_cluster::is_recorded_first(given));
     let mut state = member_state::state(given, &found, snapshot.after(upgrade::is_saved_first(given)));
     if let MemberState::Known(state) = &mut state {
-        state.is_crowded = is_crowded(given, state);
+        state.shrink.is_crowded = is_crowded(given, state);
         found.blocked.extend(hibernate::refused(given, state, &access));
     }
     let (members, findings) = membership::membership(given, &state, &inputs, &found);

@@ -19,7 +19,7 @@ use crate::{
             budget,
             member_state::{self, MemberState},
             membership::{self, Moves},
-            procedures::{State, Volume},
+            procedures::{Remit, Volume},
         },
         model::{facts::replicas, given::Given},
         order, recorded_cluster,
@@ -135,7 +135,15 @@ fn removed_by_others(change: &Change) -> Option<Blocked> {
 
 fn members(plan: &mut Plan, given: Given<'_>, scope: &Scope, inputs: &Inputs<'_>, found: &mut Comparison) {
     let state = match member_state::state(given, found, inputs.snapshot) {
-        MemberState::Known(state) => MemberState::Known(Box::new(within(given, scope, *state))),
+        MemberState::Known(mut state) => {
+            if scope.has(Repair::Sizes) {
+                state
+                    .claims
+                    .extend(unused_claims(given).into_iter().map(|ordinal| (ordinal, Volume::Elsewhere)));
+            }
+            let remit = Remit { changes_size: scope.any(Repair::scales), unplaced: unplaced(given) };
+            MemberState::Known(Box::new(state.within(remit)))
+        }
         other => other,
     };
     let (members, findings) = membership::membership(given, &state, inputs, found);
@@ -165,30 +173,16 @@ fn members(plan: &mut Plan, given: Given<'_>, scope: &Scope, inputs: &Inputs<'_>
         (steps, checks, voters, can_lose, complete);
 }
 
-/// The state without what only a person changes.
-fn within(given: Given<'_>, scope: &Scope, mut state: State) -> State {
-    if scope.has(Repair::Sizes) {
-        // A growth only begins once each new claim is known. Someone may have scaled its pod away since.
-        let size = given.observed.live.journal.found().and_then(|journal| journal.guard.size);
-        let was_unused = |known: &Known<'_>| {
-            let is_bare = known.claim.is_some_and(|claim| claim.cluster_id.is_none() && !claim.terminating);
-            let is_out = known.pod.is_none() && known.record.is_none() && !known.has_started();
-            size == Some(given.desired.stack.members) && is_bare && is_out
-        };
-        let unused = given.roster.members().filter(|known| is_unused(known) || was_unused(known));
-        state.claims.extend(unused.map(|known| (known.ordinal, Volume::Elsewhere)));
-    }
-    State {
-        keeps_size: !scope.any(Repair::scales),
-        unplaced: unplaced(given),
-        delete_claims: false,
-        outdated: BTreeSet::new(),
-        reloading: BTreeSet::new(),
-        rotations: BTreeMap::new(),
-        small: BTreeSet::new(),
-        resizing: BTreeSet::new(),
-        ..state
-    }
+/// Claims that new members can join on as they are.
+fn unused_claims(given: Given<'_>) -> BTreeSet<usize> {
+    // A growth only begins once each new claim is known. Someone may have scaled its pod away since.
+    let size = given.observed.live.journal.found().and_then(|journal| journal.guard.size);
+    let was_unused = |known: &Known<'_>| {
+        let is_bare = known.claim.is_some_and(|claim| claim.cluster_id.is_none() && !claim.terminating);
+        let is_out = known.pod.is_none() && known.record.is_none() && !known.has_started();
+        size == Some(given.desired.stack.members) && is_bare && is_out
+    };
+    given.ordinals(|known| is_unused(known) || was_unused(known))
 }
 
 /// Members without volumes that are to join again, but whose new pods do not run yet. Such a learner would

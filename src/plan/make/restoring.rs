@@ -130,7 +130,6 @@ fn state(
         has_no_volume: roster.at(0).is_some_and(|known| known.volume_is_gone()),
     };
     Ok(State {
-        wanted: desired.stack.members.into(),
         // Without a quorum, the members are saved one by one instead.
         snapshot: snapshot.after(!roster.has_quorum()),
         restore: Some(restoring),

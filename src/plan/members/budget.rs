@@ -142,7 +142,7 @@ fn needed_now(Given { desired, observed, roster, .. }: Given<'_>) -> usize {
 }
 
 fn needed_in(given: Given<'_>, state: &State) -> usize {
-    if state.replicas == 0 && state.gone.is_none() {
+    if state.replicas == 0 && state.recreate.gone.is_none() {
         return 0;
     }
     // The members that a restore stops are not part of its state.

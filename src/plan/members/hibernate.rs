@@ -25,13 +25,13 @@ pub fn refused(given: Given<'_>, state: &State, access: &access::Changes) -> Opt
         }
         () if upgrade::is_under_way(given) => "while etcd changes to another minor version",
         () if peer_urls::is_switched(given) => "while `tls.peer.mode` changes",
-        () if state.recreate || !state.small.is_empty() => "while its volumes change",
+        () if state.recreate.is_due || !state.rollout.small.is_empty() => "while its volumes change",
         () if !access.takes.is_empty() => "while access is being revoked",
         () if state.maintain.is_some() => "during `--maintain`",
-        () if state.rotations.iter().any(|one| one != (&Side::Client, &Rotation::Given)) => {
+        () if state.rollout.rotations.iter().any(|one| one != (&Side::Client, &Rotation::Given)) => {
             "while an authority is being replaced"
         }
-        () if state.clients_moved => "during `--retire-ca`",
+        () if state.rollout.clients_moved => "during `--retire-ca`",
         () => return None,
     };
     let help = "first apply without `cluster.hibernate`, then set it again";

@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use super::{
     cluster_health, peer_urls,
-    procedures::{self, Gone, Listed, Replacing, State, Volume},
+    procedures::{self, Gone, Listed, Maintenance, Recreation, Replacing, Rollout, Shrinking, State, Volume},
     unreachable, upgrade, volumes,
 };
 use crate::{
@@ -73,16 +73,15 @@ impl MemberState {
 pub fn state(given: Given<'_>, found: &Comparison, snapshot: Snapshot) -> MemberState {
     let Given { desired, observed, roster, intended, now, .. } = given;
     let live = &observed.live;
-    let recreate = found.recreated.contains_key(&desired.names.stateful_set());
     let recorded = match recorded_cluster(desired, live) {
         Ok(recorded) => recorded.or(given.recorded),
         Err(reason) => return MemberState::Blocked(vec![reason]),
     };
     let mut outlived = loaded_authorities::outlived(desired, observed, &intended.rotate, now);
     outlived.refusing.extend(with_lost_authority(given));
-    let rotations = rotation::rotations(desired, observed, &found.issues);
-    let plain =
-        State { wanted: desired.stack.members.into(), recreate, snapshot, rotations, ..objects(given) };
+    let mut plain = State { snapshot, ..objects(given) };
+    plain.recreate.is_due = found.recreated.contains_key(&desired.names.stateful_set());
+    plain.rollout.rotations = rotation::rotations(desired, observed, &found.issues);
     let Some(id) = recorded else {
         // A founder that refuses every connection never shows that it leads.
         let state = State { refusing: outlived.refusing, ..plain };
@@ -115,7 +114,8 @@ pub fn state(given: Given<'_>, found: &Comparison, snapshot: Snapshot) -> Member
     if !sleeps && !state.quorum && (!blocked.is_empty() || procedures::next(&state).is_none()) {
         match &observed.members {
             Members::Read(reading) => blocked.push(reasons::no_quorum(given, reading)),
-            Members::NotRunning if state.gone.is_some() || (state.replicas == 0 && !blocked.is_empty()) => {}
+            Members::NotRunning
+                if state.recreate.gone.is_some() || (state.replicas == 0 && !blocked.is_empty()) => {}
             Members::NotRunning => blocked.push(reasons::not_running(desired, &state, id)),
             // Reported once, as something that could not be read.
             Members::Failed(_) if blocked.is_empty() => return MemberState::Unknown,
@@ -144,74 +144,80 @@ pub fn objects(given: Given<'_>) -> State {
     let names = &desired.names;
     let found = |key| observed.live.object(&key);
     State {
+        wanted: desired.stack.members.into(),
         replicas: found(names.stateful_set()).map_or(0, replicas),
         window: found(names.bootstrap()).and_then(|object| Window::read(names, object)),
-        delete_claims: desired.deletes_claims(),
         in_pods: names.data_in_pods,
         has_data: observed.live.is_restored(),
         claims: claims_with_dormant_data(given).collect(),
         has_pods: given.roster.members().any(|known| known.pod.is_some()),
         hibernates: desired.stack.hibernate,
-        follows_replicas: desired.stack.sizes().is_some(),
+        shrink: Shrinking {
+            delete_claims: desired.deletes_claims(),
+            follows_replicas: desired.stack.sizes().is_some(),
+            ..Shrinking::default()
+        },
         ..State::default()
     }
 }
 
 fn bootstrapped_state(given: Given<'_>, template: &Template, outlived: Outlived, plain: State) -> State {
-    let roster = given.roster;
+    let Given { desired, observed, roster, intended, .. } = given;
     let quorum = roster.has_quorum();
     let ids = listed(given);
     let members: BTreeMap<usize, Listed> =
         ids.iter().map(|(ordinal, (_, listed))| (*ordinal, *listed)).collect();
     let replace = replace(given, &ids);
     let (sick, silent) = cluster_health::sick(roster, &members);
-    let outdated = outdated(given, template);
-    let lost = |ordinal: usize| {
-        ids.contains_key(&ordinal) && roster.at(ordinal).and_then(Known::lost_claim).is_some()
-    };
+    let has_lost_claim =
+        |known: &Known<'_>| members.contains_key(&known.ordinal) && known.lost_claim().is_some();
     // A list that no quorum confirmed may be incomplete.
-    let is_left = |known: &&Known<'_>| {
+    let has_left = |known: &Known<'_>| {
         let (ordinal, recorded) = (known.ordinal, known.record.is_some());
         quorum && recorded && !members.contains_key(&ordinal) && !replace.contains_key(&ordinal)
     };
-    let crashes = |known: &&Known<'_>| known.trouble().is_some_and(|trouble| trouble.exit_code.is_some());
-    let state = State {
+    let is_theirs = adopt_cluster::theirs(desired, &observed.live, &intended.adopt).is_some();
+    let mut state = without_those_left_behind(State {
         recorded: true,
         quorum,
         unknown_members: unknown_member_roles(given),
-        crashing: roster.members().filter(crashes).map(|known| known.ordinal).collect(),
         unreachable: unreachable::silent_since_restart(given),
         behind: cluster_health::lagging_voters(roster),
         corrupt: cluster_health::corrupt(roster),
         leader: roster.leader().map(|known| known.ordinal),
         unrecorded: unrecorded(given, &ids),
-        recorded_only: roster.members().filter(is_left).map(|known| known.ordinal).collect(),
         claims: claims(given, &members),
-        // A member that has lost its claim would not survive a restart.
-        outdated: outdated.union(&outlived.soon).copied().filter(|ordinal| !lost(*ordinal)).collect(),
-        without_claim: members.keys().copied().filter(|ordinal| lost(*ordinal)).collect(),
-        reloading: outlived.soon.difference(&outdated).copied().collect(),
-        clients_moved: rotation::retires(given.desired, &given.observed.live, given.intended),
+        without_claim: given.ordinals(has_lost_claim),
         refusing: outlived.refusing,
         space: cluster_health::space(given),
         has_alarm: roster.has_space_alarm(),
-        maintain: given.intended.maintain.then(|| to_defragment(given, &members)),
-        is_compacted: given.intended.maintained.is_some(),
-        gone: gone(given, &members),
-        is_theirs: adopt_cluster::theirs(given.desired, &given.observed.live, &given.intended.adopt)
-            .is_some(),
         joins_wait: !plain.in_pods && (upgrade::is_downgrade(given) || peer_urls::is_under_way(given)),
+        recreate: Recreation { gone: gone(given, &members), is_theirs, ..plain.recreate },
+        shrink: Shrinking { recorded_only: given.ordinals(has_left), ..plain.shrink },
+        maintain: intended.maintain.then(|| maintenance(given, &members)),
         members,
         replace,
         sick,
         silent,
         ..plain
-    };
-    let state = without_those_left_behind(state);
-    let lost = reasons::dispensable(given, &state);
-    let state = State { lost, ..state };
-    let small = volumes::small(given, &state);
-    State { resizing: volumes::resizing(given, &small), small, ..state }
+    });
+    state.rollout = rollout(given, template, &outlived.soon, &state);
+    State { lost: reasons::dispensable(given, &state), ..state }
+}
+
+/// `reloading` are the members that must load other authorities.
+fn rollout(given: Given<'_>, template: &Template, reloading: &BTreeSet<usize>, state: &State) -> Rollout {
+    let (outdated, small) = (outdated(given, template), volumes::small(given, state));
+    Rollout {
+        // A member that has lost its claim would not survive a restart.
+        outdated: &(&outdated | reloading) - &state.without_claim,
+        reloading: reloading - &outdated,
+        rotations: state.rollout.rotations.clone(),
+        clients_moved: rotation::retires(given.desired, &given.observed.live, given.intended),
+        resizing: volumes::resizing(given, &small),
+        small,
+        crashing: given.ordinals(|known| known.trouble().is_some_and(|trouble| trouble.exit_code.is_some())),
+    }
 }
 
 /// Members that refuse each other restart together. A member that would lose its data with that
@@ -226,15 +232,15 @@ fn without_those_left_behind(mut state: State) -> State {
     state
 }
 
-/// Members whose databases no run has defragmented since this was requested.
-fn to_defragment(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> BTreeSet<usize> {
-    let names = &given.desired.names;
-    let is_done = |ordinal: &usize| {
-        let done = given.intended.maintained.as_ref();
-        done.is_some_and(|done| done.contains(&names.member(*ordinal)))
+/// What no run has done since maintenance was requested.
+fn maintenance(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> Maintenance {
+    let done = given.intended.maintained.as_ref();
+    // A learner refuses to defragment.
+    let is_due = |known: &Known<'_>| {
+        members.get(&known.ordinal) == Some(&Listed::Voter)
+            && done.is_none_or(|done| !done.contains(&known.name))
     };
-    // A learner refuses the request.
-    members.keys().copied().filter(|ordinal| members[ordinal] == Listed::Voter && !is_done(ordinal)).collect()
+    Maintenance { is_compacted: done.is_some(), members: given.ordinals(is_due) }
 }
 
 /// The StatefulSet that is gone. It needs a replica for every member's pod that may exist

@@ -126,7 +126,7 @@ impl<'a> Draft<'a> {
         findings.warnings.extend(warnings.into_iter().flatten());
         if let Some(state) = state {
             findings.warnings.extend(self.about_the_moves(state));
-            findings.changes = self.of_volumes(state).changes;
+            findings.changes = volumes::growing(given, &state.rollout.small);
         }
         let mut complete = state.map_or(!self.found.cut_off, |state| is_complete(state, &self.moves));
         if self.may_regain_quorum() {
@@ -149,7 +149,7 @@ impl<'a> Draft<'a> {
     /// Warns of a member that has not answered since its pod changed, unless the plan restarts it or is blocked.
     pub fn to_revert(&self) -> Option<String> {
         match self.state {
-            MemberState::Known(state) => unreachable::to_revert(self.given, &state.outdated),
+            MemberState::Known(state) => unreachable::to_revert(self.given, &state.rollout.outdated),
             MemberState::Unknown => unreachable::to_revert(self.given, &[].into()),
             MemberState::Blocked(_) => None,
         }
@@ -177,20 +177,14 @@ impl<'a> Draft<'a> {
             Some(last) => (&last.after, Vec::from_iter(volumes::left_behind(desired, &self.moves))),
         };
         all.extend(last.has_waiting_joins().then(|| JOINS_WAIT.to_owned()));
-        if last.rotations.contains_key(&Side::Client) {
+        if last.rollout.rotations.contains_key(&Side::Client) {
             all.extend(rotation::clients_to_move(desired, &observed.live));
             all.extend(rotation::already_begun(desired, &observed.live, given.intended));
         }
-        all.extend(self.of_volumes(state).warnings);
+        all.extend(volumes::lasting_differences(given, state));
         all.extend(member_state::to_replace(given, state));
         all.extend(unreachable::learner(given, state));
         all
-    }
-
-    fn of_volumes(&self, state: &State) -> Comparison {
-        let mut found = Comparison::default();
-        volumes::add_to_plan(self.given, state, &mut found);
-        found
     }
 
     /// Whether only a quorum is missing, and changed objects may be just what the members need for one.
@@ -236,7 +230,7 @@ fn is_complete(state: &State, moves: &[Moved]) -> bool {
 fn needs_our_stateful_set(given: Given<'_>, moves: &[Moved]) -> Option<Blocked> {
     let key = given.desired.names.stateful_set();
     let changes_it = |action: &Action| matches!(action, Action::Apply { object, .. } if object.key == key);
-    let mut too_early = moves.iter().filter(|one| one.after.is_theirs && one.after.recreate);
+    let mut too_early = moves.iter().filter(|one| one.after.recreate.is_theirs && one.after.recreate.is_due);
     let first = too_early.find(|one| one.step.actions.iter().any(changes_it))?;
     Some(adopt_cluster::too_few_replicas(given.desired, first.after.replicas))
 }

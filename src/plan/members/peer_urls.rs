@@ -173,7 +173,7 @@ fn prevented(given: Given<'_>, can_be_set: bool, begins_sick: bool, moves: &[Mov
             "first apply with the old mode until every member is healthy; `status` shows what is wrong, and \
              `--replace` rebuilds a member that has lost its data",
         ),
-        () if moves.iter().any(|one| one.before.rotations.contains_key(&Side::Peer)) => {
+        () if moves.iter().any(|one| one.before.rollout.rotations.contains_key(&Side::Peer)) => {
             ("the peer authority is being replaced", "first apply the stack with the old mode")
         }
         () => return None,

@@ -55,7 +55,10 @@ mod stop;
 mod tests;
 
 pub use restart::due_for_restart;
-pub use state::{Gone, Listed, Move, Replacing, Restoring, Space, State, Volume};
+pub use state::{
+    Gone, Listed, Maintenance, Move, Recreation, Remit, Replacing, Restoring, Rollout, Shrinking, Space,
+    State, Volume,
+};
 
 /// The single next move; `None` if nothing is left.
 pub fn next(state: &State) -> Option<Box<dyn Move>> {
@@ -66,7 +69,7 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
         return None;
     }
     // No pod starts without the bootstrap ConfigMap.
-    if state.recorded && state.window.is_none() && !state.is_theirs && !state.hibernates {
+    if state.recorded && state.window.is_none() && !state.recreate.is_theirs && !state.hibernates {
         return Some(grow::seal());
     }
     if !state.refusing.is_empty() {
@@ -75,11 +78,11 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
     if !state.recorded {
         return Some(bootstrap::next(state));
     }
-    let is_stopping = state.replicas == 0 && state.gone.is_none();
+    let is_stopping = state.replicas == 0 && state.recreate.gone.is_none();
     if state.hibernates && (!state.has_pods || state.quorum || is_stopping) {
         return stop::to_hibernate(state);
     }
-    if let Some(gone) = &state.gone {
+    if let Some(gone) = &state.recreate.gone {
         return Some(recreate::recreate_move(state, gone));
     }
     let urgent = recreate::raise_replicas(state)
@@ -144,7 +147,7 @@ pub struct Moved {
 /// StatefulSet only restart in the next plan.
 pub fn leaves_no_restarts(moves: &[Moved]) -> bool {
     let outlived = moves.first().is_some_and(|first| first.before.has_orphans());
-    !outlived && moves.last().is_none_or(|last| last.after.quorum && last.after.outdated.is_empty())
+    !outlived && moves.last().is_none_or(|last| last.after.quorum && last.after.rollout.outdated.is_empty())
 }
 
 /// All remaining moves, as steps, or the reason that they do not end.

@@ -53,7 +53,7 @@ pub fn learner(given: Given<'_>, state: &State) -> Option<String> {
         let runs = known.pod.is_some_and(|pod| pod.phase == "Running" && pod.trouble.is_none());
         let stays = known.ordinal < state.wanted && !state.replace.contains_key(&known.ordinal);
         let learns = state.members.get(&known.ordinal) == Some(&Listed::Learner);
-        learns && stays && runs && known.answer().is_none() && state.outdated.contains(&known.ordinal)
+        learns && stays && runs && known.answer().is_none() && state.rollout.outdated.contains(&known.ordinal)
     };
     let name = &given.roster.members().find(is_it)?.name;
     Some(format!(

@@ -339,7 +339,11 @@ fn loses_its_last_old_member(given: Given<'_>, moves: &[Moved]) -> Option<Blocke
     };
     // A member that does not answer counts as old: etcd waits for it too.
     let old = |state: &State| {
-        state.members.keys().copied().find(|one| newer(*one).is_none() || !state.outdated.contains(one))
+        state
+            .members
+            .keys()
+            .copied()
+            .find(|one| newer(*one).is_none() || !state.rollout.outdated.contains(one))
     };
     let leaves = |one: &Moved| if old(&one.after).is_none() { old(&one.before) } else { None };
     let name = given.desired.names.member(moves.iter().find_map(leaves)?);

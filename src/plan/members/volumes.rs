@@ -13,8 +13,7 @@ use super::procedures::{Moved, State};
 use crate::{
     desired::Desired,
     plan::{
-        Action, Blocked, Change, Code, FieldChange, Source, Verb, compare::Comparison, model::given::Given,
-        objects::immutable,
+        Action, Blocked, Change, Code, FieldChange, Source, Verb, model::given::Given, objects::immutable,
     },
     value::quantity::Quantity,
     world::{
@@ -141,15 +140,9 @@ fn sized(blocked: Blocked) -> Blocked {
     Blocked { key: Some("storage.size".into()), ..blocked }
 }
 
-/// Adds the claims that grow, and warns about those that differ from the file.
-pub fn add_to_plan(given: Given<'_>, state: &State, found: &mut Comparison) {
-    found.changes.extend(growing(given, &state.small));
-    found.warnings.extend(lasting_differences(given, state));
-}
-
 /// What stays as it is although the file says otherwise. Every plan says so, for as long
 /// as it is true.
-fn lasting_differences(given: Given<'_>, state: &State) -> Vec<String> {
+pub fn lasting_differences(given: Given<'_>, state: &State) -> Vec<String> {
     let Given { desired, observed: Observed { live, .. }, .. } = given;
     let storage = &desired.stack.storage;
     let replace = |ordinal: usize| {
@@ -182,7 +175,7 @@ fn lasting_differences(given: Given<'_>, state: &State) -> Vec<String> {
 }
 
 /// The claims that grow, as changes.
-fn growing(given: Given<'_>, small: &BTreeSet<usize>) -> Vec<Change> {
+pub fn growing(given: Given<'_>, small: &BTreeSet<usize>) -> Vec<Change> {
     let Given { desired, roster, .. } = given;
     let wanted = desired.stack.storage.size;
     let change = |ordinal: &usize| {
@@ -198,7 +191,7 @@ fn growing(given: Given<'_>, small: &BTreeSet<usize>) -> Vec<Change> {
             before: Some(body(has)),
             after: body(wanted),
             wanted: body(wanted),
-            fields: Some(field).filter(|_| has < wanted).into_iter().collect(),
+            fields: Vec::from_iter((has < wanted).then_some(field)),
             ..Change::new(&desired.names.claim(*ordinal), Verb::Update)
         })
     };
@@ -207,7 +200,7 @@ fn growing(given: Given<'_>, small: &BTreeSet<usize>) -> Vec<Change> {
 
 /// What happens to the volumes of members that leave, if they are kept.
 pub fn left_behind(desired: &Desired, moves: &[Moved]) -> Option<String> {
-    let kept = moves.iter().filter(|one| !one.after.delete_claims).flat_map(|one| {
+    let kept = moves.iter().filter(|one| !one.after.deletes_claims()).flat_map(|one| {
         let leaves = one.step.actions.iter().filter_map(|action| match action {
             Action::ForgetMember { name } => desired.names.ordinal_named(name),
             _ => None,

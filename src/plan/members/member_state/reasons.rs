@@ -35,7 +35,7 @@ pub fn other_cluster(roster: &Roster<'_>, id: Id) -> Option<Blocked> {
 /// had.
 pub fn unknown_member_count(given: Given<'_>, id: Id, state: &State) -> Option<Blocked> {
     let Given { desired, observed, .. } = given;
-    state.gone.as_ref().filter(|gone| gone.replicas == 0)?;
+    state.recreate.gone.as_ref().filter(|gone| gone.replicas == 0)?;
     let claims = observed.live.claims.found().into_iter().flatten();
     let (of_it, others): (Vec<_>, Vec<_>) = claims.partition(|claim| claim.cluster_id == Some(id));
     let names: Vec<&str> = of_it.iter().map(|claim| claim.name.as_str()).collect();
@@ -126,11 +126,13 @@ pub fn dispensable(given: Given<'_>, state: &State) -> BTreeSet<usize> {
     });
     let is_enough = state.voters().saturating_sub(lost.len()) >= quorum(state.voters());
     // Without a bootstrap list, the new one is sealed before any pod starts.
-    let is_sealed = state.window.as_ref().map_or(!state.is_theirs, |window| *window == Window::Sealed);
+    let is_sealed =
+        state.window.as_ref().map_or(!state.recreate.is_theirs, |window| *window == Window::Sealed);
     let highest = state.members.keys().next_back();
     let restarts = !state.refusing.is_empty() || !due_for_restart(state, &state.silent).is_subset(&lost);
-    let some_come =
-        restarts || state.gone.is_some() || highest.is_some_and(|highest| state.replicas <= *highest);
+    let some_come = restarts
+        || state.recreate.gone.is_some()
+        || highest.is_some_and(|highest| state.replicas <= *highest);
     let all = !state.quorum && !state.in_pods && is_sealed && is_enough && some_come;
     if all { lost } else { BTreeSet::new() }
 }

@@ -29,7 +29,7 @@ enum Grow {
 
 pub fn next(state: &State) -> Option<Box<dyn Move>> {
     let unlisted = (0..state.wanted).find(|ordinal| !state.members.contains_key(ordinal))?;
-    (!state.keeps_size).then(|| invite(state, unlisted))
+    (!state.keeps_size()).then(|| invite(state, unlisted))
 }
 
 /// Invites an ordinal, on an unused volume.
@@ -201,8 +201,8 @@ fn start(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
     };
     // A pod that existed before the window opened is waiting out its back-off.
     let again = Action::StartAgain { ordinal, name, peer_url: peer_url.clone() };
-    let is_left_alone = before.keeps_size && replicas == before.replicas;
-    let scale = (!is_left_alone).then(|| sized(inputs, before.recreate, replicas));
+    let is_left_alone = before.keeps_size() && replicas == before.replicas;
+    let scale = (!is_left_alone).then(|| sized(inputs, before.recreate.is_due, replicas));
     // Without a quorum there is no member list; starting this member restores the quorum.
     let listed = before.quorum.then(|| Precondition::Listed { peer_url: peer_url.clone() });
     let sizes = Precondition::Replicas { one_of: vec![before.replicas, replicas] };

@@ -1,6 +1,6 @@
 //! Gives free space in the databases back, one member at a time, the leader last.
 
-use super::state::{Move, Space, State};
+use super::state::{Maintenance, Move, Space, State};
 use crate::{
     plan::{Action, Cost, Precondition, Step, actions::Inputs},
     value::member::can_lose,
@@ -15,10 +15,10 @@ enum Maintain {
 }
 
 pub fn next(state: &State) -> Option<Box<dyn Move>> {
-    let members = state.maintain.as_ref()?;
+    let Maintenance { is_compacted, members } = state.maintain.as_ref()?;
     let follows = |ordinal: &&usize| Some(**ordinal) != state.leader;
     Some(Box::new(match members.iter().rev().find(follows).or(members.first()) {
-        _ if !state.is_compacted => Maintain::Compact,
+        _ if !is_compacted => Maintain::Compact,
         Some(ordinal) => Maintain::Defragment(*ordinal),
         None => return None,
     }))
@@ -26,14 +26,12 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
 
 impl Move for Maintain {
     fn change(&self, state: &mut State) {
+        let Some(Maintenance { is_compacted, members }) = &mut state.maintain else { return };
         match self {
-            Maintain::Compact => state.is_compacted = true,
+            Maintain::Compact => *is_compacted = true,
             Maintain::Defragment(ordinal) => {
-                let left = state.maintain.as_mut().map_or(0, |members| {
-                    members.remove(ordinal);
-                    members.len()
-                });
-                if left == 0 && state.space == Space::Full {
+                members.remove(ordinal);
+                if members.is_empty() && state.space == Space::Full {
                     // There is room now, and only the alarm is left, if there is one.
                     state.space = if state.has_alarm { Space::Regained } else { Space::Free };
                 }

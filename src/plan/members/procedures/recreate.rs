@@ -35,14 +35,14 @@ enum Recreate {
 /// first, with the StatefulSet as it is.
 pub fn next(state: &State) -> Option<Box<dyn Move>> {
     let listed = state.members.keys().copied();
-    (state.recreate && listed.eq(0..state.replicas)).then(|| Box::new(Recreate::KeepingPods) as _)
+    (state.recreate.is_due && listed.eq(0..state.replicas)).then(|| Box::new(Recreate::KeepingPods) as _)
 }
 
 /// The same, before a dead member is replaced: its new volume comes from the claim template. Other
 /// volumes must grow first, so not if that needs a restart or a member that is down.
 pub fn before_replacing(state: &State) -> Option<Box<dyn Move>> {
-    let can_grow = state.resizing.is_empty() && state.small.is_disjoint(&state.sick);
-    let needs_it = |one: &usize| state.is_theirs || state.claims.get(one) == Some(&Volume::Held);
+    let can_grow = state.rollout.resizing.is_empty() && state.rollout.small.is_disjoint(&state.sick);
+    let needs_it = |one: &usize| state.recreate.is_theirs || state.claims.get(one) == Some(&Volume::Held);
     let is_dead = |one: &usize| state.is_dead(*one) && needs_it(one);
     if !can_grow || !state.replace.keys().any(is_dead) {
         return None;
@@ -51,14 +51,17 @@ pub fn before_replacing(state: &State) -> Option<Box<dyn Move>> {
     if state.window == Some(Window::Sealed) {
         resize::next(state).or(Some(recreate))
     } else {
-        state.is_theirs.then(grow::seal)
+        state.recreate.is_theirs.then(grow::seal)
     }
 }
 
 /// The same, before a member that has left joins again: another tool's StatefulSet cannot start it.
 pub fn before_rejoining(state: &State) -> Option<Box<dyn Move>> {
     let all_have_pods = state.members.keys().all(|ordinal| *ordinal < state.replicas);
-    let is_due = state.is_theirs && state.recreate && all_have_pods && state.members.len() < state.replicas;
+    let is_due = state.recreate.is_theirs
+        && state.recreate.is_due
+        && all_have_pods
+        && state.members.len() < state.replicas;
     is_due.then(|| {
         if state.window == Some(Window::Sealed) { Box::new(Recreate::KeepingPods) as _ } else { grow::seal() }
     })
@@ -93,9 +96,9 @@ impl Move for Recreate {
                 (state.replicas..*replicas).for_each(|ordinal| gets_a_pod(state, ordinal));
                 state.replicas = *replicas;
             }
-            Recreate::KeepingPods => state.recreate = false,
+            Recreate::KeepingPods => state.recreate.is_due = false,
             Recreate::MakeAgain(replicas) => {
-                let pods = state.gone.take().map(|gone| gone.pods).unwrap_or_default();
+                let pods = state.recreate.gone.take().map(|gone| gone.pods).unwrap_or_default();
                 let missing = (0..*replicas).filter(|ordinal| !pods.contains(ordinal));
                 missing.for_each(|ordinal| gets_a_pod(state, ordinal));
                 state.replicas = *replicas;
@@ -153,7 +156,7 @@ fn pods_come_back(inputs: &Inputs<'_>, before: &State, replicas: usize) -> Step 
         after: vec![Wait::Back { ordinals: (0..replicas).filter(voters).collect() }],
         ..Step::new(
             format!("replicas {} -> {replicas}: {}", before.replicas, describe_returning(&members)),
-            vec![sized(inputs, before.recreate, replicas)],
+            vec![sized(inputs, before.recreate.is_due, replicas)],
         )
     }
 }
@@ -181,13 +184,13 @@ fn recreate_keeping_pods(inputs: &Inputs<'_>, before: &State, after: &State) -> 
     Step {
         before: preconditions,
         after: vec![Wait::Adopted { replicas }],
-        ..Step::new(title, vec![orphan, sized(inputs, after.recreate, replicas)])
+        ..Step::new(title, vec![orphan, sized(inputs, after.recreate.is_due, replicas)])
     }
 }
 
 fn create_again(inputs: &Inputs<'_>, before: &State, replicas: usize) -> Step {
     let names = &inputs.desired.names;
-    let pods = before.gone.as_ref().map(|gone| gone.pods.clone()).unwrap_or_default();
+    let pods = before.recreate.gone.as_ref().map(|gone| gone.pods.clone()).unwrap_or_default();
     let missing: Vec<usize> = (0..replicas).filter(|ordinal| !pods.contains(ordinal)).collect();
     let back: Vec<usize> = missing.iter().copied().filter(|ordinal| votes(before, *ordinal)).collect();
     let with_data = missing.iter().filter(|ordinal| has_data(before, **ordinal));
@@ -209,7 +212,7 @@ fn create_again(inputs: &Inputs<'_>, before: &State, replicas: usize) -> Step {
         after,
         ..Step::new(
             format!("create {} with {}{how}", names.stateful_set(), count(replicas, "replica")),
-            vec![sized(inputs, before.recreate, replicas)],
+            vec![sized(inputs, before.recreate.is_due, replicas)],
         )
     }
 }

@@ -60,7 +60,7 @@ pub fn dead(state: &State) -> Option<Box<dyn Move>> {
     let ours = state.members.keys().filter(useless).min_by_key(|ordinal| state.corrupt.contains(ordinal));
     // Members that someone has scaled away leave as in any shrink, which also takes them out of the journal.
     let has_no_pod =
-        |ordinal: &&usize| state.follows_replicas && **ordinal >= state.wanted.max(state.replicas);
+        |ordinal: &&usize| state.shrink.follows_replicas && **ordinal >= state.wanted.max(state.replicas);
     let is_idle = |ordinal: &&usize| useless(ordinal) || state.learns(**ordinal);
     let highest = state.members.keys().next_back().filter(is_idle).filter(has_no_pod);
     if let Some(ordinal) = highest
@@ -76,8 +76,9 @@ pub fn dead(state: &State) -> Option<Box<dyn Move>> {
 /// Lets a member that was removed for replacement join again.
 pub fn rejoin(state: &State) -> Option<Box<dyn Move>> {
     let removed = |(ordinal, how): (&usize, &Replacing)| (*how == Replacing::Removed).then_some(*ordinal);
-    let ordinal =
-        state.replace.iter().filter_map(removed).find(|ordinal| !state.unplaced.contains(ordinal))?;
+    let may_join =
+        |ordinal: &usize| state.remit.as_ref().is_none_or(|remit| !remit.unplaced.contains(ordinal));
+    let ordinal = state.replace.iter().filter_map(removed).find(may_join)?;
     Some(grow::invite(state, ordinal))
 }
 

@@ -11,18 +11,22 @@ use crate::plan::{
 struct Resize(usize);
 
 pub fn next(state: &State) -> Option<Box<dyn Move>> {
-    state.small.first().map(|ordinal| Box::new(Resize(*ordinal)) as _)
+    state.rollout.small.first().map(|ordinal| Box::new(Resize(*ordinal)) as _)
 }
 
 /// A member that crashes may have a full disk. Growing it needs no quorum.
 pub fn for_crashing_member(state: &State) -> Option<Box<dyn Move>> {
-    let ordinal = state.small.intersection(&state.crashing).find(|one| !state.resizing.contains(one))?;
+    let ordinal = state
+        .rollout
+        .small
+        .intersection(&state.rollout.crashing)
+        .find(|one| !state.rollout.resizing.contains(one))?;
     Some(Box::new(Resize(*ordinal)))
 }
 
 impl Move for Resize {
     fn change(&self, state: &mut State) {
-        state.small.remove(&self.0);
+        state.rollout.small.remove(&self.0);
     }
 
     fn step(&self, inputs: &Inputs<'_>, _: &State, _: &State) -> Step {

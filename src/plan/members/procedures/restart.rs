@@ -32,7 +32,7 @@ enum Restart {
 /// caught up.
 pub fn next(state: &State) -> Option<Box<dyn Move>> {
     let follows = |ordinal: &&usize| Some(**ordinal) != state.leader;
-    let voters = || state.outdated.iter().filter(|ordinal| state.members.contains_key(ordinal));
+    let voters = || state.rollout.outdated.iter().filter(|ordinal| state.members.contains_key(ordinal));
     let behind = voters().find(|ordinal| state.behind.contains(ordinal));
     let one = behind.or_else(|| voters().rev().find(follows)).or_else(|| voters().next())?;
     if state.in_pods {
@@ -43,7 +43,7 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
 
 /// A member whose file system grows only when its pod starts.
 pub fn resizing(state: &State) -> Option<Box<dyn Move>> {
-    state.resizing.first().map(|ordinal| Box::new(Restart::One(*ordinal)) as _)
+    state.rollout.resizing.first().map(|ordinal| Box::new(Restart::One(*ordinal)) as _)
 }
 
 /// Pods that serve nothing and are due for a restart anyway need not wait for healthy
@@ -62,7 +62,7 @@ pub fn due_for_restart(state: &State, among: &BTreeSet<usize>) -> BTreeSet<usize
     let holds_data = |ordinal: &usize| {
         state.in_pods || (state.replace.contains_key(ordinal) && !state.claims.contains_key(ordinal))
     };
-    let outdated = among.intersection(&state.outdated).copied();
+    let outdated = among.intersection(&state.rollout.outdated).copied();
     outdated
         .filter(|ordinal| !goes(ordinal) && !holds_data(ordinal) && !state.lost.contains(ordinal))
         .collect()
@@ -78,7 +78,7 @@ impl Move for Restart {
         match self {
             Restart::One(ordinal) => {
                 state.restarted(*ordinal);
-                state.resizing.remove(ordinal);
+                state.rollout.resizing.remove(ordinal);
             }
             Restart::Revive(ordinals) | Restart::Unreachable(ordinals) => {
                 ordinals.iter().for_each(|ordinal| state.restarted(*ordinal))
@@ -107,11 +107,13 @@ fn restart_step(inputs: &Inputs<'_>, before: &State, after: &State, ordinal: usi
     let leads =
         if before.leader == Some(ordinal) && !down { ", which transfers leadership first" } else { "" };
     let reason = match () {
-        () if before.resizing.contains(&ordinal) => ", because its file system grows only during a restart",
+        () if before.rollout.resizing.contains(&ordinal) => {
+            ", because its file system grows only during a restart"
+        }
         () if before.behind.contains(&ordinal) => {
             ", which is not keeping up with the leader, and wait until it has caught up"
         }
-        () if before.reloading.contains(&ordinal) => {
+        () if before.rollout.reloading.contains(&ordinal) => {
             ", because it loads certificate authorities only when it starts"
         }
         () => "",
@@ -197,11 +199,11 @@ fn restart(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Action {
     let name = inputs.desired.names.member(ordinal);
     let pod_uid = pod_uid(inputs, ordinal);
     let asked = inputs.intended.restart.get(&name) == Some(&pod_uid);
-    let why = match (asked, before.resizing.contains(&ordinal)) {
+    let why = match (asked, before.rollout.resizing.contains(&ordinal)) {
         _ if before.unreachable.contains(&ordinal) => RestartReason::Unreachable,
         (true, _) => RestartReason::Asked,
-        (_, true) if !before.outdated.contains(&ordinal) => RestartReason::Volume,
-        _ if before.reloading.contains(&ordinal) => RestartReason::Authority,
+        (_, true) if !before.rollout.outdated.contains(&ordinal) => RestartReason::Volume,
+        _ if before.rollout.reloading.contains(&ordinal) => RestartReason::Authority,
         _ => RestartReason::Outdated,
     };
     Action::Restart { ordinal, name, pod_uid, why, hand_over: before.next_leaders(ordinal) }

@@ -30,21 +30,21 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
     let one = |(side, rotation): (&Side, &Rotation)| match (side, rotation) {
         (_, Rotation::Presented) => Some(Rotate::Retire(*side)),
         (Side::Client, Rotation::Trusted) => Some(Rotate::Clients),
-        (Side::Client, Rotation::Given) if !state.clients_moved => None,
+        (Side::Client, Rotation::Given) if !state.rollout.clients_moved => None,
         (_, Rotation::Trusted | Rotation::Given) => Some(Rotate::Members(*side)),
     };
-    state.rotations.iter().find_map(one).map(|one| Box::new(one) as _)
+    state.rollout.rotations.iter().find_map(one).map(|one| Box::new(one) as _)
 }
 
 impl Move for Rotate {
     fn change(&self, state: &mut State) {
         match self {
-            Rotate::Clients => drop(state.rotations.insert(Side::Client, Rotation::Given)),
-            Rotate::Members(side) => drop(state.rotations.insert(*side, Rotation::Presented)),
+            Rotate::Clients => drop(state.rollout.rotations.insert(Side::Client, Rotation::Given)),
+            Rotate::Members(side) => drop(state.rollout.rotations.insert(*side, Rotation::Presented)),
             Rotate::Retire(side) => {
-                state.rotations.remove(side);
-                state.outdated = state.members.keys().copied().collect();
-                state.reloading.clone_from(&state.outdated);
+                state.rollout.rotations.remove(side);
+                state.rollout.outdated = state.members.keys().copied().collect();
+                state.rollout.reloading.clone_from(&state.rollout.outdated);
             }
         }
     }

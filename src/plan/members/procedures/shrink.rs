@@ -25,17 +25,17 @@ enum Shrink {
 }
 
 pub fn next(state: &State) -> Option<Box<dyn Move>> {
-    if state.keeps_size {
+    if state.keeps_size() {
         return None;
     }
     let listed = state.members.keys().next_back().copied();
     let pod = state.replicas.checked_sub(1);
-    let recorded = state.recorded_only.last().copied();
+    let recorded = state.shrink.recorded_only.last().copied();
     let highest = listed.into_iter().chain(pod).chain(recorded).max()?;
     let left = |(ordinal, volume): &(&usize, &Volume)| {
         **ordinal >= state.wanted.max(highest + 1) && **volume == Volume::Old
     };
-    if state.delete_claims
+    if state.deletes_claims()
         && let Some((ordinal, _)) = state.claims.iter().rev().find(left)
     {
         return Some(saved_before(state, Box::new(Shrink::DeleteClaim(*ordinal))));
@@ -54,7 +54,7 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
 /// cluster only has fewer voters than it ends with if there is no other node.
 pub fn before_a_replacement(state: &State) -> Option<Box<dyn Move>> {
     let are_removed = state.replace.values().all(|how| *how == Replacing::Removed);
-    let least = if state.is_crowded { 1 } else { state.wanted };
+    let least = if state.shrink.is_crowded { 1 } else { state.wanted };
     if !state.replace.is_empty() && are_removed && state.voters() > least { next(state) } else { None }
 }
 
@@ -90,7 +90,7 @@ impl Move for Shrink {
             Shrink::Empty(ordinal) => {
                 state.claims.insert(*ordinal, Volume::Fresh);
                 // The new pod is made from the current template.
-                state.outdated.remove(ordinal);
+                state.rollout.outdated.remove(ordinal);
             }
         }
     }
@@ -128,7 +128,7 @@ fn leave(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
         after: vec![Wait::Gone { ordinal }],
         ..Step::new(
             title,
-            vec![remove, sized(inputs, before.recreate, replicas), Action::ForgetMember { name }],
+            vec![remove, sized(inputs, before.recreate.is_due, replicas), Action::ForgetMember { name }],
         )
     }
 }

@@ -67,46 +67,17 @@ pub struct State {
     pub leader: Option<usize>,
     /// Voters that are not yet in the journal.
     pub unrecorded: BTreeSet<usize>,
-    /// Ordinals in the journal that etcd does not list and that are not being
-    /// replaced.
-    pub recorded_only: BTreeSet<usize>,
     /// Claims, by the ordinal of their name.
     pub claims: BTreeMap<usize, Volume>,
     /// Members whose replacement is not finished.
     pub replace: BTreeMap<usize, Replacing>,
-    /// Members whose pods are to be restarted.
-    pub outdated: BTreeSet<usize>,
-    /// Those of them that must load other authorities.
-    pub reloading: BTreeSet<usize>,
-    /// Authorities that are being replaced.
-    pub rotations: BTreeMap<Side, Rotation>,
-    /// Whether no client needs the former client authority any more.
-    pub clients_moved: bool,
     /// Members that have loaded an authority that is not valid: they refuse every new
     /// connection, and one that restarts is refused by the others.
     pub refusing: BTreeSet<usize>,
-    /// The StatefulSet, if it is gone although a cluster is recorded.
-    pub gone: Option<Gone>,
-    /// Whether the StatefulSet must be recreated, because an immutable field differs.
-    pub recreate: bool,
-    /// Whether that is because it is another tool's, which cannot be changed until then.
-    pub is_theirs: bool,
-    /// Members whose volumes must grow.
-    pub small: BTreeSet<usize>,
-    /// Those of them whose file systems grow when their pods restart.
-    pub resizing: BTreeSet<usize>,
-    /// Members whose processes exit soon after they start.
-    pub crashing: BTreeSet<usize>,
     /// Ordinals whose member an earlier move removed from the list.
     pub left: BTreeSet<usize>,
-    /// Whether a member's claim is deleted when the stack shrinks.
-    pub delete_claims: bool,
     /// The snapshot that comes before members or data are deleted.
     pub snapshot: Snapshot,
-    /// Whether a member that is being replaced has no node until another one has left.
-    pub is_crowded: bool,
-    /// A restore, until the members have switched to the other data.
-    pub restore: Option<Restoring>,
     /// Whether members have pods, for all of them to stop.
     pub has_pods: bool,
     /// Whether a snapshot was restored for the first member to start with.
@@ -115,22 +86,86 @@ pub struct State {
     pub space: Space,
     /// Whether the alarm of a full database is raised.
     pub has_alarm: bool,
-    /// Members whose databases are to be defragmented, if that was requested.
-    pub maintain: Option<BTreeSet<usize>>,
-    /// Whether the history was forgotten before that.
-    pub is_compacted: bool,
     /// Whether no member could join before this plan is finished, so that joins wait for the next.
     pub joins_wait: bool,
     /// Members that would not survive a restart, because their claims are gone or being deleted.
     pub without_claim: BTreeSet<usize>,
-    /// Whether the replicas are left as they are, because the plan only lets members join again.
-    pub keeps_size: bool,
-    /// Whether the size follows the replicas, so that pods stop before their members leave.
-    pub follows_replicas: bool,
-    /// Members that do not join again in this plan, because their pods have yet to start.
-    pub unplaced: BTreeSet<usize>,
     /// Whether the cluster is to hibernate.
     pub hibernates: bool,
+    /// What is to change in members that stay.
+    pub rollout: Rollout,
+    /// What is to become of the StatefulSet.
+    pub recreate: Recreation,
+    /// How members leave.
+    pub shrink: Shrinking,
+    /// Maintenance, if it was requested.
+    pub maintain: Option<Maintenance>,
+    /// A restore, until the members have switched to the other data.
+    pub restore: Option<Restoring>,
+    /// What a repair may do; `None` in a person's plan, which may do everything.
+    pub remit: Option<Remit>,
+}
+
+/// The pod template, authorities and volume size that members are to get. A repair rolls out nothing.
+#[derive(Clone, Debug, Default)]
+pub struct Rollout {
+    /// Members whose pods are to be restarted.
+    pub outdated: BTreeSet<usize>,
+    /// Those of them that must load other authorities.
+    pub reloading: BTreeSet<usize>,
+    /// Authorities that are being replaced.
+    pub rotations: BTreeMap<Side, Rotation>,
+    /// Whether no client needs the former client authority any more.
+    pub clients_moved: bool,
+    /// Members whose volumes must grow.
+    pub small: BTreeSet<usize>,
+    /// Those of them whose file systems grow when their pods restart.
+    pub resizing: BTreeSet<usize>,
+    /// Members whose processes exit soon after they start.
+    pub crashing: BTreeSet<usize>,
+}
+
+/// Whether the StatefulSet has to be created again.
+#[derive(Clone, Debug, Default)]
+pub struct Recreation {
+    /// The StatefulSet, if it is gone although a cluster is recorded.
+    pub gone: Option<Gone>,
+    /// Whether the StatefulSet must be recreated, because an immutable field differs.
+    pub is_due: bool,
+    /// Whether that is because it is another tool's, which cannot be changed until then.
+    pub is_theirs: bool,
+}
+
+/// What matters only when members leave.
+#[derive(Clone, Debug, Default)]
+pub struct Shrinking {
+    /// Ordinals in the journal that etcd does not list and that are not being
+    /// replaced.
+    pub recorded_only: BTreeSet<usize>,
+    /// Whether a member's claim is deleted when the stack shrinks.
+    pub delete_claims: bool,
+    /// Whether a member that is being replaced has no node until another one has left.
+    pub is_crowded: bool,
+    /// Whether the size follows the replicas, so that pods stop before their members leave.
+    pub follows_replicas: bool,
+}
+
+/// What is left of the maintenance.
+#[derive(Clone, Debug)]
+pub struct Maintenance {
+    /// Whether the history was deleted, which comes first.
+    pub is_compacted: bool,
+    /// Members whose databases are to be defragmented.
+    pub members: BTreeSet<usize>,
+}
+
+/// What a repair may do to the members.
+#[derive(Clone, Debug)]
+pub struct Remit {
+    /// Whether the number of members may change.
+    pub changes_size: bool,
+    /// Members that may not join again yet, because their pods have yet to start.
+    pub unplaced: BTreeSet<usize>,
 }
 
 /// What a restore has yet to do before the members switch to the other data.
@@ -223,6 +258,21 @@ pub enum Replacing {
 }
 
 impl State {
+    /// The same members for a repair.
+    pub fn within(self, remit: Remit) -> State {
+        State { remit: Some(remit), rollout: Rollout::default(), ..self }
+    }
+
+    /// Whether the replicas are left as they are, because a repair only lets members join again.
+    pub fn keeps_size(&self) -> bool {
+        self.remit.as_ref().is_some_and(|remit| !remit.changes_size)
+    }
+
+    /// Whether the claims of members that leave are deleted. A repair keeps them.
+    pub fn deletes_claims(&self) -> bool {
+        self.shrink.delete_claims && self.remit.is_none()
+    }
+
     /// The numbers while one voter cannot be counted on.
     pub fn tally_without_one(&self) -> Tally {
         let all = self.tally();
@@ -242,7 +292,7 @@ impl State {
     /// Whether a member that this plan has replaced must be replaced again. Steps name the member and
     /// the pod that they delete, and those do not exist yet.
     pub fn needs_another_plan(&self) -> bool {
-        self.in_pods && !self.outdated.is_disjoint(&self.left)
+        self.in_pods && !self.rollout.outdated.is_disjoint(&self.left)
     }
 
     /// Whether a member has yet to join, and cannot in this plan.
@@ -291,13 +341,13 @@ impl State {
 
     /// Whether pods have outlived their StatefulSet.
     pub fn has_orphans(&self) -> bool {
-        self.gone.as_ref().is_some_and(|gone| !gone.pods.is_empty())
+        self.recreate.gone.as_ref().is_some_and(|gone| !gone.pods.is_empty())
     }
 
     /// Notes that a pod has the current template, and serves.
     pub fn answers(&mut self, ordinal: usize) {
-        self.outdated.remove(&ordinal);
-        self.reloading.remove(&ordinal);
+        self.rollout.outdated.remove(&ordinal);
+        self.rollout.reloading.remove(&ordinal);
         // No restart mends data.
         if !self.corrupt.contains(&ordinal) {
             self.sick.remove(&ordinal);
@@ -320,10 +370,10 @@ impl State {
         self.left.insert(ordinal);
         self.members.remove(&ordinal);
         self.corrupt.remove(&ordinal);
-        self.recorded_only.remove(&ordinal);
+        self.shrink.recorded_only.remove(&ordinal);
         self.unrecorded.remove(&ordinal);
-        if let Some(members) = &mut self.maintain {
-            members.remove(&ordinal);
+        if let Some(maintain) = &mut self.maintain {
+            maintain.members.remove(&ordinal);
         }
         if let Some(claim) = self
             .claims
@@ -344,7 +394,7 @@ impl State {
         };
         let mut heirs: Vec<usize> = self.members.iter().filter_map(votes).collect();
         let goes = |heir: &usize| {
-            *heir >= self.wanted || self.replace.contains_key(heir) || self.outdated.contains(heir)
+            *heir >= self.wanted || self.replace.contains_key(heir) || self.rollout.outdated.contains(heir)
         };
         heirs.sort_by_key(|heir| (self.sick.contains(heir), goes(heir), *heir));
         heirs

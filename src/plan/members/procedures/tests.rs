@@ -51,16 +51,15 @@ fn worlds() -> Vec<State> {
                 for outdated in [BTreeSet::new(), (0..members).collect()] {
                     for delete_claims in [false, true] {
                         let replace = replaced.iter().map(|ordinal| (*ordinal, Replacing::Listed)).collect();
-                        let (sick, silent) = (dead.clone(), dead.clone());
-                        let state = settled(members, wanted);
-                        worlds.push(State {
+                        let mut state = State {
                             replace,
-                            sick,
-                            silent,
-                            outdated: outdated.clone(),
-                            delete_claims,
-                            ..state
-                        });
+                            sick: dead.clone(),
+                            silent: dead.clone(),
+                            ..settled(members, wanted)
+                        };
+                        (state.rollout.outdated, state.shrink.delete_claims) =
+                            (outdated.clone(), delete_claims);
+                        worlds.push(state);
                     }
                 }
             }
@@ -80,7 +79,8 @@ fn three_members_are_founded_by_one_and_joined_by_two() {
 #[test]
 fn five_shrink_to_three_from_the_highest_down_after_one_snapshot() {
     assert_eq!(all(settled(5, 3)), "Save Retire(4) Retire(3)");
-    let state = State { delete_claims: true, ..settled(5, 3) };
+    let mut state = settled(5, 3);
+    state.shrink.delete_claims = true;
     assert_eq!(all(state), "Save Retire(4) DeleteClaim(4) Retire(3) DeleteClaim(3)");
 }
 
@@ -115,11 +115,11 @@ fn live_members_are_replaced_one_after_the_other() {
 
 #[test]
 fn the_leader_restarts_last_and_what_serves_nothing_first() {
-    let outdated: BTreeSet<usize> = (0..3).collect();
-    let state = State { outdated: outdated.clone(), leader: Some(2), ..settled(3, 3) };
+    let rollout = Rollout { outdated: (0..3).collect(), ..Rollout::default() };
+    let state = State { rollout: rollout.clone(), leader: Some(2), ..settled(3, 3) };
     assert_eq!(all(state), "One(1) One(0) One(2)");
     let (sick, silent) = (BTreeSet::from([0]), BTreeSet::from([0]));
-    let state = State { outdated, sick, silent, leader: Some(2), ..settled(3, 3) };
+    let state = State { rollout, sick, silent, leader: Some(2), ..settled(3, 3) };
     assert_eq!(all(state), "Revive({0}) One(1) One(2)");
 }
 
@@ -135,10 +135,10 @@ fn pods_that_somebody_took_away_come_back_before_anything_else() {
 
 #[test]
 fn without_a_quorum_a_survivor_that_answers_is_not_restarted() {
-    let outdated: BTreeSet<usize> = (0..3).collect();
-    let sick = outdated.clone();
+    let rollout = Rollout { outdated: (0..3).collect(), ..Rollout::default() };
+    let sick = rollout.outdated.clone();
     let silent = BTreeSet::from([1, 2]);
-    let state = State { quorum: false, outdated, sick, silent, ..settled(3, 3) };
+    let state = State { quorum: false, rollout, sick, silent, ..settled(3, 3) };
     assert_eq!(all(state), "Revive({1, 2})");
 }
 
@@ -187,7 +187,7 @@ fn every_plan_ends_with_what_is_wanted_and_nothing_else() {
         let voters: BTreeMap<usize, Listed> = (0..world.wanted).map(|one| (one, Listed::Voter)).collect();
         assert_eq!((&last.members, last.replicas), (&voters, world.wanted), "{world:#?}");
         assert_eq!(
-            (&last.window, last.outdated.len(), last.replace.len()),
+            (&last.window, last.rollout.outdated.len(), last.replace.len()),
             (&Some(Window::Sealed), 0, 0),
             "{world:#?}"
         );
