@@ -1,1 +1,149 @@
 //! Single conditions of the rules for membership and approvals.
+
+use etcdctl_stack::{
+    desired::{Window, window},
+    plan::{Plan, plan},
+    value::{
+        member::{Alarm, Id},
+        vitals::Vitals,
+    },
+    world::observed::{Lookup, Members},
+};
+
+use crate::{
+    harness::worlds::{NOW, World, codes, reading, reasons, titles},
+    members::{in_pods, lost::dies},
+};
+
+/// Links are in no recording, so this plan is not compared with one.
+fn planned(world: &World) -> Plan {
+    plan(&world.desired, &world.observed(), &world.intent, NOW)
+}
+
+#[track_caller]
+fn position(plan: &Plan, start: &str) -> usize {
+    let found = titles(plan).iter().position(|title| title.starts_with(start));
+    found.unwrap_or_else(|| panic!("no step begins with `{start}`: {:#?}", titles(plan)))
+}
+
+#[test]
+fn moves_that_do_not_end_block_the_plan_instead_of_being_cut_short() {
+    let mut world = World::founded();
+    // No stack file may have so many members, but their joins take more moves than a plan may have.
+    world.desired.stack.members = 99;
+    let plan = planned(&world);
+    let reason = "the changes to the members do not end within 200 steps";
+    assert_eq!(reasons(&plan), [("plan::not_supported_yet", reason)]);
+    assert_eq!(titles(&plan), [""; 0]);
+}
+
+#[test]
+fn a_removed_member_joins_again_only_once_etcd_accepts_writes() {
+    let mut world = World::founded();
+    world.listed().remove(1);
+    world.reading().statuses.remove("orders-1");
+    world.reading().alarms.push(Alarm { member_id: Id(0xa0), name: "NOSPACE".into() });
+    world.intent.replace.insert("orders-1".into());
+    world.intent.restart = true;
+    let plan = planned(&world);
+    assert!(
+        position(&plan, "clear the NOSPACE alarm") < position(&plan, "add orders-1"),
+        "{:#?}",
+        titles(&plan)
+    );
+}
+
+#[test]
+fn a_silent_member_that_keeps_its_data_in_its_pod_is_removed_before_that_pod_is_deleted() {
+    let mut world = in_pods::founded();
+    dies(&mut world, 1, "out of memory");
+    world.intent.restart = true;
+    let plan = planned(&world);
+    assert!(position(&plan, "remove orders-1") < position(&plan, "recreate the pod of orders-1"));
+    assert!(!titles(&plan).iter().any(|title| title.starts_with("restart")), "{:#?}", titles(&plan));
+}
+
+#[test]
+fn the_last_voter_stays_until_another_has_joined_even_if_it_is_unhealthy_and_has_to_leave() {
+    let mut world = World::of(2, "[cluster]\nmembers = 1\n");
+    world.listed().remove(0);
+    world.reading().statuses.remove("orders-0");
+    world.status("orders-1").leader = Id(0xa1);
+    world.reading().alarms.push(Alarm { member_id: Id(0xa1), name: "CORRUPT".into() });
+    world.intent.replace.insert("orders-0".into());
+    let plan = planned(&world);
+    assert!(position(&plan, "promote orders-0") < position(&plan, "remove orders-1"), "{:#?}", titles(&plan));
+}
+
+#[test]
+fn a_member_whose_data_went_with_its_pod_is_not_brought_back() {
+    let mut world = in_pods::founded();
+    let set = world.desired.names.stateful_set();
+    world.body(&set)["spec"]["replicas"] = 2.into();
+    world.pods().pop();
+    world.claims().pop();
+    world.reading().statuses.remove("orders-2");
+    // Without a quorum, a member that is being replaced would come back too, if it had a volume.
+    world.intent.replace.insert("orders-2".into());
+    world.reading().linearizable = false;
+    let plan = planned(&world);
+    assert_eq!((codes(&plan), titles(&plan)), (vec!["plan::no_quorum"], vec![]));
+}
+
+#[test]
+fn pods_come_back_beside_a_member_without_data_only_if_the_cluster_is_sealed() {
+    let with_state = |is_sealed: bool| {
+        let mut world = World::founded();
+        let names = world.desired.names.clone();
+        world.body(&names.stateful_set())["spec"]["replicas"] = 0.into();
+        (world.members, world.live.pods) = (Members::NotRunning, Lookup::Found(Vec::new()));
+        world.handshakes.clear();
+        world.claims().remove(0);
+        if !is_sealed {
+            let open = window(&world.desired.stack, &names, &Window::Founding);
+            world.store(open);
+        }
+        planned(&world)
+    };
+    assert_eq!(titles(&with_state(true)), ["replicas 0 -> 3: bring orders-1, orders-2 back with their data"]);
+    assert_eq!(codes(&with_state(false)), ["plan::claim_lost"]);
+}
+
+#[test]
+fn two_listed_members_are_not_taken_for_a_bootstrap() {
+    let mut world = World::with_namespace();
+    world.members = Members::Read(reading(&world.desired, 2));
+    let reason = "etcd lists 2 members, but no cluster is recorded";
+    assert_eq!(reasons(&planned(&world)), [("plan::unrecorded_members", reason)]);
+}
+
+/// All members reach each other, except these two.
+fn cut(world: &mut World, members: u64, ends: [u64; 2]) {
+    for from in 0..members {
+        let reaches = |to: &u64| *to != from && !(ends.contains(&from) && ends.contains(to));
+        let connected = Some((0..members).filter(reaches).map(|to| Id(0xa0 + to)).collect());
+        world
+            .reading()
+            .vitals
+            .insert(format!("orders-{from}"), Ok(Vitals { connected, ..Vitals::default() }));
+    }
+}
+
+#[test]
+fn a_new_pod_may_mend_a_link_but_a_defragmentation_does_not() {
+    let mut world = World::founded();
+    cut(&mut world, 3, [1, 2]);
+    world.intent.restart = true;
+    assert_eq!(codes(&planned(&world)), [""; 0]);
+    (world.intent.restart, world.intent.maintain) = (false, true);
+    assert_eq!(codes(&planned(&world)), ["plan::members_cut"]);
+}
+
+#[test]
+fn a_member_does_not_leave_for_good_while_two_that_stay_cannot_reach_each_other() {
+    let mut world = World::of(5, "[cluster]\nmembers = 3\n");
+    cut(&mut world, 5, [1, 2]);
+    let reason =
+        "the other members may not carry on without orders-4: orders-1 and orders-2 cannot reach each other";
+    assert_eq!(reasons(&planned(&world)), [("plan::members_cut", reason)]);
+}

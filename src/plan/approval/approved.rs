@@ -136,3 +136,7 @@ fn is_elsewhere(typed: &Restore, run: &Run) -> bool {
         _ => false,
     }
 }
+
+#[cfg(test)]
+#[path = "../../../tests/approvals/covers.rs"]
+mod tests;

@@ -1,0 +1,64 @@
+//! Which plans an approval covers. `src/plan/approval/approved.rs` includes this file, because only a
+//! connected `Handle` asks that question in public.
+
+use serde_json::json;
+
+use super::*;
+use crate::{
+    output::plan_file::Saved,
+    plan::{Action, Digest, Step, action_hashes},
+    world::{observed::Intended, recording::Recording},
+};
+
+/// The last step of a run that was approved as `aaaa`, and a cluster whose journal has that run, unfinished.
+fn interrupted() -> (Plan, Live) {
+    let saved = Saved::read(include_str!("../saved/1.5.json")).expect("a saved plan");
+    let plan = Plan {
+        digest: Some(Digest("bbbb".to_owned())),
+        steps: vec![Step::new("compact", vec![Action::Compact])],
+        changes: Vec::new(),
+        foreign: Vec::new(),
+        intended: Intended::default(),
+        ..saved.made().expect("a plan").plan.clone()
+    };
+    let run = json!({
+        "digest": "aaaa", "actions": action_hashes(&plan.steps), "who": "ada", "tool_version": "0",
+        "started_at": Timestamp::UNIX_EPOCH,
+    });
+    let journal = Journal { run: serde_json::from_value(run).expect("a run"), ..Journal::default() };
+    let recording = Recording::read(include_str!("../recordings/1.5.json")).expect("a recording");
+    (plan, Live { journal: Lookup::Found(journal), ..recording.observed().live })
+}
+
+fn covers(digest: &str, plan: &Plan, live: &Live) -> Result<String, NotApproved> {
+    Approval { digest: digest.to_owned(), saved: None }.covers(plan, live, &Intent::default())
+}
+
+#[test]
+fn the_rest_of_a_run_is_covered_only_by_the_digest_of_that_run() {
+    let (plan, live) = interrupted();
+    assert_eq!(covers("aa", &plan, &live), Ok("aaaa".to_owned()));
+    assert_eq!(covers("cc", &plan, &live), Err(NotApproved::Changed));
+}
+
+#[test]
+fn no_operation_is_added_after_the_approval() {
+    let (mut plan, live) = interrupted();
+    plan.intended.maintain = true;
+    assert_eq!(covers("aa", &plan, &live), Err(NotApproved::Changed));
+}
+
+#[test]
+fn a_saved_plan_is_used_up_by_a_run_that_began_after_it_was_made() {
+    let (plan, mut live) = interrupted();
+    let Lookup::Found(Journal { run: Some(run), .. }) = &mut live.journal else { panic!("no run") };
+    (run.digest, run.finished_at) = ("bbbb".to_owned(), Some(Timestamp::MAX));
+    let made_after = |last_run| {
+        let saved = Some(SavedApproval { target: plan.target.clone(), last_run });
+        Approval { digest: "bbbb".to_owned(), saved }.covers(&plan, &live, &Intent::default())
+    };
+    let used = Err(NotApproved::CarriedOut { who: "ada".to_owned(), at: Timestamp::UNIX_EPOCH });
+    assert_eq!(made_after(None), used);
+    assert_eq!(made_after(Some(Timestamp::MIN)), used);
+    assert_eq!(made_after(Some(Timestamp::UNIX_EPOCH)), Ok("bbbb".to_owned()));
+}
