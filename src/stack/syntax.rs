@@ -26,32 +26,21 @@ pub(super) fn dns_subdomain(text: &str) -> Result<(), String> {
 
 /// A DNS name in a certificate; its first label can be `*`.
 pub(super) fn certificate_dns_name(text: &str) -> Result<(), String> {
-    if text.parse::<IpAddr>().is_ok() {
-        return Err("this is an IP address, which belongs in `extra_ip_addresses`".to_owned());
-    }
+    require(text.parse::<IpAddr>().is_err(), "this is an IP address, which belongs in `extra_ip_addresses`")?;
     dns_subdomain(text.strip_prefix("*.").unwrap_or(text))
 }
 
 /// The name of a user or role of etcd. Certificates also have it as their common name.
 pub(super) fn user_name(text: &str) -> Result<(), String> {
-    if text.chars().any(char::is_control) || text.trim() != text || text.is_empty() || text.len() > 64 {
-        return Err("must be 1 to 64 bytes, without leading or trailing spaces".to_owned());
-    }
-    Ok(())
+    let is_valid = (1..=64).contains(&text.len()) && !text.contains(char::is_control) && text.trim() == text;
+    require(is_valid, "must be 1 to 64 bytes, without leading or trailing spaces")
 }
 
 /// The key of a label or annotation: `[prefix/]name`.
 pub(super) fn label_key(text: &str) -> Result<(), String> {
-    let (prefix, name) = match text.split_once('/') {
-        Some((prefix, name)) => (Some(prefix), name),
-        None => (None, text),
-    };
-    if let Some(prefix) = prefix {
-        dns_subdomain(prefix).map_err(|reason| format!("in the part before `/`: {reason}"))?;
-    }
-    if name.contains('/') {
-        return Err("only one `/` is allowed".to_owned());
-    }
+    let Some((prefix, name)) = text.split_once('/') else { return label_text(text) };
+    dns_subdomain(prefix).map_err(|reason| format!("in the part before `/`: {reason}"))?;
+    require(!name.contains('/'), "only one `/` is allowed")?;
     label_text(name)
 }
 
@@ -61,38 +50,27 @@ pub(super) fn label_value(text: &str) -> Result<(), String> {
 }
 
 fn label_text(text: &str) -> Result<(), String> {
-    within(text, 63)?;
-    only(text, "letters, digits, `-`, `_` and `.`", |c| c.is_ascii_alphanumeric() || "-_.".contains(c))?;
+    identifier(text, 63)?;
     edges(text, |c| c.is_ascii_alphanumeric(), "a letter or a digit")
 }
 
 /// An image name without a tag or digest.
 pub(super) fn image_repository(text: &str) -> Result<(), String> {
     within(text, 255)?;
-    if text.contains("://") {
-        return Err("must not start with a scheme such as `https://`".to_owned());
-    }
-    if text.contains('@') {
-        return Err("put the digest in `image.digest`".to_owned());
-    }
+    require(!text.contains("://"), "must not start with a scheme such as `https://`")?;
+    require(!text.contains('@'), "put the digest in `image.digest`")?;
     let path = text.split_once('/').map_or(text, |(_, path)| path);
-    if path.contains(':') {
-        return Err("put the tag in `image.tag`".to_owned());
-    }
+    require(!path.contains(':'), "put the tag in `image.tag`")?;
     only(text, "a-z, 0-9, `-`, `_`, `.` and `/`", |c| {
         c.is_ascii_lowercase() || c.is_ascii_digit() || "-_./:".contains(c)
     })?;
-    if text.split('/').any(str::is_empty) {
-        return Err("must not have two slashes in a row, or a slash at either end".to_owned());
-    }
-    Ok(())
+    let has_gap = text.split('/').any(str::is_empty);
+    require(!has_gap, "must not have two slashes in a row, or a slash at either end")
 }
 
 /// A whole image name, with its tag or digest.
 pub(super) fn image(text: &str) -> Result<(), String> {
-    if text.contains("://") {
-        return Err("must not start with a scheme such as `https://`".to_owned());
-    }
+    require(!text.contains("://"), "must not start with a scheme such as `https://`")?;
     within(text, 512)?;
     only(text, "a name such as `registry.example/etcdctl-stack:1`", |c| {
         c.is_ascii_alphanumeric() || "-_./:@+[]".contains(c)
@@ -101,31 +79,21 @@ pub(super) fn image(text: &str) -> Result<(), String> {
 
 /// An image tag.
 pub(super) fn image_tag(text: &str) -> Result<(), String> {
-    within(text, 128)?;
-    only(text, "letters, digits, `-`, `_` and `.`", |c| c.is_ascii_alphanumeric() || "-_.".contains(c))?;
-    if text.starts_with(['-', '.']) { Err("must not start with `-` or `.`".to_owned()) } else { Ok(()) }
+    identifier(text, 128)?;
+    require(!text.starts_with(['-', '.']), "must not start with `-` or `.`")
 }
 
 /// `sha256:` and 64 digits.
 pub(super) fn image_digest(text: &str) -> Result<(), String> {
     let digits = text.strip_prefix("sha256:").ok_or("must start with `sha256:`")?;
     only(digits, "0-9 and a-f", |c| c.is_ascii_digit() || ('a'..='f').contains(&c))?;
-    if digits.len() == 64 {
-        Ok(())
-    } else {
-        Err(format!("has {} digits after `sha256:`, not 64", digits.len()))
-    }
+    require(digits.len() == 64, &format!("has {} digits after `sha256:`, not 64", digits.len()))
 }
 
 /// The name of an environment variable.
 pub(super) fn variable(text: &str) -> Result<(), String> {
-    within(text, 255)?;
-    only(text, "letters, digits, `-`, `_` and `.`", |c| c.is_ascii_alphanumeric() || "-_.".contains(c))?;
-    if text.starts_with(|c: char| c.is_ascii_digit()) {
-        Err("must not start with a digit".to_owned())
-    } else {
-        Ok(())
-    }
+    identifier(text, 255)?;
+    require(!text.starts_with(|c: char| c.is_ascii_digit()), "must not start with a digit")
 }
 
 /// A CIDR block, such as `10.0.0.0/8`.
@@ -145,16 +113,10 @@ pub(super) fn cidr(text: &str) -> Result<(), String> {
 /// An absolute path in its plain form: any other form would look like a different
 /// directory when paths are compared.
 pub(super) fn absolute_path(text: &str) -> Result<(), String> {
-    if !text.starts_with('/') {
-        return Err("must start with `/`".to_owned());
-    }
-    if text.contains("//") || text.split('/').any(|part| part == ".") {
-        return Err("must not contain `//` or `/./`".to_owned());
-    }
-    if text.contains(':') || text.split('/').any(|part| part == "..") {
-        return Err("must not contain `:` or `..`".to_owned());
-    }
-    Ok(())
+    let has_part = |name: &str| text.split('/').any(|part| part == name);
+    require(text.starts_with('/'), "must start with `/`")?;
+    require(!text.contains("//") && !has_part("."), "must not contain `//` or `/./`")?;
+    require(!text.contains(':') && !has_part(".."), "must not contain `:` or `..`")
 }
 
 /// A duration such as `100ms`, `60s` or `1h30m`, in milliseconds.
@@ -175,6 +137,11 @@ pub(super) fn milliseconds(text: &str) -> Result<u64, String> {
         sum = number.checked_mul(factor).and_then(|part| sum.checked_add(part)).ok_or_else(wrong)?;
     }
     if text.is_empty() { Err(wrong()) } else { Ok(sum) }
+}
+
+fn identifier(text: &str, longest: usize) -> Result<(), String> {
+    within(text, longest)?;
+    only(text, "letters, digits, `-`, `_` and `.`", |c| c.is_ascii_alphanumeric() || "-_.".contains(c))
 }
 
 fn within(text: &str, longest: usize) -> Result<(), String> {
@@ -202,11 +169,13 @@ pub(super) fn not_allowed(c: char) -> String {
 }
 
 fn edges(text: &str, allowed: impl Fn(char) -> bool, what: &str) -> Result<(), String> {
-    if text.starts_with(&allowed) && text.ends_with(&allowed) {
-        Ok(())
-    } else {
-        Err(format!("must start and end with {what}"))
-    }
+    let fits = text.starts_with(&allowed) && text.ends_with(&allowed);
+    require(fits, &format!("must start and end with {what}"))
+}
+
+/// One condition of a rule, and the reason for a value that does not meet it.
+pub(super) fn require(holds: bool, otherwise: &str) -> Result<(), String> {
+    if holds { Ok(()) } else { Err(otherwise.to_owned()) }
 }
 
 #[cfg(test)]

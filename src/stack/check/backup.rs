@@ -4,7 +4,7 @@ use crate::stack::{
     backup::{Backup, BucketPods, Cloud, ScheduledBackup},
     file::BackupSection,
     finding::Finder,
-    syntax,
+    syntax::{self, require},
 };
 
 use super::{bytes, text};
@@ -105,21 +105,13 @@ pub(super) fn backup(f: &mut Finder, has_token: bool, section: BackupSection) ->
 
 /// It becomes part of a host name.
 fn storage_account(name: &str) -> Result<(), String> {
-    match (3..=24).contains(&name.len()) && name.chars().all(|c| c.is_ascii_lowercase() || c.is_ascii_digit())
-    {
-        true => Ok(()),
-        false => Err("must be 3 to 24 lower-case letters and digits".to_owned()),
-    }
+    let is_plain = name.chars().all(|c| c.is_ascii_lowercase() || c.is_ascii_digit());
+    require(is_plain && (3..=24).contains(&name.len()), "must be 3 to 24 lower-case letters and digits")
 }
 
 fn url(text: &str) -> Result<(), String> {
     let host = text.strip_prefix("https://").or_else(|| text.strip_prefix("http://"));
-    match host {
-        None => Err("must start with `https://` or `http://`".to_owned()),
-        Some(host) if host.is_empty() || host.contains(char::is_whitespace) => {
-            Err("names no server".to_owned())
-        }
-        Some(host) if host.contains('@') => Err("must not contain a user name or password".to_owned()),
-        Some(_) => Ok(()),
-    }
+    let host = host.ok_or("must start with `https://` or `http://`")?;
+    require(!host.is_empty() && !host.contains(char::is_whitespace), "names no server")?;
+    require(!host.contains('@'), "must not contain a user name or password")
 }

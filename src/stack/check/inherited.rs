@@ -81,8 +81,6 @@ fn below_the_volume(folder: &str) -> Result<(), String> {
             && part != ".."
             && part.chars().all(|c| c.is_ascii_alphanumeric() || ['.', '_', '-'].contains(&c))
     };
-    match folder.split('/').all(is_fine) {
-        true => Ok(()),
-        false => Err("must be relative to the volume, such as \"default.etcd\"".to_owned()),
-    }
+    let stays_inside = folder.split('/').all(is_fine);
+    syntax::require(stays_inside, "must be relative to the volume, such as \"default.etcd\"")
 }

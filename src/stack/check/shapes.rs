@@ -5,7 +5,12 @@ use std::net::IpAddr;
 
 use serde_json::Value;
 
-use crate::stack::{Stack, finding::Finder, places::join, syntax};
+use crate::stack::{
+    Stack,
+    finding::Finder,
+    places::join,
+    syntax::{self, require},
+};
 
 /// Returns the reason why a text is not valid.
 type Rule = fn(&str) -> Result<(), String>;
@@ -143,8 +148,4 @@ fn relative(path: &str) -> Result<(), String> {
 
 fn stays_inside(path: &str) -> Result<(), String> {
     require(path.split('/').all(|part| part != ".."), "must not contain `..`")
-}
-
-fn require(holds: bool, otherwise: &str) -> Result<(), String> {
-    if holds { Ok(()) } else { Err(otherwise.to_owned()) }
 }
