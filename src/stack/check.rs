@@ -34,7 +34,7 @@ use super::{
     file::{DisruptionSection, MonitoringSection, ProbesSection, StackFile},
     finding::Finder,
     places::join,
-    syntax,
+    syntax::{self, Rule},
 };
 use crate::value::quantity::Quantity;
 
@@ -172,6 +172,20 @@ fn text(f: &mut Finder, key: &str, value: &str, what: &str, rule: impl Fn(&str) 
     }
 }
 
+/// Like [`text`], for a key that may be left out.
+fn optional(f: &mut Finder, key: &str, value: &Option<String>, what: &str, rule: Rule) {
+    if let Some(value) = value {
+        text(f, key, value, what, rule);
+    }
+}
+
+/// Like [`text`], for each item of a list.
+fn each(f: &mut Finder, list: &str, values: &[String], what: &str, rule: Rule) {
+    for (index, value) in values.iter().enumerate() {
+        text(f, &format!("{list}[{index}]"), value, what, rule);
+    }
+}
+
 /// Reports a schedule that Kubernetes would refuse, or that never runs.
 fn schedule(f: &mut Finder, key: &str, value: &str) {
     let Err(reason) = cron::schedule(value) else { return };
@@ -185,7 +199,7 @@ fn schedule(f: &mut Finder, key: &str, value: &str) {
 
 /// Reports labels or annotations that Kubernetes would refuse, or that the tool
 /// sets itself. Members' pods get no label that names a manager.
-fn labels(f: &mut Finder, table: &str, texts: &Texts, value_rule: impl Fn(&str) -> Result<(), String>) {
+fn labels(f: &mut Finder, table: &str, texts: &Texts, value_rule: Rule) {
     for (name, value) in texts {
         let key = join(table, name);
         if let Err(reason) = syntax::label_key(name) {
@@ -196,9 +210,7 @@ fn labels(f: &mut Finder, table: &str, texts: &Texts, value_rule: impl Fn(&str) 
                 .label("reserved")
                 .help("choose another name");
         }
-        if let Err(reason) = value_rule(value) {
-            f.error("stack::bad_text", &key, format!("`{key}` is not a valid label value")).label(reason);
-        }
+        text(f, &key, value, "a valid label value", value_rule);
     }
 }
 

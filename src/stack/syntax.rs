@@ -6,6 +6,9 @@ use std::net::IpAddr;
 
 use super::invisible::OddCharacter;
 
+/// A rule that needs nothing but the value.
+pub(super) type Rule = fn(&str) -> Result<(), String>;
+
 /// A DNS label, RFC 1123: most names of Kubernetes.
 pub(super) fn dns_label(text: &str, longest: usize) -> Result<(), String> {
     within(text, longest)?;

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::text;
+use super::{optional, text};
 use crate::{
     stack::{
         self, ClientTls, Etcd, Tls,
@@ -125,15 +125,8 @@ fn users(
                 .help(format!("add it to `[[auth.roles]]`{}", known(roles.keys())));
             }
         }
-        if let Some(secret) = &password_secret {
-            text(
-                f,
-                &format!("{table}.password_secret"),
-                secret,
-                "a valid Secret name",
-                syntax::dns_subdomain,
-            );
-        }
+        let key = format!("{table}.password_secret");
+        optional(f, &key, &password_secret, "a valid Secret name", syntax::dns_subdomain);
         let Some(name) = name else { continue };
         let key = format!("{table}.name");
         let reserved = "the user `root` is reserved for the operator";

@@ -7,7 +7,7 @@ use crate::stack::{
     syntax::{self, require},
 };
 
-use super::{bytes, text};
+use super::{bytes, optional, text};
 
 pub(super) fn backup(f: &mut Finder, has_token: bool, section: BackupSection) -> Option<Backup> {
     let BackupSection {
@@ -22,9 +22,7 @@ pub(super) fn backup(f: &mut Finder, has_token: bool, section: BackupSection) ->
         secret,
         service_account,
     } = section;
-    if let Some(endpoint) = &endpoint {
-        text(f, "backup.endpoint", endpoint, "the URL of a server", url);
-    }
+    optional(f, "backup.endpoint", &endpoint, "the URL of a server", url);
     let cloud = bucket.as_deref().and_then(Cloud::of);
     for (key, is_set, of) in
         [("region", region.is_some(), Cloud::S3), ("account", account.is_some(), Cloud::Azure)]
@@ -40,9 +38,7 @@ pub(super) fn backup(f: &mut Finder, has_token: bool, section: BackupSection) ->
             .help("remove it");
         }
     }
-    if let Some(account) = &account {
-        text(f, "backup.account", account, "the name of a storage account", storage_account);
-    }
+    optional(f, "backup.account", &account, "the name of a storage account", storage_account);
     let only_for_pods =
         [("secret", secret.is_some() && !f.given("guard")), ("service_account", service_account.is_some())];
     for (key, _) in
@@ -72,10 +68,8 @@ pub(super) fn backup(f: &mut Finder, has_token: bool, section: BackupSection) ->
                    told apart from the old ones; use a lifecycle rule on the bucket to delete old snapshots",
         );
     }
-    let names = [("backup.secret", &secret), ("backup.service_account", &service_account)];
-    for (key, name) in names.into_iter().filter_map(|(key, name)| Some((key, name.as_ref()?))) {
-        text(f, key, name, "a valid object name", syntax::dns_subdomain);
-    }
+    optional(f, "backup.secret", &secret, "a valid object name", syntax::dns_subdomain);
+    optional(f, "backup.service_account", &service_account, "a valid object name", syntax::dns_subdomain);
     if let Some(Err(reason)) = image.as_deref().map(syntax::image) {
         f.unworkable("stack::bad_text", "backup.image", "`backup.image` is not a valid image name")
             .label(reason);

@@ -1,8 +1,6 @@
 //! `[stack]` and `[cluster]`: names, sizes.
 
-use std::collections::BTreeMap;
-
-use super::{annotations, labels, text};
+use super::{Texts, annotations, labels, optional, text};
 use crate::{
     stack::{
         file::{ClusterSection, StackSection},
@@ -11,8 +9,6 @@ use crate::{
     },
     value::quantity::count,
 };
-
-type Texts = BTreeMap<String, String>;
 
 /// Suffixes of object names. A stack whose name ends in one could have the same
 /// object names as another stack.
@@ -46,9 +42,7 @@ pub(super) fn stack(section: StackSection, is_inherited: bool, f: &mut Finder) -
     if let Some(name) = &name {
         stack_name(f, name, if is_inherited { 52 } else { 40 });
     }
-    if let Some(namespace) = &namespace {
-        text(f, "stack.namespace", namespace, "a valid namespace name", |it| syntax::dns_label(it, 63));
-    }
+    optional(f, "stack.namespace", &namespace, "a valid namespace name", |it| syntax::dns_label(it, 63));
     if context.as_deref().is_some_and(str::is_empty) {
         f.error("stack::bad_text", "stack.context", "`stack.context` is empty")
             .label("must not be empty")
@@ -99,12 +93,8 @@ pub(super) fn cluster(section: ClusterSection, f: &mut Finder) -> Size {
     let ClusterSection { members, hibernate, version: _, domain, token } = section;
     let members = members.unwrap_or(3);
     survives(f, members);
-    if let Some(domain) = &domain {
-        text(f, "cluster.domain", domain, "a valid DNS domain", syntax::dns_subdomain);
-    }
-    if let Some(token) = &token {
-        text(f, "cluster.token", token, "a valid cluster token", printable);
-    }
+    optional(f, "cluster.domain", &domain, "a valid DNS domain", syntax::dns_subdomain);
+    optional(f, "cluster.token", &token, "a valid cluster token", printable);
     let domain = domain.unwrap_or_else(|| "cluster.local".to_owned());
     Size { members, hibernate: hibernate.unwrap_or(false), domain, token }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::{pod::seconds, text};
+use super::{optional, pod::seconds};
 use crate::{
     stack::{Guard, GuardMode, Stack, StorageKind, file::GuardSection, finding::Finder, syntax},
     value::{canonical::sha256, repair::Repair},
@@ -31,9 +31,7 @@ pub(super) fn first_size(f: &mut Finder, section: Option<&GuardSection>) -> Opti
 /// Adds the guard to a stack that is complete otherwise.
 pub(super) fn add(f: &mut Finder, stack: &mut Stack, section: GuardSection, bucket_secret: Option<String>) {
     let GuardSection { image, repairs, mode, sizes, max_replacements, wait, skip_snapshot } = section;
-    if let Some(image) = &image {
-        text(f, "guard.image", image, "a valid image name", syntax::image);
-    }
+    optional(f, "guard.image", &image, "a valid image name", syntax::image);
     let (named, sizes) = (repairs.unwrap_or_default(), BTreeSet::from_iter(sizes.unwrap_or_default()));
     let by_sizes = [Repair::Sizes, Repair::Replicas].into_iter().filter(|_| !sizes.is_empty());
     let largest = sizes.last().copied().unwrap_or(stack.members);

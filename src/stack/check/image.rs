@@ -1,7 +1,7 @@
 //! `[image]` and `cluster.version`: which image the members run, and which etcd
 //! version it contains.
 
-use super::text;
+use super::{each, optional, text};
 use crate::{
     stack::{DEFAULT_REPOSITORY, Image, file::ImageSection, finding::Finder, syntax},
     value::version::Version,
@@ -71,18 +71,8 @@ fn supported(f: &mut Finder, key: &str, version: Version) -> bool {
 fn forms(f: &mut Finder, image: &Image) {
     text(f, "image.repository", &image.repository, "a valid image name", syntax::image_repository);
     text(f, "image.tag", &image.tag, "a valid image tag", syntax::image_tag);
-    if let Some(digest) = &image.digest {
-        text(f, "image.digest", digest, "a valid digest", syntax::image_digest);
-    }
-    for (index, secret) in image.pull_secrets.iter().enumerate() {
-        text(
-            f,
-            &format!("image.pull_secrets[{index}]"),
-            secret,
-            "a valid Secret name",
-            syntax::dns_subdomain,
-        );
-    }
+    optional(f, "image.digest", &image.digest, "a valid digest", syntax::image_digest);
+    each(f, "image.pull_secrets", &image.pull_secrets, "a valid Secret name", syntax::dns_subdomain);
 }
 
 fn agreement(f: &mut Finder, named: Option<Version>, tagged: Option<Version>, image: &Image) {

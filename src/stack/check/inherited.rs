@@ -5,7 +5,7 @@ use crate::{
     value::options::holds,
 };
 
-use super::text;
+use super::{optional, text};
 
 pub(super) fn inherited(f: &mut Finder, stack: &str, section: InheritedSection) -> Inherited {
     let InheritedSection { peer_service, client_service, claim, data_dir, wal_dir, labels, root_password } =
@@ -15,13 +15,9 @@ pub(super) fn inherited(f: &mut Finder, stack: &str, section: InheritedSection) 
         ("inherited.client_service", &client_service),
         ("inherited.claim", &claim),
     ] {
-        if let Some(name) = name {
-            text(f, key, name, "a valid name", |it| syntax::dns_label(it, 63));
-        }
+        optional(f, key, name, "a valid name", |it| syntax::dns_label(it, 63));
     }
-    if let Some(folder) = &data_dir {
-        text(f, "inherited.data_dir", folder, "a folder on the volume", below_the_volume);
-    }
+    optional(f, "inherited.data_dir", &data_dir, "a folder on the volume", below_the_volume);
     if let Some(folder) = &wal_dir {
         let is_apart = |it: &str| match holds(it, data_dir.as_deref().unwrap_or("data")) {
             true => Err("must not contain the data: etcd empties it when a member joins".to_owned()),
@@ -29,9 +25,8 @@ pub(super) fn inherited(f: &mut Finder, stack: &str, section: InheritedSection) 
         };
         text(f, "inherited.wal_dir", folder, "a folder on the volume", is_apart);
     }
-    if let Some(place) = &root_password {
-        text(f, "inherited.root_password", place, "a reference to a key in a Secret", place_in_secret);
-    }
+    let what = "a reference to a key in a Secret";
+    optional(f, "inherited.root_password", &root_password, what, place_in_secret);
     let labels = labels.unwrap_or_default();
     for (name, value) in &labels {
         let key = join("inherited.labels", name);

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::text;
+use super::each;
 use crate::{
     stack::{
         Ownership,
@@ -16,9 +16,7 @@ use crate::{
 pub(super) fn ownership(section: OwnershipSection, f: &mut Finder) -> Ownership {
     let OwnershipSection { take, tolerate, finalizers } = section;
     let finalizers = finalizers.unwrap_or_default();
-    for (index, name) in finalizers.iter().enumerate() {
-        text(f, &format!("ownership.finalizers[{index}]"), name, "a valid finalizer", syntax::label_key);
-    }
+    each(f, "ownership.finalizers", &finalizers, "a valid finalizer", syntax::label_key);
     let take = fields("ownership.take", take.unwrap_or_default(), f);
     let tolerate = fields("ownership.tolerate", tolerate.unwrap_or_default(), f);
     for (index, one) in &tolerate {

@@ -63,9 +63,7 @@ fn selector(f: &mut Finder, table: &str, texts: &Texts) {
         if let Err(reason) = syntax::label_key(name) {
             f.key_error("stack::bad_text", &key, format!("`{name}` is not a valid label key")).label(reason);
         }
-        if let Err(reason) = syntax::label_value(value) {
-            f.error("stack::bad_text", &key, format!("`{key}` is not a valid label value")).label(reason);
-        }
+        text(f, &key, value, "a valid label value", syntax::label_value);
     }
 }
 

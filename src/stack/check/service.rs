@@ -7,7 +7,7 @@ use crate::stack::{
     syntax,
 };
 
-use super::{annotations, text};
+use super::{annotations, each, optional};
 
 pub(super) fn ports(section: PortsSection, f: &mut Finder) -> Ports {
     let PortsSection { client, peer, metrics } = section;
@@ -57,12 +57,9 @@ pub(super) fn service(section: ServiceSection, ports: Ports, f: &mut Finder) -> 
     only_with(f, &service.kind, "service.node_port", &["NodePort", "LoadBalancer"]);
     only_with(f, &service.kind, "service.load_balancer_class", &["LoadBalancer"]);
     only_with(f, &service.kind, "service.source_ranges", &["LoadBalancer"]);
-    if let Some(class) = &service.load_balancer_class {
-        text(f, "service.load_balancer_class", class, "a valid load balancer class", syntax::label_key);
-    }
-    for (index, range) in service.source_ranges.iter().enumerate() {
-        text(f, &format!("service.source_ranges[{index}]"), range, "a valid CIDR block", syntax::cidr);
-    }
+    let class = &service.load_balancer_class;
+    optional(f, "service.load_balancer_class", class, "a valid load balancer class", syntax::label_key);
+    each(f, "service.source_ranges", &service.source_ranges, "a valid CIDR block", syntax::cidr);
     service
 }
 

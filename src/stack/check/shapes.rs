@@ -9,11 +9,8 @@ use crate::stack::{
     Stack,
     finding::Finder,
     places::join,
-    syntax::{self, require},
+    syntax::{self, Rule, require},
 };
-
-/// Returns the reason why a text is not valid.
-type Rule = fn(&str) -> Result<(), String>;
 
 pub(super) fn shapes(f: &mut Finder, stack: &Stack) {
     let (placement, network) = (&stack.placement, stack.network.as_ref());
