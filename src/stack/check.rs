@@ -32,7 +32,7 @@ use std::collections::BTreeMap;
 use super::{
     Budget, Monitoring, Probes, Resources, Stack, cron,
     file::{DisruptionSection, MonitoringSection, ProbesSection, StackFile},
-    finding::Finder,
+    finding::{Finder, Finding},
     places::join,
     syntax::{self, Rule},
 };
@@ -163,6 +163,18 @@ fn monitoring_of(section: MonitoringSection, f: &mut Finder) -> Monitoring {
 fn budget(section: DisruptionSection) -> Budget {
     let DisruptionSection { budget } = section;
     budget.unwrap_or(Budget::Quorum)
+}
+
+impl Finder {
+    /// Adds an error about a value that does not fit another one.
+    fn contradiction(&mut self, key: &str, message: impl Into<String>) -> &mut Finding {
+        self.error("stack::contradiction", key, message)
+    }
+
+    /// Adds an error about a key that does not fit another one, whatever its value is.
+    fn misplaced(&mut self, key: &str, message: impl Into<String>) -> &mut Finding {
+        self.key_error("stack::contradiction", key, message)
+    }
 }
 
 /// Reports a value that breaks a syntax rule. `what` is what it should be.

@@ -74,7 +74,7 @@ fn keys(f: &mut Finder, table: &str, section: PermissionSection) -> Option<Keys>
     match (section.key, section.prefix, section.from, section.to) {
         (Some(key), None, None, None) => {
             if key.is_empty() {
-                f.error("stack::contradiction", &format!("{table}.key"), "etcd does not allow an empty key")
+                f.contradiction(&format!("{table}.key"), "etcd does not allow an empty key")
                     .label("this is empty")
                     .help("for all keys, write `prefix = \"\"`");
             }
@@ -83,18 +83,14 @@ fn keys(f: &mut Finder, table: &str, section: PermissionSection) -> Option<Keys>
         (None, Some(prefix), None, None) => Some(Keys::prefix(&prefix)),
         (None, None, Some(from), Some(to)) => {
             if from >= to {
-                f.error(
-                    "stack::contradiction",
-                    &format!("{table}.to"),
-                    format!("no key is between {from:?} and {to:?}"),
-                )
-                .label(format!("must be after {from:?}"));
+                f.contradiction(&format!("{table}.to"), format!("no key is between {from:?} and {to:?}"))
+                    .label(format!("must be after {from:?}"));
             }
             Some(Keys::between(&from, &to))
         }
         _ => {
             if f.right(&[table]) {
-                f.error("stack::contradiction", table, "a permission needs exactly one range of keys")
+                f.contradiction(table, "a permission needs exactly one range of keys")
                     .label("this is not one range")
                     .help("set `key`, `prefix`, or both `from` and `to`");
             }
@@ -116,13 +112,9 @@ fn users(
         let has = has.unwrap_or_default();
         for (index, role) in has.iter().enumerate() {
             if role != ROOT && !roles.contains_key(role) && f.right(&["auth.roles"]) {
-                f.error(
-                    "stack::contradiction",
-                    &format!("{table}.roles[{index}]"),
-                    format!("there is no role `{role}`"),
-                )
-                .label("not defined")
-                .help(format!("add it to `[[auth.roles]]`{}", known(roles.keys())));
+                f.contradiction(&format!("{table}.roles[{index}]"), format!("there is no role `{role}`"))
+                    .label("not defined")
+                    .help(format!("add it to `[[auth.roles]]`{}", known(roles.keys())));
             }
         }
         let key = format!("{table}.password_secret");
@@ -156,14 +148,14 @@ fn users(
 fn without_certificates(f: &mut Finder, tls: &Tls) {
     if tls.clients != ClientTls::Mutual {
         let key = "tls.client.mode";
-        f.error("stack::contradiction", key, format!("`auth.enabled` needs `{key}` to be `mutual`"))
+        f.contradiction(key, format!("`auth.enabled` needs `{key}` to be `mutual`"))
             .label("members don't ask for certificates")
             .help("remove it: this tool is `root` by its certificate. For clients that log in with a password, also \
                    over HTTP, add `[[tls.users]]` with a `name` and `login = \"password\"`");
     }
     if tls.accept_plain {
         let key = "tls.client.accept_plain";
-        f.error("stack::contradiction", key, format!("`auth.enabled` cannot be used with `{key}`"))
+        f.contradiction(key, format!("`auth.enabled` cannot be used with `{key}`"))
             .label("accepts clients without a certificate")
             .help("move all clients to TLS and remove it, then enable `[auth]`");
     }
@@ -204,7 +196,7 @@ fn tokens(f: &mut Finder, etcd: &Etcd) {
     ];
     for (key, value) in settings {
         if value.is_some_and(|value| value != "simple") {
-            f.error("stack::contradiction", key, "clients with a password need simple tokens")
+            f.contradiction(key, "clients with a password need simple tokens")
                 .label("etcd rejects these tokens for a few seconds after a role changes")
                 .help("remove it, or give every user a certificate instead of a password");
         }

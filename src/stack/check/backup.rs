@@ -29,13 +29,9 @@ pub(super) fn backup(f: &mut Finder, has_token: bool, section: BackupSection) ->
     {
         if is_set && cloud.is_some_and(|cloud| cloud != of) {
             let key = format!("backup.{key}");
-            f.key_error(
-                "stack::contradiction",
-                &key,
-                format!("`{key}` has no effect on this kind of bucket"),
-            )
-            .label(format!("only used with `{}`", of.scheme()))
-            .help("remove it");
+            f.misplaced(&key, format!("`{key}` has no effect on this kind of bucket"))
+                .label(format!("only used with `{}`", of.scheme()))
+                .help("remove it");
         }
     }
     optional(f, "backup.account", &account, "the name of a storage account", storage_account);
@@ -45,28 +41,24 @@ pub(super) fn backup(f: &mut Finder, has_token: bool, section: BackupSection) ->
         only_for_pods.iter().filter(|(_, is_set)| *is_set && image.is_none() && schedule.is_none())
     {
         let key = format!("backup.{key}");
-        f.key_error("stack::contradiction", &key, format!("`{key}` has no effect without an image"))
+        f.misplaced(&key, format!("`{key}` has no effect without an image"))
             .label("only used by the pods that move snapshots")
             .help("set `backup.image` as well, or remove this");
     }
     let only_scheduled = [("keep", keep.is_some()), ("disk", disk.is_some())];
     for (key, _) in only_scheduled.iter().filter(|(_, is_set)| *is_set && schedule.is_none()) {
         let key = format!("backup.{key}");
-        f.key_error("stack::contradiction", &key, format!("`{key}` has no effect without a schedule"))
+        f.misplaced(&key, format!("`{key}` has no effect without a schedule"))
             .label("only used by scheduled backups")
             .help("set `backup.schedule` as well, or remove this");
     }
     if keep.is_some() && has_token {
-        f.key_error(
-            "stack::contradiction",
-            "backup.keep",
-            "`backup.keep` cannot be combined with `cluster.token`",
-        )
-        .label("would delete snapshots of an earlier cluster")
-        .help(
-            "a new cluster with the same token has the same ID, so its snapshots cannot be \
+        f.misplaced("backup.keep", "`backup.keep` cannot be combined with `cluster.token`")
+            .label("would delete snapshots of an earlier cluster")
+            .help(
+                "a new cluster with the same token has the same ID, so its snapshots cannot be \
                    told apart from the old ones; use a lifecycle rule on the bucket to delete old snapshots",
-        );
+            );
     }
     optional(f, "backup.secret", &secret, "a valid object name", syntax::dns_subdomain);
     optional(f, "backup.service_account", &service_account, "a valid object name", syntax::dns_subdomain);
@@ -84,7 +76,7 @@ pub(super) fn backup(f: &mut Finder, has_token: bool, section: BackupSection) ->
         let key = "backup.schedule";
         super::schedule(f, key, &at);
         if image.is_none() {
-            f.error("stack::contradiction", key, format!("`{key}` needs `backup.image`"))
+            f.contradiction(key, format!("`{key}` needs `backup.image`"))
                 .label("the CronJob runs etcdctl-stack")
                 .help("write an image with `etcdctl-stack image FILE`, push it to your registry and name it here");
         }

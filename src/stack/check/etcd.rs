@@ -109,12 +109,8 @@ fn request(f: &mut Finder, value: Option<&str>, quota: u64) -> u64 {
     let request = amount.bytes();
     if request >= quota && f.right(&["etcd.quota", "storage.size"]) {
         let quota = Quantity::from_bytes(quota);
-        f.error(
-            "stack::contradiction",
-            key,
-            format!("`{key}` is {amount}, but must be less than the quota of {quota}"),
-        )
-        .label("a single request could fill the database");
+        f.contradiction(key, format!("`{key}` is {amount}, but must be less than the quota of {quota}"))
+            .label("a single request could fill the database");
     } else if request > LARGEST_USUAL_REQUEST {
         f.warning(
             "stack::large_request",
@@ -146,8 +142,7 @@ fn timing(f: &mut Finder, heartbeat: Option<&str>, election: Option<&str>) -> (u
     }
     if election < heartbeat.saturating_mul(5) && f.right(&[heartbeat_key, election_key]) {
         let blamed = if f.given(election_key) { election_key } else { heartbeat_key };
-        f.error(
-            "stack::contradiction",
+        f.contradiction(
             blamed,
             format!("`{election_key}` is {election} ms, less than 5 times `{heartbeat_key}`, which is {heartbeat} ms"),
         )

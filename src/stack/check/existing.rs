@@ -66,13 +66,9 @@ pub(super) fn existing(f: &mut Finder, stack: &str, section: ExistingSection) ->
 fn needs(f: &mut Finder, secret: &str, others: &[&str]) {
     for other in others.iter().map(|other| format!("tls.existing.{other}")) {
         if f.given(&other) && !f.given(&format!("tls.existing.{secret}")) {
-            f.key_error(
-                "stack::contradiction",
-                &other,
-                format!("`{other}` has no effect without `{secret}`"),
-            )
-            .label(format!("needs `{secret}`"))
-            .help(format!("set `{secret}` as well, or remove this"));
+            f.misplaced(&other, format!("`{other}` has no effect without `{secret}`"))
+                .label(format!("needs `{secret}`"))
+                .help(format!("set `{secret}` as well, or remove this"));
         }
     }
 }
@@ -80,13 +76,9 @@ fn needs(f: &mut Finder, secret: &str, others: &[&str]) {
 /// Whoever issues the certificates decides about their names.
 fn useless(f: &mut Finder, secret: &str, others: &[&str]) {
     for other in others.iter().filter(|other| f.given(other)).copied().collect::<Vec<_>>() {
-        f.key_error(
-            "stack::contradiction",
-            other,
-            format!("`{other}` has no effect, because `tls.existing.{secret}` is set"),
-        )
-        .label("issued by another program")
-        .help("remove it, and let that program issue what you need");
+        f.misplaced(other, format!("`{other}` has no effect, because `tls.existing.{secret}` is set"))
+            .label("issued by another program")
+            .help("remove it, and let that program issue what you need");
     }
 }
 

@@ -227,7 +227,7 @@ fn feature_gates(f: &mut Finder, version: Version, text: &str, arguments: &BTree
             f.error("stack::unknown_flag", key, format!("etcd {version} has no feature gate `{name}`"))
                 .label(near);
         } else if let Some(flag) = arguments.keys().find(|flag| gate_of_flag(flag) == Some(name)) {
-            f.error("stack::contradiction", key, format!("`{name}` is set both here and by `{flag}`"))
+            f.contradiction(key, format!("`{name}` is set both here and by `{flag}`"))
                 .label("etcd would refuse to start")
                 .help(format!("remove `{flag}`"));
         }

@@ -17,13 +17,9 @@ pub(super) fn first_size(f: &mut Finder, section: Option<&GuardSection>) -> Opti
             .help("write for example [3, 5], or remove it");
     }
     if f.given("cluster.members") {
-        f.key_error(
-            "stack::contradiction",
-            key,
-            format!("`{key}` cannot be combined with `cluster.members`"),
-        )
-        .label("lets `kubectl scale` choose the size")
-        .help("remove `cluster.members`: a running cluster keeps its size if that is listed");
+        f.misplaced(key, format!("`{key}` cannot be combined with `cluster.members`"))
+            .label("lets `kubectl scale` choose the size")
+            .help("remove `cluster.members`: a running cluster keeps its size if that is listed");
     }
     sizes.iter().min().copied()
 }
@@ -81,9 +77,7 @@ fn can_happen(f: &mut Finder, stack: &Stack, key: &str, repair: Repair) {
         ),
         _ => return,
     };
-    f.error("stack::contradiction", key, format!("the guard could never make the repair `{repair}`"))
-        .label(why)
-        .help(help);
+    f.contradiction(key, format!("the guard could never make the repair `{repair}`")).label(why).help(help);
 }
 
 fn snapshots(f: &mut Finder, stack: &Stack, guard: &Guard, named: &[Repair]) {
@@ -94,7 +88,7 @@ fn snapshots(f: &mut Finder, stack: &Stack, guard: &Guard, named: &[Repair]) {
     let index = named.iter().position(|one| *one == repair);
     let key = index.map_or("guard.sizes".to_owned(), |index| format!("guard.repairs[{index}]"));
     if stack.backup.is_none() {
-        f.error("stack::contradiction", &key, format!("`{repair}` needs `backup.bucket`"))
+        f.contradiction(&key, format!("`{repair}` needs `backup.bucket`"))
             .label("saves a snapshot before it deletes data")
             .help("name a bucket under `[backup]`, or set `skip_snapshot = true` under `[guard]`");
     } else if guard.bucket_secret.is_none() {
@@ -115,9 +109,7 @@ fn without_effect(f: &mut Finder, stack: &Stack, guard: &Guard) {
     ];
     for (key, is_used, why) in keys {
         if !is_used && f.given(key) {
-            f.key_error("stack::contradiction", key, format!("`{key}` has no effect"))
-                .label(why)
-                .help("remove it");
+            f.misplaced(key, format!("`{key}` has no effect")).label(why).help("remove it");
         }
     }
     if in_pods(stack) && stack.members >= 3 && !guard.repairs.contains(&Repair::LostPod) {

@@ -83,8 +83,7 @@ fn agreement(f: &mut Finder, named: Option<Version>, tagged: Option<Version>, im
     let tag = &image.tag;
     match (named, tagged) {
         (Some(named), Some(tagged)) if named != tagged => {
-            f.error(
-                "stack::contradiction",
+            f.contradiction(
                 tag_key,
                 format!("`{tag_key}` is for etcd {tagged}, but `{version_key}` is {named}"),
             )

@@ -54,7 +54,7 @@ pub(super) fn jobs_without_password(f: &mut Finder, inherited: &Inherited, clien
     let needs_password = inherited.root_password.is_some() && clients != ClientTls::Mutual;
     for key in ["backup.schedule", "maintenance.defragment"] {
         if needs_password && f.given(key) {
-            f.key_error("stack::contradiction", key, format!("the CronJob for `{key}` would not be able to log in"))
+            f.misplaced(key, format!("the CronJob for `{key}` would not be able to log in"))
                 .label("does not use `inherited.root_password`")
                 .help("under `[tls.client]`, set `mode = \"mutual\"`; with `accept_plain = true`, clients without TLS keep working");
         }

@@ -8,13 +8,9 @@ pub(super) fn maintenance(f: &mut Finder, section: MaintenanceSection) -> Option
     let MaintenanceSection { defragment, timeout } = section;
     let timeout_key = "maintenance.timeout";
     if timeout.is_some() && defragment.is_none() {
-        f.key_error(
-            "stack::contradiction",
-            timeout_key,
-            format!("`{timeout_key}` has no effect without a schedule"),
-        )
-        .label("nothing is defragmented")
-        .help("set `maintenance.defragment` as well, or remove this");
+        f.misplaced(timeout_key, format!("`{timeout_key}` has no effect without a schedule"))
+            .label("nothing is defragmented")
+            .help("set `maintenance.defragment` as well, or remove this");
     }
     let defragment = defragment?;
     let key = "maintenance.defragment";

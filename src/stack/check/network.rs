@@ -18,7 +18,7 @@ pub(super) fn network(f: &mut Finder, section: NetworkSection) -> Option<Network
             self::source(f, &format!("{key}[{index}]"), source);
         }
         if given.is_some() && policy != Some(true) {
-            f.error("stack::contradiction", key, format!("`{key}` has no effect without a policy"))
+            f.contradiction(key, format!("`{key}` has no effect without a policy"))
                 .label("nothing is limited")
                 .help("set `network.policy = true`");
         }
@@ -33,7 +33,7 @@ fn source(f: &mut Finder, path: &str, source: &Source) {
     let Source { pod_selector, namespace_selector, ip_block } = source;
     let selects = pod_selector.is_some() || namespace_selector.is_some();
     if selects == ip_block.is_some() && f.right(&[path]) {
-        f.error("stack::contradiction", path, format!("`{path}` must name either pods or addresses"))
+        f.contradiction(path, format!("`{path}` must name either pods or addresses"))
             .label(if selects { "names both" } else { "names neither" })
             .help("use `podSelector` and `namespaceSelector`, or `ipBlock`");
     }

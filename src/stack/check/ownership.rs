@@ -22,12 +22,8 @@ pub(super) fn ownership(section: OwnershipSection, f: &mut Finder) -> Ownership 
     for (index, one) in &tolerate {
         let key = format!("ownership.tolerate[{index}].field");
         if take.iter().any(|(_, other)| other == one) {
-            f.error(
-                "stack::contradiction",
-                &key,
-                format!("`{}` cannot be both taken and tolerated", one.field),
-            )
-            .label("also under `ownership.take`");
+            f.contradiction(&key, format!("`{}` cannot be both taken and tolerated", one.field))
+                .label("also under `ownership.take`");
         }
         if let Some(why) = one.needed() {
             f.error("stack::reserved", &key, format!("`{}` cannot be left to {}", one.field, one.manager))

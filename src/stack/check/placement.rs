@@ -41,7 +41,7 @@ pub(super) fn placement(stack: &str, section: PlacementSection, f: &mut Finder) 
     }
     let by_affinity = affinity.is_some();
     if by_affinity && nodes.is_some_and(|nodes| nodes != Spread::Off) {
-        f.error("stack::contradiction", "placement.nodes", "`placement.affinity` replaces `placement.nodes`")
+        f.contradiction("placement.nodes", "`placement.affinity` replaces `placement.nodes`")
             .label("has no effect")
             .help("remove `nodes`, and add its rule to `affinity` if you need it");
     }
@@ -72,17 +72,12 @@ fn toleration(f: &mut Finder, path: &str, toleration: &Toleration) {
     let Toleration { key, operator, value, effect, toleration_seconds } = toleration;
     let exists = operator.as_deref() == Some("Exists");
     if key.as_deref().unwrap_or_default().is_empty() && !exists {
-        f.error(
-            "stack::contradiction",
-            path,
-            format!("`{path}` has no `key`, but its `operator` is not `Exists`"),
-        )
-        .label("tolerates nothing")
-        .help("add `key`, or `operator = \"Exists\"` to tolerate every taint");
+        f.contradiction(path, format!("`{path}` has no `key`, but its `operator` is not `Exists`"))
+            .label("tolerates nothing")
+            .help("add `key`, or `operator = \"Exists\"` to tolerate every taint");
     }
     if exists && value.as_deref().is_some_and(|value| !value.is_empty()) {
-        f.error(
-            "stack::contradiction",
+        f.contradiction(
             &format!("{path}.value"),
             format!("`{path}` has a `value`, but its `operator` is `Exists`"),
         )
@@ -91,7 +86,7 @@ fn toleration(f: &mut Finder, path: &str, toleration: &Toleration) {
     }
     if toleration_seconds.is_some() && effect.as_deref() != Some("NoExecute") {
         let key = format!("{path}.tolerationSeconds");
-        f.error("stack::contradiction", &key, format!("`{key}` is only valid with the effect `NoExecute`"))
+        f.contradiction(&key, format!("`{key}` is only valid with the effect `NoExecute`"))
             .label("only `NoExecute` evicts pods")
             .help("remove it, or set `effect = \"NoExecute\"`");
     }
@@ -119,13 +114,9 @@ fn topology(f: &mut Finder, path: &str, spread: &TopologySpread, earlier: &[Topo
     let clash =
         spread.topology_key.as_deref() == Some(ZONE) && spread.when_unsatisfiable.as_deref() == Some(ours);
     if clash && f.right(&["placement.zones"]) {
-        f.error(
-            "stack::contradiction",
-            path,
-            format!("`{path}` repeats the rule that `placement.zones` creates"),
-        )
-        .label("two rules for zones")
-        .help("set `zones = \"off\"` under `[placement]`");
+        f.contradiction(path, format!("`{path}` repeats the rule that `placement.zones` creates"))
+            .label("two rules for zones")
+            .help("set `zones = \"off\"` under `[placement]`");
     }
 }
 

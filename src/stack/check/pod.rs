@@ -68,13 +68,9 @@ pub(super) fn pod(section: PodSection, data: &str, f: &mut Finder) -> Pod {
 fn no_own_ids(f: &mut Finder) {
     for key in ["pod.run_as_user", "pod.fs_group"] {
         if f.given(key) {
-            f.key_error(
-                "stack::contradiction",
-                key,
-                format!("`{key}` cannot be used with `pod.platform_ids`"),
-            )
-            .label("the platform assigns it")
-            .help("remove one of them");
+            f.misplaced(key, format!("`{key}` cannot be used with `pod.platform_ids`"))
+                .label("the platform assigns it")
+                .help("remove one of them");
         }
     }
 }
@@ -124,7 +120,7 @@ fn sources(f: &mut Finder, path: &str, volume: &Volume) {
     let fields = canonical(volume);
     let count = fields.as_object().into_iter().flatten().filter(|(key, _)| *key != "name").count();
     if count != 1 && f.right(&[path]) {
-        f.error("stack::contradiction", path, format!("`{path}` has {count} sources, but needs exactly 1"))
+        f.contradiction(path, format!("`{path}` has {count} sources, but needs exactly 1"))
             .label("set one of `configMap`, `secret`, `emptyDir`, `hostPath`, ...");
     }
     let limit = volume.empty_dir.as_ref().and_then(|source| source.size_limit.as_deref());
@@ -170,7 +166,7 @@ fn mounts(f: &mut Finder, volumes: &[Volume], mounts: &[VolumeMount]) {
 fn named(f: &mut Finder, key: &str, name: &str, volumes: &[Volume]) {
     let known = volumes.iter().any(|volume| volume.name.as_deref() == Some(name));
     if !known && f.right(&["pod.extra_volumes"]) {
-        f.error("stack::contradiction", key, format!("there is no volume `{name}`"))
+        f.contradiction(key, format!("there is no volume `{name}`"))
             .label("not in `pod.extra_volumes`")
             .help("add it to `pod.extra_volumes`");
     }

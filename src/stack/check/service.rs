@@ -23,7 +23,7 @@ pub(super) fn ports(section: PortsSection, f: &mut Finder) -> Ports {
             // Point to a key that is in the file: the other may be a default.
             let (typed, rest) = if f.given(key) { (key, other) } else { (other, key) };
             if f.right(&[key, other]) {
-                f.error("stack::contradiction", typed, format!("`{key}` and `{other}` are both {port}"))
+                f.contradiction(typed, format!("`{key}` and `{other}` are both {port}"))
                     .label(format!("already used by `{rest}`"))
                     .help("use a different port for each");
             }
@@ -77,7 +77,7 @@ fn only_with(f: &mut Finder, kind: &str, key: &str, kinds: &[&str]) {
         return;
     }
     let wanted = kinds.iter().map(|kind| format!("{kind:?}")).collect::<Vec<_>>().join(" or ");
-    f.key_error("stack::contradiction", key, format!("`{key}` is not valid for a Service of type `{kind}`"))
+    f.misplaced(key, format!("`{key}` is not valid for a Service of type `{kind}`"))
         .label(format!("only with {wanted}"))
         .help(format!("set `service.type` to {wanted}, or remove `{key}`"));
 }

@@ -55,7 +55,7 @@ pub(super) fn storage(section: StorageSection, f: &mut Finder) -> Storage {
 fn check_claim_keys(f: &mut Finder) {
     let keys = ["class", "access_mode", "on_scale_down", "on_destroy"].map(|key| format!("storage.{key}"));
     for key in keys.iter().filter(|key| f.given(key)).collect::<Vec<_>>() {
-        f.key_error("stack::contradiction", key, format!("`{key}` needs `storage.kind = \"volume\"`"))
+        f.misplaced(key, format!("`{key}` needs `storage.kind = \"volume\"`"))
             .label("has no effect")
             .help("remove it: the data is in the pods, and is deleted with them");
     }
@@ -65,8 +65,7 @@ fn check_claim_keys(f: &mut Finder) {
 pub(super) fn in_pods(f: &mut Finder, kind: StorageKind, members: u8) {
     if kind != StorageKind::Volume && members < 3 {
         let (key, typed) = ("cluster.members", f.given("cluster.members"));
-        f.error(
-            "stack::contradiction",
+        f.contradiction(
             if typed { key } else { "storage.kind" },
             format!("`{key}` is {members}, but a cluster that keeps its data in its pods needs at least 3"),
         )
@@ -93,13 +92,9 @@ pub(super) fn resources(
     for (name, request) in &requests {
         if let Some(limit) = limits.get(name).filter(|limit| *limit < request) {
             let key = join("resources.requests", name);
-            f.error(
-                "stack::contradiction",
-                &key,
-                format!("`{key}` is {request}, more than its limit of {limit}"),
-            )
-            .label("must not be more than the limit")
-            .help(format!("lower it to {limit}, or raise `{}`", join("resources.limits", name)));
+            f.contradiction(&key, format!("`{key}` is {request}, more than its limit of {limit}"))
+                .label("must not be more than the limit")
+                .help(format!("lower it to {limit}, or raise `{}`", join("resources.limits", name)));
         }
     }
     let typed = limits.get("memory").copied();
@@ -129,8 +124,7 @@ pub(super) fn resources(
 fn memory_limit(f: &mut Finder, limit: Quantity, in_memory: Quantity, quota: u64) {
     let (key, ample) = ("resources.limits.memory", memory::rounded_up_limit(quota, in_memory));
     if limit <= in_memory {
-        f.error(
-            "stack::contradiction",
+        f.contradiction(
             key,
             format!("`{key}` is {limit}, but the data alone can take {in_memory} of memory"),
         )

@@ -46,13 +46,9 @@ pub(super) fn tls(stack: &str, section: TlsSection, f: &mut Finder) -> Tls {
     less(f, (&days("leaf_days"), tls.leaf_days), (&days("ca_days"), tls.ca_days));
     if tls.clients == ClientTls::Off && tls.accept_plain {
         let key = "tls.client.accept_plain";
-        f.error(
-            "stack::contradiction",
-            key,
-            format!("`{key}` has no effect, because `tls.client.mode` is `off`"),
-        )
-        .label("no client can use TLS")
-        .help("remove it, or set `mode` to `mutual` or `server`");
+        f.contradiction(key, format!("`{key}` has no effect, because `tls.client.mode` is `off`"))
+            .label("no client can use TLS")
+            .help("remove it, or set `mode` to `mutual` or `server`");
     }
     tls
 }
@@ -62,8 +58,7 @@ fn less(f: &mut Finder, (key, days): (&str, u32), (limit_key, limit): (&str, u32
         return;
     }
     let blamed = if f.given(key) { key } else { limit_key };
-    f.error(
-        "stack::contradiction",
+    f.contradiction(
         blamed,
         format!("`{key}` is {days}, but must be less than `{limit_key}`, which is {limit}"),
     )
