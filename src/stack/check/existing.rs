@@ -22,44 +22,28 @@ pub(super) fn existing(f: &mut Finder, stack: &str, section: ExistingSection) ->
     let ExistingSection { client_secret, peer_secret, operator_secret, keys, client_trust, peer_trust } =
         section;
     let KeysSection { ca, cert, key } = keys.unwrap_or_default();
-    let keys = [ca, cert, key].into_iter().zip(["ca.crt", "tls.crt", "tls.key"]);
-    let keys: Vec<String> = keys.map(|(key, default)| key.unwrap_or_else(|| default.to_owned())).collect();
-    let keys: [String; 3] = keys.try_into().expect("three of them");
+    let keys = [(ca, "ca.crt"), (cert, "tls.crt"), (key, "tls.key")];
+    let keys = keys.map(|(key, default)| key.unwrap_or_else(|| default.to_owned()));
     needs(f, "client_secret", &["operator_secret", "client_trust"]);
     needs(f, "peer_secret", &["peer_trust"]);
     if client_secret.is_some() {
-        useless(
-            f,
-            "client_secret",
-            &[
-                "tls.ca",
-                "tls.users",
-                "tls.server",
-                "tls.client.extra_dns_names",
-                "tls.client.extra_ip_addresses",
-            ],
-        );
+        useless(f, "client_secret", &["tls.ca", "tls.users", "tls.server"]);
+        useless(f, "client_secret", &["tls.client.extra_dns_names", "tls.client.extra_ip_addresses"]);
     }
     if peer_secret.is_some() {
         useless(f, "peer_secret", &["tls.peer.extra_dns_names", "tls.peer.extra_ip_addresses"]);
     }
+    let client_trust = client_trust.and_then(|typed| trust(f, "client_trust", typed));
+    let peer_trust = peer_trust.and_then(|typed| trust(f, "peer_trust", typed));
     let mut provided = |key: &str, secret: Option<String>, trust: Option<Named>| {
         let secret = secret?;
         name(f, stack, &format!("tls.existing.{key}"), &secret);
         Some(Provided { secret, keys: keys.clone(), trust })
     };
-    let operator = provided("operator_secret", operator_secret, None);
-    let client = provided("client_secret", client_secret, None);
-    let peer = provided("peer_secret", peer_secret, None);
-    let [client_trust, peer_trust] = [("client_trust", client_trust), ("peer_trust", peer_trust)]
-        .map(|(key, trust)| self::trust(f, key, trust?));
-    let client = client.map(|client| Provided { trust: client_trust.clone(), ..client });
-    let operator = operator.map(|operator| Provided { trust: client_trust, ..operator });
-    Existing {
-        operator: operator.or(client.clone()),
-        client,
-        peer: peer.map(|peer| Provided { trust: peer_trust, ..peer }),
-    }
+    let operator = provided("operator_secret", operator_secret, client_trust.clone());
+    let client = provided("client_secret", client_secret, client_trust);
+    let peer = provided("peer_secret", peer_secret, peer_trust);
+    Existing { operator: operator.or(client.clone()), client, peer }
 }
 
 /// Keys that say more about a Secret need that Secret.
