@@ -2,7 +2,8 @@
 //!
 //! There is one function for each section. It returns its part of the checked
 //! stack even if it found errors: the caller then returns the findings instead.
-//! Rules for several keys only look at valid ones.
+//! Rules for several keys only look at valid ones. A key that nothing reads is
+//! dead code, which the compiler reports.
 
 mod annotations;
 mod auth;
@@ -31,7 +32,7 @@ use std::collections::BTreeMap;
 
 use super::{
     Budget, Monitoring, Probes, Resources, Stack, cron,
-    file::{DisruptionSection, MonitoringSection, ProbesSection, StackFile},
+    file::{MonitoringSection, ProbesSection, StackFile},
     finding::{Finder, Finding},
     places::join,
     syntax::{self, Rule},
@@ -44,71 +45,48 @@ type Texts = BTreeMap<String, String>;
 
 /// Checks the valid part of a file.
 pub(super) fn check(file: StackFile, f: &mut Finder) -> Stack {
-    let StackFile {
-        extends: _,
-        stack,
-        cluster,
-        image,
-        storage,
-        resources,
-        ports,
-        service,
-        tls,
-        auth,
-        placement,
-        pod,
-        probes,
-        etcd,
-        disruption,
-        network,
-        monitoring,
-        maintenance,
-        backup,
-        guard,
-        ownership,
-        inherited,
-    } = file;
-    let stack = basics::stack(stack.unwrap_or_default(), inherited.is_some(), f);
-    let inherited =
-        inherited.map(|section| inherited::inherited(f, &stack.name, section)).unwrap_or_default();
-    let cluster = cluster.unwrap_or_default();
+    let names = file.stack.unwrap_or_default();
+    basics::stack(&names, file.inherited.is_some(), f);
+    let name = names.name.unwrap_or_default();
+    let inherited = file.inherited.map(|section| inherited::inherited(f, &name, section)).unwrap_or_default();
+    let cluster = file.cluster.unwrap_or_default();
     let (version, version_pinned, image) =
-        image::image(cluster.version.as_deref(), image.unwrap_or_default(), f);
+        image::image(cluster.version.as_deref(), file.image.unwrap_or_default(), f);
     let mut cluster = basics::cluster(cluster, f);
-    cluster.members = guard::first_size(f, guard.as_ref()).unwrap_or(cluster.members);
-    let storage = sizes::storage(storage.unwrap_or_default(), f);
+    cluster.members = guard::first_size(f, file.guard.as_ref()).unwrap_or(cluster.members);
+    let storage = sizes::storage(file.storage.unwrap_or_default(), f);
     sizes::in_pods(f, storage.kind, cluster.members);
     sizes::hibernates(f, storage.kind, cluster.hibernate);
-    let tls = tls::tls(&stack.name, tls.unwrap_or_default(), f);
+    let tls = tls::tls(&name, file.tls.unwrap_or_default(), f);
     inherited::jobs_without_password(f, &inherited, tls.clients);
-    let etcd = etcd::etcd(version, storage.size, !inherited.is_nothing(), etcd.unwrap_or_default(), f);
-    let ports = service::ports(ports.unwrap_or_default(), f);
-    let bucket_secret = backup.as_ref().and_then(|section| section.secret.clone());
+    let etcd = etcd::etcd(version, storage.size, !inherited.is_nothing(), file.etcd.unwrap_or_default(), f);
+    let ports = service::ports(file.ports.unwrap_or_default(), f);
+    let bucket_secret = file.backup.as_ref().and_then(|section| section.secret.clone());
     let mut stack = Stack {
-        resources: sizes::resources(resources.unwrap_or_default(), &storage, etcd.quota, f),
+        resources: sizes::resources(file.resources.unwrap_or_default(), &storage, etcd.quota, f),
         ports,
-        service: service::service(service.unwrap_or_default(), ports, f),
-        auth: auth.map(|section| auth::auth(section, &tls, &etcd, f)),
+        service: service::service(file.service.unwrap_or_default(), ports, f),
+        auth: file.auth.map(|section| auth::auth(section, &tls, &etcd, f)),
         tls,
-        placement: placement::placement(&stack.name, placement.unwrap_or_default(), f),
-        pod: pod::pod(pod.unwrap_or_default(), &inherited.claim, f),
-        probes: probes_of(probes.unwrap_or_default()),
+        placement: placement::placement(&name, file.placement.unwrap_or_default(), f),
+        pod: pod::pod(file.pod.unwrap_or_default(), &inherited.claim, f),
+        probes: probes_of(file.probes.unwrap_or_default()),
         etcd,
-        budget: budget(disruption.unwrap_or_default()),
-        network: network.and_then(|section| network::network(f, section)),
-        monitoring: monitoring_of(monitoring.unwrap_or_default(), f),
-        maintenance: maintenance::maintenance(f, maintenance.unwrap_or_default()),
-        backup: backup.and_then(|section| backup::backup(f, cluster.token.is_some(), section)),
+        budget: file.disruption.and_then(|section| section.budget).unwrap_or(Budget::Quorum),
+        network: file.network.and_then(|section| network::network(f, section)),
+        monitoring: monitoring_of(file.monitoring.unwrap_or_default(), f),
+        maintenance: maintenance::maintenance(f, file.maintenance.unwrap_or_default()),
+        backup: file.backup.and_then(|section| backup::backup(f, cluster.token.is_some(), section)),
         guard: None,
-        ownership: ownership::ownership(ownership.unwrap_or_default(), f),
+        ownership: ownership::ownership(file.ownership.unwrap_or_default(), f),
         inherited,
-        name: stack.name,
-        namespace: stack.namespace,
-        create_namespace: stack.create_namespace,
-        context: stack.context,
-        wave: stack.wave,
-        labels: stack.labels,
-        annotations: stack.annotations,
+        name,
+        namespace: names.namespace.unwrap_or_default(),
+        create_namespace: names.create_namespace.unwrap_or(true),
+        context: names.context,
+        wave: names.wave,
+        labels: names.labels.unwrap_or_default(),
+        annotations: names.annotations.unwrap_or_default(),
         members: cluster.members,
         hibernate: cluster.hibernate,
         version,
@@ -118,7 +96,7 @@ pub(super) fn check(file: StackFile, f: &mut Finder) -> Stack {
         image,
         storage,
     };
-    if let Some(section) = guard {
+    if let Some(section) = file.guard {
         guard::add(f, &mut stack, section, bucket_secret);
     }
     annotations::sizes(f, &stack);
@@ -158,11 +136,6 @@ fn monitoring_of(section: MonitoringSection, f: &mut Finder) -> Monitoring {
     let given = given.unwrap_or_default();
     labels(f, "monitoring.labels", &given, syntax::label_value);
     Monitoring { pod_monitor: pod_monitor.unwrap_or(false), rules: rules.unwrap_or(false), labels: given }
-}
-
-fn budget(section: DisruptionSection) -> Budget {
-    let DisruptionSection { budget } = section;
-    budget.unwrap_or(Budget::Quorum)
 }
 
 impl Finder {

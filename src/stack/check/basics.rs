@@ -26,40 +26,20 @@ const OURS: [&str; 11] = [
     "-lock",
 ];
 
-pub(super) struct Names {
-    pub name: String,
-    pub namespace: String,
-    pub create_namespace: bool,
-    pub context: Option<String>,
-    pub wave: Option<u16>,
-    pub labels: Texts,
-    pub annotations: Texts,
-}
-
-pub(super) fn stack(section: StackSection, is_inherited: bool, f: &mut Finder) -> Names {
-    let StackSection { name, namespace, create_namespace, context, wave, labels: given, annotations: notes } =
-        section;
-    if let Some(name) = &name {
+pub(super) fn stack(section: &StackSection, is_inherited: bool, f: &mut Finder) {
+    let StackSection { name, namespace, context, .. } = section;
+    if let Some(name) = name {
         stack_name(f, name, if is_inherited { 52 } else { 40 });
     }
-    optional(f, "stack.namespace", &namespace, "a valid namespace name", |it| syntax::dns_label(it, 63));
+    optional(f, "stack.namespace", namespace, "a valid namespace name", |it| syntax::dns_label(it, 63));
     if context.as_deref().is_some_and(str::is_empty) {
         f.error("stack::bad_text", "stack.context", "`stack.context` is empty")
             .label("must not be empty")
             .help("remove it to use the current context");
     }
-    let names = Names {
-        name: name.unwrap_or_default(),
-        namespace: namespace.unwrap_or_default(),
-        create_namespace: create_namespace.unwrap_or(true),
-        context,
-        wave,
-        labels: given.unwrap_or_default(),
-        annotations: notes.unwrap_or_default(),
-    };
-    labels(f, "stack.labels", &names.labels, syntax::label_value);
-    annotations(f, "stack.annotations", &names.annotations);
-    names
+    let none = Texts::new();
+    labels(f, "stack.labels", section.labels.as_ref().unwrap_or(&none), syntax::label_value);
+    annotations(f, "stack.annotations", section.annotations.as_ref().unwrap_or(&none));
 }
 
 fn stack_name(f: &mut Finder, name: &str, longest: usize) {

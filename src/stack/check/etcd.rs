@@ -25,35 +25,24 @@ pub(super) fn etcd(
     section: EtcdSection,
     f: &mut Finder,
 ) -> Etcd {
-    let EtcdSection {
-        quota,
-        auto_compaction,
-        heartbeat,
-        election_timeout,
-        snapshot_count,
-        max_request,
-        log_level,
-        initial_corrupt_check,
-        extra_args,
-        extra_env,
-    } = section;
-    let quota = self::quota(f, quota.as_deref(), size, is_inherited);
-    let (heartbeat, election_timeout) = timing(f, heartbeat.as_deref(), election_timeout.as_deref());
-    let auto_compaction = compaction(f, auto_compaction.as_deref());
-    let max_request = request(f, max_request.as_deref(), quota);
+    let quota = self::quota(f, section.quota.as_deref(), size, is_inherited);
+    let (heartbeat, election_timeout) =
+        timing(f, section.heartbeat.as_deref(), section.election_timeout.as_deref());
+    let auto_compaction = compaction(f, section.auto_compaction.as_deref());
+    let max_request = request(f, section.max_request.as_deref(), quota);
     let mut etcd = Etcd {
         quota,
         auto_compaction,
         heartbeat,
         election_timeout,
-        snapshot_count: snapshot_count.unwrap_or_else(|| log::snapshot_count(quota, size, max_request)),
-        has_default_snapshot_count: snapshot_count.is_none(),
+        snapshot_count: section.snapshot_count.unwrap_or(log::snapshot_count(quota, size, max_request)),
+        has_default_snapshot_count: section.snapshot_count.is_none(),
         log_files: None,
         max_request,
-        log_level: log_level.unwrap_or_else(|| "info".to_owned()),
-        initial_corrupt_check: initial_corrupt_check.unwrap_or(false),
-        extra_args: extra_args.unwrap_or_default(),
-        extra_env: extra_env.unwrap_or_default(),
+        log_level: section.log_level.unwrap_or_else(|| "info".to_owned()),
+        initial_corrupt_check: section.initial_corrupt_check.unwrap_or(false),
+        extra_args: section.extra_args.unwrap_or_default(),
+        extra_env: section.extra_env.unwrap_or_default(),
     };
     if etcd.has_default_snapshot_count && !etcd.has_extra("max-wals") {
         etcd.log_files = log::files(quota, size);

@@ -16,21 +16,12 @@ use crate::{
 };
 
 pub(super) fn placement(stack: &str, section: PlacementSection, f: &mut Finder) -> Placement {
-    let PlacementSection {
-        nodes,
-        zones,
-        autoscaler,
-        node_selector,
-        tolerations,
-        affinity,
-        priority_class,
-        topology_spread,
-    } = section;
-    let (tolerations, spreads) = (tolerations.unwrap_or_default(), topology_spread.unwrap_or_default());
-    let zones = zones.unwrap_or(Spread::Preferred);
-    let node_selector = node_selector.unwrap_or_default();
+    let tolerations = section.tolerations.unwrap_or_default();
+    let spreads = section.topology_spread.unwrap_or_default();
+    let zones = section.zones.unwrap_or(Spread::Preferred);
+    let node_selector = section.node_selector.unwrap_or_default();
     selector(f, "placement.node_selector", &node_selector);
-    if let Some(class) = &priority_class {
+    if let Some(class) = &section.priority_class {
         text(f, "placement.priority_class", class, "a valid PriorityClass name", syntax::dns_subdomain);
     }
     for (index, toleration) in tolerations.iter().enumerate() {
@@ -39,20 +30,20 @@ pub(super) fn placement(stack: &str, section: PlacementSection, f: &mut Finder) 
     for (index, spread) in spreads.iter().enumerate() {
         topology(f, &format!("placement.topology_spread[{index}]"), spread, &spreads[..index], zones);
     }
-    let by_affinity = affinity.is_some();
-    if by_affinity && nodes.is_some_and(|nodes| nodes != Spread::Off) {
+    let by_affinity = section.affinity.is_some();
+    if by_affinity && section.nodes.is_some_and(|nodes| nodes != Spread::Off) {
         f.contradiction("placement.nodes", "`placement.affinity` replaces `placement.nodes`")
             .label("has no effect")
             .help("remove `nodes`, and add its rule to `affinity` if you need it");
     }
     Placement {
-        nodes: nodes.unwrap_or(if by_affinity { Spread::Off } else { Spread::Required }),
+        nodes: section.nodes.unwrap_or(if by_affinity { Spread::Off } else { Spread::Required }),
         zones,
-        autoscaler: autoscaler.unwrap_or(false),
+        autoscaler: section.autoscaler.unwrap_or(false),
         node_selector,
         tolerations: tolerations.iter().map(canonical).collect(),
-        affinity: affinity.as_ref().map(canonical),
-        priority_class,
+        affinity: section.affinity.as_ref().map(canonical),
+        priority_class: section.priority_class,
         topology_spread: spreads.into_iter().map(|spread| canonical(&counted(stack, spread))).collect(),
     }
 }

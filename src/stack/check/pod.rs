@@ -24,42 +24,30 @@ const OUR_PATHS: [&str; 2] = [DATA_MOUNT, "/etc/etcd"];
 const NONROOT: i64 = 65532;
 
 pub(super) fn pod(section: PodSection, data: &str, f: &mut Finder) -> Pod {
-    let PodSection {
-        labels: given,
-        annotations: notes,
-        sidecars_in_jobs,
-        service_account,
-        run_as_user,
-        fs_group,
-        platform_ids,
-        termination_grace,
-        extra_volumes,
-        extra_volume_mounts,
-    } = section;
-    let (given, notes) = (given.unwrap_or_default(), notes.unwrap_or_default());
+    let (given, notes) = (section.labels.unwrap_or_default(), section.annotations.unwrap_or_default());
     labels(f, "pod.labels", &given, syntax::label_value);
     annotations(f, "pod.annotations", &notes);
-    if let Some(account) = &service_account {
+    if let Some(account) = &section.service_account {
         text(f, "pod.service_account", account, "a valid ServiceAccount name", syntax::dns_subdomain);
     }
-    let (extra_volumes, mounts) =
-        (extra_volumes.unwrap_or_default(), extra_volume_mounts.unwrap_or_default());
+    let extra_volumes = section.extra_volumes.unwrap_or_default();
+    let mounts = section.extra_volume_mounts.unwrap_or_default();
     volumes(f, &extra_volumes, &mounts, data);
     self::mounts(f, &extra_volumes, &mounts);
-    let platform_ids = platform_ids.unwrap_or(false);
+    let platform_ids = section.platform_ids.unwrap_or(false);
     if platform_ids {
         no_own_ids(f);
     }
     Pod {
         labels: given,
         annotations: notes,
-        sidecars_in_jobs: sidecars_in_jobs.unwrap_or(false),
-        service_account,
-        run_as_user: run_as_user.unwrap_or(NONROOT),
+        sidecars_in_jobs: section.sidecars_in_jobs.unwrap_or(false),
+        service_account: section.service_account,
+        run_as_user: section.run_as_user.unwrap_or(NONROOT),
         // Kubernetes only hands files over if the group changes, which a way back from root relies on.
-        fs_group: fs_group.unwrap_or(if run_as_user == Some(0) { 0 } else { NONROOT }),
+        fs_group: section.fs_group.unwrap_or(if section.run_as_user == Some(0) { 0 } else { NONROOT }),
         platform_ids,
-        termination_grace: seconds(f, "pod.termination_grace", termination_grace.as_deref(), 60),
+        termination_grace: seconds(f, "pod.termination_grace", section.termination_grace.as_deref(), 60),
         extra_volumes: extra_volumes.iter().map(canonical).collect(),
         extra_volume_mounts: mounts.iter().map(canonical).collect(),
     }

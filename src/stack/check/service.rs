@@ -33,25 +33,16 @@ pub(super) fn ports(section: PortsSection, f: &mut Finder) -> Ports {
 }
 
 pub(super) fn service(section: ServiceSection, ports: Ports, f: &mut Finder) -> Service {
-    let ServiceSection {
-        kind,
-        node_port,
-        annotations: notes,
-        load_balancer_class,
-        source_ranges,
-        ip_family_policy,
-        advertised_address,
-    } = section;
-    let kind = kind.unwrap_or_else(|| "ClusterIP".to_owned());
-    let outside_port = if kind == "NodePort" { node_port } else { Some(ports.client) };
+    let kind = section.kind.unwrap_or_else(|| "ClusterIP".to_owned());
+    let outside_port = if kind == "NodePort" { section.node_port } else { Some(ports.client) };
     let service = Service {
         kind,
-        node_port,
-        annotations: notes.unwrap_or_default(),
-        load_balancer_class,
-        source_ranges: source_ranges.unwrap_or_default(),
-        ip_family_policy,
-        advertised: advertised_address.and_then(|address| advertised(f, &address, outside_port)),
+        node_port: section.node_port,
+        annotations: section.annotations.unwrap_or_default(),
+        load_balancer_class: section.load_balancer_class,
+        source_ranges: section.source_ranges.unwrap_or_default(),
+        ip_family_policy: section.ip_family_policy,
+        advertised: section.advertised_address.and_then(|address| advertised(f, &address, outside_port)),
     };
     annotations(f, "service.annotations", &service.annotations);
     only_with(f, &service.kind, "service.node_port", &["NodePort", "LoadBalancer"]);
