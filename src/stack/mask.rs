@@ -5,15 +5,14 @@
 
 use std::ops::Range;
 
-use super::{invisible::plain, places::Places};
+use super::{finding::holds, invisible::plain, places::Places};
 
 /// Keys whose values, and everything inside them, are secret.
 const SECRET: [&str; 2] = ["cluster.token", "etcd.extra_env"];
 
 /// Says whether a key's value is secret.
 pub(super) fn secret(path: &str) -> bool {
-    let inside = |rest: &str| rest.is_empty() || rest.starts_with(['.', '[']);
-    SECRET.iter().any(|outer| path.strip_prefix(outer).is_some_and(inside))
+    SECRET.iter().any(|outer| holds(outer, path))
 }
 
 /// Hides secret values. After a syntax error some have no known place, so the

@@ -11,7 +11,8 @@ use super::{
 /// The first line of a merged text. It names no path, so that the text is the same on every machine.
 const MERGED: &str = "# Merged from a stack file and the files that it extends.\n";
 
-/// Adds a tree that overrides this one: tables key by key, and all other values whole.
+/// Adds a tree that overrides this one: tables key by key, and all other values whole. A `null`
+/// stays, because in the values of a chart it also deletes the default.
 pub(super) fn add(tree: &mut Value, later: Value) {
     match (tree, later) {
         (Value::Object(fields), Value::Object(later)) => {

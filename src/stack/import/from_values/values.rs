@@ -3,6 +3,8 @@
 use serde_json::Value;
 
 use super::path::ValuePath;
+// Helm combines files in the same way as `extends` does.
+pub(in crate::stack) use crate::stack::merged::add as merge;
 
 /// A tree of values. Each one is taken out when it is used, so that none is lost silently.
 #[derive(Clone, Debug)]
@@ -66,19 +68,6 @@ pub fn at<'v>(table: &'v Value, path: &str) -> Option<&'v Value> {
 
 fn written<'v>(table: &'v Value, path: &str) -> Option<&'v Value> {
     path.split('.').try_fold(table, |table, name| table.get(name))
-}
-
-/// Overrides values as a later file does: tables are merged, and all else is replaced. A `null`
-/// stays, because it also deletes the chart's default.
-pub fn merge(earlier: &mut Value, later: Value) {
-    match (earlier, later) {
-        (Value::Object(earlier), Value::Object(later)) => {
-            for (name, value) in later {
-                merge(earlier.entry(name).or_insert(Value::Null), value);
-            }
-        }
-        (earlier, later) => *earlier = later,
-    }
 }
 
 /// Returns the paths of the values below `path`. A list is one value.
