@@ -75,7 +75,9 @@ pub struct Checked {
 /// All mistakes are reported at once: a wrong key is left out, and the rest is
 /// checked as if the key were not there. A file with `extends` needs [`parse_extended`].
 pub fn parse_and_check(name: &str, text: &str) -> Result<Checked, Findings> {
-    parse_extended(name, text, |_| Err(Unusable::not_here())).map(|read| read.checked)
+    let help = "use the merged text, which `etcdctl-stack check --print FILE` prints";
+    let not_here = |_: &str| Err(Unusable::new("only a file on disk can extend others", help));
+    parse_extended(name, text, not_here).map(|read| read.checked)
 }
 
 /// Reads the stack file in a journal or a saved plan. The release that stored it may have accepted

@@ -45,10 +45,8 @@ pub struct Unusable {
 }
 
 impl Unusable {
-    /// For a text that is not in a folder.
-    pub(super) fn not_here() -> Self {
-        let help = "use the merged text, which `etcdctl-stack check --print FILE` prints".to_owned();
-        Unusable { why: "only a file on disk can extend others".to_owned(), help }
+    pub(crate) fn new(why: &str, help: &str) -> Self {
+        Unusable { why: why.to_owned(), help: help.to_owned() }
     }
 }
 
@@ -120,7 +118,7 @@ pub fn parse_extended(
         let is_new = |shared: &Shared| layers.iter().all(|(_, known)| known.places.file != shared.name);
         match is_well_named(path).and_then(|()| read(path)) {
             Ok(shared) if is_new(&shared) => layers.push(layer(&shared)),
-            Ok(_) => refuse(&mut finder, index, path, unusable("it is listed twice", "list it once")),
+            Ok(_) => refuse(&mut finder, index, path, Unusable::new("it is listed twice", "list it once")),
             Err(why) => refuse(&mut finder, index, path, why),
         }
     }
@@ -139,25 +137,17 @@ fn fits(name: &str, text: &str) -> Result<(), Findings> {
     walk::too_large(name, text).map_or(Ok(()), |finding| Err(Findings { all: vec![finding] }))
 }
 
-fn unusable(why: &str, help: &str) -> Unusable {
-    Unusable { why: why.to_owned(), help: help.to_owned() }
-}
-
 /// Any other name could make an error message quote a file that holds credentials.
 fn is_well_named(path: &str) -> Result<(), Unusable> {
     if path.starts_with('/') || path.contains('\\') {
-        return Err(unusable(
-            "it is not a relative path with `/`",
-            "start at the folder of this file, as in \"../_company.toml\"",
-        ));
+        let help = "start at the folder of this file, as in \"../_company.toml\"";
+        return Err(Unusable::new("it is not a relative path with `/`", help));
     }
-    match path.rsplit('/').next().is_some_and(has_shared_name) {
-        true => Ok(()),
-        false => Err(unusable(
-            "the name of a shared file starts with `_` and ends in `.toml`",
-            "move the shared keys into a file such as `_defaults.toml`",
-        )),
+    if !path.rsplit('/').next().is_some_and(has_shared_name) {
+        let help = "move the shared keys into a file such as `_defaults.toml`";
+        return Err(Unusable::new("the name of a shared file starts with `_` and ends in `.toml`", help));
     }
+    Ok(())
 }
 
 fn refuse(finder: &mut Finder, index: usize, path: &str, Unusable { why, help }: Unusable) {

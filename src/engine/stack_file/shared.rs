@@ -23,8 +23,8 @@ pub(crate) fn read(stack_file: &Path, path: &str) -> Result<Shared, Unusable> {
     let shared = Shared { name, text };
     // A failed redirect or a bad merge leaves such a file, and every stack would fall back to the defaults.
     if shared.is_empty() {
-        let help = "bring back what it held, or remove it from `extends`".to_owned();
-        return Err(Unusable { why: format!("`{}` sets no key", shared.name), help });
+        let help = "bring back what it held, or remove it from `extends`";
+        return Err(Unusable::new(&format!("`{}` sets no key", shared.name), help));
     }
     Ok(shared)
 }
@@ -43,7 +43,7 @@ fn find(stack_file: &Path, path: &str) -> Result<(String, PathBuf), Unusable> {
         if kind.is_symlink() || part == found && !kind.is_file() {
             let why =
                 if kind.is_symlink() { "its path has a symbolic link" } else { "it is not a regular file" };
-            return Err(Unusable { why: why.to_owned(), help: "name the file itself".to_owned() });
+            return Err(Unusable::new(why, "name the file itself"));
         }
     }
     Ok((name, found))
@@ -51,16 +51,13 @@ fn find(stack_file: &Path, path: &str) -> Result<(String, PathBuf), Unusable> {
 
 /// The folder that shared files must be in, and the error for one that is not.
 fn root(folder: &Path) -> (PathBuf, Unusable) {
-    let outside = |why: &str, help: &str| Unusable { why: why.to_owned(), help: help.to_owned() };
     if let Some(repository) = folder.ancestors().find(|above| above.join(".git").exists()) {
-        return (
-            repository.to_owned(),
-            outside("it is outside the repository", "move it into the repository"),
-        );
+        let outside = Unusable::new("it is outside the repository", "move it into the repository");
+        return (repository.to_owned(), outside);
     }
     let here = fs::canonicalize(".").ok().filter(|here| folder.starts_with(here));
     let help = "without a Git repository, run the command in a folder that contains both files";
-    (here.unwrap_or_else(|| folder.to_owned()), outside("it is outside the current folder", help))
+    (here.unwrap_or_else(|| folder.to_owned()), Unusable::new("it is outside the current folder", help))
 }
 
 fn unreadable(name: &str, error: &io::Error) -> Unusable {
@@ -69,7 +66,7 @@ fn unreadable(name: &str, error: &io::Error) -> Unusable {
         ErrorKind::InvalidData => (format!("cannot be read: {error}"), "save it as UTF-8 text"),
         _ => (format!("cannot be read: {error}"), "check that this is the right file"),
     };
-    Unusable { why: format!("`{name}` {why}"), help: help.to_owned() }
+    Unusable::new(&format!("`{name}` {why}"), help)
 }
 
 /// A path without `.`, and with `..` only at its start: one file has one name for all stacks.
