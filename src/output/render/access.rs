@@ -1,7 +1,5 @@
 //! etcd's own users and roles in a plan: what happens to each.
 
-use std::fmt::Write as _;
-
 use super::style::{Style, padded, plain};
 use crate::plan::{AccessChange, Plan, Verb};
 
@@ -19,7 +17,7 @@ pub fn access(plan: &Plan, style: Style) -> String {
             _ => style.mind(sign(*verb)),
         };
         let first = format!("  {symbol} {}  ", padded(&plain(&of.to_string()), longest.min(30)));
-        let _infallible = writeln!(text, "{}", style.wrap(&first, 6, &detail.join(", ")));
+        text += &style.line(&first, 6, &detail.join(", "));
     }
     text.push('\n');
     text

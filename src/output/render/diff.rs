@@ -1,7 +1,5 @@
 //! The objects of a plan: what is created, and what changes, field by field.
 
-use std::fmt::Write as _;
-
 use super::{
     cost::{Deleted, badge, deleted},
     detail::Detail,
@@ -35,7 +33,7 @@ pub fn objects(plan: &Plan, detail: Detail, style: Style) -> String {
             continue;
         }
         if alike > 1 {
-            let _infallible = writeln!(text, "      in each of these {alike} objects:");
+            text += &format!("      in each of these {alike} objects:\n");
         }
         alike = 1;
         text.push_str(&fields(change, detail, style));
@@ -51,7 +49,7 @@ pub fn objects(plan: &Plan, detail: Detail, style: Style) -> String {
         let names: Vec<String> = plan.unchanged.iter().map(ToString::to_string).collect();
         let line = if detail >= Detail::Listed { names.join(", ") } else { "-v lists them".to_owned() };
         let line = format!("{} unchanged: {line}", count(plan.unchanged.len(), "object"));
-        let _infallible = writeln!(text, "{}", style.wrap("    ", 6, &line));
+        text += &style.line("    ", 6, &line);
     }
     text.push('\n');
     text
@@ -64,7 +62,7 @@ fn summed_up(plan: &Plan, detail: Detail, style: Style) -> String {
         return String::new();
     }
     let line = format!("{} summarized: -vv shows them in full", count(made, "new object"));
-    format!("{}\n", style.wrap("    ", 6, &line))
+    style.line("    ", 6, &line)
 }
 
 /// A claim whose data is deleted.
@@ -75,7 +73,7 @@ fn gone(claim: &Deleted, column: Option<usize>, style: Style) -> String {
     match column {
         Some(column) => {
             let first = format!("  {symbol} {}  {fate}", padded(&key.to_string(), column));
-            format!("{}\n", style.wrap(&first, 6, after))
+            style.line(&first, 6, after)
         }
         None => format!("  {symbol} {key}\n{}\n", style.wrap(&format!("      {fate}"), 6, after)),
     }
@@ -122,10 +120,10 @@ fn object(change: &Change, badge: &str, column: Option<usize>, detail: Detail, s
     for Fact { name, value } in described {
         let name = if name.is_empty() { String::new() } else { format!("{name:<11}") };
         let indent = if style.width < 60 { 8 } else { 6 + name.len().max(2) };
-        let _infallible = writeln!(text, "{}", style.wrap(&format!("      {name}"), indent, &value));
+        text += &style.line(&format!("      {name}"), indent, &value);
     }
     for note in notes {
-        let _infallible = writeln!(text, "{}", style.wrap("      ", 8, note));
+        text += &style.line("      ", 8, note);
     }
     text
 }

@@ -1,7 +1,5 @@
 //! What changed outside this tool since the last apply, and who changed it.
 
-use std::fmt::Write as _;
-
 use serde_json::{Value, json};
 
 use super::{
@@ -23,23 +21,21 @@ pub fn drift(stack: &str, since: &LastApply, drift: &Drift, style: Style) -> Str
     let parts: Vec<String> = [style.bold(stack)].into_iter().chain(last).chain([plan]).collect();
     let mut text = format!("{}\n", style.join(2, &parts));
     if *destroyed {
-        let _infallible = writeln!(text, "No drift: the stack was destroyed. `apply` creates it again.");
-        return text;
+        return text + "No drift: the stack was destroyed. `apply` creates it again.\n";
     }
     if drift.is_none() {
-        let _infallible = writeln!(text, "No drift: nothing has changed since the last apply.");
-        return text;
+        return text + "No drift: nothing has changed since the last apply.\n";
     }
     text.push('\n');
     text.push_str(&objects(drift, style));
     for member in &drift.added {
         let line =
             format!("member {} at {}: added by another tool or user", member.id, member.peer_urls.join(", "));
-        let _infallible = writeln!(text, "{}", style.wrap(&format!("  {} ", style.good("+")), 6, &line));
+        text += &style.line(&format!("  {} ", style.good("+")), 6, &line);
     }
     for name in &drift.removed {
         let line = format!("member {name}: no longer in etcd's member list");
-        let _infallible = writeln!(text, "{}", style.wrap(&format!("  {} ", style.bad("-")), 6, &line));
+        text += &style.line(&format!("  {} ", style.bad("-")), 6, &line);
     }
     for AccessChange { of, verb, detail } in &drift.access {
         let (symbol, line) = match verb {
@@ -49,14 +45,13 @@ pub fn drift(stack: &str, since: &LastApply, drift: &Drift, style: Style) -> Str
                 format!("{of}: changed; an apply would correct this: {}", detail.join(", ")),
             ),
         };
-        let _infallible = writeln!(text, "{}", style.wrap(&format!("  {symbol} "), 6, &line));
+        text += &style.line(&format!("  {symbol} "), 6, &line);
     }
     for reason in &drift.unread {
-        let _infallible = writeln!(text, "{}", style.wrap(&format!("  {} ", style.bad("✗")), 6, reason));
+        text += &style.line(&format!("  {} ", style.bad("✗")), 6, reason);
     }
     let line = format!("Drift: {}. `plan` shows what `apply` would do about it.", in_numbers(drift));
-    let _infallible = writeln!(text, "\n{}", style.wrap("", 0, &line));
-    text
+    text + "\n" + &style.line("", 0, &line)
 }
 
 /// The objects with their fields, and those that were deleted.
@@ -65,13 +60,13 @@ fn objects(drift: &Drift, style: Style) -> String {
     let mut last: Option<&ObjectKey> = None;
     for one in &drift.fields {
         if last != Some(&one.object) {
-            let _infallible = writeln!(text, "  {} {}", style.mind("~"), one.object);
+            text += &format!("  {} {}\n", style.mind("~"), one.object);
             last = Some(&one.object);
         }
         text.push_str(&field(one, style));
     }
     for key in &drift.gone {
-        let _infallible = writeln!(text, "  {} {key}  {}", style.bad("-"), style.bad("DELETED"));
+        text += &format!("  {} {key}  {}\n", style.bad("-"), style.bad("DELETED"));
     }
     text
 }

@@ -86,6 +86,7 @@ pub(crate) fn report_with(
     let Report { outcome, done, left } = report;
     let steps = format!("{} done, {} left", count(*done, "step"), left.len());
     let bad = style.bad("✗");
+    let detail = |line: &String| style.line("      ", 8, line);
     let (how, command) = match outcome {
         Outcome::Completed if left.is_empty() => {
             (style.good(&format!("{}: {}.", words.done, count(*done, "step"))), None)
@@ -99,23 +100,19 @@ pub(crate) fn report_with(
             (style.wrap(&first, 2, &format!("{steps}.")), Some(words.resume))
         }
         Outcome::BrokenOff { number, title, acted, not_acted, waiting_for } => {
-            let mut what = style.wrap(&format!(" {} {number:>2} ", style.mind("…")), 6, title);
-            for line in half_done(acted, not_acted, waiting_for.as_deref()) {
-                let _infallible = write!(what, "\n{}", style.wrap("      ", 8, &line));
-            }
+            let mut what = style.line(&format!(" {} {number:>2} ", style.mind("…")), 6, title);
+            what.extend(half_done(acted, not_acted, waiting_for.as_deref()).iter().map(detail));
             let first = style.mind("Interrupted in the middle of a step: ");
-            (format!("{what}\n{}", style.wrap(&first, 2, &format!("{steps}."))), Some(words.resume))
+            (what + &style.wrap(&first, 2, &format!("{steps}.")), Some(words.resume))
         }
         Outcome::LockLost(reason) => {
             let what = style.wrap(&format!("{bad} lost the lock: "), 2, reason);
             (format!("{what}\nStopped: {steps}."), Some(words.resume))
         }
         Outcome::Stopped { number, title, reason, details } => {
-            let mut what = style.wrap(&format!(" {bad} {number:>2} "), 6, title);
-            for line in std::iter::once(reason).chain(details) {
-                let _infallible = write!(what, "\n{}", style.wrap("      ", 8, line));
-            }
-            (format!("{what}\nStopped: {steps}."), Some(words.look))
+            let mut what = style.line(&format!(" {bad} {number:>2} "), 6, title);
+            what.extend(std::iter::once(reason).chain(details).map(detail));
+            (format!("{what}Stopped: {steps}."), Some(words.look))
         }
     };
     let mut text = format!("{how}\n");
@@ -173,10 +170,7 @@ pub(super) fn half_done(acted: &[String], not_acted: &[String], waiting_for: Opt
 /// What is left, and how to continue.
 fn next(left: &[String], (verb, does): Next, target: &str, style: Style) -> String {
     const SHOWN: usize = 3;
-    let mut text = String::new();
-    for title in left.iter().take(SHOWN) {
-        let _infallible = writeln!(text, "{}", style.wrap("  left: ", 8, title));
-    }
+    let mut text: String = left.iter().take(SHOWN).map(|title| style.line("  left: ", 8, title)).collect();
     if left.len() > SHOWN {
         let _infallible = writeln!(text, "  and {} more", left.len() - SHOWN);
     }

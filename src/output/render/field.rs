@@ -99,11 +99,9 @@ fn labelled(change: &FieldChange, indent: usize, (label, remark): Label, style: 
 /// A value, on as many lines as it takes.
 pub fn whole(value: &Value, indent: usize, style: Style) -> String {
     let lines = tree(value, style.width.saturating_sub(indent));
-    let lines = lines.iter().map(|Line { indent: deeper, text }| {
-        let indent = indent + deeper;
-        format!("{}\n", style.wrap(&" ".repeat(indent), indent + 2, text))
-    });
-    lines.collect()
+    let line =
+        |line: &Line| style.line(&" ".repeat(indent + line.indent), indent + line.indent + 2, &line.text);
+    lines.iter().map(line).collect()
 }
 
 /// Whether a value holds others.

@@ -1,7 +1,5 @@
 //! The runs recorded in the journal, the newest first.
 
-use std::fmt::Write as _;
-
 use super::style::{Style, count, plain, when};
 use crate::{
     plan::Digest,
@@ -46,14 +44,14 @@ fn entry(run: &Entry, style: Style) -> String {
     let who = if run.repairs.is_empty() { short_name(who) } else { "the guard" };
     let proofs = run.repairs.iter().map(|(repair, proof)| format!("{repair}: {proof}"));
     for line in [format!("by {who}, etcdctl-stack {tool_version}")].into_iter().chain(proofs) {
-        let _infallible = writeln!(text, "{}", style.wrap("  ", 4, &line));
+        text += &style.line("  ", 4, &line);
     }
     if !run.summary.is_empty() {
-        let _infallible = writeln!(text, "{}", style.wrap("  ", 4, &run.summary));
+        text += &style.line("  ", 4, &run.summary);
     }
     if let Some(snapshot) = &run.snapshot {
         let line = format!("snapshot {}, revision {}", snapshot.path, snapshot.revision);
-        let _infallible = writeln!(text, "{}", style.wrap("  ", 4, &line));
+        text += &style.line("  ", 4, &line);
     }
     text
 }

@@ -59,7 +59,7 @@ pub fn transfer(transfer: &Transfer, style: Style) -> String {
     const BAR: usize = 20;
     let full = usize::try_from(transfer.percent()).unwrap_or(100) * BAR / 100;
     let bar = format!("      {}{} ", "█".repeat(full), "░".repeat(BAR - full));
-    format!("{}\n", style.wrap(&bar, 6, &super::transfer(transfer)))
+    style.line(&bar, 6, &super::transfer(transfer))
 }
 
 /// A line for each member, as it was this long ago.

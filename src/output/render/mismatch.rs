@@ -1,7 +1,5 @@
 //! Why a plan is not the one that was approved.
 
-use std::fmt::Write as _;
-
 use super::{style::Style, text};
 use crate::{
     plan::Plan,
@@ -14,14 +12,14 @@ pub fn mismatch(approved: Approved<'_>, now: &Plan, style: Style) -> String {
     let mut all = String::new();
     let differing = approved.differing(now);
     for Differing { about, approved, now } in &differing {
-        let _infallible = writeln!(all, "{}", style.wrap(&format!("  {} ", style.mind("~")), 4, about));
+        all += &style.line(&format!("  {} ", style.mind("~")), 4, about);
         let labels = ["approved", "now"].map(|label| format!("      {} ", style.dim(&format!("{label:<9}"))));
         let [was, is] = labels.each_ref().map(String::as_str);
-        let _infallible = writeln!(all, "{}", text::pair([was, is], approved, now, 16, style));
+        all += &format!("{}\n", text::pair([was, is], approved, now, 16, style));
     }
     let parts: Vec<String> = approved.parts(now).iter().map(ToString::to_string).collect();
     if differing.is_empty() && !parts.is_empty() {
-        let _infallible = writeln!(all, "{}", style.wrap("  differs: ", 11, &parts.join("; ")));
+        all += &style.line("  differs: ", 11, &parts.join("; "));
     }
     all
 }

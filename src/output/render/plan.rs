@@ -72,27 +72,22 @@ pub enum Hint<'a> {
 
 /// The plan as text.
 pub fn plan(plan: &Plan, view: View<'_>, style: Style) -> String {
-    let mut text = header(plan, view, style);
-    if plan.is_empty() && plan.unread.is_empty() {
-        text.push_str(&nothing_to_do(plan, view, style));
-        if view.detail >= Detail::Listed {
-            text.push_str(&access(plan, style));
-            text.push_str(&kept(plan, style));
-        }
-        text.push_str(&notes(plan, style));
-        text.push_str(&offline(plan, style));
-        return text;
-    }
-    text.push_str(&objects(plan, view.detail, style));
-    text.push_str(&access(plan, style));
-    text.push_str(&kept(plan, style));
-    text.push_str(&steps(plan, style));
-    text.push_str(&checked(plan, style));
-    text.push_str(&notes(plan, style));
-    text.push_str(&blocked(plan, style));
-    text.push_str(&footer(plan, view, style));
-    text.push_str(&offline(plan, style));
-    text
+    let sections = if plan.is_empty() && plan.unread.is_empty() {
+        let of_others = (view.detail >= Detail::Listed).then(|| access(plan, style) + &kept(plan, style));
+        vec![nothing_to_do(plan, view, style), of_others.unwrap_or_default(), notes(plan, style)]
+    } else {
+        vec![
+            objects(plan, view.detail, style),
+            access(plan, style),
+            kept(plan, style),
+            steps(plan, style),
+            checked(plan, style),
+            notes(plan, style),
+            blocked(plan, style),
+            footer(plan, view, style),
+        ]
+    };
+    header(plan, view, style) + &sections.concat() + &offline(plan, style)
 }
 
 /// What a plan that was made without a cluster cannot be used for.
@@ -103,7 +98,7 @@ fn offline(plan: &Plan, style: Style) -> String {
          get one, plan without --against.",
         plain(file)
     );
-    format!("{}\n", style.wrap(&style.mind("Offline: "), 2, &line))
+    style.line(&style.mind("Offline: "), 2, &line)
 }
 
 fn header(plan: &Plan, view: View<'_>, style: Style) -> String {
@@ -125,7 +120,7 @@ fn header(plan: &Plan, view: View<'_>, style: Style) -> String {
     }
     if let Some(unfinished) = view.about.unfinished {
         let (first, words) = resumes(unfinished);
-        let _infallible = writeln!(text, "{}", style.wrap(&style.mind(first), 2, &words));
+        text += &style.line(&style.mind(first), 2, &words);
     }
     text.push('\n');
     text
@@ -221,7 +216,7 @@ fn nothing_to_do(plan: &Plan, view: View<'_>, style: Style) -> String {
     if let Some(foreign) = counted(plan).filter(|_| view.detail == Detail::Counted) {
         let _infallible = write!(line, " {foreign}");
     }
-    format!("{}\n", style.wrap(&style.good("No changes. "), 0, &line))
+    style.line(&style.good("No changes. "), 0, &line)
 }
 
 fn checked(plan: &Plan, style: Style) -> String {
@@ -236,16 +231,18 @@ fn checked(plan: &Plan, style: Style) -> String {
         .collect();
     let mut text = String::new();
     if !done.is_empty() {
-        let _infallible = writeln!(text, "{}", style.wrap("Checked      ", 13, &done.join(" · ")));
+        text += &style.line("Checked      ", 13, &done.join(" · "));
     }
     for (detail, names) in open(&plan.checks) {
         let line = format!("{}: {detail}", names.join(", "));
-        let _infallible = writeln!(text, "{}", style.wrap("Not checked  ", 13, &line));
+        text += &style.line("Not checked  ", 13, &line);
     }
-    if !text.is_empty() {
-        text.push('\n');
-    }
-    text
+    paragraph(text)
+}
+
+/// Lines with an empty one after them, if there are any.
+fn paragraph(lines: String) -> String {
+    if lines.is_empty() { lines } else { lines + "\n" }
 }
 
 /// What could not be checked, grouped by reason.
@@ -270,13 +267,8 @@ pub fn open(checks: &[Check]) -> Vec<(&str, Vec<&str>)> {
 }
 
 fn notes(plan: &Plan, style: Style) -> String {
-    let mark = style.mind("!");
-    let lines = plan.warnings.iter().map(|warning| style.wrap(&format!("{mark} "), 2, warning));
-    let mut text = lines.collect::<Vec<_>>().join("\n");
-    if !text.is_empty() {
-        text.push_str("\n\n");
-    }
-    text
+    let mark = format!("{} ", style.mind("!"));
+    paragraph(plan.warnings.iter().map(|warning| style.line(&mark, 2, warning)).collect())
 }
 
 pub(crate) fn blocked(plan: &Plan, style: Style) -> String {
@@ -286,17 +278,16 @@ pub(crate) fn blocked(plan: &Plan, style: Style) -> String {
         let _infallible = writeln!(text, "{}\n", style.wrap(&format!("{mark} "), 2, &reason));
     }
     for blocked in &plan.blocked {
-        let _infallible = writeln!(text, "{}", style.wrap(&format!("{mark} "), 2, &blocked.reason));
+        text += &style.line(&format!("{mark} "), 2, &blocked.reason);
         for plan::Fact { label, text: fact } in &blocked.facts {
             let first = format!("    {}", style.dim(&format!("{label:<9}")));
-            let line = match label.as_str() {
-                plan::Fact::COMMAND => format!("{first}{}", plain(fact)),
-                _ => style.wrap(&first, 13, fact),
+            text += &match label.as_str() {
+                plan::Fact::COMMAND => format!("{first}{}\n", plain(fact)),
+                _ => style.line(&first, 13, fact),
             };
-            let _infallible = writeln!(text, "{line}");
         }
         if let Some(help) = &blocked.help {
-            let _infallible = writeln!(text, "{}", style.wrap("  help: ", 8, help));
+            text += &style.line("  help: ", 8, help);
         }
         let _infallible = writeln!(text, "  {}\n", style.dim(&blocked.code));
     }
@@ -310,15 +301,15 @@ fn footer(plan: &Plan, view: View<'_>, style: Style) -> String {
             false => format!("for {reasons}. Nothing was changed."),
             true => format!("for {reasons}. The namespace was created; nothing else was changed."),
         };
-        return format!("{}\n", style.wrap(&style.bad("Blocked "), 0, &line));
+        return style.line(&style.bad("Blocked "), 0, &line);
     }
     let mut text = format!("{}\n", style.bold(&style.wrap("Plan: ", 0, &in_numbers(plan))));
-    let _infallible = writeln!(text, "{}", style.wrap("", 0, &in_total(plan)));
+    text += &style.line("", 0, &in_total(plan));
     if !plan.complete {
-        let _infallible = writeln!(text, "{}", style.wrap(&style.mind("Plan again afterwards: "), 0, THEN));
+        text += &style.line(&style.mind("Plan again afterwards: "), 0, THEN);
     }
     for flag in view.about.permissions.missing(plan).flags() {
-        let _infallible = writeln!(text, "{}", style.wrap(&style.bad("Needs: "), 2, &flag));
+        text += &style.line(&style.bad("Needs: "), 2, &flag);
     }
     if let (Some(digest), Some(hint)) = (&plan.digest, view.hint) {
         let _infallible = writeln!(text, "\n{}", apply_it(plan, digest, hint));

@@ -11,9 +11,7 @@ pub fn remedy(remedy: &Remedy, target: &str, style: Style) -> String {
     let command = |command: String, purpose: &str| {
         format!("Next: {}\n{}\n", plain(&command), style.wrap("      ", 6, purpose))
     };
-    let words = |first: &str, text: &str| {
-        format!("{}\n", style.wrap(first, 6, &text.replace(" FILE", &format!(" {target}"))))
-    };
+    let words = |first: &str, text: &str| style.line(first, 6, &text.replace(" FILE", &format!(" {target}")));
     match remedy {
         Remedy::Apply { flags, purpose } => {
             let flags: String = flags.iter().map(|flag| format!(" {flag}")).collect();

@@ -24,10 +24,10 @@ pub fn status(status: &ClusterStatus, target: &str, style: Style) -> String {
         text.push('\n');
     }
     for Fact { name, mark, words } in facts(status, style) {
-        let _infallible = writeln!(text, "{}", style.wrap(&format!("{name:<14}{mark}"), 14, &words));
+        text += &style.line(&format!("{name:<14}{mark}"), 14, &words);
     }
     for reason in &status.unread {
-        let _infallible = writeln!(text, "{}", style.wrap(&format!("{} ", style.bad("✗")), 2, reason));
+        text += &style.line(&format!("{} ", style.bad("✗")), 2, reason);
     }
     text + &next_step(status, target, style).unwrap_or_default()
 }
@@ -102,26 +102,12 @@ pub(super) fn tolerated_failures(status: &ClusterStatus, style: Style) -> Option
 
 /// A line for every problem and every note.
 fn wrong(status: &ClusterStatus, style: Style) -> String {
-    let mut text = String::new();
-    let (bad, mind) = (style.bad("✗"), style.mind("!"));
-    let mut line = |mark: &str, indent: usize, words: &str| {
-        let _infallible = writeln!(text, "{}", style.wrap(&format!("{mark} "), indent, words));
-    };
-    for member in &status.members {
-        if let Some(problem) = &member.problem {
-            line(&bad, 4, &format!("{} {problem}", member.name));
-        }
-    }
-    for problem in &status.problems {
-        line(&bad, 2, problem);
-    }
-    for alarm in status.describe_alarms() {
-        line(&bad, 2, &alarm);
-    }
-    for note in status.notes.iter().chain(&status.attention) {
-        line(&mind, 2, note);
-    }
-    text
+    let (bad, mind) = (format!("{} ", style.bad("✗")), format!("{} ", style.mind("!")));
+    let of_member = |member: &MemberStatus| Some(format!("{} {}", member.name, member.problem.as_ref()?));
+    let members = status.members.iter().filter_map(of_member).map(|problem| style.line(&bad, 4, &problem));
+    let problems = status.problems.iter().cloned().chain(status.describe_alarms());
+    let notes = status.notes.iter().chain(&status.attention).map(|note| style.line(&mind, 2, note));
+    members.chain(problems.map(|problem| style.line(&bad, 2, &problem))).chain(notes).collect()
 }
 
 /// On one line, however long: it is meant to be copied.

@@ -81,6 +81,11 @@ impl Style {
         text
     }
 
+    /// Like [`wrap`](Self::wrap), and ends the last line.
+    pub(super) fn line(&self, first: &str, indent: usize, words: &str) -> String {
+        self.wrap(first, indent, words) + "\n"
+    }
+
     /// Puts parts side by side, and those that do not fit on the next line, behind
     /// as many spaces as `indent` says. The parts are ours and may be coloured.
     pub fn join(&self, indent: usize, parts: &[String]) -> String {

@@ -1,7 +1,5 @@
 //! Several plans, a line each: the most dangerous first.
 
-use std::fmt::Write as _;
-
 use super::{
     danger::{Danger, counted},
     style::{Style, count, padded},
@@ -27,16 +25,11 @@ pub fn summary(plans: &[(&str, Result<&Plan, String>)], allowances: &Allowances,
     let mut text = format!("{}\n", style.bold("Summary"));
     for (danger, file, line) in &rows {
         let first = format!("  {} {}  ", symbol(*danger, style), padded(file, column));
-        let _infallible = writeln!(text, "{}", style.wrap(&first, 6, line));
+        text += &style.line(&first, 6, line);
     }
     let dangers: Vec<Danger> = rows.iter().map(|row| row.0).collect();
     let parts: Vec<String> = counted(&dangers).into_iter().map(|(_, words)| words).collect();
-    let _infallible = writeln!(
-        text,
-        "{}",
-        style.wrap("", 0, &format!("{}: {}", count(rows.len(), "stack"), parts.join(", ")))
-    );
-    text
+    text + &style.line("", 0, &format!("{}: {}", count(rows.len(), "stack"), parts.join(", ")))
 }
 
 fn danger(plan: &Result<&Plan, String>, allowances: &Allowances) -> Danger {
