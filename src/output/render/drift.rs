@@ -3,6 +3,7 @@
 use serde_json::{Value, json};
 
 use super::{
+    field::{difference, symbol},
     json::access,
     style::{Style, count, when},
 };
@@ -73,13 +74,8 @@ fn objects(drift: &Drift, style: Style) -> String {
 
 fn field(one: &Drifted, style: Style) -> String {
     let Drifted { object: _, path, applied, now, by } = one;
-    let (symbol, line) = match (applied, now) {
-        (Some(applied), Some(now)) => (style.mind("~"), format!("{path}: {applied} -> {now}")),
-        (Some(applied), None) => (style.bad("-"), format!("{path}: {applied}")),
-        (None, Some(now)) => (style.good("+"), format!("{path}: {now}")),
-        (None, None) => (style.mind("~"), path.clone()),
-    };
-    let first = style.wrap(&format!("      {symbol} "), 10, &line);
+    let first = format!("      {} ", symbol(applied, now, style));
+    let first = style.wrap(&first, 10, &difference(path, applied, now));
     let who = style.wrap("          ", 12, &set_by(by.as_ref()));
     format!("{first}\n{}\n", style.dim(&who))
 }

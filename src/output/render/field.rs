@@ -61,12 +61,7 @@ fn field(change: &FieldChange, indent: usize, style: Style) -> String {
 
 fn labelled(change: &FieldChange, indent: usize, (label, remark): Label, style: Style) -> String {
     let FieldChange { path, before, after, source: _ } = change;
-    let (symbol, line) = match (before, after) {
-        (None, Some(after)) => (style.good("+"), format!("{path}: {after}")),
-        (Some(before), None) => (style.bad("-"), format!("{path}: {before}")),
-        (Some(before), Some(after)) => (style.mind("~"), format!("{path}: {before} -> {after}")),
-        (None, None) => (style.mind("~"), path.clone()),
-    };
+    let (symbol, line) = (symbol(before, after, style), difference(path, before, after));
     let first = format!("{}{label}{symbol} ", " ".repeat(indent));
     let below = indent + 4;
     let head = || style.wrap(&first, below, &format!("{path}:{remark}"));
@@ -93,6 +88,24 @@ fn labelled(change: &FieldChange, indent: usize, (label, remark): Label, style: 
             format!("{}\n{}", head(), whole(value, below, style).trim_end())
         }
         _ => style.wrap(&first, below, &format!("{line}{remark}")),
+    }
+}
+
+/// Whether a field is added, removed or changed.
+pub fn symbol(before: &Option<Value>, after: &Option<Value>, style: Style) -> String {
+    match (before, after) {
+        (None, Some(_)) => style.good("+"),
+        (Some(_), None) => style.bad("-"),
+        _ => style.mind("~"),
+    }
+}
+
+/// A field and its values: `spec.replicas: 3 -> 5`.
+pub fn difference(path: &str, before: &Option<Value>, after: &Option<Value>) -> String {
+    match (before, after) {
+        (None, Some(value)) | (Some(value), None) => format!("{path}: {value}"),
+        (Some(before), Some(after)) => format!("{path}: {before} -> {after}"),
+        (None, None) => path.to_owned(),
     }
 }
 

@@ -91,17 +91,8 @@ pub fn lines(before: &str, after: &str, indent: usize, style: Style) -> String {
             new[is].iter().for_each(|line| add(&style.good("+"), line));
             continue;
         }
-        let (first, last) = (was.start == 0, was.end == old.len() && is.end == new.len());
-        if !first {
-            add(" ", old[was.start]);
-        }
-        let beside = usize::from(!first) + usize::from(!last);
-        if was.len() > beside {
-            add(" ", "…");
-        }
-        if !last && (first || was.len() > 1) {
-            add(" ", old[was.end - 1]);
-        }
+        let last = was.end == old.len() && is.end == new.len();
+        edges(&old, was, last).iter().for_each(|(line, _)| add(" ", line));
     }
     text.join("\n")
 }

@@ -7,7 +7,7 @@ use super::{escape::clipped, levels::Level, masked::masked};
 use crate::{
     output::render::{
         detail::Detail,
-        field::{Line, chosen, is_nested, parts, tree},
+        field::{Line, chosen, difference, is_nested, parts, tree},
         new_object::{Fact, describe},
         style::count,
     },
@@ -80,12 +80,7 @@ fn sign(field: &FieldChange) -> char {
 
 fn one_line(field: &FieldChange) -> String {
     let FieldChange { path, before, after, source: _ } = &masked(field);
-    let rest = match (before, after) {
-        (None, Some(value)) | (Some(value), None) => format!(": {value}"),
-        (Some(before), Some(after)) => format!(": {before} -> {after}"),
-        (None, None) => String::new(),
-    };
-    format!("{} {path}{rest}", sign(field))
+    format!("{} {}", sign(field), difference(path, before, after))
 }
 
 /// A field in one line, or where its value is too wide for one, part by part.
