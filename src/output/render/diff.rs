@@ -95,10 +95,7 @@ fn object(change: &Change, badge: &str, column: Option<usize>, detail: Detail, s
         (_, Confidence::Verified) => style.dim("verified"),
         (_, Confidence::Predicted) => style.dim("predicted"),
     };
-    let sure = match verb {
-        Verb::Adopt => format!("adopted from {}, {sure}", makers(adopting)),
-        Verb::Create | Verb::Update | Verb::Recreate | Verb::Delete | Verb::Release => sure,
-    };
+    let sure = if *verb == Verb::Adopt { format!("adopted from {}, {sure}", makers(adopting)) } else { sure };
     let mut text = match column {
         Some(column) => format!("  {symbol} {}  {sure}", padded(&key.to_string(), column)),
         None => format!("  {symbol} {key}\n      {sure}"),

@@ -20,26 +20,25 @@ fn lines(one: &Foreign, style: Style) -> String {
 }
 
 /// Who set a field, and what becomes of it.
-pub fn owner_and_outcome(Foreign { manager, time, tolerated, lost, .. }: &Foreign) -> String {
-    let who = crate::value::field::who(manager, None, time.as_deref());
-    let kept = match (lost, tolerated) {
-        (true, _) => "lost: the object is recreated without it",
-        (_, true) => "kept: the stack file tolerates it",
-        (_, false) => "kept",
-    };
-    format!("set by {who}; {kept}")
+pub fn owner_and_outcome(one: &Foreign) -> String {
+    let who = crate::value::field::who(&one.manager, None, one.time.as_deref());
+    format!("set by {who}; {}", outcome(one, "lost"))
+}
+
+/// What becomes of a field. `lost` is that word, in the caller's markup.
+pub fn outcome(one: &Foreign, lost: &str) -> String {
+    match (one.lost, one.tolerated) {
+        (true, _) => format!("{lost}: the object is recreated without it"),
+        (_, true) => "kept: the stack file tolerates it".to_owned(),
+        (_, false) => "kept".to_owned(),
+    }
 }
 
 /// The same as a number; `None` where there are none.
 pub fn counted(plan: &Plan) -> Option<String> {
-    let verb = |number| if number == 1 { "is" } else { "are" };
     let number = not_blocking(plan).count();
-    let fields = count(number, "foreign field");
-    (number > 0).then(|| format!("{fields} {} kept (-v lists {}).", verb(number), pronoun(number)))
-}
-
-fn pronoun(number: usize) -> &'static str {
-    if number == 1 { "it" } else { "them" }
+    let (verb, pronoun) = if number == 1 { ("is", "it") } else { ("are", "them") };
+    (number > 0).then(|| format!("{} {verb} kept (-v lists {pronoun}).", count(number, "foreign field")))
 }
 
 /// Those that do not block the plan.

@@ -22,7 +22,7 @@ use crate::{
 };
 
 /// Why another plan is needed after this one.
-pub const THEN: &str = "any remaining changes can only be planned once these steps are done.";
+const THEN: &str = "any remaining changes can only be planned once these steps are done.";
 
 /// What a plan is shown with.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -70,6 +70,12 @@ pub enum Hint<'a> {
     },
 }
 
+/// The warning that another plan is needed after this one, if one is.
+pub fn plan_again(plan: &Plan) -> Option<String> {
+    (!plan.complete && plan.is_applicable() && !plan.is_empty())
+        .then(|| format!("Plan again afterwards: {THEN}"))
+}
+
 /// The plan as text.
 pub fn plan(plan: &Plan, view: View<'_>, style: Style) -> String {
     let sections = if plan.is_empty() && plan.unread.is_empty() {
@@ -107,12 +113,9 @@ fn header(plan: &Plan, view: View<'_>, style: Style) -> String {
         plan.against.as_ref().map_or_else(|| format!("context {}", plain(&plan.target.context)), recording),
         format!("namespace {}{}", plan.namespace, new_marker(plan)),
     ];
-    parts.extend(
-        plan.intended
-            .end
-            .filter(|_| plan.blocked.is_empty())
-            .map(|_| style.bad(report::command(plan.intended.end))),
-    );
+    if plan.intended.end.is_some() && plan.blocked.is_empty() {
+        parts.push(style.bad(report::command(plan.intended.end)));
+    }
     parts.extend(plan.digest.as_ref().map(|digest| format!("plan {}", digest.short())));
     let mut text = format!("{}\n", style.join(2, &parts));
     if let Some(etcd) = &plan.etcd {
@@ -155,18 +158,7 @@ fn new_marker(plan: &Plan) -> &'static str {
 
 /// The etcd cluster in a line: what responds now, not what did earlier.
 pub fn running(plan: &Plan, etcd: &Etcd, style: Style) -> Vec<String> {
-    let Etcd {
-        cluster_id,
-        members,
-        healthy,
-        has_quorum,
-        leader,
-        alarms,
-        db_size: _,
-        quota: _,
-        running_quota: _,
-        oldest_version: _,
-    } = etcd;
+    let Etcd { cluster_id, members, healthy, has_quorum, leader, alarms, .. } = etcd;
     let (voters, learners): (Vec<&Member>, Vec<&Member>) =
         members.iter().partition(|member| member.role == Role::Voter);
     let up = voters.iter().filter(|voter| healthy.contains(&voter.name)).count();

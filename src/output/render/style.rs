@@ -20,6 +20,9 @@ pub struct Style {
     pub width: usize,
 }
 
+/// For text that goes into a page: no colour, and no width.
+pub const PLAIN: Style = Style { color: false, width: usize::MAX };
+
 impl Style {
     /// What is created, and what is healthy.
     pub fn good(&self, text: &str) -> String {

@@ -12,14 +12,11 @@ use crate::{
     output::render::{
         size,
         status::{Fact, TITLES, cells, facts, health, next_step, tolerated_failures},
-        style::{Style, count},
+        style::{PLAIN, count},
         when,
     },
     report::status::{ClusterStatus, MemberStatus, PendingState, State},
 };
-
-/// Text for a page has no colour, and no width.
-const PLAIN: Style = Style { color: false, width: usize::MAX };
 
 /// A file, and the status of its stack or why there is none.
 type OfFile<'a> = (&'a str, Result<&'a ClusterStatus, String>);

@@ -12,12 +12,12 @@ use crate::{
             cost::{badge as cost_of, deleted, in_total},
             foreign::{not_blocking, owner_and_outcome},
             markdown::changed_lines,
-            plan::THEN,
+            plan::plan_again,
             steps::{lowest, remarks},
             style::count,
         },
     },
-    plan::{Change, Plan, Verb},
+    plan::{Blocked, Change, Plan, Verb},
     report::{in_numbers, needed, unread},
 };
 
@@ -71,21 +71,12 @@ fn file_section(index: usize, saved: &Saved, is_alone: bool) -> Markup {
 
 fn plan_section(plan: &Plan, is_alone: bool) -> Markup {
     let part = |title: &str| html! { @if is_alone { h2 { (title) } } @else { h3 { (title) } } };
-    let stops: Vec<String> = plan
-        .blocked
-        .iter()
-        .map(|stop| {
-            [Some(stop.reason.as_str()), stop.help.as_deref()]
-                .into_iter()
-                .flatten()
-                .collect::<Vec<_>>()
-                .join("; ")
-        })
-        .chain(unread(plan))
-        .collect();
-    let then = (!plan.complete && plan.is_applicable() && !plan.is_empty())
-        .then(|| format!("Plan again afterwards: {THEN}"));
-    let warnings: Vec<String> = plan.warnings.iter().cloned().chain(then).collect();
+    let with_help = |blocked: &Blocked| match &blocked.help {
+        Some(help) => format!("{}; {help}", blocked.reason),
+        None => blocked.reason.clone(),
+    };
+    let reasons: Vec<String> = plan.blocked.iter().map(with_help).chain(unread(plan)).collect();
+    let warnings: Vec<String> = plan.warnings.iter().cloned().chain(plan_again(plan)).collect();
     html! {
         p {
             "namespace " (plan.namespace)
@@ -94,7 +85,7 @@ fn plan_section(plan: &Plan, is_alone: bool) -> Markup {
         @if plan.is_applicable() && !plan.is_empty() {
             p { strong { (in_numbers(plan)) ". " } (in_total(plan)) }
         }
-        (notes(Tone::Bad, &stops))
+        (notes(Tone::Bad, &reasons))
         @let gone: Vec<String> = deleted(plan).iter().map(|one| format!("{} DELETES DATA", one.key)).collect();
         (notes(Tone::Bad, &gone))
         (notes(Tone::Mind, &warnings))

@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use super::escape::{clipped, code, fence, words};
 use crate::{
-    output::render::{plan::THEN, steps::lowest, style::count},
+    output::render::{plan::plan_again, steps::lowest, style::count},
     plan::{Blocked, Fact, Plan, Step, Tally},
     report::{needed, unread},
 };
@@ -82,10 +82,7 @@ pub fn first(mut items: Vec<String>, MaxItems(most): MaxItems) -> Vec<String> {
 
 /// Names as code; the rest of a long list is only counted.
 fn names(all: &[String]) -> String {
-    let mut told: Vec<String> = all.iter().take(NAMES).map(|name| code(&clipped(name, 100))).collect();
-    let more = all.len().saturating_sub(NAMES);
-    told.extend((more > 0).then(|| format!("and {more} more")));
-    told.join(", ")
+    first(all.iter().map(|name| code(&clipped(name, 100))).collect(), MaxItems(NAMES)).join(", ")
 }
 
 /// What the plan deletes, when the cluster is unavailable, and how few members may
@@ -167,10 +164,7 @@ fn bold(text: &str) -> String {
 
 /// What a reviewer should know.
 pub fn warnings(plan: &Plan, frame: Frame, most: MaxItems) -> String {
-    let mut items: Vec<String> = plan.warnings.iter().map(|warning| words(warning)).collect();
-    if !plan.complete && plan.is_applicable() && !plan.is_empty() {
-        items.push(format!("Plan again afterwards: {THEN}"));
-    }
+    let items = plan.warnings.iter().map(|warning| words(warning)).chain(plan_again(plan)).collect();
     alert(frame, Kind::Note, None, &first(items, most))
 }
 

@@ -2,11 +2,11 @@
 
 use super::{
     Told,
-    escape::{code, html, words},
+    escape::{code, words},
 };
 use crate::{
     output::{
-        plan_file::{Content, Saved},
+        plan_file::{Content, Made, Saved},
         render::{danger::Danger, style::count},
     },
     plan::{Counts, Ending, Plan, Verb},
@@ -35,22 +35,16 @@ pub fn symbol(told: &Told<'_>) -> &'static str {
 
 /// The stack, and where it is: `orders → prod-eu / etcd-orders`.
 pub fn subject(saved: &Saved) -> String {
-    let Some(made) = saved.made() else { return code(&saved.file) };
-    format!("{} → {}", code(&made.plan.stack), place(&made.plan, code))
+    subject_as(saved, code)
 }
 
-/// The same inside HTML.
-pub fn subject_html(saved: &Saved) -> String {
-    let Some(made) = saved.made() else { return html(&saved.file) };
-    format!("{} → {}", html(&made.plan.stack), place(&made.plan, html))
-}
-
-/// Where it is: a recording does not say in which cluster.
-fn place(plan: &Plan, name: fn(&str) -> String) -> String {
-    let namespace = name(&plan.namespace);
+/// The same with names escaped in another way. A recording does not say in which cluster a stack is.
+pub fn subject_as(saved: &Saved, name: fn(&str) -> String) -> String {
+    let Some(Made { plan, .. }) = saved.made() else { return name(&saved.file) };
+    let (stack, namespace) = (name(&plan.stack), name(&plan.namespace));
     match &plan.against {
-        Some(_) => format!("{namespace} (offline)"),
-        None => format!("{} / {namespace}", name(&plan.target.context)),
+        Some(_) => format!("{stack} → {namespace} (offline)"),
+        None => format!("{stack} → {} / {namespace}", name(&plan.target.context)),
     }
 }
 

@@ -8,7 +8,7 @@ use super::{
     alerts::is_error,
     alike::{DIFFERENCES, groups},
     by_danger,
-    escape::{clipped, code, words},
+    escape::{clipped, code, html, words},
     footer,
     headline::{self, danger},
     levels::fitting,
@@ -215,7 +215,7 @@ fn summary(group: &[&Told<'_>]) -> String {
         Danger::None => "no changes",
     };
     let subject =
-        if group.len() > 1 { count(group.len(), "stack") } else { headline::subject_html(told.saved) };
+        if group.len() > 1 { count(group.len(), "stack") } else { headline::subject_as(told.saved, html) };
     format!("{} {subject}: {outcome}", headline::symbol(told))
 }
 

@@ -3,6 +3,7 @@
 use serde_json::Value;
 
 use super::{
+    alerts::{MaxItems, first},
     escape::{clipped, code, words},
     levels::keeping,
     masked::masked,
@@ -102,19 +103,14 @@ fn what(change: &Change) -> String {
         Verb::Update => None,
     };
     let ours = |field: &&FieldChange| field.source != Source::Default;
-    let fields: Vec<String> = change.fields.iter().filter(ours).map(field).collect();
-    let more = fields.len().saturating_sub(FIELDS);
-    let more = (more > 0).then(|| format!("and {more} more"));
-    let told = verb
-        .into_iter()
-        .chain(changed_destinations(change))
-        .chain(fields.into_iter().take(FIELDS))
-        .chain(more)
-        .collect::<Vec<_>>();
-    match told.is_empty() {
-        true => first_note(change).unwrap_or_else(|| "reapplied".to_owned()),
-        false => told.join(" · "),
-    }
+    let fields = first(change.fields.iter().filter(ours).map(field).collect(), MaxItems(FIELDS));
+    let told: Vec<String> = verb.into_iter().chain(changed_destinations(change)).chain(fields).collect();
+    in_a_cell(&told, change, "reapplied")
+}
+
+/// What there is to tell about an object; if nothing, its first note, or else this word.
+fn in_a_cell(told: &[String], change: &Change, word: &str) -> String {
+    if told.is_empty() { first_note(change).unwrap_or_else(|| word.to_owned()) } else { told.join(" · ") }
 }
 
 /// Where data is sent and who is let in, if that changes. The fields are too long for a cell.
@@ -147,10 +143,7 @@ fn created(change: &Change) -> String {
             .collect(),
         _ => told.map(|fact| words(&clipped(&fact.value, CELL))).collect(),
     };
-    match told.is_empty() {
-        true => first_note(change).unwrap_or_else(|| "created".to_owned()),
-        false => told.join(" · "),
-    }
+    in_a_cell(&told, change, "created")
 }
 
 /// A field: its last name, and its values where they are short.

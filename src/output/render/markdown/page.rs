@@ -15,10 +15,10 @@ use crate::{
         plan_file::{Content, Made},
         render::{
             cost::in_total,
-            foreign::not_blocking,
+            foreign::{not_blocking, outcome},
             plan::{open, resumes, running},
             steps::{LOWEST, lowest, remarks},
-            style::{Style, count},
+            style::{PLAIN, count},
         },
     },
     plan::{AccessChange, Check, Ending, Foreign, Outcome, Plan, Step, Verb, gives_root},
@@ -28,8 +28,6 @@ use crate::{
 const STEPS: usize = 20;
 /// How many rows are shown where there is little space.
 const FEW: usize = 10;
-/// The line about etcd is neither coloured nor wrapped.
-const PLAIN: Style = Style { color: false, width: usize::MAX };
 
 /// One plan within a text.
 pub struct Page<'a> {
@@ -330,12 +328,8 @@ fn kept(plan: &Plan) -> String {
 }
 
 fn foreign(one: &Foreign) -> String {
-    let Foreign { key, field, manager, time, tolerated, lost, .. } = one;
-    let kept = match (lost, tolerated) {
-        (true, _) => "**lost**: the object is recreated without it",
-        (_, true) => "kept: the stack file tolerates it",
-        (_, false) => "kept",
-    };
+    let Foreign { key, field, manager, time, .. } = one;
+    let kept = outcome(one, "**lost**");
     let who = crate::value::field::who(manager, None, time.as_deref());
     format!("- {} {}: set by {}; {kept}\n", code(&key.to_string()), code(&clipped(field, 200)), words(&who))
 }
