@@ -5,7 +5,11 @@
 
 use serde_json::json;
 
-use super::{Links, Told, headline, levels::fitting, limit::Limit, page::Page};
+use super::{
+    Links, Told, headline,
+    limit::Limit,
+    page::{Page, fitting},
+};
 use crate::{
     output::plan_file::Content,
     plan::{Change, Cost, Outcome, Plan, Source, Verb},

@@ -2,8 +2,6 @@
 //! object are dropped first, then those of the next, until only what matters most
 //! is left.
 
-use super::{Markdown, limit::Limit};
-
 /// How much of the changes of one object is shown.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Level {
@@ -47,40 +45,8 @@ pub struct Levels {
     pub rest: Rest,
 }
 
-/// A text that can be shorter.
-pub trait Shrinks {
-    /// The text at these levels.
-    fn text(&self, levels: &Levels) -> String;
-    /// How many objects change.
-    fn objects(&self) -> usize;
-    /// How much text the changes of one are, at a level.
-    fn size(&self, object: usize, level: Level) -> usize;
-    /// Whether something is left out at any level.
-    fn folds(&self) -> bool;
-}
-
-/// As much of a text as fits; `None` if not even the shortest form does.
-pub fn fitting(page: &impl Shrinks, limit: Limit) -> Option<Markdown> {
-    let mut levels = Levels { changes: vec![Level::Whole; page.objects()], rest: Rest::Whole };
-    let mut sizes: Option<Vec<Sizes>> = None;
-    loop {
-        let text = page.text(&levels);
-        if limit.holds(&text) {
-            return Some(Markdown { text, truncated: page.folds() || !levels.are_whole() });
-        }
-        let over = limit.length(&text) - limit.most;
-        let sizes = sizes.get_or_insert_with(|| {
-            let all = [Level::Whole, Level::Lines, Level::Paths, Level::Counted];
-            (0..page.objects()).map(|object| all.map(|level| page.size(object, level))).collect()
-        });
-        if !levels.shrink(sizes, over) {
-            return None;
-        }
-    }
-}
-
 /// How much text the changes of an object are, level by level.
-type Sizes = [usize; 4];
+pub type Sizes = [usize; 4];
 
 impl Levels {
     /// Whether all is shown.
@@ -90,7 +56,7 @@ impl Levels {
 
     /// Drops about as much as is needed, and at least one thing; false if nothing is
     /// left to drop.
-    fn shrink(&mut self, sizes: &[Sizes], over: usize) -> bool {
+    pub fn shrink(&mut self, sizes: &[Sizes], over: usize) -> bool {
         let mut saved = 0;
         while saved < over {
             match self.widest(sizes) {

@@ -11,10 +11,9 @@ use super::{
     escape::{clipped, code, html, words},
     footer,
     headline::{self, danger},
-    levels::fitting,
     limit::Limit,
     objects::cells,
-    page::{Page, folded, whole},
+    page::{Page, fitting, folded, whole},
 };
 use crate::{
     output::{

@@ -6,7 +6,7 @@ use super::{
     changes::lines,
     escape::{clipped, code, fence, words},
     footer, headline,
-    levels::{Level, Levels, Rest, Shrinks, fitting, keeping},
+    levels::{Level, Levels, Rest, Sizes, keeping},
     limit::Limit,
     objects::{ROWS, cells, rows, table},
 };
@@ -48,33 +48,22 @@ pub fn alone(told: &Told<'_>, links: &Links<'_>, limit: Limit) -> Markdown {
     })
 }
 
-impl Shrinks for Page<'_> {
-    fn text(&self, levels: &Levels) -> String {
-        let text = match &self.told.saved.content {
-            Content::NoPlan(diagnostics) => self.without_plan(diagnostics, levels),
-            Content::Plan(made) if is_one_line(self.told, &made.plan) => self.one_line(&made.plan, levels),
-            Content::Plan(made) => self.with_plan(made, levels),
-        };
-        format!("{}\n", text.trim_end())
-    }
-
-    fn objects(&self) -> usize {
-        self.plan().map_or(0, |plan| plan.changes.len())
-    }
-
-    fn size(&self, object: usize, level: Level) -> usize {
-        let change = self.plan().and_then(|plan| plan.changes.get(object));
-        change.map_or(0, |change| lines(change, level).iter().map(|line| line.len() + 1).sum())
-    }
-
-    fn folds(&self) -> bool {
-        let many = |plan: &Plan| {
-            let access = plan.access.iter().map(|one| one.detail.len()).fold(plan.access.len(), usize::max);
-            rows(plan).max(access) > ROWS || plan.blocked.len() > MaxItems::ALL.0
-        };
-        match &self.told.saved.content {
-            Content::NoPlan(diagnostics) => diagnostics.len() > MaxItems::ALL.0,
-            Content::Plan(made) => many(&made.plan) || made.plan.warnings.len() > MaxItems::ALL.0,
+/// As much of a text as fits; `None` if not even the shortest form does.
+pub fn fitting(page: &Page<'_>, limit: Limit) -> Option<Markdown> {
+    let mut levels = Levels { changes: vec![Level::Whole; page.objects()], rest: Rest::Whole };
+    let mut sizes: Option<Vec<Sizes>> = None;
+    loop {
+        let text = page.text(&levels);
+        if limit.holds(&text) {
+            return Some(Markdown { text, truncated: page.folds() || !levels.are_whole() });
+        }
+        let over = limit.length(&text) - limit.most;
+        let sizes = sizes.get_or_insert_with(|| {
+            let all = [Level::Whole, Level::Lines, Level::Paths, Level::Counted];
+            (0..page.objects()).map(|object| all.map(|level| page.size(object, level))).collect()
+        });
+        if !levels.shrink(sizes, over) {
+            return None;
         }
     }
 }
@@ -85,6 +74,39 @@ fn is_one_line(told: &Told<'_>, plan: &Plan) -> bool {
 }
 
 impl Page<'_> {
+    /// The text at these levels.
+    fn text(&self, levels: &Levels) -> String {
+        let text = match &self.told.saved.content {
+            Content::NoPlan(diagnostics) => self.without_plan(diagnostics, levels),
+            Content::Plan(made) if is_one_line(self.told, &made.plan) => self.one_line(&made.plan, levels),
+            Content::Plan(made) => self.with_plan(made, levels),
+        };
+        format!("{}\n", text.trim_end())
+    }
+
+    /// How many objects change.
+    fn objects(&self) -> usize {
+        self.plan().map_or(0, |plan| plan.changes.len())
+    }
+
+    /// How much text the changes of one are, at a level.
+    fn size(&self, object: usize, level: Level) -> usize {
+        let change = self.plan().and_then(|plan| plan.changes.get(object));
+        change.map_or(0, |change| lines(change, level).iter().map(|line| line.len() + 1).sum())
+    }
+
+    /// Whether something is left out at any level.
+    fn folds(&self) -> bool {
+        let many = |plan: &Plan| {
+            let access = plan.access.iter().map(|one| one.detail.len()).fold(plan.access.len(), usize::max);
+            rows(plan).max(access) > ROWS || plan.blocked.len() > MaxItems::ALL.0
+        };
+        match &self.told.saved.content {
+            Content::NoPlan(diagnostics) => diagnostics.len() > MaxItems::ALL.0,
+            Content::Plan(made) => many(&made.plan) || made.plan.warnings.len() > MaxItems::ALL.0,
+        }
+    }
+
     fn plan(&self) -> Option<&Plan> {
         self.told.saved.made().map(|made| &made.plan)
     }
@@ -107,15 +129,10 @@ impl Page<'_> {
     }
 
     fn without_plan(&self, diagnostics: &[serde_json::Value], levels: &Levels) -> String {
-        let most = most(levels);
-        let news = self.news(levels);
-        let why = if levels.rest < Rest::Least {
-            alerts::no_plan(diagnostics, self.frame(), most)
-        } else {
-            String::new()
-        };
-        let footer = self.footer();
-        [self.head(), news, why, self.left_out(levels), footer].concat()
+        let why =
+            (levels.rest < Rest::Least).then(|| alerts::no_plan(diagnostics, self.frame(), most(levels)));
+        [self.head(), self.news(levels), why.unwrap_or_default(), self.left_out(levels), self.footer()]
+            .concat()
     }
 
     fn one_line(&self, plan: &Plan, levels: &Levels) -> String {
@@ -129,12 +146,9 @@ impl Page<'_> {
         let about = footer::commits(self.links).map(|commits| format!(" ({commits})")).unwrap_or_default();
         let (subject, outcome) = (headline::subject(self.told.saved), headline::outcome(self.told));
         let line = format!("✅ {subject} — {outcome}{all}{about}\n\n");
-        let warnings = if levels.rest < Rest::Least {
-            alerts::warnings(plan, self.frame(), most(levels))
-        } else {
-            String::new()
-        };
-        format!("{line}{warnings}{}", self.left_out(levels))
+        let warnings =
+            (levels.rest < Rest::Least).then(|| alerts::warnings(plan, self.frame(), most(levels)));
+        [line, warnings.unwrap_or_default(), self.left_out(levels)].concat()
     }
 
     fn with_plan(&self, made: &Made, levels: &Levels) -> String {
