@@ -126,18 +126,7 @@ fn members(plan: &Plan) -> Members {
 }
 
 fn etcd(plan: &Plan, etcd: &crate::plan::Etcd) -> Etcd {
-    let crate::plan::Etcd {
-        cluster_id,
-        members,
-        healthy,
-        has_quorum: _,
-        leader,
-        alarms,
-        db_size,
-        quota,
-        running_quota: _,
-        oldest_version: _,
-    } = etcd.clone();
+    let crate::plan::Etcd { cluster_id, members, healthy, leader, alarms, db_size, quota, .. } = etcd.clone();
     let db_size = plan.against.is_none().then_some(db_size);
     Etcd { cluster_id, members, healthy, leader, alarms, db_size, quota }
 }
@@ -195,38 +184,28 @@ pub(super) fn diagnostics(plan: &Plan, missing: &Consent) -> Vec<Diagnostic> {
         let error = Diagnostic::error(code, reason.clone(), help.clone());
         Diagnostic { facts: Some(facts.clone()), key: key.as_deref().map(str::to_owned), ..error }
     });
-    let data_loss = missing.data_loss.iter().map(|claim| {
-        let help = format!("--allow-data-loss {claim} allows it");
+    let mut all: Vec<Diagnostic> = unread.chain(blocked).collect();
+    let mut needs = |code: &str, flag: &str, what: String| {
+        all.push(Diagnostic::error(code, what, Some(format!("{flag} allows it"))))
+    };
+    for claim in &missing.data_loss {
         let what = format!("the plan deletes the data of claim `{claim}`");
-        Diagnostic::error("plan::needs_data_loss", what, Some(help))
-    });
-    let at_risk = missing.at_risk.iter().map(|claim| {
+        needs("plan::needs_data_loss", &format!("--allow-data-loss {claim}"), what);
+    }
+    for claim in &missing.at_risk {
         let what = format!("the autoscaler may delete the data of claim `{claim}` with its empty node");
-        Diagnostic::error("plan::needs_data_loss", what, Some(format!("--allow-data-loss {claim} allows it")))
-    });
-    let downtime = missing.downtime.iter().map(|member| {
+        needs("plan::needs_data_loss", &format!("--allow-data-loss {claim}"), what);
+    }
+    for object in &missing.delete {
+        let what = format!("the plan permanently deletes `{object}`");
+        needs("plan::needs_delete", &format!("--allow-delete {object}"), what);
+    }
+    for member in &missing.downtime {
         let when = plan.pause().map_or_else(|| format!("while `{member}` restarts"), str::to_owned);
-        let what = format!("the cluster will be unavailable {when}");
-        Diagnostic::error("plan::needs_downtime", what, Some("--allow-downtime allows it".to_owned()))
-    });
-    let rollback = missing.rollback.then(|| {
-        let what = "clients may see older data".to_owned();
-        Diagnostic::error("plan::needs_rollback", what, Some("--allow-rollback allows it".to_owned()))
-    });
-    let objects = missing.delete.iter().map(|object| {
-        let help = format!("--allow-delete {object} allows it");
-        Diagnostic::error(
-            "plan::needs_delete",
-            format!("the plan permanently deletes `{object}`"),
-            Some(help),
-        )
-    });
-    unread
-        .chain(blocked)
-        .chain(data_loss)
-        .chain(at_risk)
-        .chain(objects)
-        .chain(downtime)
-        .chain(rollback)
-        .collect()
+        needs("plan::needs_downtime", "--allow-downtime", format!("the cluster will be unavailable {when}"));
+    }
+    if missing.rollback {
+        needs("plan::needs_rollback", "--allow-rollback", "clients may see older data".to_owned());
+    }
+    all
 }

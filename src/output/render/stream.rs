@@ -253,18 +253,11 @@ pub fn planned_json(plan: &Plan, about: About<'_>, now: Timestamp) -> Vec<Value>
         line("error", &message, now, Line::Conflict { conflict })
     });
     let stops = json::diagnostics(plan, &missing).into_iter();
-    let warnings = plan.warnings.iter().map(|text| Diagnostic {
-        severity: Severity::Warning,
-        ..Diagnostic::error("plan::warning", text.clone(), None)
-    });
+    let warnings = plan.warnings.iter().map(|text| Diagnostic::warning("plan::warning", text.clone()));
     let diagnostics = stops.chain(warnings).map(|one| diagnostic(one, now));
-    let changes_in_all = line(
-        "info",
-        &format!("plan: {}", in_numbers(plan)),
-        now,
-        Line::ChangeSummary { changes: counted(plan, "plan"), digest: digest(plan) },
-    );
-    changes.chain(foreign).chain(conflicts).chain(diagnostics).chain([changes_in_all]).collect()
+    let summary = Line::ChangeSummary { changes: counted(plan, "plan"), digest: digest(plan) };
+    let summary = line("info", &format!("plan: {}", in_numbers(plan)), now, summary);
+    changes.chain(foreign).chain(conflicts).chain(diagnostics).chain([summary]).collect()
 }
 
 /// What Terraform's stream calls it.
@@ -362,8 +355,7 @@ pub fn event_json(event: &Event, elapsed: Duration, now: Timestamp) -> Value {
             Line::StepComplete { number, title, milliseconds },
         ),
         Event::StepNote { number, text } => {
-            let note = Diagnostic::error("apply::note", format!("step {number}: {text}"), None);
-            return diagnostic(Diagnostic { severity: Severity::Warning, ..note }, now);
+            return diagnostic(Diagnostic::warning("apply::note", format!("step {number}: {text}")), now);
         }
         Event::ClusterDown { way_back } => {
             let ways: Vec<String> = ways_out(way_back, " ALLOWANCES")

@@ -19,7 +19,7 @@ use crate::{
 /// because a new minor version may add some, and rejects a `format_version` with
 /// another major version. A file without a plan has the same keys, and
 /// `diagnostics` say why.
-#[derive(Serialize, JsonSchema)]
+#[derive(Default, Serialize, JsonSchema)]
 #[schemars(title = "The plan of a stack, as `etcdctl-stack plan --json` prints it")]
 pub struct Document {
     /// `MAJOR.MINOR`.
@@ -90,33 +90,13 @@ impl Document {
             format_version: FORMAT_VERSION,
             tool_version: env!("CARGO_PKG_VERSION"),
             stack: StackFile { name: None, file: file.to_owned(), sha256: None },
-            target: None,
-            digest: None,
-            against: None,
-            basis: None,
-            timestamp: None,
-            applyable: false,
-            complete: false,
-            errored: false,
-            summary: None,
-            end: None,
-            goes_on_with: None,
-            resource_changes: Vec::new(),
-            resource_drift: [],
-            access_changes: Vec::new(),
-            foreign_fields: Vec::new(),
-            conflicts: Vec::new(),
-            etcd: None,
-            steps: Vec::new(),
-            checks: Vec::new(),
-            warnings: Vec::new(),
-            diagnostics: Vec::new(),
+            ..Document::default()
         }
     }
 }
 
 /// A stack file.
-#[derive(Serialize, JsonSchema)]
+#[derive(Default, Serialize, JsonSchema)]
 pub struct StackFile {
     /// The stack's name; null if the file could not be used.
     pub name: Option<String>,
@@ -258,10 +238,11 @@ pub struct ForeignField {
 }
 
 /// How bad something is.
-#[derive(Clone, Copy, Serialize, JsonSchema)]
+#[derive(Clone, Copy, Default, Serialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Severity {
     /// It blocks the plan.
+    #[default]
     Error,
     /// Worth knowing before you apply.
     Warning,
@@ -352,7 +333,7 @@ pub struct Check {
 }
 
 /// A reason why the plan is blocked, an error or a warning.
-#[derive(Clone, Serialize, JsonSchema)]
+#[derive(Clone, Default, Serialize, JsonSchema)]
 pub struct Diagnostic {
     /// `error` if it blocks the plan.
     pub severity: Severity,
@@ -385,18 +366,12 @@ pub struct Diagnostic {
 impl Diagnostic {
     /// A diagnostic that blocks the plan.
     pub fn error(code: &str, summary: String, detail: Option<String>) -> Self {
-        Diagnostic {
-            severity: Severity::Error,
-            code: code.to_owned(),
-            summary,
-            detail,
-            facts: None,
-            key: None,
-            span: None,
-            file: None,
-            range: None,
-            snippet: None,
-        }
+        Diagnostic { code: code.to_owned(), summary, detail, ..Diagnostic::default() }
+    }
+
+    /// One that does not.
+    pub fn warning(code: &str, summary: String) -> Self {
+        Diagnostic { severity: Severity::Warning, ..Diagnostic::error(code, summary, None) }
     }
 }
 
