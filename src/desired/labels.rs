@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use super::{Names, protected};
 use crate::{
     stack::Stack,
-    value::object::{Object, ObjectKey},
+    value::object::{Kind, Object, ObjectKey},
 };
 
 /// An object's metadata: labels and annotations from the stack file, and our own.
@@ -38,5 +38,12 @@ pub fn object(stack: &Stack, names: &Names, key: ObjectKey, rest: Value) -> Obje
     if let (Some(body), Value::Object(rest)) = (body.as_object_mut(), rest) {
         body.extend(rest);
     }
+    Object { key, body }
+}
+
+/// A pod or a claim, whose metadata gets the name and the namespace of its key.
+pub fn named(kind: Kind, key: ObjectKey, mut metadata: Value, spec: &Value) -> Object {
+    (metadata["name"], metadata["namespace"]) = (json!(key.name), json!(key.namespace));
+    let body = json!({ "apiVersion": "v1", "kind": kind.api_kind(), "metadata": metadata, "spec": spec });
     Object { key, body }
 }

@@ -16,7 +16,7 @@ use crate::{
     stack::{Provided, Spread, Stack, StorageKind},
     value::{
         certificate::Side,
-        object::{Kind, Object, ObjectKey, ZONE, items},
+        object::{Kind, Object, ZONE, items},
         quantity::Quantity,
     },
 };
@@ -69,38 +69,23 @@ pub fn with_replicas(stateful_set: &Object, replicas: usize) -> Object {
 pub fn pod(stateful_set: &Object, names: &Names, ordinal: usize) -> Object {
     let key = names.pod(ordinal);
     let template = &stateful_set.body["spec"]["template"];
-    let mut body = json!({
-        "apiVersion": "v1",
-        "kind": "Pod",
-        "metadata": template["metadata"],
-        "spec": template["spec"],
-    });
-    body["metadata"]["name"] = json!(key.name);
-    body["metadata"]["namespace"] = json!(names.namespace);
-    body["spec"]["hostname"] = json!(key.name);
-    body["spec"]["subdomain"] = json!(names.peer_service().name);
+    let mut spec = template["spec"].clone();
+    spec["hostname"] = json!(key.name);
+    spec["subdomain"] = json!(names.peer_service().name);
     if let Some(claim) = claim(stateful_set, names, ordinal)
-        && let Some(volumes) = body["spec"]["volumes"].as_array_mut()
+        && let Some(volumes) = spec["volumes"].as_array_mut()
     {
         let source = json!({ "claimName": claim.key.name });
         volumes.push(json!({ "name": names.inherited.claim, "persistentVolumeClaim": source }));
     }
-    Object { key, body }
+    labels::named(Kind::Pod, key, template["metadata"].clone(), &spec)
 }
 
 /// The claim of an ordinal as the controller would create it, if members have claims.
 pub fn claim(stateful_set: &Object, names: &Names, ordinal: usize) -> Option<Object> {
-    let key: ObjectKey = names.claim(ordinal);
     let template = stateful_set.body["spec"]["volumeClaimTemplates"].get(0)?;
-    let mut body = json!({
-        "apiVersion": "v1",
-        "kind": Kind::PersistentVolumeClaim.to_string(),
-        "metadata": template["metadata"],
-        "spec": template["spec"],
-    });
-    body["metadata"]["name"] = json!(key.name);
-    body["metadata"]["namespace"] = json!(names.namespace);
-    Some(Object { key, body })
+    let metadata = template["metadata"].clone();
+    Some(labels::named(Kind::PersistentVolumeClaim, names.claim(ordinal), metadata, &template["spec"]))
 }
 
 fn pod_metadata(stack: &Stack, names: &Names) -> Value {

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use crate::{
     desired::{Names, labels, mesh, stateful_set},
     stack::{ClientTls, Stack},
-    value::object::{Object, ObjectKey},
+    value::object::{Kind, Object, ObjectKey},
 };
 
 /// Where the operator's certificate is mounted.
@@ -51,10 +51,7 @@ pub fn run_once(pod: &mut Value, stack: &Stack) {
 
 /// A pod with this spec.
 pub fn pod(stack: &Stack, names: &Names, key: ObjectKey, spec: Value) -> Object {
-    let mut metadata = pod_metadata(stack, names, pod_labels(names));
-    (metadata["name"], metadata["namespace"]) = (json!(key.name), json!(key.namespace));
-    let body = json!({ "apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": spec });
-    Object { key, body }
+    labels::named(Kind::Pod, key, pod_metadata(stack, names, pod_labels(names)), &spec)
 }
 
 /// As for members, because policies may require these or a service mesh may go by them. But these

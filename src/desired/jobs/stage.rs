@@ -22,7 +22,7 @@ use super::{
     receive::{SNAPSHOT_LABEL, container, incoming, key, until_marked},
 };
 use crate::{
-    desired::Names,
+    desired::{Names, labels},
     stack::Stack,
     value::{
         object::{DATA_MOUNT, Kind, Object, ObjectKey, items},
@@ -84,10 +84,7 @@ pub fn staged(mut pod: Object, stack: &Stack, names: &Names, staging: &Staging) 
 pub fn holder_claim(pod: &Object) -> Option<Object> {
     let spec = pod.body.pointer("/spec/volumes/0/ephemeral/volumeClaimTemplate/spec")?;
     let key = ObjectKey { kind: Kind::PersistentVolumeClaim, name: claim_name(&pod.key), ..pod.key.clone() };
-    let metadata = json!({ "name": key.name, "namespace": key.namespace });
-    let body =
-        json!({ "apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": metadata, "spec": spec });
-    Some(Object { key, body })
+    Some(labels::named(key.kind, key, json!({}), spec))
 }
 
 fn claim_name(holder: &ObjectKey) -> String {
