@@ -53,9 +53,7 @@ pub fn window(stack: &Stack, names: &Names, window: &Window) -> Object {
     };
     let mut data = json!({ "initial-cluster": list, "initial-cluster-state": state });
     set_folder(&mut data, names, names.data_folder());
-    if let Some(token) = &stack.token {
-        data["initial-cluster-token"] = json!(token);
-    }
+    labels::set_if_any(&mut data, "initial-cluster-token", &stack.token);
     labels::object(stack, names, names.bootstrap(), json!({ "data": data }))
 }
 

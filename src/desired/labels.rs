@@ -1,5 +1,6 @@
-//! Labels: for selecting pods, and for identifying the stack's objects.
+//! The frame of an object: its names, the labels that identify it as the stack's, and its optional fields.
 
+use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::{Names, protected};
@@ -16,9 +17,7 @@ pub fn metadata(stack: &Stack, names: &Names, key: &ObjectKey) -> Value {
     labels.extend(names.inherited.labels.clone());
     labels.insert(super::MANAGED_BY.to_owned(), super::FIELD_MANAGER.to_owned());
     let mut metadata = json!({ "name": key.name });
-    if let Some(namespace) = &key.namespace {
-        metadata["namespace"] = json!(namespace);
-    }
+    set_if_any(&mut metadata, "namespace", &key.namespace);
     metadata["labels"] = json!(labels);
     metadata["annotations"] = json!(protected(stack.annotations.clone()));
     if !names.inherited.is_nothing() {
@@ -46,4 +45,14 @@ pub fn named(kind: Kind, key: ObjectKey, mut metadata: Value, spec: &Value) -> O
     (metadata["name"], metadata["namespace"]) = (json!(key.name), json!(key.namespace));
     let body = json!({ "apiVersion": "v1", "kind": kind.api_kind(), "metadata": metadata, "spec": spec });
     Object { key, body }
+}
+
+/// Sets a field, unless the value is `None` or has no items: the API server would drop that.
+pub fn set_if_any(object: &mut Value, field: &str, value: impl Serialize) {
+    match json!(value) {
+        Value::Null => {}
+        Value::Array(items) if items.is_empty() => {}
+        Value::Object(fields) if fields.is_empty() => {}
+        value => object[field] = value,
+    }
 }

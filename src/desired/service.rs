@@ -5,7 +5,10 @@
 
 use serde_json::{Value, json};
 
-use super::{Names, labels};
+use super::{
+    Names,
+    labels::{self, set_if_any},
+};
 use crate::{stack::Stack, value::object::Object};
 
 /// The Service by which members find each other, even before they are Ready:
@@ -26,23 +29,15 @@ pub fn peer(stack: &Stack, names: &Names) -> Object {
 pub fn client(stack: &Stack, names: &Names) -> Object {
     let service = &stack.service;
     let mut client_port = port(names, "client", stack.ports.client);
-    if let Some(node_port) = service.node_port {
-        client_port["nodePort"] = json!(node_port);
-    }
+    set_if_any(&mut client_port, "nodePort", service.node_port);
     let mut spec = json!({
         "type": service.kind,
         "selector": names.selector(),
         "ports": [client_port],
     });
-    if let Some(class) = &service.load_balancer_class {
-        spec["loadBalancerClass"] = json!(class);
-    }
-    if !service.source_ranges.is_empty() {
-        spec["loadBalancerSourceRanges"] = json!(service.source_ranges);
-    }
-    if let Some(policy) = &service.ip_family_policy {
-        spec["ipFamilyPolicy"] = json!(policy);
-    }
+    set_if_any(&mut spec, "loadBalancerClass", &service.load_balancer_class);
+    set_if_any(&mut spec, "loadBalancerSourceRanges", &service.source_ranges);
+    set_if_any(&mut spec, "ipFamilyPolicy", &service.ip_family_policy);
     let mut object = labels::object(stack, names, names.client_service(), json!({ "spec": spec }));
     if !service.annotations.is_empty() {
         let mut annotations = stack.annotations.clone();

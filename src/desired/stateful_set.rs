@@ -11,7 +11,11 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
-use super::{Names, labels, protected};
+use super::{
+    Names,
+    labels::{self, set_if_any},
+    protected,
+};
 use crate::{
     stack::{Provided, Spread, Stack, StorageKind},
     value::{
@@ -120,26 +124,16 @@ fn pod_spec(stack: &Stack, names: &Names) -> Value {
 /// On which nodes a pod may run, and as whom its images are pulled.
 pub fn run_as_members_do(spec: &mut Value, stack: &Stack) {
     let placement = &stack.placement;
-    if !placement.node_selector.is_empty() {
-        spec["nodeSelector"] = json!(placement.node_selector);
-    }
-    if !placement.tolerations.is_empty() {
-        spec["tolerations"] = json!(placement.tolerations);
-    }
-    if let Some(class) = &placement.priority_class {
-        spec["priorityClassName"] = json!(class);
-    }
-    if let Some(account) = &stack.pod.service_account {
-        spec["serviceAccountName"] = json!(account);
-        // The server copies it to its old name. If that copy were not ours, it
-        // would be kept when the account is removed, and the server would restore
-        // it from there. (`Convert_v1_PodSpec_To_core_PodSpec`)
-        spec["serviceAccount"] = json!(account);
-    }
-    let secrets = &stack.image.pull_secrets;
-    if !secrets.is_empty() {
-        spec["imagePullSecrets"] = secrets.iter().map(|name| json!({ "name": name })).collect();
-    }
+    set_if_any(spec, "nodeSelector", &placement.node_selector);
+    set_if_any(spec, "tolerations", &placement.tolerations);
+    set_if_any(spec, "priorityClassName", &placement.priority_class);
+    set_if_any(spec, "serviceAccountName", &stack.pod.service_account);
+    // The server copies it to its old name. If that copy were not ours, it
+    // would be kept when the account is removed, and the server would restore
+    // it from there. (`Convert_v1_PodSpec_To_core_PodSpec`)
+    set_if_any(spec, "serviceAccount", &stack.pod.service_account);
+    let secrets: Value = stack.image.pull_secrets.iter().map(|name| json!({ "name": name })).collect();
+    set_if_any(spec, "imagePullSecrets", secrets);
 }
 
 /// Who the processes of a pod run as.
@@ -218,9 +212,7 @@ fn place(spec: &mut Value, stack: &Stack, names: &Names) {
     }
     let spread: Vec<Value> =
         over_zones(placement.zones, names).into_iter().chain(placement.topology_spread.clone()).collect();
-    if !spread.is_empty() {
-        spec["topologySpreadConstraints"] = json!(spread);
-    }
+    set_if_any(spec, "topologySpreadConstraints", &spread);
 }
 
 fn one_per_node(spread: Spread, names: &Names) -> Option<Value> {
@@ -259,9 +251,7 @@ fn claim_template(stack: &Stack, names: &Names) -> Value {
         "resources": { "requests": { "storage": storage.size } },
         "volumeMode": "Filesystem",
     });
-    if let Some(class) = &storage.class {
-        spec["storageClassName"] = json!(class);
-    }
+    set_if_any(&mut spec, "storageClassName", &storage.class);
     // The kind is set explicitly because the list is atomic: the server stores it
     // as sent, and any difference would be a change.
     json!({

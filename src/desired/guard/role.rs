@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde_json::{Value, json};
 
 use crate::{
-    desired::Desired,
+    desired::{Desired, labels::set_if_any},
     stack::Guard,
     value::{
         object::{Kind, ObjectKey},
@@ -40,9 +40,7 @@ impl Rule {
     pub(super) fn body(&self) -> Value {
         let mut body =
             json!({ "apiGroups": [self.group], "resources": [self.resource], "verbs": self.verbs });
-        if !self.names.is_empty() {
-            body["resourceNames"] = json!(self.names);
-        }
+        set_if_any(&mut body, "resourceNames", &self.names);
         body
     }
 }
