@@ -152,8 +152,8 @@ impl NewDefault {
                 let arguments = etcd["args"].as_array_mut().into_iter().flatten();
                 arguments.filter(is_data_dir).for_each(|argument| *argument = fixed_data_dir());
             }
-            NewDefault::PeerAddresses => without_argument(etcd, skips_addresses),
-            NewDefault::PeerNames => without_argument(etcd, limits_peers),
+            NewDefault::PeerAddresses => remove(&mut etcd["args"], skips_addresses),
+            NewDefault::PeerNames => remove(&mut etcd["args"], limits_peers),
             NewDefault::NodeDisk => {
                 let volumes = template["spec"]["volumes"].as_array_mut().into_iter().flatten();
                 let data = volumes.filter(|volume| volume["name"] == stack.inherited.claim);
@@ -188,14 +188,12 @@ pub fn without_go_memory_limit(stack: &Stack, etcd: &mut Value) {
 }
 
 fn without_variable(container: &mut Value, name: &str) {
-    if let Some(variables) = container["env"].as_array_mut() {
-        variables.retain(|variable| variable["name"] != name);
-    }
+    remove(&mut container["env"], |variable| variable["name"] == name);
 }
 
-fn without_argument(container: &mut Value, is_it: fn(&Value) -> bool) {
-    if let Some(arguments) = container["args"].as_array_mut() {
-        arguments.retain(|argument| !is_it(argument));
+fn remove(list: &mut Value, is_it: impl Fn(&Value) -> bool) {
+    if let Some(items) = list.as_array_mut() {
+        items.retain(|item| !is_it(item));
     }
 }
 

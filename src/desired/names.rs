@@ -98,19 +98,12 @@ impl Names {
 
     /// The client Service.
     pub fn client_service(&self) -> ObjectKey {
-        self.inherited_service(self.inherited.client_service.as_ref(), "")
+        self.given_or(Kind::Service, self.inherited.client_service.as_ref(), "")
     }
 
     /// The headless Service.
     pub fn peer_service(&self) -> ObjectKey {
-        self.inherited_service(self.inherited.peer_service.as_ref(), "-peer")
-    }
-
-    fn inherited_service(&self, name: Option<&String>, suffix: &str) -> ObjectKey {
-        match name {
-            Some(name) => ObjectKey::new(Kind::Service, &self.namespace, name),
-            None => self.key(Kind::Service, suffix),
-        }
+        self.given_or(Kind::Service, self.inherited.peer_service.as_ref(), "-peer")
     }
 
     /// The folder with the data on each volume.
@@ -251,10 +244,7 @@ impl Names {
     }
 
     fn secret(&self, provided: Option<&Provided>, part: &str) -> ObjectKey {
-        match provided {
-            Some(provided) => ObjectKey::new(Kind::Secret, &self.namespace, &provided.secret),
-            None => self.key(Kind::Secret, part),
-        }
+        self.given_or(Kind::Secret, provided.map(|provided| &provided.secret), part)
     }
 
     /// The Secret with an authority that the client authority is a copy of.
@@ -350,6 +340,11 @@ impl Names {
     /// The ordinal of the member or pod with this name, among the first nine.
     pub fn ordinal_named(&self, member: &str) -> Option<usize> {
         (0..ORDINALS).find(|ordinal| self.member(*ordinal) == member)
+    }
+
+    /// The object with the name that the stack file gives it, or else with ours.
+    fn given_or(&self, kind: Kind, name: Option<&String>, suffix: &str) -> ObjectKey {
+        name.map_or_else(|| self.key(kind, suffix), |name| ObjectKey::new(kind, &self.namespace, name))
     }
 
     fn key(&self, kind: Kind, suffix: &str) -> ObjectKey {

@@ -216,10 +216,7 @@ fn place(spec: &mut Value, stack: &Stack, names: &Names) {
 }
 
 fn one_per_node(spread: Spread, names: &Names) -> Option<Value> {
-    let term = json!({
-        "topologyKey": "kubernetes.io/hostname",
-        "labelSelector": { "matchLabels": names.selector() },
-    });
+    let term = on_the_node_of(names.selector());
     let rule = match spread {
         Spread::Required => json!({ "requiredDuringSchedulingIgnoredDuringExecution": [term] }),
         Spread::Preferred => json!({
@@ -230,12 +227,13 @@ fn one_per_node(spread: Spread, names: &Names) -> Option<Value> {
     Some(json!({ "podAntiAffinity": rule }))
 }
 
+/// The term of an affinity for the nodes of the pods with these labels.
+pub fn on_the_node_of(labels: BTreeMap<String, String>) -> Value {
+    json!({ "topologyKey": "kubernetes.io/hostname", "labelSelector": { "matchLabels": labels } })
+}
+
 fn over_zones(spread: Spread, names: &Names) -> Option<Value> {
-    let when = match spread {
-        Spread::Required => "DoNotSchedule",
-        Spread::Preferred => "ScheduleAnyway",
-        Spread::Off => return None,
-    };
+    let when = spread.when_unsatisfiable()?;
     Some(json!({
         "maxSkew": 1,
         "topologyKey": ZONE,

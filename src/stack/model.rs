@@ -427,6 +427,17 @@ pub enum Spread {
     Off,
 }
 
+impl Spread {
+    /// `whenUnsatisfiable` of the rule that spreads members over zones, if there is one.
+    pub(crate) fn when_unsatisfiable(self) -> Option<&'static str> {
+        match self {
+            Spread::Required => Some("DoNotSchedule"),
+            Spread::Preferred => Some("ScheduleAnyway"),
+            Spread::Off => None,
+        }
+    }
+}
+
 /// Where pods can run. Values are Kubernetes' own shapes, in canonical JSON.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Placement {

@@ -91,15 +91,13 @@ fn container(stack: &Stack, names: &Names, pods: &BucketPods) -> Value {
 
 /// Where members may run, but on another node if there is one.
 fn placed(stack: &Stack, names: &Names) -> Value {
-    let members = json!({
-        "topologyKey": "kubernetes.io/hostname",
-        "labelSelector": { "matchLabels": names.selector() },
-    });
+    let away_from =
+        |labels| json!({ "weight": 100, "podAffinityTerm": stateful_set::on_the_node_of(labels) });
     let mut spec = json!({
         "enableServiceLinks": false,
         "securityContext": stateful_set::security(stack),
         "affinity": { "podAntiAffinity": {
-            "preferredDuringSchedulingIgnoredDuringExecution": [{ "weight": 100, "podAffinityTerm": members }],
+            "preferredDuringSchedulingIgnoredDuringExecution": [away_from(names.selector())],
         } },
     });
     stateful_set::run_as_members_do(&mut spec, stack);
@@ -109,10 +107,9 @@ fn placed(stack: &Stack, names: &Names) -> Value {
     spec["tolerations"] = tolerations(&spec["tolerations"]);
     // With such a toleration, the scheduler may choose the dead node again. The old pod is still there.
     if items(&spec["tolerations"]).any(|one| one["key"].as_str().is_none_or(str::is_empty)) {
-        let own = json!({ "topologyKey": "kubernetes.io/hostname", "labelSelector": { "matchLabels": pod_labels(names) } });
         let preferred =
             &mut spec["affinity"]["podAntiAffinity"]["preferredDuringSchedulingIgnoredDuringExecution"];
-        append(preferred, [json!({ "weight": 100, "podAffinityTerm": own })]);
+        append(preferred, [away_from(pod_labels(names))]);
     }
     spec
 }

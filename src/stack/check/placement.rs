@@ -97,11 +97,7 @@ fn topology(f: &mut Finder, path: &str, spread: &TopologySpread, earlier: &[Topo
         )
         .label("duplicate");
     }
-    let ours = match zones {
-        Spread::Required => "DoNotSchedule",
-        Spread::Preferred => "ScheduleAnyway",
-        Spread::Off => return,
-    };
+    let Some(ours) = zones.when_unsatisfiable() else { return };
     let clash =
         spread.topology_key.as_deref() == Some(ZONE) && spread.when_unsatisfiable.as_deref() == Some(ours);
     if clash && f.right(&["placement.zones"]) {
