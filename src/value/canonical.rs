@@ -15,15 +15,9 @@ pub fn head_first(schema: Value) -> Value {
 
 /// The value with the keys of every object sorted.
 pub fn canonical(value: &Value) -> Value {
-    match value {
-        Value::Object(fields) => {
-            let mut sorted: Vec<_> = fields.iter().collect();
-            sorted.sort_by(|a, b| a.0.cmp(b.0));
-            sorted.into_iter().map(|(key, value)| (key.clone(), canonical(value))).collect()
-        }
-        Value::Array(items) => items.iter().map(canonical).collect(),
-        other => other.clone(),
-    }
+    let mut sorted = value.clone();
+    sorted.sort_all_objects();
+    sorted
 }
 
 /// SHA-256 of the value as canonical JSON without spaces, 64 hexadecimal
@@ -77,40 +71,29 @@ fn write(value: &Value, indent: usize, name: usize, text: &mut String) {
     if indent + name + short.len() < COLUMNS {
         return text.push_str(&short);
     }
-    let inner = indent + 2;
-    let begin = |first: bool, text: &mut String| {
-        text.push_str(if first { "\n" } else { ",\n" });
-        text.push_str(&" ".repeat(inner));
+    let (open, close, entries): (char, char, Vec<(String, &Value)>) = match value {
+        Value::Object(fields) => ('{', '}', fields.iter().map(|(key, value)| (named(key), value)).collect()),
+        Value::Array(items) => ('[', ']', items.iter().map(|item| (String::new(), item)).collect()),
+        _ => return text.push_str(&short),
     };
-    match value {
-        Value::Object(fields) => {
-            text.push('{');
-            for (index, (key, value)) in fields.iter().enumerate() {
-                begin(index == 0, text);
-                let name = format!("{}: ", Value::from(key.as_str()));
-                text.push_str(&name);
-                write(value, inner, name.len(), text);
-            }
-            text.push_str(&format!("\n{}}}", " ".repeat(indent)));
-        }
-        Value::Array(items) => {
-            text.push('[');
-            for (index, value) in items.iter().enumerate() {
-                begin(index == 0, text);
-                write(value, inner, 0, text);
-            }
-            text.push_str(&format!("\n{}]", " ".repeat(indent)));
-        }
-        _ => text.push_str(&short),
+    text.push(open);
+    for (index, (name, value)) in entries.iter().enumerate() {
+        let comma = if index == 0 { "" } else { "," };
+        text.push_str(&format!("{comma}\n{}{name}", " ".repeat(indent + 2)));
+        write(value, indent + 2, name.len(), text);
     }
+    text.push_str(&format!("\n{}{close}", " ".repeat(indent)));
+}
+
+/// What stands before the value of a key.
+fn named(key: &str) -> String {
+    format!("{}: ", Value::from(key))
 }
 
 fn on_a_line(value: &Value) -> String {
     match value {
         Value::Object(fields) if !fields.is_empty() => {
-            let field = |(key, value): (&String, &Value)| {
-                format!("{}: {}", Value::from(key.as_str()), on_a_line(value))
-            };
+            let field = |(key, value): (&String, &Value)| named(key) + &on_a_line(value);
             format!("{{ {} }}", fields.iter().map(field).collect::<Vec<_>>().join(", "))
         }
         Value::Array(items) => {
