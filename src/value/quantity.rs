@@ -130,7 +130,7 @@ impl FromStr for Quantity {
             Scale::Kibi(_) if digits >= 10_i128.pow(MAX_BINARY_DIGITS) => {
                 return Err(QuantityError::TooLong(text.to_owned()));
             }
-            Scale::Kibi(power) => times_power_of_ten_after(digits, 1 << (10 * power), 9 - fraction),
+            Scale::Kibi(power) => times_power_of_ten(digits.saturating_mul(1 << (10 * power)), 9 - fraction),
         };
         // As Go does: a binary suffix on less than one byte says nothing.
         let family = if magnitude < ONE && family == Family::Binary { Family::Decimal } else { family };
@@ -174,19 +174,14 @@ fn mantissa(number: &str, text: &str) -> Result<(i128, i32), QuantityError> {
     Ok((digits.parse().unwrap_or(0), places))
 }
 
+/// Shifts by powers of ten, rounding up; cut to [`MAX`].
 fn times_power_of_ten(digits: i128, exponent: i32) -> i128 {
-    times_power_of_ten_after(digits, 1, exponent)
-}
-
-/// Multiplies, then shifts by powers of ten, rounding up; cut to [`MAX`].
-fn times_power_of_ten_after(digits: i128, factor: i128, exponent: i32) -> i128 {
-    let product = digits.saturating_mul(factor);
     let power = 10_i128.checked_pow(exponent.unsigned_abs());
     let shifted = match (exponent >= 0, power) {
-        _ if product == 0 => 0,
-        (true, Some(power)) => product.saturating_mul(power),
+        _ if digits == 0 => 0,
+        (true, Some(power)) => digits.saturating_mul(power),
         (true, None) => MAX,
-        (false, Some(power)) => divide_away_from_zero(product, power),
+        (false, Some(power)) => divide_away_from_zero(digits, power),
         (false, None) => 1,
     };
     shifted.min(MAX)
