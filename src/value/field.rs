@@ -211,8 +211,7 @@ impl Path {
         for part in &self.0 {
             let token = match part {
                 Part::Field(name) => token(name),
-                Part::Place(index) => index.to_string(),
-                _ => value.as_array()?.iter().position(|item| part.identifies_item(item))?.to_string(),
+                _ => part.position(value.as_array()?)?.to_string(),
             };
             value = part.of(value)?;
             pointer.extend(["/", &token]);
@@ -224,39 +223,24 @@ impl Path {
     pub fn remove(&self, body: &mut Value) {
         let Some((first, rest)) = self.0.split_first() else { return };
         let rest = Path(rest.to_vec());
-        let position = |items: &[Value]| match first {
-            Part::Place(index) => Some(*index).filter(|index| *index < items.len()),
-            _ => items.iter().position(|item| first.identifies_item(item)),
-        };
-        let child = match body {
-            Value::Object(fields) => match first {
-                Part::Field(name) => fields.get_mut(&**name),
-                _ => None,
-            },
-            Value::Array(items) => position(items).and_then(|index| items.get_mut(index)),
-            _ => None,
-        };
-        let Some(child) = child else { return };
-        if !rest.0.is_empty() {
+        // Removes the rest from a child, and says whether the child has to go too.
+        let empties = |child: &mut Value| {
             rest.remove(child);
-            let keys = match first {
-                Part::Item(keys) => keys.len(),
-                _ => 0,
-            };
-            let empty = child.as_object().is_some_and(|fields| fields.len() == keys)
-                || child.as_array().is_some_and(Vec::is_empty);
-            if !empty {
-                return;
+            let keys = if let Part::Item(keys) = first { keys.len() } else { 0 };
+            rest.0.is_empty()
+                || child.as_object().is_some_and(|fields| fields.len() == keys)
+                || child.as_array().is_some_and(Vec::is_empty)
+        };
+        if let Value::Array(items) = body {
+            let is_empty = first.position(items).is_some_and(|index| empties(&mut items[index]));
+            // An item that has just lost one of its keys is not found again, and stays.
+            if is_empty && let Some(index) = first.position(items) {
+                items.remove(index);
             }
-        }
-        match (body, first) {
-            (Value::Object(fields), Part::Field(name)) => drop(fields.remove(&**name)),
-            (Value::Array(items), _) => {
-                if let Some(index) = position(items) {
-                    items.remove(index);
-                }
-            }
-            _ => {}
+        } else if let (Value::Object(fields), Part::Field(name)) = (body, first)
+            && fields.get_mut(&**name).is_some_and(empties)
+        {
+            fields.remove(&**name);
         }
     }
 }
@@ -280,10 +264,15 @@ impl Part {
     fn of<'a>(&self, value: &'a Value) -> Option<&'a Value> {
         match self {
             Part::Field(name) => value.get(&**name),
-            Part::Item(_) | Part::Member(_) => {
-                value.as_array()?.iter().find(|item| self.identifies_item(item))
-            }
-            Part::Place(index) => value.get(index),
+            _ => value.get(self.position(value.as_array()?)?),
+        }
+    }
+
+    /// Where the item that this part names is in a list.
+    fn position(&self, items: &[Value]) -> Option<usize> {
+        match self {
+            Part::Place(index) => (*index < items.len()).then_some(*index),
+            _ => items.iter().position(|item| self.identifies_item(item)),
         }
     }
 
