@@ -91,9 +91,9 @@ fn checked(tree: Value, mut finder: finding::Finder, text: &str) -> Result<Check
 
 impl Checked {
     fn unless_wrong(stack: Stack, found: Vec<Finding>, places: Places) -> Result<Self, Findings> {
-        match found.iter().any(|finding| finding.severity == Severity::Error) {
-            true => Err(Findings { all: found }),
-            false => Ok(Checked { stack, warnings: found, places }),
+        if found.iter().any(|finding| finding.severity == Severity::Error) {
+            return Err(Findings { all: found });
         }
+        Ok(Checked { stack, warnings: found, places })
     }
 }

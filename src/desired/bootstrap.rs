@@ -68,8 +68,10 @@ pub(crate) fn set_folder(data: &mut Value, names: &Names, folder: &str) {
 
 /// Where members have the log for the data in this folder.
 pub(crate) fn log_path(names: &Names, folder: &str) -> String {
-    let inherited = names.inherited.wal_dir.as_ref().filter(|_| folder == names.data_folder());
-    inherited.map_or_else(|| usual_log_path(folder), |log| format!("{DATA_MOUNT}/{log}"))
+    match &names.inherited.wal_dir {
+        Some(log) if folder == names.data_folder() => format!("{DATA_MOUNT}/{log}"),
+        _ => usual_log_path(folder),
+    }
 }
 
 /// The same as a live ConfigMap has it.

@@ -139,10 +139,7 @@ impl Names {
 
     /// The labels that all members' pods have, and no others.
     pub fn selector(&self) -> BTreeMap<String, String> {
-        match self.inherited.labels.is_empty() {
-            true => self.our_labels(),
-            false => self.inherited.labels.clone(),
-        }
+        if self.inherited.labels.is_empty() { self.our_labels() } else { self.inherited.labels.clone() }
     }
 
     /// The NetworkPolicy.

@@ -173,7 +173,7 @@ fn in_pod(stack: &Stack, names: &Names) -> Option<Value> {
 /// The `sizeLimit` of the data in a pod's spec, if that is on the node's disk.
 pub fn data_folder_limit(stack: &Stack, spec: &Value) -> Option<Quantity> {
     let folder = &items(&spec["volumes"]).find(|volume| volume["name"] == stack.inherited.claim)?["emptyDir"];
-    folder["sizeLimit"].as_str().filter(|_| folder["medium"] != "Memory")?.parse().ok()
+    if folder["medium"] == "Memory" { None } else { folder["sizeLimit"].as_str()?.parse().ok() }
 }
 
 /// Server-side apply merges volumes by name, and one cannot be of two types. So each type has

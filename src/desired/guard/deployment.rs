@@ -40,7 +40,7 @@ pub fn spec(stack: &Stack, names: &Names, guard: &Guard) -> Value {
     metadata["annotations"]["cluster-autoscaler.kubernetes.io/safe-to-evict"] = json!("true");
     let mut pod = json!({ "metadata": metadata, "spec": placed(stack, names) });
     let mut container = container(stack, names, &pods);
-    let backup = stack.backup.as_ref().filter(|_| stack.guard_saves_snapshots());
+    let backup = if stack.guard_saves_snapshots() { stack.backup.as_ref() } else { None };
     if let Some(backup) = backup {
         container["volumeMounts"] = json!([{ "name": "snapshots", "mountPath": SNAPSHOTS }]);
         pod["spec"]["volumes"] = json!([{ "name": "snapshots", "emptyDir": {} }]);
@@ -72,10 +72,8 @@ pub fn spec(stack: &Stack, names: &Names, guard: &Guard) -> Value {
 /// The tag follows the tool, so that one plan updates the stack and its guard.
 fn image(guard: &Guard) -> String {
     let last = guard.image.rsplit('/').next().unwrap_or_default();
-    match last.contains([':', '@']) {
-        true => guard.image.clone(),
-        false => format!("{}:{}", guard.image, env!("CARGO_PKG_VERSION")),
-    }
+    let version = env!("CARGO_PKG_VERSION");
+    if last.contains([':', '@']) { guard.image.clone() } else { format!("{}:{version}", guard.image) }
 }
 
 fn container(stack: &Stack, names: &Names, pods: &BucketPods) -> Value {

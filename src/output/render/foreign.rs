@@ -8,10 +8,7 @@ use crate::plan::{Foreign, Plan};
 /// reasons instead.
 pub fn kept(plan: &Plan, style: Style) -> String {
     let lines: String = not_blocking(plan).map(|one| lines(one, style)).collect();
-    match lines.is_empty() {
-        true => lines,
-        false => format!("{}\n{lines}\n", style.bold("Not managed by this stack")),
-    }
+    if lines.is_empty() { lines } else { format!("{}\n{lines}\n", style.bold("Not managed by this stack")) }
 }
 
 fn lines(one: &Foreign, style: Style) -> String {

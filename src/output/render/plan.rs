@@ -205,7 +205,9 @@ fn nothing_to_do(plan: &Plan, view: View<'_>, style: Style) -> String {
     let objects = count(plan.unchanged.len(), "object");
     let voters = count(plan.voters.after, "voter");
     let mut line = format!("{objects} and {voters} match {}.", view.about.file);
-    if let Some(foreign) = counted(plan).filter(|_| view.detail == Detail::Counted) {
+    if view.detail == Detail::Counted
+        && let Some(foreign) = counted(plan)
+    {
         let _infallible = write!(line, " {foreign}");
     }
     style.line(&style.good("No changes. "), 0, &line)

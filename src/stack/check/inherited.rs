@@ -19,9 +19,10 @@ pub(super) fn inherited(f: &mut Finder, stack: &str, section: InheritedSection) 
     }
     optional(f, "inherited.data_dir", &data_dir, "a folder on the volume", below_the_volume);
     if let Some(folder) = &wal_dir {
-        let is_apart = |it: &str| match holds(it, data_dir.as_deref().unwrap_or("data")) {
-            true => Err("must not contain the data: etcd empties it when a member joins".to_owned()),
-            false => below_the_volume(it),
+        let is_apart = |it: &str| {
+            let has_data = holds(it, data_dir.as_deref().unwrap_or("data"));
+            syntax::require(!has_data, "must not contain the data: etcd empties it when a member joins")?;
+            below_the_volume(it)
         };
         text(f, "inherited.wal_dir", folder, "a folder on the volume", is_apart);
     }

@@ -118,7 +118,9 @@ pub fn costs(plan: &Plan, frame: Frame) -> String {
         items.push("**Clients may see older data**: recent writes may be missing.".to_owned());
     }
     let saves = plan.steps.iter().position(Step::saves_snapshot);
-    if let Some(index) = saves.filter(|_| !needed.data_loss.is_empty()) {
+    if let Some(index) = saves
+        && !needed.data_loss.is_empty()
+    {
         items.push(format!("A snapshot is saved first (step {}).", index + 1));
     }
     let kind = if items.is_empty() { Kind::Warning } else { Kind::Caution };

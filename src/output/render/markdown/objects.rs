@@ -78,10 +78,8 @@ fn row(plan: &Plan, change: &Change) -> Row {
 
 /// A claim whose data is deleted.
 fn gone(claim: &Deleted) -> Row {
-    let (sign, change) = match claim.recreated {
-        true => ("♻️", "recreated empty"),
-        false => ("🗑️", "**deleted**"),
-    };
+    let (sign, change) =
+        if claim.recreated { ("♻️", "recreated empty") } else { ("🗑️", "**deleted**") };
     [sign, &object(&claim.key), change, "**DELETES DATA**"].map(str::to_owned)
 }
 
@@ -116,9 +114,7 @@ fn in_a_cell(told: &[String], change: &Change, word: &str) -> String {
 /// Where data is sent and who is let in, if that changes. The fields are too long for a cell.
 fn changed_destinations(change: &Change) -> Vec<String> {
     let kind = change.key.kind;
-    let Some(before) =
-        change.before.as_ref().filter(|_| [Kind::CronJob, Kind::NetworkPolicy].contains(&kind))
-    else {
+    let (Some(before), Kind::CronJob | Kind::NetworkPolicy) = (&change.before, kind) else {
         return Vec::new();
     };
     let facts = |body| describe(kind, body, Detail::Counted).into_iter().map(|fact| fact.value);
