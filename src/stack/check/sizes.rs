@@ -12,10 +12,8 @@ use crate::{
         places::join,
         syntax,
     },
-    value::quantity::Quantity,
+    value::{object::DISK, quantity::Quantity},
 };
-
-const DISK: &str = "ephemeral-storage";
 
 pub(super) fn storage(section: StorageSection, f: &mut Finder) -> Storage {
     let StorageSection { kind, size, class, access_mode, on_scale_down, on_destroy } = section;
