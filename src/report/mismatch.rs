@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::unfinished::asked_for;
 use crate::{
-    plan::{Change, Check, Digest, FieldChange, Foreign, Part, Plan, Verb},
+    plan::{Change, Check, Digest, FieldChange, Part, Plan, Verb},
     value::{
         member::{Member, Role},
         object::ObjectKey,
@@ -45,24 +45,21 @@ impl Approved<'_> {
     /// Everything that differs, with the approved and the current value. Empty if
     /// only the digest is known.
     pub fn differing(&self, now: &Plan) -> Vec<Differing> {
-        match self {
-            Approved::Digest(_) => Vec::new(),
-            Approved::Plan(approved) => {
-                let kinds = [
-                    semantics(approved, now),
-                    target(approved, now),
-                    asked(approved, now),
-                    objects(approved, now),
-                    claims(approved, now),
-                    foreign(approved, now),
-                    members(approved, now),
-                    checks(approved, now),
-                    steps(approved, now),
-                ];
-                kinds.concat()
-            }
-        }
+        let Approved::Plan(approved) = self else { return Vec::new() };
+        let kinds = [semantics, target, asked, objects, claims, foreign, members, checks, steps];
+        kinds.iter().flat_map(|kind| kind(approved, now)).collect()
     }
+}
+
+/// Texts by the name of what they describe.
+type Texts = BTreeMap<String, String>;
+
+/// A line for each name whose text differs. `absent` stands for a text that one plan lacks.
+fn lines(prefix: &str, approved: &Texts, now: &Texts, absent: &str) -> Vec<Differing> {
+    let names: BTreeSet<&String> = approved.keys().chain(now.keys()).collect();
+    let of = |texts: &Texts, name: &String| texts.get(name).map_or(absent, String::as_str).to_owned();
+    let one = |name| line(format!("{prefix}{name}"), of(approved, name), of(now, name));
+    names.into_iter().filter_map(one).collect()
 }
 
 /// One line where two texts differ.
@@ -121,23 +118,19 @@ fn objects(approved: &Plan, now: &Plan) -> Vec<Differing> {
 
 /// One object that changed, or for which the plan changed.
 fn object(key: &ObjectKey, approved: &Plan, now: &Plan) -> Vec<Differing> {
-    let find = |plan: &'_ Plan| plan.changes.iter().find(|change| change.key == *key).cloned();
-    let (before, after) = (find(approved), find(now));
+    let [before, after] = [approved, now].map(|plan| plan.changes.iter().find(|change| change.key == *key));
     let mut found: Vec<Differing> = Vec::new();
     let uid = |plan: &Plan| plan.inventory.uid(key).map(|uid| format!("uid {uid}"));
     if let (Some(old), Some(new)) = (uid(approved), uid(now)) {
         found.extend(line(format!("{key}, recreated"), old, new));
     }
-    found.extend(line(key.to_string(), what(approved, key, before.as_ref()), what(now, key, after.as_ref())));
-    let fields = |change: &Option<Change>| change.as_ref().map(|one| one.fields.clone()).unwrap_or_default();
-    let (old, new) = (fields(&before), fields(&after));
-    let paths: BTreeSet<&str> = old.iter().chain(&new).map(|field| field.path.as_str()).collect();
-    let of = |fields: &[FieldChange], path: &str| {
-        fields.iter().find(|field| field.path == path).map_or_else(|| "no change".to_owned(), describe)
+    found.extend(line(key.to_string(), what(approved, key, before), what(now, key, after)));
+    // Reversed, so that the first of two with one path counts.
+    let fields = |change: Option<&Change>| -> Texts {
+        let all = change.into_iter().flat_map(|change| &change.fields);
+        all.rev().map(|field| (field.path.clone(), describe(field))).collect()
     };
-    found.extend(
-        paths.into_iter().filter_map(|path| line(format!("{key} {path}"), of(&old, path), of(&new, path))),
-    );
+    found.extend(lines(&format!("{key} "), &fields(before), &fields(after), "no change"));
     // Foreign fields are listed separately.
     if found.is_empty() && approved.basis.foreign.get(key) == now.basis.foreign.get(key) {
         found.extend(line(key.to_string(), "as it was", "changed, but not in anything that the plan shows"));
@@ -146,15 +139,7 @@ fn object(key: &ObjectKey, approved: &Plan, now: &Plan) -> Vec<Differing> {
 }
 
 fn claims(approved: &Plan, now: &Plan) -> Vec<Differing> {
-    let (before, after) = (&approved.basis.claims, &now.basis.claims);
-    let names: BTreeSet<&String> = before.keys().chain(after.keys()).collect();
-    let of = |claims: &BTreeMap<String, String>, name: &String| {
-        claims.get(name).cloned().unwrap_or_else(|| "missing".to_owned())
-    };
-    names
-        .into_iter()
-        .filter_map(|name| line(format!("claim {name}"), of(before, name), of(after, name)))
-        .collect()
+    lines("claim ", &approved.basis.claims, &now.basis.claims, "missing")
 }
 
 /// What a plan does with an object.
@@ -181,37 +166,25 @@ fn describe(FieldChange { before, after, .. }: &FieldChange) -> String {
 }
 
 fn foreign(approved: &Plan, now: &Plan) -> Vec<Differing> {
-    let about = |one: &Foreign| format!("{} {}", one.key, one.field);
-    let told = |plan: &Plan, about_it: &str| {
-        let set: Vec<String> = plan
-            .foreign
-            .iter()
-            .filter(|one| about(one) == about_it)
-            .map(|one| match &one.value {
-                Some(value) => format!("{value}, set by {}", one.manager),
-                None => format!("set by {}", one.manager),
-            })
-            .collect();
-        if set.is_empty() { "not set".to_owned() } else { set.join("; ") }
+    let told = |plan: &Plan| {
+        let mut all = Texts::new();
+        for one in &plan.foreign {
+            let value = one.value.as_ref().map(|value| format!("{value}, ")).unwrap_or_default();
+            let text = all.entry(format!("{} {}", one.key, one.field)).or_default();
+            let separator = if text.is_empty() { "" } else { "; " };
+            text.push_str(&format!("{separator}{value}set by {}", one.manager));
+        }
+        all
     };
-    let all: BTreeSet<String> = approved.foreign.iter().chain(&now.foreign).map(about).collect();
-    all.iter().filter_map(|about| line(about, told(approved, about), told(now, about))).collect()
+    lines("", &told(approved), &told(now), "not set")
 }
 
 fn members(approved: &Plan, now: &Plan) -> Vec<Differing> {
-    let told = |plan: &Plan| -> Vec<(String, String)> {
+    let told = |plan: &Plan| -> Texts {
         let members = plan.etcd.iter().flat_map(|etcd| &etcd.members);
-        members.map(|one| (one.peer_urls.join(","), member(one))).collect()
+        members.rev().map(|one| (one.peer_urls.join(","), member(one))).collect()
     };
-    let (before, after) = (told(approved), told(now));
-    let urls: BTreeSet<&String> = before.iter().chain(&after).map(|(url, _)| url).collect();
-    let of = |all: &[(String, String)], url: &String| {
-        all.iter().find(|(one, _)| one == url).map_or("not a member".to_owned(), |(_, told)| told.clone())
-    };
-    let mut found: Vec<Differing> = urls
-        .into_iter()
-        .filter_map(|url| line(format!("member at {url}"), of(&before, url), of(&after, url)))
-        .collect();
+    let mut found = lines("member at ", &told(approved), &told(now), "not a member");
     if found.is_empty() && approved.basis.members != now.basis.members {
         let state = |plan: &Plan| if plan.etcd.is_some() { "running" } else { "not running" };
         found.extend(line("etcd", state(approved), state(now)));
@@ -242,11 +215,8 @@ fn checks(approved: &Plan, now: &Plan) -> Vec<Differing> {
 fn steps(approved: &Plan, now: &Plan) -> Vec<Differing> {
     let titles = |plan: &Plan| plan.steps.iter().map(|step| step.title.clone()).collect::<Vec<_>>();
     let (before, after) = (titles(approved), titles(now));
-    let without = |one: &[String], other: &[String]| {
-        one.iter().filter(|title| !other.contains(title)).cloned().collect::<Vec<_>>()
-    };
-    let gone = without(&before, &after).into_iter().filter_map(|title| line("step", title, "none"));
-    let new = without(&after, &before).into_iter().filter_map(|title| line("step", "none", title));
+    let gone = before.iter().filter(|one| !after.contains(one)).filter_map(|one| line("step", one, "none"));
+    let new = after.iter().filter(|one| !before.contains(one)).filter_map(|one| line("step", "none", one));
     let mut found: Vec<Differing> = gone.chain(new).collect();
     if found.is_empty() && before != after {
         found.extend(line("order of the steps", before.join("; "), after.join("; ")));
