@@ -3,12 +3,13 @@
 
 use crate::world::observed::{Tried, Unread, without_names};
 
-/// One cause, and what it affects.
-enum Group {
-    /// Missing permissions: whose, where, and which.
-    Forbidden { user: String, place: String, rights: Vec<String>, reads: usize, first: String },
-    /// Anything else: what is affected, and the reason given for the first of them.
-    Other { subjects: Vec<String>, tried: Tried, reason: String, alike: String },
+/// What the reads of one group have in common.
+#[derive(PartialEq)]
+enum Cause {
+    /// Missing permissions: whose, and where.
+    Forbidden { user: String, place: String },
+    /// Anything else: what was tried, and the reason without names.
+    Other(Tried, String),
 }
 
 /// The same reasons, with those that differ only in the object merged.
@@ -19,64 +20,33 @@ enum Group {
 /// -> 2 reads are forbidden: user "x" is not allowed to get services, list pods in namespace "a"
 /// ```
 pub fn grouped<'a>(unread: impl IntoIterator<Item = &'a Unread>) -> Vec<String> {
-    let mut groups: Vec<Group> = Vec::new();
-    for reason in unread {
-        let one = Group::of(reason);
-        if !groups.iter_mut().any(|group| group.takes(&one)) {
-            groups.push(one);
+    let mut groups: Vec<(Cause, Vec<&Unread>)> = Vec::new();
+    for one in unread {
+        let cause = match forbidden(one) {
+            Some((cause, _)) => cause,
+            None => Cause::Other(one.tried, without_names(&one.reason)),
+        };
+        match groups.iter_mut().find(|(known, _)| *known == cause) {
+            Some((_, all)) => all.push(one),
+            None => groups.push((cause, vec![one])),
         }
     }
-    groups.into_iter().map(Group::message).collect()
+    groups.iter().map(|(cause, all)| message(cause, all)).collect()
 }
 
-impl Group {
-    fn of(unread: &Unread) -> Group {
-        forbidden(unread).unwrap_or_else(|| Group::Other {
-            subjects: vec![unread.what.clone()],
-            tried: unread.tried,
-            alike: without_names(&unread.reason),
-            reason: unread.reason.clone(),
-        })
-    }
-
-    /// Merges the other into this one if it has the same cause, and returns whether
-    /// it did.
-    fn takes(&mut self, other: &Group) -> bool {
-        match (self, other) {
-            (
-                Group::Forbidden { user, place, rights, reads, .. },
-                Group::Forbidden { user: who, place: at, rights: more, .. },
-            ) if user == who && place == at => {
-                rights
-                    .extend(more.iter().filter(|right| !rights.contains(right)).cloned().collect::<Vec<_>>());
-                *reads += 1;
-                true
-            }
-            (
-                Group::Other { subjects, tried, alike, .. },
-                Group::Other { subjects: more, tried: how, alike: like, .. },
-            ) if tried == how && alike == like => {
-                subjects.extend(more.iter().cloned());
-                true
-            }
-            _ => false,
+/// Lists the permissions that several reads lack. Otherwise the reason of the first read stands for all.
+fn message(cause: &Cause, all: &[&Unread]) -> String {
+    let (Cause::Forbidden { user, place }, reads @ 2..) = (cause, all.len()) else {
+        let subjects: Vec<String> = all.iter().map(|one| one.what.clone()).collect();
+        return Unread { what: named(&subjects), ..all[0].clone() }.to_string();
+    };
+    let mut rights = Vec::new();
+    for (_, right) in all.iter().copied().filter_map(forbidden) {
+        if !rights.contains(&right) {
+            rights.push(right);
         }
     }
-
-    fn message(self) -> String {
-        match self {
-            Group::Forbidden { reads: 1, first, .. } => first,
-            Group::Forbidden { user, place, rights, reads, .. } => {
-                format!(
-                    "{reads} reads are forbidden: user {user} is not allowed to {}{place}",
-                    rights.join(", ")
-                )
-            }
-            Group::Other { subjects, tried, reason, .. } => {
-                format!("{}{}{reason}", named(&subjects), tried.describe())
-            }
-        }
-    }
+    format!("{reads} reads are forbidden: user {user} is not allowed to {}{place}", rights.join(", "))
 }
 
 /// All subjects if there are up to three, otherwise two and a number.
@@ -90,21 +60,16 @@ fn named(subjects: &[String]) -> String {
 }
 
 /// `x is forbidden: User "u" cannot VERB resource "r" in API group "g" PLACE`,
-/// the words of the API server's authorizer.
-fn forbidden(unread: &Unread) -> Option<Group> {
+/// the words of the API server's authorizer. Returns the cause, and the missing permission.
+fn forbidden(unread: &Unread) -> Option<(Cause, String)> {
     let (_, rest) = unread.reason.split_once("forbidden: User ")?;
     let (user, rest) = rest.split_once(" cannot ")?;
     let (verb, rest) = rest.split_once(" resource \"")?;
     let (resource, rest) = rest.split_once("\" in API group \"")?;
     let (group, rest) = rest.split_once('"')?;
     let dot = if group.is_empty() { "" } else { "." };
-    Some(Group::Forbidden {
-        user: user.to_owned(),
-        place: rest.replace("in the namespace", "in namespace"),
-        rights: vec![format!("{verb} {resource}{dot}{group}")],
-        reads: 1,
-        first: unread.to_string(),
-    })
+    let place = rest.replace("in the namespace", "in namespace");
+    Some((Cause::Forbidden { user: user.to_owned(), place }, format!("{verb} {resource}{dot}{group}")))
 }
 
 #[cfg(test)]
