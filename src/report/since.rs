@@ -32,15 +32,11 @@ pub struct LastApply {
 /// The journal is missing or cannot be read, or an apply is unfinished: what it
 /// has not done yet would look like drift.
 pub fn last_apply<V>(journal: &Lookup<(Journal, V)>) -> Result<LastApply, (String, &'static str)> {
+    let instead = "`plan` compares the cluster with the stack file instead";
     let journal = match journal {
         Lookup::Found((journal, _)) => journal,
-        Lookup::Failed(reason) => {
-            return Err((reason.clone(), "`plan` compares the cluster with the stack file instead"));
-        }
-        Lookup::Absent => {
-            let reason = "there is no journal that says what was applied".to_owned();
-            return Err((reason, "`plan` compares the cluster with the stack file instead"));
-        }
+        Lookup::Failed(reason) => return Err((reason.clone(), instead)),
+        Lookup::Absent => return Err(("there is no journal that says what was applied".to_owned(), instead)),
     };
     let Some(run) = &journal.run else {
         return Err(("nothing has been applied yet".to_owned(), "run `apply` first"));

@@ -16,18 +16,15 @@ const WORTH_IT: i64 = 100 << 20;
 pub const SOON: i64 = 30;
 
 const FREE: &str = "`apply --maintain` reclaims it, and deletes the old values of keys (current ones stay)";
+const ROOM: &str = "`apply --maintain` deletes the old values of keys (current ones stay); if that frees too \
+                    little, raise `etcd.quota` or delete keys";
 const RENEW: &str = "run `apply`, or renew it with the program that issued it";
 
 /// Everything that needs attention, the most urgent first.
 pub fn attention(status: &ClusterStatus) -> Vec<String> {
-    let all = [
-        killed(&status.members),
-        one_node(status),
-        space(&status.members),
-        certificates(status),
-        version(&status.members),
-    ];
-    all.into_iter().flatten().collect()
+    let members = &status.members;
+    let space = Vec::from_iter(space(members));
+    [killed(members), one_node(status), space, certificates(status), version(members)].concat()
 }
 
 /// Members that were killed for memory. What killed them once will do so again.
@@ -59,7 +56,7 @@ fn one_node(status: &ClusterStatus) -> Vec<String> {
         .collect()
 }
 
-fn space(members: &[MemberStatus]) -> Vec<String> {
+fn space(members: &[MemberStatus]) -> Option<String> {
     let share = |member: &MemberStatus| {
         let quota = i64::try_from(member.quota?).ok().filter(|quota| *quota > 0)?;
         Some(member.db_size? * 100 / quota)
@@ -67,18 +64,15 @@ fn space(members: &[MemberStatus]) -> Vec<String> {
     let fullest = members.iter().filter_map(share).max().unwrap_or(0);
     let free = members.iter().filter_map(|member| Some((member.db_size?, member.db_size_in_use?)));
     let is_loose = free.into_iter().any(|(size, used)| size - used > WORTH_IT && used * 2 < size);
-    match (fullest >= NEARLY_FULL, is_loose) {
-        (true, true) => vec![format!(
-            "the database takes up {fullest}% of its quota, and most of that is free space: {FREE}"
-        )],
-        (true, false) => vec![format!(
-            "the database takes up {fullest}% of its quota: `apply --maintain` deletes the old values of keys (current ones stay); if that frees too little, raise `etcd.quota` or delete keys"
-        )],
-        (false, true) => {
-            vec![format!("more than half of the database is free space: {FREE}")]
-        }
-        (false, false) => Vec::new(),
+    if fullest < NEARLY_FULL {
+        return is_loose.then(|| format!("more than half of the database is free space: {FREE}"));
     }
+    let full = format!("the database takes up {fullest}% of its quota");
+    Some(if is_loose {
+        format!("{full}, and most of that is free space: {FREE}")
+    } else {
+        format!("{full}: {ROOM}")
+    })
 }
 
 fn certificates(status: &ClusterStatus) -> Vec<String> {
