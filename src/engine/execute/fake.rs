@@ -33,8 +33,6 @@ use crate::{
 /// The cluster that every fake has.
 pub const CLUSTER: Id = Id(0xc);
 
-pub type State = FakeState;
-
 #[derive(Default)]
 pub struct FakeState {
     pub now: Timestamp,
