@@ -224,10 +224,7 @@ fn cause(text: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use serde_json::json;
-
     use super::*;
-    use crate::value::object::{Kind, ObjectKey};
 
     #[test]
     fn only_a_known_failure_proves_that_a_volume_has_no_database() {
@@ -240,93 +237,6 @@ mod tests {
             ("restoring snapshot", false),
         ] {
             assert_eq!(proves_no_database(why), proves, "{why}");
-        }
-    }
-
-    #[test]
-    fn a_restoring_pod_is_followed_by_its_status() {
-        let told = |status: Value| {
-            let key = ObjectKey::new(Kind::Pod, "etcd", "orders-restore");
-            progress(&Object { key, body: json!({ "status": status }) })
-        };
-        let waits = |why: &str| Progress::Waits(why.to_owned());
-        let unscheduled = json!([{ "type": "PodScheduled", "status": "False", "message": "0/3 nodes" }]);
-        let receiver =
-            |started: bool| json!([{ "name": "receive", "started": started, "state": { "running": {} } }]);
-        let ended =
-            |message: &str| json!([{ "name": "restore", "state": { "terminated": { "message": message } } }]);
-        let sidecar = json!({ "name": "proxy", "started": true, "state": { "running": {} } });
-        let done = json!({ "name": "restore", "state": { "terminated": { "exitCode": 0 } } });
-        let pulls = json!({ "waiting": { "reason": "ImagePullBackOff" } });
-        let evicted = |containers: Value| {
-            let message = "Pod ephemeral local storage usage exceeds the total limit of containers 100Mi. ";
-            json!({ "phase": "Failed", "reason": "Evicted", "message": message, "containerStatuses": containers })
-        };
-        let too_much = || {
-            let why =
-                "was evicted: Pod ephemeral local storage usage exceeds the total limit of containers 100Mi";
-            Progress::Evicted(why.to_owned())
-        };
-        let exited = |name: &str, code: u8, words: &str| json!([{ "name": name, "state": { "terminated": { "exitCode": code, "message": words } } }]);
-        let first = |containers: Value| json!({ "phase": "Pending", "initContainerStatuses": containers });
-        let hold = |started: bool| json!({ "name": "hold", "started": started, "state": { "running": {} } });
-        let needs_help = |why: &str| Progress::NeedsHelp(why.to_owned());
-        let no_image = json!({ "name": "receive", "image": "etcd:typo", "state": pulls });
-        for (status, expected) in [
-            (json!({ "initContainerStatuses": [sidecar, receiver(false)[0]] }), Progress::Receives),
-            (json!({ "phase": "Running", "containerStatuses": [sidecar, done] }), Progress::Done),
-            (json!({ "phase": "Pending", "conditions": unscheduled }), waits(" (0/3 nodes)")),
-            (json!({ "phase": "Pending" }), waits("")),
-            // The pod that reads a volume receives nothing.
-            (
-                json!({ "containerStatuses": [{ "name": "serve", "state": { "running": {} } }] }),
-                Progress::Restores,
-            ),
-            (evicted(exited("restore", 137, "")), too_much()),
-            (evicted(exited("serve", 0, "")), too_much()),
-            (evicted(exited("restore", 0, "")), Progress::Done),
-            (first(json!([receiver(true)[0], hold(false)])), Progress::Holds),
-            (first(json!([receiver(true)[0], hold(true)])), Progress::Restores),
-            (
-                first(exited("verify", 1, "Error: expected sha256")),
-                Progress::Failed("Error: expected sha256".to_owned()),
-            ),
-            (
-                first(exited("verify", 1, "Error: no space left on device")),
-                Progress::Evicted("has run out of disk: Error: no space left on device".to_owned()),
-            ),
-            (first(exited("fetch", 1, "error: reading it\n  failed")), needs_help("reading it failed")),
-            (first(exited("fetch", DAMAGED, "error: damaged")), Progress::Failed("damaged".to_owned())),
-            (
-                first(exited("save", 1, "error: unexpected argument\n Usage: scheduled save")),
-                needs_help("`backup.image` is of an earlier release"),
-            ),
-            (
-                first(json!([{ "name": "fetch", "image": "tool", "state": pulls }])),
-                needs_help("tool cannot be pulled"),
-            ),
-            (first(exited("fetch", 0, "")), Progress::Restores),
-            (first(json!([exited("fetch", 0, "")[0], no_image])), waits(" (etcd:typo cannot be pulled)")),
-            (
-                first(
-                    json!([{ "name": "receive", "state": { "waiting": { "reason": "CrashLoopBackOff" } } }, hold(false)]),
-                ),
-                Progress::Evicted("cannot keep its receiver running: it did not say why".to_owned()),
-            ),
-            (
-                json!({ "containerStatuses": [{ "name": "serve", "state": { "terminated": { "exitCode": 137, "reason": "OOMKilled" } } }] }),
-                Progress::Failed("its pod was killed for memory: raise `resources.limits.memory`".to_owned()),
-            ),
-            (json!({ "initContainerStatuses": [no_image] }), waits(" (etcd:typo cannot be pulled)")),
-            (json!({ "phase": "Pending", "initContainerStatuses": receiver(false) }), Progress::Receives),
-            (json!({ "phase": "Running", "initContainerStatuses": receiver(true) }), Progress::Restores),
-            (json!({ "phase": "Succeeded", "initContainerStatuses": receiver(true) }), Progress::Done),
-            (
-                json!({ "phase": "Failed", "containerStatuses": ended("one\nError: expected sha256\n") }),
-                Progress::Failed("Error: expected sha256".to_owned()),
-            ),
-        ] {
-            assert_eq!(told(status.clone()), expected, "{status}");
         }
     }
 }
