@@ -29,15 +29,12 @@ impl Trouble {
         self.reason == "OOMKilled" || self.message.contains("OOM-killed")
     }
 
-    /// Whether the process did not choose to end, so that what it logged last need not be the reason.
-    fn was_killed(&self) -> bool {
-        self.is_of_memory() || self.exit_code == Some(KILLED)
-    }
-
     /// Whether the last words of the process say that its data is gone.
     pub(crate) fn shows_loss(&self) -> bool {
         let loss = self.last_words.as_deref().and_then(crash_log::loss);
-        !self.was_killed() && loss.is_some_and(|loss| loss != crash_log::Loss::RemovedFromCluster)
+        // What a killed process logged last need not be the reason.
+        let was_killed = self.is_of_memory() || self.exit_code == Some(KILLED);
+        !was_killed && loss.is_some_and(|loss| loss != crash_log::Loss::RemovedFromCluster)
     }
 
     /// Whether the image is the problem.

@@ -29,22 +29,13 @@ pub(crate) fn senders(
             Ok(status) => serving.push((*ordinal, name, status)),
         }
     }
-    followers_first(&mut serving, |(.., status)| status.leader == status.member_id);
-    for (_, name, _) in serving.extract_if(.., |(.., status)| is_corrupt(status, alarms)) {
+    // The leader is asked last, because it has the most to do.
+    serving.sort_by_key(|(.., status)| status.leader == status.member_id);
+    let is_corrupt = |id: Id| alarms.iter().any(|alarm| alarm.is_of_corruption() && alarm.member_id == id);
+    for (_, name, _) in serving.extract_if(.., |(.., status)| is_corrupt(status.member_id)) {
         complaints.push(format!("the data of {name} differs from that of the others"));
     }
     if serving.is_empty() { Err(complaints) } else { Ok(serving.iter().map(|one| one.0).collect()) }
-}
-
-/// Whether etcd has found that this member's data differs from that of the others.
-pub fn is_corrupt(status: &Status, alarms: &[Alarm]) -> bool {
-    alarms.iter().any(|alarm| alarm.is_of_corruption() && alarm.member_id == status.member_id)
-}
-
-/// Puts healthy members in the order in which they are asked: the leader last, because it has the
-/// most to do.
-pub fn followers_first<T>(members: &mut [T], leads: impl Fn(&T) -> bool) {
-    members.sort_by_key(leads);
 }
 
 /// Of what survivors without a quorum have saved, the one to continue with: that of the first one
