@@ -37,11 +37,7 @@ use crate::{
         tunnel::{self, Operator},
     },
     desired::Desired,
-    value::{
-        member::{DataHash, Role},
-        object::ObjectKey,
-        version::Version,
-    },
+    value::{member::DataHash, object::ObjectKey, version::Version},
     world::{
         observed::{Lookup, Observed, Pod},
         roster::{Known, Roster},
@@ -201,8 +197,8 @@ impl Source<'_> {
             };
             Some(Candidate { ordinal: known.ordinal, name: known.name.clone(), status })
         };
-        let votes = |known: &&Known<'_>| known.listed.is_some_and(|member| member.role == Role::Voter);
-        let voters: Vec<Candidate> = roster.members().filter(votes).filter_map(candidate).collect();
+        let voters: Vec<Candidate> =
+            roster.members().filter(|it| it.is_voter()).filter_map(candidate).collect();
         let sender = |ordinal: usize| {
             let known = roster.at(ordinal)?;
             let bytes = u64::try_from(known.answer()?.db_size).unwrap_or(self.desired.stack.etcd.quota);

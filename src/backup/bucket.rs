@@ -191,10 +191,7 @@ fn refused(what: String, error: &object_store::Error) -> Error {
 
 /// The server's code and message. The rest of its answer holds the string that was signed.
 fn server_message(error: &(dyn std::error::Error + 'static)) -> String {
-    let mut innermost = error;
-    while let Some(source) = innermost.source() {
-        innermost = source;
-    }
+    let innermost = std::iter::successors(Some(error), |error| error.source()).last().unwrap_or(error);
     let text = format!("{error} {innermost}");
     let part = |name: &str| {
         let (_, rest) = text.split_once(&format!("<{name}>"))?;

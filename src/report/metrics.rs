@@ -7,10 +7,10 @@ use crate::{
     desired::Desired,
     plan::running_quota,
     stack::Stack,
-    value::member::{Role, Status},
+    value::member::Status,
     world::{
         observed::{Members, Observed},
-        roster::{Known, Roster},
+        roster::Roster,
         rules::links,
     },
 };
@@ -74,11 +74,7 @@ pub struct Sample {
 
 impl Sample {
     pub(super) fn new(metric: Metric, namespace: &str, stack: &str, value: f64) -> Self {
-        Sample {
-            metric,
-            labels: vec![("namespace", namespace.to_owned()), ("stack", stack.to_owned())],
-            value,
-        }
+        Sample { metric, labels: Vec::new(), value }.with("namespace", namespace).with("stack", stack)
     }
 
     pub(super) fn with(mut self, label: &'static str, value: impl ToString) -> Self {
@@ -114,17 +110,14 @@ pub(crate) fn of_file(
 /// Everything that is known about a stack.
 pub fn of_stack(desired: &Desired, observed: &Observed) -> Vec<Sample> {
     let (live, roster) = (&observed.live, Roster::of(&desired.names, observed));
-    let sample = |metric: Metric, value: f64| {
-        Sample::new(metric, &desired.names.namespace, &desired.names.stack, value)
-    };
+    let sample = |metric, value| Sample::new(metric, &desired.names.namespace, &desired.names.stack, value);
     let flag = |metric: Metric, is: bool| sample(metric, f64::from(u8::from(is)));
     // Members that cannot be asked from here may serve all the same.
     let is_known = !roster.serves_unseen() && live.pods.found().is_some();
     let sleeps = desired.stack.hibernate && observed.members == Members::NotRunning;
     let mut all = Vec::from_iter((is_known && !sleeps).then(|| flag(HAS_QUORUM, roster.has_quorum())));
     if let Some(reading) = roster.reading {
-        let votes = |known: &&Known<'_>| known.listed.is_some_and(|member| member.role == Role::Voter);
-        let healthy = roster.members().filter(votes).filter(|known| roster.complaint(known).is_none());
+        let healthy = roster.members().filter(|known| known.is_voter() && roster.complaint(known).is_none());
         let healthy: Vec<&str> = healthy.map(|known| known.name.as_str()).collect();
         let (voters, statuses) = (roster.voters(), || reading.statuses.values().flatten());
         let can_lose = links::can_lose(&healthy, voters, &links::cuts(reading));
@@ -149,9 +142,8 @@ pub fn of_stack(desired: &Desired, observed: &Observed) -> Vec<Sample> {
         all.extend(ends.map(|ends| sample(CERTIFICATE, ends).with("secret", &key.name)));
     }
     all.extend(last_backup(desired, live).map(|time| sample(BACKUP, seconds(time))));
-    all.extend(
-        changed_by_others(desired, observed).map(|(drift, _)| sample(DRIFTED, drift.objects() as f64)),
-    );
+    let drift = changed_by_others(desired, observed);
+    all.extend(drift.map(|(drift, _)| sample(DRIFTED, drift.objects() as f64)));
     all.extend(live.journal.found().map(|journal| flag(RUN_UNFINISHED, journal.unfinished().is_some())));
     all
 }

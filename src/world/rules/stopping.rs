@@ -69,9 +69,8 @@ pub fn obstacles(stop: &Stop, evidence: &Evidence<'_>) -> Vec<Obstacle> {
     if stop.others_serve
         && let Some(reading) = evidence.reading
     {
-        all.extend(
-            links::cuts(reading).into_iter().filter(|cut| !cut.touches(&stop.name)).map(Obstacle::Cut),
-        );
+        let cuts = links::cuts(reading).into_iter();
+        all.extend(cuts.filter(|cut| !cut.touches(&stop.name)).map(Obstacle::Cut));
     }
     let pod = if stop.deletes_pod { evidence.pod.and_then(Hold::of_pod) } else { None };
     let claim = if stop.deletes_claim { evidence.claim.and_then(Hold::of_claim) } else { None };
@@ -84,11 +83,8 @@ pub fn obstacles(stop: &Stop, evidence: &Evidence<'_>) -> Vec<Obstacle> {
             all.push(Obstacle::Refused(message.to_owned()));
         }
         for (key, held) in &evidence.mounted {
-            all.extend(
-                certificates::usable(*held, evidence.now)
-                    .err()
-                    .map(|flaw| Obstacle::Flawed(key.clone(), flaw)),
-            );
+            let flaw = certificates::usable(*held, evidence.now).err();
+            all.extend(flaw.map(|flaw| Obstacle::Flawed(key.clone(), flaw)));
         }
         all.extend(evidence.misfit.clone().map(Obstacle::Misfit));
     }
