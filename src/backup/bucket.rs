@@ -96,7 +96,7 @@ impl Bucket {
         match read.await {
             Ok(bytes) => Ok(Some(bytes.to_vec())),
             Err(object_store::Error::NotFound { .. }) => Ok(None),
-            Err(error) => Err(refused(format!("reading {from}"), &error)),
+            Err(error) => Err(not_read(from, &error)),
         }
     }
 
@@ -119,7 +119,7 @@ impl Bucket {
             return Ok(Vec::new());
         }
         let read = self.store.get_range(&key(from), range).await;
-        read.map(|bytes| bytes.to_vec()).map_err(|error| refused(format!("reading {from}"), &error))
+        read.map(|bytes| bytes.to_vec()).map_err(|error| not_read(from, &error))
     }
 
     /// How large an object is; `None` if there is none.
@@ -148,7 +148,7 @@ impl Bucket {
             object_store::Error::Generic { .. } => None,
             _ => self.range(of, 0..1).await.err(),
         };
-        told.unwrap_or_else(|| refused(format!("reading {of}"), error))
+        told.unwrap_or_else(|| not_read(of, error))
     }
 
     /// Deletes an object. If there is none, that is as good.
@@ -187,6 +187,10 @@ fn key(address: &Address) -> Key {
 
 fn refused(what: String, error: &object_store::Error) -> Error {
     Error::Refused { what, reason: server_message(error) }
+}
+
+fn not_read(from: &Address, error: &object_store::Error) -> Error {
+    refused(format!("reading {from}"), error)
 }
 
 /// The server's code and message. The rest of its answer holds the string that was signed.

@@ -129,18 +129,14 @@ impl Settings {
                 }
                 Box::new(builder.build().map_err(unusable)?)
             }
-            Cloud::Google => Box::new(
-                builder!(GoogleCloudStorageBuilder, "GOOGLE_")
-                    .with_bucket_name(name)
-                    .build()
-                    .map_err(unusable)?,
-            ),
-            Cloud::Azure => Box::new(
-                builder!(MicrosoftAzureBuilder, "AZURE_")
-                    .with_container_name(name)
-                    .build()
-                    .map_err(unusable)?,
-            ),
+            Cloud::Google => {
+                let builder = builder!(GoogleCloudStorageBuilder, "GOOGLE_").with_bucket_name(name);
+                Box::new(builder.build().map_err(unusable)?)
+            }
+            Cloud::Azure => {
+                let builder = builder!(MicrosoftAzureBuilder, "AZURE_").with_container_name(name);
+                Box::new(builder.build().map_err(unusable)?)
+            }
         })
     }
 

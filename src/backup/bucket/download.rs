@@ -10,7 +10,7 @@ use futures::{
 use object_store::{GetOptions, GetRange, GetResult};
 use tokio::time::Instant;
 
-use super::{Bucket, Error, key, refused, replies};
+use super::{Bucket, Error, key, not_read, replies};
 use crate::{clients::progress::Meter, stack::Address, value::transfer::SILENCE};
 
 impl Bucket {
@@ -23,17 +23,13 @@ impl Bucket {
         &self,
         from: &Address,
     ) -> Result<impl Stream<Item = Result<Bytes, Error>> + Unpin, Error> {
-        let found = self.stream(from, GetOptions::default()).await;
-        let found = found.map_err(|error| refused(format!("reading {from}"), &error))?;
+        let found = self.stream(from, GetOptions::default()).await.map_err(|error| not_read(from, &error))?;
         let (size, version) = (found.meta.size, found.meta.e_tag.clone());
         let meter = Meter::begin("reading the snapshot from the bucket", size);
         let download =
             Download { bucket: self, from: from.clone(), size, version, meter, pieces: found.into_stream() };
         Ok(Box::pin(stream::try_unfold(download, async |mut download| {
-            let piece = download
-                .next()
-                .await
-                .map_err(|error| refused(format!("reading {}", download.from), &error))?;
+            let piece = download.next().await.map_err(|error| not_read(&download.from, &error))?;
             Ok(piece.map(|piece| (piece, download)))
         })))
     }
