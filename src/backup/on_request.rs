@@ -147,13 +147,8 @@ impl<'a> Work<'a> {
             other => other,
         });
         let location = Location::Bucket(address.clone());
-        Ok(or_here(copy)?.map(|Copy { revision, .. }| Stored {
-            location,
-            revision,
-            sha256,
-            bytes,
-            proven_at: None,
-        }))
+        let Some(Copy { revision, .. }) = or_here(copy)? else { return Ok(None) };
+        Ok(Some(Stored { location, revision, sha256, bytes, proven_at: None }))
     }
 
     fn drill_pod(&mut self) -> Object {

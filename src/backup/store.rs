@@ -218,13 +218,8 @@ pub fn authority_in_pod() -> PathBuf {
 
 impl<'a> Store<'a> {
     fn of(stack: &'a Stack, place: Location) -> Self {
-        Store {
-            namespace: &stack.namespace,
-            stack: &stack.name,
-            place,
-            settings: stack.backup.as_ref(),
-            authority: None,
-        }
+        let Stack { namespace, name, backup, .. } = stack;
+        Store { namespace, stack: name, place, settings: backup.as_ref(), authority: None }
     }
 
     /// The store in this folder.
@@ -239,13 +234,8 @@ impl<'a> Store<'a> {
 
     /// The same for a pod of the CronJob, which has no stack file.
     pub fn of_job(namespace: &'a str, stack: &'a str, below: Address) -> Self {
-        Store {
-            namespace,
-            stack,
-            place: Location::Bucket(below),
-            settings: None,
-            authority: Some(authority_in_pod()),
-        }
+        let (place, authority) = (Location::Bucket(below), Some(authority_in_pod()));
+        Store { namespace, stack, place, settings: None, authority }
     }
 
     async fn ask<T>(
@@ -337,17 +327,11 @@ pub fn latest(all: &[Kept], place: &str) -> Result<String, String> {
             newest.push(one);
         }
     }
-    match newest.as_slice() {
-        [] => Err(format!("there is no proven snapshot of this stack in `{place}`")),
-        [one] => Ok(one.path.display().to_string()),
-        several => {
-            let names: Vec<String> = several.iter().map(|one| one.path.display().to_string()).collect();
-            Err(format!(
-                "there are snapshots of {} clusters; the newest of each: {}",
-                several.len(),
-                names.join(", ")
-            ))
-        }
+    let names = newest.iter().map(|one| one.path.display().to_string()).collect::<Vec<_>>().join(", ");
+    match newest.len() {
+        0 => Err(format!("there is no proven snapshot of this stack in `{place}`")),
+        1 => Ok(names),
+        several => Err(format!("there are snapshots of {several} clusters; the newest of each: {names}")),
     }
 }
 
@@ -369,11 +353,8 @@ mod tests {
         let mut all = vec![kept("a", "new", false), kept("a", "proven", true), kept("a", "old", true)];
         assert_eq!(latest(&all, "here"), Ok("proven".to_owned()));
         let before_the_loss = Kept { revision: 9000, ..kept("a", "full", true) };
-        assert!(
-            latest(&[kept("a", "empty", true), before_the_loss], "here")
-                .unwrap_err()
-                .ends_with("empty, full")
-        );
+        let same_id = latest(&[kept("a", "empty", true), before_the_loss], "here").unwrap_err();
+        assert!(same_id.ends_with("empty, full"));
         all.push(kept("b", "another", true));
         let several = latest(&all, "here").unwrap_err();
         assert!(several.contains("of 2 clusters") && several.ends_with("proven, another"), "{several}");
