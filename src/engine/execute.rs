@@ -325,6 +325,11 @@ impl<'a, W: World> Run<'a, W> {
         }
     }
 
+    /// Reports that the step takes another way than expected.
+    fn note(&mut self, text: String) {
+        (self.events)(Event::StepNote { number: self.number, text });
+    }
+
     fn fail_if_aborted(&self) -> Result<(), Halt> {
         if self.stop.is_immediate() { Err(Halt::BrokenOff) } else { Ok(()) }
     }

@@ -134,9 +134,9 @@ impl<W: World> Run<'_, W> {
 
     fn go_through_this_machine(&mut self, shipment: &mut Shipment<'_>, why: &str) {
         (shipment.fetching, shipment.uid, shipment.has_all) = (None, None, false);
-        let text =
-            format!("no pod can read the snapshot from the bucket, so it goes through this machine: {why}");
-        (self.events)(Event::StepNote { number: self.number, text });
+        self.note(format!(
+            "no pod can read the snapshot from the bucket, so it goes through this machine: {why}"
+        ));
     }
 
     /// Says that a pod was evicted, once the kubelet reports it: a connection breaks before that.

@@ -26,7 +26,7 @@ impl<W: World> Run<'_, W> {
         let of_image = if step.is_some() && !is_passing { self.without_image().await } else { None };
         let lacks_image = of_image.is_some();
         for text in returning.into_iter().chain(of_image) {
-            (self.events)(Event::StepNote { number: self.number, text });
+            self.note(text);
         }
         match outage(&plan.steps, done, acted, instead_of.is_some()) {
             Some(Outage::Certain) => {}

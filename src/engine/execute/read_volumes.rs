@@ -74,10 +74,6 @@ impl<W: World> Run<'_, W> {
         Err(Halt::Stopped { reason, details: help.into_iter().collect() })
     }
 
-    fn note(&mut self, text: String) {
-        (self.events)(Event::StepNote { number: self.number, text });
-    }
-
     /// The volume may have the newest data, so a run does not go on without it.
     fn not_read(&self, name: &str, halt: Halt) -> Halt {
         let Halt::Stopped { reason, .. } = halt else { return halt };

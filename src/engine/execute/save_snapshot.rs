@@ -52,14 +52,12 @@ impl<W: World> Run<'_, W> {
             let mut reason = "no voter is healthy".to_owned();
             for via in run.senders().await? {
                 run.say(format!("{} to send a snapshot", run.names.member(via)));
-                match or_later(
-                    run.moving(async |world| world.snapshot(via, Confirmed::ByQuorum).await).await?,
-                )? {
+                let sent = run.moving(async |world| world.snapshot(via, Confirmed::ByQuorum).await).await?;
+                match or_later(sent)? {
                     Ok(saved) => return Ok(Probe::Done(saved)),
+                    Err(failed) if failed == reason => {}
                     Err(failed) => {
-                        if failed != reason {
-                            (run.events)(Event::StepNote { number: run.number, text: failed.clone() });
-                        }
+                        run.note(failed.clone());
                         reason = failed;
                     }
                 }
