@@ -52,6 +52,10 @@ impl Places {
     }
 }
 
+fn refused(reason: impl ToString) -> Failure {
+    Failure::Refused(reason.to_string())
+}
+
 impl LiveWorld {
     /// Lets pods move snapshots to and from this stack's bucket, and waits for each as long as for a step.
     #[must_use]
@@ -68,24 +72,19 @@ impl LiveWorld {
     }
 
     pub(super) fn snapshot_folder(&self) -> Result<&Path, Failure> {
-        self.snapshots.folder.as_deref().ok_or_else(|| {
-            Failure::Refused("no snapshot folder is set: choose one with --snapshot-dir".to_owned())
-        })
+        let folder = self.snapshots.folder.as_deref();
+        folder.ok_or_else(|| refused("no snapshot folder is set: choose one with --snapshot-dir"))
     }
 
     fn place(&self) -> Result<Place<'_>, Failure> {
-        Ok(Place {
-            folder: self.snapshot_folder()?,
-            namespace: &self.names.namespace,
-            stack: &self.names.stack,
-        })
+        let (namespace, stack) = (&self.names.namespace, &self.names.stack);
+        Ok(Place { folder: self.snapshot_folder()?, namespace, stack })
     }
 
     /// What runs pods.
     fn source(&self) -> Result<Source<'_>, Failure> {
         let desired = self.snapshots.desired.as_ref();
-        let desired =
-            desired.ok_or_else(|| Failure::Refused("this run was not given its stack".to_owned()))?;
+        let desired = desired.ok_or_else(|| refused("this run was not given its stack"))?;
         Ok(Source { reader: self.reader.clone(), writer: self.writer.clone(), desired })
     }
 
@@ -128,14 +127,12 @@ impl LiveWorld {
     /// Moves a guard's snapshot to the bucket. One that does not arrive there does not count.
     async fn upload(&self, file: &Path) -> Result<Location, Failure> {
         // Deleted however this ends: the folder only has room for one.
-        let file =
-            tempfile::TempPath::try_from_path(file).map_err(|error| Failure::Refused(error.to_string()))?;
+        let file = tempfile::TempPath::try_from_path(file).map_err(refused)?;
         let backup = self.source()?.desired.stack.backup.as_ref();
-        let backup =
-            backup.ok_or_else(|| Failure::Refused("the stack file has no `backup.bucket`".to_owned()))?;
+        let backup = backup.ok_or_else(|| refused("the stack file has no `backup.bucket`"))?;
         let store = Store::of_job(&self.names.namespace, &self.names.stack, backup.bucket.clone());
         let stored = Box::pin(store.keep(&file, |_| {})).await;
-        stored.map_err(|error| Failure::Refused(format!("the snapshot was not stored: {error}")))
+        stored.map_err(|error| refused(format!("the snapshot was not stored: {error}")))
     }
 
     pub(super) async fn save_from_volume(
@@ -155,7 +152,7 @@ impl LiveWorld {
         match self.in_pod(&pod.key, source.read_volume(pod, self.snapshots.idle, keep)).await? {
             Err(backup::Error::Bad(why)) => Ok(OnVolume::Nothing(why)),
             Err(backup::Error::Snapshot(error)) => Err(error.into()),
-            found => found.map_err(|error| Failure::Refused(error.to_string())),
+            found => found.map_err(refused),
         }
     }
 
@@ -167,12 +164,10 @@ impl LiveWorld {
     ) -> Result<Option<T>, Failure> {
         match self.in_pod(&saver(&self.names), work).await? {
             Ok(done) => Ok(Some(done)),
-            Err(backup::Error::NeedsHelp(why)) if fallback == Fallback::Stop => {
-                Err(Failure::Refused(format!(
-                    "no pod can save the snapshot in the bucket: {why}; `--snapshot-dir` saves it on this machine \
+            Err(backup::Error::NeedsHelp(why)) if fallback == Fallback::Stop => Err(refused(format!(
+                "no pod can save the snapshot in the bucket: {why}; `--snapshot-dir` saves it on this machine \
                      instead, which needs `--allow-data-loss` because of the autoscaler"
-                )))
-            }
+            ))),
             Err(backup::Error::NeedsHelp(why)) => {
                 report(Update::Note(format!(
                     "no pod can save the snapshot in the bucket, so it stays on this machine: {why}"
@@ -180,9 +175,9 @@ impl LiveWorld {
                 self.follow(Route::Folder).await;
                 Ok(None)
             }
-            Err(error) => Err(Failure::Refused(format!(
-                "{error}; `--snapshot-dir` saves the snapshot on this machine instead"
-            ))),
+            Err(error) => {
+                Err(refused(format!("{error}; `--snapshot-dir` saves the snapshot on this machine instead")))
+            }
         }
     }
 
@@ -223,14 +218,14 @@ impl LiveWorld {
         let path = match (Location::named(&file.path), &self.snapshots.desired) {
             (Ok(location @ Location::Bucket(_)), Some(desired)) => {
                 let copy = location.fetch(&desired.stack, self.snapshot_folder()?).await;
-                copy.map_err(|error| Failure::Refused(error.to_string()))?
+                copy.map_err(refused)?
             }
             _ => PathBuf::from(&file.path),
         };
         let dial = tunnel::dial(&self.reader, pod.clone(), RECEIVER);
         snapshot::send(&dial, &path, Some(&file.sha256)).await.map_err(|error| match error {
             snapshot::Error::Member(etcd::Error::Unreachable(reason)) => Failure::NotNow(reason),
-            snapshot::Error::Member(error) => Failure::Refused(error.to_string()),
+            snapshot::Error::Member(error) => refused(error),
             other => other.into(),
         })
     }
