@@ -64,9 +64,8 @@ impl CiJob {
     pub fn find(arguments: &Arguments, output: &Output) -> Result<Self, Exit> {
         let event = match variable("GITHUB_EVENT_PATH").map(|path| input::text(path, limit::CI_EVENT)) {
             Some(Err(error)) if error.kind() == ErrorKind::FileTooLarge => {
-                return Err(
-                    output.error(&format!("cannot read the file in GITHUB_EVENT_PATH: {error}"), None)
-                );
+                let what = format!("cannot read the file in GITHUB_EVENT_PATH: {error}");
+                return Err(output.error(&what, None));
             }
             // Flags can stand in for an event that is missing.
             read => read.and_then(Result::ok),
@@ -77,10 +76,7 @@ impl CiJob {
 
     /// The same, as a function of all that it looks at.
     fn of(arguments: &Arguments, env: Environment<'_>, event: &Value) -> Result<Self, (String, String)> {
-        let on = match arguments.on {
-            Some(on) => on,
-            None => detected(env)?,
-        };
+        let on = arguments.on.map_or_else(|| detected(env), Ok)?;
         let mut job = match on {
             On::Github => github(env, event),
             On::Gitlab => gitlab(env),
@@ -135,32 +131,27 @@ impl CiJob {
         files: &[String],
         output: &Output,
     ) -> Result<u64, Exit> {
-        let help = "pass its number with --number";
+        let failed = |error| failed(&error, output);
+        let unknown = |why: &str| {
+            let what = format!("cannot tell which pull request this is{why}");
+            output.error(&what, Some("pass its number with --number"))
+        };
         let known = match (self.number, &mut self.push, &*forge) {
             (None, Some(push), Forge::GitHub(forge)) if !files.is_empty() => {
-                push.changed(forge, files).await.map_err(|error| failed(&error, output))?
+                push.changed(forge, files).await.map_err(failed)?
             }
             (number, ..) => number,
         };
         let number = match (known, &self.commit) {
             (Some(number), _) => number,
             (None, Some(commit)) => {
-                let found = match self.merged {
-                    Some(found) => found,
-                    None => *self
-                        .merged
-                        .insert(forge.merged(commit).await.map_err(|error| failed(&error, output))?),
-                };
-                let none = || {
-                    format!(
-                        "cannot tell which pull request this is: none, or more than one, was merged as {commit}"
-                    )
-                };
-                found.ok_or_else(|| output.error(&none(), Some(help)))?
+                if self.merged.is_none() {
+                    self.merged = Some(forge.merged(commit).await.map_err(failed)?);
+                }
+                let none = || unknown(&format!(": none, or more than one, was merged as {commit}"));
+                self.merged.flatten().ok_or_else(none)?
             }
-            (None, None) => {
-                return Err(output.error("cannot tell which pull request this is", Some(help)));
-            }
+            (None, None) => return Err(unknown("")),
         };
         forge.at(number);
         Ok(number)
@@ -185,10 +176,8 @@ fn detected(env: Environment<'_>) -> Result<On, (String, String)> {
         let what = "comments only work on GitHub and GitLab".to_owned();
         Err((what, "run `plan --format markdown` and post its output".to_owned()))
     } else {
-        Err((
-            "cannot tell whether the pull request is on GitHub or GitLab".to_owned(),
-            "pass --on github or --on gitlab".to_owned(),
-        ))
+        let what = "cannot tell whether the pull request is on GitHub or GitLab".to_owned();
+        Err((what, "pass --on github or --on gitlab".to_owned()))
     }
 }
 

@@ -93,16 +93,14 @@ struct Task<'a> {
 impl Task<'_> {
     /// Every comment needs its own name, and events belong to a single plan.
     fn check(&self) -> Result<(), Exit> {
-        let [first, rest @ ..] = self.plans.as_slice() else {
+        let files: Vec<&str> = self.plans.iter().map(|plan| plan.file.as_str()).collect();
+        if files.is_empty() {
             return Err(self.output.error("there are no plans", None));
-        };
-        if self.arguments.events.is_some() && !rest.is_empty() {
-            let help = "name only the plan that is being applied";
-            return Err(self
-                .output
-                .error("--events is for a single plan, but you named several", Some(help)));
         }
-        let files: Vec<&str> = std::iter::once(first).chain(rest).map(|plan| plan.file.as_str()).collect();
+        if self.arguments.events.is_some() && files.len() > 1 {
+            let what = "--events is for a single plan, but you named several";
+            return Err(self.output.error(what, Some("name only the plan that is being applied")));
+        }
         let twice = files.iter().enumerate().find(|(index, file)| files[..*index].contains(file));
         match (twice, &self.arguments.combine) {
             (Some((_, file)), None) => {
@@ -129,15 +127,10 @@ impl Task<'_> {
     /// The comments: one for each plan, or one for all.
     fn wanted(&self, state: &State, limit: Limit) -> Vec<Wanted> {
         let parts = self.parts(state);
-        match &self.arguments.combine {
-            Some(name) => self.wanted_comment(&parts, name, limit).into_iter().collect(),
-            None => {
-                let one = |part: &Part<'_>| {
-                    self.wanted_comment(std::slice::from_ref(part), &part.saved.file, limit)
-                };
-                parts.iter().filter_map(one).collect()
-            }
+        if let Some(name) = &self.arguments.combine {
+            return self.wanted_comment(&parts, name, limit).into_iter().collect();
         }
+        parts.chunks(1).filter_map(|one| self.wanted_comment(one, &one[0].saved.file, limit)).collect()
     }
 
     fn parts<'a>(&'a self, state: &'a State) -> Vec<Part<'a>> {
