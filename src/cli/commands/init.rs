@@ -23,22 +23,19 @@ pub fn running_cluster(arguments: &Init, output: &Output) -> Result<Option<Objec
         let charts = CHARTS.map(|chart| chart.name).join(", ");
         format!("for the values of a Helm chart, add --chart with one of: {charts}")
     };
-    let (what, help) = match (from.as_slice(), chart) {
-        ([], None) | ([_, ..], Some(_)) => return Ok(None),
-        ([], Some(_)) => {
-            ("--chart needs the values of the chart".to_owned(), "add `--from values.yaml`".to_owned())
-        }
-        ([_, _, ..], None) => ("--from can only be repeated for files with values".to_owned(), add_chart()),
-        ([from], None) if stateful_set(from).is_some() && (name.is_some() || namespace.is_some()) => (
-            "a running cluster keeps its name and its namespace".to_owned(),
-            "remove --name and --namespace".to_owned(),
-        ),
+    let refuse = |what: &str, help: &str| Err(output.error(what, Some(help)));
+    match (from.as_slice(), chart) {
+        ([], None) | ([_, ..], Some(_)) => Ok(None),
+        ([], Some(_)) => refuse("--chart needs the values of the chart", "add `--from values.yaml`"),
+        ([_, _, ..], None) => refuse("--from can only be repeated for files with values", &add_chart()),
         ([from], None) => match stateful_set(from) {
-            Some(key) => return Ok(Some(key)),
-            None => (format!("`{from}` is not the NAMESPACE/NAME of a StatefulSet"), add_chart()),
+            Some(key) if name.is_none() && namespace.is_none() => Ok(Some(key)),
+            Some(_) => {
+                refuse("a running cluster keeps its name and its namespace", "remove --name and --namespace")
+            }
+            None => refuse(&format!("`{from}` is not the NAMESPACE/NAME of a StatefulSet"), &add_chart()),
         },
-    };
-    Err(output.error(&what, Some(&help)))
+    }
 }
 
 /// Creates a stack file; never overwrites an existing one.
@@ -84,25 +81,18 @@ fn write(path: &Path, text: &str, flags: &str, output: &Output) -> Result<Exit, 
     if to_stdout(path) {
         return Ok(output.answer(text));
     }
-    let written = fs::OpenOptions::new().write(true).create_new(true).open(path);
-    match written.and_then(|mut file| file.write_all(text.as_bytes())) {
-        Ok(()) => {
-            let file = path.display();
-            let end = if text.contains("\n# Not carried over:\n") {
-                ", including what could not be carried over"
-            } else {
-                ""
-            };
-            Ok(output.answer(&format!(
-                "Created `{file}`. Review it{end}, then run: etcdctl-stack plan {file}{flags}\n"
-            )))
+    let file = path.display();
+    fs::File::create_new(path).and_then(|mut new| new.write_all(text.as_bytes())).map_err(|error| {
+        if error.kind() == std::io::ErrorKind::AlreadyExists {
+            let help = "choose another file name; the existing file was left alone";
+            return output.error(&format!("`{file}` already exists"), Some(help));
         }
-        Err(error) if error.kind() == std::io::ErrorKind::AlreadyExists => Err(output.error(
-            &format!("`{}` already exists", path.display()),
-            Some("choose another file name; the existing file was left alone"),
-        )),
-        Err(error) => Err(output.error(&format!("cannot write `{}`: {error}", path.display()), None)),
-    }
+        output.error(&format!("cannot write `{file}`: {error}"), None)
+    })?;
+    let is_partial = text.contains("\n# Not carried over:\n");
+    let end = if is_partial { ", including what could not be carried over" } else { "" };
+    Ok(output
+        .answer(&format!("Created `{file}`. Review it{end}, then run: etcdctl-stack plan {file}{flags}\n")))
 }
 
 fn to_stdout(path: &Path) -> bool {
