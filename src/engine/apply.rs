@@ -166,7 +166,13 @@ where
         self.world.follow(Route::of(&planned.desired.stack, Saver::Run(self.folder_from, risk))).await;
         let mut report = execute(plan, names, &self.world, &options, stop, events).await;
         if report.outcome == Outcome::Completed {
-            self.check_again(plan, &mut report).await;
+            let (number, title) = (report.done + 1, "check that nothing is left to do".to_owned());
+            match self.check_again(plan).await {
+                Ok(left) => report.left = left,
+                Err((reason, details)) => {
+                    report.outcome = Outcome::Stopped { number, title, reason, details }
+                }
+            }
         }
         report
     }
@@ -212,25 +218,20 @@ where
     }
 
     /// Checks that nothing is left to do, except what the plan said another plan
-    /// would follow up on.
-    async fn check_again(&self, plan: &Plan, report: &mut Report) {
-        match self.left().await {
-            Ok(left) if left.is_empty() && left.unread.is_empty() => {}
-            Ok(next) if !plan.complete && next.is_applicable() => {
-                report.left = next.steps.into_iter().map(|step| step.title).collect();
-                return;
+    /// would follow up on. Returns the titles of those steps, or else a reason and its details.
+    async fn check_again(&self, plan: &Plan) -> Result<Vec<String>, (String, Vec<String>)> {
+        let left = self.left().await.map_err(|reason| (reason, Vec::new()))?;
+        if left.is_empty() && left.unread.is_empty() {
+            if !plan.complete {
+                finished(&self.world).await.map_err(|failure| (failure.to_string(), Vec::new()))?;
             }
-            Ok(left) => {
-                let help = left.blocked.iter().filter_map(|blocked| blocked.help.clone()).collect();
-                return report.outcome = not_done(report.done + 1, describe_leftovers(&left), help);
-            }
-            Err(reason) => return report.outcome = not_done(report.done + 1, reason, Vec::new()),
+            return Ok(Vec::new());
         }
-        if !plan.complete
-            && let Err(failure) = finished(&self.world).await
-        {
-            report.outcome = not_done(report.done + 1, failure.to_string(), Vec::new());
+        if !plan.complete && left.is_applicable() {
+            return Ok(left.steps.into_iter().map(|step| step.title).collect());
         }
+        let help = left.blocked.iter().filter_map(|blocked| blocked.help.clone()).collect();
+        Err((describe_leftovers(&left), help))
     }
 
     /// The plan for what is left, after the changes have had time to take effect.
@@ -252,11 +253,6 @@ where
             tokio::time::sleep(Duration::from_millis(500)).await;
         }
     }
-}
-
-fn not_done(number: usize, reason: String, details: Vec<String>) -> Outcome {
-    let title = "check that nothing is left to do".to_owned();
-    Outcome::Stopped { number, title, reason, details }
 }
 
 /// What is in a plan that should be empty.

@@ -169,12 +169,8 @@ impl From<Destroy> for Apply {
         let Destroy { file, how, delete, skip_snapshot, abandon, allowed } = typed;
         let allowed = Allowed { deletion: allowed, ..Allowed::default() };
         let end = Some(Ending::Destroy);
-        Apply {
-            file,
-            how,
-            record: None,
-            intents: Intents { end, delete, skip_snapshot, abandon, allowed, ..Intents::default() },
-        }
+        let intents = Intents { end, delete, skip_snapshot, abandon, allowed, ..Intents::default() };
+        Apply { file, how, record: None, intents }
     }
 }
 

@@ -165,24 +165,18 @@ impl Applying<'_> {
 
     /// Says why none of the steps was carried out.
     fn refused(&self, refused: &Refused, steps_before: usize) -> Exit {
-        let events = Events::of(self.approving.arguments, self.output);
+        let (events, allowances) =
+            (Events::of(self.approving.arguments, self.output), &self.settings.allowances);
         match refused {
             Refused::Cluster(error) => events.failed(error),
             Refused::Blocked(planned) => {
                 let plan = &planned.plan;
-                let about = About {
-                    file: &self.loaded.file,
-                    permissions: &self.settings.allowances,
-                    unfinished: None,
-                };
+                let about = About { file: &self.loaded.file, permissions: allowances, unfinished: None };
                 let view = View { made_namespace: steps_before > 0, ..view(about, 0) };
                 self.output.say(&render::plan(plan, view, self.output.progress));
                 let what = format!("the plan can no longer be applied: {}", reasons(plan).join("; "));
                 events.stopped("apply::plan_changed", &what, None);
-                match steps_before {
-                    0 => plan::exit(plan, &self.settings.allowances, false),
-                    _ => Exit::Stopped,
-                }
+                if steps_before == 0 { plan::exit(plan, allowances, false) } else { Exit::Stopped }
             }
             Refused::Changed => {
                 events.stop("apply::plan_changed", CHANGED, None);
@@ -195,9 +189,7 @@ impl Applying<'_> {
                 Exit::Mismatch
             }
             Refused::NotAllowed(planned) => {
-                consent::is_given(&self.settings.allowances, &planned.plan, self.output)
-                    .err()
-                    .unwrap_or(Exit::Blocked)
+                consent::is_given(allowances, &planned.plan, self.output).err().unwrap_or(Exit::Blocked)
             }
         }
     }
