@@ -70,30 +70,13 @@ fn unfinished(run: &Run) -> (&'static str, &'static str) {
 
 #[cfg(test)]
 mod tests {
-    use jiff::Timestamp;
-
-    use std::collections::BTreeSet;
-
     use super::*;
     use crate::world::observed::{Intended, journal::StepCount};
 
     fn journal(end: Option<Ending>, finished_at: Option<Timestamp>) -> Lookup<(Journal, ())> {
-        let run = Run {
-            digest: "d".into(),
-            actions: Vec::new(),
-            removed: BTreeSet::new(),
-            not_ours: BTreeSet::new(),
-            who: "ann@laptop".into(),
-            tool_version: "1".into(),
-            earliest_start: None,
-            started_at: Timestamp::UNIX_EPOCH,
-            finished_at,
-            intended: Intended { end, ..Intended::default() },
-            summary: String::new(),
-            steps: StepCount { all: 5, done: 2 },
-            snapshot: None,
-            stack: "[stack]".into(),
-        };
+        let (intended, steps) = (Intended { end, ..Intended::default() }, StepCount { all: 5, done: 2 });
+        let stack = "[stack]".into();
+        let run = Run { finished_at, intended, steps, stack, ..Run::started(Timestamp::UNIX_EPOCH) };
         Lookup::Found((Journal { run: Some(run), ..Journal::default() }, ()))
     }
 

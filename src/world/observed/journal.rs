@@ -225,6 +225,26 @@ pub struct Run {
 }
 
 impl Run {
+    /// A run of which only the start is known.
+    pub(crate) fn started(started_at: Timestamp) -> Self {
+        Run {
+            digest: String::new(),
+            actions: Vec::new(),
+            removed: BTreeSet::new(),
+            not_ours: BTreeSet::new(),
+            who: String::new(),
+            tool_version: String::new(),
+            started_at,
+            finished_at: None,
+            earliest_start: None,
+            intended: Intended::default(),
+            summary: String::new(),
+            steps: StepCount::default(),
+            snapshot: None,
+            stack: String::new(),
+        }
+    }
+
     /// Whether the guard began it.
     pub fn is_repair(&self) -> bool {
         !self.intended.repairs.is_empty()

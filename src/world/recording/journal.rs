@@ -11,9 +11,7 @@ use crate::{
     world::observed::{
         DormantCluster, Intended, Inventory, Journal,
         guard::GuardRecord,
-        journal::{
-            BootstrapRecord, Ending, Made, RecordedMember, Restored, Run, Snapshot, Source, StepCount,
-        },
+        journal::{BootstrapRecord, Ending, Made, RecordedMember, Restored, Run, Snapshot, Source},
     },
 };
 
@@ -160,20 +158,6 @@ fn without_path(mut intended: Intended) -> Intended {
 }
 
 fn run(Finished { at, end, snapshot }: Finished) -> Run {
-    Run {
-        digest: String::new(),
-        actions: Vec::new(),
-        removed: BTreeSet::new(),
-        not_ours: BTreeSet::new(),
-        who: String::new(),
-        tool_version: String::new(),
-        started_at: at,
-        finished_at: Some(at),
-        earliest_start: None,
-        intended: Intended { end, ..Intended::default() },
-        summary: String::new(),
-        steps: StepCount::default(),
-        snapshot,
-        stack: String::new(),
-    }
+    let intended = Intended { end, ..Intended::default() };
+    Run { finished_at: Some(at), intended, snapshot, ..Run::started(at) }
 }
