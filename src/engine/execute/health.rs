@@ -208,6 +208,10 @@ mod tests {
         fake.run(async |run| run.precondition(precondition).await)
     }
 
+    fn may_restart(ordinal: usize, full: bool) -> Precondition {
+        Precondition::MayRestart { ordinal, full, unreachable: false }
+    }
+
     type Change = fn(&mut FakeState);
 
     fn silence(state: &mut FakeState, ordinal: usize) {
@@ -234,15 +238,7 @@ mod tests {
             fake.state().membership = None;
             silence(&mut fake.state(), 1);
             change(&mut fake.state());
-            assert_eq!(
-                precondition(
-                    &fake,
-                    &Precondition::MayRestart { ordinal: 1, full: false, unreachable: false }
-                )
-                .is_ok(),
-                may,
-                "{number}"
-            );
+            assert_eq!(precondition(&fake, &may_restart(1, false)).is_ok(), may, "{number}");
         }
     }
 
@@ -255,10 +251,7 @@ mod tests {
         fake.raise(2, "CORRUPT");
         assert!(removable(&fake, 2) && !removable(&fake, 1));
         assert!(precondition(&fake, &Precondition::VotersHealthy).is_err());
-        assert!(
-            precondition(&fake, &Precondition::MayRestart { ordinal: 1, full: false, unreachable: false })
-                .is_err()
-        );
+        assert!(precondition(&fake, &may_restart(1, false)).is_err());
         silence(&mut fake.state(), 1);
         assert!(!removable(&fake, 2), "one of two would be left");
     }
@@ -267,13 +260,8 @@ mod tests {
     fn a_full_database_stands_in_the_way_of_all_but_removals_and_restarts_that_give_it_room() {
         let fake = Fake::of(3);
         fake.raise(2, "NOSPACE");
-        assert!(
-            precondition(&fake, &Precondition::MayRestart { ordinal: 1, full: true, unreachable: false })
-                .is_ok()
-        );
-        let Err(Halt::Stopped { reason, .. }) =
-            precondition(&fake, &Precondition::MayRestart { ordinal: 1, full: false, unreachable: false })
-        else {
+        assert!(precondition(&fake, &may_restart(1, true)).is_ok());
+        let Err(Halt::Stopped { reason, .. }) = precondition(&fake, &may_restart(1, false)) else {
             panic!("it may restart")
         };
         assert_eq!(reason, "NOSPACE alarm on member a2: the database is full, and etcd refuses every write");
@@ -296,11 +284,7 @@ mod tests {
     fn while_a_voter_cannot_keep_up_no_other_one_is_touched() {
         let preconditions = |fake: &Fake| {
             let removable = Precondition::Removable { peer_url: fake.names.peer_url(2) };
-            [
-                removable,
-                Precondition::MayRestart { ordinal: 2, full: false, unreachable: false },
-                Precondition::VotersHealthy,
-            ]
+            [removable, may_restart(2, false), Precondition::VotersHealthy]
         };
         for index in 0..3 {
             let fake = behind(1);

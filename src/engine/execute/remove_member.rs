@@ -140,10 +140,7 @@ fn is_planned(name: &str, member: &Member, planned: Option<Id>) -> Result<(), Ha
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{
-        engine::execute::fake::{Fake, id},
-        value::member::Alarm,
-    };
+    use crate::engine::execute::fake::{Fake, id};
 
     fn alarms(fake: &Fake) {
         let raised = |ordinal| Alarm { member_id: id(ordinal), name: "CORRUPT".into() };

@@ -52,23 +52,12 @@ mod tests {
     #[test]
     fn a_claim_is_known_by_its_uid_or_by_the_cluster_on_it() {
         let cluster = Id(7);
-        let claim = |uid: &str, cluster_id: Option<u64>| Claim {
-            name: "data-orders-0".to_owned(),
-            uid: uid.to_owned(),
-            version: String::new(),
-            phase: "Bound".to_owned(),
-            cluster_id: cluster_id.map(Id),
-            terminating: false,
-            owners: Vec::new(),
-            class: None,
-            requested: None,
-            capacity: None,
-            growing: None,
-            prunable: false,
-            is_exclusive: false,
-            finalizers: Vec::new(),
-            volume: None,
-            folder: None,
+        let claim = |uid: &str, cluster_id: Option<u64>| -> Claim {
+            let fields = serde_json::json!({
+                "name": "data-orders-0", "uid": uid, "version": "", "phase": "Bound",
+                "cluster_id": cluster_id.map(Id), "terminating": false, "owners": [],
+            });
+            serde_json::from_value(fields).unwrap()
         };
         let recorded = RecordedMember { peer_url: String::new(), id: Id(1), claim_uid: "its-own".to_owned() };
         let going = Claim { terminating: true, ..claim("its-own", Some(7)) };

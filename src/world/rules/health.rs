@@ -193,16 +193,19 @@ mod tests {
         Health { voters: (0..voters).map(voter).collect(), alarms: Vec::new() }
     }
 
+    fn removing(ordinal: usize) -> Precondition {
+        Precondition::Removable { peer_url: format!("https://orders-{ordinal}") }
+    }
+
     fn told(health: &Health, precondition: &Precondition) -> Option<String> {
         health.too_few(precondition).map(|few| few.to_string())
     }
 
     #[test]
     fn a_dead_member_stays_while_nobody_knows_whose_data_is_right() {
-        let precondition = Precondition::Removable { peer_url: "https://orders-2".to_owned() };
         for (about, forbids) in [(0, 1), (1, 0)] {
             let alarms = vec![Alarm { member_id: Id(about), name: "CORRUPT".to_owned() }];
-            assert_eq!(Health { alarms, ..health(3, 1) }.forbidding(&precondition).len(), forbids);
+            assert_eq!(Health { alarms, ..health(3, 1) }.forbidding(&removing(2)).len(), forbids);
         }
     }
 
@@ -218,8 +221,6 @@ mod tests {
 
     #[test]
     fn a_corrupt_member_helps_to_remove_a_dead_one_and_then_leaves() {
-        let removing =
-            |ordinal: usize| Precondition::Removable { peer_url: format!("https://orders-{ordinal}") };
         let mut health = health(3, 1);
         health.voters[1].complaint = Some(CORRUPT.to_owned());
         health.alarms = vec![Alarm { member_id: Id(1), name: "CORRUPT".to_owned() }];
@@ -235,16 +236,10 @@ mod tests {
 
     #[test]
     fn a_refusal_has_the_numbers() {
-        let removing =
-            |ordinal: usize| Precondition::Removable { peer_url: format!("https://orders-{ordinal}") };
         let restarting = |ordinal| Precondition::MayRestart { ordinal, full: false, unreachable: false };
+        let any_change = Precondition::VotersHealthy;
         let table = [
-            (
-                3,
-                1,
-                Precondition::VotersHealthy,
-                Some("only 2 of 3 voters are healthy, but this change needs 3"),
-            ),
+            (3, 1, any_change, Some("only 2 of 3 voters are healthy, but this change needs 3")),
             (3, 1, removing(0), Some("only 2 of 3 voters are healthy, but removing orders-0 needs 3")),
             (3, 1, removing(2), None),
             (3, 2, removing(2), Some("only 1 of 3 voters is healthy, but removing orders-2 needs 2")),
