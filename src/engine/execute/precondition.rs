@@ -47,21 +47,19 @@ impl<W: World> Run<'_, W> {
             Precondition::RecordedClaims { ordinals } => self.recorded_claims(ordinals).await,
             Precondition::Sealed => self.is_sealed().await,
             Precondition::FirstListed { members } => self.first_listed(*members).await,
-            Precondition::NoOtherLearner { peer_url } => {
-                let membership = self.list().await?;
-                let is_other = |member: &&crate::value::member::Member| {
-                    member.role == Role::Learner && !member.is_at(peer_url)
-                };
-                match membership.members.iter().find(is_other) {
-                    Some(other) => Err(Halt::because(format!(
-                        "member {} at {} is already a learner, and etcd allows only one learner at a time",
-                        other.id,
-                        other.peer_urls.join(", ")
-                    ))),
-                    None => Ok(()),
-                }
-            }
+            Precondition::NoOtherLearner { peer_url } => self.no_other_learner(peer_url).await,
         }
+    }
+
+    async fn no_other_learner(&mut self, peer_url: &str) -> Result<(), Halt> {
+        let mut members = self.list().await?.members.into_iter();
+        let Some(other) = members.find(|it| it.role == Role::Learner && !it.is_at(peer_url)) else {
+            return Ok(());
+        };
+        let (id, urls) = (other.id, other.peer_urls.join(", "));
+        Err(Halt::because(format!(
+            "member {id} at {urls} is already a learner, and etcd allows only one learner at a time"
+        )))
     }
 
     /// A pod without any trouble is starting on its volume, which may be back.
@@ -85,14 +83,8 @@ impl<W: World> Run<'_, W> {
             self.stateful_set().await?.and_then(|object| object.annotation(CLUSTER_ID).map(str::to_owned));
         // The StatefulSet still names a dormant cluster.
         let annotation = annotation.filter(|id| !id.parse().is_ok_and(|id| self.journal.is_dormant(id)));
-        let recorded = self.journal.cluster_id.map(|id| id.to_string()).or(annotation);
-        match recorded {
-            Some(id) => Err(Halt::because(format!(
-                "cluster {id} is recorded, so it can never be bootstrapped \
-                                                   again"
-            ))),
-            None => Ok(()),
-        }
+        let Some(id) = self.journal.cluster_id.map(|id| id.to_string()).or(annotation) else { return Ok(()) };
+        Err(Halt::because(format!("cluster {id} is recorded, so it can never be bootstrapped again")))
     }
 
     async fn replicas(&mut self, one_of: &[usize]) -> Result<(), Halt> {
