@@ -248,8 +248,6 @@ fn has_ended(pod: &Pod) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use std::collections::BTreeSet;
-
     use serde_json::json;
 
     use super::*;
@@ -354,29 +352,7 @@ mod tests {
             last_words: None,
             exit_code: None,
         });
-        Pod {
-            ip: None,
-            name: "orders-1".into(),
-            uid: "1".into(),
-            created: None,
-            node: Some("node-1".into()),
-            phase: "Running".into(),
-            ready: false,
-            terminating: false,
-            image: None,
-            client_port: Some(2379),
-            plain: BTreeSet::new(),
-            stop_hook: None,
-            mounts_no_claim: false,
-            killed_for_memory: None,
-            evicted: None,
-            counted: [].into(),
-            finalizers: Vec::new(),
-            restarts: 3,
-            revision: None,
-            owner: None,
-            trouble,
-        }
+        Pod { ready: false, restarts: 3, trouble, ..Fake::of(2).state().pods[&1].clone() }
     }
 
     #[test]
