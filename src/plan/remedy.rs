@@ -89,17 +89,10 @@ pub fn remedy(desired: &Desired, observed: &Observed, plain: &Plan, now: Timesta
         return None;
     }
     let (recorded, intended) = (plain.recorded, &plain.intended);
-    let bootstrapped = recorded.is_some();
     let given = Given {
-        desired,
-        observed,
-        roster,
-        intended,
-        removals: &[],
-        bootstrapped,
+        bootstrapped: recorded.is_some(),
         recorded,
-        restore: None,
-        now,
+        ..Given::new(desired, observed, roster, intended, now)
     };
     if intended.restore.is_none() {
         if let Some(remedy) = last_copy::to_keep(given) {

@@ -151,7 +151,7 @@ pub fn unhealthy(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
         } else {
             help
         };
-        Blocked { key: Some("etcd.quota".into()), ..Blocked::because(Code::QuotaReached, reason, help) }
+        Blocked::because(Code::QuotaReached, reason, help).about("etcd.quota")
     });
     let raised = asked().find_map(|(health, precondition)| raised(roster, &health.forbidding(precondition)));
     // A restart may be what brings the members back to one version.
@@ -310,8 +310,12 @@ pub fn warnings(given: Given<'_>, state: &State) -> Vec<String> {
 
 /// Why the first member of a cluster that is being bootstrapped does not run, if that is known.
 pub fn founder_is_down(given: Given<'_>) -> Option<String> {
-    let (founder, is_new) = (given.roster.at(0)?, !given.bootstrapped && given.restore.is_none());
-    is_new.then_some(format!("{} is not running: {}", founder.name, founder.trouble()?.describe()))
+    let founder = given.roster.at(0)?;
+    (!given.bootstrapped).then_some(format!(
+        "{} is not running: {}",
+        founder.name,
+        founder.trouble()?.describe()
+    ))
 }
 
 fn raised(roster: &Roster<'_>, alarms: &[&Alarm]) -> Option<Blocked> {
