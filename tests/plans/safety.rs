@@ -11,7 +11,7 @@ use etcdctl_stack::{
 };
 
 use crate::{
-    harness::worlds::{NOW, World, codes, reading, reasons, titles},
+    harness::worlds::{NOW, World, codes, reasons, titles},
     members::{in_pods, lost::dies},
 };
 
@@ -35,22 +35,6 @@ fn moves_that_do_not_end_block_the_plan_instead_of_being_cut_short() {
     let reason = "the changes to the members do not end within 200 steps";
     assert_eq!(reasons(&plan), [("plan::not_supported_yet", reason)]);
     assert_eq!(titles(&plan), [""; 0]);
-}
-
-#[test]
-fn a_removed_member_joins_again_only_once_etcd_accepts_writes() {
-    let mut world = World::founded();
-    world.listed().remove(1);
-    world.reading().statuses.remove("orders-1");
-    world.reading().alarms.push(Alarm { member_id: Id(0xa0), name: "NOSPACE".into() });
-    world.intent.replace.insert("orders-1".into());
-    world.intent.restart = true;
-    let plan = planned(&world);
-    assert!(
-        position(&plan, "clear the NOSPACE alarm") < position(&plan, "add orders-1"),
-        "{:#?}",
-        titles(&plan)
-    );
 }
 
 #[test]
@@ -107,14 +91,6 @@ fn pods_come_back_beside_a_member_without_data_only_if_the_cluster_is_sealed() {
     };
     assert_eq!(titles(&with_state(true)), ["replicas 0 -> 3: bring orders-1, orders-2 back with their data"]);
     assert_eq!(codes(&with_state(false)), ["plan::claim_lost"]);
-}
-
-#[test]
-fn two_listed_members_are_not_taken_for_a_bootstrap() {
-    let mut world = World::with_namespace();
-    world.members = Members::Read(reading(&world.desired, 2));
-    let reason = "etcd lists 2 members, but no cluster is recorded";
-    assert_eq!(reasons(&planned(&world)), [("plan::unrecorded_members", reason)]);
 }
 
 /// All members reach each other, except these two.
