@@ -21,6 +21,7 @@
 //! empty         a plan that does nothing
 //! ending        the whole stack is deleted or released
 //! stops         whether members can come back, and the others carry on without them
+//! reads         what else has to be read for a plan
 //! make          from what was observed to a plan
 //! offline       the same without a cluster
 //! remedy        what to do next about a cluster that is not well
@@ -57,6 +58,7 @@ mod objects;
 mod offline;
 mod order;
 mod ownership;
+pub(crate) mod reads;
 mod remedy;
 pub(crate) mod stops;
 mod trust;

@@ -210,6 +210,7 @@ const WITHIN_PLAN: &[&str] = &[
     "empty",
     "ending",
     "stops",
+    "reads",
     "make",
     "offline",
     "remedy",

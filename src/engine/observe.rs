@@ -1,10 +1,9 @@
 //! Reads a stack for each purpose: a plan, `status`, a recording, a guard.
 //!
-//! `reads` says what each of them needs, and `survey` reads it.
+//! `plan::reads` says what each of them needs, and `survey` reads it.
 
 mod beside;
 mod members;
-mod reads;
 mod setbacks;
 mod snapshots;
 mod survey;
@@ -20,14 +19,15 @@ use crate::{
     desired::{Desired, desired},
     plan::{
         Against, Intent, Plan, Remedy, as_applied, new_defaults, offline, peers_are_as_mounted, plan,
-        predict, remedy, settle,
+        predict,
+        reads::{self, Read, Reads},
+        remedy, settle,
     },
     stack::Stack,
     world::observed::Observed,
 };
 
 pub(crate) use beside::{Pulse, from_beside};
-use reads::{Read, Reads};
 use survey::Survey;
 pub(crate) use their_cluster::refused_adoption;
 pub use their_cluster::stack_file_of;

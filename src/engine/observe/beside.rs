@@ -5,11 +5,11 @@ use std::collections::BTreeMap;
 
 use futures::future::join_all;
 
-use super::{members::Clients, reads, survey::Survey};
+use super::{members::Clients, survey::Survey};
 use crate::{
     clients::kubernetes::{Error, Reader},
     desired::{Desired, desired},
-    plan::{Intent, predict},
+    plan::{Intent, predict, reads},
     stack::Stack,
     value::member::Status,
     world::{

@@ -1,4 +1,4 @@
-//! Makes the reads that `reads` asks for, each as early as it can begin.
+//! Makes the reads that `plan::reads` asks for, each as early as it can begin.
 //!
 //! ```text
 //! round trip   API server                              each member
@@ -19,14 +19,17 @@ use jiff::Timestamp;
 
 use super::{
     members::{self, Clients, note},
-    reads::{self, Known, Read, Reads},
     setbacks::setbacks,
     snapshots, vitals,
 };
 use crate::{
     clients::kubernetes::{Error, Reader},
     desired::{Desired, ORDINALS, data_folder},
-    plan::{Intent, Plan, adoptions, plan, questions, recovering_pod, settle, snapshot_pods},
+    plan::{
+        Intent, Plan, adoptions, plan, questions,
+        reads::{self, Milestone, Read, Reads},
+        recovering_pod, settle, snapshot_pods,
+    },
     world::observed::{Live, Lookup, Members, Observed},
 };
 
@@ -85,12 +88,12 @@ impl<'a> Survey<'a> {
                 members: Members::Failed("they were not asked".to_owned()),
                 handshakes: BTreeMap::new(),
             };
-            let first = reads::due(set, Known::File, wanted, &observed, intent);
+            let first = reads::due(set, Milestone::File, wanted, &observed, intent);
             let live = reader.live(wanted, observed.live.target.clone(), pods.clone());
             let (live, answers) = try_join(live, self.answers(first, wanted, &observed)).await?;
             observed.live = in_its_folder(live, wanted);
             answers.into_iter().for_each(|answer| answer(&mut observed));
-            self.read(reads::due(set, Known::Objects, wanted, &observed, intent), wanted, &mut observed)
+            self.read(reads::due(set, Milestone::Objects, wanted, &observed, intent), wanted, &mut observed)
                 .await?;
             let desired = settle(wanted, &observed.live);
             self.read(meanwhile(&desired, &mut observed, intent), &desired, &mut observed).await?;
@@ -101,7 +104,7 @@ impl<'a> Survey<'a> {
         let (desired, mut observed) = objects?;
         (observed.members, self.clients) = (members, clients);
         note(&mut observed.handshakes, said);
-        self.read(reads::due(set, Known::Members, &desired, &observed, intent), &desired, &mut observed)
+        self.read(reads::due(set, Milestone::Members, &desired, &observed, intent), &desired, &mut observed)
             .await?;
         Ok((desired, observed))
     }

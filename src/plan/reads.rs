@@ -6,9 +6,9 @@
 use std::collections::BTreeSet;
 
 use self::Read::*;
+use super::{Ending, Intent, Plan, deletes, new_defaults, recovering_pod, stops};
 use crate::{
     desired::{Desired, STACK_LABEL},
-    plan::{Ending, Intent, Plan, deletes, new_defaults, recovering_pod, stops},
     value::{certificate::Side, object::Kind},
     world::{
         observed::{Live, Members, Observed, Pod},
@@ -68,7 +68,7 @@ pub(crate) type Reads = BTreeSet<Read>;
 
 /// What has to be known before a read can begin.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Known {
+pub(crate) enum Milestone {
     /// The stack file.
     File,
     /// The stack's objects and pods.
@@ -85,10 +85,10 @@ pub(crate) const LOOK: &[Read] = &[Passwords, Kinds, Former, SavedSnapshot, Surr
 /// What a guard reads: no dry-run, no peer port, and nothing outside its namespace.
 pub(crate) const GUARD: &[Read] = &[Passwords, Kinds, Revisions, Former, SavedSnapshot, Vitals];
 
-/// Those reads of a set that can begin once this is known, and that apply to this stack.
+/// Those reads of a set that can begin at this milestone, and that apply to this stack.
 pub(crate) fn due(
     set: &[Read],
-    known: Known,
+    reached: Milestone,
     desired: &Desired,
     observed: &Observed,
     intent: &Intent,
@@ -96,9 +96,9 @@ pub(crate) fn due(
     let (live, names) = (&observed.live, &desired.names);
     let stateful_set = live.object(&names.stateful_set());
     let waits_for = |read: Read| match read {
-        Passwords | Kinds | GuardView => Known::File,
-        Auth | Snapshots | Vitals => Known::Members,
-        _ => Known::Objects,
+        Passwords | Kinds | GuardView => Milestone::File,
+        Auth | Snapshots | Vitals => Milestone::Members,
+        _ => Milestone::Objects,
     };
     let applies = |read: Read| match read {
         Revisions => stateful_set.is_none() && live.pods.found().is_some_and(|pods| !pods.is_empty()),
@@ -109,7 +109,7 @@ pub(crate) fn due(
         Snapshots => is_down(desired, observed) && intent.end.is_none(),
         _ => true,
     };
-    set.iter().copied().filter(|read| waits_for(*read) == known && applies(*read)).collect()
+    set.iter().copied().filter(|read| waits_for(*read) == reached && applies(*read)).collect()
 }
 
 /// What a plan needs if it may change something: it will be approved, so it must have every answer.
