@@ -83,10 +83,11 @@ impl Handle {
             Some(at_work) => Err(at_work),
             None => is_away(&self.reader().lease(names).await),
         };
-        match self.wait_for_guard(names, Duration::from_millis(500)).until(look, |_| {}).await {
+        let mut was_asked = false;
+        match self.wait_for_guard(names, Duration::from_millis(500)).until(look, |_| was_asked = true).await {
+            Err(error) if !was_asked => Err(error),
             // A guard that has not yielded yet is waited for again when the run takes the lock.
-            Ok(()) | Err(Error::Locked { .. }) => Ok(true),
-            Err(error) => Err(error),
+            _ => Ok(true),
         }
     }
 
