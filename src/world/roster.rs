@@ -49,7 +49,9 @@ pub struct Known<'a> {
     pub claim: Option<&'a Claim>,
     /// Its record in the journal.
     pub record: Option<&'a RecordedMember>,
-    diagnosis: Diagnosis<'a>,
+    /// Opaque. A private field would keep other programs from writing `..Known::named(name)`.
+    #[doc(hidden)]
+    pub diagnosis: Diagnosis<'a>,
 }
 
 impl<'a> Roster<'a> {

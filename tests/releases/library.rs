@@ -57,6 +57,12 @@ mod of_69531b2 {
     include!("69531b2/library.rs");
 }
 
+/// A struct may gain fields, but a private one would end this way to build it.
+fn structs_are_built_from_others() {
+    use lib::world::roster::Known;
+    let _ = Known { ordinal: 1, ..Known::named("orders-1") };
+}
+
 #[test]
 fn every_release_is_checked_and_no_exception_is_added() {
     for release in crate::releases() {
