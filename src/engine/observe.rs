@@ -91,7 +91,7 @@ pub(crate) async fn with_snapshots_in(
     let mut observed = Observed { proposals: Default::default(), ..kept.observed.clone() };
     survey.done.retain(|read| [Read::Peers, Read::Vitals].contains(read));
     let mut again = &reads::for_changes(&observed.live) - &survey.done;
-    again.insert(Read::Setbacks);
+    again.extend([Read::Setbacks, Read::RecoveringPod]);
     survey.read(again, &desired, &mut observed).await?;
     let plan = survey.plan(&desired, &mut observed, reader.corrected(clock())).await?;
     let renewed = Planned { plan, desired, observed };
@@ -118,6 +118,7 @@ async fn read_and_plan(
     stack: &Stack,
     clock: fn() -> Timestamp,
 ) -> Result<Planned, kubernetes::Error> {
+    reader.expect_forwards(if stack.hibernate { 0 } else { stack.members.into() });
     let (desired, mut observed) = survey.begin(&desired(stack), reads::PLAN, unless_as_applied).await?;
     let plan = survey.plan(&desired, &mut observed, reader.corrected(clock())).await?;
     Ok(Planned { plan, desired, observed })

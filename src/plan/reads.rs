@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use self::Read::*;
-use super::{Ending, Intent, Plan, deletes, new_defaults, recovering_pod, stops};
+use super::{Ending, Intent, Plan, deletes, new_defaults, stops};
 use crate::{
     desired::{Desired, STACK_LABEL},
     value::{certificate::Side, object::Kind},
@@ -78,8 +78,19 @@ pub(crate) enum Milestone {
 }
 
 /// What every plan begins with.
-pub(crate) const PLAN: &[Read] =
-    &[Passwords, Kinds, GuardView, Revisions, Former, SavedSnapshot, Neighbours, Setbacks, Auth, Snapshots];
+pub(crate) const PLAN: &[Read] = &[
+    Passwords,
+    Kinds,
+    GuardView,
+    Revisions,
+    Former,
+    SavedSnapshot,
+    Neighbours,
+    Setbacks,
+    Auth,
+    Snapshots,
+    RecoveringPod,
+];
 /// Everything but dry-runs, as a recording has it.
 pub(crate) const LOOK: &[Read] = &[Passwords, Kinds, Former, SavedSnapshot, Surroundings, Peers, Auth];
 /// What a guard reads: no dry-run, no peer port, and nothing outside its namespace.
@@ -97,7 +108,7 @@ pub(crate) fn due(
     let stateful_set = live.object(&names.stateful_set());
     let waits_for = |read: Read| match read {
         Passwords | Kinds | GuardView => Milestone::File,
-        Auth | Snapshots | Vitals => Milestone::Members,
+        Auth | Snapshots | RecoveringPod | Vitals => Milestone::Members,
         _ => Milestone::Objects,
     };
     let applies = |read: Read| match read {
@@ -123,13 +134,7 @@ pub(crate) fn for_changes(live: &Live) -> Reads {
 }
 
 /// What a plan depends on that is not `done` yet.
-pub(crate) fn lacking(
-    plan: &Plan,
-    desired: &Desired,
-    observed: &Observed,
-    intent: &Intent,
-    done: &Reads,
-) -> Reads {
+pub(crate) fn lacking(plan: &Plan, desired: &Desired, observed: &Observed, done: &Reads) -> Reads {
     let is_quiet = plan.is_empty()
         && plan.unread.is_empty()
         && plan.warnings.iter().all(|warning| new_defaults::is_standing(desired, warning));
@@ -141,11 +146,7 @@ pub(crate) fn lacking(
         if links::answering(reading).any(|(_, status)| status.leader.0 == 0));
     // The advice may be a restore, which empties the nodes of local volumes.
     let may_empty_nodes = is_down(desired, observed) && desired.stack.placement.autoscaler;
-    let mut reads = with([
-        (RecoveringPod, recovering_pod(desired, observed, intent).is_some()),
-        (Vitals, is_leaderless),
-        (Volumes, plan.binds_volumes() || may_empty_nodes),
-    ]);
+    let mut reads = with([(Vitals, is_leaderless), (Volumes, plan.binds_volumes() || may_empty_nodes)]);
     let stops = stops::wanted(desired, observed, plan);
     reads.extend(stops.links.then_some(Vitals));
     reads.extend(stops.pod.map(Successor));

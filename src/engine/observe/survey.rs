@@ -65,7 +65,6 @@ impl<'a> Survey<'a> {
         meanwhile: Meanwhile,
     ) -> Result<(Desired, Observed), Error> {
         let reader = self.reader;
-        reader.expect_forwards(if wanted.stack.hibernate { 0 } else { wanted.stack.members.into() });
         let (target, (desired, mut observed)) =
             reader.on_one_connection(reader.target(), self.stack(wanted, set, meanwhile)).await?;
         observed.live.target = target;
@@ -118,7 +117,7 @@ impl<'a> Survey<'a> {
     ) -> Result<Plan, Error> {
         loop {
             let made = plan(desired, observed, self.intent, now);
-            let lacking = reads::lacking(&made, desired, observed, self.intent, &self.done);
+            let lacking = reads::lacking(&made, desired, observed, &self.done);
             if lacking.is_empty() {
                 return Ok(made);
             }
