@@ -311,8 +311,7 @@ mod tests {
         let fake = Fake::of(1);
         fake.state().wants_a_user = true;
         let lacks = || fake.run(async |run| run.lacks(&Wait::Founded { ordinal: 0 }).await);
-        let status = json!({ "observedGeneration": 2, "updateRevision": "new" });
-        fake.state().set = json!({ "metadata": { "generation": 2 }, "status": status });
+        fake.template_seen(2, "new");
         fake.state().pods.get_mut(&0).unwrap().revision = Some("new".into());
         assert!(format!("{:?}", lacks()).contains("came with auth enabled"));
         fake.state().pods.get_mut(&0).unwrap().revision = Some("old".into());
@@ -327,8 +326,7 @@ mod tests {
     fn a_member_is_back_when_it_is_new_healthy_level_and_ready() {
         let lacks = |change: &Change| {
             let fake = Fake::of(3);
-            let status = json!({ "observedGeneration": 2, "updateRevision": "new" });
-            fake.state().set = json!({ "metadata": { "generation": 2 }, "status": status });
+            fake.template_seen(2, "new");
             let pod =
                 Pod { uid: "new".into(), revision: Some("new".into()), ..fake.state().pods[&1].clone() };
             fake.state().pods.insert(1, pod);

@@ -9,7 +9,7 @@ use std::{
 
 use futures::FutureExt;
 use jiff::{SignedDuration, Timestamp};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::{Failure, Options, Run, Stop, World};
 use crate::{
@@ -25,8 +25,8 @@ use crate::{
         quantity::Quantity,
     },
     world::observed::{
-        self, Claim, Conflict, Intended, Journal, Lookup, Neighbours, Node, Pod,
-        journal::{self, RecordedMember, Snapshot, StepCount},
+        self, Claim, Conflict, Journal, Lookup, Neighbours, Node, Pod, Trouble,
+        journal::{self, RecordedMember, Snapshot},
     },
 };
 
@@ -75,7 +75,9 @@ impl Fake {
         let names = Names::of_a_test();
         let mut state = FakeState { now: Timestamp::constant(1_800_000_000, 0), ..FakeState::default() };
         state.journal.cluster_id = Some(CLUSTER);
-        state.journal.run = Some(begun());
+        let (digest, who, tool_version) = ("a".into(), "you".into(), "1".into());
+        state.journal.run =
+            Some(journal::Run { digest, who, tool_version, ..journal::Run::started(state.now) });
         let mut list = Vec::new();
         for ordinal in 0..members {
             let (name, peer_url) = (names.member(ordinal), names.peer_url(ordinal));
@@ -86,13 +88,7 @@ impl Fake {
             let claim_uid = format!("claim-{ordinal}");
             let recorded = RecordedMember { peer_url: peer_url.clone(), id: id(ordinal), claim_uid };
             state.journal.members.insert(name.clone(), recorded);
-            list.push(Member {
-                id: id(ordinal),
-                name,
-                peer_urls: vec![peer_url],
-                client_urls: Vec::new(),
-                role: Role::Voter,
-            });
+            list.push(Member { name, role: Role::Voter, ..learner(ordinal, peer_url) });
         }
         state.membership = Some(Membership { cluster_id: CLUSTER, members: list });
         Fake { names, state: RefCell::new(state) }
@@ -118,6 +114,12 @@ impl Fake {
         work(&mut run).now_or_never().expect("nothing here waits")
     }
 
+    /// Gives the StatefulSet its second generation. The controller has seen this one, with this revision.
+    pub fn template_seen(&self, generation: u64, revision: &str) {
+        let status = json!({ "observedGeneration": generation, "updateRevision": revision });
+        self.state().set = json!({ "metadata": { "generation": 2 }, "status": status });
+    }
+
     /// Raises an alarm on one member, which the status of every member repeats.
     pub fn raise(&self, ordinal: usize, name: &str) {
         let mut state = self.state();
@@ -139,23 +141,15 @@ pub fn id(ordinal: usize) -> Id {
     Id(0xa0 + ordinal as u64)
 }
 
-fn begun() -> journal::Run {
-    journal::Run {
-        digest: "a".into(),
-        actions: Vec::new(),
-        removed: Default::default(),
-        not_ours: Default::default(),
-        who: "you".into(),
-        tool_version: "1".into(),
-        earliest_start: None,
-        started_at: Timestamp::constant(1_800_000_000, 0),
-        finished_at: None,
-        intended: Intended::default(),
-        summary: String::new(),
-        steps: StepCount::default(),
-        snapshot: None,
-        stack: String::new(),
-    }
+/// A member that has just been added.
+fn learner(ordinal: usize, peer_url: String) -> Member {
+    let (name, peer_urls, client_urls) = (String::new(), vec![peer_url], Vec::new());
+    Member { id: id(ordinal), name, peer_urls, client_urls, role: Role::Learner }
+}
+
+/// Why a pod is not running, in one word.
+pub fn trouble(reason: &str) -> Trouble {
+    Trouble { reason: reason.to_owned(), message: String::new(), last_words: None, exit_code: None }
 }
 
 fn pod(name: &str, ordinal: usize) -> Pod {
@@ -189,24 +183,8 @@ fn node(ordinal: usize) -> Node {
 }
 
 fn claim(name: &str, ordinal: usize) -> Claim {
-    Claim {
-        name: name.to_owned(),
-        uid: format!("claim-{ordinal}"),
-        version: "1".into(),
-        phase: "Bound".into(),
-        cluster_id: Some(CLUSTER),
-        terminating: false,
-        owners: Vec::new(),
-        class: Some("local".into()),
-        requested: None,
-        capacity: None,
-        growing: None,
-        prunable: false,
-        is_exclusive: false,
-        finalizers: Vec::new(),
-        volume: None,
-        folder: None,
-    }
+    let (uid, version, class) = (format!("claim-{ordinal}"), "1".into(), Some("local".into()));
+    Claim { uid, version, class, cluster_id: Some(CLUSTER), ..Claim::of_pod(&pod(name, ordinal)) }
 }
 
 fn status(ordinal: usize) -> Status {
@@ -298,13 +276,7 @@ impl World for Fake {
         refused()
     }
 
-    async fn remove_at(
-        &self,
-        _key: &ObjectKey,
-        _uid: &str,
-        _version: &str,
-        _pointer: &str,
-    ) -> Result<(), Failure> {
+    async fn remove_at(&self, _: &ObjectKey, _: &str, _: &str, _: &str) -> Result<(), Failure> {
         refused()
     }
 
@@ -414,14 +386,7 @@ impl World for Fake {
             }
             Change::AddLearner(url) => {
                 log.push(format!("add {url}"));
-                let (name, peer_urls, client_urls) = (String::new(), vec![url.clone()], Vec::new());
-                members.push(Member {
-                    id: id(members.len()),
-                    name,
-                    peer_urls,
-                    client_urls,
-                    role: Role::Learner,
-                });
+                members.push(learner(members.len(), url.clone()));
             }
             Change::SetPeerUrls(..)
             | Change::MoveLeader(_)

@@ -106,21 +106,15 @@ impl<W: World> Run<'_, W> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::engine::execute::fake::Fake;
+    use crate::engine::execute::fake::{Fake, trouble};
 
     #[test]
     fn a_pod_is_only_said_to_come_back_if_nothing_stops_it() {
         let fake = Fake::of(1);
         let step = Step::new("restart", vec![Action::RestartTogether { ordinals: vec![0] }]);
         let told = |terminating: bool, reason: Option<&str>| {
-            let trouble = reason.map(|reason| Trouble {
-                reason: reason.to_owned(),
-                message: String::new(),
-                last_words: None,
-                exit_code: None,
-            });
             if let Some(pod) = fake.state().pods.get_mut(&0) {
-                (pod.ready, pod.terminating, pod.trouble) = (false, terminating, trouble);
+                (pod.ready, pod.terminating, pod.trouble) = (false, terminating, reason.map(trouble));
             }
             fake.run(async |run| {
                 run.acted.push(0);
