@@ -111,9 +111,10 @@ impl<W: World> Run<'_, W> {
     /// pod its data is lost.
     async fn keeps_its_data(&mut self, ordinal: usize) -> Result<(), Halt> {
         let name = self.names.member(ordinal);
-        let holds_data = match self.names.data_in_pods {
-            true => self.journal.members.contains_key(&name),
-            false => self.pod(ordinal).await?.is_some_and(|pod| pod.mounts_no_claim),
+        let holds_data = if self.names.data_in_pods {
+            self.journal.members.contains_key(&name)
+        } else {
+            self.pod(ordinal).await?.is_some_and(|pod| pod.mounts_no_claim)
         };
         if holds_data {
             return Err(Halt::because(format!(
@@ -146,10 +147,9 @@ impl<W: World> Run<'_, W> {
                     let going = Stopping { ordinal: Some(ordinal), name, id: status.member_id };
                     return self.transfer_leadership(&going, to).await;
                 }
-                Err(failure) if pod.ready => self.say(format!(
-                    "{name} to report whether it is the leader: \
-                                                               {failure}"
-                )),
+                Err(failure) if pod.ready => {
+                    self.say(format!("{name} to report whether it is the leader: {failure}"))
+                }
                 _ => return Ok(()),
             }
             self.pause(SECOND).await?;
