@@ -248,13 +248,8 @@ fn has_ended(pod: &Pod) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use serde_json::json;
-
     use super::*;
-    use crate::{
-        engine::execute::fake::{Fake, FakeState},
-        world::observed::Trouble,
-    };
+    use crate::engine::execute::fake::{Fake, FakeState, trouble};
 
     fn restart(fake: &Fake) -> Result<(), Halt> {
         fake.run(async |run| run.restart(1, "orders-1", "pod-1", RestartReason::Asked, &[]).await)
@@ -312,10 +307,7 @@ mod tests {
     fn a_pod_that_does_not_run_takes_up_a_newer_template() {
         let goes = |phase: &str, trouble: Option<&str>, revision: &str| {
             let fake = Fake::of(3);
-            fake.state().set = json!({
-                "metadata": { "generation": 2 },
-                "status": { "observedGeneration": 2, "updateRevision": "new" },
-            });
+            fake.template_seen(2, "new");
             let changed = Pod { phase: phase.into(), revision: Some(revision.into()), ..pod(trouble) };
             fake.state().pods.insert(1, changed);
             fake.run(async |run| run.delete_outdated_pod(1).await).unwrap();
@@ -332,10 +324,7 @@ mod tests {
     fn a_template_that_the_controller_has_not_seen_is_waited_for() {
         let restart = |seen: u64| {
             let fake = Fake::of(3);
-            fake.state().set = json!({
-                "metadata": { "generation": 2 },
-                "status": { "observedGeneration": seen, "updateRevision": format!("revision-{seen}") },
-            });
+            fake.template_seen(seen, &format!("revision-{seen}"));
             fake.state().pods.get_mut(&1).unwrap().revision = Some("revision-1".into());
             let why = RestartReason::Outdated;
             let ended = fake.run(async |run| run.restart(1, "orders-1", "pod-1", why, &[]).await);
@@ -346,13 +335,12 @@ mod tests {
     }
 
     fn pod(reason: Option<&str>) -> Pod {
-        let trouble = reason.map(|reason| Trouble {
-            reason: reason.to_owned(),
-            message: String::new(),
-            last_words: None,
-            exit_code: None,
-        });
-        Pod { ready: false, restarts: 3, trouble, ..Fake::of(2).state().pods[&1].clone() }
+        Pod {
+            ready: false,
+            restarts: 3,
+            trouble: reason.map(trouble),
+            ..Fake::of(2).state().pods[&1].clone()
+        }
     }
 
     #[test]
