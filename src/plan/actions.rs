@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use serde_json::json;
 
 use super::{
-    Action, Change, Expects, Fill, IssueReason, Precondition, Verb,
+    Action, Change, Expects, Fill, IssueReason, Precondition, RestartReason, Verb,
     compare::Comparison,
     data::snapshot::Snapshot,
     model::{given::Given, removal::Removal},
@@ -157,6 +157,12 @@ pub fn record_member(inputs: &Inputs<'_>, ordinal: usize) -> Action {
         peer_url: names.peer_url(ordinal),
         claim: (!names.data_in_pods).then(|| bare_claim(inputs, ordinal)),
     }
+}
+
+/// Deletes a member's pod, so that it gets a new one.
+pub fn restart_pod(inputs: &Inputs<'_>, ordinal: usize, why: RestartReason, hand_over: Vec<usize>) -> Action {
+    let (name, pod_uid) = (inputs.desired.names.member(ordinal), pod_uid(inputs, ordinal));
+    Action::Restart { ordinal, name, pod_uid, why, hand_over }
 }
 
 /// A member's claim without any field, for annotations to be applied to it.

@@ -138,10 +138,8 @@ fn certificates(inputs: &Inputs<'_>) -> Option<Step> {
     let recreated = inputs.desired.secrets.iter().map(|secret| &secret.object.key);
     let recreated =
         recreated.filter(|key| inputs.issues.contains_key(key) && inputs.recreated.contains_key(key));
-    (!inputs.issues.is_empty()).then(|| Step {
-        before: recreated.map(|key| same_managers(inputs, key)).collect(),
-        ..Step::new(title_of_certificates(inputs), actions)
-    })
+    let unchanged = recreated.map(|key| same_managers(inputs, key));
+    (!inputs.issues.is_empty()).then(|| Step::new(title_of_certificates(inputs), actions).requires(unchanged))
 }
 
 /// What is written into a Secret. Until the next authority adopts, a certificate that is

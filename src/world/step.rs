@@ -39,6 +39,24 @@ impl Step {
         Step { title, actions, before: Vec::new(), after: Vec::new(), tally: None, costs: Vec::new() }
     }
 
+    /// The same step, with more that must hold when it begins.
+    pub(crate) fn requires(mut self, preconditions: impl IntoIterator<Item = Precondition>) -> Self {
+        self.before.extend(preconditions);
+        self
+    }
+
+    /// The same step, with more that must hold for it to be done.
+    pub(crate) fn waits_for(mut self, waits: impl IntoIterator<Item = Wait>) -> Self {
+        self.after.extend(waits);
+        self
+    }
+
+    /// The same step, with more costs.
+    pub(crate) fn costing(mut self, costs: impl IntoIterator<Item = Cost>) -> Self {
+        self.costs.extend(costs);
+        self
+    }
+
     /// Saves a snapshot before any data is deleted.
     pub fn snapshot() -> Self {
         Step::new("save a snapshot and verify it", vec![Action::Snapshot])

@@ -10,7 +10,7 @@ use crate::{
     plan::{
         Action, Blocked, Change, Code, Expects, Fill, IssueReason, Plan, Precondition, RestartReason, Scope,
         Step, Verb,
-        actions::{Inputs, bare_claim, pod_uid},
+        actions::{Inputs, bare_claim, restart_pod},
         check,
         compare::{self, Comparison},
         data::{snapshot::Snapshot, unused::is_unused},
@@ -254,7 +254,6 @@ fn unless_scaled(Given { desired, observed, .. }: Given<'_>, steps: &mut [Step])
 fn recreate(inputs: &Inputs<'_>, ordinal: usize) -> Step {
     let name = inputs.desired.names.member(ordinal);
     let title = format!("recreate the pod of {name} and keep its claim: a failed mount looks empty too");
-    let (pod_uid, why) = (pod_uid(inputs, ordinal), RestartReason::Asked);
-    let restart = Action::Restart { ordinal, name, pod_uid, why, hand_over: Vec::new() };
-    Step { before: vec![Precondition::StillDown { ordinal }], ..Step::new(title, vec![restart]) }
+    let restart = restart_pod(inputs, ordinal, RestartReason::Asked, Vec::new());
+    Step::new(title, vec![restart]).requires([Precondition::StillDown { ordinal }])
 }

@@ -71,9 +71,7 @@ pub fn peer_urls(given: Given<'_>, moves: &[Moved], found: &mut Comparison) -> P
         let stays = |ordinal: usize| last.after.members.contains_key(&ordinal);
         set(given, title, wanted, |member, _| names.ordinal(member).is_some_and(stays))
     });
-    let precondition = Precondition::PeersSpeak { tls };
-    let last = last.map(|last| Step { before: vec![Precondition::VotersHealthy, precondition], ..last });
-    PeerUrls { first, last }
+    PeerUrls { first, last: last.map(|last| last.requires([Precondition::PeersSpeak { tls }])) }
 }
 
 /// Whether members have the other mode: in their pods, or if none runs, in the URLs in their data.
@@ -123,8 +121,7 @@ fn set(
         is_due.then(|| Action::SetPeerUrls { name: known.name.clone(), peer_urls })
     };
     let actions: Vec<Action> = given.roster.members().filter_map(change).collect();
-    let step = || Step { before: vec![Precondition::VotersHealthy], ..Step::new(title, actions.clone()) };
-    (!actions.is_empty()).then(step)
+    (!actions.is_empty()).then(|| Step::new(title, actions).requires([Precondition::VotersHealthy]))
 }
 
 fn changes_members(moves: &[Moved]) -> bool {

@@ -443,14 +443,10 @@ fn cancel_downgrade() -> Step {
 /// An older version only starts on data that has its format.
 fn lower_data_format(wanted: Version) -> Step {
     let minor = text(wanted);
-    Step {
-        before: vec![Precondition::VotersHealthy],
-        after: vec![Wait::DataOf { minor: minor.clone(), settled: false }],
-        ..Step::new(
-            format!("change the format of the data to {minor}, which both versions read"),
-            vec![Action::Downgrade { to: Some(minor) }],
-        )
-    }
+    let title = format!("change the format of the data to {minor}, which both versions read");
+    Step::new(title, vec![Action::Downgrade { to: Some(minor.clone()) }])
+        .requires([Precondition::VotersHealthy])
+        .waits_for([Wait::DataOf { minor, settled: false }])
 }
 
 fn settle(wanted: Version, is_up: bool) -> Step {
@@ -462,5 +458,5 @@ fn settle(wanted: Version, is_up: bool) -> Step {
     } else {
         "wait until etcd has finished the downgrade".to_owned()
     };
-    Step { after: vec![Wait::DataOf { minor, settled: true }], ..Step::new(title, Vec::new()) }
+    Step::new(title, Vec::new()).waits_for([Wait::DataOf { minor, settled: true }])
 }

@@ -16,13 +16,9 @@ pub fn adopt_cluster(inputs: &Inputs<'_>) -> Vec<Step> {
     let mut steps = theirs.map(|_| addresses::steps(live, inputs.roster)).unwrap_or_default();
     if let Some((_, cluster_id)) = theirs.filter(|_| is_new).zip(*cluster_id) {
         steps.extend(inputs.snapshot.is_owed().then(Step::snapshot));
-        steps.push(Step {
-            before: vec![Precondition::VotersHealthy],
-            ..Step::new(
-                format!("record cluster {cluster_id}: from now on, it belongs to this stack"),
-                vec![Action::AdoptCluster { cluster_id }],
-            )
-        });
+        let title = format!("record cluster {cluster_id}: from now on, it belongs to this stack");
+        let record = Step::new(title, vec![Action::AdoptCluster { cluster_id }]);
+        steps.push(record.requires([Precondition::VotersHealthy]));
     }
     steps.extend(theirs.and_then(|_| former_owners::helm_lets_go(live)));
     steps.extend(disarm(inputs));

@@ -151,7 +151,7 @@ fn disconnect(desired: &Desired, goes: &Deletions, how: &Disconnect) -> Step {
         take: Vec::new(),
     };
     let restart = Action::RestartTogether { ordinals: all.clone() };
-    Step { after: vec![Wait::Back { ordinals: back.clone() }], ..Step::new(title, vec![apply, restart]) }
+    Step::new(title, vec![apply, restart]).waits_for([Wait::Back { ordinals: back.clone() }])
 }
 
 fn members(desired: &Desired, ordinals: &[usize]) -> String {
@@ -178,14 +178,13 @@ fn stop(desired: &Desired, goes: &Deletions, stateful_set: Option<&Target>) -> O
         (None, [_]) => format!("delete {pods}, left behind by a deleted StatefulSet; wait until it is gone"),
         (None, _) => format!("delete {pods}, left behind by a deleted StatefulSet; wait until they are gone"),
     };
-    let stay = Precondition::ClaimsStay { ordinals: goes.stay.clone() };
+    let stay = (!goes.stay.is_empty()).then(|| Precondition::ClaimsStay { ordinals: goes.stay.clone() });
     let end = Action::EndPods { ordinals: ordinals.clone() };
     let actions = stateful_set.map(Target::delete).into_iter().chain([end]).collect();
-    let after = ordinals.into_iter().map(|ordinal| Wait::Gone { ordinal }).collect();
-    let before = if goes.stay.is_empty() { Vec::new() } else { vec![stay] };
+    let gone = ordinals.into_iter().map(|ordinal| Wait::Gone { ordinal });
     let loses = |ordinal: &usize| Cost::DataLoss { claim: desired.names.claim(*ordinal).name };
     let costs = if goes.data_in_pods { goes.pods.iter().map(loses).collect() } else { Vec::new() };
-    Some(Step { before, after, costs, ..Step::new(title, actions) })
+    Some(Step::new(title, actions).requires(stay).waits_for(gone).costing(costs))
 }
 
 fn together(targets: &[&Target], why: &str) -> Option<Step> {
@@ -213,11 +212,9 @@ fn claim(target: &Target, why: &str) -> Step {
 fn namespace(target: &Target) -> Step {
     let Target { key, uid } = target;
     let action = Action::DeleteNamespace { key: key.clone(), uid: uid.clone() };
-    Step {
-        before: vec![Precondition::NothingOfOthers],
-        costs: vec![Cost::Deletion { object: key.into() }],
-        ..Step::new(format!("delete {key} and everything that is left in it"), vec![action])
-    }
+    Step::new(format!("delete {key} and everything that is left in it"), vec![action])
+        .requires([Precondition::NothingOfOthers])
+        .costing([Cost::Deletion { object: key.into() }])
 }
 
 fn records() -> Step {

@@ -15,11 +15,9 @@ pub fn prune(inputs: &Inputs<'_>) -> Vec<Step> {
 
 fn delete_step(key: &ObjectKey, uid: &str) -> Step {
     let action = Action::Delete { key: key.clone(), uid: uid.to_owned() };
-    Step {
-        before: vec![Precondition::SetByNobodyElse { key: key.clone() }],
-        costs: permanent_cost(key).into_iter().collect(),
-        ..Step::new(format!("delete {key}: it is no longer in the stack file"), vec![action])
-    }
+    Step::new(format!("delete {key}: it is no longer in the stack file"), vec![action])
+        .requires([Precondition::SetByNobodyElse { key: key.clone() }])
+        .costing(permanent_cost(key))
 }
 
 /// What no later run can create again as it was.

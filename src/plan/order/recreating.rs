@@ -18,10 +18,8 @@ pub fn peer_service(inputs: &Inputs<'_>) -> Option<Step> {
 pub fn service(inputs: &Inputs<'_>, service: &Object) -> Option<Step> {
     let what = &inputs.recreated.get(&service.key)?.what;
     let actions = delete_action(inputs, &service.key).into_iter().chain([apply(inputs, service, Vec::new())]);
-    Some(Step {
-        before: vec![same_managers(inputs, &service.key)],
-        ..Step::new(format!("recreate {}: {what}", service.key), actions.collect())
-    })
+    let step = Step::new(format!("recreate {}: {what}", service.key), actions.collect());
+    Some(step.requires([same_managers(inputs, &service.key)]))
 }
 
 /// Deletes an object that is recreated.

@@ -501,9 +501,9 @@ impl Changes {
         let takes: Vec<_> = parts.iter().rev().filter(|(_, parts)| !parts.takes.is_empty()).collect();
         if !takes.is_empty() {
             let actions = takes.iter().flat_map(|(_, parts)| parts.takes.clone()).collect();
-            let costs = takes.iter().flat_map(|(_, parts)| parts.costs.clone()).collect();
+            let costs = takes.iter().flat_map(|(_, parts)| parts.costs.clone());
             let title = titled("revoke access:", takes.iter().map(|(of, _)| of).collect());
-            self.takes.push(Step { costs, ..Step::new(title, actions) });
+            self.takes.push(Step::new(title, actions).costing(costs));
         }
         // Otherwise watches would reconnect after the restarts with the access that is to be revoked.
         if let Some(enable) = enable {

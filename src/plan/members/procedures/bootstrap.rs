@@ -59,13 +59,9 @@ impl Move for Bootstrap {
 
 fn open(inputs: &Inputs<'_>) -> Step {
     let founder = inputs.desired.names.member(0);
-    Step {
-        before: vec![Precondition::NeverFounded],
-        ..Step::new(
-            format!("allow {founder}, and no other member, to bootstrap the cluster"),
-            vec![Action::BeginFounding, window(inputs, &Window::Founding)],
-        )
-    }
+    let title = format!("allow {founder}, and no other member, to bootstrap the cluster");
+    Step::new(title, vec![Action::BeginFounding, window(inputs, &Window::Founding)])
+        .requires([Precondition::NeverFounded])
 }
 
 fn start(inputs: &Inputs<'_>, has_data: bool) -> Step {
@@ -75,15 +71,10 @@ fn start(inputs: &Inputs<'_>, has_data: bool) -> Step {
     } else {
         format!("create {} with 1 replica and wait until {first} is the leader", set.key)
     };
-    Step {
-        before: vec![
-            Precondition::NeverFounded,
-            Precondition::Replicas { one_of: vec![0, 1] },
-            Precondition::SameFoundingClaim,
-        ],
-        after: vec![Wait::Founded { ordinal: 0 }],
-        ..Step::new(title, vec![apply(inputs, &with_replicas(set, 1), Vec::new())])
-    }
+    Step::new(title, vec![apply(inputs, &with_replicas(set, 1), Vec::new())])
+        .requires([Precondition::NeverFounded, Precondition::Replicas { one_of: vec![0, 1] }])
+        .requires([Precondition::SameFoundingClaim])
+        .waits_for([Wait::Founded { ordinal: 0 }])
 }
 
 fn record(inputs: &Inputs<'_>, has_data: bool) -> Step {
@@ -92,14 +83,8 @@ fn record(inputs: &Inputs<'_>, has_data: bool) -> Step {
     // etcd 3.5 does not report a downgrade, so there it is cancelled when the first learner is added.
     let cancel = has_data.then_some(Action::Downgrade { to: None });
     let one = with_replicas(&with_kept(inputs), 1);
-    Step {
-        before: vec![Precondition::Replicas { one_of: vec![1] }, Precondition::SameFoundingClaim],
-        ..Step::new(
-            "record the cluster ID; from now on it can never be bootstrapped again",
-            [Action::RecordCluster, apply(inputs, &one, vec![Fill::ClusterId])]
-                .into_iter()
-                .chain(cancel)
-                .collect(),
-        )
-    }
+    let actions = [Action::RecordCluster, apply(inputs, &one, vec![Fill::ClusterId])];
+    let title = "record the cluster ID; from now on it can never be bootstrapped again";
+    Step::new(title, actions.into_iter().chain(cancel).collect())
+        .requires([Precondition::Replicas { one_of: vec![1] }, Precondition::SameFoundingClaim])
 }

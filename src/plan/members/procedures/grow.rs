@@ -159,14 +159,10 @@ fn open(inputs: &Inputs<'_>, before: &State, ordinal: usize, listed: &[usize]) -
     let is_new = !before.members.contains_key(&ordinal);
     let add = is_new.then(|| Action::AddLearner { ordinal, name: name.clone(), peer_url: peer_url.clone() });
     let claim = if is_new { unused_claim(inputs, before, ordinal) } else { None };
-    let preconditions = [Precondition::VotersHealthy, Precondition::NoOtherLearner { peer_url }];
-    Step {
-        before: preconditions.into_iter().chain(claim).collect(),
-        ..Step::new(
-            format!("add {name} as a learner (only {name} may join)"),
-            add.into_iter().chain([open]).collect(),
-        )
-    }
+    let title = format!("add {name} as a learner (only {name} may join)");
+    Step::new(title, add.into_iter().chain([open]).collect())
+        .requires([Precondition::VotersHealthy, Precondition::NoOtherLearner { peer_url }])
+        .requires(claim)
 }
 
 /// A joining member starts on an unused volume: there is no claim, or it is not the one
@@ -205,15 +201,11 @@ fn start(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
     let scale = (!is_left_alone).then(|| sized(inputs, before.recreate.is_due, replicas));
     // Without a quorum there is no member list; starting this member restores the quorum.
     let listed = before.quorum.then(|| Precondition::Listed { peer_url: peer_url.clone() });
-    let sizes = Precondition::Replicas { one_of: vec![before.replicas, replicas] };
-    Step {
-        before: listed.into_iter().chain([sizes]).collect(),
-        after: vec![Wait::Joined { ordinal, peer_url }],
-        ..Step::new(
-            title,
-            scale.into_iter().chain([again]).chain(create_pod_directly(inputs, before, ordinal)).collect(),
-        )
-    }
+    let create = create_pod_directly(inputs, before, ordinal);
+    Step::new(title, scale.into_iter().chain([again]).chain(create).collect())
+        .requires(listed)
+        .requires([Precondition::Replicas { one_of: vec![before.replicas, replicas] }])
+        .waits_for([Wait::Joined { ordinal, peer_url }])
 }
 
 /// The pod, if the StatefulSet's controller will not create it: it stops at a lower one that
@@ -229,12 +221,9 @@ fn create_pod_directly(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> O
 fn promote(inputs: &Inputs<'_>, ordinal: usize) -> Step {
     let names = &inputs.desired.names;
     let (name, peer_url) = (names.member(ordinal), names.peer_url(ordinal));
-    Step {
-        before: vec![Precondition::VotersHealthy, Precondition::Listed { peer_url: peer_url.clone() }],
-        after: vec![Wait::Voting { ordinal, peer_url: peer_url.clone() }],
-        ..Step::new(
-            format!("promote {name} once it is connected and has caught up"),
-            vec![Action::Promote { ordinal, name, peer_url }, record_member(inputs, ordinal)],
-        )
-    }
+    let title = format!("promote {name} once it is connected and has caught up");
+    let promote = Action::Promote { ordinal, name, peer_url: peer_url.clone() };
+    Step::new(title, vec![promote, record_member(inputs, ordinal)])
+        .requires([Precondition::VotersHealthy, Precondition::Listed { peer_url: peer_url.clone() }])
+        .waits_for([Wait::Voting { ordinal, peer_url }])
 }

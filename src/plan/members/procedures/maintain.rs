@@ -50,14 +50,10 @@ impl Move for Maintain {
         let first = if leads { ", which transfers leadership first" } else { "" };
         let hand_over = before.next_leaders(*ordinal);
         let downtime = (can_lose(before.voters()) == 0).then(|| Cost::Downtime { member: name.clone() });
-        Step {
-            tally: Some(before.tally_without_one()),
-            costs: downtime.into_iter().collect(),
-            before: vec![Precondition::MayPause { ordinal: *ordinal }],
-            ..Step::new(
-                format!("defragment {name}{first}: it does not answer until that is done"),
-                vec![Action::Defragment { ordinal: *ordinal, name, hand_over }],
-            )
-        }
+        let title = format!("defragment {name}{first}: it does not answer until that is done");
+        let step = Step::new(title, vec![Action::Defragment { ordinal: *ordinal, name, hand_over }])
+            .requires([Precondition::MayPause { ordinal: *ordinal }])
+            .costing(downtime);
+        Step { tally: Some(before.tally_without_one()), ..step }
     }
 }

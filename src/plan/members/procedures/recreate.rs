@@ -143,22 +143,14 @@ fn pods_come_back(inputs: &Inputs<'_>, before: &State, replicas: usize) -> Step 
     let with_data = |ordinal: &usize| has_data(before, *ordinal);
     let members: Vec<String> = ordinals().filter(with_data).map(|ordinal| names.member(ordinal)).collect();
     let voters = |ordinal: &usize| votes(before, *ordinal);
-    let mut preconditions = vec![
-        Precondition::RecordedClaims { ordinals: ordinals().filter(voters).collect() },
-        Precondition::Replicas { one_of: vec![before.replicas, replicas] },
-    ];
     // A member without data could otherwise found a cluster of its own.
-    preconditions.extend(
-        (!before.lost.is_empty() || members.len() < ordinals().len()).then_some(Precondition::Sealed),
-    );
-    Step {
-        before: preconditions,
-        after: vec![Wait::Back { ordinals: (0..replicas).filter(voters).collect() }],
-        ..Step::new(
-            format!("replicas {} -> {replicas}: {}", before.replicas, describe_returning(&members)),
-            vec![sized(inputs, before.recreate.is_due, replicas)],
-        )
-    }
+    let lacks_data = !before.lost.is_empty() || members.len() < ordinals().len();
+    let title = format!("replicas {} -> {replicas}: {}", before.replicas, describe_returning(&members));
+    Step::new(title, vec![sized(inputs, before.recreate.is_due, replicas)])
+        .requires([Precondition::RecordedClaims { ordinals: ordinals().filter(voters).collect() }])
+        .requires([Precondition::Replicas { one_of: vec![before.replicas, replicas] }])
+        .requires(lacks_data.then_some(Precondition::Sealed))
+        .waits_for([Wait::Back { ordinals: (0..replicas).filter(voters).collect() }])
 }
 
 fn recreate_keeping_pods(inputs: &Inputs<'_>, before: &State, after: &State) -> Step {
@@ -175,17 +167,13 @@ fn recreate_keeping_pods(inputs: &Inputs<'_>, before: &State, after: &State) -> 
         None => format!("recreate {key} without restarting its pods: {what}"),
     };
     let orphan = Action::Orphan { uid: uid(inputs, &key), key: key.clone(), replicas };
-    let mut preconditions = vec![Precondition::Sealed, Precondition::Replicas { one_of: vec![replicas] }];
     // Applying it checks anyway that no listed member loses its pod, and that no other gets one.
-    preconditions.extend(
-        (before.members.len() == replicas).then_some(Precondition::FirstListed { members: replicas }),
-    );
-    preconditions.push(same_managers(inputs, &key));
-    Step {
-        before: preconditions,
-        after: vec![Wait::Adopted { replicas }],
-        ..Step::new(title, vec![orphan, sized(inputs, after.recreate.is_due, replicas)])
-    }
+    let all_have_pods = before.members.len() == replicas;
+    Step::new(title, vec![orphan, sized(inputs, after.recreate.is_due, replicas)])
+        .requires([Precondition::Sealed, Precondition::Replicas { one_of: vec![replicas] }])
+        .requires(all_have_pods.then_some(Precondition::FirstListed { members: replicas }))
+        .requires([same_managers(inputs, &key)])
+        .waits_for([Wait::Adopted { replicas }])
 }
 
 fn create_again(inputs: &Inputs<'_>, before: &State, replicas: usize) -> Step {
@@ -199,20 +187,10 @@ fn create_again(inputs: &Inputs<'_>, before: &State, replicas: usize) -> Step {
         [] => " to adopt the running pods".to_owned(),
         all => format!(": {}", describe_returning(all)),
     };
-    let mut after = vec![Wait::Adopted { replicas }];
-    if !back.is_empty() {
-        after.push(Wait::Back { ordinals: back.clone() });
-    }
-    Step {
-        before: vec![
-            Precondition::Sealed,
-            Precondition::RecordedClaims { ordinals: back },
-            Precondition::Replicas { one_of: vec![0, replicas] },
-        ],
-        after,
-        ..Step::new(
-            format!("create {} with {}{how}", names.stateful_set(), count(replicas, "replica")),
-            vec![sized(inputs, before.recreate.is_due, replicas)],
-        )
-    }
+    let title = format!("create {} with {}{how}", names.stateful_set(), count(replicas, "replica"));
+    Step::new(title, vec![sized(inputs, before.recreate.is_due, replicas)])
+        .requires([Precondition::Sealed, Precondition::RecordedClaims { ordinals: back.clone() }])
+        .requires([Precondition::Replicas { one_of: vec![0, replicas] }])
+        .waits_for([Wait::Adopted { replicas }])
+        .waits_for((!back.is_empty()).then_some(Wait::Back { ordinals: back }))
 }

@@ -9,7 +9,7 @@ use super::{
 use crate::{
     plan::{
         Action, Cost, Precondition, RestartReason, Step, Wait,
-        actions::{Inputs, pod_uid},
+        actions::{Inputs, restart_pod},
     },
     value::member::Id,
 };
@@ -120,34 +120,19 @@ fn remove(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
         false if before.learns(ordinal) => format!("remove {member}, which has not finished joining"),
         false => format!("remove {member}, which is unhealthy"),
     };
-    Step {
-        before: vec![Precondition::Removable { peer_url: names.peer_url(ordinal) }],
-        ..Step::new(title, vec![remove_member(inputs, before, ordinal)])
-    }
+    Step::new(title, vec![remove_member(inputs, before, ordinal)])
+        .requires([Precondition::Removable { peer_url: names.peer_url(ordinal) }])
 }
 
 /// The new pod waits on its empty volume, because the cluster is sealed.
 fn empty_volume_step(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
     let name = inputs.desired.names.member(ordinal);
-    let restart = Action::Restart {
-        ordinal,
-        name: name.clone(),
-        pod_uid: pod_uid(inputs, ordinal),
-        why: RestartReason::NoVolume,
-        hand_over: before.next_leaders(ordinal),
-    };
-    Step {
-        before: vec![
-            Precondition::Sealed,
-            Precondition::MayRestart { ordinal, full: false, unreachable: false },
-        ],
-        after: vec![Wait::Emptied { ordinal, claim_uid: String::new() }],
-        costs: vec![Cost::Restart { member: name.clone() }],
-        ..Step::new(
-            format!("recreate the pod of {name} with a volume: its data was in the pod"),
-            vec![restart],
-        )
-    }
+    let restart = restart_pod(inputs, ordinal, RestartReason::NoVolume, before.next_leaders(ordinal));
+    let may_restart = Precondition::MayRestart { ordinal, full: false, unreachable: false };
+    Step::new(format!("recreate the pod of {name} with a volume: its data was in the pod"), vec![restart])
+        .requires([Precondition::Sealed, may_restart])
+        .waits_for([Wait::Emptied { ordinal, claim_uid: String::new() }])
+        .costing([Cost::Restart { member: name }])
 }
 
 fn remove_unknown_member(inputs: &Inputs<'_>, id: Id) -> Step {
@@ -159,11 +144,6 @@ fn remove_unknown_member(inputs: &Inputs<'_>, id: Id) -> Step {
         id: Some(id),
         hand_over: Vec::new(),
     };
-    Step {
-        before: vec![Precondition::Removable { peer_url: peer_url.clone() }],
-        ..Step::new(
-            format!("remove member {id} at {peer_url}, which does not belong to this stack"),
-            vec![action],
-        )
-    }
+    let title = format!("remove member {id} at {peer_url}, which does not belong to this stack");
+    Step::new(title, vec![action]).requires([Precondition::Removable { peer_url }])
 }

@@ -37,12 +37,8 @@ impl Move for Resize {
         let has = claim.and_then(|claim| claim.requested.filter(|asked| *asked < size).or(claim.capacity));
         let from = has.map(|has| format!("{has} -> ")).unwrap_or_default();
         let uid = claim_uid(inputs, ordinal);
-        Step {
-            after: vec![Wait::Grown { ordinal, size }],
-            ..Step::new(
-                format!("grow {key} {from}{size} and wait until its volume and file system have grown"),
-                vec![Action::Grow { ordinal, claim: key.name, uid, size }],
-            )
-        }
+        let title = format!("grow {key} {from}{size} and wait until its volume and file system have grown");
+        Step::new(title, vec![Action::Grow { ordinal, claim: key.name, uid, size }])
+            .waits_for([Wait::Grown { ordinal, size }])
     }
 }

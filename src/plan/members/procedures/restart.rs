@@ -10,7 +10,7 @@ use super::{
 use crate::{
     plan::{
         Action, Cost, Precondition, RestartReason, Step, Wait,
-        actions::{Inputs, pod_uid},
+        actions::{Inputs, pod_uid, restart_pod},
     },
     value::member::can_lose,
 };
@@ -118,29 +118,23 @@ fn restart_step(inputs: &Inputs<'_>, before: &State, after: &State, ordinal: usi
         }
         () => "",
     };
-    Step {
-        before: vec![may_restart(before, ordinal)],
-        after: vec![restarted(inputs, ordinal)],
-        tally: Some(after.tally_without_one()),
-        costs: vec![cost(member.clone())],
-        ..Step::new(format!("restart {member}{leads}{reason}"), vec![restart(inputs, before, ordinal)])
-    }
+    let step = Step::new(format!("restart {member}{leads}{reason}"), vec![restart(inputs, before, ordinal)])
+        .requires([may_restart(before, ordinal)])
+        .waits_for([restarted(inputs, ordinal)])
+        .costing([cost(member)]);
+    Step { tally: Some(after.tally_without_one()), ..step }
 }
 
 fn dead(inputs: &Inputs<'_>, before: &State, ordinals: &BTreeSet<usize>) -> Step {
     let members = members(inputs, ordinals);
     let serve = if members.len() == 1 { "serves" } else { "serve" };
-    Step {
-        before: ordinals.iter().map(|ordinal| may_restart(before, *ordinal)).collect(),
-        after: ordinals.iter().map(|ordinal| restarted(inputs, *ordinal)).collect(),
-        // They are down until the step is over.
-        tally: (before.voters() > 0).then(|| before.tally()),
-        costs: members.iter().map(|member| Cost::Restart { member: member.clone() }).collect(),
-        ..Step::new(
-            format!("restart {}, which currently {serve} no requests", members.join(", ")),
-            ordinals.iter().map(|ordinal| restart(inputs, before, *ordinal)).collect(),
-        )
-    }
+    let title = format!("restart {}, which currently {serve} no requests", members.join(", "));
+    let step = Step::new(title, ordinals.iter().map(|ordinal| restart(inputs, before, *ordinal)).collect())
+        .requires(ordinals.iter().map(|ordinal| may_restart(before, *ordinal)))
+        .waits_for(ordinals.iter().map(|ordinal| restarted(inputs, *ordinal)))
+        .costing(members.into_iter().map(|member| Cost::Restart { member }));
+    // They are down until the step is over.
+    Step { tally: (before.voters() > 0).then(|| before.tally()), ..step }
 }
 
 /// They may still vote. So unless the healthy voters are a quorum, it counts as downtime, and
@@ -168,22 +162,15 @@ fn refusing(inputs: &Inputs<'_>, before: &State, ordinals: &BTreeSet<usize>) -> 
         1 => ("", "it has not loaded the authorities in use, and refuses"),
         _ => (" together", "they have not loaded the authorities in use, and refuse"),
     };
-    let restart = |ordinal: &usize| {
-        let name = inputs.desired.names.member(*ordinal);
-        let (pod_uid, why) = (pod_uid(inputs, *ordinal), RestartReason::Refusing);
-        Action::Restart { ordinal: *ordinal, name, pod_uid, why, hand_over: Vec::new() }
-    };
-    // Before a cluster is recorded, no one is being served, and the next step waits.
-    let (after, costs) = if before.recorded {
-        (
-            ordinals.iter().map(|ordinal| restarted(inputs, *ordinal)).collect(),
-            members.iter().map(|member| Cost::Downtime { member: member.clone() }).collect(),
-        )
-    } else {
-        (Vec::new(), Vec::new())
-    };
+    let restart = |ordinal: &usize| restart_pod(inputs, *ordinal, RestartReason::Refusing, Vec::new());
     let title = format!("restart {}{how}: {they} new connections", members.join(", "));
-    Step { after, costs, ..Step::new(title, ordinals.iter().map(restart).collect()) }
+    let step = Step::new(title, ordinals.iter().map(restart).collect());
+    // Before a cluster is recorded, no one is being served, and the next step waits.
+    if !before.recorded {
+        return step;
+    }
+    step.waits_for(ordinals.iter().map(|ordinal| restarted(inputs, *ordinal)))
+        .costing(members.into_iter().map(|member| Cost::Downtime { member }))
 }
 
 fn members(inputs: &Inputs<'_>, ordinals: &BTreeSet<usize>) -> Vec<String> {
@@ -197,8 +184,7 @@ fn may_restart(before: &State, ordinal: usize) -> Precondition {
 
 fn restart(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Action {
     let name = inputs.desired.names.member(ordinal);
-    let pod_uid = pod_uid(inputs, ordinal);
-    let asked = inputs.intended.restart.get(&name) == Some(&pod_uid);
+    let asked = inputs.intended.restart.get(&name) == Some(&pod_uid(inputs, ordinal));
     let why = match (asked, before.rollout.resizing.contains(&ordinal)) {
         _ if before.unreachable.contains(&ordinal) => RestartReason::Unreachable,
         (true, _) => RestartReason::Asked,
@@ -206,7 +192,7 @@ fn restart(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Action {
         _ if before.rollout.reloading.contains(&ordinal) => RestartReason::Authority,
         _ => RestartReason::Outdated,
     };
-    Action::Restart { ordinal, name, pod_uid, why, hand_over: before.next_leaders(ordinal) }
+    restart_pod(inputs, ordinal, why, before.next_leaders(ordinal))
 }
 
 fn restarted(inputs: &Inputs<'_>, ordinal: usize) -> Wait {

@@ -134,13 +134,9 @@ fn read(inputs: &Inputs<'_>, left: &Restoring, has_pods: bool) -> Step {
 fn clear_member_step(inputs: &Inputs<'_>) -> Step {
     let key = inputs.desired.names.claim(0);
     let uid = claim_uid(inputs, 0);
-    Step {
-        costs: vec![Cost::DataLoss { claim: key.name.clone() }],
-        ..Step::new(
-            format!("delete {key} and its data, because its volume was deleted"),
-            vec![Action::Delete { key, uid }],
-        )
-    }
+    let title = format!("delete {key} and its data, because its volume was deleted");
+    let cost = Cost::DataLoss { claim: key.name.clone() };
+    Step::new(title, vec![Action::Delete { key, uid }]).costing([cost])
 }
 
 /// The snapshot that was named, and what a title calls it.
@@ -190,9 +186,7 @@ fn switch(
     title: &str,
     first: impl IntoIterator<Item = Action>,
 ) -> Step {
-    Step {
-        before: vec![Precondition::Replicas { one_of: vec![0] }],
-        costs: left.restored.instead_of.iter().map(|_| Cost::Rollback).collect(),
-        ..Step::new(title, first.into_iter().chain([window(inputs, &Window::Sealed)]).collect())
-    }
+    Step::new(title, first.into_iter().chain([window(inputs, &Window::Sealed)]).collect())
+        .requires([Precondition::Replicas { one_of: vec![0] }])
+        .costing(left.restored.instead_of.is_some().then_some(Cost::Rollback))
 }

@@ -75,27 +75,23 @@ impl Move for Rotate {
                 let actions: Vec<Action> = clients.filter(|secret| !has_it(secret)).map(by_next).collect();
                 let certificates = count(actions.len(), "client certificate");
                 let title = format!("issue {certificates} signed by `{next}`");
-                Step { before: vec![Precondition::VotersHealthy, accepts], ..Step::new(title, actions) }
+                Step::new(title, actions).requires([Precondition::VotersHealthy, accepts])
             }
-            Rotate::Members(_) => Step {
-                before: vec![Precondition::VotersHealthy, accepts],
-                after: vec![Wait::Presents { side, authority: next.clone() }],
-                ..Step::new(
-                    format!(
-                        "issue the members' certificate, signed by `{next}`, and wait until each presents it"
-                    ),
-                    members.map(by_next).into_iter().collect(),
-                )
-            },
+            Rotate::Members(_) => {
+                let title = format!(
+                    "issue the members' certificate, signed by `{next}`, and wait until each presents it"
+                );
+                Step::new(title, members.map(by_next).into_iter().collect())
+                    .requires([Precondition::VotersHealthy, accepts])
+                    .waits_for([Wait::Presents { side, authority: next }])
+            }
             Rotate::Retire(_) => {
                 let authority = inputs.desired.secrets.iter().find(|secret| secret.object.key == key);
                 let leaves = members.into_iter().chain(clients);
                 let taken = authority.map(|authority| issued(authority, Writes::TakesOver));
                 let leaves = leaves.map(|secret| issued(secret, Writes::Another));
-                Step {
-                    before: vec![Precondition::VotersHealthy],
-                    ..Step::new(format!("trust only `{next}`"), taken.into_iter().chain(leaves).collect())
-                }
+                Step::new(format!("trust only `{next}`"), taken.into_iter().chain(leaves).collect())
+                    .requires([Precondition::VotersHealthy])
             }
         }
     }

@@ -123,14 +123,10 @@ fn leave(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
         false => format!("replicas {} -> {replicas}: etcd does not list {name}", before.replicas),
     };
     let remove = remove_member(inputs, before, ordinal);
-    Step {
-        before: vec![Precondition::Removable { peer_url }],
-        after: vec![Wait::Gone { ordinal }],
-        ..Step::new(
-            title,
-            vec![remove, sized(inputs, before.recreate.is_due, replicas), Action::ForgetMember { name }],
-        )
-    }
+    let scale = sized(inputs, before.recreate.is_due, replicas);
+    Step::new(title, vec![remove, scale, Action::ForgetMember { name }])
+        .requires([Precondition::Removable { peer_url }])
+        .waits_for([Wait::Gone { ordinal }])
 }
 
 fn delete_claim(inputs: &Inputs<'_>, ordinal: usize) -> Step {
@@ -141,19 +137,17 @@ fn delete_claim(inputs: &Inputs<'_>, ordinal: usize) -> Step {
     } else {
         "`storage.on_scale_down` is `delete`"
     };
-    let claim = key.name.clone();
-    Step {
-        before: vec![Precondition::NotListed { peer_url: names.peer_url(ordinal) }],
-        after: vec![Wait::ClaimGone { ordinal, uid: uid.clone() }],
-        costs: vec![Cost::DataLoss { claim: claim.clone() }],
-        ..Step::new(format!("delete {key}: {why}"), vec![Action::DeleteClaim { ordinal, claim, uid }])
-    }
+    let delete = Action::DeleteClaim { ordinal, claim: key.name.clone(), uid: uid.clone() };
+    Step::new(format!("delete {key}: {why}"), vec![delete])
+        .requires([Precondition::NotListed { peer_url: names.peer_url(ordinal) }])
+        .waits_for([Wait::ClaimGone { ordinal, uid }])
+        .costing([Cost::DataLoss { claim: key.name }])
 }
 
 fn delete_claim_and_pod(inputs: &Inputs<'_>, ordinal: usize) -> Step {
     let names = &inputs.desired.names;
     let (name, key, uid) = (names.member(ordinal), names.claim(ordinal), claim_uid(inputs, ordinal));
-    let after = vec![Wait::Emptied { ordinal, claim_uid: uid.clone() }];
+    let emptied = Wait::Emptied { ordinal, claim_uid: uid.clone() };
     let (title, cost, action) = if names.data_in_pods {
         // The other members have all the data that is deleted with the pod.
         let title = format!("recreate the pod of {name}, without data");
@@ -162,8 +156,8 @@ fn delete_claim_and_pod(inputs: &Inputs<'_>, ordinal: usize) -> Step {
         let title = format!("delete {key} and the pod of {name}, then wait until both are recreated");
         (title, Cost::DataLoss { claim: key.name }, Action::Empty { ordinal, name, claim_uid: uid })
     };
-    let before = vec![Precondition::NotListed { peer_url: names.peer_url(ordinal) }];
-    Step { before, after, costs: vec![cost], ..Step::new(title, vec![action]) }
+    let not_listed = Precondition::NotListed { peer_url: names.peer_url(ordinal) };
+    Step::new(title, vec![action]).requires([not_listed]).waits_for([emptied]).costing([cost])
 }
 
 /// The call that removes a member of this stack from the list.

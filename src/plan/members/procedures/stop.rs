@@ -50,18 +50,12 @@ impl Move for StopAll {
         let take = field_owner::taken(inputs.live, inputs.intended, &object.key);
         let expects = expects(inputs, &object.key);
         let pods = if members.len() == 1 { "its pod is" } else { "their pods are" };
-        Step {
-            before: [Precondition::ClaimsStay { ordinals: ordinals.clone() }]
-                .into_iter()
-                .chain(staged)
-                .collect(),
-            after: ordinals.iter().map(|ordinal| Wait::Gone { ordinal: *ordinal }).collect(),
-            costs: members.iter().cloned().map(cost).collect(),
-            tally: (before.voters() > 0).then(|| Tally { can_lose: 0, ..before.tally() }),
-            ..Step::new(
-                format!("stop {}, and wait until {pods} gone{tail}", members.join(", ")),
-                vec![Action::StopMembers { object, expects, take }],
-            )
-        }
+        let title = format!("stop {}, and wait until {pods} gone{tail}", members.join(", "));
+        let step = Step::new(title, vec![Action::StopMembers { object, expects, take }])
+            .requires([Precondition::ClaimsStay { ordinals: ordinals.clone() }])
+            .requires(staged)
+            .waits_for(ordinals.into_iter().map(|ordinal| Wait::Gone { ordinal }))
+            .costing(members.into_iter().map(cost));
+        Step { tally: (before.voters() > 0).then(|| Tally { can_lose: 0, ..before.tally() }), ..step }
     }
 }
