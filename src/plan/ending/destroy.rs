@@ -168,7 +168,7 @@ fn identity(desired: &Desired, live: &Live, named: &Named) -> Option<(ObjectKey,
     Some((key.clone(), found.found()?.uid()?.to_owned()))
 }
 
-fn claim_key(desired: &Desired, claim: &Claim) -> ObjectKey {
+pub fn claim_key(desired: &Desired, claim: &Claim) -> ObjectKey {
     ObjectKey::new(Kind::PersistentVolumeClaim, &desired.stack.namespace, &claim.name)
 }
 

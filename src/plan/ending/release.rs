@@ -4,6 +4,7 @@
 //! name as a field manager. Everything else stays as it is, including the labels by which
 //! Services and the StatefulSet find the pods.
 
+use super::destroy::claim_key;
 use crate::{
     desired::Desired,
     plan::{
@@ -12,10 +13,7 @@ use crate::{
         order::{self, end_of_stack::Target},
         ownership::{inventory::known, prune::delete},
     },
-    value::{
-        object::{Kind, ObjectKey},
-        version::minor_of,
-    },
+    value::{object::Kind, version::minor_of},
     world::observed::{Intended, Journal, Lookup, Members, Observed, journal::Ending},
 };
 
@@ -44,10 +42,7 @@ pub fn release(plan: &mut Plan, desired: &Desired, observed: &Observed) {
     }
     plan.warnings.extend(downgrade(observed));
     let claims = live.claims.found().into_iter().flatten().filter(|claim| claim.cluster_id.is_some());
-    targets.extend(claims.map(|claim| {
-        let key = ObjectKey::new(Kind::PersistentVolumeClaim, &desired.stack.namespace, &claim.name);
-        Target { key, uid: claim.uid.clone() }
-    }));
+    targets.extend(claims.map(|claim| Target { key: claim_key(desired, claim), uid: claim.uid.clone() }));
     // Without a journal, the guard could do nothing.
     let is_of_guard = |Target { key, .. }: &Target| {
         key.kind != Kind::Secret && key.kind != Kind::Service && *key == desired.names.guard(key.kind)
@@ -56,8 +51,7 @@ pub fn release(plan: &mut Plan, desired: &Desired, observed: &Observed) {
     let deleted = guard.iter().filter_map(|target| live.object(&target.key)).map(|object| delete(object, ""));
     plan.changes =
         deleted.chain(released.iter().map(|target| Change::new(&target.key, Verb::Release))).collect();
-    let guard: Vec<&Target> = guard.iter().collect();
-    plan.steps.extend((!guard.is_empty()).then(|| order::end_of_stack::stop_guard(&guard)));
+    plan.steps.extend(order::end_of_stack::stop_guard(&Vec::from_iter(&guard)));
     plan.steps.extend(order::end_of_stack::release(&released));
 }
 

@@ -91,13 +91,9 @@ pub fn destroy(desired: &Desired, goes: &Deletions) -> Vec<Step> {
     let names = &desired.names;
     let one = |key: &ObjectKey| goes.objects.iter().find(|target| target.key == *key);
     let mut steps = Vec::new();
-    steps.extend(one(&names.guard(Kind::Deployment)).map(|guard| stop_guard(&[guard])));
-    steps.extend(one(&names.client_service()).map(|service| {
-        Step::new(
-            format!("delete {}: new clients can no longer find the cluster", service.key),
-            vec![service.delete()],
-        )
-    }));
+    steps.extend(one(&names.guard(Kind::Deployment)).and_then(|guard| stop_guard(&[guard])));
+    let no_clients = ": new clients can no longer find the cluster";
+    steps.extend(one(&names.client_service()).and_then(|service| delete(&[service], no_clients)));
     steps.extend(goes.disconnect.as_ref().map(|how| disconnect(desired, goes, how)));
     if goes.snapshot {
         steps.push(Step::snapshot());
@@ -110,12 +106,12 @@ pub fn destroy(desired: &Desired, goes: &Deletions) -> Vec<Step> {
     let authorities = [names.client_authority(), names.peer_authority()];
     let (authorities, leaves): (Vec<&Target>, Vec<&Target>) =
         secrets.into_iter().partition(|target| authorities.contains(&target.key));
-    steps.extend(together(&others, ""));
-    steps.extend(together(&leaves, ": `apply` can issue their certificates again"));
-    steps.extend(goes.unique.iter().map(|(target, why)| final_step(target, why)));
+    steps.extend(delete(&others, ""));
+    steps.extend(delete(&leaves, ": `apply` can issue their certificates again"));
+    steps.extend(goes.unique.iter().filter_map(|(target, why)| for_good(target, why)));
     let trust = "no new member or client will trust the certificates it signed";
-    steps.extend(authorities.into_iter().map(|target| final_step(target, trust)));
-    steps.extend(goes.claims.iter().map(|(target, why)| claim(target, why)));
+    steps.extend(authorities.into_iter().filter_map(|target| for_good(target, trust)));
+    steps.extend(goes.claims.iter().filter_map(|(target, why)| claim(target, why)));
     steps.extend(goes.namespace.as_ref().map(namespace));
     if goes.records {
         steps.push(records());
@@ -130,10 +126,8 @@ pub fn destroy(desired: &Desired, goes: &Deletions) -> Vec<Step> {
 }
 
 /// Deletes objects of the guard, before anything that it would try to repair.
-pub fn stop_guard(targets: &[&Target]) -> Step {
-    let keys: Vec<String> = targets.iter().map(|target| target.key.to_string()).collect();
-    let actions = targets.iter().map(|target| target.delete()).collect();
-    Step::new(format!("delete {}: the guard stops", keys.join(", ")), actions)
+pub fn stop_guard(targets: &[&Target]) -> Option<Step> {
+    delete(targets, ": the guard stops")
 }
 
 /// Members restart together, because there is no one left to serve.
@@ -187,26 +181,20 @@ fn stop(desired: &Desired, goes: &Deletions, stateful_set: Option<&Target>) -> O
     Some(Step::new(title, actions).requires(stay).waits_for(gone).costing(costs))
 }
 
-fn together(targets: &[&Target], why: &str) -> Option<Step> {
+/// Deletes these objects, if there are any. `why` ends the title.
+fn delete(targets: &[&Target], why: &str) -> Option<Step> {
     let keys: Vec<String> = targets.iter().map(|target| target.key.to_string()).collect();
     let actions = targets.iter().map(|target| target.delete()).collect();
     (!targets.is_empty()).then(|| Step::new(format!("delete {}{why}", keys.join(", ")), actions))
 }
 
-fn final_step(target: &Target, why: &str) -> Step {
-    let Target { key, uid: _ } = target;
-    Step {
-        costs: permanent_cost(key).into_iter().collect(),
-        ..Step::new(format!("delete {key}: {why}"), vec![target.delete()])
-    }
+fn for_good(target: &Target, why: &str) -> Option<Step> {
+    Some(delete(&[target], &format!(": {why}"))?.costing(permanent_cost(&target.key)))
 }
 
-fn claim(target: &Target, why: &str) -> Step {
-    let Target { key, uid: _ } = target;
-    Step {
-        costs: vec![Cost::DataLoss { claim: key.name.clone() }],
-        ..Step::new(format!("delete {key}: {why}"), vec![target.delete()])
-    }
+fn claim(target: &Target, why: &str) -> Option<Step> {
+    let cost = Cost::DataLoss { claim: target.key.name.clone() };
+    Some(delete(&[target], &format!(": {why}"))?.costing([cost]))
 }
 
 fn namespace(target: &Target) -> Step {
@@ -218,8 +206,7 @@ fn namespace(target: &Target) -> Step {
 }
 
 fn records() -> Step {
-    let title = "delete the journal and the lock";
-    Step::new(title, vec![Action::DeleteRecords])
+    Step::new("delete the journal and the lock", vec![Action::DeleteRecords])
 }
 
 /// The steps that release objects.
