@@ -146,8 +146,7 @@ fn members(plan: &mut Plan, given: Given<'_>, scope: &Scope, inputs: &Inputs<'_>
         }
         other => other,
     };
-    let (members, findings) = membership::membership(given, &state, inputs, found);
-    findings.add_to(found);
+    let members = membership::membership(given, &state, inputs, found);
     let (checks, failed) = check::checks(given, &members, &BTreeMap::new(), &mut found.warnings);
     let Moves { moves, voters, can_lose, complete, .. } = members;
     let complete = complete && unplaced(given).is_empty();
