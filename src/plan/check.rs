@@ -34,6 +34,17 @@ const NO_DEFAULT_CLASS: &str = "the cluster has no default StorageClass, and the
 const SHARE_NODES: &str = "unless nodes are added, `apply` stops at the first member without one. With `nodes = \
                            \"preferred\"` under `[placement]`, members can share a node";
 
+/// A check, and why it blocks the plan, if it does.
+type Checked = (Check, Option<Blocked>);
+
+fn passed(name: &str, detail: impl Into<String>) -> Checked {
+    (Check::new(name, Outcome::Pass, detail), None)
+}
+
+fn unchecked(name: &str, detail: impl Into<String>) -> Checked {
+    (Check::new(name, Outcome::Unchecked, detail), None)
+}
+
 /// Every check with its result. A failed one comes with a [`Blocked`], except that too
 /// few nodes or volumes for a growing stack are only a warning: an autoscaler may help.
 pub fn checks(
@@ -74,7 +85,7 @@ fn room_for(
     Moves { moves, to_return, .. }: &Moves,
     growing: bool,
     warnings: &mut Vec<String>,
-) -> Vec<(Check, Option<Blocked>)> {
+) -> Vec<Checked> {
     let replaced: Vec<usize> = moves.iter().filter_map(replaced).collect();
     let restarted: Vec<usize> = moves.iter().filter_map(restarted).chain(to_return.clone()).collect();
     let mut all = Vec::new();
@@ -134,30 +145,23 @@ fn restarted(Moved { before, step, .. }: &Moved) -> Option<usize> {
     ordinals.into_iter().find(|ordinal| !before.silent.contains(ordinal))
 }
 
-pub fn permissions(rights: &[Permission]) -> (Check, Option<Blocked>) {
+pub fn permissions(rights: &[Permission]) -> Checked {
     if rights.is_empty() {
-        return (Check::new("rights", Outcome::Unchecked, NOBODY_ASKED), None);
+        return unchecked("rights", NOBODY_ASKED);
     }
     let missing: Vec<String> =
         rights.iter().filter(|right| !right.allowed).map(describe_permission).collect();
     if missing.is_empty() {
-        return (Check::new("rights", Outcome::Pass, format!("{} permissions", rights.len())), None);
+        return passed("rights", format!("{} permissions", rights.len()));
     }
+    let share = format!("{} of {}", missing.len(), rights.len());
+    let are = if missing.len() == 1 { "is" } else { "are" };
     let blocked = Blocked::because(
         Code::MissingPermissions,
-        format!(
-            "{} of {} permissions {} missing: {}",
-            missing.len(),
-            rights.len(),
-            if missing.len() == 1 { "is" } else { "are" },
-            missing.join(", ")
-        ),
+        format!("{share} permissions {are} missing: {}", missing.join(", ")),
         "ask an administrator for a Role with these; `deploy/` has one to copy",
     );
-    (
-        Check::new("rights", Outcome::Fail, format!("{} of {} missing", missing.len(), rights.len())),
-        Some(blocked),
-    )
+    (Check::new("rights", Outcome::Fail, format!("{share} missing")), Some(blocked))
 }
 
 /// A permission as a person reads it: `patch statefulsets.apps in etcd-orders`.
@@ -168,43 +172,29 @@ fn describe_permission(right: &Permission) -> String {
     format!("{verb} {resource}{group}{place}")
 }
 
-fn storage_class(given: Given<'_>) -> (Check, Option<Blocked>) {
+fn storage_class(given: Given<'_>) -> Checked {
     const NAME: &str = "storage_class";
     let all = match &given.observed.live.storage_classes {
         Lookup::Found(all) => all,
-        Lookup::Absent => {
-            return (
-                Check::new(NAME, Outcome::Unchecked, "the cluster does not support StorageClasses"),
-                None,
-            );
-        }
-        Lookup::Failed(reason) => return (Check::new(NAME, Outcome::Unchecked, reason), None),
+        Lookup::Absent => return unchecked(NAME, "the cluster does not support StorageClasses"),
+        Lookup::Failed(reason) => return unchecked(NAME, reason),
     };
     let names = all.iter().map(|class| format!("`{}`", class.name)).collect::<Vec<_>>().join(", ");
     let names = if names.is_empty() { "none".to_owned() } else { names };
-    let found = match given.desired.stack.storage.class.as_deref() {
-        Some("") => {
-            return (Check::new(NAME, Outcome::Pass, "no StorageClass, as the stack file says"), None);
-        }
-        Some(name) => all
-            .iter()
-            .find(|class| class.name == name)
-            .ok_or_else(|| format!("StorageClass `{name}` does not exist")),
-        None => all.iter().find(|class| class.is_default).ok_or_else(|| NO_DEFAULT_CLASS.to_owned()),
-    };
-    let found = match found {
-        Ok(found) => found,
-        Err(reason) => {
-            let help = format!("set `storage.class` to one of: {names}");
-            return (
-                Check::new(NAME, Outcome::Fail, &reason),
-                Some(Blocked::because(Code::StorageClass, reason, help)),
-            );
-        }
+    let wanted = given.desired.stack.storage.class.as_deref();
+    if wanted == Some("") {
+        return passed(NAME, "no StorageClass, as the stack file says");
+    }
+    let Some(found) = all.iter().find(|class| wanted.map_or(class.is_default, |name| class.name == name))
+    else {
+        let missing = |name| format!("StorageClass `{name}` does not exist");
+        let reason = wanted.map_or_else(|| NO_DEFAULT_CLASS.to_owned(), missing);
+        let check = Check::new(NAME, Outcome::Fail, &reason);
+        let help = format!("set `storage.class` to one of: {names}");
+        return (check, Some(Blocked::because(Code::StorageClass, reason, help)));
     };
     let grows = if found.expandable { "expandable" } else { "not expandable" };
-    let detail = format!("StorageClass {} ({grows}, {})", found.name, found.binding_mode);
-    (Check::new(NAME, Outcome::Pass, detail), None)
+    passed(NAME, format!("StorageClass {} ({grows}, {})", found.name, found.binding_mode))
 }
 
 /// Says why nodes were not checked.
@@ -260,36 +250,31 @@ fn volumes(given: Given<'_>) -> Option<Check> {
     Some(Check::new(NAME, Outcome::Pass, suitable))
 }
 
-fn dry_run(name: &str, key: &ObjectKey, observed: &Observed, more: bool) -> (Check, Option<Blocked>) {
-    let fine = |detail: String| (Check::new(name, Outcome::Pass, detail), None);
+fn dry_run(name: &str, key: &ObjectKey, observed: &Observed, more: bool) -> Checked {
+    let kind = key.kind;
     let is_of = |place: &ObjectKey| place.namespace.is_none() && key.namespace.as_ref() == Some(&place.name);
     let there = observed.live.objects.iter().any(|(key, found)| is_of(key) && found.found().is_some());
     match observed.proposals.get(key) {
-        None if there => (Check::new(name, Outcome::Unchecked, NOBODY_ASKED), None),
-        None | Some(Proposal::NamespaceMissing) => {
-            let detail = "the namespace does not exist yet; this is checked again once it has been created";
-            (Check::new(name, Outcome::Unchecked, detail), None)
-        }
-        Some(Proposal::Accepted { warnings, .. }) if warnings.is_empty() => {
-            fine(format!("{} dry-run", key.kind))
-        }
-        Some(Proposal::Accepted { warnings, .. }) => {
-            fine(format!("{} dry-run, with warnings: {}", key.kind, warnings.join("; ")))
-        }
-        // Reported as something that could not be read.
-        Some(Proposal::Failed(_)) => {
-            (Check::new(name, Outcome::Unchecked, format!("{} could not be checked", key.kind)), None)
+        None if there => unchecked(name, NOBODY_ASKED),
+        None | Some(Proposal::NamespaceMissing) => unchecked(
+            name,
+            "the namespace does not exist yet; this is checked again once it has been created",
+        ),
+        Some(Proposal::Accepted { warnings, .. }) if !warnings.is_empty() => {
+            passed(name, format!("{kind} dry-run, with warnings: {}", warnings.join("; ")))
         }
         // Pods that restart free their own share of the quota.
-        Some(Proposal::Rejected { message, .. }) if !more && admission_help::is_quota_exceeded(message) => {
-            fine(format!("{} dry-run", key.kind))
-        }
-        Some(Proposal::Rejected { message, .. }) => {
+        Some(Proposal::Rejected { message, .. }) if more || !admission_help::is_quota_exceeded(message) => {
             let blocked = admission_help::refused(key, message);
-            (Check::new(name, Outcome::Fail, format!("{} refused", key.kind)), Some(blocked))
+            (Check::new(name, Outcome::Fail, format!("{kind} refused")), Some(blocked))
         }
+        Some(Proposal::Accepted { .. } | Proposal::Rejected { .. }) => {
+            passed(name, format!("{kind} dry-run"))
+        }
+        // Reported as something that could not be read.
+        Some(Proposal::Failed(_)) => unchecked(name, format!("{kind} could not be checked")),
         Some(Proposal::Conflict { .. } | Proposal::Exists) => {
-            (Check::new(name, Outcome::Unchecked, format!("{} already exists", key.kind)), None)
+            unchecked(name, format!("{kind} already exists"))
         }
     }
 }

@@ -29,13 +29,10 @@ pub fn offline(
     now: Timestamp,
     against: Against,
 ) -> Plan {
-    let made = plan(desired, observed, intent, now);
-    let mut changes = made.changes;
-    changes.iter_mut().for_each(|change| change.confidence = Confidence::Predicted);
-    let mut checks = made.checks;
-    if !changes.is_empty() {
-        let (name, detail) = ("admission".to_owned(), NOBODY_ASKED.to_owned());
-        checks.push(Check { name, outcome: Outcome::Unchecked, detail });
+    let mut made = plan(desired, observed, intent, now);
+    made.changes.iter_mut().for_each(|change| change.confidence = Confidence::Predicted);
+    if !made.changes.is_empty() {
+        made.checks.push(Check::new("admission", Outcome::Unchecked, NOBODY_ASKED));
     }
-    Plan { changes, checks, digest: None, against: Some(against), ..made }
+    Plan { digest: None, against: Some(against), ..made }
 }

@@ -3,7 +3,7 @@
 //! An autoscaler only adds a node for a pod that is already waiting, so with `placement.autoscaler`
 //! a missing node is only a warning. A new node does not help if the volume cannot follow.
 
-use super::{placement, without_nodes};
+use super::{Checked, passed, placement, unchecked, without_nodes};
 use crate::{
     plan::{Blocked, Check, Code, Outcome, model::given::Given},
     world::{
@@ -21,7 +21,7 @@ pub fn for_replacement(
     ordinal: usize,
     replicas: usize,
     warnings: &mut Vec<String>,
-) -> (Check, Option<Blocked>) {
+) -> Checked {
     let Given { desired, observed: Observed { live, .. }, .. } = given;
     let member = desired.names.member(ordinal);
     let (Lookup::Found(_), Lookup::Found(_)) = (&live.nodes, &live.pods) else {
@@ -29,28 +29,26 @@ pub fn for_replacement(
     };
     let reasons = match placement::room(desired, live, ordinal, replicas, false) {
         Ok(node) if node.traits.is_none() => {
-            let detail = "the recording has no node labels or taints".to_owned();
-            return (Check::new("nodes", Outcome::Unchecked, detail), None);
+            return unchecked("nodes", "the recording has no node labels or taints");
         }
         Ok(node) => {
             let detail = format!("{} could run {member}, if it has enough CPU and memory", node.name);
-            return (Check::new("nodes", Outcome::Pass, detail), None);
+            return passed("nodes", detail);
         }
         Err(reasons) => reasons,
     };
     if placement::room(desired, live, ordinal, replicas, true).is_ok() {
         let detail = format!(
-            "the only free volume for {member} is its own, and the data on it has to be \
-                              deleted first"
+            "the only free volume for {member} is its own, and the data on it has to be deleted first"
         );
-        return (Check::new("nodes", Outcome::Unchecked, detail), None);
+        return unchecked("nodes", detail);
     }
     let help = "the old member cannot come back once it is removed, so first bring a node back, add one, relax `[placement]`, or lower `members` by 2 (to no fewer than 3)";
     no_node(given, &member, &reasons, help, placement::new_node_has_a_volume(desired, live), warnings)
 }
 
 /// No node accepts pods as specified: a member that restarts would stay down.
-pub fn no_node_accepts(given: Given<'_>, warnings: &mut Vec<String>) -> Option<(Check, Option<Blocked>)> {
+pub fn no_node_accepts(given: Given<'_>, warnings: &mut Vec<String>) -> Option<Checked> {
     let mut reasons = placement::Reasons::new();
     for node in given.observed.live.nodes.found()? {
         *reasons.entry(placement::closed(given.desired, node)?).or_default() += 1;
@@ -61,20 +59,18 @@ pub fn no_node_accepts(given: Given<'_>, warnings: &mut Vec<String>) -> Option<(
 
 /// A restarted member goes where its volume is, which may be a place that the stack no
 /// longer wants.
-pub fn volume_out_of_place(given: Given<'_>, ordinal: usize) -> Option<(Check, Option<Blocked>)> {
+pub fn volume_out_of_place(given: Given<'_>, ordinal: usize) -> Option<Checked> {
     let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
     let Known { name: member, node: Some(node), .. } = roster.at(ordinal)? else { return None };
     let why = placement::closed(desired, node)?;
     let volume = match &live.volumes {
         Lookup::Found(all) => placement::holding(desired, live, all, ordinal)?,
         Lookup::Absent => return None,
-        Lookup::Failed(reason) => {
-            return Some((Check::new(Check::VOLUMES, Outcome::Unchecked, reason.clone()), None));
-        }
+        Lookup::Failed(reason) => return Some(unchecked(Check::VOLUMES, reason)),
     };
     let can_follow = volume.reaches_new_nodes();
     if can_follow && desired.stack.placement.autoscaler {
-        return Some((Check::new("nodes", Outcome::Unchecked, waits(member)), None));
+        return Some(unchecked("nodes", waits(member)));
     }
     let on = &node.name;
     let reason = format!("{member} would not start again: its volume is on {on}, which is {why}");
@@ -93,14 +89,14 @@ fn no_node(
     help: &str,
     a_node_helps: bool,
     warnings: &mut Vec<String>,
-) -> (Check, Option<Blocked>) {
+) -> Checked {
     let why: Vec<String> = reasons.iter().map(|(why, nodes)| format!("{nodes} {why}")).collect();
     let why = why.join("; ");
     if a_node_helps && given.desired.stack.placement.autoscaler {
         warnings.push(format!(
             "no node can run {whom} now ({why}): it stays down until the autoscaler adds one, and `apply` waits for that"
         ));
-        return (Check::new("nodes", Outcome::Unchecked, waits(whom)), None);
+        return unchecked("nodes", waits(whom));
     }
     blocked(whom, format!("no node could run {whom} again: {why}"), help, a_node_helps)
 }
@@ -109,7 +105,7 @@ fn waits(whom: &str) -> String {
     format!("the autoscaler has to add a node for {whom}")
 }
 
-fn blocked(whom: &str, reason: String, help: &str, a_node_helps: bool) -> (Check, Option<Blocked>) {
+fn blocked(whom: &str, reason: String, help: &str, a_node_helps: bool) -> Checked {
     let help = if a_node_helps { format!("{help}. {AUTOSCALER}") } else { help.to_owned() };
     let check = Check::new("nodes", Outcome::Fail, format!("no node can run {whom}"));
     (check, Some(Blocked::because(Code::NoNode, reason, help)))
