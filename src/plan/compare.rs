@@ -204,13 +204,7 @@ impl Comparison {
         if let (Some(found), None) = (found, adopted)
             && let Some(whose) = others(found, &desired.stack.name)
         {
-            return self.blocked.push(adopt::foreign_object_reason(
-                desired,
-                &observed.live,
-                object,
-                found,
-                &whose,
-            ));
+            return self.blocked.push(adopt::foreign_object_reason(given, object, found, &whose));
         }
         self.ours(given, object, found, adopted);
     }

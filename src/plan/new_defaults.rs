@@ -105,7 +105,7 @@ pub fn needed_for_restore(desired: &Desired) -> Option<Blocked> {
     desired.waiting.contains(&NewDefault::DataFolder).then(|| {
         Blocked::because(
             Code::CannotRestore,
-            "the members' pod template is from an earlier release, and cannot use restored data".to_owned(),
+            "the members' pod template is from an earlier release, and cannot use restored data",
             "first run `apply --restart`",
         )
     })

@@ -173,8 +173,8 @@ fn blocked(obstacle: &Obstacle, stop: &Stop, namespace: &str) -> Blocked {
         Obstacle::Flawed(..) | Obstacle::Misfit(_) => Code::ExistingCertificate,
     };
     let reason = format!("{}: {obstacle}", obstacle.consequence(&stop.name));
-    let command = obstacle.command(namespace).map(|text| Fact { label: Fact::COMMAND.to_owned(), text });
-    Blocked { facts: command.into_iter().collect(), ..Blocked::because(code, reason, obstacle.help()) }
+    let command = obstacle.command(namespace).map(|text| Fact::new(Fact::COMMAND, text));
+    Blocked::because(code, reason, obstacle.help()).with_facts(command)
 }
 
 fn warning(obstacle: &Obstacle, namespace: &str) -> String {

@@ -45,7 +45,7 @@ impl Comparison {
                     return self.proposed(given, object, forced);
                 }
                 let live = observed.live.object(key);
-                let cards = open.iter().map(|one| field_owner::conflict_reason(key, Some(object), live, one));
+                let cards = open.iter().map(|one| field_owner::conflict_reason(object, live, one));
                 self.blocked.extend(cards);
             }
             Proposal::Exists => {}

@@ -60,8 +60,7 @@ impl Comparison {
             return self.blocked.push(Blocked::because(
                     Code::ClientsCutOff,
                     "`[tls.client]` would cut off every client: there is no way to connect both before and \
-                     after the change"
-                        .to_string(),
+                     after the change",
                     format!(
                         "first {upgrade}apply a TLS mode with `accept_plain = true`, move the clients, and then apply \
                          the mode that you want"
@@ -117,7 +116,7 @@ fn locks_us_out(given: Given<'_>) -> Option<Blocked> {
     (stays_on && !can_log_in(given.desired)).then(|| {
         Blocked::because(
             Code::ClientsCutOff,
-            "auth is enabled, so members that check no certificates would refuse this tool".to_owned(),
+            "auth is enabled, so members that check no certificates would refuse this tool",
             format!("keep `tls.client.mode = \"mutual\"`, {help}"),
         )
         .about("tls.client")

@@ -52,8 +52,7 @@ fn has_user(pod: &Object) -> bool {
 fn nothing_assigns() -> Blocked {
     Blocked::because(
         Code::PodRefused,
-        "members would not start: `pod.platform_ids` is set, but this cluster assigns no user to their pods"
-            .to_owned(),
+        "members would not start: `pod.platform_ids` is set, but this cluster assigns no user to their pods",
         "remove `pod.platform_ids`",
     )
     .about("pod.platform_ids")

@@ -30,7 +30,7 @@ impl Comparison {
         let Given { desired, observed, .. } = given;
         let runs = reported_version(observed).or_else(|| old_version(given));
         let Some(runs) = runs.or_else(|| configured_version(desired, &observed.live)) else { return };
-        let usable = runs.usable();
+        let (usable, wanted) = (runs.usable(), desired.stack.version);
         match image_without_version(desired) {
             Some(what) if image_changes(desired, observed) => self.block(
                 Code::UnknownVersion,
@@ -40,46 +40,20 @@ impl Comparison {
                 "set `cluster.version` to the etcd version in that image",
             ),
             // Otherwise the default version would be treated as the requested one.
-            Some(what) if runs.minor != desired.stack.version.minor => self.block(
+            Some(what) if runs.minor != wanted.minor => self.block(
                 Code::UnknownVersion,
                 format!("the members run etcd {runs}, but {what} names no version and `cluster.version` is not set"),
                 &format!("set `cluster.version` to \"{usable}\""),
             ),
             Some(_) => {}
             None if changes_version(given) => {
-                self.warnings.push(format!("the restored cluster will run etcd {}, not {runs}", desired.stack.version));
+                self.warnings.push(format!("the restored cluster will run etcd {wanted}, not {runs}"));
             }
-            None if runs.minor != desired.stack.version.minor && is_newly_restored(given) => self.block(
-                Code::Upgrade,
-                format!(
-                    "etcd cannot change from {runs} to {} now: the members have already switched to the restored data",
-                    desired.stack.version
-                ),
-                &format!(
-                    "first finish the restore: set `cluster.version` to \"{usable}\", undo any change to `[image]` since the restore began, and apply"
-                ),
-            ),
-            None if given.bootstrapped
-                && observed.members == Members::NotRunning
-                && runs.minor != desired.stack.version.minor =>
-            {
-                let flag = if old_version(given).is_some() { " with `--abandon`" } else { "" };
-                self.block(
-                    Code::Upgrade,
-                    format!(
-                        "etcd cannot change from {runs} to {} while no member is running",
-                        desired.stack.version
-                    ),
-                    &format!("first set `cluster.version` to \"{usable}\" and apply{flag}, so that the members start with their data"),
-                );
+            None if let Some((when, help)) = wrong_moment(given, runs) => {
+                self.block(Code::Upgrade, format!("etcd cannot change from {runs} to {wanted} {when}"), &help);
             }
-            None if runs.minor != desired.stack.version.minor && is_blind(given) => self.block(
-                Code::Upgrade,
-                format!("etcd cannot change from {runs} to {} while no member answers", desired.stack.version),
-                &format!("first fix what `status` reports; if that takes an apply, keep `cluster.version` at \"{usable}\" for it"),
-            ),
             None => {
-                self.another_version(runs, desired.stack.version);
+                self.another_version(runs, wanted);
                 self.warnings.extend(kept_upgrade(given));
             }
         }
@@ -111,6 +85,30 @@ impl Comparison {
         } else if wanted < runs {
             self.warnings.push(format!("etcd will be downgraded from {runs} to {wanted}"));
         }
+    }
+}
+
+/// When the minor version cannot change, if that is now, and what to do first.
+fn wrong_moment(given: Given<'_>, runs: Version) -> Option<(&'static str, String)> {
+    let usable = runs.usable();
+    if runs.minor == given.desired.stack.version.minor {
+        None
+    } else if is_newly_restored(given) {
+        let help = format!(
+            "first finish the restore: set `cluster.version` to \"{usable}\", undo any change to `[image]` since the restore began, and apply"
+        );
+        Some(("now: the members have already switched to the restored data", help))
+    } else if given.bootstrapped && given.observed.members == Members::NotRunning {
+        let flag = if old_version(given).is_some() { " with `--abandon`" } else { "" };
+        let help = format!(
+            "first set `cluster.version` to \"{usable}\" and apply{flag}, so that the members start with their data"
+        );
+        Some(("while no member is running", help))
+    } else {
+        let help = format!(
+            "first fix what `status` reports; if that takes an apply, keep `cluster.version` at \"{usable}\" for it"
+        );
+        is_blind(given).then_some(("while no member answers", help))
     }
 }
 
@@ -170,13 +168,9 @@ fn image_changes(desired: &Desired, observed: &Observed) -> bool {
     let live = &observed.live;
     let image = |object: &Object| object.etcd()?.get("image")?.as_str().map(str::to_owned);
     let Some(wanted) = image(&desired.stateful_set) else { return false };
+    let mut of_pods = live.pods.found().into_iter().flatten().filter_map(|pod| pod.image.as_ref());
     match live.object(&desired.names.stateful_set()) {
         Some(found) => image(found).is_some_and(|has| has != wanted),
-        None => live
-            .pods
-            .found()
-            .into_iter()
-            .flatten()
-            .any(|pod| pod.image.as_ref().is_some_and(|has| *has != wanted)),
+        None => of_pods.any(|has| *has != wanted),
     }
 }

@@ -122,7 +122,7 @@ fn requested(
 }
 
 fn cannot(reason: impl Into<String>, help: impl Into<String>) -> Blocked {
-    Blocked::because(Code::CannotRestore, reason.into(), help)
+    Blocked::because(Code::CannotRestore, reason, help)
 }
 
 /// Why the members, once they are stopped, could not continue with a snapshot.

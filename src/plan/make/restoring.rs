@@ -108,7 +108,7 @@ fn state(
     if roster.serves_unseen() && snapshot.is_owed() {
         return Err(vec![Blocked::because(
             Code::NoSnapshot,
-            "the members seem to be serving clients, but cannot be asked for a snapshot".to_owned(),
+            "the members seem to be serving clients, but cannot be asked for a snapshot",
             "first fix what `status` reports, or continue without a snapshot of the current data: `--skip-snapshot`",
         )]);
     }

@@ -313,17 +313,19 @@ fn only_if_never_started(runs: Version, wanted: Version) -> String {
     )
 }
 
+fn refusal(reason: String, help: impl Into<String>) -> Blocked {
+    Blocked::because(Code::Upgrade, reason, help).about("cluster.version")
+}
+
 /// etcd 3.5 accepts the request to downgrade, and then no member starts again.
 fn no_way_back(runs: Version, wanted: Version) -> Blocked {
-    Blocked::because(
-        Code::Upgrade,
+    refusal(
         format!("etcd cannot be downgraded from {runs} to {wanted}: {} cannot read its data", text(wanted)),
         format!(
             "set `cluster.version` to \"{runs}\". The only way back is the snapshot from before the upgrade, \
                  restored into a cluster that you create without this tool"
         ),
     )
-    .about("cluster.version")
 }
 
 /// On the way back from a half-done upgrade, a member without the new version must stay listed.
@@ -353,62 +355,48 @@ fn loses_its_last_old_member(given: Given<'_>, moves: &[Moved]) -> Option<Blocke
         && !given.desired.names.data_in_pods
         && half_adopted(given.desired, &given.observed.live).is_none();
     let or = if is_requested { "; or go back first, without replacing or removing that member" } else { "" };
-    Some(
-        Blocked::because(
-            Code::Upgrade,
-            format!(
-                "etcd cannot go back to {wanted} now: {name} would leave the cluster, and the other members \
-                 would then finish the upgrade to {}",
-                text(runs)
-            ),
-            format!("set `cluster.version` to \"{runs}\" and apply{or}"),
-        )
-        .about("cluster.version"),
-    )
+    let reason = format!(
+        "etcd cannot go back to {wanted} now: {name} would leave the cluster, and the other members would \
+         then finish the upgrade to {}",
+        text(runs)
+    );
+    Some(refusal(reason, format!("set `cluster.version` to \"{runs}\" and apply{or}")))
 }
 
 fn half_done(now: &Now, wanted: Version) -> Blocked {
     let minors: Vec<String> = now.minors.iter().map(|minor| format!("3.{minor}")).collect();
-    Blocked::because(
-        Code::Upgrade,
-        format!("etcd cannot change to {wanted} now: some members run {}", minors.join(" and others ")),
-        "first set `cluster.version` to one of these and apply",
-    )
-    .about("cluster.version")
+    let reason =
+        format!("etcd cannot change to {wanted} now: some members run {}", minors.join(" and others "));
+    refusal(reason, "first set `cluster.version` to one of these and apply")
 }
 
 /// Why the minor version cannot change now. `is_told` says whether it is already known that
 /// members are not healthy.
 fn prevented(given: Given<'_>, now: &Now, moves: &[Moved], is_told: bool) -> Option<Blocked> {
     let wanted = given.desired.stack.version;
-    let refuse = |why: String, help: String| {
-        Some(
-            Blocked::because(
-                Code::Upgrade,
-                format!("etcd cannot change from {} to {wanted} now: {why}", now.oldest),
-                help,
-            )
-            .about("cluster.version"),
-        )
+    let refuse = |why: &str, help: &str| {
+        Some(refusal(format!("etcd cannot change from {} to {wanted} now: {why}", now.oldest), help))
     };
     let first = |version: Version| format!("first set `cluster.version` to \"{version}\" and apply");
     let floor =
         FROM.into_iter().find(|floor| floor.minor + 1 == wanted.minor && now.oldest.minor < wanted.minor);
     if let Some(floor) = floor.filter(|floor| now.oldest < *floor) {
         let newest = Version::newest(&text(floor)).unwrap_or(floor);
-        return refuse(format!("that needs {floor} or newer"), first(newest));
+        return refuse(&format!("that needs {floor} or newer"), &first(newest));
     }
     if given.observed.live.object(&given.desired.names.stateful_set()).is_none() {
         let why = format!("`{}` does not exist", given.desired.names.stateful_set());
-        return refuse(why, first(now.oldest));
+        return refuse(&why, &first(now.oldest));
     }
     let is_half_adopted = half_adopted(given.desired, &given.observed.live).is_some();
     if (given.desired.names.data_in_pods || is_half_adopted) && is_downgrade(given) {
         return refuse(
             "members that keep their data in their pods rejoin after each restart, and none can join during a \
-             downgrade"
-                .to_owned(),
-            format!("keep \"{}\", or restore a snapshot into a stack with volumes and downgrade that", now.oldest),
+             downgrade",
+            &format!(
+                "keep \"{}\", or restore a snapshot into a stack with volumes and downgrade that",
+                now.oldest
+            ),
         );
     }
     // Members that did not get to the newer version may be why.
@@ -422,16 +410,14 @@ fn prevented(given: Given<'_>, now: &Now, moves: &[Moved], is_told: bool) -> Opt
         && let Some(why) = sick
     {
         return refuse(
-            why,
-            format!("{}; change the version once every member is healthy", first(now.oldest)),
+            &why,
+            &format!("{}; change the version once every member is healthy", first(now.oldest)),
         );
     }
-    moves.first().is_some_and(|one| one.before.size() != one.before.wanted).then(|| {
-        refuse(
-            "members join or leave in the same plan".to_owned(),
-            "first apply one of the two changes, then the other".to_owned(),
-        )
-    })?
+    if moves.first().is_none_or(|one| one.before.size() == one.before.wanted) {
+        return None;
+    }
+    refuse("members join or leave in the same plan", "first apply one of the two changes, then the other")
 }
 
 /// Cancels a downgrade that is no longer wanted, or that cannot finish. That only needs a quorum:

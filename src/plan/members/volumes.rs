@@ -85,17 +85,11 @@ pub fn refused(given: Given<'_>, state: &State) -> Vec<Blocked> {
 }
 
 fn cannot_grow(given: Given<'_>, size: Quantity, stuck: &[&(usize, &Claim)]) -> Blocked {
-    let classes: BTreeSet<String> = stuck
-        .iter()
-        .map(|(_, claim)| match &claim.class {
-            Some(class) if !class.is_empty() => format!(
-                "StorageClass `{class}` does not allow volumes to \
-                                                         grow"
-            ),
-            _ => "claims without a StorageClass cannot grow".to_owned(),
-        })
-        .collect();
-    let classes: Vec<String> = classes.into_iter().collect();
+    let why = |(_, claim): &&(usize, &Claim)| match &claim.class {
+        Some(class) if !class.is_empty() => format!("StorageClass `{class}` does not allow volumes to grow"),
+        _ => "claims without a StorageClass cannot grow".to_owned(),
+    };
+    let classes = Vec::from_iter(stuck.iter().map(why).collect::<BTreeSet<String>>());
     let reason = format!(
         "`storage.size` is {size}, but {}: {}",
         listed(stuck, |claim| claim.capacity.or(claim.requested)),
@@ -103,7 +97,7 @@ fn cannot_grow(given: Given<'_>, size: Quantity, stuck: &[&(usize, &Claim)]) -> 
     );
     let help = "set `allowVolumeExpansion` on the class, if its driver supports that; or restore the old \
                 size";
-    sized(Blocked::because(Code::VolumeCannotGrow, reason, with_replace(given, help, stuck)))
+    Blocked::because(Code::VolumeCannotGrow, reason, with_replace(given, help, stuck)).about("storage.size")
 }
 
 fn cannot_shrink(given: Given<'_>, size: Quantity, large: &[&(usize, &Claim)]) -> Blocked {
@@ -113,7 +107,7 @@ fn cannot_shrink(given: Given<'_>, size: Quantity, large: &[&(usize, &Claim)]) -
     );
     let largest = large.iter().filter_map(|(_, claim)| claim.requested).max().unwrap_or(size);
     let help = with_replace(given, &format!("set `storage.size` to \"{largest}\""), large);
-    sized(Blocked::because(Code::VolumeCannotShrink, reason, help))
+    Blocked::because(Code::VolumeCannotShrink, reason, help).about("storage.size")
 }
 
 /// Claims with their sizes: `claim data-orders-0 has 8Gi`.
@@ -134,10 +128,6 @@ fn with_replace(Given { desired, roster, .. }: Given<'_>, help: &str, claims: &[
     let flags: Vec<String> =
         claims.iter().map(|(ordinal, _)| format!("--replace {}", desired.names.member(*ordinal))).collect();
     format!("{help}; or let each of these members rejoin on a new volume: `{}`", flags.join(" "))
-}
-
-fn sized(blocked: Blocked) -> Blocked {
-    Blocked { key: Some("storage.size".into()), ..blocked }
 }
 
 /// What stays as it is although the file says otherwise. Every plan says so, for as long

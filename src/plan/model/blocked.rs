@@ -74,6 +74,10 @@ pub struct Fact {
 impl Fact {
     /// The label of a command, which is never broken into lines.
     pub const COMMAND: &str = "run";
+
+    pub(crate) fn new(label: &str, text: String) -> Self {
+        Fact { label: label.to_owned(), text }
+    }
 }
 
 impl Blocked {
@@ -84,13 +88,18 @@ impl Blocked {
     }
 
     /// The same with one of the planner's own codes.
-    pub(crate) fn because(code: Code, reason: String, help: impl Into<String>) -> Self {
-        Blocked::new(code.as_str(), reason, help)
+    pub(crate) fn because(code: Code, reason: impl Into<String>, help: impl Into<String>) -> Self {
+        Blocked::new(code.as_str(), reason.into(), help)
     }
 
     /// The same reason, as one about this key of the stack file.
     pub(crate) fn about(self, key: &str) -> Self {
         Blocked { key: Some(key.into()), ..self }
+    }
+
+    /// The same reason, with these facts.
+    pub(crate) fn with_facts(self, facts: impl IntoIterator<Item = Fact>) -> Self {
+        Blocked { facts: facts.into_iter().collect(), ..self }
     }
 
     /// The reason and its help in one line, for a plan that it does not block.

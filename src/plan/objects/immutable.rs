@@ -261,34 +261,30 @@ pub fn refused(key: &ObjectKey, unchangeable: &[Unchangeable]) -> Option<Blocked
         WayOut::AroundPods | WayOut::Recreate => None,
     })?;
     let Unchangeable { path, before, after, way: _ } = one;
-    let fact = |label: &str, value: &Option<Value>| {
-        let text = value.as_ref().map_or_else(|| "none".to_owned(), words);
-        Fact { label: label.to_owned(), text }
-    };
-    Some(Blocked {
-        facts: vec![fact("you want", after), fact("now", before)],
-        ..Blocked::because(
-            Code::Immutable,
-            format!("`{path}` of `{key}` can never change: {why}"),
-            "restore the old value, or create another stack and move the data",
-        )
-    })
+    let reason = format!("`{path}` of `{key}` can never change: {why}");
+    let help = "restore the old value, or create another stack and move the data";
+    let facts = [Fact::new("you want", text(after)), Fact::new("now", text(before))];
+    Some(Blocked::because(Code::Immutable, reason, help).with_facts(facts))
 }
 
 /// What changes, for the title of a step: `storage size 8Gi -> 16Gi`.
 pub fn summary(unchangeable: &[Unchangeable]) -> String {
-    let text = |value: &Option<Value>| value.as_ref().map_or_else(|| "none".to_owned(), words);
     let one = |one: &Unchangeable| {
         let name = named(&one.path);
         let simple = |value: &Option<Value>| {
             value.as_ref().is_none_or(|value| !value.is_object() && !value.is_array())
         };
-        match simple(&one.before) && simple(&one.after) {
-            true => format!("{name} {} -> {}", text(&one.before), text(&one.after)),
-            false => name,
+        if simple(&one.before) && simple(&one.after) {
+            format!("{name} {} -> {}", text(&one.before), text(&one.after))
+        } else {
+            name
         }
     };
     unchangeable.iter().map(one).collect::<Vec<_>>().join(", ")
+}
+
+fn text(value: &Option<Value>) -> String {
+    value.as_ref().map_or_else(|| "none".to_owned(), words)
 }
 
 fn named(path: &str) -> String {

@@ -10,7 +10,7 @@ use crate::{
     desired::{self, CLUSTER_ID, Desired, STACK_LABEL, Window},
     plan::{
         Blocked, Code, Fact, Intent,
-        model::object_owner,
+        model::{given::Given, object_owner},
         objects::{between_moves::settled, immutable},
         recorded_cluster,
         trust::certificates,
@@ -172,40 +172,20 @@ pub fn makers(predecessors: &[Predecessor]) -> String {
 }
 
 /// Why a foreign object blocks the plan: who made it, and the way out.
-pub fn foreign_object_reason(
-    desired: &Desired,
-    live: &Live,
-    wanted: &Object,
-    found: &Object,
-    whose: &str,
-) -> Blocked {
-    let key = &wanted.key;
-    let refusal = refusal(desired, live, wanted, found);
-    let help = match refusal {
-        None => "adopt it, or choose another stack name or namespace",
-        Some(_) => "choose another stack name or namespace",
+pub fn foreign_object_reason(given: Given<'_>, wanted: &Object, found: &Object, whose: &str) -> Blocked {
+    let (Given { desired, observed, .. }, key) = (given, &wanted.key);
+    let (adopt_it, way) = match refusal(desired, &observed.live, wanted, found) {
+        None => ("adopt it, or ", Fact::new("adopt it", format!("--adopt {}/{}", key.kind, key.name))),
+        Some(why) => ("", Fact::new("stays", format!("it cannot be adopted: {why}"))),
     };
-    let way = match refusal {
-        None => fact("adopt it", format!("--adopt {}/{}", key.kind, key.name)),
-        Some(why) => fact("stays", format!("it cannot be adopted: {why}")),
-    };
-    Blocked {
-        facts: origin(found).into_iter().chain([way]).collect(),
-        ..Blocked::because(
-            Code::ForeignObject,
-            format!("`{key}` exists and does not belong to this stack: {whose}"),
-            help,
-        )
-    }
+    let reason = format!("`{key}` exists and does not belong to this stack: {whose}");
+    let help = format!("{adopt_it}choose another stack name or namespace");
+    Blocked::because(Code::ForeignObject, reason, help).with_facts(origin(found).into_iter().chain([way]))
 }
 
 /// Who made an object, and what may apply it again.
 pub fn origin(found: &Object) -> Vec<Fact> {
     creator_fact(found).into_iter().chain(release(found)).collect()
-}
-
-fn fact(label: &str, text: String) -> Fact {
-    Fact { label: label.to_owned(), text }
 }
 
 fn creator_fact(found: &Object) -> Option<Fact> {
@@ -215,7 +195,7 @@ fn creator_fact(found: &Object) -> Option<Fact> {
         format!("{} ({}{time})", owner.manager, owner.operation)
     };
     let all: Vec<String> = owners.map(words).collect();
-    (!all.is_empty()).then(|| fact("made by", all.join("; ")))
+    (!all.is_empty()).then(|| Fact::new("made by", all.join("; ")))
 }
 
 /// The Helm, Flux or Argo CD object that may apply it again.
@@ -227,7 +207,7 @@ fn release(found: &Object) -> Option<Fact> {
         Some(format!("Helm release `{place}{name}`"))
     };
     let what = object_owner::from_git(found).or_else(helm)?;
-    Some(fact("part of", format!("{what}, which may apply it again")))
+    Some(Fact::new("part of", format!("{what}, which may apply it again")))
 }
 
 /// Why an object cannot be adopted, whoever asks.

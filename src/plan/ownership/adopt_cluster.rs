@@ -25,7 +25,7 @@ use crate::{
         certificate::Side,
         member::{Id, quorum},
         object::{Object, etcd_container, other_containers},
-        options::{LIMITS_ON_ACCESS, Refusal, data_folder, has_self_signed_peers, option},
+        options::{LIMITS_ON_ACCESS, data_folder, has_self_signed_peers, option},
     },
     world::{
         observed::{
@@ -64,9 +64,8 @@ pub fn is_self_signed(set: &Object, live: &Live) -> bool {
 /// Why members would not find their data, although their adoption has begun: an earlier release may
 /// have begun it without knowing their options.
 pub fn loses_data(desired: &Desired, live: &Live, set: &Object) -> Option<Blocked> {
-    let Refusal { why, help } =
-        running_options::misplaced_data(desired, live, &live.as_started(set)).into_iter().next()?;
-    Some(Blocked::because(Code::AdoptCluster, format!("`{}` cannot be adopted: {why}", set.key), help))
+    let first = running_options::misplaced_data(desired, live, &live.as_started(set)).into_iter().next()?;
+    Some(refusals::cannot_adopt(set, first))
 }
 
 /// Whether that StatefulSet was deleted during the adoption, before any member used the stack's
@@ -153,7 +152,7 @@ pub fn lost_with_pods(
     };
     Some(Blocked::because(
         Code::AdoptCluster,
-        "the cluster has no quorum, and its members have no volumes yet".to_owned(),
+        "the cluster has no quorum, and its members have no volumes yet",
         format!(
             "a member that still has its original pod can come back; one whose pod was deleted has lost its \
              data. If fewer than {} are left: (1) {snapshot}; (2) run `kubectl --namespace {} delete \

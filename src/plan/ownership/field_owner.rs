@@ -73,18 +73,13 @@ pub fn contested(take: &BTreeSet<Owned>, wanted: &Object, live: &Object, fields:
         owners.map(move |owner| Conflict { field: field.to_string(), manager: owner.manager })
     });
     let not_taken = conflicts.filter(|conflict| !is_taken(take, &wanted.key, conflict));
-    not_taken.map(|conflict| conflict_reason(&wanted.key, Some(wanted), Some(live), &conflict)).collect()
+    not_taken.map(|conflict| conflict_reason(wanted, Some(live), &conflict)).collect()
 }
 
 /// Describes a field that someone else owns: both values, who set it and when, what it
 /// means for the members, and the ways out.
-pub fn conflict_reason(
-    key: &ObjectKey,
-    wanted: Option<&Object>,
-    live: Option<&Object>,
-    conflict: &Conflict,
-) -> Blocked {
-    let Conflict { field, manager } = conflict;
+pub fn conflict_reason(wanted: &Object, live: Option<&Object>, conflict: &Conflict) -> Blocked {
+    let (key, wanted, Conflict { field, manager }) = (&wanted.key, Some(wanted), conflict);
     let owners = live.map(|live| field::owners(&live.body)).unwrap_or_default();
     let shown = |path: &&Path| path.is_shown_as(field);
     let found = owners.iter().filter(|owner| owner.manager == *manager);
@@ -102,8 +97,7 @@ pub fn conflict_reason(
         ("meaning", meaning(key.kind, field).map(str::to_owned)),
         ("take it", Some(format!("--take '{take}'"))),
     ];
-    let facts =
-        facts.into_iter().filter_map(|(label, text)| Some(Fact { label: label.to_owned(), text: text? }));
+    let facts = facts.into_iter().filter_map(|(label, text)| Some(Fact::new(label, text?)));
     let shown = |object| if is_hidden(field) { None } else { part(object) };
     let contested = Contested {
         object: key.clone(),
@@ -116,15 +110,9 @@ pub fn conflict_reason(
         time: found.and_then(|(owner, _)| owner.time.clone()),
         meaning: meaning(key.kind, field).map(str::to_owned),
     };
-    Blocked {
-        facts: facts.collect(),
-        contested: Some(Box::new(contested)),
-        ..Blocked::because(
-            Code::Conflict,
-            format!("`{field}` of `{key}` was set by {manager}, and the plan would change it"),
-            ways_out(&take),
-        )
-    }
+    let reason = format!("`{field}` of `{key}` was set by {manager}, and the plan would change it");
+    let blocked = Blocked::because(Code::Conflict, reason, ways_out(&take)).with_facts(facts);
+    Blocked { contested: Some(Box::new(contested)), ..blocked }
 }
 
 fn ways_out(take: &Owned) -> String {

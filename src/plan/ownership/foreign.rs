@@ -201,8 +201,7 @@ fn blocking_reason(one: &Foreign) -> Option<Blocked> {
         ("meaning", danger.clone()),
         ("remove", removable.then(|| format!("--take '{owned}'"))),
     ];
-    let facts =
-        facts.into_iter().filter_map(|(label, text)| Some(Fact { label: label.to_owned(), text: text? }));
+    let facts = facts.into_iter().filter_map(|(label, text)| Some(Fact::new(label, text?)));
     let help = match owned.needed() {
         _ if !removable => {
             "leave it to them under `[[ownership.tolerate]]`, or remove it with kubectl".to_owned()
@@ -211,5 +210,5 @@ fn blocking_reason(one: &Foreign) -> Option<Blocked> {
         Some(why) => format!("remove the field; it cannot be left to them: {why}"),
     };
     let reason = format!("`{field}` of `{key}` was set by {manager}, not by this stack");
-    Some(Blocked { facts: facts.collect(), ..Blocked::because(Code::DangerousField, reason, help) })
+    Some(Blocked::because(Code::DangerousField, reason, help).with_facts(facts))
 }

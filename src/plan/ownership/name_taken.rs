@@ -46,7 +46,7 @@ fn cannot_resume(desired: &Desired, observed: &Observed, intent: &Intent) -> Opt
     if desired.names.peer_tls && adopt_cluster::is_self_signed(found, live) {
         return Some(Blocked::because(
             Code::AdoptCluster,
-            "the members use self-signed peer certificates, which a new pod would reject".to_owned(),
+            "the members use self-signed peer certificates, which a new pod would reject",
             "set `mode = \"off\"` under `[tls.peer]`, and remove it once the adoption has finished",
         ));
     }
@@ -82,14 +82,8 @@ fn blocking_object(desired: &Desired, observed: &Observed, intent: &Intent) -> O
             desired.names.namespace, desired.names.stack
         ),
     };
-    Some(Blocked {
-        facts,
-        ..Blocked::because(
-            Code::ForeignCluster,
-            format!("{what} that does not belong to this stack, and the stack needs the same names"),
-            help,
-        )
-    })
+    let reason = format!("{what} that does not belong to this stack, and the stack needs the same names");
+    Some(Blocked::because(Code::ForeignCluster, reason, help).with_facts(facts))
 }
 
 /// What a StatefulSet runs.
@@ -121,8 +115,6 @@ fn uses(desired: &Desired, live: &Live) -> Vec<Fact> {
         may_be && others(found, &desired.stack.name).is_some()
     });
     let objects = theirs.map(|found| format!("{}/{}", found.key.kind, found.key.name));
-    let fact = |label: &str, all: Vec<String>| {
-        (!all.is_empty()).then(|| Fact { label: label.to_owned(), text: all.join(", ") })
-    };
+    let fact = |label: &str, all: Vec<String>| (!all.is_empty()).then(|| Fact::new(label, all.join(", ")));
     fact("its data", claims.collect()).into_iter().chain(fact("it uses", objects.collect())).collect()
 }

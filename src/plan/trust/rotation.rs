@@ -154,13 +154,12 @@ pub fn resolve(desired: &Desired, live: &Live, intent: &Intent, intended: &mut I
             _ if next.is_some() => blocked.push(Blocked::because(
                 Code::ClientsHaveNotMoved,
                 "`--retire-ca client` would cut off clients: not all of them have a certificate \
-                 from the new authority yet"
-                    .to_owned(),
+                 from the new authority yet",
                 "apply the stack without it, restart the clients, and then retire the old authority",
             )),
             _ => blocked.push(Blocked::because(
                 Code::NothingToRetire,
-                "`--retire-ca client` has nothing to retire: there is only one client authority".to_owned(),
+                "`--retire-ca client` has nothing to retire: there is only one client authority",
                 "leave it out; `--rotate-ca client` replaces the authority",
             )),
         }

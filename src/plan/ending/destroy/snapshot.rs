@@ -62,7 +62,7 @@ fn no_quorum(reading: &EtcdReading) -> Blocked {
     let answers = reading.statuses.iter().find(|(_, status)| status.is_ok());
     Blocked::because(
         Code::NoSnapshot,
-        "no snapshot can be saved, because the members have no quorum: a member that stops now may never answer again".to_owned(),
+        "no snapshot can be saved, because the members have no quorum: a member that stops now may never answer again",
         format!(
             "first save the remaining data with {}, then continue with `--skip-snapshot`",
             answers.map(|(name, _)| saves(name)).unwrap_or_default()

@@ -158,8 +158,8 @@ pub fn still_applied(desired: &Desired, live: &Live, set: &Object) -> Option<Blo
         (what, unmarking(desired, set, &mark))
     }));
     let facts = steps.into_iter().zip(1..).flat_map(|((text, commands), number)| {
-        let run = |text: String| Fact { label: Fact::COMMAND.to_owned(), text };
-        [Fact { label: format!("step {number}"), text }].into_iter().chain(commands.into_iter().map(run))
+        let commands = commands.into_iter().map(|command| Fact::new(Fact::COMMAND, command));
+        [Fact::new(&format!("step {number}"), text)].into_iter().chain(commands)
     });
     let does = if has_let_go {
         "has applied it, and may still prune what it needs"
@@ -169,7 +169,7 @@ pub fn still_applied(desired: &Desired, live: &Live, set: &Object) -> Option<Blo
     let reason = format!("`{}` cannot be adopted: {who} {does}", set.key);
     let help = "do these steps in this order, and plan again; but not if another reason rules the adoption out. None of \
                 them restarts a member, and the adoption removes the marks that are left";
-    Some(Blocked { facts: facts.collect(), ..Blocked::because(Code::AdoptCluster, reason, help) })
+    Some(Blocked::because(Code::AdoptCluster, reason, help).with_facts(facts))
 }
 
 /// The annotation of Flux that keeps an object from being pruned.

@@ -30,9 +30,7 @@ pub fn refused(desired: &Desired, observed: &Observed, intent: &Intent) -> Optio
     let found = theirs(desired, &observed.live, &adopt)?;
     let found = &*observed.live.as_started(found);
     let roster = Roster::of(&desired.names, observed);
-    let blocked = |Refusal { why, help }| {
-        Blocked::because(Code::AdoptCluster, format!("`{}` cannot be adopted: {why}", found.key), help)
-    };
+    let blocked = |refusal| cannot_adopt(found, refusal);
     let unread = running_options::unread(desired, &observed.live, found);
     // Any other reason would be a guess.
     if !unread.is_empty() {
@@ -49,6 +47,10 @@ pub fn refused(desired: &Desired, observed: &Observed, intent: &Intent) -> Optio
     );
     all.extend(against_members(desired, observed, &roster, found).into_iter().map(blocked));
     Some(all)
+}
+
+pub fn cannot_adopt(set: &Object, Refusal { why, help }: Refusal) -> Blocked {
+    Blocked::because(Code::AdoptCluster, format!("`{}` cannot be adopted: {why}", set.key), help)
 }
 
 fn refusal(why: impl Into<String>, help: impl Into<String>) -> Refusal {
