@@ -326,15 +326,11 @@ impl Comparison {
     fn warn_of_the_end(&mut self, given: Given<'_>, secret: &SecretRequest) {
         let Given { desired, observed, now, .. } = given;
         let before = desired.stack.tls.renew_before_days;
-        let facts = observed.live.secrets.get(&secret.object.key);
-        let Some(Ok(facts)) = facts.and_then(|facts| facts.certificate.as_ref()) else { return };
+        let key = &secret.object.key;
+        let Some(facts) = facts::certificate_in(&observed.live, key) else { return };
         let left = certificates::days_left(facts, now);
         if facts.usage == Usage::Authority && left < i64::from(before) {
-            self.warnings.push(format!(
-                "the authority in `{}` {}",
-                secret.object.key,
-                certificates::end(left)
-            ));
+            self.warnings.push(format!("the authority in `{key}` {}", certificates::end(left)));
         }
     }
 

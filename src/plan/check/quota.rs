@@ -10,20 +10,19 @@
 use serde_json::Value;
 
 use crate::{
-    desired::Desired,
     plan::{
         Action, Blocked, Check, Code, Outcome,
         compare::lower_memory_limit,
         members::procedures::Moved,
         model::given::Given,
-        objects::dry_runs::{next_claim, next_pod},
+        objects::dry_runs::{admitted, next_claim, next_pod},
     },
     value::{
-        object::{Object, ObjectKey},
+        object::{Object, items},
         quantity::Quantity,
     },
     world::{
-        observed::{Live, Lookup, Observed, Proposal, Quota, Scope},
+        observed::{Lookup, Quota, Scope},
         roster::Known,
     },
 };
@@ -88,7 +87,11 @@ impl<'a> Need<'a> {
         let Given { desired, observed, roster, .. } = given;
         let members = usize::from(desired.stack.members);
         let has_pod = |known: &&Known<'_>| known.pod.is_some_and(|pod| !pod.terminating);
-        let (pod, claim) = probed(desired, &observed.live);
+        // The server was asked about the next one, or else about the first.
+        let stored = |next: Option<Object>, first: &'a Object| {
+            &admitted(observed, &next.as_ref().unwrap_or(first).key).unwrap_or(first).body
+        };
+        let claim = desired.claim.as_ref().map(|first| stored(next_claim(desired, &observed.live), first));
         let set = observed.live.object(&desired.names.stateful_set());
         Need {
             members,
@@ -97,10 +100,10 @@ impl<'a> Need<'a> {
                 Some(_) => roster.members().take(members).filter(|known| known.claim.is_some()).count(),
                 None => members,
             },
-            pod: stored(observed, &pod).unwrap_or(&desired.pod.body),
+            pod: stored(next_pod(desired, &observed.live), &desired.pod),
             other: set.and_then(|set| set.body.pointer("/spec/template")),
             wanted: &desired.pod.body,
-            claim: claim.map_or(&Value::Null, |(key, body)| stored(observed, &key).unwrap_or(body)),
+            claim: claim.unwrap_or(&Value::Null),
             growth: Vec::new(),
             less_memory: lower_memory_limit(desired),
         }
@@ -135,10 +138,8 @@ impl<'a> Need<'a> {
         let who = match self.pods {
             0 => format!("{new} {}", plural(new)),
             _ if new > 0 => format!("{new} more {}", plural(new)),
-            _ => format!(
-                "the {} would need an additional",
-                if self.members == 1 { "member" } else { "members" }
-            ),
+            _ if self.members == 1 => "the member would need an additional".to_owned(),
+            _ => "the members would need an additional".to_owned(),
         };
         let left = if left.is_positive() { left } else { Quantity::ZERO };
         let help = match &self.less_memory {
@@ -236,33 +237,17 @@ fn growth(given: Given<'_>, moves: &[Moved]) -> Vec<(Option<String>, Quantity)> 
     actions.filter_map(more).collect()
 }
 
-/// The pod and the claim that the server was asked about, and what the claim is like if it
-/// did not answer.
-fn probed<'a>(desired: &'a Desired, live: &Live) -> (ObjectKey, Option<(ObjectKey, &'a Value)>) {
-    let key = |asked: Option<Object>, first: &Object| asked.map_or_else(|| first.key.clone(), |one| one.key);
-    let claim = desired.claim.as_ref().map(|first| (key(next_claim(desired, live), first), &first.body));
-    (key(next_pod(desired, live), &desired.pod), claim)
-}
-
-fn stored<'a>(observed: &'a Observed, key: &ObjectKey) -> Option<&'a Value> {
-    match observed.proposals.get(key)? {
-        Proposal::Accepted { object, .. } => Some(&object.body),
-        _ => None,
-    }
-}
-
 fn amount(value: Option<&Value>) -> Quantity {
     value.and_then(|value| value.as_str()?.parse().ok()).unwrap_or(Quantity::ZERO)
 }
 
 /// What all containers of a pod request. A limit alone is a request as well.
 fn pod_request(pod: &Value, kind: &str, name: &str) -> Quantity {
-    let containers = pod.pointer("/spec/containers").and_then(Value::as_array);
     let of = |container: &Value| {
         let resources = &container["resources"];
         amount(resources[kind].get(name).or(resources["limits"].get(name)))
     };
-    containers.into_iter().flatten().map(of).fold(Quantity::ZERO, |all, one| all + one)
+    items(&pod["spec"]["containers"]).map(of).fold(Quantity::ZERO, |all, one| all + one)
 }
 
 /// `cpu` for `requests.cpu`, as people say it.

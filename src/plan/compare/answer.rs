@@ -18,39 +18,30 @@ impl Comparison {
     /// The object as it would be stored, and how certain that is; `None` once a refusal
     /// has been reported.
     pub(super) fn proposal(&mut self, given: Given<'_>, object: &Object) -> Option<(Confidence, Value)> {
-        match given.observed.proposals.get(&object.key) {
-            None => Some((Confidence::Predicted, object.body.clone())),
-            Some(proposal) => self.proposed(given, object, proposal),
-        }
-    }
-
-    fn proposed(
-        &mut self,
-        given: Given<'_>,
-        object: &Object,
-        proposal: &Proposal,
-    ) -> Option<(Confidence, Value)> {
         let Given { observed, intended, .. } = given;
         let key = &object.key;
-        match proposal {
-            Proposal::Accepted { object, warnings } => {
+        let is_open = |one: &&Conflict| !field_owner::is_taken(&intended.take, key, one);
+        let mut answer = observed.proposals.get(key);
+        while let Some(Proposal::Conflict { conflicts, forced }) = answer
+            && !conflicts.iter().any(|one| is_open(&one))
+        {
+            answer = Some(forced);
+        }
+        match answer {
+            Some(Proposal::Accepted { object, warnings }) => {
                 self.warnings.extend(warnings.iter().map(|warning| format!("`{key}`: {warning}")));
                 return Some((Confidence::Verified, object.body.clone()));
             }
-            Proposal::NamespaceMissing => return Some((Confidence::Predicted, object.body.clone())),
-            Proposal::Conflict { conflicts, forced } => {
-                let open: Vec<&Conflict> =
-                    conflicts.iter().filter(|one| !field_owner::is_taken(&intended.take, key, one)).collect();
-                if open.is_empty() {
-                    return self.proposed(given, object, forced);
-                }
-                let live = observed.live.object(key);
-                let cards = open.iter().map(|one| field_owner::conflict_reason(object, live, one));
-                self.blocked.extend(cards);
+            None | Some(Proposal::NamespaceMissing) => {
+                return Some((Confidence::Predicted, object.body.clone()));
             }
-            Proposal::Exists => {}
-            Proposal::Rejected { message, fields } => self.rejected(object, message, fields),
-            Proposal::Failed(reason) => self.unread.push(Unread::check(format!("`{key}`"), reason)),
+            Some(Proposal::Conflict { conflicts, .. }) => {
+                let (open, live) = (conflicts.iter().filter(is_open), observed.live.object(key));
+                self.blocked.extend(open.map(|one| field_owner::conflict_reason(object, live, one)));
+            }
+            Some(Proposal::Exists) => {}
+            Some(Proposal::Rejected { message, fields }) => self.rejected(object, message, fields),
+            Some(Proposal::Failed(reason)) => self.unread.push(Unread::check(format!("`{key}`"), reason)),
         }
         None
     }

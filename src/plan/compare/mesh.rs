@@ -7,7 +7,11 @@
 use super::Comparison;
 use crate::{
     desired::mesh::{Mesh, SIDECAR_ADDRESSES},
-    plan::{Blocked, Change, Code, model::given::Given, objects::dry_runs::admitted_pod},
+    plan::{
+        Blocked, Change, Code,
+        model::{facts::certificate_in, given::Given},
+        objects::dry_runs::admitted_pod,
+    },
     value::{certificate::Side, object::Kind},
 };
 
@@ -55,10 +59,8 @@ fn accept_each_other(Given { desired, observed, .. }: Given<'_>, mesh: &Mesh) ->
         desired.stack.members == 1 && observed.live.pods.found().is_none_or(|pods| pods.len() <= 1);
     let addresses = match desired.stack.tls.existing.peer {
         None => Some(&desired.stack.tls.peer.ip_addresses),
-        Some(_) => {
-            let held = observed.live.secrets.get(&desired.names.mounted(Side::Peer));
-            held.and_then(|held| Some(&held.certificate.as_ref()?.as_ref().ok()?.ip_addresses))
-        }
+        Some(_) => certificate_in(&observed.live, &desired.names.mounted(Side::Peer))
+            .map(|facts| &facts.ip_addresses),
     };
     is_alone
         || !desired.checks_peer_addresses()

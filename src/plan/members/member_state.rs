@@ -81,7 +81,7 @@ pub fn state(given: Given<'_>, found: &Comparison, snapshot: Snapshot) -> Member
     outlived.refusing.extend(with_lost_authority(given));
     let mut plain = State { snapshot, ..objects(given) };
     plain.recreate.is_due = found.recreated.contains_key(&desired.names.stateful_set());
-    plain.rollout.rotations = rotation::rotations(desired, observed, &found.issues);
+    plain.rollout.rotations = rotation::rotations(given, &found.issues);
     let Some(id) = recorded else {
         // A founder that refuses every connection never shows that it leads.
         let state = State { refusing: outlived.refusing, ..plain };
@@ -349,7 +349,7 @@ fn replace(given: Given<'_>, ids: &BTreeMap<usize, (Id, Listed)>) -> BTreeMap<us
 
 /// Voters that the journal does not have, or has with another ID or URL, or whose claims name another folder.
 fn unrecorded(given: Given<'_>, ids: &BTreeMap<usize, (Id, Listed)>) -> BTreeSet<usize> {
-    let (roster, folder) = (given.roster, data_folder(given.desired, &given.observed.live));
+    let folder = data_folder(given.desired, &given.observed.live);
     let misleads = |claim: &Claim| claim.folder.as_ref().is_some_and(|named| *named != folder);
     let is_known = |known: &Known<'_>, id: Id| {
         let url = given.desired.names.peer_url(known.ordinal);
@@ -357,14 +357,11 @@ fn unrecorded(given: Given<'_>, ids: &BTreeMap<usize, (Id, Listed)>) -> BTreeSet
         let is_there = known.listed.is_some_and(|member| member.peer_urls == [url.as_str()]);
         known.record.is_some_and(|recorded| recorded.id == id && (recorded.peer_url == url || !is_there))
     };
-    let missing = |known: &&Known<'_>| match ids.get(&known.ordinal) {
-        // A member without a volume joins again.
-        Some((id, Listed::Voter)) => {
-            known.claim.is_some_and(|claim| misleads(claim) || !is_known(known, *id))
-        }
+    // A member without a volume joins again.
+    given.ordinals(|known| match (ids.get(&known.ordinal), known.claim) {
+        (Some((id, Listed::Voter)), Some(claim)) => misleads(claim) || !is_known(known, *id),
         _ => false,
-    };
-    roster.members().filter(missing).map(|known| known.ordinal).collect()
+    })
 }
 
 /// Claims with data of dormant clusters, and no other.
@@ -433,8 +430,7 @@ fn outdated(given: Given<'_>, template: &Template) -> BTreeSet<usize> {
     }
     let current = stateful_set.and_then(|set| current_revision(live, set));
     let older = |pod: &Pod| current.is_some_and(|current| pod.revision.as_deref() != Some(current));
-    let restarts = |known: &&Known<'_>| known.pod.is_some_and(|pod| older(pod) || goes(pod));
-    roster.members().filter(restarts).map(|known| known.ordinal).collect()
+    given.ordinals(|known| known.pod.is_some_and(|pod| older(pod) || goes(pod)))
 }
 
 /// The revision of the current template; `None` if nothing tells. A template that the

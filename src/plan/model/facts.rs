@@ -6,9 +6,10 @@ use crate::{
     desired::{self, CLUSTER_ID, Desired, Shows},
     plan::{Blocked, Code},
     value::{
+        certificate::Facts,
         field::{self, Owned, Owner, Path},
         member::{Id, Status},
-        object::Object,
+        object::{Object, ObjectKey},
         options::option,
         version::Version,
     },
@@ -73,6 +74,11 @@ pub fn can_log_in(desired: &Desired) -> bool {
     } else {
         desired.names.root_password().is_some()
     }
+}
+
+/// The certificate in a Secret, if it has one that can be read.
+pub fn certificate_in<'a>(live: &'a Live, key: &ObjectKey) -> Option<&'a Facts> {
+    live.secrets.get(key)?.certificate.as_ref()?.as_ref().ok()
 }
 
 /// Whether the namespace is being deleted.

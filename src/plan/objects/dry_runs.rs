@@ -11,7 +11,7 @@ use crate::{
     plan::model::{change, facts::replicas},
     value::{
         field::{self, Owner, Path},
-        object::Object,
+        object::{Object, ObjectKey},
     },
     world::observed::{Live, Lookup, Observed, Proposal},
 };
@@ -62,7 +62,12 @@ pub fn next_pod(desired: &Desired, live: &Live) -> Option<Object> {
 
 /// That pod as admission would let it in, if the API server has accepted it.
 pub fn admitted_pod<'a>(desired: &Desired, observed: &'a Observed) -> Option<&'a Object> {
-    match observed.proposals.get(&next_pod(desired, &observed.live)?.key)? {
+    admitted(observed, &next_pod(desired, &observed.live)?.key)
+}
+
+/// An object as admission would let it in, if the API server has accepted it.
+pub fn admitted<'a>(observed: &'a Observed, key: &ObjectKey) -> Option<&'a Object> {
+    match observed.proposals.get(key)? {
         Proposal::Accepted { object, .. } => Some(object),
         _ => None,
     }

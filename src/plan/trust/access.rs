@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     desired::{Desired, enables_auth},
-    plan::{Action, Blocked, Code, Cost, Intent, Step, Verb},
+    plan::{Action, Blocked, Code, Cost, Intent, Step, Verb, model::facts::certificate_in},
     value::{
         access::{Access, Auth, Change, Keys, ROOT, SecretVersion, User},
         certificate::Side,
@@ -164,9 +164,8 @@ fn tampering_warning(wanted: &Auth, there: &Auth, made: &Made) -> Option<String>
 /// Users and roles as they are; `None` if etcd cannot be asked yet: no member runs, there is
 /// no quorum, or the operator's certificate is for another user until this plan renews it.
 fn live_auth(desired: &Desired, observed: &Observed, bootstrapped: bool) -> Result<Option<Auth>, Unread> {
-    let operator = observed.live.secrets.get(&desired.names.operator_secret());
-    let certificate = operator.and_then(|facts| facts.certificate.as_ref());
-    let is_root = !matches!(certificate, Some(Ok(facts)) if facts.subject != ROOT);
+    let operator = certificate_in(&observed.live, &desired.names.operator_secret());
+    let is_root = operator.is_none_or(|facts| facts.subject == ROOT);
     match &observed.members {
         Members::Read(EtcdReading { auth: Lookup::Found(auth), .. }) => Ok(Some(auth.clone())),
         Members::Read(EtcdReading { auth: Lookup::Failed(reason), .. }) if is_root => {

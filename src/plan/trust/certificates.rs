@@ -8,7 +8,10 @@
 //! It is renewed with that key early enough that no leaf's lifetime is cut short, and its
 //! leaves get the new certificate alongside the old one.
 
-use std::collections::BTreeMap;
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    net::IpAddr,
+};
 
 use jiff::Timestamp;
 
@@ -272,12 +275,8 @@ pub fn days_until(then: Timestamp, now: Timestamp) -> i64 {
 
 /// How the names differ, in words; `None` if they do not.
 fn other_names(wanted: &Request, has: &Facts) -> Option<String> {
-    let names = |dns: &std::collections::BTreeSet<String>,
-                 ips: &std::collections::BTreeSet<std::net::IpAddr>| {
-        dns.iter()
-            .cloned()
-            .chain(ips.iter().map(ToString::to_string))
-            .collect::<std::collections::BTreeSet<_>>()
+    let names = |dns: &BTreeSet<String>, ips: &BTreeSet<IpAddr>| -> BTreeSet<String> {
+        dns.iter().cloned().chain(ips.iter().map(ToString::to_string)).collect()
     };
     let (want, have) =
         (names(&wanted.dns_names, &wanted.ip_addresses), names(&has.dns_names, &has.ip_addresses));

@@ -8,6 +8,7 @@ use jiff::Timestamp;
 use super::certificates::{Judge, Verdict, days_left};
 use crate::{
     desired::{Desired, SecretRequest},
+    plan::model::facts::certificate_in,
     value::{certificate::Facts, object::ObjectKey, repair::Repair},
     world::observed::{
         Live,
@@ -22,7 +23,7 @@ pub fn expiring<'a>(
     now: Timestamp,
 ) -> impl Iterator<Item = (&'a ObjectKey, &'a Facts)> {
     let before = i64::from(desired.stack.tls.renew_before_days);
-    let all = live.secrets.keys().filter_map(|key| Some((key, facts(live, key)?)));
+    let all = live.secrets.keys().filter_map(|key| Some((key, certificate_in(live, key)?)));
     all.filter(move |(_, facts)| days_left(facts, now) < before)
 }
 
@@ -34,7 +35,7 @@ pub fn due_leaves<'a>(
 ) -> BTreeMap<&'a ObjectKey, &'a Facts> {
     let judge = Judge { desired, live, rotate: &BTreeMap::new(), bootstrapped: true, now };
     let helps = |secret: &SecretRequest, leaf: &Facts| {
-        let authority = secret.authority.as_ref().and_then(|key| facts(live, key));
+        let authority = secret.authority.as_ref().and_then(|key| certificate_in(live, key));
         authority.is_some_and(|authority| authority.not_after > leaf.not_after.max(now))
             && matches!(judge.judge(secret), Verdict::Issue(_))
     };
@@ -51,8 +52,4 @@ pub fn was_renewed(live: &Live, key: &ObjectKey, leaf: &Facts, now: Timestamp) -
         one.repair == Repair::Certificates && one.subject == key.name && one.identity != leaf.sha256
     };
     live.journal.found().is_some_and(|journal| journal.guard.within(DAY, now).any(is_it))
-}
-
-fn facts<'a>(live: &'a Live, key: &ObjectKey) -> Option<&'a Facts> {
-    live.secrets.get(key)?.certificate.as_ref()?.as_ref().ok()
 }

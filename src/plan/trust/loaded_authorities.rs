@@ -15,7 +15,7 @@ use super::{
 };
 use crate::{
     desired::Desired,
-    plan::IssueReason,
+    plan::{IssueReason, model::facts::certificate_in},
     value::certificate::{Authority, Handshake, Side},
     world::observed::Observed,
 };
@@ -81,7 +81,7 @@ impl<'a> Mounted<'a> {
         let request = |key| judge.desired.secrets.iter().find(|secret| secret.object.key == key);
         let Some(authority) = request(names.authority(side)) else {
             let held = live.secrets.get(&names.mounted(side))?;
-            let presented = live.secrets.get(&names.presented(side))?.certificate.as_ref()?.as_ref().ok()?;
+            let presented = certificate_in(live, &names.presented(side))?;
             let fits = side == Side::Peer || fit::misfit(judge.desired, observed).is_none();
             return Some(Mounted {
                 authorities: &held.trusts,
@@ -96,7 +96,7 @@ impl<'a> Mounted<'a> {
         let [leaf, own] = [&names.mounted(side), key].map(|key| live.secrets.get(key));
         let (leaf, own) = (leaf?, own?);
         let next = rotation::next(live, key);
-        let present = own.certificate.as_ref().and_then(|certificate| certificate.as_ref().ok());
+        let present = certificate_in(live, key);
         let keys = [present.map(|present| &present.key_sha256), next.map(|next| &next.key_sha256)];
         let known = leaf.trusts.iter().chain(&own.trusts);
         let mut all: BTreeSet<String> =

@@ -19,12 +19,15 @@ use std::collections::BTreeMap;
 
 use crate::{
     desired::{Desired, SecretRequest},
-    plan::{Blocked, Code, Intent, IssueReason},
+    plan::{
+        Blocked, Code, Intent, IssueReason,
+        model::{facts::certificate_in, given::Given},
+    },
     value::{
         certificate::{Authority, Facts, Request, Side},
         object::ObjectKey,
     },
-    world::observed::{Intended, Live, Observed},
+    world::observed::{Intended, Live},
 };
 
 /// How far a side has got.
@@ -39,23 +42,14 @@ pub enum Rotation {
 }
 
 /// Which sides are being rotated, once the certificates that are due have been issued.
-pub fn rotations(
-    desired: &Desired,
-    observed: &Observed,
-    issues: &BTreeMap<ObjectKey, IssueReason>,
-) -> BTreeMap<Side, Rotation> {
-    let rotation = |side| Some((side, rotation(desired, observed, issues, side)?));
+pub fn rotations(given: Given<'_>, issues: &BTreeMap<ObjectKey, IssueReason>) -> BTreeMap<Side, Rotation> {
+    let rotation = |side| Some((side, rotation(given, issues, side)?));
     Side::BOTH.into_iter().filter_map(rotation).collect()
 }
 
-fn rotation(
-    desired: &Desired,
-    observed: &Observed,
-    issues: &BTreeMap<ObjectKey, IssueReason>,
-    side: Side,
-) -> Option<Rotation> {
-    let authority = desired.names.authority(side);
-    let live = &observed.live;
+fn rotation(given: Given<'_>, issues: &BTreeMap<ObjectKey, IssueReason>, side: Side) -> Option<Rotation> {
+    let Given { desired, observed, .. } = given;
+    let (authority, live) = (desired.names.authority(side), &observed.live);
     let Some(next) = next(live, &authority) else {
         return matches!(issues.get(&authority), Some(IssueReason::Rotation(_))).then_some(Rotation::Trusted);
     };
@@ -66,11 +60,11 @@ fn rotation(
         pod.plain.contains(&side) || said.is_some_and(|said| said.issuer.as_ref() == Some(&next.name))
     };
     let mut pods = live.pods.found().into_iter().flatten();
-    Some(match clients.all(has_it) {
-        false => Rotation::Trusted,
-        true if members.is_some_and(has_it) && pods.all(presents_it) => Rotation::Presented,
-        true => Rotation::Given,
-    })
+    if !clients.all(has_it) {
+        return Some(Rotation::Trusted);
+    }
+    let is_presented = members.is_some_and(has_it) && pods.all(presents_it);
+    Some(if is_presented { Rotation::Presented } else { Rotation::Given })
 }
 
 /// The Secret that members present on a side, and those of clients.
@@ -93,11 +87,7 @@ pub fn next<'a>(live: &'a Live, authority: &ObjectKey) -> Option<&'a Authority> 
 
 /// Whether the certificate in a Secret was signed by this authority.
 pub fn is_signed_by(live: &Live, key: &ObjectKey, authority: &Authority) -> bool {
-    facts(live, key).is_some_and(|facts| facts.signed_by.as_ref() == Some(&authority.key_sha256))
-}
-
-fn facts<'a>(live: &'a Live, key: &ObjectKey) -> Option<&'a Facts> {
-    live.secrets.get(key)?.certificate.as_ref()?.as_ref().ok()
+    certificate_in(live, key).is_some_and(|facts| facts.signed_by.as_ref() == Some(&authority.key_sha256))
 }
 
 /// The name of the authority that replaces this one. It must be another, because members
@@ -113,12 +103,12 @@ pub fn successor(wanted: &Request, present: &Facts) -> String {
 /// Whether this authority is to be replaced, and its successor does not exist yet.
 pub fn is_due(live: &Live, rotate: &BTreeMap<Side, String>, authority: &ObjectKey) -> bool {
     let asked = |facts: &Facts| rotate.values().any(|key| *key == facts.key_sha256);
-    facts(live, authority).is_some_and(asked) && next(live, authority).is_none()
+    certificate_in(live, authority).is_some_and(asked) && next(live, authority).is_none()
 }
 
 /// Whether the present client authority is the one that was to be retired.
 pub fn retires(desired: &Desired, live: &Live, intended: &Intended) -> bool {
-    facts(live, &desired.names.authority(Side::Client))
+    certificate_in(live, &desired.names.authority(Side::Client))
         .is_some_and(|present| intended.retire.as_ref() == Some(&present.key_sha256))
 }
 
@@ -128,7 +118,7 @@ pub fn resolve(desired: &Desired, live: &Live, intent: &Intent, intended: &mut I
     let mut blocked = Vec::new();
     for side in &intent.rotate {
         let key = names.authority(*side);
-        match facts(live, &key) {
+        match certificate_in(live, &key) {
             Some(_) if *side == Side::Client && names.imported().is_some() => blocked.push(Blocked::because(
                 Code::NoAuthority,
                 format!("`{key}` is a copy of the authority that `[tls.ca]` names"),
@@ -145,7 +135,7 @@ pub fn resolve(desired: &Desired, live: &Live, intent: &Intent, intended: &mut I
     }
     if intent.retire && intended.retire.is_none() {
         let key = names.client_authority();
-        let (present, next) = (facts(live, &key), next(live, &key));
+        let (present, next) = (certificate_in(live, &key), next(live, &key));
         let given = |next: &&Authority| {
             leaves(desired, Side::Client).1.all(|secret| is_signed_by(live, &secret.object.key, next))
         };
@@ -182,7 +172,7 @@ pub fn already_begun(desired: &Desired, live: &Live, intended: &Intended) -> Opt
 /// What people have to do before the client authority can go.
 pub fn clients_to_move(desired: &Desired, live: &Live) -> Option<String> {
     let key = desired.names.client_authority();
-    let old = facts(live, &key)?;
+    let old = certificate_in(live, &key)?;
     Some(format!(
         "clients may still need the authority `{}`: restart {}, and then run `apply` with `--retire-ca client`",
         old.subject,
@@ -197,8 +187,8 @@ pub fn every_client(desired: &Desired) -> String {
         secret.object.key != desired.names.operator_secret()
     });
     let secrets: Vec<String> = secrets.map(|secret| format!("`{}`", secret.object.key)).collect();
-    match secrets.is_empty() {
-        true => "every client".to_owned(),
-        false => format!("every client, such as those that use {}", secrets.join(", ")),
+    if secrets.is_empty() {
+        return "every client".to_owned();
     }
+    format!("every client, such as those that use {}", secrets.join(", "))
 }
