@@ -76,7 +76,7 @@ pub fn resolve(
         (intended.maintain, intended.maintained) = (true, None);
     }
     unresolved.extend(takes(desired, observed, intent, foreign, &mut intended.take));
-    unresolved.extend(adopt::resolve(desired, live, intent, &mut intended));
+    unresolved.extend(adopt::resolve(desired, live, intent, &mut intended.adopt));
     unresolved.extend(rotation::resolve(desired, live, intent, &mut intended));
     lost_authority::resolve(desired, live, intent, &mut intended, now);
     unresolved.extend(restore::resolve(desired, live, roster, intent, &mut intended));

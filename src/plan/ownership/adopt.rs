@@ -22,7 +22,7 @@ use crate::{
         },
         object::{Kind, Object, ObjectKey},
     },
-    world::observed::{Intended, Live, Lookup, journal::Adopted},
+    world::observed::{Live, Lookup, journal::Adopted},
 };
 
 /// The objects to adopt, each as it would be applied: what to ask the API server about.
@@ -39,27 +39,19 @@ pub fn adoptions(desired: &Desired, live: &Live, intent: &Intent) -> Vec<Object>
 
 /// The objects to adopt: those that were requested, and those of an unfinished run.
 pub fn requested(desired: &Desired, live: &Live, intent: &Intent) -> BTreeSet<Adopted> {
-    with_typed(desired, live, intent, unfinished(live, intent)).0
-}
-
-fn unfinished(live: &Live, intent: &Intent) -> BTreeSet<Adopted> {
-    intent.unfinished_run(live).map(|run| run.intended.adopt.clone()).unwrap_or_default()
+    let mut adopt = intent.unfinished_run(live).map(|run| run.intended.adopt.clone()).unwrap_or_default();
+    resolve(desired, live, intent, &mut adopt);
+    adopt
 }
 
 /// Adds the objects requested by name to those of an unfinished run, and says why some
 /// cannot be adopted.
-pub fn resolve(desired: &Desired, live: &Live, intent: &Intent, intended: &mut Intended) -> Vec<Blocked> {
-    let (adopt, blocked) = with_typed(desired, live, intent, std::mem::take(&mut intended.adopt));
-    intended.adopt = adopt;
-    blocked
-}
-
-fn with_typed(
+pub fn resolve(
     desired: &Desired,
     live: &Live,
     intent: &Intent,
-    mut adopt: BTreeSet<Adopted>,
-) -> (BTreeSet<Adopted>, Vec<Blocked>) {
+    adopt: &mut BTreeSet<Adopted>,
+) -> Vec<Blocked> {
     let mut blocked = Vec::new();
     for named in &intent.adopt {
         let Some(object) = desired.objects().into_iter().find(|object| named.is(&object.key)) else {
@@ -79,8 +71,8 @@ fn with_typed(
             Err(stop) => blocked.extend(stop),
         }
     }
-    adopt.extend(adopted_with_members(desired, live, &adopt));
-    (adopt, blocked)
+    adopt.extend(adopted_with_members(desired, live, adopt));
+    blocked
 }
 
 /// Whoever adopts the members of another tool's cluster also adopts how clients and
@@ -134,6 +126,11 @@ fn is_applied(found: &Object) -> bool {
     field::owners(&found.body).iter().any(Owner::is_us)
 }
 
+/// Whether this very object was requested.
+pub fn is_named(adopt: &BTreeSet<Adopted>, found: &Object) -> bool {
+    adopt.iter().any(|one| one.object == found.key && found.uid() == Some(&one.uid))
+}
+
 /// Whether this very object is to be adopted, and can be.
 pub fn is_pending(
     adopt: &BTreeSet<Adopted>,
@@ -142,8 +139,7 @@ pub fn is_pending(
     wanted: &Object,
     found: &Object,
 ) -> bool {
-    let asked = |one: &Adopted| one.object == found.key && found.uid() == Some(&one.uid);
-    adopt.iter().any(asked)
+    is_named(adopt, found)
         && (is_foreign(desired, found) || !is_applied(found))
         && refusal(desired, live, wanted, found).is_none()
 }
@@ -151,8 +147,7 @@ pub fn is_pending(
 /// Whether an object belongs to someone else, or is to be adopted from them.
 pub fn is_of_others(desired: &Desired, live: &Live, adopt: &BTreeSet<Adopted>, key: &ObjectKey) -> bool {
     let Some(found) = live.object(key) else { return false };
-    let asked = |one: &Adopted| one.object == *key && found.uid() == Some(&one.uid);
-    is_foreign(desired, found) || (adopt.iter().any(asked) && !is_applied(found))
+    is_foreign(desired, found) || (is_named(adopt, found) && !is_applied(found))
 }
 
 /// Who gives up their fields when the object is adopted.

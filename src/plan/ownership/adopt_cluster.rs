@@ -15,6 +15,7 @@ use std::collections::BTreeSet;
 
 use serde_json::Value;
 
+use super::adopt::is_named;
 use crate::{
     desired::Desired,
     plan::{
@@ -49,8 +50,7 @@ const INTO_A_NEW_STACK: &str = "stop the clients, save a snapshot with `backup F
 /// The StatefulSet of another tool that is to be adopted.
 pub fn theirs<'a>(desired: &Desired, live: &'a Live, adopt: &BTreeSet<Adopted>) -> Option<&'a Object> {
     let found = live.object(&desired.names.stateful_set())?;
-    let asked = adopt.iter().any(|one| one.object == found.key && found.uid() == Some(&one.uid));
-    let is_theirs = asked && others(found, &desired.stack.name).is_some();
+    let is_theirs = is_named(adopt, found) && others(found, &desired.stack.name).is_some();
     (is_theirs && !desired.names.inherited.is_nothing()).then_some(found)
 }
 
