@@ -66,7 +66,8 @@ pub fn steps(inputs: &Inputs<'_>, access: &Changes, around: StepsAround, moves: 
     steps.extend(peer_urls.first);
     steps.extend(objects(inputs, &budget));
     steps.extend(upgrade.second.clone());
-    steps.extend(recreating::peer_service(inputs));
+    // The Service for clients is recreated where it is always created.
+    steps.extend(recreating::service(inputs, &inputs.desired.peer_service));
     steps.extend(membership(inputs, &access.gives, &budget, moves));
     steps.extend(peer_urls.last);
     steps.extend(upgrade.last.clone());

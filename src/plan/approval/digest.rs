@@ -89,8 +89,8 @@ const OF_A_PART: usize = 4;
 impl Digest {
     /// The digest of a plan with this basis.
     pub fn of(basis: &Basis) -> Self {
-        let parts = Part::ALL.iter().map(|part| first(&sha256(&part.of(basis)), OF_A_PART));
-        Digest(first(&sha256(&json!(basis)), BINDING) + &parts.collect::<String>())
+        let parts = Part::ALL.iter().map(|part| sha256(&part.of(basis))[..OF_A_PART].to_owned());
+        Digest(sha256(&json!(basis))[..BINDING].to_owned() + &parts.collect::<String>())
     }
 
     /// The short form for people: the first eight digits as `7f3a-91c2`. Too short to
@@ -113,10 +113,6 @@ impl Digest {
             |index: usize| matches!((part(&self.0, index), part(other, index)), (Some(a), Some(b)) if a != b);
         (0..).zip(Part::ALL).filter(|(index, _)| differs(*index)).map(|(_, part)| part).collect()
     }
-}
-
-fn first(hex: &str, digits: usize) -> String {
-    hex.chars().take(digits).collect()
 }
 
 #[cfg(test)]

@@ -53,7 +53,8 @@ impl Defaults {
 
     /// What the server fills in at a place in a body, if that is always the same.
     pub fn value(&self, kind: Kind, body: &Value, pointer: &str) -> Option<&'static Value> {
-        only(self.0?.get(&kind)?.get(&generalised(body, pointer))?)
+        let [only] = self.0?.get(&kind)?.get(&generalised(body, pointer))?.as_slice() else { return None };
+        Some(only)
     }
 
     /// Fills the server's defaults into a new part of an object, found in the table at
@@ -61,18 +62,11 @@ impl Defaults {
     pub fn fill(&self, kind: Kind, path: &str, part: &mut Value) {
         for (full, values) in self.0.and_then(|table| table.get(&kind)).into_iter().flatten() {
             let below = full.strip_prefix(path).filter(|rest| rest.starts_with(['.', '[']));
-            if let (Some(rest), Some(value)) = (below, only(values)) {
-                put(part, rest, value);
+            // Only a default that always has the same value can be filled in.
+            if let (Some(rest), [only]) = (below, values.as_slice()) {
+                put(part, rest, only);
             }
         }
-    }
-}
-
-/// A default that always has the same value.
-fn only(values: &[Value]) -> Option<&Value> {
-    match values {
-        [value] => Some(value),
-        _ => None,
     }
 }
 

@@ -74,9 +74,7 @@ pub fn unchangeable(wanted: &Object, live: &Object) -> Vec<Unchangeable> {
             OF_A_STATEFUL_SET.iter().flat_map(|row| stateful_set_fields(wanted, live, *row)).collect()
         }
         Kind::Service => headless(wanted, live).into_iter().collect(),
-        Kind::Secret => {
-            differing("type", wanted.body.get("type"), live.body.get("type")).into_iter().collect()
-        }
+        Kind::Secret => other_type(wanted, live).into_iter().collect(),
         _ => Vec::new(),
     }
 }
@@ -184,14 +182,9 @@ fn headless(wanted: &Object, live: &Object) -> Option<Unchangeable> {
     })
 }
 
-fn differing(path: &str, wanted: Option<&Value>, live: Option<&Value>) -> Option<Unchangeable> {
-    let (Some(wanted), Some(live)) = (wanted, live) else { return None };
-    (wanted != live).then(|| Unchangeable {
-        path: path.to_owned(),
-        before: Some(live.clone()),
-        after: Some(wanted.clone()),
-        way: WayOut::Recreate,
-    })
+fn other_type(wanted: &Object, live: &Object) -> Option<Unchangeable> {
+    let (before, after) = (Some(live.body.get("type")?.clone()), Some(wanted.body.get("type")?.clone()));
+    (before != after).then(|| Unchangeable { path: "type".to_owned(), before, after, way: WayOut::Recreate })
 }
 
 /// A Secret whose values can never change, nor can `immutable` itself.

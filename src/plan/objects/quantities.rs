@@ -6,14 +6,10 @@
 
 use serde_json::Value;
 
-use crate::value::{object::Object, quantity::Quantity};
+use crate::value::quantity::Quantity;
 
-/// Spells each quantity of an object as it is live, if both are equal.
-pub fn as_live(object: &mut Object, live: &Object) {
-    respell(&mut object.body, &live.body);
-}
-
-fn respell(wanted: &mut Value, live: &Value) {
+/// Spells each quantity in a body as it is live, if both are equal.
+pub fn respell(wanted: &mut Value, live: &Value) {
     match (wanted, live) {
         (Value::Object(wanted), Value::Object(live)) => {
             for (name, wanted) in wanted {

@@ -48,11 +48,18 @@ pub fn change(
 ) -> (Change, Recreated) {
     let around_pods = wanted.key.kind == Kind::StatefulSet;
     let is_replaced = immutable::is_replaced(wanted, live);
-    let (after, fields) = match around_pods {
+    let (after, fields) = if !around_pods {
+        (wanted.body.clone(), unchangeable.iter().map(field).collect())
+    } else if is_replaced {
         // Field by field, nothing would be the same.
-        true if is_replaced => (wanted.body.clone(), Vec::new()),
-        true => adopting_stateful_set(wanted, live, stored, defaults),
-        false => (wanted.body.clone(), unchangeable.iter().map(field).collect()),
+        (wanted.body.clone(), Vec::new())
+    } else {
+        // The StatefulSet that adopts the pods, and how it differs from this one.
+        let mut after = immutable::without_kept(stored, wanted);
+        drop_foreign_fields(&mut after, live);
+        let (kind, before, sent) = (wanted.key.kind, &live.body, &wanted.body);
+        let fields = source::differences(&Sides { kind, before, after: &after, sent, defaults });
+        (after, fields)
     };
     let one = Change {
         before: Some(live.body.clone()),
@@ -64,20 +71,6 @@ pub fn change(
     };
     let in_place = around_pods && !is_replaced && !change::differences(&live.body, stored).is_empty();
     (one, Recreated { what: immutable::summary(unchangeable), in_place })
-}
-
-/// The StatefulSet that adopts the pods, and how it differs from this one.
-fn adopting_stateful_set(
-    wanted: &Object,
-    live: &Object,
-    stored: &Value,
-    defaults: Defaults,
-) -> (Value, Vec<FieldChange>) {
-    let mut after = immutable::without_kept(stored, wanted);
-    drop_foreign_fields(&mut after, live);
-    let (kind, before, sent) = (wanted.key.kind, &live.body, &wanted.body);
-    let fields = source::differences(&Sides { kind, before, after: &after, sent, defaults });
-    (after, fields)
 }
 
 fn field(one: &Unchangeable) -> FieldChange {

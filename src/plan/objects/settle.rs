@@ -55,7 +55,7 @@ fn with_live_fields(mut settled: Desired, live: &Live) -> Desired {
             desired::stay_kept_from_helm(object, found);
             leave(&tolerate, object, found);
             leave_protection(object, found);
-            quantities::as_live(object, found);
+            quantities::respell(&mut object.body, &found.body);
         }
     }
     // If another manager sets the memory limit, a value that is derived from ours would be wrong.

@@ -10,11 +10,6 @@ use crate::{
     value::object::{Object, ObjectKey},
 };
 
-/// The headless Service; the one for clients is created where it always is.
-pub fn peer_service(inputs: &Inputs<'_>) -> Option<Step> {
-    service(inputs, &inputs.desired.peer_service)
-}
-
 pub fn service(inputs: &Inputs<'_>, service: &Object) -> Option<Step> {
     let what = &inputs.recreated.get(&service.key)?.what;
     let actions = delete_action(inputs, &service.key).into_iter().chain([apply(inputs, service, Vec::new())]);

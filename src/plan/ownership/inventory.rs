@@ -4,7 +4,7 @@ use crate::{
     desired::Desired,
     plan::{Blocked, Code, model::object_owner::others},
     value::object::{Kind, Object, ObjectKey},
-    world::observed::{Inventory, Live, Lookup},
+    world::observed::{Inventory, Journal, Live, Lookup},
 };
 
 /// The stack's existing objects, with their UIDs; those to be created, without; and what
@@ -17,29 +17,27 @@ pub fn inventory(desired: &Desired, live: &Live) -> Inventory {
             Some((key.clone(), found.uid().map(str::to_owned)))
         }
         Some(Lookup::Found(_)) => None,
-        Some(Lookup::Failed(_)) => Some((key.clone(), known.uid(key).map(str::to_owned))),
+        Some(Lookup::Failed(_)) => Some(entry(&known, key)),
         Some(Lookup::Absent) | None => Some((key.clone(), None)),
     };
-    let left = still_existing(&known, live);
-    let left = left.keys().filter(|key| !wanted.contains(key));
-    let left = left.map(|key| (key.clone(), known.uid(key).map(str::to_owned)));
-    wanted.iter().filter_map(|key| ours(key)).chain(left).collect()
+    let left = known.keys().filter(|key| !wanted.contains(key) && is_there(&known, live, key));
+    wanted.iter().filter_map(|key| ours(key)).chain(left.map(|key| entry(&known, key))).collect()
 }
 
 /// What was recorded and still exists, as far as is known.
 pub fn still_existing(known: &Inventory, live: &Live) -> Inventory {
-    let left = known.keys().filter(|key| is_there(known, live, key));
-    left.map(|key| (key.clone(), known.uid(key).map(str::to_owned))).collect()
+    known.keys().filter(|key| is_there(known, live, key)).map(|key| entry(known, key)).collect()
 }
 
 /// What earlier runs of this stack recorded. Anything else in a journal, because it was
 /// copied or edited by hand, is ignored.
 pub fn known(desired: &Desired, live: &Live) -> Inventory {
-    let journal = live.journal.found();
-    let entries = journal.into_iter().flat_map(|journal| {
-        journal.inventory.keys().map(|key| (key.clone(), journal.inventory.uid(key).map(str::to_owned)))
-    });
-    entries.filter(|(key, _)| desired.names.may_make(key)).collect()
+    let Some(Journal { inventory, .. }) = live.journal.found() else { return Inventory::default() };
+    inventory.keys().filter(|key| desired.names.may_make(key)).map(|key| entry(inventory, key)).collect()
+}
+
+fn entry(inventory: &Inventory, key: &ObjectKey) -> (ObjectKey, Option<String>) {
+    (key.clone(), inventory.uid(key).map(str::to_owned))
 }
 
 fn strays<'a>(desired: &'a Desired, live: &'a Live) -> impl Iterator<Item = &'a ObjectKey> {
