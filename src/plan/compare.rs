@@ -154,6 +154,14 @@ pub fn unread(observed: &Observed) -> impl Iterator<Item = Unread> {
     failed.into_iter().flatten()
 }
 
+/// Why members that should answer could not be asked.
+pub fn silent_members(observed: &Observed, should_answer: bool) -> Option<Unread> {
+    match &observed.members {
+        Members::Failed(reason) if should_answer => Some(Unread::members(reason)),
+        Members::Failed(_) | Members::NotRunning | Members::Read(_) => None,
+    }
+}
+
 /// The next pod and claim, if it is unknown what admission says about them.
 fn missing_dry_runs(given: Given<'_>) -> impl Iterator<Item = Unread> {
     let Given { desired, observed, .. } = given;

@@ -46,7 +46,8 @@ pub fn plan(mut request: Request<'_>, snapshot: Snapshot) -> Plan {
         state.shrink.is_crowded = is_crowded(given, state);
         found.blocked.extend(hibernate::refused(given, state, &access));
     }
-    let members = membership::membership(given, &state, &inputs, &mut found);
+    let (members, findings) = membership::membership(given, &state, &inputs, &found);
+    findings.add_to(&mut found);
     let around = StepsAround {
         peer_urls: peer_urls::peer_urls(given, &members.moves, &mut found),
         upgrade: upgrade::upgrade(given, snapshot, &members.moves, &mut found),

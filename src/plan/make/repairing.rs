@@ -146,7 +146,8 @@ fn members(plan: &mut Plan, given: Given<'_>, scope: &Scope, inputs: &Inputs<'_>
         }
         other => other,
     };
-    let members = membership::membership(given, &state, inputs, found);
+    let (members, findings) = membership::membership(given, &state, inputs, found);
+    findings.add_to(found);
     let (checks, failed) = check::checks(given, &members, &BTreeMap::new(), &mut found.warnings);
     let Moves { moves, voters, can_lose, complete, .. } = members;
     let complete = complete && unplaced(given).is_empty();

@@ -15,7 +15,7 @@ use crate::{
         members::{
             budget,
             member_state::{MemberState, objects, unused},
-            membership::{Draft, Moves},
+            membership::{Draft, Findings, Moves},
             procedures::{Restoring, State},
         },
         model::given::Given,
@@ -42,10 +42,11 @@ pub fn plan(request: &Request<'_>, restored: &Restored, snapshot: Snapshot) -> P
     let recreate = found.recreated.contains_key(&desired.names.stateful_set());
     let state = state(given, restored, delivery, snapshot, recreate);
     let state = state.map_or_else(MemberState::Blocked, |state| MemberState::Known(Box::new(state)));
-    let mut members = members(given, &state, &inputs, &mut found);
+    let (mut members, findings) = members(given, &state, &inputs, &found);
     if given.roster.has_quorum() {
         members.to_return = if matches!(restored.source, Source::Folder(_)) { 0..ORDINALS } else { 0..1 };
     }
+    findings.add_to(&mut found);
     let budget = budget::schedule(given, &members.moves, &mut found);
     let around = StepsAround { peer_urls: Default::default(), upgrade: Default::default(), budget };
     let access = access::deferred_to_next_plan(desired, &observed.live);
@@ -57,12 +58,17 @@ pub fn plan(request: &Request<'_>, restored: &Restored, snapshot: Snapshot) -> P
 }
 
 /// The health of the members now does not matter to those that will be there.
-fn members(given: Given<'_>, state: &MemberState, inputs: &Inputs<'_>, found: &mut Comparison) -> Moves {
+fn members(
+    given: Given<'_>,
+    state: &MemberState,
+    inputs: &Inputs<'_>,
+    found: &Comparison,
+) -> (Moves, Findings) {
     // Whoever is told to give up on the last members must know why these cannot be asked.
     let gives_up = state.reasons().iter().any(|reason| reason.is(Code::DataGone));
+    let draft = Draft::new(given, state, inputs, found, gives_up);
     let has_new_authority = lost_authority::creates_client_authority(given.desired, &found.issues)
         || lost_authority::locks_clients_out(given.intended, &found.issues);
-    let draft = Draft::new(given, state, inputs, found, gives_up);
     let saves = state.known().is_some_and(|state| {
         let rescues = |left: &Restoring| !left.to_rescue.is_empty() || !left.to_read.is_empty();
         state.snapshot.is_owed() || state.restore.as_ref().is_some_and(rescues)

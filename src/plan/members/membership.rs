@@ -13,14 +13,14 @@ use crate::{
     plan::{
         Action, BeforeAfter, Blocked, Change, Code,
         actions::Inputs,
-        compare::Comparison,
+        compare::{self, Comparison},
         data::{lost_in_pods, vanished},
         model::{facts, given::Given},
         ownership::{adopt_cluster, field_owner},
         trust::{lost_authority, rotation},
     },
     value::{certificate::Side, field::Path, object::Object},
-    world::observed::{Members, Unread},
+    world::observed::Unread,
 };
 
 /// What happens to the members.
@@ -37,18 +37,37 @@ pub struct Moves {
     pub to_return: Range<usize>,
 }
 
-/// Plans the members of a cluster that keeps its data, and adds what it finds to the comparison of objects.
+/// What the members add to the comparison of objects.
+#[derive(Default)]
+pub struct Findings {
+    changes: Vec<Change>,
+    blocked: Vec<Blocked>,
+    unread: Option<Unread>,
+    warnings: Vec<String>,
+}
+
+impl Findings {
+    pub fn add_to(self, found: &mut Comparison) {
+        let Findings { changes, blocked, unread, warnings } = self;
+        found.changes.extend(changes);
+        found.blocked.extend(blocked);
+        found.unread.extend(unread);
+        found.warnings.extend(warnings);
+    }
+}
+
+/// Plans the members of a cluster that keeps its data.
 pub fn membership(
     given: Given<'_>,
     state: &MemberState,
     inputs: &Inputs<'_>,
-    found: &mut Comparison,
-) -> Moves {
+    found: &Comparison,
+) -> (Moves, Findings) {
     // Pods are brought back without asking any member.
     let is_emergency = state.known().is_some_and(|state| state.recorded && !state.quorum);
     let must_answer = given.bootstrapped && !found.cut_off && !is_emergency;
-    let is_locked_out = lost_authority::locks_clients_out(given.intended, &found.issues);
     let draft = Draft::new(given, state, inputs, found, must_answer);
+    let is_locked_out = lost_authority::locks_clients_out(given.intended, &found.issues);
     let warnings = [
         cluster_health::founder_is_down(given),
         vanished::warning(given),
@@ -63,10 +82,11 @@ pub fn membership(
 pub struct Draft<'a> {
     given: Given<'a>,
     state: &'a MemberState,
-    found: &'a mut Comparison,
+    found: &'a Comparison,
     moves: Vec<Moved>,
     /// Why there are no moves, although there is a state.
     endless: Option<Blocked>,
+    unread: Option<Unread>,
 }
 
 impl<'a> Draft<'a> {
@@ -75,14 +95,12 @@ impl<'a> Draft<'a> {
         given: Given<'a>,
         state: &'a MemberState,
         inputs: &Inputs<'_>,
-        found: &'a mut Comparison,
+        found: &'a Comparison,
         must_answer: bool,
     ) -> Self {
-        if must_answer && let Members::Failed(reason) = &given.observed.members {
-            found.unread.push(Unread::members(reason));
-        }
-        let is_read = found.unread.is_empty();
-        let mut draft = Draft { given, state, found, moves: Vec::new(), endless: None };
+        let unread = compare::silent_members(given.observed, must_answer);
+        let is_read = unread.is_none() && found.unread.is_empty();
+        let mut draft = Draft { given, state, found, moves: Vec::new(), endless: None, unread };
         if let Some(state) = state.known()
             && is_read
             && !facts::namespace_goes(given.desired, &given.observed.live)
@@ -102,30 +120,30 @@ impl<'a> Draft<'a> {
         before: usize,
         warnings: impl IntoIterator<Item = Option<String>>,
         reasons: Vec<Blocked>,
-    ) -> Moves {
+    ) -> (Moves, Findings) {
         let (given, state) = (self.given, self.state.known());
-        let mut all = self.about_the_cluster();
-        all.extend(warnings.into_iter().flatten());
+        let mut findings = Findings { warnings: self.about_the_cluster(), ..Findings::default() };
+        findings.warnings.extend(warnings.into_iter().flatten());
         if let Some(state) = state {
-            all.extend(self.about_the_moves(state));
-            self.found.changes.extend(volumes::growing(given, &state.rollout.small));
+            findings.warnings.extend(self.about_the_moves(state));
+            findings.changes = volumes::growing(given, &state.rollout.small);
         }
         let mut complete = state.map_or(!self.found.cut_off, |state| is_complete(state, &self.moves));
         if self.may_regain_quorum() {
             complete = false;
-            all.extend(self.state.reasons().iter().cloned().map(Blocked::into_warning));
+            findings.warnings.extend(self.state.reasons().iter().cloned().map(Blocked::into_warning));
         } else {
-            self.found.blocked.extend_from_slice(self.state.reasons());
+            findings.blocked.extend_from_slice(self.state.reasons());
         }
-        let Draft { found, moves, endless, .. } = self;
-        found.blocked.extend(endless.into_iter().chain(reasons));
+        let Draft { moves, endless, unread, .. } = self;
+        findings.blocked.extend(endless.into_iter().chain(reasons));
         // Scaling up by hand settles who owns the replicas, too.
         let too_few = needs_our_stateful_set(given, &moves);
-        found.blocked.extend(too_few.map_or_else(|| shared_fields(given, &moves), |reason| vec![reason]));
+        findings.blocked.extend(too_few.map_or_else(|| shared_fields(given, &moves), |reason| vec![reason]));
         let voters = BeforeAfter { before, after: moves.last().map_or(before, |last| last.after.voters()) };
-        found.warnings.extend(all.into_iter().chain(tolerates_no_failure(voters)));
+        findings.warnings.extend(tolerates_no_failure(voters));
         let can_lose = state.map_or(0, |state| state.tally().can_lose);
-        Moves { moves, voters, can_lose, complete, to_return: 0..0 }
+        (Moves { moves, voters, can_lose, complete, to_return: 0..0 }, Findings { unread, ..findings })
     }
 
     /// Warns of a member that has not answered since its pod changed, unless the plan restarts it or is blocked.
