@@ -15,7 +15,7 @@ use crate::{
         members::{
             budget,
             member_state::{MemberState, objects, unused},
-            membership::{Draft, Findings, Moves},
+            membership::{DraftMoves, MemberFindings, Moves},
             procedures::{Restoring, State},
         },
         model::given::Given,
@@ -63,10 +63,10 @@ fn members(
     state: &MemberState,
     inputs: &Inputs<'_>,
     found: &Comparison,
-) -> (Moves, Findings) {
+) -> (Moves, MemberFindings) {
     // Whoever is told to give up on the last members must know why these cannot be asked.
     let gives_up = state.reasons().iter().any(|reason| reason.is(Code::DataGone));
-    let draft = Draft::new(given, state, inputs, found, gives_up);
+    let draft = DraftMoves::new(given, state, inputs, found, gives_up);
     let has_new_authority = lost_authority::creates_client_authority(given.desired, &found.issues)
         || lost_authority::locks_clients_out(given.intended, &found.issues);
     let saves = state.known().is_some_and(|state| {

@@ -39,16 +39,16 @@ pub struct Moves {
 
 /// What the members add to the comparison of objects.
 #[derive(Default)]
-pub struct Findings {
+pub struct MemberFindings {
     changes: Vec<Change>,
     blocked: Vec<Blocked>,
     unread: Option<Unread>,
     warnings: Vec<String>,
 }
 
-impl Findings {
+impl MemberFindings {
     pub fn add_to(self, found: &mut Comparison) {
-        let Findings { changes, blocked, unread, warnings } = self;
+        let MemberFindings { changes, blocked, unread, warnings } = self;
         found.changes.extend(changes);
         found.blocked.extend(blocked);
         found.unread.extend(unread);
@@ -62,11 +62,11 @@ pub fn membership(
     state: &MemberState,
     inputs: &Inputs<'_>,
     found: &Comparison,
-) -> (Moves, Findings) {
+) -> (Moves, MemberFindings) {
     // Pods are brought back without asking any member.
     let is_emergency = state.known().is_some_and(|state| state.recorded && !state.quorum);
     let must_answer = given.bootstrapped && !found.cut_off && !is_emergency;
-    let draft = Draft::new(given, state, inputs, found, must_answer);
+    let draft = DraftMoves::new(given, state, inputs, found, must_answer);
     let is_locked_out = lost_authority::locks_clients_out(given.intended, &found.issues);
     let warnings = [
         cluster_health::founder_is_down(given),
@@ -79,7 +79,7 @@ pub fn membership(
 }
 
 /// The moves from a state, before their warnings and reasons are known.
-pub struct Draft<'a> {
+pub struct DraftMoves<'a> {
     given: Given<'a>,
     state: &'a MemberState,
     found: &'a Comparison,
@@ -89,7 +89,7 @@ pub struct Draft<'a> {
     unread: Option<Unread>,
 }
 
-impl<'a> Draft<'a> {
+impl<'a> DraftMoves<'a> {
     /// `must_answer` says whether nothing can be planned unless the members could be asked.
     pub fn new(
         given: Given<'a>,
@@ -100,7 +100,7 @@ impl<'a> Draft<'a> {
     ) -> Self {
         let unread = compare::silent_members(given.observed, must_answer);
         let is_read = unread.is_none() && found.unread.is_empty();
-        let mut draft = Draft { given, state, found, moves: Vec::new(), endless: None, unread };
+        let mut draft = DraftMoves { given, state, found, moves: Vec::new(), endless: None, unread };
         if let Some(state) = state.known()
             && is_read
             && !facts::namespace_goes(given.desired, &given.observed.live)
@@ -120,9 +120,9 @@ impl<'a> Draft<'a> {
         before: usize,
         warnings: impl IntoIterator<Item = Option<String>>,
         reasons: Vec<Blocked>,
-    ) -> (Moves, Findings) {
+    ) -> (Moves, MemberFindings) {
         let (given, state) = (self.given, self.state.known());
-        let mut findings = Findings { warnings: self.about_the_cluster(), ..Findings::default() };
+        let mut findings = MemberFindings { warnings: self.about_the_cluster(), ..MemberFindings::default() };
         findings.warnings.extend(warnings.into_iter().flatten());
         if let Some(state) = state {
             findings.warnings.extend(self.about_the_moves(state));
@@ -135,7 +135,7 @@ impl<'a> Draft<'a> {
         } else {
             findings.blocked.extend_from_slice(self.state.reasons());
         }
-        let Draft { moves, endless, unread, .. } = self;
+        let DraftMoves { moves, endless, unread, .. } = self;
         findings.blocked.extend(endless.into_iter().chain(reasons));
         // Scaling up by hand settles who owns the replicas, too.
         let too_few = needs_our_stateful_set(given, &moves);
@@ -143,7 +143,7 @@ impl<'a> Draft<'a> {
         let voters = BeforeAfter { before, after: moves.last().map_or(before, |last| last.after.voters()) };
         findings.warnings.extend(tolerates_no_failure(voters));
         let can_lose = state.map_or(0, |state| state.tally().can_lose);
-        (Moves { moves, voters, can_lose, complete, to_return: 0..0 }, Findings { unread, ..findings })
+        (Moves { moves, voters, can_lose, complete, to_return: 0..0 }, MemberFindings { unread, ..findings })
     }
 
     /// Warns of a member that has not answered since its pod changed, unless the plan restarts it or is blocked.
