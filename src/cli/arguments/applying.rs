@@ -2,6 +2,7 @@
 //! a different plan, with the same approval, lock, journal and signals.
 
 use std::{
+    ffi::OsString,
     path::{Path, PathBuf},
     time::Duration,
 };
@@ -69,6 +70,50 @@ impl Applies {
     pub fn of(self, file: PathBuf) -> Apply {
         let Applies { how, record, intents, .. } = self;
         Apply { file, how, record, intents }
+    }
+
+    /// The flags that the run of each stack gets as they were typed.
+    pub fn for_each_run(&self) -> Vec<OsString> {
+        // No `..` here: a new flag is passed on, or named as one that is not.
+        let Applies {
+            how,
+            intents,
+            files: _,
+            depth: _,
+            parallelism: _,
+            soak: _,
+            keep_going: _,
+            approved: _,
+            record: _,
+            place: _,
+        } = self;
+        let RunFlags {
+            step_timeout,
+            lock_timeout,
+            snapshot_dir,
+            json,
+            auto_approve: _,
+            expect: _,
+            warned: _,
+            child: _,
+            shown: _,
+            subject: _,
+        } = how;
+        let Allowed { deletion: Deletion { allow_data_loss, allow_delete }, allow_downtime, allow_rollback } =
+            &intents.allowed;
+        let mut flags = vec![
+            format!("--step-timeout={}ms", step_timeout.as_millis()),
+            format!("--lock-timeout={}ms", lock_timeout.as_millis()),
+        ];
+        flags.extend(allow_data_loss.iter().map(|claim| format!("--allow-data-loss={claim}")));
+        flags.extend(allow_delete.iter().map(|object| format!("--allow-delete={object}")));
+        flags.extend(allow_downtime.then(|| "--allow-downtime".to_owned()));
+        flags.extend(allow_rollback.then(|| "--allow-rollback".to_owned()));
+        flags.extend(json.then(|| "--json".to_owned()));
+        // A flag and its value come as one text.
+        flags.extend(intents.flags().into_iter().map(|flag| flag.replacen(' ', "=", 1)));
+        let folder = snapshot_dir.iter().flat_map(|folder| ["--snapshot-dir".into(), folder.into()]);
+        flags.into_iter().map(OsString::from).chain(folder).collect()
     }
 }
 

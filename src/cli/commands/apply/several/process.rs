@@ -58,13 +58,11 @@ pub fn command(
     output: &Output,
 ) -> io::Result<Command> {
     let program = process::this_program().map_or_else(std::env::current_exe, Ok)?;
-    let Arguments { how, intents, .. } = arguments;
     let color = if output.progress.color { "always" } else { "never" };
     let mut flags: Vec<OsString> = ["apply", "--child", "--color", color].map(OsString::from).to_vec();
     let mut flag = |name: &str, value: Option<OsString>| {
         flags.extend(value.into_iter().flat_map(|value| [OsString::from(name), value]));
     };
-    let time = |time: std::time::Duration| OsString::from(format!("{}ms", time.as_millis()));
     flag("--context", global.context.as_ref().map(OsString::from));
     flag("--kubeconfig", global.kubeconfig.as_ref().map(OsString::from));
     match one.terms {
@@ -76,19 +74,9 @@ pub fn command(
         }
     }
     flag("--record", one.record.as_ref().map(OsString::from));
-    flag("--step-timeout", Some(time(how.step_timeout)));
-    flag("--lock-timeout", Some(time(how.lock_timeout)));
-    flag("--snapshot-dir", how.snapshot_dir.as_ref().map(OsString::from));
-    let deletion = &intents.allowed.deletion;
-    deletion.allow_data_loss.iter().for_each(|claim| flag("--allow-data-loss", Some(claim.into())));
-    deletion.allow_delete.iter().for_each(|object| flag("--allow-delete", Some(object.to_string().into())));
-    flags.extend(intents.allowed.allow_downtime.then(|| "--allow-downtime".into()));
-    flags.extend(intents.allowed.allow_rollback.then(|| "--allow-rollback".into()));
     flags.extend(matches!(one.terms, Terms::Any { .. }).then(|| "--auto-approve".into()));
     flags.extend(one.is_warned.then(|| "--warned".into()));
-    flags.extend(how.json.then(|| "--json".into()));
-    // A flag and its value come as one text.
-    flags.extend(intents.flags().into_iter().map(|flag| flag.replacen(' ', "=", 1).into()));
+    flags.extend(arguments.for_each_run());
     let mut command = Command::new(program);
     command
         .arg0(process::NAME)
@@ -97,7 +85,7 @@ pub fn command(
         .arg(one.file)
         .stdin(Stdio::piped())
         .stderr(Stdio::piped());
-    command.stdout(if how.json { Stdio::piped() } else { Stdio::null() });
+    command.stdout(if arguments.how.json { Stdio::piped() } else { Stdio::null() });
     Ok(command)
 }
 
