@@ -9,9 +9,10 @@ use etcdctl_stack::{
 };
 use jiff::SignedDuration;
 
-use crate::{
-    harness::worlds::{Change, NOW, World, days, titles},
-    members::{leaving::run, lost::dies},
+use crate::harness::{
+    faults::dies,
+    records::run,
+    worlds::{Change, NOW, World, days, titles},
 };
 
 mod cluster;

@@ -11,8 +11,11 @@ use etcdctl_stack::{
 };
 
 use crate::{
-    harness::worlds::{NOW, World, codes, reasons, titles},
-    members::{in_pods, lost::dies},
+    harness::{
+        faults::dies,
+        worlds::{NOW, World, codes, reasons, titles},
+    },
+    members::in_pods,
 };
 
 /// Links are in no recording, so this plan is not compared with one.

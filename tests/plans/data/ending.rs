@@ -12,8 +12,11 @@ use etcdctl_stack::{
 };
 use serde_json::json;
 
-use crate::harness::worlds::{NOW, World, codes, days, reasons, titles, uid};
-use crate::ownership::foreign::adds_env;
+use crate::harness::{
+    edits::adds_env,
+    records::saved,
+    worlds::{NOW, World, codes, days, reasons, titles, uid},
+};
 
 const CLAIMS: [&str; 3] = ["data-orders-0", "data-orders-1", "data-orders-2"];
 pub const DELETES_DATA: &str = "[storage]\non_destroy = \"delete\"\n";
@@ -51,10 +54,6 @@ pub fn begun(end: Ending, plan: &Plan, snapshot: Option<Snapshot>) -> Run {
         snapshot,
         stack: String::new(),
     }
-}
-
-pub fn saved() -> Option<Snapshot> {
-    Some(Snapshot { path: "/s/orders.db".into(), revision: 7, sha256: "5a".into(), saved_at: days(-40) })
 }
 
 #[test]

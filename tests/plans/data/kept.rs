@@ -12,8 +12,11 @@ use etcdctl_stack::{
 use serde_json::json;
 
 use crate::{
-    data::ending::{DELETES_DATA, begun, destroyed, saved, stop},
-    harness::worlds::{NOW, World, codes, reasons, titles},
+    data::ending::{DELETES_DATA, begun, destroyed, stop},
+    harness::{
+        records::saved,
+        worlds::{NOW, World, codes, reasons, titles},
+    },
     objects::pruned::with_former_user,
 };
 

@@ -11,9 +11,12 @@ use etcdctl_stack::{
 };
 
 use crate::{
-    data::restoring::{losing, needs, restored, snapshot},
-    harness::worlds::{NOW, World, codes, titles},
-    members::leaving::run,
+    data::restoring::{needs, restored},
+    harness::{
+        faults::losing,
+        records::{run, snapshot},
+        worlds::{NOW, World, codes, titles},
+    },
 };
 
 #[test]

@@ -13,10 +13,9 @@ use etcdctl_stack::{
     },
 };
 
-use crate::{
-    data::restoring::snapshot,
-    harness::worlds::{CLUSTER, NOW, World, codes, titles},
-    members::leaving::run,
+use crate::harness::{
+    records::{run, snapshot},
+    worlds::{CLUSTER, NOW, World, codes, titles},
 };
 
 /// Every member exits, because its log is damaged.

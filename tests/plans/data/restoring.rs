@@ -10,19 +10,11 @@ use etcdctl_stack::{
     },
 };
 
-use crate::{
-    harness::worlds::{NOW, World, codes, reasons, titles},
-    members::leaving::run,
+use crate::harness::{
+    faults::losing,
+    records::{run, snapshot},
+    worlds::{NOW, World, codes, reasons, titles},
 };
-
-pub fn snapshot() -> Option<Restore> {
-    Some(Restore::Snapshot {
-        path: "/backups/monday.db".into(),
-        sha256: "5a".repeat(32),
-        bytes: 1 << 20,
-        contents: Default::default(),
-    })
-}
 
 /// A cluster that was restored; what it had before is on all of its volumes.
 pub fn restored() -> World {
@@ -329,17 +321,6 @@ fn without_a_journal_members_stay_in_the_folder_that_they_use() {
     });
     assert!(sent.into_iter().all(|folder| folder == "data-1"), "{:?}", titles(&plan));
     assert!(!codes(&plan).contains(&"plan::other_data_folder"));
-}
-
-/// The claims of these members were deleted, and others exist in their place.
-pub fn losing(world: &mut World, ordinals: &[usize]) {
-    for ordinal in ordinals {
-        let member = format!("orders-{ordinal}");
-        let claim = &mut world.claims()[*ordinal];
-        (claim.uid, claim.cluster_id) = (format!("new {ordinal}"), None);
-        world.reading().statuses.insert(member, Err("connection refused".into()));
-    }
-    world.reading().linearizable = false;
 }
 
 /// It would return to the data from before the restore before that one.

@@ -10,12 +10,12 @@ use etcdctl_stack::{
 };
 
 use crate::{
-    data::restoring::{losing, snapshot},
-    harness::worlds::{World, reasons},
-    members::{
-        lost::dies,
-        upgrading::{adopted, run, unfinished_from, want, world},
+    harness::{
+        faults::{dies, losing},
+        records::snapshot,
+        worlds::{World, reasons},
     },
+    members::upgrading::{adopted, run, unfinished_from, want, world},
 };
 
 /// A snapshot with the data format of this minor version.
@@ -28,7 +28,7 @@ fn snapshot_of(minor: u16) -> Option<Restore> {
 fn begin(world: &mut World) -> Intended {
     let plan = world.plan();
     assert_eq!(reasons(&plan), []);
-    world.journal().run = Some(crate::members::leaving::run(plan.intended.clone(), None));
+    world.journal().run = Some(crate::harness::records::run(plan.intended.clone(), None));
     world.journal().version = Some(plan.version);
     plan.intended
 }
@@ -70,7 +70,7 @@ fn data_that_a_restore_sets_aside_keeps_the_version_that_wrote_it() {
         // An earlier upgrade says nothing about the data.
         unfinished_from(&mut world, "3.3.27");
         world.intent.restore = snapshot();
-        let run = crate::members::leaving::run(world.plan().intended, None);
+        let run = crate::harness::records::run(world.plan().intended, None);
         let journal = world.journal();
         (journal.run, journal.version) = (Some(run), Some("3.5.35".into()));
         journal.folder = Some("default.etcd".into());
@@ -224,7 +224,7 @@ fn a_restore_from_3_4_can_be_abandoned_while_the_data_is_untouched() {
         let restore =
             Some(Restored { source, instead_of: Some("default.etcd".into()), old_version: Some(old.into()) });
         world.journal().run =
-            Some(crate::members::leaving::run(Intended { restore, ..Intended::default() }, None));
+            Some(crate::harness::records::run(Intended { restore, ..Intended::default() }, None));
         let set = world.desired.names.stateful_set();
         world.body(&set)["spec"]["replicas"] = 0.into();
         world.pods().clear();

@@ -2,9 +2,9 @@
 
 use etcdctl_stack::{plan::Restore, world::observed::Trouble};
 
-use crate::{
-    harness::worlds::{World, reasons},
-    members::lost::dies,
+use crate::harness::{
+    faults::dies,
+    worlds::{World, reasons},
 };
 
 /// These members exit with a damaged log, and a recovery is requested.

@@ -9,8 +9,11 @@ use serde_json::json;
 
 use super::{EMPTY, Guard, LOST_VOLUME, file, wiped};
 use crate::{
-    harness::worlds::{Change, NOW, World, node},
-    members::{in_pods::founded_with, lost::dies},
+    harness::{
+        faults::dies,
+        worlds::{Change, NOW, World, node},
+    },
+    members::in_pods::founded_with,
 };
 
 const RECREATE: &str = "recreate the pod of orders-1 and keep its claim: a failed mount looks empty too";

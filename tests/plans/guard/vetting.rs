@@ -6,7 +6,7 @@ use etcdctl_stack::{
 };
 
 use super::members::{in_pods, on_another_claim};
-use crate::{harness::worlds::Change, members::leaving::run};
+use crate::harness::{records::run, worlds::Change};
 
 #[test]
 fn no_member_is_removed_unless_it_is_known_that_a_new_one_has_room() {

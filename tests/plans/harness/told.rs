@@ -14,8 +14,11 @@ use jiff::Timestamp;
 use serde_json::{Value, json};
 
 use crate::{
-    data::restoring::{losing, snapshot},
-    harness::worlds::{self, NOW},
+    harness::{
+        faults::losing,
+        records::snapshot,
+        worlds::{self, NOW},
+    },
     valid,
 };
 

@@ -5,9 +5,9 @@ use etcdctl_stack::{
     world::observed::{Intended, LeaseHolder, Lookup},
 };
 
-use crate::{
-    harness::worlds::{NOW, World, days},
-    members::leaving::run,
+use crate::harness::{
+    records::run,
+    worlds::{NOW, World, days},
 };
 
 fn status(world: &World) -> ClusterStatus {

@@ -7,9 +7,9 @@ use etcdctl_stack::{
 };
 use serde_json::json;
 
-use crate::{
-    data::restoring::snapshot,
-    harness::worlds::{World, codes, stack},
+use crate::harness::{
+    records::snapshot,
+    worlds::{World, codes, stack},
 };
 
 /// The actions that matter to a drain, in order.

@@ -5,12 +5,15 @@ use etcdctl_stack::{
     value::member::{Alarm, Id, Member},
     world::observed::{
         Lookup,
-        journal::{Intended, Replaced, Run, Snapshot, StepCount},
+        journal::{Intended, Replaced, Run, Snapshot},
     },
 };
 use serde_json::json;
 
-use crate::harness::worlds::{NOW, World, claim, codes, node, reasons, titles, voter};
+use crate::harness::{
+    records::run,
+    worlds::{NOW, World, claim, codes, node, reasons, titles, voter},
+};
 
 const THREE: &str = "[cluster]\nmembers = 3\n";
 
@@ -127,25 +130,6 @@ fn a_snapshot_counts_for_what_is_left_of_the_run_that_saved_it_and_for_no_other(
         titles(&world.plan()).contains(&"save a snapshot and verify it")
     };
     assert!(!saves(THREE) && saves("[cluster]\nmembers = 1\n"));
-}
-
-pub fn run(intended: Intended, snapshot: Option<Snapshot>) -> Run {
-    Run {
-        digest: "d".into(),
-        actions: Vec::new(),
-        removed: Default::default(),
-        not_ours: Default::default(),
-        who: "somebody".into(),
-        tool_version: "0".into(),
-        started_at: NOW,
-        finished_at: None,
-        earliest_start: None,
-        intended,
-        summary: String::new(),
-        steps: StepCount::default(),
-        snapshot,
-        stack: String::new(),
-    }
 }
 
 #[test]

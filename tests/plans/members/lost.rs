@@ -1,24 +1,14 @@
 //! Members that have lost their data: the plan says so and suggests what helps, but does
 //! none of it unless requested.
 
-use etcdctl_stack::{value::member::Role, world::observed::Trouble};
+use etcdctl_stack::value::member::Role;
 
-use crate::harness::worlds::{NOW, World, codes, reasons, stops, titles};
+use crate::harness::{
+    faults::dies,
+    worlds::{NOW, World, codes, reasons, stops, titles},
+};
 
 const EMPTY: &str = r#"{"level":"fatal","msg":"discovery failed","error":"couldn't find local name \"orders-1\" in the initial cluster configuration"}"#;
-
-/// A member whose process ends with these words.
-pub fn dies(world: &mut World, ordinal: usize, words: &str) {
-    let name = world.desired.names.member(ordinal);
-    world.reading().statuses.insert(name, Err("connection refused".into()));
-    let pod = &mut world.pods()[ordinal];
-    let mut trouble: Trouble = serde_json::from_value(serde_json::json!({
-        "reason": "CrashLoopBackOff", "message": "back-off 20s", "last_words": null, "exit_code": 1,
-    }))
-    .expect("a trouble");
-    trouble.last_words = Some(words.to_owned());
-    (pod.ready, pod.trouble) = (false, Some(trouble));
-}
 
 #[test]
 fn a_wiped_volume_is_named_with_the_flag_that_repairs_it() {

@@ -3,9 +3,9 @@
 use etcdctl_stack::world::observed::{Lookup, Revision};
 use serde_json::json;
 
-use crate::{
-    harness::worlds::{Change, TEMPLATE, World, stack, titles, uid},
-    ownership::foreign::{adds_env, sets},
+use crate::harness::{
+    edits::{adds_env, sets},
+    worlds::{Change, TEMPLATE, World, stack, titles, uid},
 };
 
 /// The revision of the edited template.

@@ -196,7 +196,7 @@ fn a_member_is_not_locked_out_if_its_template_works_elsewhere_or_its_pod_is_not_
     world.pods().iter_mut().for_each(|pod| pod.created = Some(NOW));
     assert_eq!(codes(&world.plan()), ["plan::unhealthy"]);
     // Unless a run that did not finish created it: the others may have been evicted since.
-    world.journal().run = Some(crate::members::leaving::run(Default::default(), None));
+    world.journal().run = Some(crate::harness::records::run(Default::default(), None));
     assert_eq!(reasons(&world.plan()), []);
 }
 
@@ -219,7 +219,7 @@ fn if_nobody_answers_only_a_single_member_restarts_and_only_if_an_unfinished_run
         lock_out(&mut world, &Vec::from_iter(0..members));
         world.members = Members::Failed("the connection was closed".into());
         assert_eq!(world.plan().restarts(), [""; 0]);
-        world.journal().run = Some(crate::members::leaving::run(Default::default(), None));
+        world.journal().run = Some(crate::harness::records::run(Default::default(), None));
         world
     };
     assert_eq!(silenced(3).plan().restarts(), [""; 0]);

@@ -16,9 +16,9 @@ use etcdctl_stack::{
 };
 use serde_json::Value;
 
-use crate::{
-    harness::worlds::{NOW, World, codes, good, reasons, stack},
-    members::leaving::run,
+use crate::harness::{
+    records::run,
+    worlds::{NOW, World, codes, good, reasons, stack},
 };
 
 const HOLD: &str = "example.com/hold";

@@ -213,7 +213,7 @@ fn an_unrelated_run_allows_no_upgrade_without_answers() {
     let mut world = world("3.6.16", "3.7.3");
     world.members = Members::Failed("expired".into());
     world.pods().iter_mut().for_each(|pod| pod.ready = false);
-    world.journal().run = Some(crate::members::leaving::run(Default::default(), None));
+    world.journal().run = Some(crate::harness::records::run(Default::default(), None));
     assert!(reasons(&world.plan()).iter().any(|(code, _)| *code == "plan::upgrade"));
 }
 
@@ -307,7 +307,7 @@ fn replace_is_suggested_when_a_claim_is_lost_during_a_stalled_upgrade() {
     let mut world = world("3.6.16", "3.5.35");
     unfinished_from(&mut world, "3.5.35");
     run(&mut world, "orders-0", "3.5.35");
-    crate::data::restoring::losing(&mut world, &[1]);
+    crate::harness::faults::losing(&mut world, &[1]);
     world.reading().statuses.insert("orders-2".to_owned(), Err("connection refused".to_owned()));
     world.pods().iter_mut().for_each(|pod| pod.ready = false);
     let plan = world.plan();

@@ -10,9 +10,11 @@ use etcdctl_stack::{
 use serde_json::{Value, json};
 
 use crate::{
-    data::restoring::snapshot,
-    harness::worlds::{NOW, TEMPLATE, World, codes, reasons, stack, titles},
-    members::{in_pods::founded_with, leaving::run},
+    harness::{
+        records::{run, snapshot},
+        worlds::{NOW, TEMPLATE, World, codes, reasons, stack, titles},
+    },
+    members::in_pods::founded_with,
     objects::quotas,
     stored::recorded::owned,
 };

@@ -75,7 +75,7 @@ pub fn interrupted() -> World {
     world.live.journal = Lookup::Found(Journal { cluster_id, ..Journal::default() });
     let key = world.desired.names.stateful_set();
     let adopt = [Adopted { uid: uid(&key), object: key }].into();
-    world.journal().run = Some(crate::members::leaving::run(Intended { adopt, ..Intended::default() }, None));
+    world.journal().run = Some(crate::harness::records::run(Intended { adopt, ..Intended::default() }, None));
     world
 }
 
@@ -312,7 +312,7 @@ fn a_member_that_its_chart_added_again_still_gets_a_volume() {
     world.pods()[1].mounts_no_claim = true;
     let earlier = Replaced { id: Some(Id(0xdead)), started: true, claim_uid: None };
     let intended = Intended { replace: [("orders-1".to_owned(), earlier)].into(), ..Intended::default() };
-    world.journal().run = Some(crate::members::leaving::run(intended, None));
+    world.journal().run = Some(crate::harness::records::run(intended, None));
     let steps = titles(&world.plan()).join("\n");
     assert!(steps.contains("recreate the pod of orders-1"), "{steps}");
 }
@@ -375,7 +375,7 @@ fn a_data_folder_that_cannot_be_checked_is_a_warning() {
 fn a_cluster_that_is_uninstalled_before_it_is_recorded_has_its_snapshot() {
     let mut world = interrupted();
     world.journal().cluster_id = None;
-    world.journal().run.as_mut().expect("a run").snapshot = crate::data::ending::saved();
+    world.journal().run.as_mut().expect("a run").snapshot = crate::harness::records::saved();
     world.delete(&world.desired.names.stateful_set());
     world.pods().clear();
     (world.members, world.intent.adopt) = (Members::NotRunning, Default::default());

@@ -3,9 +3,9 @@
 use etcdctl_stack::plan::{Action, Plan, Source};
 use serde_json::json;
 
-use crate::{
-    harness::worlds::{World, codes, reasons, stack, titles},
-    ownership::foreign::{adds_env, edits_etcd, sets},
+use crate::harness::{
+    edits::{adds_env, edits_etcd, sets},
+    worlds::{World, codes, reasons, stack, titles},
 };
 
 const ENV: &str = "spec.template.spec.containers[name=\"etcd\"].env[name=\"ETCD_LOG_LEVEL\"]";

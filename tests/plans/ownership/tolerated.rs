@@ -6,9 +6,9 @@ use etcdctl_stack::{
 };
 use serde_json::json;
 
-use crate::{
-    harness::worlds::{World, codes, stack},
-    ownership::foreign::edits_etcd,
+use crate::harness::{
+    edits::edits_etcd,
+    worlds::{World, codes, stack},
 };
 
 const LARGER: &str = "[storage]\nsize = \"16Gi\"\n[etcd]\nquota = \"3686Mi\"\n";

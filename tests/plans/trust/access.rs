@@ -373,7 +373,7 @@ fn auth_that_others_disabled_is_enabled_again_with_a_warning() {
     let stack = format!("[stack]\nname = \"orders\"\nnamespace = \"etcd-orders\"\n{ORDERS}");
     world.journal().auth.enabled = false;
     world.journal().run =
-        Some(Run { stack, finished_at: Some(NOW), ..crate::members::leaving::run(Default::default(), None) });
+        Some(Run { stack, finished_at: Some(NOW), ..crate::harness::records::run(Default::default(), None) });
     let plan = world.plan();
     assert!(plan.warnings[0].starts_with("auth was disabled since the last apply"), "{:?}", plan.warnings);
     assert_eq!(status::of(&plan, &world.desired, &world.observed(), NOW).healthy, Some(false));

@@ -202,7 +202,7 @@ fn retiring_one_authority_does_not_retire_its_successor() {
     let mut world = World::founded();
     let retire = Some("an earlier key".into());
     let intended = etcdctl_stack::world::observed::Intended { retire, ..Default::default() };
-    world.journal().run = Some(crate::members::leaving::run(intended, None));
+    world.journal().run = Some(crate::harness::records::run(intended, None));
     world.intent = asked(&[Side::Client]);
     assert!(!order(&world.plan()).contains(&"TakesOver orders-client-ca".to_owned()));
 }

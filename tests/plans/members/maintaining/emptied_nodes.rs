@@ -7,9 +7,10 @@ use etcdctl_stack::{
 };
 use serde_json::json;
 
-use crate::{
-    data::restoring::{losing, snapshot},
-    harness::worlds::{Change, World, reasons},
+use crate::harness::{
+    faults::losing,
+    records::snapshot,
+    worlds::{Change, World, reasons},
 };
 
 const AUTOSCALER: &str = "[placement]\nautoscaler = true\n";

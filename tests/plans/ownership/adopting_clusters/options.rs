@@ -84,7 +84,7 @@ fn a_log_folder_beside_the_data_is_kept_until_a_restore_and_never_moves() {
 
     let mut adopted = World::applied(&file);
     adopted.reading().statuses.values_mut().flatten().for_each(|status| status.version = "3.5.35".into());
-    adopted.intent.restore = crate::data::restoring::snapshot();
+    adopted.intent.restore = crate::harness::records::snapshot();
     assert!(!steps(&adopted).contains("/var/lib/etcd/log"));
     (adopted.intent.restore, adopted.journal().place) = (None, None);
     adopted.desired = settle(&stack(INHERITED), &adopted.live);

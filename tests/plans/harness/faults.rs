@@ -1,0 +1,29 @@
+//! Members that die, and volumes that are lost.
+
+use etcdctl_stack::world::observed::Trouble;
+
+use crate::harness::worlds::World;
+
+/// A member whose process ends with these words.
+pub fn dies(world: &mut World, ordinal: usize, words: &str) {
+    let name = world.desired.names.member(ordinal);
+    world.reading().statuses.insert(name, Err("connection refused".into()));
+    let pod = &mut world.pods()[ordinal];
+    let mut trouble: Trouble = serde_json::from_value(serde_json::json!({
+        "reason": "CrashLoopBackOff", "message": "back-off 20s", "last_words": null, "exit_code": 1,
+    }))
+    .expect("a trouble");
+    trouble.last_words = Some(words.to_owned());
+    (pod.ready, pod.trouble) = (false, Some(trouble));
+}
+
+/// The claims of these members were deleted, and others exist in their place.
+pub fn losing(world: &mut World, ordinals: &[usize]) {
+    for ordinal in ordinals {
+        let member = format!("orders-{ordinal}");
+        let claim = &mut world.claims()[*ordinal];
+        (claim.uid, claim.cluster_id) = (format!("new {ordinal}"), None);
+        world.reading().statuses.insert(member, Err("connection refused".into()));
+    }
+    world.reading().linearizable = false;
+}
