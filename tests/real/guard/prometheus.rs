@@ -92,7 +92,8 @@ fn prometheus_scrapes_a_guard() {
     kinds(&place);
     place.apply(&[]);
     place.guard_runs();
-    place.until("the guard has looked", 60, || place.metric("has_quorum", "") == Some(1.0));
+    // Its first look may come before the run has ended, and then knows of no drift.
+    place.until("the guard has seen the run end", 180, || place.metric("run_unfinished", "") == Some(0.0));
     let prometheus = Prometheus::scraping(&place, &["orders", "orders-guard"]);
     let (served, printed) =
         (place.metrics(), place.tool("status", &["--format", "prometheus"]).expect(0).stdout);
