@@ -18,7 +18,7 @@ fn full(in_use: u64) -> Guard {
     let reading = guard.world.reading();
     reading.alarms.push(Alarm { member_id: Id(0xa0), name: "NOSPACE".into() });
     for status in reading.statuses.values_mut().flatten() {
-        (status.db_size, status.db_size_in_use) = (1000 << 20, in_use.try_into().unwrap());
+        (status.db_size, status.db_size_in_use) = (1000 << 20, in_use.try_into().expect("a size"));
     }
     guard
 }
