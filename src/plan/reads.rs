@@ -93,7 +93,7 @@ pub(crate) const PLAN: &[Read] = &[
 ];
 /// Everything but dry-runs, as a recording has it.
 pub(crate) const LOOK: &[Read] = &[Passwords, Kinds, Former, SavedSnapshot, Surroundings, Peers, Auth];
-/// What a guard reads: no dry-run, no peer port, and nothing outside its namespace.
+/// What a guard always reads: no dry-run, no peer port, and no nodes or volumes.
 pub(crate) const GUARD: &[Read] = &[Passwords, Kinds, Revisions, Former, SavedSnapshot, Vitals];
 
 /// Those reads of a set that can begin at this milestone, and that apply to this stack.

@@ -72,7 +72,7 @@ pub fn resolve(
         }
     }
     if intent.maintain {
-        // Asked again, maintenance begins again: there may be more to free by now.
+        // A second `--maintain` starts over, because there may be more to free by now.
         (intended.maintain, intended.maintained) = (true, None);
     }
     unresolved.extend(takes(desired, observed, intent, foreign, &mut intended.take));

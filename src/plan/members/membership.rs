@@ -113,7 +113,7 @@ impl<'a> DraftMoves<'a> {
         draft
     }
 
-    /// Adds what holds for every plan to the `warnings` and `reasons` of this kind of plan. `before` is the
+    /// Adds the findings that all plans share to this plan's own `warnings` and `reasons`. `before` is the
     /// number of voters now.
     pub fn finish(
         self,

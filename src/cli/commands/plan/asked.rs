@@ -53,7 +53,7 @@ pub struct PlanOfFile<'e> {
     pub loaded: &'e StackFile,
     /// The [outline](render::outline) of the plan.
     pub plan: Plan,
-    /// Its whole changes as JSON, which takes a tenth of the memory.
+    /// Its whole changes as JSON text, which takes less memory than a tree of values.
     changes: Box<str>,
     /// The run that it resumes.
     pub unfinished: Option<Unfinished>,
