@@ -4,7 +4,7 @@
 //! opens: a port-forward, a pipe, a socket. It does not retry or balance, since
 //! most requests are about one member, and returns the types of `member`. Nothing
 //! here knows about Kubernetes or makes decisions. This is the only user of
-//! `tonic` and `prost`.
+//! `tonic`.
 
 mod answer;
 mod auth;
@@ -14,11 +14,13 @@ mod client;
 mod deadlines;
 mod error;
 mod http;
+mod keys;
 mod login;
 mod metrics;
 mod receiver;
 mod snapshot;
 mod tls;
+mod watch;
 
 // Generated from etcd.proto by tools/generate-proto.
 #[rustfmt::skip]
@@ -34,9 +36,12 @@ pub use change::Change;
 pub use client::Client;
 pub use deadlines::{CHANGE_DEADLINE, CONNECT_TIMEOUT, READ_DEADLINE, STATUS_DEADLINE};
 pub use error::{Error, NO_USER};
+pub use keys::KeyWrite;
+pub(crate) use keys::{Reach, Record};
 pub use receiver::{send_mark, send_snapshot};
 pub use snapshot::{SILENCE, Snapshot, TRAILER};
 pub use tls::{Hello, hello};
+pub(crate) use watch::{Ended, Watch, Watched, Written};
 
 /// A connection in both directions.
 pub trait Stream: AsyncRead + AsyncWrite + Unpin + Send {}

@@ -72,6 +72,8 @@ limits! {
     /// The default of tonic, which enforces it. A snapshot comes in messages of 32 KiB, and
     /// the metrics take 200 KiB.
     ETCD_REPLY = 4 * MIB, None, "a message from etcd";
+    /// A watch gets all changes of a revision at once. Deleting 100,000 keys takes 6 MiB.
+    ETCD_KEYS = 64 * MIB, None, "a message with keys from etcd";
     /// A page has 100 comments, and one on GitLab can have 1 MB.
     FORGE_REPLY = 128 * MIB, None, "a reply from GitHub or GitLab";
     /// At 100 entries each. GitLab allows 5,000 comments on a merge request.

@@ -72,7 +72,7 @@ pub(super) fn added(answer: proto::MemberAddResponse) -> Result<Id, Error> {
 }
 
 pub(super) fn entry(answer: proto::RangeResponse) -> Option<Entry> {
-    let proto::KeyValue { key: _, mod_revision, value } = answer.kvs.into_iter().next()?;
+    let proto::KeyValue { mod_revision, value, .. } = answer.kvs.into_iter().next()?;
     Some(Entry { value, mod_revision })
 }
 

@@ -230,7 +230,8 @@ impl Client {
     /// this member has applied, which is the only kind of read that a learner
     /// answers.
     pub async fn get(&self, key: impl Into<Vec<u8>>, linearizable: bool) -> Result<Option<Entry>, Error> {
-        let message = proto::RangeRequest { key: key.into(), serializable: !linearizable };
+        let message =
+            proto::RangeRequest { key: key.into(), serializable: !linearizable, ..Default::default() };
         let call = async |channel, request| KvClient::new(channel).range(request).await;
         Ok(answer::entry(self.ask(READ_DEADLINE, message, call).await?))
     }

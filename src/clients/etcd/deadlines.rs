@@ -17,6 +17,8 @@ pub const READ_DEADLINE: Duration = Duration::from_secs(7);
 /// For changes: longer than etcd's own 7 s, so that its answer arrives and the
 /// outcome is known.
 pub const CHANGE_DEADLINE: Duration = Duration::from_secs(10);
+/// For a page of keys over a slow link.
+pub const PAGE_DEADLINE: Duration = Duration::from_secs(60);
 /// For writing 8 GiB to a slow disk.
 pub const LONG_DEADLINE: Duration = Duration::from_secs(900);
 /// For reading 8 GiB from a slow disk.

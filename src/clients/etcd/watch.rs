@@ -1,0 +1,157 @@
+//! The changes to the keys of one member, revision by revision.
+//!
+//! A watch never asks for fragments: they cost a member 300 times the time for a large delete. So no
+//! revision is ever split between two messages.
+
+use std::time::Duration;
+
+use bytes::Bytes;
+use futures::stream;
+use prost::Message as _;
+use tokio::{
+    sync::mpsc,
+    time::{Instant, timeout},
+};
+use tonic::{Code, Streaming};
+
+use super::{
+    CONNECT_TIMEOUT, Client, Error, READ_DEADLINE, SILENCE,
+    http::in_time,
+    keys::{Record, most},
+    proto::{self, watch_client::WatchClient},
+};
+use crate::value::{
+    key::Key,
+    limit::{self, Exceeded},
+};
+
+/// How often a quiet watch is asked how far it has got. etcd ignores that while the watch is behind.
+const ASK_AGAIN: Duration = Duration::from_millis(100);
+
+/// A put or a delete.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Written {
+    pub is_delete: bool,
+    pub record: Record,
+    /// The same record, byte for byte as etcd has encoded it.
+    pub encoded: Bytes,
+}
+
+impl Written {
+    /// `None` if the bytes are no record.
+    pub fn decode(is_delete: bool, encoded: Bytes) -> Option<Self> {
+        Some(Written { is_delete, record: Record::decode(encoded.clone()).ok()?, encoded })
+    }
+
+    /// As etcd keeps it in its database, where a delete has only its key.
+    pub fn stored(&self) -> Bytes {
+        match self.is_delete {
+            true => Record { key: self.record.key.clone(), ..Record::default() }.encode_to_vec().into(),
+            false => self.encoded.clone(),
+        }
+    }
+}
+
+/// What a watch has to say.
+#[derive(Debug)]
+pub enum Watched {
+    /// The changes of whole revisions, in order.
+    Changes(Vec<Written>),
+    /// There are no others up to this revision.
+    Reached(i64),
+}
+
+/// Why a watch has ended.
+#[derive(Debug, thiserror::Error)]
+pub enum Ended {
+    #[error("etcd has compacted its history up to revision {0}")]
+    Compacted(i64),
+    #[error("cannot read the changes: {}", Exceeded(limit::ETCD_KEYS))]
+    TooLarge,
+    #[error("{0}")]
+    Failed(#[from] Error),
+}
+
+/// One watch, on a connection of its own.
+pub struct Watch {
+    requests: mpsc::Sender<proto::WatchRequest>,
+    answers: Streaming<proto::WatchResponse>,
+}
+
+impl Client {
+    /// Watches a prefix, beginning with the changes of this revision. One in the future only stays silent.
+    pub(crate) async fn watch(&self, prefix: &Key, start_revision: i64) -> Result<Watch, Error> {
+        let (requests, mut queue) = mpsc::channel(2);
+        let (key, range_end) = prefix.range();
+        let create_request = Some(proto::WatchCreateRequest { key, range_end, start_revision });
+        drop(requests.try_send(proto::WatchRequest { create_request, progress_request: None }));
+        let request = self.request(stream::poll_fn(move |context| queue.poll_recv(context))).await?;
+        let mut client = WatchClient::new(self.route.bulk_channel()).max_decoding_message_size(most());
+        let opened = async { client.watch(request).await.map_err(Error::from) };
+        Ok(Watch { requests, answers: in_time(CONNECT_TIMEOUT + READ_DEADLINE, opened).await?.into_inner() })
+    }
+
+    /// Shows the changes to a prefix from one revision to another, which this member has reached.
+    pub(crate) async fn changes(
+        &self,
+        prefix: &Key,
+        (from, to): (i64, i64),
+        mut each: impl FnMut(Written),
+    ) -> Result<(), Ended> {
+        if from > to {
+            return Ok(());
+        }
+        let mut watch = self.watch(prefix, from).await?;
+        loop {
+            let reached = match watch.soon().await? {
+                Watched::Reached(revision) => revision,
+                Watched::Changes(changes) => {
+                    let last = changes.last().map_or(0, |one| one.record.revision);
+                    changes.into_iter().filter(|one| one.record.revision <= to).for_each(&mut each);
+                    last
+                }
+            };
+            if reached >= to {
+                return Ok(());
+            }
+        }
+    }
+}
+
+impl Watch {
+    /// Waits for what comes next. Nothing is lost if the future is dropped.
+    pub async fn next(&mut self) -> Result<Watched, Ended> {
+        let ended = |why: String| Ended::Failed(Error::Unreachable(why));
+        loop {
+            let answer = self.answers.message().await.map_err(|status| match status.code() {
+                Code::OutOfRange if status.message().contains("too large") => Ended::TooLarge,
+                _ => Ended::Failed(status.into()),
+            })?;
+            let proto::WatchResponse { header, created, canceled, compact_revision, cancel_reason, events } =
+                answer.ok_or_else(|| ended("it has closed the watch".to_owned()))?;
+            match () {
+                () if compact_revision > 0 => return Err(Ended::Compacted(compact_revision)),
+                () if canceled => return Err(Error::Refused(cancel_reason).into()),
+                () if created => continue,
+                () if events.is_empty() => return Ok(Watched::Reached(header.map_or(0, |it| it.revision))),
+                () => {}
+            }
+            let changes = events.into_iter().map(|event| Written::decode(event.is_delete, event.kv.into()));
+            let changes = changes.collect::<Option<_>>().map(Watched::Changes);
+            return changes.ok_or_else(|| ended("it has sent a change that cannot be read".to_owned()));
+        }
+    }
+
+    /// The same, but a watch that has caught up says so instead of staying silent.
+    pub async fn soon(&mut self) -> Result<Watched, Ended> {
+        let began = Instant::now();
+        while began.elapsed() < SILENCE {
+            if let Ok(next) = timeout(ASK_AGAIN, self.next()).await {
+                return next;
+            }
+            let progress_request = Some(proto::WatchProgressRequest {});
+            drop(self.requests.try_send(proto::WatchRequest { create_request: None, progress_request }));
+        }
+        Err(Error::Unreachable(format!("its watch was silent for {} s", SILENCE.as_secs())).into())
+    }
+}

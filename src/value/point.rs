@@ -1,0 +1,92 @@
+//! A moment in the life of a cluster's data, as it is typed after `@`.
+
+use std::{fmt, str::FromStr};
+
+use jiff::{Timestamp, civil::DateTime};
+
+use super::version::Version;
+
+/// The first etcd whose watches report every delete, also at the revision of a compaction.
+pub const WATCHES_FROM: Version = Version::new(3, 5, 18);
+
+/// A moment to go back to.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Point {
+    /// Just after this revision.
+    Revision(i64),
+    /// The last revision that the streamer had seen by then.
+    Time(Timestamp),
+    /// The last revision in the change log.
+    End,
+}
+
+impl FromStr for Point {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        // Times are printed with the name of their zone.
+        let zoned = text.strip_suffix(" UTC").map_or(text.to_owned(), |time| format!("{time}Z"));
+        match (text.parse::<i64>(), zoned.parse::<Timestamp>(), text.parse::<DateTime>()) {
+            _ if text == "end" => Ok(Point::End),
+            (Ok(revision @ 1..), ..) => Ok(Point::Revision(revision)),
+            (Ok(_), ..) => Err(format!("there is no revision {text}: the first one is 1")),
+            (_, Ok(time), _) => Ok(Point::Time(time)),
+            (.., Ok(time)) => Err(format!(
+                "`{text}` has no time zone: write `{time}Z` for UTC, or add an offset such as +01:00"
+            )),
+            _ => Err(format!(
+                "`{}` is not a point: write a revision, a time such as 2026-12-29T14:03:10Z, or `end`",
+                text.escape_debug()
+            )),
+        }
+    }
+}
+
+impl fmt::Display for Point {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Point::Revision(revision) => revision.fmt(f),
+            Point::Time(time) => time.fmt(f),
+            Point::End => f.write_str("end"),
+        }
+    }
+}
+
+/// The snapshot and the revision in `s3://BUCKET/NAME@REVISION`. No address has an `@` of its own, but a
+/// file may.
+pub fn in_address(name: &str) -> Option<(&str, i64)> {
+    let (base, revision) = name.rsplit_once('@').filter(|(base, _)| base.contains("://"))?;
+    Some((base, revision.parse().ok()?))
+}
+
+/// A time as it is printed for people, and accepted again.
+pub fn to_the_second(time: Timestamp) -> String {
+    time.strftime("%Y-%m-%d %H:%M:%S UTC").to_string()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_point_is_a_revision_a_time_with_its_zone_or_the_end() {
+        let time = "2026-12-29T14:03:10Z".parse().unwrap();
+        for (text, point) in [
+            ("48113", Point::Revision(48113)),
+            ("end", Point::End),
+            ("2026-12-29T15:03:10+01:00", Point::Time(time)),
+            (&to_the_second(time), Point::Time(time)),
+        ] {
+            assert_eq!((text.parse(), point.to_string().parse()), (Ok(point), Ok(point)));
+        }
+        for (text, advice) in [
+            ("2026-12-29 14:03", "write `2026-12-29T14:03:00Z` for UTC"),
+            ("0", "the first one is 1"),
+            ("yesterday", "is not a point"),
+            ("", "is not a point"),
+        ] {
+            assert!(text.parse::<Point>().unwrap_err().contains(advice), "{text}");
+        }
+        assert_eq!([in_address("s3://b/a.db@7"), in_address("/a.db@7")], [Some(("s3://b/a.db", 7)), None]);
+    }
+}
