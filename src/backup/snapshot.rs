@@ -34,9 +34,11 @@ use crate::{
 /// passed to another thread.
 const BUFFER: usize = 1 << 20;
 
+pub(crate) mod bolt;
 mod contents;
 mod kept;
 mod partial;
+pub(crate) mod records;
 
 pub use contents::contents;
 pub(super) use contents::contents_of;
@@ -217,6 +219,17 @@ pub async fn receive<E: ToString>(
 ) -> Result<(), Error> {
     let file = open(path).map_err(|reason| Error::Folder { folder: folder(path).to_owned(), reason })?;
     fill(file, pieces.map_err(|error| Error::NotSent(error.to_string())), path).await.map(drop)
+}
+
+/// Saves a snapshot that is made here, once all of it is written.
+pub(crate) fn make<T, E: From<Error>>(
+    path: &Path,
+    write: impl FnOnce(&File) -> Result<T, E>,
+) -> Result<T, E> {
+    let file = open(path).map_err(|reason| Error::Folder { folder: folder(path).to_owned(), reason })?;
+    let made = write(file.as_file())?;
+    keep(file, path)?;
+    Ok(made)
 }
 
 /// Sends the snapshot in a file to a scratch etcd, which keeps it as a file. With a SHA-256, only

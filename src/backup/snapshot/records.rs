@@ -1,0 +1,85 @@
+//! The changes that a snapshot has. etcd keeps each under its revision, so they are read in the order in
+//! which they happened.
+
+use std::{collections::BTreeMap, fs::File, os::unix::fs::FileExt as _, path::Path};
+
+use bytes::Bytes;
+
+use super::{Error, bolt::Database, contents_of};
+use crate::clients::etcd::Written;
+
+/// The bucket with the changes.
+pub const KEYS: &str = "key";
+/// The keys in the bucket `meta` that say up to which revision old values are to be deleted, and have been.
+pub const COMPACTED: [&str; 2] = ["scheduledCompactRev", "finishedCompactRev"];
+/// The newest minor version of etcd whose database is known.
+const NEWEST_FORMAT: u16 = 7;
+
+/// The revision of a change, and its place among the changes of that revision.
+pub type Place = (i64, i64);
+
+/// A snapshot in a file.
+pub struct Records {
+    file: File,
+    size: u64,
+    /// The oldest revision whose keys it has; 0 if it was never compacted.
+    pub compacted: i64,
+}
+
+impl Records {
+    /// Opens a snapshot whose SHA-256 was verified.
+    pub fn open(path: &Path) -> Result<Self, Error> {
+        let in_file = |reason| Error::File { path: path.to_owned(), reason };
+        let file = File::open(path).map_err(in_file)?;
+        let size = file.metadata().map_err(in_file)?.len();
+        let read = |at: u64, into: &mut [u8]| file.read_exact_at(into, at).ok();
+        if contents_of(&read).format > Some(NEWEST_FORMAT) {
+            return Err(Error::Unreadable);
+        }
+        let compacted = Database::open(&read).ok_or(Error::Unreadable)?.get("meta", COMPACTED[0]);
+        let compacted = compacted.and_then(|key| place(&key)).map_or(0, |((revision, _), _)| revision);
+        Ok(Records { file, size, compacted })
+    }
+
+    /// Shows every change.
+    pub fn each<E: From<Error>>(
+        &self,
+        mut each: impl FnMut(Place, &Written) -> Result<(), E>,
+    ) -> Result<(), E> {
+        let read = |at: u64, into: &mut [u8]| self.file.read_exact_at(into, at).ok();
+        let mut last = (0, 0);
+        for entry in Database::open(&read).ok_or(Error::Unreadable)?.entries(Some(KEYS), self.size) {
+            let (key, value) = entry.ok_or(Error::Unreadable)?;
+            let (place, is_delete) =
+                place(&key).filter(|(place, _)| *place > last).ok_or(Error::Unreadable)?;
+            each(place, &Written::decode(is_delete, value).ok_or(Error::Unreadable)?)?;
+            last = place;
+        }
+        Ok(())
+    }
+
+    /// Every other bucket: leases, members, users and so on.
+    pub fn others(&self) -> Option<BTreeMap<String, BTreeMap<Bytes, Bytes>>> {
+        let read = |at: u64, into: &mut [u8]| self.file.read_exact_at(into, at).ok();
+        let (database, mut all) = (Database::open(&read)?, BTreeMap::new());
+        for entry in database.entries(None, self.size) {
+            let name = String::from_utf8(entry?.0.into()).ok()?;
+            if name != KEYS {
+                let entries = database.entries(Some(&name), self.size).collect::<Option<_>>()?;
+                all.insert(name, entries);
+            }
+        }
+        Some(all)
+    }
+}
+
+/// The key under which etcd keeps a change.
+pub fn key((revision, within): Place, is_delete: bool) -> Bytes {
+    let mark: &[u8] = if is_delete { b"t" } else { b"" };
+    [&revision.to_be_bytes()[..], b"_", &within.to_be_bytes(), mark].concat().into()
+}
+
+fn place(key: &[u8]) -> Option<(Place, bool)> {
+    let number = |at: usize| Some(i64::from_be_bytes(key.get(at..at + 8)?.try_into().ok()?));
+    Some(((number(0)?, number(9)?), key.len() > 17))
+}
