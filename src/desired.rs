@@ -138,7 +138,12 @@ pub struct SecretRequest {
 
 /// Whether the text of a stack file, such as the one that a run applied, enables auth.
 pub fn enables_auth(text: &str) -> bool {
-    parse_stored("applied", text).is_ok_and(|file| file.stack.auth.is_some_and(|auth| auth.enabled))
+    applied_stack(text).and_then(|stack| stack.auth).is_some_and(|auth| auth.enabled)
+}
+
+/// The stack that a run applied, from the text in the journal.
+pub(crate) fn applied_stack(text: &str) -> Option<Stack> {
+    Some(parse_stored("applied", text).ok()?.stack)
 }
 
 /// Derives every object from a stack.

@@ -13,6 +13,7 @@ pub mod object;
 pub mod options;
 pub(crate) mod point;
 pub mod quantity;
+pub(crate) mod recipient;
 pub(crate) mod references;
 pub mod repair;
 pub mod shell;

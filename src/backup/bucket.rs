@@ -3,25 +3,34 @@
 
 mod connect;
 mod download;
+mod encryption;
 mod replies;
 mod snapshots;
 mod upload;
 
-use std::path::{Path, PathBuf};
+use std::{
+    path::{Path, PathBuf},
+    sync::OnceLock,
+};
 
 use futures::TryStreamExt as _;
-use object_store::{ObjectMeta, ObjectStore, ObjectStoreExt as _, path::Path as Key};
+use object_store::{ObjectMeta, ObjectStoreExt as _, list::PaginatedListOptions, path::Path as Key};
 use thiserror::Error;
 
 use crate::{
     backup::snapshot,
     stack::{Address, Backup},
-    value::limit,
+    value::{
+        limit,
+        recipient::{ENCRYPTED, VARIABLE},
+    },
 };
 
 pub(crate) use connect::has_credentials;
-use connect::{Purpose, Settings};
+use connect::{Purpose, Server, Settings};
+use encryption::{Keys, is_encrypted};
 pub use snapshots::Described;
+pub(crate) use snapshots::plain_name;
 
 /// Why something in a bucket cannot be read or written.
 #[derive(Debug, Error)]
@@ -40,6 +49,12 @@ pub enum Error {
     /// It is damaged, or cannot be saved.
     #[error("{0}")]
     Snapshot(#[from] snapshot::Error),
+    /// There is no key that fits.
+    #[error("{0}")]
+    Key(String),
+    /// The key fits, but the object is not as it was written.
+    #[error("{0} cannot be decrypted: it is damaged or cut short")]
+    Undecryptable(Address),
     /// A file on this machine.
     #[error("cannot read or write `{}`: {reason}", .path.display())]
     File {
@@ -53,7 +68,10 @@ pub enum Error {
 /// One bucket.
 pub struct Bucket {
     settings: Settings,
-    store: Box<dyn ObjectStore>,
+    store: Box<dyn Server>,
+    keys: Keys,
+    /// For a bucket that has asked for checksums.
+    with_checksums: OnceLock<Box<dyn Server>>,
 }
 
 impl Bucket {
@@ -69,7 +87,8 @@ impl Bucket {
         let given = given.map(|(name, value)| (name.to_owned(), value.to_owned()));
         let set = std::env::vars_os()
             .filter_map(|(name, value)| Some((name.into_string().ok()?, value.into_string().ok()?)));
-        Bucket::with(address, set.chain(given), ca)
+        let keys = of.map(|backup| backup.encrypt_to.as_slice()).unwrap_or_default();
+        Ok(Bucket::with(address, set.chain(given), ca)?.encrypting_to(keys))
     }
 
     /// Uses these variables, and trusts this authority besides those of the machine.
@@ -82,8 +101,42 @@ impl Bucket {
         variables: impl IntoIterator<Item = (String, String)>,
         ca: Option<&Path>,
     ) -> Result<Self, Error> {
+        let variables: Vec<(String, String)> = variables.into_iter().collect();
+        let private = variables.iter().rfind(|(name, _)| name == VARIABLE).map(|(_, keys)| keys.clone());
+        let keys = Keys { public: Vec::new(), private: private.unwrap_or_default() };
         let settings = Settings::new(address, variables, ca)?;
-        Ok(Bucket { store: settings.connect(Purpose::Asking)?, settings })
+        Ok(Bucket {
+            store: settings.connect(Purpose::Asking)?,
+            settings,
+            keys,
+            with_checksums: OnceLock::new(),
+        })
+    }
+
+    /// The same bucket, in which new snapshots and segments are encrypted to these public keys, if any.
+    #[must_use]
+    pub(crate) fn encrypting_to(mut self, keys: &[String]) -> Self {
+        self.keys.public = keys.to_vec();
+        self
+    }
+
+    /// The name that a new object with data gets.
+    pub(crate) fn name_for(&self, plain: &str) -> String {
+        format!("{plain}{}", if self.keys.public.is_empty() { "" } else { ENCRYPTED })
+    }
+
+    /// Fails unless what is stored here can be read again.
+    pub(crate) fn can_read_back(&self, below: &Address) -> Result<(), Error> {
+        let address = below.below(&self.name_for("*"));
+        let bytes = self.as_stored(&address, b"")?;
+        if is_encrypted(&address) { self.keys.decrypt(&address, &bytes, 1).map(drop) } else { Ok(()) }
+    }
+
+    /// Whether the server answers, and does not accept who is asking.
+    pub(crate) async fn refuses_access(&self, below: &Address) -> bool {
+        use object_store::Error::{PermissionDenied, Unauthenticated};
+        let asked = self.store.head(&key(&below.below("anything"))).await;
+        matches!(asked, Err(PermissionDenied { .. } | Unauthenticated { .. }))
     }
 
     /// Reads a small object; `None` if there is none.
@@ -94,6 +147,7 @@ impl Bucket {
     pub async fn read(&self, from: &Address) -> Result<Option<Vec<u8>>, Error> {
         let read = async { self.store.get(&key(from)).await?.bytes().await };
         match read.await {
+            Ok(bytes) if is_encrypted(from) => self.keys.decrypt(from, &bytes, u64::MAX).map(Some),
             Ok(bytes) => Ok(Some(bytes.to_vec())),
             Err(object_store::Error::NotFound { .. }) => Ok(None),
             Err(error) => Err(not_read(from, &error)),
@@ -178,6 +232,30 @@ impl Bucket {
             admitted.map_err(|exceeded| Error::Refused { what: what(), reason: exceeded.to_string() })?;
         }
         Ok(found)
+    }
+
+    /// The names of the folders and of the objects directly below an address, each with its size.
+    pub(crate) async fn level(&self, below: &Address) -> Result<(Vec<String>, Vec<(String, u64)>), Error> {
+        let prefix = (!below.path.is_empty()).then(|| format!("{}/", key(below)));
+        let (what, name) = (|| format!("listing {below}"), |of: &Key| of.filename().map(str::to_owned));
+        let (mut folders, mut objects, mut page_token) = (Vec::new(), Vec::new(), None);
+        // An empty page counts too, or a server could send them forever.
+        for pages in 0.. {
+            let options =
+                PaginatedListOptions { delimiter: Some("/".into()), page_token, ..Default::default() };
+            let page = self.store.list_paginated(prefix.as_deref(), options).await;
+            let page = page.map_err(|error| refused(what(), &error))?;
+            folders.extend(page.result.common_prefixes.iter().filter_map(name));
+            objects
+                .extend(page.result.objects.iter().filter_map(|one| Some((name(&one.location)?, one.size))));
+            let admitted = limit::BUCKET_LIST.admit((folders.len() + objects.len()).max(pages * 100) as u64);
+            admitted.map_err(|exceeded| Error::Refused { what: what(), reason: exceeded.to_string() })?;
+            page_token = page.page_token;
+            if page_token.is_none() {
+                break;
+            }
+        }
+        Ok((folders, objects))
     }
 }
 

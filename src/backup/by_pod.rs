@@ -63,10 +63,10 @@ impl Source<'_> {
     pub(crate) async fn store_by_pod(&self, saved: &Saved, time: Duration) -> Result<Location, Error> {
         let Desired { stack, names, .. } = self.desired;
         let file = saved.path.file_name().unwrap_or_default().to_string_lossy();
-        let pod = storing_pod(stack, names, &file, saved.bytes).zip(stack.bucket_for_pods());
-        let (pod, bucket) = pod.ok_or_else(no_image)?;
+        let pod = storing_pod(stack, names, &file, saved.bytes).zip(stack.backup.as_ref());
+        let (pod, backup) = pod.ok_or_else(no_image)?;
         let errand = Errand { task: Task::Store, pod: &pod, unsent: Some(&saved.path), time };
-        self.follow(errand, async |_| Ok(Some(Location::Bucket(bucket.below(&file))))).await
+        self.follow(errand, async |_| Ok(Some(Location::Bucket(backup.address_of(&file))))).await
     }
 }
 

@@ -94,8 +94,11 @@ pub async fn fetch(from: &Address, sha256: &str) -> Result<(), Failure> {
 }
 
 /// Verifies the snapshot that the receiver has, and stores it.
-pub async fn forward(to: &Address) -> Result<(), Failure> {
+pub async fn forward(to: &Address, encrypt_to: &[String]) -> Result<(), Failure> {
     let file = PathBuf::from(received_file());
     snapshot::sha256(&file).map_err(bucket::Error::from)?;
-    Ok(Bucket::open(to, None, Some(&authority_in_pod()))?.put(&file, to).await?)
+    Ok(Bucket::open(to, None, Some(&authority_in_pod()))?
+        .encrypting_to(encrypt_to)
+        .store_as(&file, to)
+        .await?)
 }

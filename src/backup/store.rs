@@ -12,12 +12,12 @@ use thiserror::Error;
 
 use super::{
     bucket::{self, Bucket, Described},
-    snapshot::{self, Kept, Place, Saved, TRAILER},
+    snapshot::{self, Kept, Place, Saved},
 };
 use crate::{
     desired::BUCKET_SECRET,
     stack::{Address, Backup, Cloud, Stack},
-    value::canonical::hex,
+    value::recipient::VARIABLE,
     world::observed::journal::Snapshot,
 };
 
@@ -33,6 +33,8 @@ pub struct Store<'a> {
     settings: Option<&'a Backup>,
     /// An authority to trust besides those of the machine.
     authority: Option<PathBuf>,
+    /// The public keys that new snapshots in a bucket are encrypted to.
+    encrypt_to: &'a [String],
 }
 
 /// A snapshot that was saved or proven, wherever it is. Pods report it in this form, also to other releases,
@@ -102,6 +104,9 @@ impl Error {
                 };
                 Some(format!("set {usual}, or the other {others} variables for credentials"))
             }
+            Error::Bucket(_, bucket::Error::Key(_)) => Some(format!(
+                "set {VARIABLE} to the private key for `backup.encrypt_to`, and to any earlier ones"
+            )),
             Error::NotStored { file, .. } => Some(format!("the snapshot is still in `{}`", file.display())),
             Error::NoFolder => Some("choose one with --snapshot-dir".to_owned()),
             _ => None,
@@ -166,8 +171,8 @@ pub async fn is_there(name: &str, sha256: &str, stack: &Stack) -> bool {
     match Location::named(name) {
         Ok(Location::Bucket(address)) => {
             let asked = of_stack(&address, stack, async |bucket| {
-                Ok(bucket.size(&address).await?.is_some()
-                    && hex(&bucket.tail(&address, TRAILER).await?) == sha256)
+                let Some(size) = bucket.size(&address).await? else { return Ok(false) };
+                Ok(bucket.sha256(&address, size).await? == sha256)
             });
             !matches!(tokio::time::timeout(ASIDE, asked).await, Ok(Ok(false)))
         }
@@ -219,7 +224,8 @@ pub fn authority_in_pod() -> PathBuf {
 impl<'a> Store<'a> {
     fn of(stack: &'a Stack, place: Location) -> Self {
         let Stack { namespace, name, backup, .. } = stack;
-        Store { namespace, stack: name, place, settings: backup.as_ref(), authority: None }
+        let encrypt_to = backup.as_ref().map(|backup| backup.encrypt_to.as_slice()).unwrap_or_default();
+        Store { namespace, stack: name, place, settings: backup.as_ref(), authority: None, encrypt_to }
     }
 
     /// The store in this folder.
@@ -233,9 +239,9 @@ impl<'a> Store<'a> {
     }
 
     /// The same for a pod of the CronJob, which has no stack file.
-    pub fn of_job(namespace: &'a str, stack: &'a str, below: Address) -> Self {
+    pub fn of_job(namespace: &'a str, stack: &'a str, below: Address, encrypt_to: &'a [String]) -> Self {
         let (place, authority) = (Location::Bucket(below), Some(authority_in_pod()));
-        Store { namespace, stack, place, settings: None, authority }
+        Store { namespace, stack, place, settings: None, authority, encrypt_to }
     }
 
     async fn ask<T>(
@@ -243,8 +249,12 @@ impl<'a> Store<'a> {
         address: &Address,
         ask: impl AsyncFnOnce(&Bucket) -> Result<T, bucket::Error>,
     ) -> Result<T, Error> {
-        let asked = async { ask(&Bucket::open(address, self.settings, self.authority.as_deref())?).await };
-        asked.await.map_err(|error| Error::Bucket(address.cloud, error))
+        ask(&self.open(address)?).await.map_err(|error| Error::Bucket(address.cloud, error))
+    }
+
+    fn open(&self, address: &Address) -> Result<Bucket, Error> {
+        let bucket = Bucket::open(address, self.settings, self.authority.as_deref());
+        Ok(bucket.map_err(|error| Error::Bucket(address.cloud, error))?.encrypting_to(self.encrypt_to))
     }
 
     /// Where it is.
@@ -294,7 +304,9 @@ impl<'a> Store<'a> {
     /// Nothing here is an error: a locked bucket may keep all.
     pub async fn prune(&self, newest: &Location, keep: usize, mut say: impl FnMut(&str)) {
         let (Location::Bucket(below), Location::Bucket(newest)) = (&self.place, newest) else { return };
-        let Some(newest) = snapshot::named(self.namespace, self.stack, newest.name()) else { return };
+        let Some(newest) = snapshot::named(self.namespace, self.stack, bucket::plain_name(newest)) else {
+            return;
+        };
         let pruned = self.ask(below, async |bucket| {
             let all = bucket.kept(below, self.namespace, self.stack).await?;
             for one in snapshot::outdated(&all, &newest.cluster_id, keep) {
@@ -343,6 +355,7 @@ mod tests {
     fn the_latest_snapshot_is_only_one_if_all_are_of_one_cluster() {
         let kept = |cluster_id: &str, name: &str, is_proven: bool| Kept {
             unreadable: None,
+            proves_log: false,
             path: name.into(),
             saved_at: Timestamp::UNIX_EPOCH,
             revision: 1,

@@ -1,6 +1,7 @@
 //! Where the members' data is, and which data a cluster continues with.
 
 pub mod data_place;
+pub mod encryption;
 pub mod lost_in_pods;
 pub mod restore;
 pub mod snapshot;

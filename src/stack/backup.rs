@@ -5,7 +5,7 @@ use std::{fmt, str::FromStr};
 use serde::{Serialize, Serializer};
 
 use super::Stack;
-use crate::value::{object::ENDPOINT_VARIABLES, quantity::Quantity};
+use crate::value::{object::ENDPOINT_VARIABLES, quantity::Quantity, recipient::ENCRYPTED};
 
 /// Where the snapshots of a stack are kept.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -27,6 +27,9 @@ pub struct Backup {
     /// How pods reach the bucket if there is no schedule, which has its own fields for that.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unscheduled: Option<BucketPods>,
+    /// The public keys that everything in the bucket is encrypted to.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub encrypt_to: Vec<String>,
 }
 
 /// What a pod needs to move snapshots to and from the bucket.
@@ -71,6 +74,11 @@ impl Backup {
             |backup: &Backup| backup.endpoint.as_deref().map(|url| url.trim_end_matches('/').to_owned());
         self.bucket.shares_bucket(&other.bucket)
             && (prefix(self), server(self), &self.account) == (prefix(other), server(other), &other.account)
+    }
+
+    /// Where a new snapshot with this name is kept.
+    pub(crate) fn address_of(&self, name: &str) -> Address {
+        self.bucket.below(&format!("{name}{}", if self.encrypt_to.is_empty() { "" } else { ENCRYPTED }))
     }
 
     /// The same place as the variables that other programs know.

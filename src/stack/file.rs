@@ -388,6 +388,10 @@ pub(super) struct BackupSection {
     /// default it reserves none, and may use enough for a database that has reached `etcd.quota`.
     #[schemars(extend("examples" = ["2Gi"]))]
     pub disk: Option<String>,
+    /// Public keys of [age](https://age-encryption.org), to which everything in the bucket is encrypted.
+    /// To read it, set ESTACK_AGE_KEY to the private key of one: on your machine, and in `secret`.
+    #[schemars(length(min = 1), extend("examples" = [["age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p"]]))]
+    pub encrypt_to: Option<Vec<String>>,
     /// Secret with the variables that give pods access to the bucket, such as AWS_ACCESS_KEY_ID and
     /// AWS_SECRET_ACCESS_KEY. If it also has a `ca.crt`, that authority is trusted too.
     pub secret: Option<String>,

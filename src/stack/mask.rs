@@ -6,6 +6,7 @@
 use std::ops::Range;
 
 use super::{finding::holds, invisible::plain, places::Places};
+use crate::value::recipient::PRIVATE;
 
 /// Keys whose values, and everything inside them, are secret.
 const SECRET: [&str; 2] = ["cluster.token", "etcd.extra_env"];
@@ -32,6 +33,12 @@ pub(super) fn masked(text: &str, places: &Places, whole: bool) -> String {
     }
     if !whole {
         lines_with_secrets(text).into_iter().for_each(|range| hide(&mut bytes, range));
+    }
+    // A private key does not belong in the file, but it is easily taken for the public one.
+    for (start, _) in text.match_indices(PRIVATE) {
+        let key = &text[start + PRIVATE.len()..];
+        let length = key.find(|c: char| !c.is_ascii_alphanumeric() && c != '-').unwrap_or(key.len());
+        bytes[start + PRIVATE.len()..][..length].fill(b'*');
     }
     String::from_utf8(bytes).unwrap_or_else(|_| text.to_owned())
 }

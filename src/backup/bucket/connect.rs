@@ -11,6 +11,7 @@ use object_store::{
     aws::{AmazonS3Builder, AmazonS3ConfigKey, Checksum},
     azure::MicrosoftAzureBuilder,
     gcp::GoogleCloudStorageBuilder,
+    list::PaginatedListStore,
 };
 
 use super::{Error, replies, server_message};
@@ -46,6 +47,11 @@ pub(crate) fn has_credentials(cloud: Cloud) -> bool {
     let is_one = |name: &str| names.iter().any(|start| name.starts_with(start));
     std::env::vars_os().any(|(name, value)| !value.is_empty() && name.to_str().is_some_and(is_one))
 }
+
+/// A connection to a bucket.
+pub trait Server: ObjectStore + PaginatedListStore {}
+
+impl<T: ObjectStore + PaginatedListStore> Server for T {}
 
 /// What a connection is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -98,7 +104,7 @@ impl Settings {
     }
 
     /// Nothing is sent yet.
-    pub fn connect(&self, purpose: Purpose) -> Result<Box<dyn ObjectStore>, Error> {
+    pub fn connect(&self, purpose: Purpose) -> Result<Box<dyn Server>, Error> {
         let (max_retries, retry_timeout, silence) = match purpose {
             Purpose::Asking => (4, Duration::from_secs(60), SILENCE),
             // A request is not signed again, and its token may expire after five minutes.

@@ -10,7 +10,7 @@ use futures::{
 use object_store::{GetOptions, GetRange, GetResult};
 use tokio::time::Instant;
 
-use super::{Bucket, Error, key, not_read, replies};
+use super::{Bucket, Error, is_encrypted, key, not_read, replies};
 use crate::{clients::progress::Meter, stack::Address, value::transfer::SILENCE};
 
 impl Bucket {
@@ -28,10 +28,11 @@ impl Bucket {
         let meter = Meter::begin("reading the snapshot from the bucket", size);
         let download =
             Download { bucket: self, from: from.clone(), size, version, meter, pieces: found.into_stream() };
-        Ok(Box::pin(stream::try_unfold(download, async |mut download| {
+        let pieces = stream::try_unfold(download, |mut download| async move {
             let piece = download.next().await.map_err(|error| not_read(&download.from, &error))?;
             Ok(piece.map(|piece| (piece, download)))
-        })))
+        });
+        if is_encrypted(from) { self.keys.decrypting(from, pieces.boxed()).await } else { Ok(pieces.boxed()) }
     }
 
     async fn stream(&self, from: &Address, mut options: GetOptions) -> object_store::Result<GetResult> {

@@ -7,23 +7,26 @@ use std::{
 };
 
 use futures::{StreamExt as _, stream};
-use jiff::Timestamp;
 
-use super::{Bucket, Error};
+use serde::{Deserialize, Serialize};
+
+use super::{Bucket, Error, is_encrypted};
 use crate::{
-    backup::snapshot::{self, Kept, TRAILER},
+    backup::snapshot::{self, Kept, PROOF, Proof, TRAILER},
     stack::Address,
-    value::{canonical::hex, member::Contents},
+    value::{canonical::hex, member::Contents, recipient::ENCRYPTED},
 };
 
+/// How the name of the file ends that describes an encrypted snapshot.
+const ABOUT: &str = "about.json";
 /// How many proofs are read at once.
 const AT_ONCE: usize = 8;
 /// How much of a database is read at a time to look something up, and how often at most.
 const BLOCK: u64 = 64 << 10;
 const BLOCKS: usize = 64;
 
-/// What a snapshot in a bucket says about itself.
-#[derive(Clone, Debug, PartialEq, Eq)]
+/// What a snapshot in a bucket says about itself. An encrypted one has this beside it, as JSON.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Described {
     /// The SHA-256 that it ends with. Only reading all of it shows that it is right.
     pub sha256: String,
@@ -41,6 +44,11 @@ impl Bucket {
     /// If there is none, or it is cut short.
     pub async fn describe(&self, snapshot: &Address) -> Result<Described, Error> {
         let bytes = self.head(snapshot).await?.size;
+        if is_encrypted(snapshot) {
+            // Without a key that fits, nothing is to begin.
+            self.keys.decrypt(snapshot, &self.range(snapshot, 0..bytes.min(4 * BLOCK)).await?, 1)?;
+            return self.about(snapshot).await;
+        }
         snapshot::has_trailer(bytes)?;
         let sha256 = hex(&self.end(snapshot, bytes, TRAILER).await?);
         let mut blocks: BTreeMap<u64, Vec<u8>> = BTreeMap::new();
@@ -65,14 +73,43 @@ impl Bucket {
         }
     }
 
+    async fn about(&self, encrypted: &Address) -> Result<Described, Error> {
+        let about = beside(encrypted, ABOUT);
+        let described = self.read(&about).await?.and_then(|json| serde_json::from_slice(&json).ok());
+        let reason =
+            "it is missing or damaged; download the snapshot, decrypt it with `age -d`, and name that file";
+        described
+            .ok_or_else(|| Error::Refused { what: format!("reading {about}"), reason: reason.to_owned() })
+    }
+
+    /// The SHA-256 that a snapshot of this size ends with.
+    pub(crate) async fn sha256(&self, snapshot: &Address, size: u64) -> Result<String, Error> {
+        match is_encrypted(snapshot) {
+            true => Ok(self.about(snapshot).await?.sha256),
+            false => Ok(hex(&self.end(snapshot, size, TRAILER).await?)),
+        }
+    }
+
+    /// Stores a snapshot under this name.
+    pub(crate) async fn store_as(&self, file: &Path, to: &Address) -> Result<(), Error> {
+        if is_encrypted(to) {
+            let in_file = |reason| Error::File { path: file.to_owned(), reason };
+            let (tail, found) = (snapshot::tail(file).map_err(in_file)?, file.metadata().map_err(in_file)?);
+            let about =
+                Described { sha256: hex(&tail), bytes: found.len(), contents: snapshot::contents(file) };
+            self.write(serde_json::json!(about).to_string().as_bytes(), &beside(to, ABOUT)).await?;
+        }
+        self.put(file, to).await
+    }
+
     /// Stores a snapshot, and what proves it.
     ///
     /// # Errors
     ///
     /// If the server refuses either.
     pub async fn store(&self, file: &Path, below: &Address) -> Result<Address, Error> {
-        let to = below.below(&file.file_name().unwrap_or_default().to_string_lossy());
-        self.put(file, &to).await?;
+        let to = below.below(&self.name_for(&file.file_name().unwrap_or_default().to_string_lossy()));
+        self.store_as(file, &to).await?;
         if snapshot::proof_of(file).exists() {
             self.store_proof(&to, file).await?;
         }
@@ -85,7 +122,7 @@ impl Bucket {
     ///
     /// If the server refuses it.
     pub async fn store_proof(&self, snapshot: &Address, copy: &Path) -> Result<(), Error> {
-        self.put(&snapshot::proof_of(copy), &proof_of(snapshot)).await
+        self.put(&snapshot::proof_of(copy), &beside(snapshot, PROOF)).await
     }
 
     /// The snapshots of a stack, the newest first.
@@ -94,16 +131,15 @@ impl Bucket {
     ///
     /// If the server refuses to list them.
     pub async fn kept(&self, below: &Address, namespace: &str, stack: &str) -> Result<Vec<Kept>, Error> {
-        let found = self.list(below).await?;
-        // What somebody has put into a folder below is theirs.
-        let ours = found.into_iter().filter(|(address, _)| *address == below.below(address.name()));
-        let snapshots = ours.filter_map(|(address, bytes)| {
-            let kept = snapshot::named(namespace, stack, address.name())?;
+        let (_, objects) = self.level(below).await?;
+        let snapshot = |(name, bytes): (String, u64)| {
+            let address = below.below(&name);
+            let kept = snapshot::named(namespace, stack, plain_name(&address))?;
             Some((Kept { path: PathBuf::from(address.to_string()), bytes, ..kept }, address))
-        });
-        let proven = async |(kept, address): (Kept, Address)| match self.proven_at(&address, kept.bytes).await
-        {
-            Ok(proven_at) => Kept { proven_at, ..kept },
+        };
+        let snapshots: Vec<(Kept, Address)> = objects.into_iter().filter_map(snapshot).collect();
+        let proven = async |(kept, address): (Kept, Address)| match self.proof(&address, kept.bytes).await {
+            Ok(proof) => kept.with(proof),
             // It may have moved to an archive. The others are still of use.
             Err(error) => Kept { unreadable: Some(error.to_string()), ..kept },
         };
@@ -113,10 +149,15 @@ impl Bucket {
         Ok(all)
     }
 
-    /// When a snapshot was proven. A proof does not count for another object under the same name.
-    async fn proven_at(&self, address: &Address, size: u64) -> Result<Option<Timestamp>, Error> {
-        let Some(proof) = self.read(&proof_of(address)).await? else { return Ok(None) };
-        Ok(snapshot::proven_at(&proof, &self.end(address, size, TRAILER).await?))
+    /// The proof of a snapshot. It does not count for another object under the same name.
+    pub(crate) async fn proof(&self, address: &Address, size: u64) -> Result<Option<Proof>, Error> {
+        let Some(proof) = self.read(&beside(address, PROOF)).await? else { return Ok(None) };
+        Ok(Proof::of(&proof, &self.sha256(address, size).await?))
+    }
+
+    /// Replaces the proof of a snapshot.
+    pub(crate) async fn write_proof(&self, address: &Address, proof: &Proof) -> Result<(), Error> {
+        self.write(serde_json::json!(proof).to_string().as_bytes(), &beside(address, PROOF)).await
     }
 
     /// Deletes a snapshot. Should that end half way, it counts as unproven.
@@ -125,8 +166,9 @@ impl Bucket {
     ///
     /// If the server refuses it.
     pub async fn delete_snapshot(&self, address: &Address) -> Result<(), Error> {
-        self.delete(&proof_of(address)).await?;
-        self.delete(address).await
+        self.delete(&beside(address, PROOF)).await?;
+        self.delete(address).await?;
+        if is_encrypted(address) { self.delete(&beside(address, ABOUT)).await } else { Ok(()) }
     }
 
     /// Copies a snapshot to a folder on this machine, unless it is there.
@@ -135,9 +177,9 @@ impl Bucket {
     ///
     /// If there is none, or no room for it.
     pub async fn fetch(&self, from: &Address, folder: &Path) -> Result<PathBuf, Error> {
-        let file = folder.join(from.name());
+        let file = folder.join(plain_name(from));
         let is_here = snapshot::sha256(&file).ok();
-        if is_here.is_some() && is_here == Some(hex(&self.tail(from, TRAILER).await?)) {
+        if is_here.is_some() && is_here == Some(self.sha256(from, self.head(from).await?.size).await?) {
             return Ok(file);
         }
         snapshot::receive(&file, self.get(from).await?).await?;
@@ -145,7 +187,13 @@ impl Bucket {
     }
 }
 
-fn proof_of(snapshot: &Address) -> Address {
-    let path = snapshot::proof_of(Path::new(&snapshot.path)).display().to_string();
-    Address { path, ..snapshot.clone() }
+/// The name of an object once it is decrypted.
+pub(crate) fn plain_name(address: &Address) -> &str {
+    address.name().trim_end_matches(ENCRYPTED)
+}
+
+/// The address of a small file about a snapshot.
+fn beside(snapshot: &Address, extension: &str) -> Address {
+    let path = Path::new(snapshot.path.trim_end_matches(ENCRYPTED)).with_extension(extension);
+    Address { path: path.display().to_string(), ..snapshot.clone() }
 }

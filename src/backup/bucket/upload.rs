@@ -4,7 +4,7 @@
 use std::{path::Path, thread, time::Duration};
 
 use futures::{StreamExt as _, stream::FuturesUnordered};
-use object_store::{MultipartUpload, ObjectStore, ObjectStoreExt as _};
+use object_store::{MultipartUpload, ObjectStoreExt as _, PutPayload};
 use tokio::{
     fs::File,
     io::AsyncReadExt as _,
@@ -20,6 +20,8 @@ use crate::{
 /// The size of a part, and how many are in memory at once.
 const PART: usize = 8 << 20;
 const AT_ONCE: usize = 2;
+/// How much of a file is read at a time.
+const PIECE: usize = 1 << 20;
 /// How long the server has to delete the parts.
 const ABORTING: Duration = Duration::from_secs(5);
 
@@ -40,16 +42,44 @@ impl Bucket {
         }
     }
 
+    /// Stores a small object, over the connection that is open.
+    pub(crate) async fn write(&self, bytes: &[u8], to: &Address) -> Result<(), Error> {
+        let payload = PutPayload::from(self.as_stored(to, bytes)?);
+        loop {
+            let store = self.with_checksums.get();
+            let put = store.unwrap_or(&self.store).put(&key(to), payload.clone()).await;
+            match put.map_err(|error| refused(format!("writing {to}"), &error)) {
+                Err(Error::Refused { reason, .. }) if store.is_none() && asks_for_checksum(&reason) => {
+                    drop(self.with_checksums.set(self.settings.connect(Purpose::Uploading(true))?));
+                }
+                done => return done.map(drop),
+            }
+        }
+    }
+
+    /// A small object as the server gets it.
+    pub(super) fn as_stored(&self, to: &Address, bytes: &[u8]) -> Result<Vec<u8>, Error> {
+        let mut outgoing = self.keys.outgoing(to)?;
+        outgoing
+            .add(bytes, true)
+            .map_err(|error| Error::Key(format!("{to} cannot be encrypted: {error}")))?;
+        Ok(outgoing.take(usize::MAX))
+    }
+
     async fn put_with(&self, checksums: bool, file: &Path, to: &Address) -> Result<(), Error> {
         let in_file = |reason| Error::File { path: file.to_owned(), reason };
         let refused = |error: object_store::Error| refused(format!("writing {to}"), &error);
         let mut from = File::open(file).await.map_err(in_file)?;
         let size = from.metadata().await.map_err(in_file)?.len();
-        let mut left = size;
+        let (mut left, mut outgoing) = (Some(size), self.keys.outgoing(to)?);
         let mut next = async || {
-            let mut part = vec![0; PART.min(usize::try_from(left).unwrap_or(PART))];
-            left -= part.len() as u64;
-            from.read_exact(&mut part).await.map(|_| part).map_err(in_file)
+            while let Some(unread) = left.filter(|_| outgoing.ready() < PART) {
+                let mut piece = vec![0; PIECE.min(usize::try_from(unread).unwrap_or(PIECE))];
+                left = Some(unread - piece.len() as u64).filter(|left| *left > 0);
+                from.read_exact(&mut piece).await.map_err(in_file)?;
+                outgoing.add(&piece, left.is_none()).map_err(in_file)?;
+            }
+            Ok::<_, Error>(outgoing.take(PART))
         };
         // The patient connection would take minutes to report a server that is not there at all.
         if let Err(error @ object_store::Error::Generic { .. }) = self.store.head(&key(to)).await
@@ -57,11 +87,12 @@ impl Bucket {
         {
             return Err(refused(error));
         }
-        let store: Box<dyn ObjectStore> = self.settings.connect(Purpose::Uploading(checksums))?;
+        let store = self.settings.connect(Purpose::Uploading(checksums))?;
         let is_snapshot = file.extension().is_some_and(|extension| extension == "db");
         let meter = is_snapshot.then(|| Meter::begin("writing the snapshot to the bucket", size));
         let count = |bytes: usize| meter.iter().for_each(|meter| meter.add(bytes));
-        if size <= PART as u64 {
+        // Encryption adds a little.
+        if size <= (PART - PIECE) as u64 {
             let all = next().await?;
             let bytes = all.len();
             store.put(&key(to), all.into()).await.map_err(refused)?;

@@ -36,16 +36,39 @@ pub struct Kept {
     /// Why it or its proof cannot be read now.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unreadable: Option<String>,
+    /// Whether the snapshot before it and the change log were shown to give the same data.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub proves_log: bool,
+}
+
+impl Kept {
+    /// The same snapshot, with what its proof says.
+    pub(crate) fn with(self, proof: Option<Proof>) -> Self {
+        let proves_log = proof.as_ref().is_some_and(|proof| proof.proves_log);
+        Kept { proven_at: proof.map(|proof| proof.proven_at), proves_log, ..self }
+    }
 }
 
 /// That a copy was restored and read.
 #[derive(Debug, Serialize, Deserialize)]
-struct Proof {
+pub(crate) struct Proof {
     sha256: String,
     proven_at: Timestamp,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub proves_log: bool,
 }
 
-pub(super) const TIME: &str = "%Y%m%dT%H%M%SZ";
+impl Proof {
+    /// Reads a proof; `None` if it is of another snapshot than the one with this SHA-256.
+    pub fn of(json: &[u8], sha256: &str) -> Option<Self> {
+        serde_json::from_slice::<Proof>(json).ok().filter(|proof| proof.sha256 == sha256)
+    }
+}
+
+/// How the name of a proof ends.
+pub(crate) const PROOF: &str = "proof.json";
+
+pub(crate) const TIME: &str = "%Y%m%dT%H%M%SZ";
 
 /// The snapshots of a stack in its folder, the newest first.
 ///
@@ -83,20 +106,19 @@ pub fn outdated<'a>(all: &'a [Kept], cluster_id: &str, keep: usize) -> Vec<&'a K
 ///
 /// If there is no room, or no permission.
 pub fn record_proof(path: &Path, sha256: &str, now: Timestamp) -> io::Result<()> {
-    let proof = Proof { sha256: sha256.to_owned(), proven_at: now };
+    let proof = Proof { sha256: sha256.to_owned(), proven_at: now, proves_log: false };
     fs::write(proof_of(path), serde_json::to_string(&proof)?)
 }
 
 /// Where the proof of a snapshot is.
 pub fn proof_of(path: &Path) -> PathBuf {
-    path.with_extension("proof.json")
+    path.with_extension(PROOF)
 }
 
 /// When a snapshot was proven, by its proof and the SHA-256 that it ends with; `None` if the proof
 /// is of another one.
 pub fn proven_at(proof: &[u8], tail: &[u8]) -> Option<Timestamp> {
-    let proof: Proof = serde_json::from_slice(proof).ok()?;
-    (hex(tail) == proof.sha256).then_some(proof.proven_at)
+    Some(Proof::of(proof, &hex(tail))?.proven_at)
 }
 
 /// What the names of a stack's snapshots start with. Both of its parts can have hyphens, but no
@@ -119,6 +141,7 @@ pub fn named(namespace: &str, stack: &str, name: &str) -> Option<Kept> {
         bytes: 0,
         proven_at: None,
         unreadable: None,
+        proves_log: false,
     })
 }
 
@@ -149,6 +172,7 @@ mod tests {
     fn saved(cluster_id: &str, day: i64, is_proven: bool) -> Kept {
         Kept {
             unreadable: None,
+            proves_log: false,
             path: PathBuf::from(format!("{cluster_id}-{day}")),
             saved_at: Timestamp::from_second(day * 86_400).unwrap(),
             revision: day,

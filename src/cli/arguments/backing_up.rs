@@ -102,6 +102,8 @@ pub enum Scheduled {
     Forward {
         #[arg(long)]
         to: Address,
+        #[arg(long)]
+        encrypt_to: Vec<String>,
     },
     /// Compare the copy, and store the snapshot.
     Store {
@@ -109,6 +111,8 @@ pub enum Scheduled {
         of: OfMembers,
         #[arg(long)]
         bucket: Address,
+        #[arg(long)]
+        encrypt_to: Vec<String>,
         #[arg(long)]
         keep: Option<usize>,
         /// There is no copy to compare

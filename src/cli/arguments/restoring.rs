@@ -2,7 +2,12 @@
 
 use std::{fs, path};
 
-use crate::{backup::snapshot, plan::Restore, stack::Cloud, value::member::Contents};
+use crate::{
+    backup::snapshot,
+    plan::Restore,
+    stack::Cloud,
+    value::{member::Contents, recipient::ENCRYPTED, shell::quoted},
+};
 
 /// The data that `--restore` names. A file is read and verified at once, so that nothing begins
 /// with a damaged one.
@@ -18,6 +23,10 @@ pub fn restored(typed: &str) -> Result<Restore, String> {
             bytes: 0,
             contents: Contents::default(),
         });
+    }
+    if typed.ends_with(ENCRYPTED) {
+        let (file, plain) = (quoted(typed), quoted(typed.trim_end_matches(ENCRYPTED)));
+        return Err(format!("a file has to be decrypted first: `age -d -i KEY_FILE -o {plain} {file}`"));
     }
     let path = path::absolute(typed).map_err(|error| error.to_string())?;
     let sha256 = snapshot::sha256(&path).map_err(|error| error.to_string())?;

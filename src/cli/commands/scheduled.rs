@@ -66,7 +66,7 @@ async fn play(part: &Scheduled, clock: &Clock, output: &Output) -> Result<Option
     };
     match part {
         Scheduled::Fetch { from, sha256 } => in_pod::fetch(from, sha256).await.map_err(failed)?,
-        Scheduled::Forward { to } => in_pod::forward(to).await.map_err(failed)?,
+        Scheduled::Forward { to, encrypt_to } => in_pod::forward(to, encrypt_to).await.map_err(failed)?,
         Scheduled::Save { of, no_quorum } => {
             let credentials = credentials(of, output)?;
             let members = Members { urls: &of.endpoint, credentials: credentials.as_ref() };
@@ -75,11 +75,11 @@ async fn play(part: &Scheduled, clock: &Clock, output: &Output) -> Result<Option
             let made = in_pod::save(&members, confirmed, place, clock.now()).await.map_err(failed)?;
             say(&format!("Saved a snapshot of {} ({})", made.member, render::size(made.saved.bytes)));
         }
-        Scheduled::Store { of, bucket, keep, no_drill } => {
+        Scheduled::Store { of, bucket, encrypt_to, keep, no_drill } => {
             let credentials = if *no_drill { None } else { credentials(of, output)? };
             let members =
                 (!no_drill).then(|| Members { urls: &of.endpoint, credentials: credentials.as_ref() });
-            let store = Store::of_job(&of.namespace, &of.stack, bucket.clone());
+            let store = Store::of_job(&of.namespace, &of.stack, bucket.clone(), encrypt_to);
             let stored = in_pod::store(&store, members.as_ref(), clock, say).await.map_err(failed)?;
             let proof = if *no_drill { "" } else { "; a restored copy was read" };
             say(&format!("Stored {}, up to revision {}{proof}", stored.location, stored.revision));

@@ -9,7 +9,8 @@
 //! ```
 //!
 //! The pod has no rights in Kubernetes. The CronJob's image may be of an earlier release, so its
-//! containers get no newer flags.
+//! containers get a newer flag only if the stack file needs it: such an image then fails, instead of storing
+//! plain data.
 
 use serde_json::{Value, json};
 
@@ -97,8 +98,9 @@ pub fn saving_pod(stack: &Stack, names: &Names, key: ObjectKey, saving: Saving) 
 pub fn storing_pod(stack: &Stack, names: &Names, name: &str, bytes: u64) -> Option<Object> {
     let backup = stack.backup.as_ref()?;
     let (mut pod, pods) = (receive::pod(stack, names, SAVER), backup.pods()?);
-    let mut store =
-        tool::container(stack, &pods, "forward", vec![format!("--to={}", backup.bucket.below(name))]);
+    let arguments =
+        [format!("--to={}", backup.address_of(name))].into_iter().chain(tool::public_keys(backup));
+    let mut store = tool::container(stack, &pods, "forward", arguments.collect());
     store["name"] = json!("store");
     tool::open_bucket(&mut pod.body, &mut store, backup, &pods);
     pod.body["spec"]["containers"] = json!([store]);
@@ -140,8 +142,8 @@ impl Parts {
             append(&mut spec["initContainers"], [restore, serve]);
             append(&mut spec["volumes"], volumes);
         }
-        let to = format!("--bucket={}", backup.bucket);
-        let mut store = ours("store", self.store.into_iter().chain([to]).chain(self.more).collect());
+        let to = [format!("--bucket={}", backup.bucket)].into_iter().chain(tool::public_keys(backup));
+        let mut store = ours("store", self.store.into_iter().chain(to).chain(self.more).collect());
         tool::open_bucket(pod, &mut store, backup, pods);
         pod["spec"]["containers"] = json!([store]);
     }

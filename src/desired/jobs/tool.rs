@@ -40,6 +40,11 @@ pub fn container(stack: &Stack, pods: &BucketPods, part: &str, arguments: Vec<St
     })
 }
 
+/// The arguments that make a container encrypt what it stores.
+pub fn public_keys(backup: &Backup) -> impl Iterator<Item = String> {
+    backup.encrypt_to.iter().map(|key| format!("--encrypt-to={key}"))
+}
+
 /// Lets a container use the bucket. `pod` has the metadata and the spec of the pod that it is for.
 pub fn open_bucket(pod: &mut Value, container: &mut Value, backup: &Backup, pods: &BucketPods) {
     if let Some(secret) = &pods.secret {

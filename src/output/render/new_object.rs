@@ -70,6 +70,7 @@ fn cron_job(spec: &Value) -> Vec<Fact> {
     let facts = [
         Some(format!("runs on the schedule `{}` (UTC)", words(&spec["schedule"]))),
         flag("--bucket=").map(|to| format!("copies all data to {to}, using {}", words(&container["image"]))),
+        flag("--encrypt-to=").map(|_| "encrypts the data first".to_owned()),
         server.map(|variable| format!("the bucket is on the server {}", words(&variable["value"]))),
         secret.map(|name| format!("takes its variables from Secret `{name}`")),
         pod["serviceAccountName"].as_str().map(|name| format!("runs as ServiceAccount `{name}`")),

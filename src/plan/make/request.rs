@@ -10,6 +10,7 @@ use crate::{
         approval::resolve::{self, Resolved},
         check,
         compare::{self, Comparison},
+        data::encryption,
         empty::empty,
         members::{membership::Moves, protect},
         model::{given::Given, removal::Removal},
@@ -120,6 +121,7 @@ impl Parts<'_> {
             blocked.extend(failed);
         }
         warnings.extend(protect::exposed_pods(&inputs));
+        warnings.extend(encryption::warning(given));
         warnings.extend(new_defaults::dangers(desired));
         warnings.extend(new_defaults::waiting(desired));
         warnings.extend(check::guard::notices(desired, &observed.live, given.now));

@@ -1,13 +1,16 @@
 //! `[backup]`.
 
-use crate::stack::{
-    backup::{Backup, BucketPods, Cloud, ScheduledBackup},
-    file::BackupSection,
-    finding::Finder,
-    syntax::{self, require},
+use crate::{
+    stack::{
+        backup::{Backup, BucketPods, Cloud, ScheduledBackup},
+        file::BackupSection,
+        finding::Finder,
+        syntax::{self, require},
+    },
+    value::recipient,
 };
 
-use super::{bytes, optional, text};
+use super::{bytes, each, optional, text};
 
 pub(super) fn backup(f: &mut Finder, has_token: bool, section: BackupSection) -> Option<Backup> {
     let BackupSection {
@@ -19,6 +22,7 @@ pub(super) fn backup(f: &mut Finder, has_token: bool, section: BackupSection) ->
         image,
         keep,
         disk,
+        encrypt_to,
         secret,
         service_account,
     } = section;
@@ -82,11 +86,34 @@ pub(super) fn backup(f: &mut Finder, has_token: bool, section: BackupSection) ->
         }
         ScheduledBackup { at, image: image.unwrap_or_default(), keep, secret, service_account, disk }
     });
+    let encrypt_to = public_keys(f, encrypt_to.unwrap_or_default());
     let bucket = bucket?;
     text(f, "backup.bucket", &bucket, "an address such as `s3://BUCKET/PREFIX`", |it| {
         it.parse().map(|_: crate::stack::Address| ())
     });
-    Some(Backup { bucket: bucket.parse().ok()?, region, account, endpoint, schedule, unscheduled })
+    Some(Backup {
+        bucket: bucket.parse().ok()?,
+        region,
+        account,
+        endpoint,
+        schedule,
+        unscheduled,
+        encrypt_to,
+    })
+}
+
+fn public_keys(f: &mut Finder, keys: Vec<String>) -> Vec<String> {
+    let key = "backup.encrypt_to";
+    each(f, key, &keys, "a public key of age", |one| recipient::parse(one).map(drop));
+    if keys
+        .windows(2)
+        .any(|pair| recipient::is_post_quantum(&pair[0]) != recipient::is_post_quantum(&pair[1]))
+    {
+        f.contradiction(key, format!("`{key}` mixes post-quantum keys with others"))
+            .label("age encrypts a file to only one kind")
+            .help("list only keys that start with `age1pq`, or none of them");
+    }
+    keys
 }
 
 /// It becomes part of a host name.

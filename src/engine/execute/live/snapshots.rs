@@ -130,7 +130,12 @@ impl LiveWorld {
         let file = tempfile::TempPath::try_from_path(file).map_err(refused)?;
         let backup = self.source()?.desired.stack.backup.as_ref();
         let backup = backup.ok_or_else(|| refused("the stack file has no `backup.bucket`"))?;
-        let store = Store::of_job(&self.names.namespace, &self.names.stack, backup.bucket.clone());
+        let store = Store::of_job(
+            &self.names.namespace,
+            &self.names.stack,
+            backup.bucket.clone(),
+            &backup.encrypt_to,
+        );
         let stored = Box::pin(store.keep(&file, |_| {})).await;
         stored.map_err(|error| refused(format!("the snapshot was not stored: {error}")))
     }

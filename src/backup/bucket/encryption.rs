@@ -1,0 +1,164 @@
+//! Objects whose names end with `.age` are encrypted on their way into the bucket, and decrypted on their
+//! way out. The `age` program reads them too.
+
+use std::{
+    io::{self, Read as _, Write},
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
+};
+
+use age::{DecryptError, Decryptor, Encryptor, Identity, IdentityFile, Recipient, stream::StreamWriter};
+use bytes::Bytes;
+use futures::{
+    AsyncReadExt as _, StreamExt as _, TryStreamExt as _,
+    stream::{self, BoxStream},
+};
+
+use super::Error;
+use crate::{
+    stack::Address,
+    value::recipient::{self, ENCRYPTED, PRIVATE, VARIABLE},
+};
+
+/// How much is decrypted at a time.
+const CHUNK: usize = 64 << 10;
+
+/// The keys of a bucket.
+#[derive(Default)]
+pub struct Keys {
+    /// New objects are encrypted to each of these.
+    pub public: Vec<String>,
+    /// The value of the variable: any number of keys, as `age-keygen` writes them or side by side.
+    pub private: String,
+}
+
+pub fn is_encrypted(address: &Address) -> bool {
+    address.path.ends_with(ENCRYPTED)
+}
+
+impl Keys {
+    /// Takes the bytes of a new object.
+    pub fn outgoing(&self, to: &Address) -> Result<Outgoing, Error> {
+        let ready = Ready::default();
+        if !is_encrypted(to) {
+            return Ok(Outgoing { encrypting: None, ready });
+        }
+        let failed = |why: String| Error::Key(format!("{to} cannot be encrypted: {why}"));
+        let keys = self.public.iter().map(|key| recipient::parse(key));
+        let keys = keys.collect::<Result<Vec<_>, _>>().map_err(failed)?;
+        let encryptor = Encryptor::with_recipients(keys.iter().map(|key| key.as_ref() as &dyn Recipient));
+        let encrypting = encryptor.map_err(|error| failed(error.to_string()))?.wrap_output(ready.clone());
+        Ok(Outgoing { encrypting: Some(encrypting.map_err(|error| failed(error.to_string()))?), ready })
+    }
+
+    /// Decrypts a small object, or the first bytes of a large one.
+    pub fn decrypt(&self, from: &Address, bytes: &[u8], most: u64) -> Result<Vec<u8>, Error> {
+        let keys = self.identities(from)?;
+        let opened =
+            Decryptor::new_buffered(bytes).and_then(|file| file.decrypt(keys.iter().map(as_identity)));
+        let mut plain = Vec::new();
+        let read =
+            io::Read::take(opened.map_err(|error| not_opened(from, error))?, most).read_to_end(&mut plain);
+        read.map(|_| plain).map_err(|error| not_read(from, error))
+    }
+
+    /// Decrypts an object piece by piece.
+    pub async fn decrypting<'a>(
+        &self,
+        from: &Address,
+        pieces: BoxStream<'a, Result<Bytes, Error>>,
+    ) -> Result<BoxStream<'a, Result<Bytes, Error>>, Error> {
+        let (keys, from) = (self.identities(from)?, from.clone());
+        let file = Decryptor::new_async_buffered(pieces.map_err(io::Error::other).into_async_read()).await;
+        let plain = file.and_then(|file| file.decrypt_async(keys.iter().map(as_identity)));
+        let plain = plain.map_err(|error| not_opened(&from, error))?;
+        let pieces = stream::try_unfold(plain, |mut plain| async move {
+            let mut piece = vec![0; CHUNK];
+            let length = plain.read(&mut piece).await?;
+            Ok((length > 0).then(|| (Bytes::from(piece).slice(..length), plain)))
+        });
+        Ok(pieces.map_err(move |error| not_read(&from, error)).boxed())
+    }
+
+    fn identities(&self, of: &Address) -> Result<Vec<Box<dyn Identity + Send + Sync>>, Error> {
+        let words = self.private.split(|c: char| c.is_whitespace() || c == ',');
+        let keys: Vec<&str> = words.filter(|word| word.starts_with(PRIVATE)).collect();
+        let file = IdentityFile::from_buffer(keys.join("\n").as_bytes());
+        let why = match file.ok().and_then(|file| file.into_identities().ok()) {
+            Some(all) if !all.is_empty() => return Ok(all),
+            _ if self.private.trim().is_empty() => "is not set",
+            Some(_) => "has no private key: it takes the key itself, not the name of its file",
+            None => "has a key that is mistyped or cut short",
+        };
+        Err(Error::Key(format!("{of} is encrypted, but {VARIABLE} {why}")))
+    }
+}
+
+#[expect(clippy::borrowed_box, reason = "it is mapped over a list of boxes")]
+fn as_identity(key: &Box<dyn Identity + Send + Sync>) -> &dyn Identity {
+    key.as_ref()
+}
+
+fn not_opened(from: &Address, error: DecryptError) -> Error {
+    match error {
+        DecryptError::NoMatchingKeys => {
+            Error::Key(format!("{from} was not encrypted to any of the keys in {VARIABLE}"))
+        }
+        DecryptError::Io(error) => not_read(from, error),
+        _ => Error::Undecryptable(from.clone()),
+    }
+}
+
+/// An error of the bucket stays one.
+fn not_read(from: &Address, error: io::Error) -> Error {
+    error.downcast().unwrap_or_else(|_| Error::Undecryptable(from.clone()))
+}
+
+/// An object on its way into the bucket.
+pub struct Outgoing {
+    encrypting: Option<StreamWriter<Ready>>,
+    ready: Ready,
+}
+
+impl Outgoing {
+    /// Adds its next bytes, which may be its last.
+    pub fn add(&mut self, bytes: &[u8], is_last: bool) -> io::Result<()> {
+        match &mut self.encrypting {
+            Some(encrypting) => encrypting.write_all(bytes)?,
+            None => self.ready.write_all(bytes)?,
+        }
+        self.encrypting.take_if(|_| is_last).map_or(Ok(()), |encrypting| encrypting.finish().map(drop))
+    }
+
+    /// How much can be sent.
+    pub fn ready(&self) -> usize {
+        self.ready.bytes().len()
+    }
+
+    /// Takes at most this much of that.
+    pub fn take(&mut self, most: usize) -> Vec<u8> {
+        let mut bytes = self.ready.bytes();
+        let length = most.min(bytes.len());
+        let rest = bytes.split_off(length);
+        std::mem::replace(&mut bytes, rest)
+    }
+}
+
+/// The bytes to send. `age` keeps its output to itself until the end, so they are shared.
+#[derive(Clone, Default)]
+struct Ready(Arc<Mutex<Vec<u8>>>);
+
+impl Ready {
+    fn bytes(&self) -> MutexGuard<'_, Vec<u8>> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl Write for Ready {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        self.bytes().write(bytes)
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
+}

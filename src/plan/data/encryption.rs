@@ -1,0 +1,25 @@
+//! What to know before backups are encrypted, or no longer are.
+
+use crate::{desired::applied_stack, plan::model::given::Given, value::recipient::VARIABLE};
+
+/// Warns if the public keys differ from those of the last apply.
+pub fn warning(Given { desired, observed, .. }: Given<'_>) -> Option<String> {
+    let wanted = &desired.stack.backup.as_ref()?.encrypt_to;
+    let before = match observed.live.journal.found().and_then(|journal| journal.run.as_ref()) {
+        // A recording does not have the file.
+        Some(run) => applied_stack(&run.stack)?.backup.map(|backup| backup.encrypt_to).unwrap_or_default(),
+        None => Vec::new(),
+    };
+    let older = "Older backups stay as they are, so keep the keys for them";
+    (before != *wanted).then(|| match (before.is_empty(), wanted.is_empty()) {
+        (true, _) => format!(
+            "backups will be encrypted, and cannot be restored without the private key in {VARIABLE}. Keep a \
+             copy of it outside this Kubernetes cluster"
+        ),
+        (_, true) => format!("new backups will NOT be encrypted. {older}"),
+        _ => format!(
+            "backups will be encrypted to other keys: add the private one to {VARIABLE} first, and keep a copy \
+             outside this Kubernetes cluster. {older}"
+        ),
+    })
+}

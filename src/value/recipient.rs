@@ -1,0 +1,32 @@
+//! The public keys that backups are encrypted to. <https://age-encryption.org/v1>
+
+use age::{Recipient, pq, x25519};
+
+/// What every private key begins with.
+pub const PRIVATE: &str = "AGE-SECRET-KEY-";
+
+/// The variable with the private keys.
+pub const VARIABLE: &str = "ESTACK_AGE_KEY";
+
+/// What the name of an encrypted object ends with.
+pub const ENCRYPTED: &str = ".age";
+
+/// Whether a key withstands a quantum computer. One file cannot be encrypted to both kinds.
+pub fn is_post_quantum(key: &str) -> bool {
+    key.starts_with("age1pq1")
+}
+
+/// Reads a public key. The error never repeats the text, which may be a private key.
+#[expect(deprecated, reason = "`age-keygen` makes classic keys by default")]
+pub fn parse(key: &str) -> Result<Box<dyn Recipient + Send>, String> {
+    let parsed: Option<Box<dyn Recipient + Send>> = match is_post_quantum(key) {
+        true => key.parse::<pq::Recipient>().ok().map(|key| Box::new(key) as _),
+        false => key.parse::<x25519::Recipient>().ok().map(|key| Box::new(key) as _),
+    };
+    let why = match key {
+        _ if key.contains(PRIVATE) => "this is a private key; `age-keygen -y` prints its public key",
+        _ if key.starts_with("age1") => "it is mistyped or cut short, or needs a plugin",
+        _ => "must start with `age1`",
+    };
+    parsed.ok_or_else(|| why.to_owned())
+}
