@@ -17,6 +17,7 @@ mod failure;
 mod follow;
 pub mod image;
 pub(crate) mod in_pod;
+pub(crate) mod log;
 mod on_request;
 pub(crate) mod route;
 mod scheduled;

@@ -52,9 +52,9 @@ pub enum Error {
     /// There is no key that fits.
     #[error("{0}")]
     Key(String),
-    /// The key fits, but the object is not as it was written.
-    #[error("{0} cannot be decrypted: it is damaged or cut short")]
-    Undecryptable(Address),
+    /// An object is not as it was written, for this reason.
+    #[error("{0} cannot be used: {1}")]
+    Unusable(Address, String),
     /// A file on this machine.
     #[error("cannot read or write `{}`: {reason}", .path.display())]
     File {
@@ -147,7 +147,6 @@ impl Bucket {
     pub async fn read(&self, from: &Address) -> Result<Option<Vec<u8>>, Error> {
         let read = async { self.store.get(&key(from)).await?.bytes().await };
         match read.await {
-            Ok(bytes) if is_encrypted(from) => self.keys.decrypt(from, &bytes, u64::MAX).map(Some),
             Ok(bytes) => Ok(Some(bytes.to_vec())),
             Err(object_store::Error::NotFound { .. }) => Ok(None),
             Err(error) => Err(not_read(from, &error)),

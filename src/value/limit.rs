@@ -80,6 +80,10 @@ limits! {
     FORGE_LIST = 500, Some("pages"), "a list from GitHub or GitLab";
     /// A page of a listing has 1,000 names of at most 1 KiB. Snapshots are streamed instead.
     BUCKET_REPLY = 16 * MIB, None, "a reply from a bucket";
+    /// Unpacked. A segment is closed at 8 MiB, but a revision is never split.
+    SEGMENT = 160 * MIB, None, "a segment of the change log";
+    /// A record is one change, which came in such a message.
+    SEGMENT_RECORD = 64 * MIB, None, "a record in a segment";
     /// Hourly snapshots with their proofs take 57 years to get there.
     BUCKET_LIST = 1_000_000, Some("objects"), "a listing of a bucket";
 }

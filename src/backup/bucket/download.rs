@@ -11,7 +11,11 @@ use object_store::{GetOptions, GetRange, GetResult};
 use tokio::time::Instant;
 
 use super::{Bucket, Error, is_encrypted, key, not_read, replies};
-use crate::{clients::progress::Meter, stack::Address, value::transfer::SILENCE};
+use crate::{
+    clients::progress::Meter,
+    stack::Address,
+    value::{limit, transfer::SILENCE},
+};
 
 impl Bucket {
     /// Reads an object piece by piece.
@@ -33,6 +37,23 @@ impl Bucket {
             Ok(piece.map(|piece| (piece, download)))
         });
         if is_encrypted(from) { self.keys.decrypting(from, pieces.boxed()).await } else { Ok(pieces.boxed()) }
+    }
+
+    /// Reads a segment of the change log.
+    pub(crate) async fn whole(&self, from: &Address) -> Result<Vec<u8>, Error> {
+        let read = async {
+            let found = self.stream(from, GetOptions::default()).await?;
+            match limit::SEGMENT.admit(found.meta.size) {
+                Ok(()) => found.bytes().await.map(Ok),
+                Err(exceeded) => Ok(Err(exceeded.to_string())),
+            }
+        };
+        let bytes = match read.await {
+            Err(object_store::Error::NotFound { .. }) => Err("it was deleted".to_owned()),
+            read => read.map_err(|error| not_read(from, &error))?,
+        };
+        let bytes = bytes.map_err(|why| Error::Unusable(from.clone(), why))?;
+        if is_encrypted(from) { self.keys.decrypt(from, &bytes, u64::MAX) } else { Ok(bytes.into()) }
     }
 
     async fn stream(&self, from: &Address, mut options: GetOptions) -> object_store::Result<GetResult> {

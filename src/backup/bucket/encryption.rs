@@ -104,13 +104,17 @@ fn not_opened(from: &Address, error: DecryptError) -> Error {
             Error::Key(format!("{from} was not encrypted to any of the keys in {VARIABLE}"))
         }
         DecryptError::Io(error) => not_read(from, error),
-        _ => Error::Undecryptable(from.clone()),
+        _ => damaged(from),
     }
 }
 
 /// An error of the bucket stays one.
 fn not_read(from: &Address, error: io::Error) -> Error {
-    error.downcast().unwrap_or_else(|_| Error::Undecryptable(from.clone()))
+    error.downcast().unwrap_or_else(|_| damaged(from))
+}
+
+fn damaged(from: &Address) -> Error {
+    Error::Unusable(from.clone(), "it is damaged or cut short, and cannot be decrypted".to_owned())
 }
 
 /// An object on its way into the bucket.

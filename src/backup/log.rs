@@ -1,0 +1,176 @@
+//! The change log of a stack: every revision since its snapshots, in the bucket beside them.
+//!
+//! ```text
+//! names.rs      where things are in the bucket
+//! segment.rs    what an object has
+//! timeline.rs   which of them lead to a point
+//! recipe.rs     reads those, and build.rs makes an ordinary snapshot of them
+//! upkeep.rs     proves the log, and deletes what is too old
+//! ```
+
+pub mod build;
+pub mod names;
+pub mod recipe;
+pub mod segment;
+pub mod timeline;
+pub mod upkeep;
+
+#[cfg(test)]
+#[path = "../../tests/log/mod.rs"]
+mod tests;
+
+use futures::{StreamExt as _, TryStreamExt as _, stream};
+use jiff::Timestamp;
+
+use super::{
+    bucket::{self, Bucket, plain_name},
+    snapshot::{self, Kept},
+};
+use crate::stack::Address;
+use names::{SegmentName, TimelineName, hour};
+use timeline::{Listed, Timeline};
+
+/// How many timelines are listed at once.
+const AT_ONCE: usize = 8;
+
+/// Why a point cannot be reached.
+#[derive(Debug, thiserror::Error)]
+pub enum Error {
+    #[error("{0}")]
+    Bucket(#[from] bucket::Error),
+    #[error("{0}")]
+    Snapshot(#[from] snapshot::Error),
+    #[error("{what}")]
+    NoSuchPoint { what: String, help: String },
+    #[error("the snapshot no longer has revision {wanted}: the oldest one that it can give is `@{oldest}`")]
+    Compacted { wanted: i64, oldest: i64 },
+    /// One segment cannot be used.
+    #[error("{0}")]
+    Segment(String),
+    #[error("{why}; the last point that can be reached from this snapshot is `@{reaches}`")]
+    Broken { why: String, reaches: i64 },
+    #[error("the snapshot and the change log differ at revision {0}, so they are of different histories")]
+    OtherHistory(i64),
+}
+
+impl Error {
+    /// The same error, for a reader that has got as far as this revision.
+    fn after(self, reaches: i64) -> Self {
+        match self {
+            Error::Segment(why) => Error::Broken { why, reaches },
+            other => other,
+        }
+    }
+
+    /// Whether what is stored is at fault, wherever it is read.
+    pub fn is_damage(&self) -> bool {
+        match self {
+            Error::Bucket(bucket::Error::Snapshot(error)) | Error::Snapshot(error) => error.is_damage(),
+            Error::Bucket(_) => false,
+            _ => true,
+        }
+    }
+}
+
+/// The log of one stack.
+pub struct Log<'a> {
+    pub bucket: &'a Bucket,
+    /// Where the stack's snapshots are.
+    below: Address,
+    namespace: String,
+    stack: String,
+}
+
+impl<'a> Log<'a> {
+    pub fn of(bucket: &'a Bucket, below: &Address, namespace: &str, stack: &str) -> Self {
+        Log { bucket, below: below.clone(), namespace: namespace.to_owned(), stack: stack.to_owned() }
+    }
+
+    /// The log of the stack that a snapshot is of, and what its name says; `None` if it was renamed.
+    pub fn beside(bucket: &'a Bucket, snapshot: &Address) -> Option<(Self, Kept)> {
+        let name = plain_name(snapshot);
+        let (namespace, stack) = name.rsplitn(4, '-').nth(3)?.split_once('_')?;
+        let kept = Kept { path: snapshot.to_string().into(), ..snapshot::named(namespace, stack, name)? };
+        let path = snapshot.path.rsplit_once('/').map_or("", |(folder, _)| folder).to_owned();
+        Some((Log::of(bucket, &Address { path, ..snapshot.clone() }, namespace, stack), kept))
+    }
+
+    fn folder(&self) -> Address {
+        self.below.below(&format!("{}_{}.changes", self.namespace, self.stack))
+    }
+
+    /// Where a new segment goes.
+    pub fn address_of(&self, timeline: &TimelineName, segment: &SegmentName) -> Address {
+        let name = self.bucket.name_for(&segment.to_string());
+        self.folder().below(&format!("{timeline}/{}/{name}", hour(segment.closed)))
+    }
+
+    /// The stack's snapshots, the newest first.
+    pub async fn snapshots(&self) -> Result<Vec<Kept>, bucket::Error> {
+        self.bucket.kept(&self.below, &self.namespace, &self.stack).await
+    }
+
+    /// Every timeline with its bases among these snapshots, sorted by their ends, the newest first.
+    pub async fn timelines(&self, snapshots: &[Kept]) -> Result<Vec<Timeline>, bucket::Error> {
+        let (folders, _) = self.bucket.level(&self.folder()).await?;
+        let names: Vec<TimelineName> = folders.iter().filter_map(|name| TimelineName::parse(name)).collect();
+        let all = stream::iter(names).map(|name| self.timeline(name, snapshots)).buffered(AT_ONCE);
+        let mut all: Vec<Timeline> = all.try_collect::<Vec<_>>().await?.into_iter().flatten().collect();
+        all.sort_by_key(|one| std::cmp::Reverse((one.end().1, one.name)));
+        Ok(all)
+    }
+
+    async fn timeline(
+        &self,
+        name: TimelineName,
+        snapshots: &[Kept],
+    ) -> Result<Option<Timeline>, bucket::Error> {
+        let (mut hours, _) = self.bucket.level(&self.folder().below(&name.to_string())).await?;
+        hours.sort();
+        // A server that keeps objects as files may keep their empty folders.
+        let mut ends = Vec::new();
+        while let Some(last) = hours.last().filter(|_| ends.is_empty()) {
+            ends = self.hour(&name, last).await?;
+            hours.pop_if(|_| ends.is_empty());
+        }
+        let Some(newest) = ends.iter().max_by_key(|one| one.name).cloned() else { return Ok(None) };
+        let mut oldest = Vec::new();
+        while hours.len() > 1 && oldest.is_empty() {
+            oldest = self.hour(&name, &hours[0]).await?;
+            hours.drain(..usize::from(oldest.is_empty()));
+        }
+        let first = oldest.iter().chain(&ends).map(|one| one.name.first).min().unwrap_or(newest.name.first);
+        Ok(Some(Timeline { name, hours, newest, bases: Vec::new() }.with_bases(snapshots, first)))
+    }
+
+    /// The segments of whole hours: from that of a time, or from earlier if they begin after a revision, and
+    /// until one is enough.
+    pub async fn segments(
+        &self,
+        timeline: &Timeline,
+        since: Timestamp,
+        revision: i64,
+        is_enough: impl Fn(&SegmentName) -> bool,
+    ) -> Result<Vec<Listed>, bucket::Error> {
+        let since = hour(since);
+        let (earlier, later) = timeline.hours.split_at(timeline.hours.partition_point(|hour| *hour < since));
+        let (mut later, mut earlier, mut all) = (later.iter(), earlier.iter().rev(), Vec::<Listed>::new());
+        while let Some(hour) = later.next().filter(|_| !all.iter().any(|one| is_enough(&one.name))) {
+            all.extend(self.hour(&timeline.name, hour).await?);
+        }
+        while let Some(hour) =
+            earlier.next().filter(|_| !all.iter().any(|one| one.name.first - 1 <= revision))
+        {
+            all.extend(self.hour(&timeline.name, hour).await?);
+        }
+        Ok(all)
+    }
+
+    async fn hour(&self, timeline: &TimelineName, hour: &str) -> Result<Vec<Listed>, bucket::Error> {
+        let (folder, cluster_id) = (self.folder().below(&format!("{timeline}/{hour}")), timeline.cluster_id);
+        let listed = |(name, bytes): (String, u64)| {
+            Some(Listed { name: SegmentName::parse(&name)?, address: folder.below(&name), cluster_id, bytes })
+        };
+        Ok(self.bucket.level(&folder).await?.1.into_iter().filter_map(listed).collect())
+    }
+}

@@ -1,0 +1,231 @@
+//! The snapshot of a point: what it is made of, and making it.
+
+use std::path::{Path, PathBuf};
+
+use futures::{StreamExt as _, stream};
+use jiff::{SignedDuration, Timestamp};
+use tokio::sync::mpsc;
+
+use super::{
+    Error, Log, build,
+    names::TimelineName,
+    segment::Segment,
+    timeline::{self, Listed, Timeline},
+};
+use crate::{
+    backup::{
+        bucket::{self, Bucket, Described, plain_name},
+        snapshot,
+    },
+    clients::progress::Meter,
+    stack::Address,
+    value::{
+        canonical::sha256_of_text,
+        member::DataHash,
+        point::{Point, to_the_second},
+    },
+};
+
+/// How many segments are read ahead.
+const AHEAD: usize = 32;
+/// By how much a revision may have arrived late before a plan says so.
+const LATE: SignedDuration = SignedDuration::from_secs(5);
+
+/// A point as a snapshot and a revision.
+#[derive(Clone, Debug)]
+pub struct Found {
+    pub base: Address,
+    pub revision: i64,
+    /// Whether the revision alone means the same: it is on the newest timeline, and on no other.
+    pub is_current: bool,
+    /// What a reviewer should know.
+    pub notes: Vec<String>,
+}
+
+impl Log<'_> {
+    /// Finds a point, on the timeline of this snapshot if one is named.
+    pub async fn find(&self, base: Option<&Address>, point: Point, now: Timestamp) -> Result<Found, Error> {
+        let snapshots = self.snapshots().await?;
+        let all = self.timelines(&snapshots).await?;
+        let among = base.map_or_else(|| all.clone(), |base| continuing(&all, base));
+        let timeline = timeline::choose(&among, point, now)?;
+        let (last, ended) = timeline.end();
+        let (revision, mut notes) = match point {
+            Point::Revision(revision) => (revision, Vec::new()),
+            Point::Time(time) => self.revision_at(timeline, time).await?,
+            Point::End => {
+                (last, vec![format!("the change log ends with revision {last}, at {}", to_the_second(ended))])
+            }
+        };
+        let of_cluster =
+            snapshots.iter().filter(|one| one.cluster_id == timeline.name.cluster_id.to_string());
+        let newer = of_cluster.take(1).find(|one| point == Point::End && one.revision > last);
+        notes
+            .extend(newer.map(|one| format!("`{}` has more: revision {}", one.path.display(), one.revision)));
+        let chosen = || timeline.base_for(revision)?.path.to_str()?.parse().ok();
+        let base = base.cloned().or_else(chosen).ok_or(snapshot::Error::Unreadable)?;
+        let is_current =
+            timeline::choose(&all, Point::Revision(revision), now).is_ok_and(|one| one.name == all[0].name);
+        Ok(Found { base, revision, is_current, notes })
+    }
+
+    /// The last revision that had arrived by then.
+    pub async fn revision_at(
+        &self,
+        timeline: &Timeline,
+        time: Timestamp,
+    ) -> Result<(i64, Vec<String>), Error> {
+        let around = self.segments(timeline, time, i64::MAX, |name| name.closed >= time).await?;
+        let first = around.iter().filter(|one| one.name.closed >= time).min_by_key(|one| one.name.closed);
+        let Segment { revisions, end, .. } = read(self.bucket, first.unwrap_or(&timeline.newest)).await?;
+        let at = |milliseconds| Timestamp::from_millisecond(milliseconds).unwrap_or_default();
+        let next = revisions.iter().map(|(stamp, _)| *stamp).find(|stamp| at(stamp.arrived) > time);
+        let (revision, known) =
+            next.map_or((end.last, end.complete), |next| (next.revision - 1, next.absent));
+        let mut notes = vec![format!("revision {revision} is the last one that the streamer had at {time}")];
+        notes.extend((time.duration_since(at(known)) > LATE).then(|| {
+            let until =
+                next.map(|next| format!(" and {}", to_the_second(at(next.arrived)))).unwrap_or_default();
+            let when = if next.is_some() { "between" } else { "after" };
+            format!(
+                "the streamer was behind by then: revision {} is left out, and was written {when} {}{until}. \
+                 `etcdctl-stack changes FILE --since {revision}` shows what follows",
+                revision + 1,
+                to_the_second(at(known))
+            )
+        }));
+        Ok((revision, notes))
+    }
+}
+
+/// The timelines of a snapshot, as if it were their only one.
+fn continuing(all: &[Timeline], base: &Address) -> Vec<Timeline> {
+    let (mut all, base) = (all.to_vec(), PathBuf::from(base.to_string()));
+    all.iter_mut().for_each(|one| one.bases.retain(|kept| kept.path == base));
+    all.retain(|one| !one.bases.is_empty());
+    all
+}
+
+/// What the snapshot of a revision is made of. A plan and a pod arrive at the same one.
+#[derive(Debug)]
+pub struct Recipe {
+    base: Address,
+    revision: i64,
+    /// `None` if the base has the revision itself.
+    timeline: Option<TimelineName>,
+    segments: Vec<Listed>,
+}
+
+impl Recipe {
+    /// Fails if the names already show that the log does not reach the revision.
+    pub async fn of(bucket: &Bucket, base: &Address, revision: i64) -> Result<Recipe, Error> {
+        let alone = Recipe { base: base.clone(), revision, timeline: None, segments: Vec::new() };
+        let Some((log, kept)) = Log::beside(bucket, base).filter(|(_, kept)| kept.revision < revision) else {
+            return Ok(alone);
+        };
+        let all = continuing(&log.timelines(std::slice::from_ref(&kept)).await?, base);
+        // The oldest one, which stays the same while another streamer starts.
+        let Some(timeline) = all.iter().filter(|one| one.end().0 >= revision).min_by_key(|one| one.name)
+        else {
+            let last = all.iter().map(|one| one.end().0).max().unwrap_or(kept.revision);
+            return Err(Error::NoSuchPoint {
+                what: format!("no change log leads from that snapshot to revision {revision}"),
+                help: format!("the nearest point is `{base}@{last}`"),
+            });
+        };
+        let listed =
+            log.segments(timeline, kept.saved_at, kept.revision, |name| name.last >= revision).await?;
+        let segments = timeline::chain(listed, kept.revision, revision)?;
+        Ok(Recipe { timeline: Some(timeline.name), segments, ..alone })
+    }
+
+    /// Stands in for the SHA-256 of the result, which is not known until it is built.
+    pub fn identity(&self, sha256_of_base: &str) -> String {
+        let timeline = self.timeline.map(|name| name.to_string()).unwrap_or_default();
+        sha256_of_text(&format!("{sha256_of_base} {timeline} {}", self.revision))
+    }
+
+    /// What a plan needs to know about the result. It has at most that size.
+    pub async fn describe(&self, bucket: &Bucket) -> Result<Described, Error> {
+        let Described { sha256, bytes, contents } = bucket.describe(&self.base).await?;
+        let bytes = match self.segments.last() {
+            Some(last) => {
+                read(bucket, last).await.map_err(|error| error.after(last.name.first - 1))?.end.in_use
+            }
+            None => bytes,
+        };
+        Ok(Described { sha256: self.identity(&sha256), bytes, contents })
+    }
+
+    /// Where the result is kept in a folder.
+    pub fn file_in(&self, folder: &Path) -> PathBuf {
+        file_in(folder, plain_name(&self.base), self.revision)
+    }
+
+    /// Builds the snapshot from a copy of the base.
+    pub async fn build(&self, bucket: &Bucket, base: &Path, path: &Path) -> Result<DataHash, Error> {
+        let (base, path, to) = (base.to_owned(), path.to_owned(), self.revision);
+        self.feed(bucket, move |log| build::snapshot(&base, log, to, &path)).await
+    }
+
+    /// Computes the hash of a member that is compacted up to this revision.
+    pub async fn hash(&self, bucket: &Bucket, base: &Path, compacted: i64) -> Result<DataHash, Error> {
+        let (base, to) = (base.to_owned(), self.revision);
+        self.feed(bucket, move |log| build::hash(&base, log, to, compacted)).await
+    }
+
+    /// Reads the segments twice, for work on another thread. None of them is kept on disk.
+    async fn feed(
+        &self,
+        bucket: &Bucket,
+        work: impl FnOnce(build::Segments<'_>) -> Result<DataHash, Error> + Send + 'static,
+    ) -> Result<DataHash, Error> {
+        let (sender, mut receiver) = mpsc::channel(2);
+        let working = tokio::task::spawn_blocking(move || work(&mut || receiver.blocking_recv().flatten()));
+        let meter = Meter::begin(
+            "reading the change log twice",
+            2 * self.segments.iter().map(|one| one.bytes).sum::<u64>(),
+        );
+        'both: for _ in 0..2 {
+            let all = stream::iter(self.segments.clone());
+            let mut all = all.map(|one| async move { (download(bucket, &one).await, one) }).buffered(AHEAD);
+            while let Some((packed, one)) = all.next().await {
+                meter.add(usize::try_from(one.bytes).unwrap_or_default());
+                if sender.send(Some(packed.and_then(|packed| decode(&packed, &one)))).await.is_err() {
+                    break 'both;
+                }
+            }
+            drop(sender.send(None).await);
+        }
+        let hash = working.await.unwrap_or_else(|failed| std::panic::resume_unwind(failed.into_panic()))?;
+        if !self.segments.is_empty() {
+            meter.finish();
+        }
+        Ok(hash)
+    }
+}
+
+/// Where the snapshot of a revision is kept that was built from one with this name.
+pub fn file_in(folder: &Path, base: &str, revision: i64) -> PathBuf {
+    folder.join(format!("{}@{revision}.db", base.trim_end_matches(".db")))
+}
+
+/// Reads one segment.
+pub async fn read(bucket: &Bucket, segment: &Listed) -> Result<Segment, Error> {
+    decode(&download(bucket, segment).await?, segment)
+}
+
+async fn download(bucket: &Bucket, Listed { name, address, .. }: &Listed) -> Result<Vec<u8>, Error> {
+    if !name.is_of_a_known_format() {
+        return Err(Error::Segment(format!("{address} was written by a newer release of this tool")));
+    }
+    bucket.whole(address).await.map_err(|error| match error {
+        bucket::Error::Unusable(..) => Error::Segment(error.to_string()),
+        other => other.into(),
+    })
+}
+
+fn decode(packed: &[u8], Listed { name, address, cluster_id, .. }: &Listed) -> Result<Segment, Error> {
+    Segment::decode(packed, *cluster_id, name)
+        .map_err(|why| Error::Segment(format!("{address} is damaged: {why}")))
+}

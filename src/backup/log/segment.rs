@@ -1,0 +1,159 @@
+//! A segment: the changes of a few seconds, as gzip of records.
+//!
+//! A record is a type byte, a varint length and a protobuf message.
+//!
+//! ```text
+//! R      a revision and its two times; its changes follow in etcd's order
+//! P, D   a put or a delete: etcd's KeyValue, byte for byte
+//! L      a lease's ID and the seconds that it was granted for
+//! E      always last: what the segment covers
+//! ```
+
+use std::io::{self, BufWriter, Write};
+
+use bytes::{Buf as _, Bytes};
+use flate2::{Compression, read::GzDecoder, write::GzEncoder};
+use prost::Message;
+use sha2::{Digest as _, Sha256};
+
+use super::names::SegmentName;
+use crate::{
+    clients::{etcd::Written, input},
+    value::{limit, member::Id},
+};
+
+/// A revision, with times in milliseconds since 1970 by the streamer's clock. etcd has none.
+#[derive(Clone, Copy, PartialEq, Message)]
+pub struct Stamp {
+    #[prost(int64, tag = "1")]
+    pub revision: i64,
+    /// When it arrived.
+    #[prost(int64, tag = "2")]
+    pub arrived: i64,
+    /// When a read last showed that it did not exist yet.
+    #[prost(int64, tag = "3")]
+    pub absent: i64,
+}
+
+/// A lease, as etcd keeps it in its database too.
+#[derive(Clone, Copy, PartialEq, Message)]
+pub struct Lease {
+    #[prost(int64, tag = "1")]
+    pub id: i64,
+    #[prost(int64, tag = "2")]
+    pub seconds: i64,
+}
+
+/// What a segment covers. In an empty one, `first` is the revision after `last`.
+#[derive(Clone, PartialEq, Message)]
+pub struct End {
+    #[prost(uint64, tag = "1")]
+    pub cluster_id: u64,
+    #[prost(int64, tag = "2")]
+    pub first: i64,
+    #[prost(int64, tag = "3")]
+    pub last: i64,
+    /// The [`fingerprint`] of the last revision.
+    #[prost(bytes = "vec", tag = "4")]
+    pub fingerprint: Vec<u8>,
+    /// The time up to which the log has every write.
+    #[prost(int64, tag = "5")]
+    pub complete: i64,
+    /// How many bytes of the database are in use.
+    #[prost(uint64, tag = "6")]
+    pub in_use: u64,
+}
+
+/// A segment that was read.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Segment {
+    pub revisions: Vec<(Stamp, Vec<Written>)>,
+    pub leases: Vec<Lease>,
+    pub end: End,
+}
+
+/// The SHA-256 of a revision's changes. It tells two histories apart that use the same revisions.
+pub fn fingerprint(changes: &[Written]) -> Vec<u8> {
+    let mut sha256 = Sha256::new();
+    // A restore leaves a record without a key in the database, which no watch reports.
+    for change in changes.iter().filter(|change| !change.record.key.is_empty()) {
+        let stored = change.stored();
+        sha256.update([u8::from(change.is_delete)]);
+        sha256.update((stored.len() as u64).to_be_bytes());
+        sha256.update(stored);
+    }
+    sha256.finalize().to_vec()
+}
+
+/// A segment that is being written.
+pub struct Encoder<W: Write> {
+    to: BufWriter<GzEncoder<W>>,
+    /// The size of its records so far.
+    pub bytes: usize,
+}
+
+impl<W: Write> Encoder<W> {
+    pub fn new(to: W) -> Self {
+        Encoder { to: BufWriter::with_capacity(64 << 10, GzEncoder::new(to, Compression::fast())), bytes: 0 }
+    }
+
+    pub fn add(&mut self, stamp: Stamp, changes: &[Written]) -> io::Result<()> {
+        self.record(b'R', &stamp.encode_to_vec())?;
+        changes.iter().try_for_each(|one| self.record(if one.is_delete { b'D' } else { b'P' }, &one.encoded))
+    }
+
+    pub fn finish(mut self, leases: &[Lease], end: &End) -> io::Result<W> {
+        leases.iter().try_for_each(|lease| self.record(b'L', &lease.encode_to_vec()))?;
+        self.record(b'E', &end.encode_to_vec())?;
+        self.to.into_inner().map_err(io::IntoInnerError::into_error)?.finish()
+    }
+
+    fn record(&mut self, kind: u8, message: &[u8]) -> io::Result<()> {
+        let mut head = vec![kind];
+        prost::encode_length_delimiter(message.len(), &mut head)?;
+        self.bytes += head.len() + message.len();
+        self.to.write_all(&head)?;
+        self.to.write_all(message)
+    }
+}
+
+impl Segment {
+    /// Reads a segment of this cluster, or says what is wrong with it.
+    pub fn decode(packed: &[u8], cluster: Id, name: &SegmentName) -> Result<Segment, String> {
+        let mut rest: Bytes = input::all(GzDecoder::new(packed), limit::SEGMENT).map_err(text)?.into();
+        let (mut revisions, mut leases) = (Vec::<(Stamp, Vec<Written>)>::new(), Vec::new());
+        let end = loop {
+            match next(&mut rest)? {
+                (b'R', message) => revisions.push((Stamp::decode(message).map_err(text)?, Vec::new())),
+                (kind @ (b'P' | b'D'), message) => {
+                    let change = Written::decode(kind == b'D', message).ok_or("a change cannot be read")?;
+                    let last =
+                        revisions.last_mut().filter(|(stamp, _)| stamp.revision == change.record.revision);
+                    last.ok_or("a change is outside its revision")?.1.push(change);
+                }
+                (b'L', message) => leases.push(Lease::decode(message).map_err(text)?),
+                (b'E', message) if rest.is_empty() => break End::decode(message).map_err(text)?,
+                (kind, _) => return Err(format!("it has an unexpected record `{}`", kind.escape_ascii())),
+            }
+        };
+        let is_whole = revisions.iter().map(|(stamp, _)| stamp.revision).eq(name.first..=name.last)
+            && revisions.iter().all(|(_, changes)| !changes.is_empty())
+            && revisions.last().is_none_or(|(_, changes)| fingerprint(changes) == end.fingerprint);
+        if !is_whole || (Id(end.cluster_id), end.first, end.last) != (cluster, name.first, name.last) {
+            return Err("it does not have the revisions that its name says".to_owned());
+        }
+        Ok(Segment { revisions, leases, end })
+    }
+}
+
+fn next(rest: &mut Bytes) -> Result<(u8, Bytes), String> {
+    let short = "it is cut short";
+    let kind = rest.try_get_u8().map_err(|_| short)?;
+    let length = prost::decode_length_delimiter(&mut *rest).map_err(|_| short)?;
+    limit::SEGMENT_RECORD.admit(length as u64).map_err(text)?;
+    if length > rest.len() { Err(short.to_owned()) } else { Ok((kind, rest.split_to(length))) }
+}
+
+fn text(error: impl ToString) -> String {
+    error.to_string()
+}
