@@ -6,6 +6,7 @@
 //! on_request.rs   `backup` and `drill`: by_pod.rs, or else this file, drill.rs and store.rs
 //! in_pod.rs       this tool in the pods of desired/jobs/backup.rs: scheduled.rs, then store.rs
 //! follow.rs       runs such a pod
+//! stream.rs       copies every change to the bucket, where log.rs finds it
 //! ```
 //!
 //! Nothing here changes the cluster.
@@ -23,6 +24,7 @@ pub(crate) mod route;
 mod scheduled;
 pub mod snapshot;
 pub(crate) mod store;
+mod stream;
 
 use std::{path::Path, time::Duration};
 
@@ -55,7 +57,9 @@ pub(crate) use failure::Failure;
 pub(crate) use follow::{as_nodes_allow, transfer_in};
 pub(crate) use on_request::{Taken, Work};
 pub use scheduled::Members;
+pub(crate) use scheduled::certificate_in;
 pub(crate) use store::Stored;
+pub(crate) use stream::{Finder, Streamer};
 
 /// Why there is no backup, or no proof.
 #[derive(Debug, Error)]

@@ -12,6 +12,7 @@ mod document;
 mod exit;
 mod files;
 mod fleet;
+mod metrics;
 mod process;
 mod pull_request;
 mod reviews;

@@ -17,6 +17,7 @@ pub(crate) mod recipient;
 pub(crate) mod references;
 pub mod repair;
 pub mod shell;
+pub(crate) mod streamer;
 pub mod transfer;
 pub mod version;
 pub mod vitals;

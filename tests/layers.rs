@@ -27,6 +27,7 @@ const VALUES: &[&str] = &[
     "references",
     "repair",
     "shell",
+    "streamer",
     "transfer",
     "version",
     "vitals",
@@ -73,7 +74,22 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
     ("image", &["desired"]),
     ("in_pod", &["backup", "bucket", "log", "snapshot", "store", "stack", "desired", "kubernetes", "input"]),
     ("route", &["stack", "plan"]),
-    ("observe", &["stack", "desired", "observed", "rules", "plan", "kubernetes", "etcd", "tunnel", "store"]),
+    (
+        "observe",
+        &[
+            "stack",
+            "desired",
+            "observed",
+            "rules",
+            "plan",
+            "kubernetes",
+            "etcd",
+            "tunnel",
+            "store",
+            "log",
+            "backup",
+        ],
+    ),
     (
         "execute",
         &[

@@ -14,6 +14,7 @@ use super::{
 use crate::{
     desired::{Desired, Saving, saving_pod, storing_pod},
     value::{
+        member::DataHash,
         object::{Object, ObjectKey},
         transfer::Transfer,
     },
@@ -30,6 +31,9 @@ pub struct Reported {
     pub transfer: Option<Transfer>,
     /// What it has stored.
     pub stored: Option<Stored>,
+    /// The hash of the snapshot that it has built.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub built: Option<DataHash>,
 }
 
 impl Source<'_> {

@@ -2,7 +2,7 @@
 
 use std::{path::Path, time::Duration};
 
-use super::{Copy, Error, Source, follow::Errand, snapshot};
+use super::{Copy, Error, Reported, Source, follow::Errand, snapshot};
 use crate::{
     clients::{
         etcd,
@@ -11,10 +11,11 @@ use crate::{
     },
     desired::{COPY_PORT, with_disk},
     value::{
+        member::DataHash,
         object::{Object, ObjectKey},
         transfer::Update,
     },
-    world::rules::restorer::Task,
+    world::rules::restorer::{Task, fetched},
 };
 
 /// What is to be proven.
@@ -26,6 +27,14 @@ pub struct Drill<'a> {
     pub revision: Option<i64>,
     /// How long each part may take. Sending the snapshot can take any time.
     pub time: Duration,
+}
+
+impl Copy {
+    /// Fails unless etcd has computed the hash that was expected of a snapshot that this tool has built.
+    pub(super) fn is_as_built(&self, built: DataHash) -> Result<(), Error> {
+        let why = || format!("etcd computes the hash {:x} for it, not {:x}", self.hash.hash, built.hash);
+        if self.hash == built { Ok(()) } else { Err(Error::Bad(why())) }
+    }
 }
 
 impl Source<'_> {
@@ -63,7 +72,11 @@ impl Source<'_> {
         time: Duration,
     ) -> Result<Copy, Error> {
         self.can_restore()?;
-        let read = async |_: &Object| Ok(self.copy(&pod.key, revision).await.ok().map(|(_, copy)| copy));
+        let read = async |found: &Object| {
+            let Ok((_, copy)) = self.copy(&pod.key, revision).await else { return Ok(None) };
+            let built = fetched(found).and_then(|json| serde_json::from_str::<Reported>(json).ok()?.built);
+            built.map_or(Ok(()), |built| copy.is_as_built(built)).map(|()| Some(copy))
+        };
         self.follow(Errand { task: Task::Prove, pod, unsent, time }, read).await
     }
 

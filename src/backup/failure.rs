@@ -25,6 +25,9 @@ pub enum Failure {
     /// The restored copy differs from the member.
     #[error("{0}")]
     Differs(String),
+    /// So does what the change log gives.
+    #[error("{0}")]
+    LogDiffers(String),
     #[error("{0}")]
     Damaged(snapshot::Error),
     #[error("{0}")]
@@ -44,6 +47,14 @@ pub enum Failure {
 }
 
 impl Failure {
+    /// Whether what is stored is at fault, so that neither another attempt nor another way would help.
+    pub fn is_damage(&self) -> bool {
+        match self {
+            Failure::Store(store::Error::Log(error)) => error.is_damage(),
+            _ => matches!(self, Failure::Damaged(_) | Failure::LogDiffers(_)),
+        }
+    }
+
     /// What a person can do about it.
     pub fn help(&self) -> Option<String> {
         let (error, then) = match self {

@@ -13,14 +13,15 @@ use tokio::time::{Instant, sleep};
 use super::{
     Backup, Failure, Members,
     bucket::{self, Bucket},
+    log::{recipe::Recipe, upkeep::Verdict},
     snapshot::{self, Confirmed, Place},
-    store::{Store, Stored, authority_in_pod},
+    store::{self, Location, Store, Stored, authority_in_pod},
 };
 use crate::{
     clients::{input, kubernetes::Clock},
     desired::{SHARED, SNAPSHOT, mark_file, received_file},
     stack::Address,
-    value::{canonical::hex, limit, transfer::Mark},
+    value::{canonical::hex, limit, member::DataHash, transfer::Mark},
 };
 
 /// How long the copy can take to start and to be read.
@@ -29,6 +30,11 @@ const LONG: Duration = Duration::from_secs(15 * 60);
 /// Where `save` tells `store` what the member has.
 fn handover() -> PathBuf {
     Path::new(SHARED).join("backup.json")
+}
+
+fn handed_over() -> Result<Backup, Failure> {
+    let made = input::file(handover(), limit::PROOF).and_then(|bytes| Ok(serde_json::from_slice(&bytes)?));
+    made.map_err(Failure::NotHandedOver)
 }
 
 /// Saves a snapshot of a healthy member, or of the first one if no quorum is to confirm it.
@@ -54,8 +60,7 @@ pub async fn store(
     clock: &Clock,
     say: impl FnMut(&str),
 ) -> Result<Stored, Failure> {
-    let made = input::file(handover(), limit::PROOF).and_then(|bytes| Ok(serde_json::from_slice(&bytes)?));
-    let made: Backup = made.map_err(Failure::NotHandedOver)?;
+    let made = handed_over()?;
     let proven_at = match members {
         Some(members) => Some(prove(members, &made, clock).await?),
         None => None,
@@ -76,6 +81,44 @@ async fn prove(members: &Members<'_>, made: &Backup, clock: &Clock) -> Result<Ti
     let now = clock.now();
     snapshot::record_proof(&made.saved.path, &made.saved.sha256, now).map_err(Failure::NotShared)?;
     Ok(now)
+}
+
+/// Proves the change log up to the snapshot that was just stored, and says how that went. The snapshot before
+/// it takes its place on the disk.
+pub async fn prove_log(store: &Store<'_>, stored: &Stored) -> Result<String, Failure> {
+    let unproven = |why: &str| Ok(format!("The change log was not proven: {why}"));
+    let (Location::Bucket(new), Backup { member, hash: Some(hash), .. }) = (&stored.location, handed_over()?)
+    else {
+        return unproven("the member did not tell its hash");
+    };
+    fs::remove_file(Path::new(SHARED).join(SNAPSHOT)).map_err(Failure::NotShared)?;
+    match store.with_log(async |log| log.prove(new, hash, Path::new(SHARED)).await).await? {
+        Verdict::Same(base) => Ok(format!("The change log since {base} gives the same hash as {member}")),
+        Verdict::Unproven(why) => unproven(why),
+        Verdict::Differs(base, other) => Err(Failure::LogDiffers(format!(
+            "the change log since {base} gives the hash {:x}, but {member} has {:x}; points between the two \
+             snapshots cannot be trusted, and nothing was deleted",
+            other.hash, hash.hash
+        ))),
+    }
+}
+
+/// Builds the snapshot of a revision, where the receiver would have put it.
+pub async fn build(from: &Address, revision: i64, identity: &str) -> Result<DataHash, Failure> {
+    let bucket = Bucket::open(from, None, Some(&authority_in_pod()))?;
+    let built = async {
+        let (recipe, base) =
+            (Recipe::of(&bucket, from, revision).await?, bucket.fetch(from, Path::new(SHARED)).await?);
+        if !snapshot::tail(&base).is_ok_and(|tail| recipe.identity(&hex(&tail)) == identity) {
+            return Err(snapshot::Error::Another(format!("{from}@{revision}").into()).into());
+        }
+        Ok((recipe.build(&bucket, &base, Path::new(&received_file())).await?, base))
+    };
+    let (hash, base) = built.await.map_err(|error| store::Error::of_log(from.cloud, error))?;
+    fs::remove_file(base)
+        .and_then(|()| fs::write(mark_file(Mark::Arrived), ""))
+        .map_err(Failure::NotShared)?;
+    Ok(hash)
 }
 
 /// Reads a snapshot from its bucket, to where the receiver would have put it. [`Failure::Damaged`] if it

@@ -11,6 +11,7 @@ use super::{
     Backup, Copy, Drill, Error, Failure, Source,
     bucket::Described,
     failure,
+    log::build,
     route::Route,
     snapshot,
     store::{self, Location, Store, Stored},
@@ -18,7 +19,6 @@ use super::{
 use crate::{
     clients::{kubernetes::Clock, progress::report},
     desired::{drill_pod, fetching, with_disk},
-    stack::Address,
     value::{
         object::{Object, ObjectKey},
         transfer::Update,
@@ -103,13 +103,16 @@ impl<'a> Work<'a> {
         // For the proof of a snapshot in a bucket, and for a copy if that is needed.
         let folder = tempfile::tempdir().map_err(Failure::NoTemporaryFolder)?;
         let (file, mut stored) = if let Some(address) = location.for_pods(stack)
-            && let Some(stored) = self.prove_in_bucket(address).await?
+            && let Some(stored) = self.prove_in_bucket(&location).await?
         {
             (folder.path().join(address.name()), stored)
         } else {
             let file = location.fetch(stack, folder.path()).await?;
             let sha256 = sha256.map_or_else(|| snapshot::sha256(&file), Ok).map_err(Failure::Damaged)?;
-            let Copy { revision, .. } = self.prove_file(&file, None).await?;
+            let copy @ Copy { revision, .. } = self.prove_file(&file, None).await?;
+            if let Location::Point(_, built) = location {
+                copy.is_as_built(build::hash(&file, &mut || None, built, built).map_err(store::Error::Log)?)?;
+            }
             let bytes = file.metadata().map_or(0, |found| found.len());
             (file, Stored { location, revision, sha256, bytes, proven_at: None })
         };
@@ -135,10 +138,11 @@ impl<'a> Work<'a> {
     }
 
     /// `None` if no pod can read the snapshot.
-    async fn prove_in_bucket(&mut self, address: &Address) -> Result<Option<Stored>, Failure> {
-        let stack = &self.source.desired.stack;
-        let Described { sha256, bytes, .. } = store::describe(address, stack).await?;
-        let Some(pod) = fetching(&with_disk(self.drill_pod(), bytes), stack, address, &sha256) else {
+    async fn prove_in_bucket(&mut self, location: &Location) -> Result<Option<Stored>, Failure> {
+        let (stack, location) = (&self.source.desired.stack, location.clone());
+        let Described { sha256, bytes, .. } = location.describe(stack).await?;
+        let pod = with_disk(self.drill_pod(), location.size(stack).await.unwrap_or(bytes));
+        let Some(pod) = fetching(&pod, stack, &location.to_string(), &sha256) else {
             return Ok(None);
         };
         let copy = self.source.prove(&pod, None, None, self.time).await.map_err(|error| match error {
@@ -146,7 +150,6 @@ impl<'a> Work<'a> {
             Error::Cluster(_) if !error.is_about_disk() => Error::NeedsHelp(error.to_string()),
             other => other,
         });
-        let location = Location::Bucket(address.clone());
         let Some(Copy { revision, .. }) = or_here(copy)? else { return Ok(None) };
         Ok(Some(Stored { location, revision, sha256, bytes, proven_at: None }))
     }

@@ -1,7 +1,7 @@
 //! A backup from inside a pod, such as the CronJob's. The pod has no permissions in Kubernetes: it
 //! reaches members by their names, and finds the copy beside it.
 
-use std::{io, sync::Arc};
+use std::{io, path::Path, sync::Arc};
 
 use futures::{FutureExt as _, future::join_all};
 use http::Uri;
@@ -11,10 +11,14 @@ use tokio::net::TcpStream;
 use super::{Backup, Copy, Error};
 use crate::{
     backup::snapshot::{Confirmed, Place},
-    clients::etcd::{self, Client},
+    clients::{
+        etcd::{self, Client},
+        input,
+    },
     desired::COPY_PORT,
     value::{
         certificate::Credentials,
+        limit,
         member::{Alarm, Role},
     },
     world::rules::snapshots::{self, Candidate},
@@ -72,16 +76,17 @@ impl Members<'_> {
         Ok(Copy { revision: status.revision, hash: client.hash(revision).await? })
     }
 
-    fn member(&self, url: &Uri) -> Result<Client, etcd::Error> {
+    pub(super) fn member(&self, url: &Uri) -> Result<Client, etcd::Error> {
         self.client(url, format!("{}:{}", url.host().unwrap_or_default(), url.port_u16().unwrap_or(2379)))
     }
 
-    fn client(&self, url: &Uri, address: String) -> Result<Client, etcd::Error> {
+    pub(super) fn client(&self, url: &Uri, address: String) -> Result<Client, etcd::Error> {
         let host = url.host().unwrap_or_default();
         let dial: etcd::Dial = Arc::new(move || {
             let address = address.clone();
             async move {
                 let stream = TcpStream::connect(address).await?;
+                stream.set_nodelay(true)?;
                 Ok::<Box<dyn etcd::Stream>, io::Error>(Box::new(stream))
             }
             .boxed()
@@ -91,6 +96,16 @@ impl Members<'_> {
             None => Client::plain(host, dial, None),
         }
     }
+}
+
+/// Reads the operator's certificate from the folder where it is mounted.
+pub(crate) fn certificate_in(folder: &Path) -> Result<Credentials, String> {
+    let read = |name: &str| input::text(folder.join(name), limit::CREDENTIAL);
+    let all = || -> io::Result<Credentials> {
+        let (ca_pem, certificate_pem, key_pem) = (read("ca.crt")?, read("tls.crt")?, read("tls.key")?);
+        Ok(Credentials { ca_pem, certificate_pem, key_pem, next: None })
+    };
+    all().map_err(|error| format!("cannot read the certificate in `{}`: {error}", folder.display()))
 }
 
 fn name(url: &Uri) -> String {

@@ -12,12 +12,23 @@ use thiserror::Error;
 
 use super::{
     bucket::{self, Bucket, Described},
+    log::{
+        self, Log,
+        recipe::{Found, Recipe},
+        timeline::Timeline,
+        upkeep,
+    },
     snapshot::{self, Kept, Place, Saved},
 };
 use crate::{
     desired::BUCKET_SECRET,
     stack::{Address, Backup, Cloud, Stack},
-    value::recipient::VARIABLE,
+    value::{
+        canonical::hex,
+        point::{self, Point},
+        quantity::count,
+        recipient::VARIABLE,
+    },
     world::observed::journal::Snapshot,
 };
 
@@ -75,6 +86,8 @@ pub enum Location {
     Local(PathBuf),
     /// In a bucket.
     Bucket(Address),
+    /// Nowhere yet: it is built from the snapshot at this address and the change log, up to this revision.
+    Point(Address, i64),
 }
 
 /// Why a store cannot be used.
@@ -88,11 +101,24 @@ pub enum Error {
     Folder { folder: PathBuf, error: io::Error },
     #[error("{1}")]
     Bucket(Cloud, bucket::Error),
+    #[error("{0}")]
+    Log(log::Error),
+    #[error("the stack file has no `backup.bucket`, so there is no change log")]
+    NoBucket,
     #[error("{error}")]
     NotStored { file: PathBuf, error: bucket::Error },
 }
 
 impl Error {
+    pub(super) fn of_log(cloud: Cloud, error: log::Error) -> Self {
+        match error {
+            log::Error::Bucket(error) if !matches!(error, bucket::Error::Snapshot(_)) => {
+                Error::Bucket(cloud, error)
+            }
+            other => Error::Log(other),
+        }
+    }
+
     /// What to do about it.
     pub fn help(&self) -> Option<String> {
         match self {
@@ -108,6 +134,12 @@ impl Error {
                 "set {VARIABLE} to the private key for `backup.encrypt_to`, and to any earlier ones"
             )),
             Error::NotStored { file, .. } => Some(format!("the snapshot is still in `{}`", file.display())),
+            Error::Log(log::Error::NoSuchPoint { help, .. }) => Some(help.clone()),
+            Error::NoBucket => Some(
+                "`backup.continuous` writes one. Without it, name a snapshot; or a revision with `--prefix`, which \
+                 `etcdctl-stack changes` finds"
+                    .to_owned(),
+            ),
             Error::NoFolder => Some("choose one with --snapshot-dir".to_owned()),
             _ => None,
         }
@@ -115,12 +147,16 @@ impl Error {
 }
 
 impl Location {
-    /// A path, or an address such as `s3://bucket/name`.
+    /// A path, or an address such as `s3://bucket/name`, perhaps with `@REVISION`.
     pub fn named(name: &str) -> Result<Self, Error> {
         if Cloud::of(name).is_none() {
             return Ok(Location::Local(name.into()));
         }
-        name.parse().map(Location::Bucket).map_err(|why| Error::Address(name.to_owned(), why))
+        let parsed = match point::in_address(name) {
+            Some((base, revision)) => base.parse().map(|base| Location::Point(base, revision)),
+            None => name.parse().map(Location::Bucket),
+        };
+        parsed.map_err(|why| Error::Address(name.to_owned(), why))
     }
 
     /// The snapshot as a file on this machine. One in a bucket is copied to the folder, unless it
@@ -131,12 +167,53 @@ impl Location {
             Location::Bucket(address) => {
                 of_stack(address, stack, async |bucket| bucket.fetch(address, folder).await).await
             }
+            Location::Point(base, revision) => {
+                let build = async |bucket: &Bucket, recipe: Recipe| {
+                    let file = recipe.file_in(folder);
+                    if snapshot::sha256(&file).is_err() {
+                        recipe.build(bucket, &bucket.fetch(base, folder).await?, &file).await?;
+                    }
+                    Ok(file)
+                };
+                with_recipe(base, *revision, stack, build).await
+            }
         }
+    }
+
+    /// What a snapshot says about itself. Of one in a bucket, only a little is read.
+    pub async fn describe(&self, stack: &Stack) -> Result<Described, Error> {
+        match self {
+            Location::Local(path) => Described::of(path).map_err(|error| Error::Log(error.into())),
+            Location::Bucket(address) => {
+                of_stack(address, stack, async |bucket| bucket.describe(address).await).await
+            }
+            Location::Point(base, revision) => {
+                with_recipe(base, *revision, stack, async |bucket, recipe| recipe.describe(bucket).await)
+                    .await
+            }
+        }
+    }
+
+    /// The same as [`fetch`](Self::fetch), if this is still the snapshot that a plan has described. Also returns
+    /// the SHA-256 of the file, which that of a point only stands for.
+    pub async fn fetch_as_planned(
+        &self,
+        stack: &Stack,
+        folder: &Path,
+        sha256: &str,
+    ) -> Result<(PathBuf, String), Error> {
+        let is_point = matches!(self, Location::Point(..));
+        if is_point && self.describe(stack).await?.sha256 != sha256 {
+            return Err(Error::Log(snapshot::Error::Another(self.to_string().into()).into()));
+        }
+        let file = self.fetch(stack, folder).await?;
+        let built = snapshot::tail(&file).ok().filter(|_| is_point);
+        Ok((file, built.map_or(sha256.to_owned(), |tail| hex(&tail))))
     }
 
     /// Its address, if the stack's pods can read it from there by themselves.
     pub fn for_pods(&self, stack: &Stack) -> Option<&Address> {
-        let Location::Bucket(address) = self else { return None };
+        let (Location::Bucket(address) | Location::Point(address, _)) = self else { return None };
         stack.can_fetch(address).then_some(address)
     }
 
@@ -154,13 +231,49 @@ impl Location {
                 let asked = of_stack(address, stack, async |bucket| bucket.size(address).await);
                 tokio::time::timeout(ASIDE, asked).await.ok()?.ok()?
             }
+            // The base and the result are on the disk at once.
+            Location::Point(base, _) => {
+                let result = tokio::time::timeout(4 * ASIDE, self.describe(stack)).await.ok()?.ok()?.bytes;
+                Some(result + Box::pin(Location::Bucket(base.clone()).size(stack)).await?)
+            }
         }
     }
 }
 
-/// What a snapshot in a bucket says about itself, without reading all of it.
-pub async fn describe(address: &Address, stack: &Stack) -> Result<Described, Error> {
-    of_stack(address, stack, async |bucket| bucket.describe(address).await).await
+/// Finds a point: on the timeline of a snapshot, which may be of another stack, or else in this stack's log.
+pub async fn find(
+    base: Option<&Address>,
+    point: Point,
+    stack: &Stack,
+    now: Timestamp,
+) -> Result<Found, Error> {
+    let Some(base) = base else {
+        let store = Store::in_bucket(stack).ok_or(Error::NoBucket)?;
+        return store.with_log(async |log| log.find(None, point, now).await).await;
+    };
+    if let Point::Revision(revision) = point {
+        return Ok(Found { base: base.clone(), revision, is_current: false, notes: Vec::new() });
+    }
+    let bucket = Store::of(stack, Location::Bucket(base.clone())).open(base)?;
+    let renamed = || {
+        Error::Address(
+            base.to_string(),
+            "is not named as this tool names snapshots, so it has no change log".to_owned(),
+        )
+    };
+    let (log, _) = Log::beside(&bucket, base).ok_or_else(renamed)?;
+    log.find(Some(base), point, now).await.map_err(|error| Error::of_log(base.cloud, error))
+}
+
+async fn with_recipe<T>(
+    base: &Address,
+    revision: i64,
+    stack: &Stack,
+    work: impl AsyncFnOnce(&Bucket, Recipe) -> Result<T, log::Error>,
+) -> Result<T, Error> {
+    let bucket = Store::of(stack, Location::Bucket(base.clone())).open(base)?;
+    let done = async { work(&bucket, Recipe::of(&bucket, base, revision).await?).await };
+    Box::pin(done).await.map_err(|error| Error::of_log(base.cloud, error))
 }
 
 /// Whether the snapshot that a run has saved is still there. Large files take a while to read.
@@ -180,7 +293,7 @@ pub async fn is_there(name: &str, sha256: &str, stack: &Stack) -> bool {
             let sha256 = sha256.to_owned();
             tokio::task::spawn_blocking(move || snapshot::is_there(&path, &sha256)).await.unwrap_or(false)
         }
-        Err(_) => false,
+        Ok(Location::Point(..)) | Err(_) => false,
     }
 }
 
@@ -198,6 +311,7 @@ impl fmt::Display for Location {
         match self {
             Location::Local(path) => path.display().fmt(f),
             Location::Bucket(address) => address.fmt(f),
+            Location::Point(base, revision) => write!(f, "{base}@{revision}"),
         }
     }
 }
@@ -257,6 +371,25 @@ impl<'a> Store<'a> {
         Ok(bucket.map_err(|error| Error::Bucket(address.cloud, error))?.encrypting_to(self.encrypt_to))
     }
 
+    /// Works with the change log beside the snapshots.
+    pub async fn with_log<T>(
+        &self,
+        work: impl AsyncFnOnce(&Log<'_>) -> Result<T, log::Error>,
+    ) -> Result<T, Error> {
+        let Location::Bucket(below) = &self.place else { return Err(Error::NoBucket) };
+        let bucket = self.open(below)?;
+        let done = Box::pin(work(&Log::of(&bucket, below, self.namespace, self.stack))).await;
+        done.map_err(|error| Error::of_log(below.cloud, error))
+    }
+
+    /// The timelines of that log, with their bases among these snapshots.
+    async fn timelines(&self, snapshots: &[Kept]) -> Result<Vec<Timeline>, Error> {
+        let Location::Bucket(below) = &self.place else { return Ok(Vec::new()) };
+        let bucket = self.open(below)?;
+        let all = Log::of(&bucket, below, self.namespace, self.stack).timelines(snapshots).await;
+        all.map_err(|error| Error::Bucket(below.cloud, error))
+    }
+
     /// Where it is.
     pub fn place(&self) -> &Location {
         &self.place
@@ -268,19 +401,26 @@ impl<'a> Store<'a> {
         match &self.place {
             Location::Local(folder) => snapshot::kept(Place { folder, namespace, stack })
                 .map_err(|error| Error::Folder { folder: folder.clone(), error }),
-            Location::Bucket(below) => {
+            Location::Bucket(below) | Location::Point(below, _) => {
                 self.ask(below, async |bucket| bucket.kept(below, namespace, stack).await).await
             }
         }
     }
 
+    /// The same, and the timelines of the change log.
+    pub async fn list_all(&self) -> Result<(Vec<Kept>, Vec<Timeline>), Error> {
+        let snapshots = self.list().await?;
+        let timelines = self.timelines(&snapshots).await?;
+        Ok((snapshots, timelines))
+    }
+
     /// The same for a caller that was not asked to: it waits only briefly, and does not ask the
     /// machine's metadata service for credentials.
-    pub async fn list_in_passing(&self) -> Result<Vec<Kept>, String> {
+    pub async fn list_in_passing(&self) -> Result<(Vec<Kept>, Vec<Timeline>), String> {
         if matches!(&self.place, Location::Bucket(below) if !bucket::has_credentials(below.cloud)) {
             return Err("no variable has credentials for it; `etcdctl-stack backups` also tries this machine's identity".to_owned());
         }
-        let listed = tokio::time::timeout(2 * ASIDE, self.list()).await;
+        let listed = tokio::time::timeout(2 * ASIDE, self.list_all()).await;
         listed.map_err(|_| "it does not answer".to_owned())?.map_err(|error| error.to_string())
     }
 
@@ -300,27 +440,39 @@ impl<'a> Store<'a> {
         Ok(Location::Bucket(stored))
     }
 
-    /// Deletes from a bucket all but this many snapshots of the cluster that the newest is of.
-    /// Nothing here is an error: a locked bucket may keep all.
-    pub async fn prune(&self, newest: &Location, keep: usize, mut say: impl FnMut(&str)) {
-        let (Location::Bucket(below), Location::Bucket(newest)) = (&self.place, newest) else { return };
+    /// Deletes from a bucket all but this many snapshots of the cluster that the newest is of, and the change
+    /// log before a time. What the points since then need stays. Nothing here is an error: a locked bucket may
+    /// keep all.
+    pub async fn prune(
+        &self,
+        newest: &Location,
+        keep: Option<usize>,
+        since: Option<Timestamp>,
+        mut say: impl FnMut(&str),
+    ) {
+        let (Location::Bucket(newest), true) = (newest, keep.is_some() || since.is_some()) else { return };
         let Some(newest) = snapshot::named(self.namespace, self.stack, bucket::plain_name(newest)) else {
             return;
         };
-        let pruned = self.ask(below, async |bucket| {
-            let all = bucket.kept(below, self.namespace, self.stack).await?;
-            for one in snapshot::outdated(&all, &newest.cluster_id, keep) {
+        let pruned = self.with_log(async |log| {
+            let all = log.snapshots().await?;
+            for one in upkeep::outdated(&all, &newest.cluster_id, keep.unwrap_or(0), since) {
                 let shown = one.path.display().to_string();
                 let Ok(address) = shown.parse::<Address>() else { continue };
-                match bucket.delete_snapshot(&address).await {
+                match log.bucket.delete_snapshot(&address).await {
                     Ok(()) => say(&format!("Deleted {shown}")),
                     Err(error) => say(&error.to_string()),
                 }
             }
-            Ok(())
+            match since {
+                Some(since) => Ok(log.prune(since).await?),
+                None => Ok(0),
+            }
         });
-        if let Err(error) = pruned.await {
-            say(&format!("No old snapshots were deleted: {error}"));
+        match pruned.await {
+            Ok(0) => {}
+            Ok(segments) => say(&format!("Deleted {} of the change log", count(segments, "segment"))),
+            Err(error) => say(&format!("Not all old backups were deleted: {error}")),
         }
     }
 }

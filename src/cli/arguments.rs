@@ -25,7 +25,7 @@ mod restoring;
 pub mod snapshot_folder;
 
 pub use applying::{Applies, Apply, Destroy, Release, Unlock};
-pub use backing_up::{Backup, Backups, Drill, Folder, Image, OfMembers, Scheduled};
+pub use backing_up::{Backup, Backups, Drill, Folder, Image, OfMembers, Scheduled, Stream};
 pub use commenting::{Approved, Comment, On, PullRequest, When};
 pub use connecting::{Attached, Connect};
 pub use creating::Init;
@@ -34,7 +34,7 @@ pub use inspecting::{Check, Document, History, Schema, Status, StatusFormat};
 pub use intents::{End, Intents};
 pub use planning::{Format, Plan, Show};
 pub use recording::{Against, Record};
-pub use restoring::restored;
+pub use restoring::{LATEST, restored, with_point};
 
 const EXIT_CODES: &str = "\
 Exit codes:

@@ -79,12 +79,16 @@ impl StackFile {
         stacks.filter(|one| one.namespace == self.checked.stack.namespace).map(|one| one.name).collect()
     }
 
+    /// A text whose commands name this file.
+    pub(crate) fn named_in(&self, text: &str) -> String {
+        text.replace(" FILE", &format!(" {}", quoted(&self.file)))
+    }
+
     /// Adds where the stack file sets the key that blocks the plan, and its name to commands.
     fn locate(&self, plan: &mut Plan) {
-        let file = format!(" {}", quoted(&self.file));
-        plan.warnings.iter_mut().for_each(|warning| *warning = warning.replace(" FILE", &file));
+        plan.warnings.iter_mut().for_each(|warning| *warning = self.named_in(warning));
         for blocked in &mut plan.blocked {
-            blocked.help = blocked.help.as_ref().map(|help| help.replace(" FILE", &file));
+            blocked.help = blocked.help.as_ref().map(|help| self.named_in(help));
             let place = blocked.key.as_ref().and_then(|key| self.checked.places.of(key));
             blocked.facts.extend(place.map(|text| Fact { label: "set at".to_owned(), text }));
         }

@@ -167,7 +167,7 @@ fn going_back(given: Given<'_>, snapshot: &KnownSnapshot) -> Remedy {
     let restore = Restore::Snapshot { path, sha256: String::new(), bytes, contents: Contents::default() };
     let tried = Tried::with(given, Intent { restore: Some(restore), ..Intent::default() });
     let (whose, volumes) = (caveats::another_cluster(given, snapshot), caveats::unread_volumes(given));
-    tried.advise(&format!("goes back to the newest snapshot: {snapshot}{whose}{volumes}"))
+    tried.advise(&format!("goes back to {}: {snapshot}{whose}{volumes}", snapshot.as_the_newest()))
 }
 
 /// What helps if the cluster keeps its data.

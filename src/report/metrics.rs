@@ -7,7 +7,7 @@ use crate::{
     desired::Desired,
     plan::running_quota,
     stack::Stack,
-    value::member::Status,
+    value::{member::Status, streamer::Health},
     world::{
         observed::{Members, Observed},
         roster::Roster,
@@ -49,6 +49,8 @@ metrics! {
     ALARM: "alarm", "Whether etcd has raised this alarm.";
     CERTIFICATE: "certificate_expiry_timestamp_seconds", "When the certificate in this Secret expires.";
     BACKUP: "backup_success_timestamp_seconds", "When a scheduled backup last succeeded.";
+    CHANGES_STORED: "changes_stored_timestamp_seconds", "The time up to which the bucket can restore every write.";
+    CHANGES_TIMELINES: "changes_timelines_total", "How many timelines the streamer has begun.";
     DRIFTED: "drifted_objects", "How many objects others have changed or deleted since the last apply.";
     RUN_UNFINISHED: "run_unfinished", "Whether the last run has not finished its plan.";
     GUARD_INFO: "guard_info", "The version and the mode of the guard.";
@@ -105,6 +107,13 @@ pub(crate) fn of_file(
         Some(context) => all.into_iter().map(|sample| sample.with("context", context)).collect(),
         None => all,
     }
+}
+
+/// What a streamer serves.
+pub(crate) fn of_streamer(namespace: &str, stack: &str, health: Health) -> Vec<Sample> {
+    let stored = health.stored.map(|stored| (CHANGES_STORED, seconds(stored)));
+    let all = stored.into_iter().chain([(CHANGES_TIMELINES, health.timelines as f64)]);
+    all.map(|(metric, value)| Sample::new(metric, namespace, stack, value)).collect()
 }
 
 /// Everything that is known about a stack.

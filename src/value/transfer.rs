@@ -8,6 +8,9 @@ use serde::{Deserialize, Serialize};
 /// of a minute, TCP can wait almost as long again before it retries.
 pub const SILENCE: Duration = Duration::from_secs(120);
 
+/// The exit code with which this tool says in a pod that a snapshot or the change log is damaged.
+pub const DAMAGED: u8 = 65;
+
 /// The index under which a scratch etcd keeps a snapshot that is sent to it.
 pub const SNAPSHOT_INDEX: u64 = i64::MAX.unsigned_abs();
 

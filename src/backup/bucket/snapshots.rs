@@ -36,6 +36,15 @@ pub struct Described {
     pub contents: Contents,
 }
 
+impl Described {
+    /// The same for a file.
+    pub(crate) fn of(file: &Path) -> Result<Self, snapshot::Error> {
+        let in_file = |reason| snapshot::Error::File { path: file.to_owned(), reason };
+        let (tail, found) = (snapshot::tail(file).map_err(in_file)?, file.metadata().map_err(in_file)?);
+        Ok(Described { sha256: hex(&tail), bytes: found.len(), contents: snapshot::contents(file) })
+    }
+}
+
 impl Bucket {
     /// Reads the few parts of a snapshot that a plan needs.
     ///
@@ -93,11 +102,8 @@ impl Bucket {
     /// Stores a snapshot under this name.
     pub(crate) async fn store_as(&self, file: &Path, to: &Address) -> Result<(), Error> {
         if is_encrypted(to) {
-            let in_file = |reason| Error::File { path: file.to_owned(), reason };
-            let (tail, found) = (snapshot::tail(file).map_err(in_file)?, file.metadata().map_err(in_file)?);
-            let about =
-                Described { sha256: hex(&tail), bytes: found.len(), contents: snapshot::contents(file) };
-            self.write(serde_json::json!(about).to_string().as_bytes(), &beside(to, ABOUT)).await?;
+            let about = serde_json::json!(Described::of(file)?).to_string();
+            self.write(about.as_bytes(), &beside(to, ABOUT)).await?;
         }
         self.put(file, to).await
     }

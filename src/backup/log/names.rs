@@ -9,7 +9,7 @@ use std::fmt;
 use jiff::{Timestamp, civil::DateTime, tz::Offset};
 
 use crate::{
-    backup::snapshot::TIME,
+    backup::snapshot::{Kept, TIME},
     value::{member::Id, recipient::ENCRYPTED},
 };
 
@@ -31,6 +31,14 @@ pub struct TimelineName {
 impl TimelineName {
     pub fn new(cluster_id: Id, start: i64, now: Timestamp) -> Self {
         TimelineName { began: Timestamp::from_second(now.as_second()).unwrap_or(now), cluster_id, start }
+    }
+
+    /// Whether a snapshot is of this cluster, and was saved once the timeline had begun.
+    pub fn may_continue(&self, snapshot: &Kept) -> bool {
+        snapshot.cluster_id == self.cluster_id.to_string()
+            && snapshot.unreadable.is_none()
+            && snapshot.revision >= self.start
+            && snapshot.saved_at >= self.began
     }
 
     pub fn parse(name: &str) -> Option<Self> {

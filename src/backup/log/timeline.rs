@@ -47,10 +47,8 @@ impl Timeline {
     pub fn with_bases(self, snapshots: &[Kept], first: i64) -> Self {
         let (last, ended) = self.end();
         let is_base = |one: &&Kept| {
-            one.cluster_id == self.name.cluster_id.to_string()
-                && one.unreadable.is_none()
+            self.name.may_continue(one)
                 && (first - 1..=last).contains(&one.revision)
-                && one.saved_at >= self.name.began
                 && one.saved_at.duration_since(ended) <= QUIET
         };
         Timeline { bases: snapshots.iter().filter(is_base).cloned().collect(), ..self }

@@ -7,7 +7,10 @@ use jiff::{SignedDuration, Timestamp};
 
 use super::{Error, Log, names::hour, recipe::Recipe, timeline::Timeline};
 use crate::{
-    backup::{bucket, snapshot::Kept},
+    backup::{
+        bucket,
+        snapshot::{self, Kept},
+    },
     stack::Address,
     value::member::DataHash,
 };
@@ -85,8 +88,23 @@ impl Log<'_> {
     }
 }
 
+/// The snapshots of a cluster that are more than this many, and that no point since a time needs.
+pub fn outdated<'a>(
+    all: &'a [Kept],
+    cluster_id: &str,
+    keep: usize,
+    since: Option<Timestamp>,
+) -> Vec<&'a Kept> {
+    let mut outdated = snapshot::outdated(all, cluster_id, keep);
+    if let Some(since) = since {
+        let anchor = anchor(all.iter().filter(|one| one.cluster_id == cluster_id), since);
+        outdated.retain(|one| anchor.is_some_and(|anchor| one.saved_at < anchor.saved_at));
+    }
+    outdated
+}
+
 /// The snapshot that the points since this time need, besides all newer ones: the newest proven one before.
-pub fn anchor<'a>(snapshots: impl IntoIterator<Item = &'a Kept>, since: Timestamp) -> Option<&'a Kept> {
+fn anchor<'a>(snapshots: impl IntoIterator<Item = &'a Kept>, since: Timestamp) -> Option<&'a Kept> {
     let before = snapshots.into_iter().filter(|one| one.proven_at.is_some() && one.saved_at <= since);
     before.max_by_key(|one| one.saved_at)
 }

@@ -6,7 +6,10 @@ use clap::{Args, Parser};
 use http::Uri;
 
 use super::applying::duration;
-use crate::stack::Address;
+use crate::{
+    desired::{SHARED, guard::PORT},
+    stack::Address,
+};
 
 #[derive(Debug, Args)]
 pub struct Backup {
@@ -27,8 +30,9 @@ pub struct Drill {
     /// The stack file
     #[arg(value_name = "FILE")]
     pub file: PathBuf,
-    /// The snapshot: a file, or an s3://, gs:// or az:// address; defaults to the newest one
-    #[arg(value_name = "SNAPSHOT")]
+    /// The snapshot: a file, an s3://, gs:// or az:// address, or a point as for --restore; defaults to the
+    /// newest snapshot
+    #[arg(value_name = "SNAPSHOT|@POINT")]
     pub snapshot: Option<String>,
     #[command(flatten)]
     pub folder: Folder,
@@ -46,6 +50,9 @@ pub struct Backups {
     /// Exit with 2 unless a proven backup is newer than this, such as 26h
     #[arg(long, value_name = "TIME", value_parser = duration)]
     pub max_age: Option<Duration>,
+    /// List only the timelines of the change log
+    #[arg(long, conflicts_with_all = ["max_age", "snapshot_dir"])]
+    pub timelines: bool,
     /// Print JSON
     #[arg(long)]
     pub json: bool,
@@ -97,6 +104,9 @@ pub enum Scheduled {
         from: Address,
         #[arg(long)]
         sha256: String,
+        /// Build this revision from it and the change log; the SHA-256 then stands for all of that
+        #[arg(long)]
+        revision: Option<i64>,
     },
     /// Store the snapshot that the pod has received.
     Forward {
@@ -118,7 +128,31 @@ pub enum Scheduled {
         /// There is no copy to compare
         #[arg(long)]
         no_drill: bool,
+        /// Prove the change log, and keep this many seconds of it
+        #[arg(long)]
+        continuous: Option<u32>,
     },
+    /// Copy every change to the bucket.
+    Stream(Stream),
+}
+
+#[derive(Debug, Args)]
+pub struct Stream {
+    #[command(flatten)]
+    pub of: OfMembers,
+    /// The name that has the addresses of all members
+    #[arg(long)]
+    pub service: Option<String>,
+    #[arg(long)]
+    pub bucket: Address,
+    #[arg(long)]
+    pub encrypt_to: Vec<String>,
+    /// Where segments wait
+    #[arg(long, default_value = SHARED)]
+    pub folder: PathBuf,
+    /// For /metrics and /readyz
+    #[arg(long, default_value_t = PORT)]
+    pub port: u16,
 }
 
 /// Which members, and of which stack.

@@ -1,13 +1,32 @@
 //! The value of `--restore`.
 
-use std::{fs, path};
+use std::{
+    fs,
+    path::{self, Path},
+};
 
 use crate::{
     backup::snapshot,
     plan::Restore,
     stack::Cloud,
-    value::{member::Contents, recipient::ENCRYPTED, shell::quoted},
+    value::{member::Contents, point::Point, recipient::ENCRYPTED, shell::quoted},
 };
+
+/// What `--restore` takes for the newest proven snapshot.
+pub const LATEST: &str = "latest";
+
+/// Splits `SNAPSHOT@POINT`, where the snapshot may be left out. A file with that whole name wins.
+pub fn with_point(typed: &str) -> Result<(&str, Option<Point>), String> {
+    let Some((name, point)) = typed.rsplit_once('@').filter(|_| !Path::new(typed).exists()) else {
+        return Ok((typed, None));
+    };
+    match point.parse() {
+        Ok(point) => Ok((name, Some(point))),
+        // A folder of a file that is missing.
+        Err(_) if point.contains('/') => Ok((typed, None)),
+        Err(why) => Err(why),
+    }
+}
 
 /// The data that `--restore` names. A file is read and verified at once, so that nothing begins
 /// with a damaged one.
@@ -15,7 +34,7 @@ pub fn restored(typed: &str) -> Result<Restore, String> {
     if typed == "previous" {
         return Ok(Restore::Previous);
     }
-    if typed == "latest" || Cloud::of(typed).is_some() {
+    if with_point(typed)?.1.is_some() || typed == LATEST || Cloud::of(typed).is_some() {
         // Not on this machine yet: it is fetched once the stack is known.
         return Ok(Restore::Snapshot {
             path: typed.to_owned(),

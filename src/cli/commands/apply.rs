@@ -6,7 +6,7 @@ use crate::{
         approval::Approving,
         arguments::{Applies, Apply as Arguments, Global, snapshot_folder},
         exit::Exit,
-        files::{plan_file, recording, snapshots, stacks},
+        files::{plan_file, recording, restored::Finder, snapshots, stacks},
         process,
         terminal::{consent, events::Events, output::Output, parent::Parent},
     },
@@ -50,13 +50,12 @@ pub async fn apply(arguments: &Arguments, global: &Global, output: &Output) -> R
     events.line(&render::version_json(output.now()));
     let (how, folder) = (&arguments.how, arguments.how.snapshot_dir.as_deref());
     let mut intent = saved.as_ref().map_or_else(|| arguments.intents.intent(), |made| made.intent.clone());
-    if let Some(restore) = intent.restore.take() {
-        intent.restore = Some(snapshots::fetched(restore, &loaded.checked.stack, folder, output).await?);
-    }
+    let notes = Finder::new(&loaded.checked.stack, folder, output).resolve(&mut intent).await?;
     let cluster = global.cluster_for(&loaded).await.map_err(|error| events.failed(&error))?;
     let cluster = &cluster.with_snapshots_in(snapshot_folder::folder(folder));
     let proposal = cluster.propose(&loaded, intent, approval.as_ref()).await;
-    let proposal = proposal.map_err(|why| not_ready(&why, None, approving, output))?;
+    let mut proposal = proposal.map_err(|why| not_ready(&why, None, approving, output))?;
+    proposal.planned.plan.warnings.extend(notes.iter().map(|note| loaded.named_in(note)));
     let Some(ready) = present(proposal, Turn::First, &loaded, approving, global, output)? else {
         return Ok(Exit::Success);
     };

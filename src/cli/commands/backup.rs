@@ -17,7 +17,7 @@ use crate::{
             snapshot_folder::{folder, folder_from},
         },
         exit::Exit,
-        files::{snapshots, stacks},
+        files::{restored::Finder, snapshots, stacks},
         terminal::{output::Output, signal::Signals, transfers::shown},
     },
     desired::{Desired, desired},
@@ -64,7 +64,9 @@ pub async fn drill(arguments: &Drill, global: &Global, output: &Output) -> Resul
         Some(named) => named.clone(),
         None => newest(&loaded, &arguments.folder, output).await?,
     };
-    let location = Location::named(&named).map_err(|error| snapshots::failed(&error, output))?;
+    let mut finder = Finder::new(&loaded.checked.stack, arguments.folder.snapshot_dir.as_deref(), output);
+    let (location, _) = finder.locate(&named).await?;
+    let named = if matches!(location, Location::Point(..)) { location.to_string() } else { named };
     // A damaged file is reported without a cluster.
     let known = if let Location::Local(path) = &location { Some(snapshot::sha256(path)) } else { None };
     let known = known.transpose().map_err(|error| failed(&Failure::Damaged(error), output))?;
@@ -80,7 +82,8 @@ pub async fn drill(arguments: &Drill, global: &Global, output: &Output) -> Resul
 }
 
 async fn newest(loaded: &StackFile, given: &Folder, output: &Output) -> Result<String, Exit> {
-    let (all, place) = snapshots::all(&loaded.checked.stack, given.snapshot_dir.as_deref(), output).await?;
+    let (all, _, place) =
+        snapshots::all(&loaded.checked.stack, given.snapshot_dir.as_deref(), output).await?;
     all.first().map(|one| one.path.display().to_string()).ok_or_else(|| {
         let what = format!("there is no snapshot of this stack in `{place}`");
         output.error(&what, Some("save one with `etcdctl-stack backup FILE`, or name a file"))

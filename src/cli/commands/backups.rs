@@ -1,12 +1,16 @@
-//! `backups`: the snapshots of a stack.
+//! `backups`: the snapshots of a stack, and the timelines of its change log.
 
 use std::fmt::Write as _;
 
 use jiff::{SignedDuration, Timestamp};
+use serde::Serialize;
 use serde_json::json;
 
 use crate::{
-    backup::snapshot::Kept,
+    backup::{
+        log::timeline::{Timeline, shortest},
+        snapshot::Kept,
+    },
     cli::{
         arguments::Backups,
         exit::Exit,
@@ -15,16 +19,27 @@ use crate::{
     },
     output::render::{Style, count, size, when},
     stack::Cloud,
+    value::{
+        member::Id,
+        point::{Point, to_the_second},
+    },
 };
 
 /// Lists the snapshots of a stack.
 pub async fn backups(arguments: &Backups, output: &Output) -> Result<Exit, Exit> {
     let loaded = stacks::load(&arguments.file, output)?;
-    let (all, place) =
+    let (all, timelines, place) =
         snapshots::all(&loaded.checked.stack, arguments.folder.snapshot_dir.as_deref(), output).await?;
     let now = output.now();
-    let text =
-        if arguments.json { format!("{:#}\n", json!(all)) } else { listed(&all, &place, now, output.answer) };
+    let timelines: Vec<Span> = timelines.iter().map(|one| Span::of(one, &timelines)).collect();
+    let of_log = || spans(&timelines, output.answer);
+    let text = match (arguments.json, arguments.timelines) {
+        (true, true) => format!("{:#}\n", json!(timelines)),
+        (true, false) => format!("{:#}\n", json!(all)),
+        (false, true) => of_log(),
+        (false, false) if timelines.is_empty() => listed(&all, &place, now, output.answer),
+        (false, false) => format!("{}\n{}", listed(&all, &place, now, output.answer), of_log()),
+    };
     let printed = output.answer(&text);
     let is_young = |one: &Kept| {
         let age =
@@ -33,6 +48,65 @@ pub async fn backups(arguments: &Backups, output: &Output) -> Result<Exit, Exit>
     };
     let is_late = arguments.max_age.is_some() && !all.iter().any(is_young);
     Ok(if is_late { Exit::Changes } else { Exit::Success }.worse(printed))
+}
+
+/// What a timeline can restore.
+#[derive(Serialize)]
+struct Span {
+    cluster_id: Id,
+    /// `None` without a snapshot.
+    from: Option<Moment>,
+    to: Moment,
+    /// The newest snapshot that has proven the log before it.
+    proven: Option<Moment>,
+    /// What `--restore` takes for its end.
+    end: Option<String>,
+}
+
+#[derive(Clone, Copy, Serialize)]
+struct Moment {
+    revision: i64,
+    time: Timestamp,
+}
+
+impl Span {
+    fn of(one: &Timeline, all: &[Timeline]) -> Self {
+        let moment = |(revision, time)| Moment { revision, time };
+        let proven =
+            one.bases.iter().find(|base| base.proves_log).map(|base| moment((base.revision, base.saved_at)));
+        let end = one.beginning().map(|_| shortest(all, one, Point::End));
+        Span {
+            cluster_id: one.name.cluster_id,
+            from: one.beginning().map(moment),
+            to: moment(one.end()),
+            proven,
+            end,
+        }
+    }
+}
+
+fn spans(all: &[Span], style: Style) -> String {
+    let mut text =
+        format!("{}\n", style.bold(&format!("{} in the change log", count(all.len(), "timeline"))));
+    for Span { cluster_id, from, to, proven, end } in all {
+        let until = to_the_second(to.time);
+        let first = match from {
+            Some(from) => vec![
+                style.bold(&format!("{} to {until}", to_the_second(from.time))),
+                format!("revisions {} to {}", from.revision, to.revision),
+                proven.map_or(style.mind("not proven yet"), |it| {
+                    style.good(&format!("proven up to {}", it.revision))
+                }),
+            ],
+            None => vec![style.bold(&format!("until {until}")), style.bad("no snapshot to begin from")],
+        };
+        let second = [format!("  cluster {cluster_id}")]
+            .into_iter()
+            .chain(end.iter().map(|end| format!("--restore {end}")));
+        let _infallible =
+            writeln!(text, "\n{}\n{}", style.join(2, &first), style.join(4, &second.collect::<Vec<_>>()));
+    }
+    text
 }
 
 /// A paragraph for each.

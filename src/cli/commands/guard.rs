@@ -6,6 +6,7 @@ use jiff::SignedDuration;
 use tokio::sync::watch;
 
 use crate::{
+    cli::metrics::{Served, serve},
     cli::{
         arguments::{Global, Guard as Arguments},
         exit::Exit,
@@ -13,6 +14,7 @@ use crate::{
         terminal::{output::Output, signal::Signals},
     },
     desired::Names,
+    desired::guard::PORT,
     engine::{
         guard::{self, Shared},
         handle::Handle,
@@ -21,8 +23,6 @@ use crate::{
     value::object::Kind,
     world::observed::Lookup,
 };
-
-mod serve;
 
 /// Runs one of the three.
 pub async fn guard(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
@@ -36,7 +36,13 @@ pub async fn guard(arguments: &Arguments, global: &Global, output: &Output) -> R
 async fn run(namespace: &str, stack: &str, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let cluster = global.cluster().await.map_err(|error| output.cluster_error(&error))?;
     let (status, mut signals) = (Shared::new(namespace, stack), Signals::listen());
-    serve::start(status.clone(), global.connection.clock.clone())
+    let (shared, clock) = (status.clone(), global.connection.clock.clone());
+    let served = move || {
+        let status = shared.get();
+        let trouble = (!status.is_ready()).then_some("the guard has stood down");
+        Served { samples: status.samples(clock.now()), trouble }
+    };
+    serve(PORT, served)
         .await
         .map_err(|error| output.error(&format!("cannot serve metrics: {error}"), None))?;
     let log = |line: &str| output.say(&format!("{:.0} {line}", output.now()));

@@ -2,14 +2,16 @@
 //! reads it unless a job has failed: Kubernetes shows the last lines with the pod.
 
 mod reporting;
+mod streaming;
 
-use std::{io, path::Path, process::ExitCode};
+use std::{path::Path, process::ExitCode};
 
 use clap::Parser as _;
+use jiff::SignedDuration;
 
 use crate::{
     backup::{
-        Failure, Members, Stored, in_pod,
+        Failure, Members, Reported, certificate_in, in_pod,
         snapshot::{Confirmed, Place},
         store::Store,
     },
@@ -19,10 +21,10 @@ use crate::{
         runtime,
         terminal::{output::Output, signal::Signals},
     },
-    clients::{input, kubernetes::Clock},
+    clients::kubernetes::Clock,
     desired::SHARED,
     output::render,
-    value::{certificate::Credentials, limit},
+    value::certificate::Credentials,
     world::rules::restorer::DAMAGED,
 };
 
@@ -44,6 +46,10 @@ pub fn main() -> ExitCode {
     let reports = match &part {
         Scheduled::Save { of, .. } | Scheduled::Store { of, .. } => of.report,
         Scheduled::Fetch { .. } | Scheduled::Forward { .. } => true,
+        Scheduled::Stream(arguments) => {
+            let done = runtime(streaming::stream(arguments, &global.connection.clock, &output), &output);
+            return ExitCode::from(done.unwrap_or_else(|exit| exit).code());
+        }
     };
     let work = play(&part, &global.connection.clock, &output);
     let until_signal = async {
@@ -57,15 +63,22 @@ pub fn main() -> ExitCode {
     ExitCode::from(done.unwrap_or_else(|exit| exit).code())
 }
 
-/// Returns what the part has stored.
-async fn play(part: &Scheduled, clock: &Clock, output: &Output) -> Result<Option<Stored>, Exit> {
+/// Returns what the part has stored or built.
+async fn play(part: &Scheduled, clock: &Clock, output: &Output) -> Result<Reported, Exit> {
     let say = |text: &str| output.say(text);
     let failed = |failure: Failure| {
         let exit = output.error(&failure.to_string(), None);
-        if matches!(failure, Failure::Damaged(_)) { Exit::Command(DAMAGED) } else { exit }
+        if failure.is_damage() { Exit::Command(DAMAGED) } else { exit }
     };
     match part {
-        Scheduled::Fetch { from, sha256 } => in_pod::fetch(from, sha256).await.map_err(failed)?,
+        Scheduled::Stream(_) => {}
+        Scheduled::Fetch { from, sha256, revision: None } => {
+            in_pod::fetch(from, sha256).await.map_err(failed)?
+        }
+        Scheduled::Fetch { from, sha256, revision: Some(revision) } => {
+            let built = Some(in_pod::build(from, *revision, sha256).await.map_err(failed)?);
+            return Ok(Reported { built, ..Reported::default() });
+        }
         Scheduled::Forward { to, encrypt_to } => in_pod::forward(to, encrypt_to).await.map_err(failed)?,
         Scheduled::Save { of, no_quorum } => {
             let credentials = credentials(of, output)?;
@@ -75,7 +88,7 @@ async fn play(part: &Scheduled, clock: &Clock, output: &Output) -> Result<Option
             let made = in_pod::save(&members, confirmed, place, clock.now()).await.map_err(failed)?;
             say(&format!("Saved a snapshot of {} ({})", made.member, render::size(made.saved.bytes)));
         }
-        Scheduled::Store { of, bucket, encrypt_to, keep, no_drill } => {
+        Scheduled::Store { of, bucket, encrypt_to, keep, no_drill, continuous } => {
             let credentials = if *no_drill { None } else { credentials(of, output)? };
             let members =
                 (!no_drill).then(|| Members { urls: &of.endpoint, credentials: credentials.as_ref() });
@@ -83,22 +96,17 @@ async fn play(part: &Scheduled, clock: &Clock, output: &Output) -> Result<Option
             let stored = in_pod::store(&store, members.as_ref(), clock, say).await.map_err(failed)?;
             let proof = if *no_drill { "" } else { "; a restored copy was read" };
             say(&format!("Stored {}, up to revision {}{proof}", stored.location, stored.revision));
-            if let Some(keep) = keep {
-                store.prune(&stored.location, *keep, say).await;
+            let since = continuous.map(|seconds| clock.now() - SignedDuration::from_secs(seconds.into()));
+            if since.is_some() {
+                say(&in_pod::prove_log(&store, &stored).await.map_err(failed)?);
             }
-            return Ok(Some(stored));
+            store.prune(&stored.location, *keep, since, say).await;
+            return Ok(Reported { stored: Some(stored), ..Reported::default() });
         }
     }
-    Ok(None)
+    Ok(Reported::default())
 }
 
 fn credentials(of: &OfMembers, output: &Output) -> Result<Option<Credentials>, Exit> {
-    let Some(folder) = &of.certificate else { return Ok(None) };
-    let read = |name: &str| input::text(folder.join(name), limit::CREDENTIAL);
-    let all = || -> io::Result<Credentials> {
-        let (ca_pem, certificate_pem, key_pem) = (read("ca.crt")?, read("tls.crt")?, read("tls.key")?);
-        Ok(Credentials { ca_pem, certificate_pem, key_pem, next: None })
-    };
-    let what = |error| format!("cannot read the certificate in `{}`: {error}", folder.display());
-    all().map(Some).map_err(|error| output.error(&what(error), None))
+    of.certificate.as_deref().map(certificate_in).transpose().map_err(|why| output.error(&why, None))
 }

@@ -7,25 +7,19 @@ use std::{
 
 use crate::{
     backup::{
-        bucket::Described,
+        log::timeline::Timeline,
         route::{Fallback, FolderFrom, Risk, Route, Saver},
         snapshot::Kept,
-        store::{self, Location, Store},
+        store::{self, Store},
     },
     cli::{
-        arguments::{
-            restored,
-            snapshot_folder::{VARIABLE, folder, folder_from},
-        },
+        arguments::snapshot_folder::{VARIABLE, folder, folder_from},
         exit::Exit,
-        terminal::{output::Output, transfers::shown},
+        terminal::output::Output,
     },
-    plan::{Plan, Restore, Step},
+    plan::{Plan, Step},
     stack::Stack,
 };
-
-/// What `--restore` takes for the newest proven snapshot.
-const LATEST: &str = "latest";
 
 /// Adds to a plan where its snapshot will be saved, and whether that folder is kept.
 pub fn announce(plan: &mut Plan, stack: &Stack, given: Option<&Path>) {
@@ -59,39 +53,6 @@ pub fn announce(plan: &mut Plan, stack: &Stack, given: Option<&Path>) {
     plan.warnings.push(format!("the snapshot will be saved to {to}"));
 }
 
-/// Finds the newest proven snapshot. One in a bucket stays there if a pod can read it; otherwise it is
-/// copied to the folder for snapshots, where a later run finds it.
-pub async fn fetched(
-    typed: Restore,
-    stack: &Stack,
-    folder: Option<&Path>,
-    output: &Output,
-) -> Result<Restore, Exit> {
-    let mut name = match &typed {
-        Restore::Snapshot { path, sha256, .. } if sha256.is_empty() => path.clone(),
-        _ => return Ok(typed),
-    };
-    if name == LATEST {
-        // With a bucket, the folder is only where the copy goes.
-        let (all, place) = all(stack, if stack.backup.is_some() { None } else { folder }, output).await?;
-        name = store::latest(&all, &place).map_err(|what| {
-            output.error(&what, Some("`etcdctl-stack backups FILE` lists them all: name the one to restore"))
-        })?;
-    }
-    let location = Location::named(&name).map_err(|error| failed(&error, output))?;
-    if let Some(address) = location.for_pods(stack)
-        && folder_from(folder) == FolderFrom::Default
-    {
-        let Described { sha256, bytes, contents } =
-            store::describe(address, stack).await.map_err(|error| failed(&error, output))?;
-        return Ok(Restore::Snapshot { path: address.to_string(), sha256, bytes, contents });
-    }
-    let folder = required_folder(folder, output)?;
-    let copy = shown(location.fetch(stack, &folder), output).await;
-    let copy = copy.map_err(|error| failed(&error, output))?;
-    restored(&copy.display().to_string()).map_err(|error| output.error(&error, None))
-}
-
 /// Why a folder will not be kept.
 fn why_not_kept(folder: &Path, temporary: &Path, of_a_runner: bool) -> Option<&'static str> {
     if folder.starts_with(temporary) {
@@ -100,13 +61,19 @@ fn why_not_kept(folder: &Path, temporary: &Path, of_a_runner: bool) -> Option<&'
     of_a_runner.then_some("which is deleted together with this CI runner")
 }
 
-/// The snapshots of a stack, the newest first, and where they are: where `backup` puts them.
-pub async fn all(stack: &Stack, given: Option<&Path>, output: &Output) -> Result<(Vec<Kept>, String), Exit> {
+/// The snapshots of a stack and the timelines of its change log, each the newest first, and where they are:
+/// where `backup` puts them.
+pub async fn all(
+    stack: &Stack,
+    given: Option<&Path>,
+    output: &Output,
+) -> Result<(Vec<Kept>, Vec<Timeline>, String), Exit> {
     let store = match Store::in_bucket(stack) {
         Some(store) if Route::of(stack, Saver::Backup(folder_from(given))) != Route::Folder => store,
         _ => Store::in_folder(stack, required_folder(given, output)?),
     };
-    Ok((store.list().await.map_err(|error| failed(&error, output))?, store.place().to_string()))
+    let (snapshots, timelines) = store.list_all().await.map_err(|error| failed(&error, output))?;
+    Ok((snapshots, timelines, store.place().to_string()))
 }
 
 /// Says why a store cannot be used.
@@ -114,7 +81,7 @@ pub fn failed(error: &store::Error, output: &Output) -> Exit {
     output.error(&error.to_string(), error.help().as_deref())
 }
 
-fn required_folder(given: Option<&Path>, output: &Output) -> Result<PathBuf, Exit> {
+pub fn required_folder(given: Option<&Path>, output: &Output) -> Result<PathBuf, Exit> {
     folder(given).ok_or_else(|| failed(&store::Error::NoFolder, output))
 }
 

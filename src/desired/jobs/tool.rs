@@ -6,7 +6,11 @@ use super::{append, receive::incoming};
 use crate::{
     desired::stateful_set,
     stack::{Address, Backup, BucketPods, Cloud, Stack},
-    value::object::{Object, items},
+    value::{
+        object::{Object, items},
+        point,
+        quantity::Quantity,
+    },
 };
 
 /// Where this tool is in its own image.
@@ -21,9 +25,11 @@ pub const BUCKET_SECRET: &str = "/etc/bucket";
 /// Where such a container tells how far its transfer has got, on loopback.
 pub const PROGRESS_PORT: u16 = 2679;
 
+const MEMORY: Quantity = Quantity::mebi(256);
+
 /// A container that runs one part of a job.
 pub fn container(stack: &Stack, pods: &BucketPods, part: &str, arguments: Vec<String>) -> Value {
-    let mut limits = json!({ "memory": "256Mi" });
+    let mut limits = json!({ "memory": MEMORY });
     // A quota may require it of every container.
     stack.resources.limits.get("cpu").into_iter().for_each(|cpu| limits["cpu"] = json!(cpu));
     let arguments: Vec<String> = [SCHEDULED, part].map(str::to_owned).into_iter().chain(arguments).collect();
@@ -38,6 +44,15 @@ pub fn container(stack: &Stack, pods: &BucketPods, part: &str, arguments: Vec<St
         "terminationMessagePolicy": "FallbackToLogsOnError",
         "volumeMounts": [incoming()],
     })
+}
+
+/// Gives a container the memory limit of a member, if that is more: both keep an index of all keys.
+pub fn with_memory_for_all_keys(container: &mut Value, stack: &Stack) {
+    let limits = &mut container["resources"]["limits"];
+    match stack.resources.limits.get("memory") {
+        Some(limit) => limits["memory"] = json!(MEMORY.max(*limit)),
+        None => drop(limits.as_object_mut().map(|limits| limits.shift_remove("memory"))),
+    }
 }
 
 /// The arguments that make a container encrypt what it stores.
@@ -71,14 +86,17 @@ pub fn open_bucket(pod: &mut Value, container: &mut Value, backup: &Backup, pods
 
 /// Turns a pod that takes a snapshot into one that reads it from the bucket first; `None` if this
 /// stack's pods cannot.
-pub fn fetching(pod: &Object, stack: &Stack, snapshot: &Address, sha256: &str) -> Option<Object> {
-    if !stack.can_fetch(snapshot) {
-        return None;
-    }
+pub fn fetching(pod: &Object, stack: &Stack, snapshot: &str, sha256: &str) -> Option<Object> {
+    let (base, revision) = point::in_address(snapshot).unzip();
+    let from = base.unwrap_or(snapshot).parse::<Address>().ok().filter(|from| stack.can_fetch(from))?;
     let backup = stack.backup.as_ref()?;
     let (mut pod, pods) = (pod.clone(), backup.pods()?);
-    let mut fetch =
-        container(stack, &pods, "fetch", vec![format!("--from={snapshot}"), format!("--sha256={sha256}")]);
+    let mut arguments = vec![format!("--from={from}"), format!("--sha256={sha256}")];
+    arguments.extend(revision.map(|revision| format!("--revision={revision}")));
+    let mut fetch = container(stack, &pods, "fetch", arguments);
+    if revision.is_some() {
+        with_memory_for_all_keys(&mut fetch, stack);
+    }
     open_bucket(&mut pod.body, &mut fetch, backup, &pods);
     let others = &mut pod.body["spec"]["initContainers"];
     *others = [fetch].into_iter().chain(items(others).cloned()).collect();

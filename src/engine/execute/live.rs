@@ -473,7 +473,7 @@ impl World for LiveWorld {
     }
 
     fn fetching(&self, pod: &Object, file: &SnapshotFile) -> Option<Object> {
-        fetching(pod, &self.snapshots.desired.as_ref()?.stack, &file.path.parse().ok()?, &file.sha256)
+        fetching(pod, &self.snapshots.desired.as_ref()?.stack, &file.path, &file.sha256)
     }
 
     async fn transfer_in(&self, pod: &ObjectKey) -> Option<Transfer> {

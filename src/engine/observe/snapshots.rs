@@ -3,22 +3,27 @@
 use std::path::Path;
 
 use crate::{
-    backup::store::{self, Store},
+    backup::{
+        log::timeline::{Timeline, shortest},
+        store::{self, Store},
+    },
     stack::Stack,
+    value::point::Point,
     world::observed::{
         KnownSnapshot, Live, Snapshots,
         journal::{Ending, Run},
     },
 };
 
-/// The snapshots in the folder, and in the stack's bucket.
+/// The snapshots in the folder and in the stack's bucket, and the ends of its change log.
 pub async fn find(stack: &Stack, folder: Option<&Path>) -> Snapshots {
     let folder = folder.map(|folder| Store::in_folder(stack, folder.to_owned()));
     let mut all = Snapshots::default();
     for store in folder.into_iter().chain(Store::in_bucket(stack)) {
         let place = store.place().to_string();
         match Box::pin(store.list_in_passing()).await {
-            Ok(kept) => {
+            Ok((kept, timelines)) => {
+                all.found.extend(timelines.iter().filter_map(|one| end_of(one, &timelines)));
                 all.found.extend(kept.into_iter().filter(|one| one.unreadable.is_none()).filter_map(|one| {
                     Some(KnownSnapshot {
                         path: one.path.display().to_string(),
@@ -34,6 +39,13 @@ pub async fn find(stack: &Stack, folder: Option<&Path>) -> Snapshots {
         }
     }
     all
+}
+
+/// The end of a change log can be restored like a snapshot.
+fn end_of(timeline: &Timeline, all: &[Timeline]) -> Option<KnownSnapshot> {
+    let ((revision, saved_at), bytes) = (timeline.end(), timeline.bases.first()?.bytes);
+    let (path, cluster_id) = (shortest(all, timeline, Point::End), timeline.name.cluster_id);
+    Some(KnownSnapshot { path, cluster_id, revision, saved_at, bytes })
 }
 
 /// Whether the snapshot that the plan may rely on is still there: a CI runner that is gone took

@@ -4,7 +4,7 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
 use super::{Live, Lookup};
-use crate::value::member::Id;
+use crate::value::{member::Id, point::to_the_second};
 
 /// The revision of a database that nothing was ever written to.
 pub const EMPTY_REVISION: i64 = 1;
@@ -23,7 +23,7 @@ pub struct Snapshots {
 /// A snapshot, as its name describes it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct KnownSnapshot {
-    /// The file, or its address in a bucket.
+    /// The file, or its address in a bucket. The end of a change log is `@end`, perhaps after an address.
     pub path: String,
     /// The cluster that it is of.
     pub cluster_id: Id,
@@ -69,8 +69,23 @@ impl Live {
     }
 }
 
+impl KnownSnapshot {
+    /// Whether it is the end of a change log.
+    pub(crate) fn is_log(&self) -> bool {
+        self.path.ends_with("@end")
+    }
+
+    /// What it is called if nothing has more writes.
+    pub(crate) fn as_the_newest(&self) -> &'static str {
+        if self.is_log() { "the end of the change log" } else { "the newest snapshot" }
+    }
+}
+
 impl std::fmt::Display for KnownSnapshot {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        if self.is_log() {
+            return write!(f, "revision {}, streamed {}", self.revision, to_the_second(self.saved_at));
+        }
         write!(f, "revision {}, saved {}", self.revision, self.saved_at.strftime("%Y-%m-%d %H:%M UTC"))
     }
 }

@@ -12,8 +12,7 @@ mod next;
 
 pub(crate) use next::{Next, Task};
 
-/// The exit code with which this tool says in a pod that a snapshot is damaged.
-pub const DAMAGED: u8 = 65;
+pub use crate::value::transfer::DAMAGED;
 
 /// How far such a pod is.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -125,6 +124,11 @@ fn proves_no_database(why: &str) -> bool {
 /// What the container that stored a snapshot has reported.
 pub fn result(pod: &Object) -> Option<&str> {
     last_words(containers(pod).find(|one| one["name"] == "store")?)
+}
+
+/// What the container that fetched one has reported.
+pub(crate) fn fetched(pod: &Object) -> Option<&str> {
+    last_words(containers(pod).find(|one| one["name"] == "fetch")?)
 }
 
 /// The transfers that its containers have finished, in order.

@@ -17,7 +17,9 @@ use crate::{
         files::{
             folders::Found,
             plan_file::{self, Out},
-            recording, snapshots, stacks,
+            recording,
+            restored::Finder,
+            snapshots, stacks,
         },
         fleet::{Entry, contexts::Look},
         terminal::output::Output,
@@ -154,11 +156,9 @@ impl<'a> Asked<'a> {
     ) -> Result<PlanOfFile<'e>, Failed> {
         let loaded = entry.loaded.as_ref().map_err(|findings| Failed::File(findings.clone()))?;
         let mut intent = self.intent.clone();
-        if let Some(restore) = intent.restore.take() {
-            let fetched = snapshots::fetched(restore, &loaded.checked.stack, None, output).await;
-            let reason = "there is no snapshot to restore; see above";
-            intent.restore = Some(fetched.map_err(|_| Failed::File(vec![no_plan(reason)]))?);
-        }
+        let notes = Finder::new(&loaded.checked.stack, None, output).resolve(&mut intent).await;
+        let notes =
+            notes.map_err(|_| Failed::File(vec![no_plan("there is no snapshot to restore; see above")]))?;
         let (mut planned, now) = match self.against {
             Some(path) => {
                 let planned = recording::plan(loaded, &entry.found.below, path, &intent, output);
@@ -169,6 +169,7 @@ impl<'a> Asked<'a> {
                 (cluster.plan(loaded, &intent).await.map_err(Failed::Cluster)?, cluster.now())
             }
         };
+        planned.plan.warnings.extend(notes.iter().map(|note| loaded.named_in(note)));
         snapshots::announce(&mut planned.plan, &loaded.checked.stack, None);
         let live = &planned.observed.live;
         let mut made = PlanOfFile {

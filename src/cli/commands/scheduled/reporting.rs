@@ -6,7 +6,7 @@ use std::{cell::RefCell, convert::Infallible, fs, future::pending, net::Ipv4Addr
 use tokio::{io::AsyncWriteExt as _, net::TcpListener};
 
 use crate::{
-    backup::{Reported, Stored},
+    backup::Reported,
     cli::{
         exit::Exit,
         terminal::{output::Output, transfers::shown},
@@ -21,7 +21,7 @@ const RESULT: &str = "/dev/termination-log";
 
 /// Runs the work, with its progress in the log. With `reports`, it also tells that tool.
 pub async fn run(
-    work: impl Future<Output = Result<Option<Stored>, Exit>>,
+    work: impl Future<Output = Result<Reported, Exit>>,
     reports: bool,
     output: &Output,
 ) -> Result<Exit, Exit> {
@@ -35,11 +35,11 @@ pub async fn run(
         }
         report(update);
     });
-    let stored = tokio::select! {
+    let reported = tokio::select! {
         done = shown(noted, output) => done?,
         never = serve(&last) => match never {},
     };
-    let result = serde_json::json!(Reported { transfer: last.take(), stored }).to_string();
+    let result = serde_json::json!(Reported { transfer: last.take(), ..reported }).to_string();
     fs::write(RESULT, result)
         .map_err(|error| output.error(&format!("cannot write `{RESULT}`: {error}"), None))?;
     Ok(Exit::Success)

@@ -208,7 +208,7 @@ impl LiveWorld {
         let Some(Desired { stack, .. }) = &self.snapshots.desired else { return pod };
         let saved = self.snapshots.sizes.lock().await.get(&file.path).copied();
         let bytes = match (saved, Location::named(&file.path)) {
-            (None, Ok(location)) => location.size(stack).await,
+            (None, Ok(location)) => Box::pin(location.size(stack)).await,
             (saved, _) => saved,
         };
         let mut pod = with_disk(pod, bytes.unwrap_or(stack.etcd.quota));
@@ -220,15 +220,15 @@ impl LiveWorld {
 
     /// Sends a snapshot from this machine. One in a bucket is copied to the folder first.
     pub(super) async fn send(&self, pod: &ObjectKey, file: &SnapshotFile) -> Result<(), Failure> {
-        let path = match (Location::named(&file.path), &self.snapshots.desired) {
-            (Ok(location @ Location::Bucket(_)), Some(desired)) => {
-                let copy = location.fetch(&desired.stack, self.snapshot_folder()?).await;
-                copy.map_err(refused)?
+        let (path, sha256) = match (Location::named(&file.path), &self.snapshots.desired) {
+            (Ok(location @ (Location::Bucket(_) | Location::Point(..))), Some(desired)) => {
+                let copy = location.fetch_as_planned(&desired.stack, self.snapshot_folder()?, &file.sha256);
+                Box::pin(copy).await.map_err(refused)?
             }
-            _ => PathBuf::from(&file.path),
+            _ => (PathBuf::from(&file.path), file.sha256.clone()),
         };
         let dial = tunnel::dial(&self.reader, pod.clone(), RECEIVER);
-        snapshot::send(&dial, &path, Some(&file.sha256)).await.map_err(|error| match error {
+        snapshot::send(&dial, &path, Some(&sha256)).await.map_err(|error| match error {
             snapshot::Error::Member(etcd::Error::Unreachable(reason)) => Failure::NotNow(reason),
             snapshot::Error::Member(error) => refused(error),
             other => other.into(),

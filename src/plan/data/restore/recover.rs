@@ -77,7 +77,10 @@ pub fn remains(given: Given<'_>) -> Result<Remains, Blocked> {
     match (wanting(best, newest.map(|one| one.revision)), newest) {
         (Some(Wanting::Older(best)), Some(newest)) => Err(Blocked::because(
             Code::SnapshotIsNewer,
-            format!("what the members have left is at revision {best}, but a snapshot has more: {newest}"),
+            format!(
+                "what the members have left is at revision {best}, but {} has more: {newest}",
+                if newest.is_log() { "the change log" } else { "a snapshot" }
+            ),
             format!(
                 "go back to it with `apply FILE --restore {}`. If it is damaged, move it away and plan again",
                 quoted(&newest.path)
@@ -169,7 +172,8 @@ fn data_gone(given: Given<'_>, all: &[&Known<'_>]) -> Blocked {
     };
     let help = where_saved(given).unwrap_or_else(|| match snapshot_to_restore(desired, live) {
         Some(one) => format!(
-            "go back to the newest snapshot ({one}) with `apply FILE --restore {}`",
+            "go back to {} ({one}) with `apply FILE --restore {}`",
+            one.as_the_newest(),
             quoted(&one.path)
         ),
         None => format!(
@@ -239,7 +243,7 @@ pub(super) fn describe_remains(given: Given<'_>) -> String {
             .or(*intended.read.get(&known.name).unwrap_or(&None))?;
         Some(format!("; {} is at revision {revision}", known.name))
     };
-    let snapshot = newest_snapshot(desired, live).map(|one| format!("; the newest snapshot has {one}"));
+    let snapshot = newest_snapshot(desired, live).map(|one| format!("; {} has {one}", one.as_the_newest()));
     let stranded: Vec<&Known<'_>> = roster.members().filter(|known| known.is_stranded()).collect();
     let skipped = (!stranded.is_empty()).then(|| {
         format!("; no node can reach the volume of {}, which may have newer data", names(&stranded))

@@ -1,4 +1,4 @@
-//! `/metrics` and `/readyz` of a guard, over plain HTTP as for the members.
+//! `/metrics` and `/readyz` of a guard or a streamer, over plain HTTP as for the members.
 
 use std::{
     convert::Infallible,
@@ -12,17 +12,24 @@ use hyper::{body::Incoming, server::conn::http1, service::service_fn};
 use hyper_util::rt::TokioIo;
 use tokio::{net::TcpListener, time::timeout};
 
-use crate::{clients::kubernetes::Clock, desired::guard::PORT, engine::guard::Shared, output::render};
+use crate::{output::render, report::metrics::Sample};
 
 /// How long a connection may last. Each serves one request, so that none is kept by a client that is gone.
 const PATIENCE: Duration = Duration::from_secs(10);
 
+/// What there is to say at a moment.
+pub struct Served {
+    pub samples: Vec<Sample>,
+    /// Why it is not ready.
+    pub trouble: Option<&'static str>,
+}
+
 /// Serves until the program ends.
-pub async fn start(status: Shared, clock: Clock) -> io::Result<()> {
+pub async fn serve(port: u16, now: impl Fn() -> Served + Clone + Send + 'static) -> io::Result<()> {
     // This one accepts both families, where the pod has IPv6 at all.
-    let listener = match TcpListener::bind((Ipv6Addr::UNSPECIFIED, PORT)).await {
+    let listener = match TcpListener::bind((Ipv6Addr::UNSPECIFIED, port)).await {
         Ok(listener) => listener,
-        Err(_) => TcpListener::bind((Ipv4Addr::UNSPECIFIED, PORT)).await?,
+        Err(_) => TcpListener::bind((Ipv4Addr::UNSPECIFIED, port)).await?,
     };
     tokio::spawn(async move {
         loop {
@@ -30,10 +37,9 @@ pub async fn start(status: Shared, clock: Clock) -> io::Result<()> {
                 tokio::time::sleep(Duration::from_secs(1)).await;
                 continue;
             };
-            let (status, clock) = (status.clone(), clock.clone());
-            let service = service_fn(move |request| {
-                std::future::ready(Ok::<_, Infallible>(answer(&request, &status, &clock)))
-            });
+            let now = now.clone();
+            let service =
+                service_fn(move |request| std::future::ready(Ok::<_, Infallible>(answer(&request, now()))));
             let connection =
                 http1::Builder::new().keep_alive(false).serve_connection(TokioIo::new(stream), service);
             tokio::spawn(timeout(PATIENCE, connection));
@@ -42,13 +48,11 @@ pub async fn start(status: Shared, clock: Clock) -> io::Result<()> {
     Ok(())
 }
 
-fn answer(request: &Request<Incoming>, status: &Shared, clock: &Clock) -> Response<String> {
-    let (code, text) = match request.uri().path() {
-        "/metrics" => (StatusCode::OK, render::prometheus(&status.get().samples(clock.now()))),
-        "/readyz" if status.get().is_ready() => (StatusCode::OK, "ok\n".to_owned()),
-        "/readyz" => {
-            (StatusCode::SERVICE_UNAVAILABLE, "the guard has stood down; its log says why\n".to_owned())
-        }
+fn answer(request: &Request<Incoming>, Served { samples, trouble }: Served) -> Response<String> {
+    let (code, text) = match (request.uri().path(), trouble) {
+        ("/metrics", _) => (StatusCode::OK, render::prometheus(&samples)),
+        ("/readyz", None) => (StatusCode::OK, "ok\n".to_owned()),
+        ("/readyz", Some(why)) => (StatusCode::SERVICE_UNAVAILABLE, format!("{why}; its log says why\n")),
         _ => (StatusCode::NOT_FOUND, "there are only /metrics and /readyz\n".to_owned()),
     };
     let mut response = Response::new(text);

@@ -1,0 +1,80 @@
+//! Chooses the member that a streamer asks.
+
+use std::{path::Path, time::Duration};
+
+use futures::{StreamExt as _, stream::FuturesUnordered};
+use http::Uri;
+use tokio::{
+    net::lookup_host,
+    time::{Instant, timeout_at},
+};
+
+use crate::{
+    backup::scheduled::{Members, certificate_in},
+    clients::etcd::Client,
+    value::member::{Role, Status},
+};
+
+/// How long a follower has to answer if another member already has.
+const PATIENCE: Duration = Duration::from_millis(500);
+
+/// How members are reached.
+pub struct Finder<'a> {
+    /// Their URLs, or one of them.
+    pub urls: &'a [Uri],
+    /// A name for the addresses of all members, however many there are by now. They share a certificate.
+    pub service: Option<&'a str>,
+    /// The folder with the operator's certificate, which is renewed in place.
+    pub certificate: Option<&'a Path>,
+}
+
+impl Finder<'_> {
+    /// A voter with a leader, and its address: a follower if there is one, and not the one that has just failed.
+    pub async fn find(&self, failed: Option<&str>) -> Result<(String, Client), String> {
+        let mut asked: FuturesUnordered<_> = (self.clients().await?.into_iter())
+            .map(|(address, client)| async move { (client.status().await, address, client) })
+            .collect();
+        let (mut best, mut complaints, mut deadline) = (None, Vec::new(), None);
+        loop {
+            let next = match deadline {
+                Some(deadline) => timeout_at(deadline, asked.next()).await.ok().flatten(),
+                None => asked.next().await,
+            };
+            let Some((status, address, client)) = next else { break };
+            match status {
+                Ok(Status { role: Role::Voter, leader, member_id, .. }) if leader.0 != 0 => {
+                    let rank = (failed == Some(&address), leader == member_id);
+                    if best.as_ref().is_none_or(|(best, _)| rank < *best) {
+                        best = Some((rank, (address, client)));
+                    }
+                    if rank == (false, false) {
+                        break;
+                    }
+                    deadline.get_or_insert_with(|| Instant::now() + PATIENCE);
+                }
+                Ok(_) => complaints.push(format!("{address} is a learner, or has no leader")),
+                Err(error) => complaints.push(format!("{address}: {error}")),
+            }
+        }
+        complaints.sort();
+        best.map(|(_, found)| found)
+            .ok_or_else(|| format!("no member can be watched: {}", complaints.join("; ")))
+    }
+
+    async fn clients(&self) -> Result<Vec<(String, Client)>, String> {
+        let credentials = self.certificate.map(certificate_in).transpose()?;
+        let members = Members { urls: self.urls, credentials: credentials.as_ref() };
+        let all: Result<_, _> = match self.service.zip(self.urls.first()) {
+            Some((service, url)) => {
+                let found = lookup_host((service, url.port_u16().unwrap_or(2379))).await;
+                let found =
+                    found.map_err(|error| format!("no member has an address in `{service}`: {error}"))?;
+                found
+                    .map(|one| members.client(url, one.to_string()).map(|it| (one.to_string(), it)))
+                    .collect()
+            }
+            None => self.urls.iter().map(|url| members.member(url).map(|it| (url.to_string(), it))).collect(),
+        };
+        all.map_err(|error| error.to_string())
+    }
+}

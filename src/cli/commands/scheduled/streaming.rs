@@ -1,0 +1,43 @@
+//! The streamer's container. It runs until its pod ends, and stores its last segment then.
+
+use std::sync::{Arc, Mutex, PoisonError};
+
+use crate::{
+    backup::{Finder, Streamer, bucket::Bucket, snapshot::Place, store::authority_in_pod},
+    cli::{
+        arguments::{OfMembers, Stream},
+        exit::Exit,
+        metrics::{Served, serve},
+        terminal::{output::Output, signal::Signals},
+    },
+    clients::kubernetes::Clock,
+    report::metrics::of_streamer,
+    value::streamer::Health,
+};
+
+pub async fn stream(arguments: &Stream, clock: &Clock, output: &Output) -> Result<Exit, Exit> {
+    let Stream { of, service, bucket: below, encrypt_to, folder, port } = arguments;
+    let OfMembers { namespace, stack, endpoint, certificate, .. } = of;
+    let (failed, mut signals) = (|what: String| output.error(&what, None), Signals::listen());
+    let bucket =
+        Bucket::open(below, None, Some(&authority_in_pod())).map_err(|error| failed(error.to_string()))?;
+    let bucket = bucket.encrypting_to(encrypt_to);
+    let finder = Finder { urls: endpoint, service: service.as_deref(), certificate: certificate.as_deref() };
+    let say = |text: &str| output.say(&format!("{:.3} {text}", clock.now()));
+    let place = Place { folder, namespace, stack };
+    let streamer = Streamer::new(finder, &bucket, below, place, clock, &say).map_err(failed)?;
+    let health: Arc<Mutex<Health>> = Arc::default();
+    let (shared, time, namespace, stack) = (health.clone(), clock.clone(), namespace.clone(), stack.clone());
+    let served = move || {
+        let health = *shared.lock().unwrap_or_else(PoisonError::into_inner);
+        let trouble = (!health.is_ready(time.now())).then_some("the change log is behind");
+        Served { samples: of_streamer(&namespace, &stack, health), trouble }
+    };
+    serve(*port, served).await.map_err(|error| failed(format!("cannot serve metrics: {error}")))?;
+    tokio::select! {
+        why = streamer.run(&health) => return Err(failed(why)),
+        _ = signals.next() => {}
+    }
+    streamer.finish().await;
+    Ok(Exit::Success)
+}

@@ -1,0 +1,21 @@
+//! How a streamer is doing.
+
+use jiff::{SignedDuration, Timestamp};
+
+/// How far behind the bucket may be while its streamer counts as ready.
+pub const BEHIND: SignedDuration = SignedDuration::from_secs(30);
+
+/// What a streamer says about itself.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Health {
+    /// The time up to which every write can be restored; `None` until its timeline has a snapshot.
+    pub stored: Option<Timestamp>,
+    /// How many timelines it has begun.
+    pub timelines: u64,
+}
+
+impl Health {
+    pub fn is_ready(&self, now: Timestamp) -> bool {
+        self.stored.is_some_and(|stored| now.duration_since(stored) <= BEHIND)
+    }
+}
