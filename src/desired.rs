@@ -32,6 +32,7 @@ mod network;
 mod protection;
 mod service;
 mod stateful_set;
+mod streamer;
 
 #[cfg(test)]
 mod tests;
@@ -100,6 +101,8 @@ pub struct Desired {
     pub network_policy: Option<Object>,
     /// The CronJobs: what is done on a schedule.
     pub schedules: Vec<Object>,
+    /// The Deployment that copies every change to the bucket, if the stack has one.
+    pub streamer: Option<Object>,
     /// Objects of the Prometheus operator.
     pub monitoring: Vec<Object>,
     /// The objects of the guard, if the stack has one.
@@ -159,6 +162,7 @@ pub fn desired(stack: &Stack) -> Desired {
         budget: (stack.budget == Budget::Quorum).then(|| disruption::budget(stack, &names)),
         network_policy: stack.network.as_ref().map(|network| network::policy(stack, &names, network)),
         schedules: jobs::cron_jobs(stack, &names),
+        streamer: streamer::deployment(stack, &names),
         monitoring: monitoring::objects(stack, &names),
         bootstrap: bootstrap::sealed(stack, &names),
         pod: stateful_set::pod(&stateful_set, &names, 0),
@@ -238,6 +242,7 @@ impl Desired {
             .chain(services)
             .chain(rest)
             .chain(&self.schedules)
+            .chain(&self.streamer)
             .chain(&self.monitoring)
             .chain(&self.guard)
             .collect()
@@ -266,6 +271,7 @@ impl Desired {
             .chain(services)
             .chain(rest)
             .chain(&mut self.schedules)
+            .chain(&mut self.streamer)
             .chain(&mut self.monitoring)
             .chain(&mut self.guard)
             .collect()

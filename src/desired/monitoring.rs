@@ -4,7 +4,7 @@
 
 use serde_json::{Value, json};
 
-use super::{Names, guard, labels};
+use super::{Names, guard, labels, streamer};
 use crate::{
     stack::{Monitoring, Stack},
     value::{
@@ -22,15 +22,19 @@ pub fn objects(stack: &Stack, names: &Names) -> Vec<Object> {
         "selector": { "matchLabels": names.selector() },
         "podMetricsEndpoints": [{ "port": "metrics" }],
     });
-    // The guard's own labels say which stack a number is about.
-    let of_guard = json!({
-        "selector": { "matchLabels": guard::pod_labels(names) },
-        "podMetricsEndpoints": [{ "port": "metrics", "honorLabels": true }],
-    });
+    // The labels of a guard or a streamer say which stack a number is about.
+    let of = |labels| {
+        json!({
+            "selector": { "matchLabels": labels },
+            "podMetricsEndpoints": [{ "port": "metrics", "honorLabels": true }],
+        })
+    };
+    let (of_guard, of_streamer) = (of(guard::pod_labels(names)), of(streamer::pod_labels(names)));
     let groups = json!({ "groups": [{ "name": "etcd", "rules": alerts(stack, names) }] });
     let all = [
         (*pod_monitor, names.monitoring(Kind::PodMonitor), monitor),
         (*pod_monitor && stack.guard.is_some(), names.guard(Kind::PodMonitor), of_guard),
+        (*pod_monitor && stack.continuous().is_some(), names.streamer(Kind::PodMonitor), of_streamer),
         (*rules, names.monitoring(Kind::PrometheusRule), groups),
     ];
     let wanted = all.into_iter().filter(|(wanted, ..)| *wanted);
@@ -113,7 +117,10 @@ fn alerts(stack: &Stack, names: &Names) -> Vec<Value> {
         ),
     ];
     let absent = if stack.hibernate { Vec::new() } else { absent.into() };
-    let room = memory_alert(stack, names, &of).into_iter().chain(volume_alert(names));
+    let room = memory_alert(stack, names, &of)
+        .into_iter()
+        .chain(volume_alert(names))
+        .chain(streamer_alert(stack, names));
     absent.into_iter().chain(running).chain(room).chain(guard_alerts::alerts(stack, names)).collect()
 }
 
@@ -150,6 +157,27 @@ fn volume_alert(names: &Names) -> Option<Value> {
             "2m",
             format!("min by (persistentvolumeclaim) ({free}) < 0.15"),
             "{{ $labels.persistentvolumeclaim }} is 85% full; once it is full, its member stops",
+        )
+    })
+}
+
+/// A streamer without a snapshot does not serve the number at all.
+fn streamer_alert(stack: &Stack, names: &Names) -> Option<Value> {
+    let of = format!("namespace=\"{}\",stack=\"{}\"", names.namespace, names.stack);
+    let stored = format!("(max(etcdctl_stack_changes_stored_timestamp_seconds{{{of}}}) or vector(0))");
+    (stack.continuous().is_some() && !stack.hibernate).then(|| {
+        alert(
+            names,
+            "EtcdContinuousBackupBehind",
+            "warning",
+            "5m",
+            // The number is as old as the last scrape.
+            format!("time() - {stored} > 120"),
+            &format!(
+                "its changes do not reach the bucket; `kubectl -n {} logs deployment/{}` says why",
+                names.namespace,
+                names.streamer(Kind::Deployment).name
+            ),
         )
     })
 }

@@ -178,6 +178,11 @@ impl Names {
         self.key(kind, "-guard")
     }
 
+    /// An object of the streamer.
+    pub(crate) fn streamer(&self, kind: Kind) -> ObjectKey {
+        self.key(kind, "-streamer")
+    }
+
     /// The PodDisruptionBudget.
     pub fn budget(&self) -> ObjectKey {
         self.key(Kind::PodDisruptionBudget, "")

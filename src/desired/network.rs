@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use super::{
     Names, guard,
     jobs::{self, schedule},
-    labels,
+    labels, streamer,
 };
 use crate::{
     stack::{Network, Stack},
@@ -23,6 +23,8 @@ pub fn policy(stack: &Stack, names: &Names, network: &Network) -> Object {
         clients.extend(jobs::asks_members(stack).then_some(pods));
         let guard = json!({ "podSelector": { "matchLabels": guard::pod_labels(names) } });
         clients.extend(stack.guard.is_some().then_some(guard));
+        let streamer = json!({ "podSelector": { "matchLabels": streamer::pod_labels(names) } });
+        clients.extend(stack.continuous().map(|_| streamer));
         clients
     });
     let rules = [

@@ -28,7 +28,7 @@ use crate::{
     desired::{Desired, SecretRequest, Window},
     value::{
         certificate::{Side, Writes},
-        object::{Object, ObjectKey},
+        object::{Kind, Object, ObjectKey},
         quantity::count,
     },
     world::observed::Lookup,
@@ -72,6 +72,7 @@ pub fn steps(inputs: &Inputs<'_>, access: &Changes, around: StepsAround, moves: 
     steps.extend(peer_urls.last);
     steps.extend(upgrade.last.clone());
     steps.extend(access.takes.iter().cloned());
+    steps.extend(streamer(inputs));
     steps.extend(pruning::prune(inputs));
     upgrade.prepare(&mut steps, &inputs.desired.names.stateful_set());
     expect_what_earlier_steps_made(&mut steps);
@@ -184,6 +185,7 @@ fn objects(inputs: &Inputs<'_>, budget: &Schedule) -> Option<Step> {
     let by_moves = |key: &ObjectKey| {
         let made_by_moves = [names.stateful_set(), names.bootstrap(), names.client_service()].contains(key);
         adopting::waits(inputs, key)
+            || *key == names.streamer(Kind::Deployment)
             || made_by_moves && inputs.live.objects.get(key).is_none_or(Lookup::is_absent)
     };
     let is_due = |key: &ObjectKey| {
@@ -200,6 +202,12 @@ fn objects(inputs: &Inputs<'_>, budget: &Schedule) -> Option<Step> {
     let actions: Vec<Action> = inputs.desired.objects().into_iter().filter_map(action).collect();
     let keys: Vec<String> = actions.iter().filter_map(applied).map(ToString::to_string).collect();
     (!actions.is_empty()).then(|| Step::new(format!("apply {}", keys.join(", ")), actions))
+}
+
+/// The streamer starts once there are members, and stops once they have.
+fn streamer(inputs: &Inputs<'_>) -> Option<Step> {
+    let object = inputs.desired.streamer.as_ref().filter(|object| inputs.changed.contains(&object.key))?;
+    Some(Step::new(format!("apply {}", object.key), vec![apply(inputs, object, Vec::new())]))
 }
 
 fn applied(action: &Action) -> Option<&ObjectKey> {

@@ -64,6 +64,9 @@ pub struct ScheduledBackup {
     /// The disk that its pods reserve.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub disk: Option<Quantity>,
+    /// For how many seconds every change is kept; `None` without a streamer.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub continuous: Option<u64>,
 }
 
 impl Backup {
@@ -111,6 +114,11 @@ impl Stack {
     /// The bucket, if pods can move snapshots to and from it by themselves.
     pub fn bucket_for_pods(&self) -> Option<&Address> {
         self.backup.as_ref().filter(|backup| backup.pods().is_some()).map(|backup| &backup.bucket)
+    }
+
+    /// For how many seconds the change log is kept, if there is one.
+    pub(crate) fn continuous(&self) -> Option<u64> {
+        self.backup.as_ref()?.schedule.as_ref()?.continuous
     }
 
     /// Whether a pod can read this snapshot from its bucket by itself.

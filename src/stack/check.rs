@@ -76,7 +76,7 @@ pub(super) fn check(file: StackFile, f: &mut Finder) -> Stack {
         network: file.network.and_then(|section| network::network(f, section)),
         monitoring: monitoring_of(file.monitoring.unwrap_or_default(), f),
         maintenance: maintenance::maintenance(f, file.maintenance.unwrap_or_default()),
-        backup: file.backup.and_then(|section| backup::backup(f, cluster.token.is_some(), section)),
+        backup: file.backup.and_then(|section| backup::backup(f, cluster.token.is_some(), version, section)),
         guard: None,
         ownership: ownership::ownership(file.ownership.unwrap_or_default(), f),
         inherited,

@@ -388,6 +388,10 @@ pub(super) struct BackupSection {
     /// default it reserves none, and may use enough for a database that has reached `etcd.quota`.
     #[schemars(extend("examples" = ["2Gi"]))]
     pub disk: Option<String>,
+    /// How far back a restore can go to any moment, at most 336h. A Deployment then copies every change
+    /// to the bucket within seconds. Needs `schedule`, and etcd 3.5.18 or newer.
+    #[schemars(extend("examples" = ["72h"]))]
+    pub continuous: Option<String>,
     /// Public keys of [age](https://age-encryption.org), to which everything in the bucket is encrypted.
     /// To read it, set ESTACK_AGE_KEY to the private key of one: on your machine, and in `secret`.
     #[schemars(length(min = 1), extend("examples" = [["age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p"]]))]

@@ -36,9 +36,7 @@ pub fn spec(stack: &Stack, names: &Names, guard: &Guard) -> Value {
         secret: guard.bucket_secret.clone(),
         service_account: Some(names.guard(Kind::ServiceAccount).name),
     };
-    let mut metadata = schedule::pod_metadata(stack, names, pod_labels(names));
-    metadata["annotations"]["cluster-autoscaler.kubernetes.io/safe-to-evict"] = json!("true");
-    let mut pod = json!({ "metadata": metadata, "spec": placed(stack, names) });
+    let mut pod = lasting_pod(stack, names, pod_labels(names));
     let mut container = container(stack, names, &pods);
     let backup = if stack.guard_saves_snapshots() { stack.backup.as_ref() } else { None };
     if let Some(backup) = backup {
@@ -46,11 +44,7 @@ pub fn spec(stack: &Stack, names: &Names, guard: &Guard) -> Value {
         pod["spec"]["volumes"] = json!([{ "name": "snapshots", "emptyDir": {} }]);
         tool::open_bucket(&mut pod, &mut container, backup, &pods);
     }
-    // Otherwise glibc keeps the large buffers of each snapshot, and the guard grows with every repair.
-    append(
-        &mut container["env"],
-        [json!({ "name": "GLIBC_TUNABLES", "value": "glibc.malloc.mmap_threshold=131072" })],
-    );
+    serving(&mut container);
     let spec = &mut pod["spec"];
     (spec["serviceAccountName"], spec["serviceAccount"]) =
         (json!(pods.service_account), json!(pods.service_account));
@@ -82,13 +76,27 @@ fn container(stack: &Stack, names: &Names, pods: &BucketPods) -> Value {
     let of = [format!("--namespace={}", names.namespace), format!("--stack={}", names.stack)];
     container["args"] = json!(["guard", "run", of[0], of[1]]);
     container["resources"]["requests"]["memory"] = json!("32Mi");
-    container["ports"] = json!([{ "name": "metrics", "containerPort": PORT, "protocol": "TCP" }]);
-    container["readinessProbe"] = json!({ "httpGet": { "path": "/readyz", "port": "metrics" } });
     container
 }
 
+/// Prepares a container that runs for months, and serves metrics.
+pub fn serving(container: &mut Value) {
+    container["ports"] = json!([{ "name": "metrics", "containerPort": PORT, "protocol": "TCP" }]);
+    container["readinessProbe"] = json!({ "httpGet": { "path": "/readyz", "port": "metrics" } });
+    // Otherwise glibc keeps the large buffers of each snapshot, and the process grows with every one.
+    let tunables = json!({ "name": "GLIBC_TUNABLES", "value": "glibc.malloc.mmap_threshold=131072" });
+    append(&mut container["env"], [tunables]);
+}
+
+/// A pod for such a container, with these labels.
+pub fn lasting_pod(stack: &Stack, names: &Names, labels: BTreeMap<String, String>) -> Value {
+    let mut metadata = schedule::pod_metadata(stack, names, labels.clone());
+    metadata["annotations"]["cluster-autoscaler.kubernetes.io/safe-to-evict"] = json!("true");
+    json!({ "metadata": metadata, "spec": placed(stack, names, labels) })
+}
+
 /// Where members may run, but on another node if there is one.
-fn placed(stack: &Stack, names: &Names) -> Value {
+fn placed(stack: &Stack, names: &Names, own: BTreeMap<String, String>) -> Value {
     let away_from =
         |labels| json!({ "weight": 100, "podAffinityTerm": stateful_set::on_the_node_of(labels) });
     let mut spec = json!({
@@ -107,7 +115,7 @@ fn placed(stack: &Stack, names: &Names) -> Value {
     if items(&spec["tolerations"]).any(|one| one["key"].as_str().is_none_or(str::is_empty)) {
         let preferred =
             &mut spec["affinity"]["podAntiAffinity"]["preferredDuringSchedulingIgnoredDuringExecution"];
-        append(preferred, [away_from(pod_labels(names))]);
+        append(preferred, [away_from(own)]);
     }
     spec
 }
@@ -132,7 +140,7 @@ mod tests {
                     [placement]\ntolerations = [{ operator = \"Exists\" }]\n";
         let stack = parse_and_check("a.toml", text).expect("a good file").stack;
         let names = Names::of(&stack);
-        let spec = placed(&stack, &names);
+        let spec = placed(&stack, &names, pod_labels(&names));
         let seconds: Vec<_> =
             items(&spec["tolerations"]).map(|one| one["tolerationSeconds"].as_u64()).collect();
         assert_eq!(seconds, [Some(30), Some(30), None]);

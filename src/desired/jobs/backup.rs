@@ -4,8 +4,8 @@
 //! save      this tool, which asks a healthy follower for a snapshot
 //! restore   etcdutl, into the pod itself
 //! serve     etcd with the copy
-//! store     this tool, which compares the copy with the member, keeps the snapshot, and
-//!           deletes old ones
+//! store     this tool, which compares the copy with the member, keeps the snapshot, proves
+//!           the change log, and deletes what is too old
 //! ```
 //!
 //! The pod has no rights in Kubernetes. The CronJob's image may be of an earlier release, so its
@@ -24,7 +24,10 @@ use super::{
 use crate::{
     desired::Names,
     stack::{Backup, BucketPods, ClientTls, Stack},
-    value::object::{Object, ObjectKey},
+    value::{
+        object::{Object, ObjectKey},
+        transfer::DAMAGED,
+    },
 };
 
 /// The snapshot in the folder that the containers share.
@@ -51,11 +54,18 @@ pub fn save(stack: &Stack, names: &Names, backup: &Backup) -> Option<Object> {
     let (schedule, pods) = (backup.schedule.as_ref()?, backup.pods()?);
     let of_members = members(stack, names, &endpoints(stack, names));
     let keep = schedule.keep.map(|keep| format!("--keep={keep}"));
-    let parts = Parts { save: of_members.clone(), store: of_members, more: keep, is_proven: true };
+    let more = keep.into_iter().chain(schedule.continuous.map(|seconds| format!("--continuous={seconds}")));
+    let parts = Parts { save: of_members.clone(), store: of_members, more: more.collect(), is_proven: true };
     let mut job = schedule::cron_job(stack, names, names.backup(), &schedule.at, json!({}));
     let spec = &mut job.body["spec"]["jobTemplate"]["spec"];
     spec["backoffLimit"] = json!(2);
     parts.add_to(&mut spec["template"], stack, names, backup, &pods);
+    if schedule.continuous.is_some() {
+        // Another attempt would compare the log with a later snapshot, and succeed.
+        let codes = json!({ "containerName": "store", "operator": "In", "values": [DAMAGED] });
+        spec["podFailurePolicy"] = json!({ "rules": [{ "action": "FailJob", "onExitCodes": codes }] });
+        tool::with_memory_for_all_keys(&mut spec["template"]["spec"]["containers"][0], stack);
+    }
     // It is not applied again as the database grows. So its limit allows for a full one, which is too
     // much to reserve unasked.
     let pod = &mut spec["template"]["spec"];
@@ -78,7 +88,7 @@ pub fn saving_pod(stack: &Stack, names: &Names, key: ObjectKey, saving: Saving) 
     save.push("--report".to_owned());
     let store = save.clone();
     save.extend((!saving.has_quorum).then(|| "--no-quorum".to_owned()));
-    let more = (!saving.is_proven).then(|| "--no-drill".to_owned());
+    let more = Vec::from_iter((!saving.is_proven).then(|| "--no-drill".to_owned()));
     let mut spec = json!({ "activeDeadlineSeconds": schedule::LONGEST });
     schedule::run_once(&mut spec, stack);
     let mut pod = schedule::pod(stack, names, key, spec);
@@ -108,7 +118,7 @@ pub fn storing_pod(stack: &Stack, names: &Names, name: &str, bytes: u64) -> Opti
 }
 
 /// The arguments that say which members to ask, and how.
-fn members(stack: &Stack, names: &Names, urls: &[String]) -> Vec<String> {
+pub fn members(stack: &Stack, names: &Names, urls: &[String]) -> Vec<String> {
     let mut arguments = vec![format!("--namespace={}", names.namespace), format!("--stack={}", names.stack)];
     arguments.extend(urls.iter().map(|url| format!("--endpoint={url}")));
     arguments.extend((stack.tls.clients != ClientTls::Off).then(|| format!("--certificate={CLIENT_TLS}")));
@@ -120,7 +130,7 @@ struct Parts {
     save: Vec<String>,
     store: Vec<String>,
     /// What follows the bucket among the arguments of `store`.
-    more: Option<String>,
+    more: Vec<String>,
     is_proven: bool,
 }
 

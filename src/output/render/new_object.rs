@@ -31,11 +31,15 @@ pub fn describe(kind: Kind, body: &Value, detail: Detail) -> Vec<Fact> {
         Kind::CronJob => cron_job(&body["spec"]),
         Kind::NetworkPolicy => items(&body["spec"]["ingress"]).map(|rule| opening(rule, detail)).collect(),
         Kind::PodMonitor if body["spec"]["podMetricsEndpoints"][0]["honorLabels"] == true => {
-            vec![fact("", "lets Prometheus find the guard's metrics".into())]
+            let whose = words(&body["metadata"]["name"]).rsplit('-').next().unwrap_or_default().to_owned();
+            vec![fact("", format!("lets Prometheus find the {whose}'s metrics"))]
         }
         Kind::PodMonitor => vec![fact("", "lets Prometheus find the members' metrics".into())],
         Kind::ConfigMap if body["data"].get("initial-cluster").is_none() => {
             what_it_may(body).into_iter().map(|words| fact("", format!("the guard {words}"))).collect()
+        }
+        Kind::Deployment if body["spec"]["template"]["spec"]["containers"][0]["name"] == "stream" => {
+            copying("every change", &body["spec"]["template"]["spec"])
         }
         Kind::Deployment => {
             let image = words(&body["spec"]["template"]["spec"]["containers"][0]["image"]);
@@ -61,20 +65,28 @@ fn writes(role: &Value) -> String {
 }
 
 fn cron_job(spec: &Value) -> Vec<Fact> {
-    let pod = &spec["jobTemplate"]["spec"]["template"]["spec"];
+    let schedule = fact("", format!("runs on the schedule `{}` (UTC)", words(&spec["schedule"])));
+    [schedule]
+        .into_iter()
+        .chain(copying("all data", &spec["jobTemplate"]["spec"]["template"]["spec"]))
+        .collect()
+}
+
+/// Where a pod sends the data, if it does.
+fn copying(what: &str, pod: &Value) -> Vec<Fact> {
     let container = &pod["containers"][0];
     let secret = container["envFrom"][0]["secretRef"]["name"].as_str();
     let flag = |start: &str| items(&container["args"]).find_map(|one| one.as_str()?.strip_prefix(start));
     let server = items(&container["env"])
         .find(|variable| ENDPOINT_VARIABLES.iter().any(|name| variable["name"] == *name));
     let facts = [
-        Some(format!("runs on the schedule `{}` (UTC)", words(&spec["schedule"]))),
-        flag("--bucket=").map(|to| format!("copies all data to {to}, using {}", words(&container["image"]))),
+        flag("--bucket=").map(|to| format!("copies {what} to {to}, using {}", words(&container["image"]))),
         flag("--encrypt-to=").map(|_| "encrypts the data first".to_owned()),
         server.map(|variable| format!("the bucket is on the server {}", words(&variable["value"]))),
         secret.map(|name| format!("takes its variables from Secret `{name}`")),
         pod["serviceAccountName"].as_str().map(|name| format!("runs as ServiceAccount `{name}`")),
         flag("--keep=").map(|keep| format!("deletes older snapshots, keeping {keep}")),
+        flag("--continuous=").map(|_| "proves the change log, and deletes its old parts".to_owned()),
     ];
     facts.into_iter().flatten().map(|text| fact("", text)).collect()
 }

@@ -7,12 +7,20 @@ use crate::{
         finding::Finder,
         syntax::{self, require},
     },
-    value::recipient,
+    value::{point::WATCHES_FROM, recipient, version::Version},
 };
 
-use super::{bytes, each, optional, text};
+use super::{bytes, duration, each, optional, text};
 
-pub(super) fn backup(f: &mut Finder, has_token: bool, section: BackupSection) -> Option<Backup> {
+/// In hours. The log of two weeks has fewer than the million objects that earlier releases can list.
+const LONGEST_WINDOW: u64 = 336;
+
+pub(super) fn backup(
+    f: &mut Finder,
+    has_token: bool,
+    version: Version,
+    section: BackupSection,
+) -> Option<Backup> {
     let BackupSection {
         bucket,
         region,
@@ -22,6 +30,7 @@ pub(super) fn backup(f: &mut Finder, has_token: bool, section: BackupSection) ->
         image,
         keep,
         disk,
+        continuous,
         encrypt_to,
         secret,
         service_account,
@@ -50,6 +59,7 @@ pub(super) fn backup(f: &mut Finder, has_token: bool, section: BackupSection) ->
             .help("set `backup.image` as well, or remove this");
     }
     let only_scheduled = [("keep", keep.is_some()), ("disk", disk.is_some())];
+    let continuous = window(f, continuous.as_deref(), version, schedule.is_some());
     for (key, _) in only_scheduled.iter().filter(|(_, is_set)| *is_set && schedule.is_none()) {
         let key = format!("backup.{key}");
         f.misplaced(&key, format!("`{key}` has no effect without a schedule"))
@@ -84,7 +94,7 @@ pub(super) fn backup(f: &mut Finder, has_token: bool, section: BackupSection) ->
                 .label("the CronJob runs etcdctl-stack")
                 .help("write an image with `etcdctl-stack image FILE`, push it to your registry and name it here");
         }
-        ScheduledBackup { at, image: image.unwrap_or_default(), keep, secret, service_account, disk }
+        ScheduledBackup { at, image: image.unwrap_or_default(), keep, secret, service_account, disk, continuous }
     });
     let encrypt_to = public_keys(f, encrypt_to.unwrap_or_default());
     let bucket = bucket?;
@@ -100,6 +110,28 @@ pub(super) fn backup(f: &mut Finder, has_token: bool, section: BackupSection) ->
         unscheduled,
         encrypt_to,
     })
+}
+
+/// The seconds in `continuous`.
+fn window(f: &mut Finder, text: Option<&str>, version: Version, has_schedule: bool) -> Option<u64> {
+    let key = "backup.continuous";
+    let seconds = duration(f, key, text)? / 1000;
+    if !(60..=LONGEST_WINDOW * 3600).contains(&seconds) {
+        f.error("stack::out_of_range", key, format!("`{key}` must be from 1m to {LONGEST_WINDOW}h"))
+            .label("out of range")
+            .help("to go back further, keep more snapshots with `backup.keep`");
+    }
+    if !has_schedule {
+        f.misplaced(key, format!("`{key}` needs `backup.schedule`"))
+            .label("the scheduled job proves the change log, and deletes its old parts")
+            .help("set `backup.schedule` as well, such as \"0 3 * * *\"");
+    }
+    if version < WATCHES_FROM {
+        f.misplaced(key, format!("`{key}` needs etcd {WATCHES_FROM} or newer, not {version}"))
+            .label("older versions can drop a delete from a watch")
+            .help("first upgrade with `cluster.version`");
+    }
+    Some(seconds)
 }
 
 fn public_keys(f: &mut Finder, keys: Vec<String>) -> Vec<String> {
