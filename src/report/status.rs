@@ -29,6 +29,7 @@ mod attention;
 mod disks;
 mod member;
 mod schedule;
+mod streamer;
 
 pub use attention::SOON;
 pub use member::members;
@@ -67,6 +68,9 @@ pub struct ClusterStatus {
     pub certificates: Vec<CertificateStatus>,
     /// When a scheduled backup last succeeded; `None` if none is scheduled, or none has yet.
     pub last_backup: Option<Timestamp>,
+    /// Whether the bucket has every write that is older than 30 s; left out without `backup.continuous`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub continuous_backup: Option<bool>,
     /// Whether etcd checks permissions; `None` if the stack has nothing to do with that, or if
     /// it could not be read.
     pub auth: Option<bool>,
@@ -238,6 +242,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     let next = next(plan, state, learner || recorded.is_none() || is_unfinished, busy.is_some());
     let remedy = plan::remedy(desired, observed, plan, now).or_else(|| resuming(plan, next));
     let interrupted = if busy.is_none() { interrupted(live) } else { None };
+    let (continuous_backup, streamer_trouble) = streamer::state(desired, live, now);
     let mut status = ClusterStatus {
         attention: interrupted
             .into_iter()
@@ -264,6 +269,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
         alarms,
         certificates: certificates(live, now),
         last_backup: last_backup(desired, live),
+        continuous_backup,
         auth: reading.and_then(|reading| reading.auth.found()).map(|auth| auth.enabled),
         pending: pending(plan, &unread),
         changed_by_others: if unread.is_empty() { changed_by_others } else { None },
@@ -286,6 +292,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     }
     status.attention.extend(attention::attention(&status));
     status.attention.extend(disks::attention(desired, &roster));
+    status.attention.extend(streamer_trouble);
     status.attention.extend(plan::guard_notices(desired, live, now));
     if !desired.stack.hibernate {
         for (what, key) in

@@ -207,6 +207,9 @@ pub(super) fn facts(status: &ClusterStatus, style: Style) -> Vec<Fact> {
     let all = [
         certificates(&status.certificates, style),
         status.last_backup.map(|at| plain("last backup", when(at))),
+        status
+            .continuous_backup
+            .map(|is| plain("change log", if is { "up to date" } else { "behind" }.to_owned())),
         status.auth.map(|enabled| plain("auth", if enabled { "on" } else { "off" }.to_owned())),
         Some(pending(&status.pending, style)),
         drift(status.changed_by_others, style),
