@@ -6,6 +6,7 @@
 //! on_request.rs   `backup` and `drill`: by_pod.rs, or else this file, drill.rs and store.rs
 //! in_pod.rs       this tool in the pods of desired/jobs/backup.rs: scheduled.rs, then store.rs
 //! follow.rs       runs such a pod
+//! keys.rs         what differs under a prefix, and changes.rs what has happened there
 //! stream.rs       copies every change to the bucket, where log.rs finds it
 //! ```
 //!
@@ -18,6 +19,7 @@ mod failure;
 mod follow;
 pub mod image;
 pub(crate) mod in_pod;
+pub(crate) mod keys;
 pub(crate) mod log;
 mod on_request;
 pub(crate) mod route;
@@ -217,6 +219,13 @@ impl Source<'_> {
         senders.into_iter().find_map(sender).ok_or_else(|| Error::Nobody("none answers".to_owned()))
     }
 
+    /// A connection to that member, and its ordinal.
+    pub(crate) async fn follower(&self, observed: &Observed) -> Result<(usize, Client), Error> {
+        let Sender { ordinal, pod, .. } = self.sender(observed)?;
+        let member = tunnel::client(&self.reader, &self.desired.names, ordinal, pod, &self.operator().await?);
+        Ok((ordinal, member.map_err(|error| Error::Nobody(error.to_string()))?))
+    }
+
     /// Saves a snapshot of a healthy follower, or of the leader if there is none.
     ///
     /// # Errors
@@ -224,10 +233,7 @@ impl Source<'_> {
     /// If no member is healthy, or the file cannot be written. Then nothing is left behind.
     pub async fn save(&self, observed: &Observed, folder: &Path, now: Timestamp) -> Result<Backup, Error> {
         let names = &self.desired.names;
-        let Sender { ordinal, pod, .. } = self.sender(observed)?;
-        let operator = self.operator().await?;
-        let member = tunnel::client(&self.reader, names, ordinal, pod, &operator);
-        let member = member.map_err(|error| Error::Nobody(error.to_string()))?;
+        let (ordinal, member) = self.follower(observed).await?;
         let place = Place { folder, namespace: &names.namespace, stack: &names.stack };
         match Backup::of(&member, names.member(ordinal), Confirmed::ByQuorum, place, now).await {
             Err(error @ snapshot::Error::Member(_)) => {

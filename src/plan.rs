@@ -38,6 +38,7 @@ use crate::{
         field::takeover::Predecessor,
         member::{Alarm, Id, Member},
         object::ObjectKey,
+        put_back::KeyChanges,
     },
     world::observed::{Intended, Inventory, Observed, Target, Unread, guard::GuardRecord, journal::Snapshot},
 };
@@ -76,6 +77,7 @@ pub(crate) use approval::same_action::destroys_other;
 pub use approval::same_action::{action_hashes, is_left_of, not_ours, owes_snapshot, removed, resumes};
 pub(crate) use check::guard::notices as guard_notices;
 pub use compare::predict::predict;
+pub(crate) use data::keys::to_compare;
 pub use data::restore::restoring_pod;
 pub(crate) use data::restore::{recovering_pod, snapshot_pods};
 pub(crate) use data::vanished::snapshot as snapshot_of_vanished;
@@ -136,6 +138,9 @@ pub struct Plan {
     /// etcd's own users and roles that are not as wanted, or belong to others.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub access: Vec<AccessChange>,
+    /// How the keys differ from those that are restored, if they were compared. Not part of the digest.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub keys: Option<KeyChanges>,
     /// The steps, in order.
     pub steps: Vec<Step>,
     /// Why the plan cannot be applied.

@@ -12,6 +12,7 @@ pub mod member;
 pub mod object;
 pub mod options;
 pub(crate) mod point;
+pub mod put_back;
 pub mod quantity;
 pub(crate) mod recipient;
 pub(crate) mod references;

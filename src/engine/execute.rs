@@ -59,6 +59,7 @@ mod nudge;
 mod outage;
 mod precondition;
 mod protect;
+mod put_back;
 mod read_volumes;
 mod record_bootstrap;
 mod record_objects;

@@ -194,6 +194,7 @@ impl Handle {
             intent = resumed;
             planned = self.plan(file, &intent).await?;
         }
+        intent.pin(&planned.plan.intended);
         Ok(Proposal { planned, file, intent, approval })
     }
 

@@ -38,6 +38,7 @@ mod foreign;
 mod history;
 mod html;
 mod json;
+mod keys;
 pub mod live;
 mod markdown;
 mod mismatch;

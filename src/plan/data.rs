@@ -2,6 +2,7 @@
 
 pub mod data_place;
 pub mod encryption;
+pub mod keys;
 pub mod lost_in_pods;
 pub mod restore;
 pub mod snapshot;

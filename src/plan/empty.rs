@@ -25,6 +25,7 @@ pub fn empty(desired: &Desired, observed: &Observed, roster: &Roster<'_>) -> Pla
         unchanged: Vec::new(),
         foreign: Vec::new(),
         access: Vec::new(),
+        keys: None,
         steps: Vec::new(),
         blocked: Vec::new(),
         warnings: Vec::new(),

@@ -55,6 +55,8 @@ pub(crate) enum Read {
     Auth,
     /// The stack's snapshots, while its cluster is down or gone.
     Snapshots,
+    /// How keys differ from those that are to be restored.
+    Keys,
     /// A dry-run of the pod that recovers, with room for the largest database.
     RecoveringPod,
     /// A dry-run of the next pod of the member with this ordinal.
@@ -89,6 +91,7 @@ pub(crate) const PLAN: &[Read] = &[
     Setbacks,
     Auth,
     Snapshots,
+    Keys,
     RecoveringPod,
 ];
 /// Everything but dry-runs, as a recording has it.
@@ -108,7 +111,7 @@ pub(crate) fn due(
     let stateful_set = live.object(&names.stateful_set());
     let waits_for = |read: Read| match read {
         Passwords | Kinds | GuardView => Milestone::File,
-        Auth | Snapshots | RecoveringPod | Vitals => Milestone::Members,
+        Auth | Snapshots | Keys | RecoveringPod | Vitals => Milestone::Members,
         _ => Milestone::Objects,
     };
     let applies = |read: Read| match read {

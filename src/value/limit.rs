@@ -84,6 +84,8 @@ limits! {
     SEGMENT = 160 * MIB, None, "a segment of the change log";
     /// A record is one change, which came in such a message.
     SEGMENT_RECORD = 64 * MIB, None, "a record in a segment";
+    /// They are in memory while they are put back.
+    OLD_KEYS = 256 * MIB, None, "the keys and values under a prefix";
     /// Hourly snapshots with their proofs take 57 years to get there.
     BUCKET_LIST = 1_000_000, Some("objects"), "a listing of a bucket";
 }

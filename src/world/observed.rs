@@ -16,6 +16,7 @@ use crate::value::{
     certificate::{Authority, Facts, Handshake, Side},
     member::{Alarm, Id, Membership, Status, quorum},
     object::{Kind, Object, ObjectKey},
+    put_back::{KeyChanges, NotCompared},
     quantity::Quantity,
     version::Version,
     vitals::Vitals,
@@ -135,6 +136,9 @@ pub struct Live {
     /// The stack's snapshots. Only looked for while there is no quorum.
     #[serde(default)]
     pub snapshots: Snapshots,
+    /// How keys differ from those that are to be restored, if that was asked. It is never stored.
+    #[serde(skip)]
+    pub keys: Option<Result<KeyChanges, NotCompared>>,
     /// Who holds the lock, or held it last without releasing it.
     pub lease: Lookup<LeaseHolder>,
     /// The last pause of the guard, which may be over.
@@ -179,6 +183,7 @@ impl Live {
             journal: unread(),
             has_snapshot: false,
             snapshots: Snapshots::default(),
+            keys: None,
             lease: unread(),
             pause: None,
             guard_view: guard::ClusterView::default(),

@@ -39,7 +39,7 @@ use journal::Past;
 
 /// The version of the format, `MAJOR.MINOR`: a new minor adds keys, which older
 /// tools do not read; a new major is another format.
-pub const FORMAT_VERSION: &str = "1.5";
+pub const FORMAT_VERSION: &str = "1.6";
 
 /// The live state of one stack.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -236,6 +236,7 @@ impl Recording {
         };
         let unknown = || Lookup::Failed("it is not in the recording".to_owned());
         Live {
+            keys: None,
             target: Target {
                 context: String::new(),
                 cluster_uid: self.cluster_uid.clone().map_or_else(unknown, Lookup::Found),

@@ -86,6 +86,7 @@ fn unchanged() -> Plan {
         intended: Default::default(),
         saved: None,
         guard: Default::default(),
+        keys: None,
         inventory: Default::default(),
         complete: true,
         voters: BeforeAfter { before: 3, after: 3 },

@@ -87,6 +87,7 @@ impl Simulator {
         };
         Live {
             pause: None,
+            keys: None,
             guard_view: Default::default(),
             target: Target { context: "simulator".into(), cluster_uid: Lookup::Found("c".into()) },
             kubernetes: None,

@@ -38,6 +38,7 @@ pub fn healthy() -> ClusterStatus {
         days_left,
     };
     ClusterStatus {
+        continuous_backup: None,
         stack: "orders".into(),
         namespace: "etcd-orders".into(),
         cluster_id: Some(Id(0x9f1e)),

@@ -17,6 +17,7 @@ use serde_json::{Value, json};
 pub fn unchanged() -> Plan {
     Plan {
         guard: Default::default(),
+        keys: None,
         stack: "orders".into(),
         namespace: "etcd-orders".into(),
         namespace_exists: true,

@@ -12,7 +12,7 @@ use crate::{
     output::render,
     plan::{Intent, OPERATIONS, Restore},
     report::{Allowances, Which},
-    value::{certificate::Side, field::Owned, member::Id, object::Named},
+    value::{certificate::Side, field::Owned, key::Key, member::Id, object::Named},
     world::observed::journal::Ending,
 };
 
@@ -70,16 +70,32 @@ pub struct Intents {
     /// everything again.
     #[arg(long)]
     pub maintain: bool,
-    /// Restore a snapshot; `previous` undoes the last restore
+    /// Restore a snapshot or a point in time; `previous` undoes the last restore
     ///
     /// Takes a file, an address such as s3://BUCKET/NAME, or `latest` for the newest proven
-    /// snapshot that `backups` lists.
+    /// snapshot that `backups` lists. With `backup.continuous`, it also takes @REVISION, @TIME (such
+    /// as @2026-12-29T14:03:10Z) or @end. After a snapshot, the point is on that snapshot's timeline.
     ///
     /// If there is no cluster yet, it is created with that data. Otherwise all members stop once the
     /// snapshot is in the cluster, which is unavailable until the first one has started again. What they
     /// have now stays on their volumes: `--restore previous` returns to it.
-    #[arg(long, value_name = "SNAPSHOT|latest|previous", value_parser = restoring::restored)]
+    #[arg(long, value_name = "SNAPSHOT|@POINT|latest|previous", value_parser = restoring::restored)]
     pub restore: Option<Restore>,
+    /// With --restore: only put back the missing keys with this prefix, while the cluster serves
+    ///
+    /// A revision that etcd still has needs no backup: `changes` finds it. Keys with a lease are left
+    /// alone. Write \xNN for any byte, and \\ for a backslash.
+    #[arg(long, requires = "restore", value_name = "PREFIX", value_parser = restoring::prefix)]
+    pub prefix: Option<Key>,
+    /// With --prefix: also reset keys that have changed, and delete newer ones
+    #[arg(long, requires = "prefix")]
+    pub overwrite: bool,
+    /// With --prefix: leave keys alone that have changed after this revision; a plan prints it
+    #[arg(long, requires = "restore", value_name = "REVISION", value_parser = clap::value_parser!(i64).range(1..i64::MAX))]
+    pub planned_at: Option<i64>,
+    /// With --restore: show which keys it changes; this downloads the snapshot
+    #[arg(long, requires = "restore")]
+    pub keys: bool,
     /// Recover a cluster whose members can never be a quorum again, from what they and their volumes still have
     ///
     /// Saves a snapshot of each member that answers, and reads the database on the volume of each other
@@ -186,6 +202,10 @@ impl Intents {
             delete: self.delete.iter().chain(self.users_and_roles()).cloned().collect(),
             maintain: self.maintain,
             restore: self.recover.then_some(Restore::Survivors).or(self.restore.clone()),
+            prefix: self.prefix.clone(),
+            overwrite: self.overwrite,
+            planned_at: self.planned_at,
+            show_keys: self.keys,
             skip_snapshot: self.skip_snapshot,
             stop_first: self.stop_first,
             abandon: self.abandon,
@@ -274,6 +294,7 @@ mod tests {
                 "remove" => "b31c",
                 "rotate-ca" | "retire-ca" => "client",
                 "restore" => "previous",
+                "planned-at" => "7",
                 "take" => "Service/orders:spec.type@kubectl",
                 _ => "Service/orders",
             };

@@ -1,4 +1,4 @@
-//! The value of `--restore`.
+//! The values of `--restore` and `--prefix`.
 
 use std::{
     fs,
@@ -9,7 +9,7 @@ use crate::{
     backup::snapshot,
     plan::Restore,
     stack::Cloud,
-    value::{member::Contents, point::Point, recipient::ENCRYPTED, shell::quoted},
+    value::{key::Key, member::Contents, point::Point, recipient::ENCRYPTED, shell::quoted},
 };
 
 /// What `--restore` takes for the newest proven snapshot.
@@ -25,6 +25,15 @@ pub fn with_point(typed: &str) -> Result<(&str, Option<Point>), String> {
         // A folder of a file that is missing.
         Err(_) if point.contains('/') => Ok((typed, None)),
         Err(why) => Err(why),
+    }
+}
+
+/// The value of `--prefix`. An unset variable of a script must not mean all keys.
+pub fn prefix(typed: &str) -> Result<Key, String> {
+    if typed.is_empty() {
+        Err("it is empty; for all keys, leave out --prefix".to_owned())
+    } else {
+        typed.parse()
     }
 }
 

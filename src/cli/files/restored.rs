@@ -17,7 +17,7 @@ use crate::{
         terminal::{output::Output, transfers::shown},
     },
     plan::{Intent, Restore},
-    stack::Stack,
+    stack::{Stack, StorageKind},
     value::point::Point,
 };
 
@@ -43,9 +43,16 @@ impl<'a> Finder<'a> {
             Some(Restore::Snapshot { path, sha256, .. }) if sha256.is_empty() => path.clone(),
             _ => return Ok(Vec::new()),
         };
-        let (location, _) = self.locate(&name).await?;
         let (stack, output) = (self.stack, self.output);
+        // Whether etcd still has a revision only shows once it is asked.
+        let is_of_keys = intent.prefix.is_some() || stack.storage.kind != StorageKind::Volume;
+        if let (Ok(("", Some(Point::Revision(revision)))), true) = (with_point(&name), is_of_keys) {
+            intent.restore = Some(Restore::Revision(revision));
+            return Ok(Vec::new());
+        }
+        let (location, revision) = self.locate(&name).await?;
         intent.restore = Some(match location {
+            _ if let (Some(revision), Some(_)) = (revision, &intent.prefix) => Restore::Revision(revision),
             _ if location.for_pods(stack).is_some() && folder_from(self.folder) == FolderFrom::Default => {
                 let described = location.describe(stack).await;
                 let Described { sha256, bytes, contents } =

@@ -66,6 +66,9 @@ impl<W: World> Run<'_, W> {
             Action::StopMembers { object, expects, take } => self.stop_members(object, expects, take).await,
             Action::StageSnapshot { snapshot, pod } => self.stage_snapshot(snapshot, pod).await,
             Action::Restore { snapshot, claim, pod } => self.restore(snapshot.as_ref(), claim, pod).await,
+            Action::PutKeysBack { keys, max_request } => {
+                Box::pin(self.put_keys_back(keys, *max_request)).await
+            }
             Action::EndPods { ordinals } => self.end_pods(ordinals).await,
             Action::RestartTogether { ordinals } => self.restart_together(ordinals).await,
             Action::Release { key, uid } => self.release(key, uid).await,

@@ -9,7 +9,7 @@ use std::{
 use super::{Failure, World};
 use crate::{
     backup::snapshot::Confirmed,
-    clients::etcd::Change,
+    clients::etcd::{Change, KeyWrite},
     plan::SnapshotFile,
     value::{
         access::{self, SecretVersion},
@@ -87,6 +87,7 @@ impl<'a, W: World> Held<'a, W> {
         ) -> ();
         fn change(via: usize, change: &Change) -> ();
         fn change_auth(via: usize, change: &access::Change, password: Option<&SecretVersion>) -> ();
+        fn write_keys(via: usize, writes: &[KeyWrite]) -> Vec<bool>;
         fn send_snapshot(pod: &ObjectKey, file: &SnapshotFile) -> ();
         fn mark_stopped(pod: &ObjectKey) -> ();
         fn snapshot(via: usize, confirmed: Confirmed) -> Snapshot;

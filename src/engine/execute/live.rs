@@ -17,7 +17,7 @@ use crate::{
         snapshot::{self, Confirmed},
     },
     clients::{
-        etcd::{self, Change},
+        etcd::{self, Change, KeyWrite},
         kubernetes::{self, Expect, Lock, Reader, Version, Writer},
         pki::{self, Signer},
         tunnel,
@@ -27,8 +27,10 @@ use crate::{
     value::{
         access::{self, SecretVersion},
         certificate::{Credentials, Handshake, Request, Side, Usage, Writes},
+        key::Key,
         member::{Alarm, DataHash, Id, Membership, Status},
         object::{Kind, Object, ObjectKey},
+        put_back::PutBack,
         quantity::Quantity,
         transfer::{Mark, Transfer},
         vitals::Vitals,
@@ -39,6 +41,7 @@ use crate::{
     },
 };
 
+mod keys;
 mod members;
 mod snapshots;
 
@@ -444,6 +447,18 @@ impl World for LiveWorld {
         };
         let ask = async |member: etcd::Client| member.change_auth(change, password.as_deref()).await;
         self.ask(via, ask).await?.map_err(Failure::from)
+    }
+
+    async fn keys_to_write(&self, via: usize, keys: &PutBack) -> Result<Vec<KeyWrite>, Failure> {
+        self.list_keys(via, keys).await
+    }
+
+    async fn changed_keys(&self, via: usize, keys: &PutBack) -> Result<BTreeSet<Key>, Failure> {
+        self.watch_keys(via, keys).await
+    }
+
+    async fn write_keys(&self, via: usize, writes: &[KeyWrite]) -> Result<Vec<bool>, Failure> {
+        Ok(self.ask(via, async |member| member.write_keys(writes).await).await??)
     }
 
     async fn snapshot(&self, via: usize, confirmed: Confirmed) -> Result<Snapshot, Failure> {

@@ -68,7 +68,7 @@ impl<W: World> Run<'_, W> {
     }
 
     /// The healthy voters, in the order in which they are asked.
-    async fn senders(&mut self) -> Result<Vec<usize>, Halt> {
+    pub(super) async fn senders(&mut self) -> Result<Vec<usize>, Halt> {
         let membership = self.list().await?;
         let Some(via) = self.answered else { return Ok(Vec::new()) };
         let Ok(alarms) = self.world.alarms(via).await else { return Ok(Vec::new()) };

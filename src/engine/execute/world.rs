@@ -11,13 +11,15 @@ use jiff::Timestamp;
 use super::{Failure, OnVolume};
 use crate::{
     backup::snapshot::Confirmed,
-    clients::etcd::Change,
+    clients::etcd::{Change, KeyWrite},
     plan::SnapshotFile,
     value::{
         access::{self, SecretVersion},
         certificate::{Handshake, Request, Side, Writes},
+        key::Key,
         member::{Alarm, DataHash, Id, Membership, Status},
         object::{Object, ObjectKey},
+        put_back::PutBack,
         quantity::Quantity,
         transfer::Transfer,
         vitals::Vitals,
@@ -171,6 +173,18 @@ pub trait World {
         change: &access::Change,
         password: Option<&SecretVersion>,
     ) -> Result<(), Failure>;
+    /// The writes that put these keys back, as one voter had them at the revision of the plan.
+    async fn keys_to_write(&self, _via: usize, _keys: &PutBack) -> Result<Vec<KeyWrite>, Failure> {
+        Err(Failure::Refused("keys cannot be read".to_owned()))
+    }
+    /// Which keys with their prefix have been written or deleted since that revision.
+    async fn changed_keys(&self, _via: usize, _keys: &PutBack) -> Result<BTreeSet<Key>, Failure> {
+        Err(Failure::Refused("keys cannot be watched".to_owned()))
+    }
+    /// Sends writes in one request through one voter, and says of each whether it happened.
+    async fn write_keys(&self, _via: usize, _writes: &[KeyWrite]) -> Result<Vec<bool>, Failure> {
+        Err(Failure::Refused("keys cannot be written".to_owned()))
+    }
     /// Sends the snapshot in this file to the pod that waits for it, unless the file has changed.
     /// [`Failure::Refused`] if it broke off: it is not sent again.
     async fn send_snapshot(&self, pod: &ObjectKey, file: &SnapshotFile) -> Result<(), Failure>;

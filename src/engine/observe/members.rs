@@ -24,6 +24,18 @@ use crate::{
 /// The members that could be asked, by name.
 pub type Clients = BTreeMap<String, etcd::Client>;
 
+/// A voter of a cluster that has a quorum: one that does not lead, if there is any.
+pub fn follower<'a>(observed: &Observed, clients: &'a Clients) -> Option<&'a etcd::Client> {
+    let Members::Read(reading) = &observed.members else { return None };
+    let answers = reading
+        .statuses
+        .iter()
+        .filter_map(|(name, status)| Some((clients.get(name)?, status.as_ref().ok()?)));
+    let voters = answers
+        .filter(|(_, status)| reading.linearizable && status.role == Role::Voter && status.leader.0 != 0);
+    Some(voters.min_by_key(|(_, status)| status.leader == status.member_id)?.0)
+}
+
 /// Reads etcd's users and roles, if the stack has anything to do with them. That needs a
 /// quorum, and a voter.
 pub async fn auth(

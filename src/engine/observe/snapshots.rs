@@ -4,11 +4,15 @@ use std::path::Path;
 
 use crate::{
     backup::{
+        keys::{self, Purpose, Sources},
         log::timeline::{Timeline, shortest},
         store::{self, Store},
     },
     stack::Stack,
-    value::point::Point,
+    value::{
+        point::Point,
+        put_back::{KeyChanges, NotCompared, PutBack},
+    },
     world::observed::{
         KnownSnapshot, Live, Snapshots,
         journal::{Ending, Run},
@@ -46,6 +50,18 @@ fn end_of(timeline: &Timeline, all: &[Timeline]) -> Option<KnownSnapshot> {
     let ((revision, saved_at), bytes) = (timeline.end(), timeline.bases.first()?.bytes);
     let (path, cluster_id) = (shortest(all, timeline, Point::End), timeline.name.cluster_id);
     Some(KnownSnapshot { path, cluster_id, revision, saved_at, bytes })
+}
+
+/// How the keys differ from those that are put back, or from those of a whole restore.
+pub async fn compare(
+    (asked, is_whole): (PutBack, bool),
+    sources: Sources<'_>,
+) -> Result<KeyChanges, NotCompared> {
+    if asked.cluster_id.is_some() && sources.member.is_none() {
+        return Err(NotCompared::NoAnswer("no voter answers".to_owned()));
+    }
+    let purpose = if is_whole { Purpose::WholeRestore } else { Purpose::Plan };
+    Ok(Box::pin(keys::compare(&asked, sources, purpose)).await?.0)
 }
 
 /// Whether the snapshot that the plan may rely on is still there: a CI runner that is gone took

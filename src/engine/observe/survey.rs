@@ -23,12 +23,13 @@ use super::{
     snapshots, vitals,
 };
 use crate::{
+    backup::keys::Sources,
     clients::kubernetes::{Error, Reader},
     desired::{Desired, ORDINALS, data_folder},
     plan::{
         Intent, Plan, adoptions, plan, questions,
         reads::{self, Milestone, Read, Reads},
-        recovering_pod, settle, snapshot_pods,
+        recovering_pod, settle, snapshot_pods, to_compare,
     },
     world::observed::{Live, Lookup, Members, Observed},
 };
@@ -169,6 +170,13 @@ impl<'a> Survey<'a> {
                 answer(snapshots::has_saved(live, stack).await, |to, it| to.live.has_snapshot = it)
             }
             Read::Snapshots => answer(snapshots::find(stack, folder).await, |to, it| to.live.snapshots = it),
+            Read::Keys => {
+                let Some(asked) = to_compare(desired, observed, intent) else { return Ok(nothing()) };
+                let member = members::follower(observed, clients);
+                answer(snapshots::compare(asked, Sources { member, stack, folder }).await, |to, it| {
+                    to.live.keys = Some(it)
+                })
+            }
             Read::Neighbours => {
                 // Objects with one of the stack's names, whoever created them. The plan judges each.
                 let claims = (0..ORDINALS).map(|ordinal| names.claim(ordinal));

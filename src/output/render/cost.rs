@@ -105,6 +105,11 @@ pub fn in_total(plan: &Plan) -> String {
     let data = match plan.needs().data_loss.len() {
         0 if at_risk > 0 && plan.needs().rollback => format!("Clients may see older data. {risk}"),
         0 if at_risk > 0 => risk,
+        0 if let Some(keys) =
+            plan.keys.as_ref().filter(|_| plan.intended.put_back.is_some() && plan.needs().rollback) =>
+        {
+            format!("Resets or deletes {}.", count(keys.reset + keys.delete, "key"))
+        }
         0 if plan.needs().rollback => "Clients may see older data; no data is deleted.".to_owned(),
         0 if plan.steps.iter().any(|step| step.actions.contains(&Action::Compact)) => {
             "Deletes the old values of keys.".to_owned()

@@ -68,6 +68,7 @@ fn document(plan: &Plan, about: About<'_>) -> Document {
         goes_on_with: unfinished.cloned(),
         resource_changes: change::changes(plan, &deleted),
         access_changes: plan.access.iter().map(access::change).collect(),
+        key_changes: plan.keys.clone(),
         foreign_fields: plan.foreign.iter().map(foreign).collect(),
         conflicts: conflicts(plan),
         etcd: plan.etcd.as_ref().map(|one| etcd(plan, one)),

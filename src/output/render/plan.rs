@@ -9,6 +9,7 @@ use super::{
     detail::Detail,
     diff::objects,
     foreign::{counted, kept},
+    keys::keys,
     steps::steps,
     style::{Style, bytes, count, plain, when},
 };
@@ -80,12 +81,18 @@ pub fn plan_again(plan: &Plan) -> Option<String> {
 pub fn plan(plan: &Plan, view: View<'_>, style: Style) -> String {
     let sections = if plan.is_empty() && plan.unread.is_empty() {
         let of_others = (view.detail >= Detail::Listed).then(|| access(plan, style) + &kept(plan, style));
-        vec![nothing_to_do(plan, view, style), of_others.unwrap_or_default(), notes(plan, style)]
+        vec![
+            keys(plan, view.detail, style),
+            nothing_to_do(plan, view, style),
+            of_others.unwrap_or_default(),
+            notes(plan, style),
+        ]
     } else {
         vec![
             objects(plan, view.detail, style),
             access(plan, style),
             kept(plan, style),
+            keys(plan, view.detail, style),
             steps(plan, style),
             checked(plan, style),
             notes(plan, style),

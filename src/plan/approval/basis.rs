@@ -99,8 +99,8 @@ fn asked_for(intended: &Intended, live: &Live) -> Value {
     let since = if intended.restart.is_empty() { None } else { last };
     value["restart"] = json!([intended.restart.keys().collect::<Vec<_>>(), since]);
     // The file may be elsewhere on another machine.
-    if let Some(snapshot) = value.pointer_mut("/restore/source/snapshot").and_then(Value::as_object_mut) {
-        snapshot.remove("path");
+    for place in ["/restore/source/snapshot", "/put_back/origin/snapshot"] {
+        value.pointer_mut(place).and_then(Value::as_object_mut).map(|snapshot| snapshot.remove("path"));
     }
     value
 }

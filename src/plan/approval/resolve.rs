@@ -13,7 +13,7 @@ use crate::{
     desired::Desired,
     plan::{
         Blocked, Code, Intent,
-        data::{lost_in_pods, restore},
+        data::{keys, lost_in_pods, restore},
         model::facts::scalers,
         ownership::{
             adopt, adopt_cluster,
@@ -79,6 +79,9 @@ pub fn resolve(
     unresolved.extend(adopt::resolve(desired, live, intent, &mut intended.adopt));
     unresolved.extend(rotation::resolve(desired, live, intent, &mut intended));
     lost_authority::resolve(desired, live, intent, &mut intended, now);
+    unresolved.extend(keys::resolve(desired, observed, intent, &mut intended));
+    let restore = intent.restore.clone().filter(|_| !keys::is_asked(desired, intent));
+    let intent = &Intent { restore, ..intent.clone() };
     unresolved.extend(restore::resolve(desired, live, roster, intent, &mut intended));
     let warning = if unresolved.is_empty() { restore::stays_full(desired, roster, intent) } else { None };
     Resolved { intended, unresolved, warning }

@@ -124,8 +124,8 @@ fn action_hash(action: &Action) -> String {
         }
     }
     // The file may be elsewhere on another machine.
-    if let Some(snapshot) = value.get_mut("snapshot").and_then(Value::as_object_mut) {
-        snapshot.remove("path");
+    for place in ["/snapshot", "/keys/origin/snapshot"] {
+        value.pointer_mut(place).and_then(Value::as_object_mut).map(|snapshot| snapshot.remove("path"));
     }
     for object in ["object", "claim"] {
         let Some(body) = value.get_mut(object).and_then(|object| object.get_mut("body")) else { continue };
@@ -184,6 +184,7 @@ fn may_differ(action: &Action) -> &'static [&'static str] {
         | Action::DeleteClaim { .. }
         | Action::Delete { .. }
         | Action::Restore { .. }
+        | Action::PutKeysBack { .. }
         | Action::Release { .. }
         | Action::DeleteRecords
         | Action::DeleteNamespace { .. }

@@ -8,7 +8,7 @@ use crate::{
         Blocked, Code,
         model::{blocked::saves, given::Given},
     },
-    value::{member::quorum, repair::Repair},
+    value::{member::quorum, repair::Repair, shell::quoted},
     world::{
         observed::journal::Replaced,
         roster::{Known, Roster},
@@ -44,6 +44,15 @@ pub fn warning(given: Given<'_>) -> Option<String> {
     })
 }
 
+/// How such a cluster gets the keys of a snapshot.
+pub fn starting_over(snapshot: &str) -> String {
+    format!(
+        "start over with `destroy --skip-snapshot`, and `apply --restore {}`; without `--restore`, the new cluster \
+         is empty",
+        quoted(snapshot)
+    )
+}
+
 /// Why a cluster without a quorum will never have one again.
 pub fn beyond_repair(given: Given<'_>) -> Option<Blocked> {
     let roster = given.roster;
@@ -62,14 +71,16 @@ pub fn beyond_repair(given: Given<'_>) -> Option<Blocked> {
     let help = match roster.newest_voter() {
         Some(known) => {
             format!(
-                "save the data of {} with {}, and restore it into a new stack with volumes (`--restore SNAPSHOT`)",
+                "save the data of {0} with {1}. Then {2}",
                 known.name,
-                saves(&known.name)
+                saves(&known.name),
+                starting_over(&format!("{}.db", known.name))
             )
         }
-        None => "restore a snapshot into a new stack with volumes (`--restore SNAPSHOT`), or start \
-                 over without data: `destroy --skip-snapshot`, then `apply`"
-            .to_owned(),
+        None => {
+            let newest = given.observed.live.snapshots.to_restore(given.recorded);
+            starting_over(newest.map_or("SNAPSHOT", |newest| &newest.path))
+        }
     };
     Some(Blocked::because(
         Code::DataGone,

@@ -85,7 +85,7 @@ fn requested(
     let returns = begun.as_ref().is_some_and(|begun| matches!(begun.source, Source::Folder(_)));
     let mut blocked = Vec::new();
     let source = match &intent.restore {
-        None => {
+        None | Some(Restore::Revision(_)) => {
             let left = intent.unfinished_run(live).and_then(|run| pending(desired, live, &run.intended));
             if let Some(Restored { source: Source::Snapshot { contents, .. }, .. }) = left {
                 blocked.extend(unusable(desired, *contents));
@@ -196,7 +196,7 @@ pub fn stays_full(desired: &Desired, roster: &Roster<'_>, intent: &Intent) -> Op
     let bytes = match intent.restore.as_ref()? {
         Restore::Snapshot { bytes, .. } => *bytes,
         Restore::Survivors => largest_database(roster)?,
-        Restore::Previous => return None,
+        Restore::Previous | Restore::Revision(_) => return None,
     };
     let Blocked { reason, .. } = over_quota(desired, bytes)?;
     Some(format!(
@@ -377,8 +377,9 @@ fn dropped(intent: &Intent) -> Option<Blocked> {
 pub fn refused(given: Given<'_>, recreate: bool) -> Vec<Blocked> {
     let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
     let mut all = Vec::from_iter(if desired.names.data_in_pods {
-        let reason = "a snapshot cannot be restored here, because the members keep their data in their pods";
-        Some(cannot(reason, "restore the snapshot into a stack with volumes"))
+        let reason =
+            "the members keep their data in their pods, so there are no volumes to recover from or return to";
+        Some(cannot(reason, "name a snapshot with `--restore`"))
     } else {
         adopt_cluster::half_adopted(desired, live)
     });

@@ -17,14 +17,13 @@ fn is_absent(desired: &Desired, live: &Live) -> bool {
     live.objects.get(&desired.names.stateful_set()).is_some_and(Lookup::is_absent)
         && live.shows_what_is_left()
         && !has_begun
-        && !desired.names.data_in_pods
         && matches!(recorded_cluster(desired, live), Ok(None))
 }
 
 /// Warns that clients would find a healthy cluster without their keys.
 pub fn warning(given: Given<'_>) -> Option<String> {
     let (desired, live) = (given.desired, &given.observed.live);
-    if given.restore.is_some() || !is_absent(desired, live) {
+    if given.restore.is_some() || given.intended.put_back.is_some() || !is_absent(desired, live) {
         return None;
     }
     let found = snapshot(desired, live).map(|newest| {

@@ -2,11 +2,11 @@
 
 use super::request::{Parts, Request};
 use crate::plan::{
-    Plan,
+    Plan, Step,
     actions::Inputs,
     approval::resolve,
     check::placement,
-    data::snapshot::Snapshot,
+    data::{keys, snapshot::Snapshot},
     members::{
         budget, hibernate,
         member_state::{self, MemberState},
@@ -28,7 +28,7 @@ pub fn plan(mut request: Request<'_>, snapshot: Snapshot) -> Plan {
         recorded.or_else(|| adopt_cluster::cluster(desired, observed, &request.intended.adopt))
     });
     let bootstrapped = !matches!(recorded, Ok(None));
-    let access = access::changes(desired, observed, intent, bootstrapped);
+    let mut access = access::changes(desired, observed, intent, bootstrapped);
     if access.restarts {
         request.intended.restart = resolve::every_pod(live);
     }
@@ -41,11 +41,18 @@ pub fn plan(mut request: Request<'_>, snapshot: Snapshot) -> Plan {
     let inputs = Inputs::of(given, &found, snapshot);
     // An adoption saves the snapshot first, then an upgrade, then the first move that deletes something.
     let snapshot = snapshot.after(adopt_cluster::is_recorded_first(given));
-    let mut state = member_state::state(given, &found, snapshot.after(upgrade::is_saved_first(given)));
+    // Keys come back where access is granted: before any member changes, and before clients find a new cluster.
+    let keys = keys::plan(given, snapshot.after(upgrade::is_saved_first(given)).is_owed());
+    let for_moves =
+        snapshot.after(upgrade::is_saved_first(given) || keys.steps.iter().any(Step::saves_snapshot));
+    found.blocked.extend(keys.blocked);
+    found.warnings.extend(keys.warnings);
+    let mut state = member_state::state(given, &found, for_moves);
     if let MemberState::Known(state) = &mut state {
         state.shrink.is_crowded = is_crowded(given, state);
         found.blocked.extend(hibernate::refused(given, state, &access));
     }
+    access.gives.splice(..0, keys.steps);
     let (members, findings) = membership::membership(given, &state, &inputs, &found);
     findings.add_to(&mut found);
     let around = StepsAround {

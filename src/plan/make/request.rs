@@ -131,6 +131,7 @@ impl Parts<'_> {
             unchanged,
             foreign,
             access: access.shown,
+            keys: observed.live.keys.clone().and_then(Result::ok),
             steps,
             blocked,
             warnings,

@@ -9,6 +9,7 @@ use crate::{
         actions::Inputs,
         compare::Comparison,
         data::{
+            keys,
             restore::{self, Delivery, Remains},
             snapshot::Snapshot,
         },
@@ -39,6 +40,7 @@ pub fn plan(request: &Request<'_>, restored: &Restored, snapshot: Snapshot) -> P
     let inputs = Inputs::of(given, &found, snapshot);
     let delivery = Delivery::of(given, intent);
     found.warnings.extend(delivery.unverified(given));
+    found.warnings.extend(keys::of_a_whole_restore(given, intent));
     let recreate = found.recreated.contains_key(&desired.names.stateful_set());
     let state = state(given, restored, delivery, snapshot, recreate);
     let state = state.map_or_else(MemberState::Blocked, |state| MemberState::Known(Box::new(state)));

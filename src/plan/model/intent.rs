@@ -8,12 +8,14 @@ use crate::{
     value::{
         certificate::Side,
         field::Owned,
+        key::Key,
         member::{Contents, Id},
         object::Named,
+        put_back::Origin,
         repair::Repair,
     },
     world::observed::{
-        Journal, Live,
+        Intended, Journal, Live,
         guard::Proofs,
         journal::{Ending, Run, Source},
     },
@@ -48,6 +50,18 @@ pub struct Intent {
     pub maintain: bool,
     /// The data to continue with, instead of the cluster's own.
     pub restore: Option<Restore>,
+    /// Limits that to the keys with this prefix, which are put back while the cluster serves.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub prefix: Option<Key>,
+    /// Whether that also resets changed keys, and deletes newer ones.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub overwrite: bool,
+    /// The revision that those keys are compared with; by default, the current one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub planned_at: Option<i64>,
+    /// Whether the plan of a whole restore says which keys it changes.
+    #[serde(skip)]
+    pub show_keys: bool,
     /// Whether to save no snapshot before a restore, or before members or data are deleted.
     pub skip_snapshot: bool,
     /// Whether a restore stops the members before it sends the snapshot.
@@ -109,9 +123,18 @@ pub enum Restore {
         #[serde(default)]
         contents: Contents,
     },
+    /// A revision of the cluster, for keys that are put back.
+    Revision(i64),
 }
 
 impl Intent {
+    /// Makes later plans compare keys with the same revision as this one, although clients write.
+    pub(crate) fn pin(&mut self, planned: &Intended) {
+        let keys =
+            self.restore.as_ref().and(planned.put_back.as_ref()).filter(|keys| keys.cluster_id.is_some());
+        (self.planned_at, self.show_keys) = (self.planned_at.or(keys.map(|keys| keys.planned_at)), false);
+    }
+
     /// The interrupted run that this resumes, unless it is given up.
     pub fn unfinished_run<'a>(&self, live: &'a Live) -> Option<&'a Run> {
         live.journal.found().and_then(Journal::unfinished).filter(|_| !self.abandon)
@@ -119,6 +142,15 @@ impl Intent {
 }
 
 impl Restore {
+    /// The same as the origin of keys that are put back, if it can be one.
+    pub(crate) fn origin(&self) -> Option<Origin> {
+        match self.clone() {
+            Restore::Snapshot { path, sha256, .. } => Some(Origin::Snapshot { sha256, path }),
+            Restore::Revision(revision) => Some(Origin::Revision(revision)),
+            Restore::Previous | Restore::Survivors => None,
+        }
+    }
+
     /// Whether a run restores this. A snapshot is the same wherever its file is.
     pub fn is(&self, source: &Source) -> bool {
         match (self, source) {
@@ -134,7 +166,7 @@ mod tests {
     use super::*;
     use crate::{
         value::object::{Kind, ObjectKey},
-        world::observed::{Intended, journal::Restored},
+        world::observed::journal::Restored,
     };
 
     #[test]

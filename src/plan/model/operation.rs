@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::intent::{Intent, Restore};
 use crate::{
-    value::{object::Named, shell::quoted},
+    value::{object::Named, put_back::PutBack, shell::quoted},
     world::observed::{Intended, journal::Source},
 };
 
@@ -113,15 +113,13 @@ pub const OPERATIONS: &[Operation] = &[
         name: "restore",
         is_for_one_stack: true,
         waits_for_restore: false,
-        typed: |intent| match &intent.restore {
-            // A snapshot is the same wherever its file is.
-            Some(Restore::Snapshot { path, sha256, .. }) => {
-                vec![Typed { value: Some(path.clone()), identity: sha256.clone() }]
-            }
-            other => values(when(*other == Some(Restore::Previous), "previous")),
+        typed: |intent| match intent.restore.as_ref().and_then(Restore::origin).map(|one| one.typed()) {
+            Some((value, identity)) => vec![Typed { value: Some(value), identity }],
+            None => values(when(intent.restore == Some(Restore::Previous), "previous")),
         },
         recorded: |run| match source(run) {
             Some(Source::Snapshot { sha256, .. }) => vec![sha256.clone()],
+            None => texts(run.put_back.iter().map(|keys| keys.origin.typed().1)),
             other => when(matches!(other, Some(Source::Folder(_))), "previous"),
         },
         describe: |run| match source(run) {
@@ -129,6 +127,37 @@ pub const OPERATIONS: &[Operation] = &[
             Some(Source::Folder(folder)) => vec![format!("use the data in folder {folder} again")],
             Some(Source::Survivors) | None => Vec::new(),
         },
+    },
+    Operation {
+        name: "prefix",
+        is_for_one_stack: true,
+        waits_for_restore: true,
+        typed: |intent| values(&intent.prefix),
+        recorded: |run| {
+            texts(run.put_back.iter().map(|keys| &keys.prefix).filter(|prefix| !prefix.0.is_empty()))
+        },
+        describe: |run| {
+            let words = |keys: &PutBack| {
+                format!("put back the keys{} from {}", keys.prefix.under(), keys.origin.typed().0)
+            };
+            run.put_back.iter().map(words).collect()
+        },
+    },
+    Operation {
+        name: "overwrite",
+        is_for_one_stack: true,
+        waits_for_restore: true,
+        typed: |intent| switch(intent.overwrite),
+        recorded: |run| when(overwrites(run), ""),
+        describe: |run| when(overwrites(run), "overwrite newer keys"),
+    },
+    Operation {
+        name: "planned_at",
+        is_for_one_stack: true,
+        waits_for_restore: true,
+        typed: |intent| values(intent.planned_at),
+        recorded: |run| texts(run.put_back.iter().map(|keys| keys.planned_at)),
+        describe: |_| Vec::new(),
     },
     Operation {
         name: "recover",
@@ -185,6 +214,10 @@ fn source(run: &Intended) -> Option<&Source> {
     run.restore.as_ref().map(|restored| &restored.source)
 }
 
+fn overwrites(run: &Intended) -> bool {
+    run.put_back.as_ref().is_some_and(|keys| keys.overwrite)
+}
+
 fn texts(all: impl IntoIterator<Item: ToString>) -> Vec<String> {
     all.into_iter().map(|one| one.to_string()).collect()
 }
@@ -219,8 +252,9 @@ mod tests {
             }};
         }
         let fields = names!(
-            replace, restart, rotate, retire, allow_new_certificates, remove, take, adopt, maintain, restore;
-            end, delete, skip_snapshot, stop_first, abandon, verify, scope
+            replace, restart, rotate, retire, allow_new_certificates, remove, take, adopt, maintain, restore,
+            prefix, overwrite, planned_at;
+            show_keys, end, delete, skip_snapshot, stop_first, abandon, verify, scope
         );
         // `--recover` is a value of `restore`.
         let rows =

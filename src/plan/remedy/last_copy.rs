@@ -46,8 +46,8 @@ fn in_pods(given: Given<'_>) -> Option<Remedy> {
         Some(Known { name, .. }) => Remedy::Save {
             member: name.clone(),
             purpose: format!(
-                "saves the data that is left, because this cluster cannot recover. Then restore {name}.db into a new stack \
-                 with volumes (`apply --restore {name}.db`), or start over without data: `destroy --skip-snapshot`, then `apply`"
+                "saves the data that is left, because this cluster cannot recover. Then {}",
+                lost_in_pods::starting_over(&format!("{name}.db"))
             ),
         },
         None => Remedy::ByHand { what: reason.help? },

@@ -28,11 +28,16 @@ use crate::value::{
     field::Owned,
     member::{Contents, DataPlace, Id},
     object::ObjectKey,
+    point,
+    put_back::PutBack,
 };
 
 /// The version of the format, `MAJOR.MINOR`. It rises with every new field, value or meaning: a run
 /// rewrites the whole journal, so a tool must not touch one that it understands only in part.
-pub const FORMAT_VERSION: &str = "1.3";
+pub const FORMAT_VERSION: &str = "1.4";
+
+/// The format before [`Intended::put_back`], and before the points of a change log.
+pub(crate) const FOURTH_FORMAT: &str = "1.3";
 
 /// The format before the guard.
 pub const THIRD_FORMAT: &str = "1.2";
@@ -122,8 +127,15 @@ impl Journal {
     /// The oldest format that can hold it, so that older tools can share a stack for as long as possible.
     pub fn format(&self) -> &'static str {
         let is_new = |run: &Run| !run.intended.read.is_empty() || !run.intended.reissue.is_empty();
-        if self.tells_of_a_guard() {
+        let goes_to_a_point = |run: &Run| match run.intended.restore.as_ref().map(|restored| &restored.source)
+        {
+            Some(Source::Snapshot { path, .. }) => point::in_address(path).is_some(),
+            _ => run.intended.put_back.is_some(),
+        };
+        if self.run.as_ref().is_some_and(goes_to_a_point) {
             FORMAT_VERSION
+        } else if self.tells_of_a_guard() {
+            FOURTH_FORMAT
         } else if self.place.as_ref().is_some_and(|place| place.log.is_some()) {
             THIRD_FORMAT
         } else if self.run.as_ref().is_some_and(is_new) {
@@ -308,6 +320,12 @@ pub struct Intended {
     /// The data that the cluster continues with.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub restore: Option<Restored>,
+    /// The keys that are put back while the cluster serves.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub put_back: Option<PutBack>,
+    /// Whether that is done.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub keys_are_back: bool,
     /// The members whose volumes a recovery has read, each with the revision of its database; `None`
     /// if there is no usable one.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
@@ -327,6 +345,7 @@ impl Intended {
             if let Some(Restored { source: Source::Snapshot { path, .. }, .. }) = &mut intended.restore {
                 path.clear();
             }
+            intended.put_back.iter_mut().for_each(|keys| keys.origin.forget_path());
             intended
         };
         anywhere(self.clone()) == anywhere(other.clone())
@@ -363,7 +382,7 @@ pub enum Source {
     Snapshot {
         /// The SHA-256 of its database.
         sha256: String,
-        /// The file, on the machine of the run; or its address in a bucket.
+        /// The file, on the machine of the run; or its address in a bucket, perhaps with `@REVISION`.
         path: String,
         /// What is in it, so that a resumed restore can be checked against a changed stack file.
         /// Older journals lack it, and must stay readable.

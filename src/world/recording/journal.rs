@@ -7,7 +7,10 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    value::member::{DataPlace, Id},
+    value::{
+        member::{DataPlace, Id},
+        put_back::{Origin, PutBack},
+    },
     world::observed::{
         DormantCluster, Intended, Inventory, Journal,
         guard::GuardRecord,
@@ -152,6 +155,9 @@ fn file_name(path: &str) -> String {
 
 fn without_path(mut intended: Intended) -> Intended {
     if let Some(Restored { source: Source::Snapshot { path, .. }, .. }) = &mut intended.restore {
+        *path = file_name(path);
+    }
+    if let Some(PutBack { origin: Origin::Snapshot { path, .. }, .. }) = &mut intended.put_back {
         *path = file_name(path);
     }
     intended

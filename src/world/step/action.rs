@@ -13,6 +13,7 @@ use crate::{
         field::takeover::Predecessor,
         member::Id,
         object::{Object, ObjectKey},
+        put_back::PutBack,
         quantity::Quantity,
     },
     world::observed::Conflict,
@@ -222,6 +223,13 @@ pub enum Action {
         /// The pod that does it, unless one already has the snapshot.
         pod: Object,
     },
+    /// Writes old keys again while the cluster serves, each only if nobody has changed it since the plan.
+    PutKeysBack {
+        /// Which keys.
+        keys: PutBack,
+        /// The size of the largest request that the members accept.
+        max_request: u64,
+    },
     /// Deletes the pods with these ordinals, left behind by a deleted StatefulSet.
     EndPods {
         /// Ordinals.
@@ -387,7 +395,8 @@ pub enum Action {
 pub struct SnapshotFile {
     /// The SHA-256 of its database.
     pub sha256: String,
-    /// The file, on the machine that runs the apply; or its address in a bucket.
+    /// The file, on the machine that runs the apply; or its address in a bucket. With `@REVISION` after that,
+    /// it is built from that snapshot and the change log, and `sha256` stands for both.
     pub path: String,
 }
 

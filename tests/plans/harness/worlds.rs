@@ -277,6 +277,7 @@ pub fn empty(desired: &Desired) -> Observed {
     };
     let live = Live {
         pause: None,
+        keys: None,
         guard_view: Default::default(),
         target: Target { context: "test".into(), cluster_uid: Lookup::Found("u".into()) },
         kubernetes: None,
@@ -551,6 +552,7 @@ fn is_move(step: &Step) -> bool {
         | Action::Disarm
         | Action::Downgrade { .. }
         | Action::FlushLogs
+        | Action::PutKeysBack { .. }
         | Action::RecordMember { .. } => true,
     };
     step.tally.is_some() || step.actions.iter().any(acts)

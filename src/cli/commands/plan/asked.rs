@@ -169,6 +169,7 @@ impl<'a> Asked<'a> {
                 (cluster.plan(loaded, &intent).await.map_err(Failed::Cluster)?, cluster.now())
             }
         };
+        intent.pin(&planned.plan.intended);
         planned.plan.warnings.extend(notes.iter().map(|note| loaded.named_in(note)));
         snapshots::announce(&mut planned.plan, &loaded.checked.stack, None);
         let live = &planned.observed.live;

@@ -82,7 +82,7 @@ impl LiveWorld {
     }
 
     /// What runs pods.
-    fn source(&self) -> Result<Source<'_>, Failure> {
+    pub(super) fn source(&self) -> Result<Source<'_>, Failure> {
         let desired = self.snapshots.desired.as_ref();
         let desired = desired.ok_or_else(|| refused("this run was not given its stack"))?;
         Ok(Source { reader: self.reader.clone(), writer: self.writer.clone(), desired })

@@ -12,7 +12,10 @@ use super::{
 use crate::{
     plan::{Action, Against, Basis, Cost, Ending, Fact, Needs, Precondition, Wait},
     report::Unfinished,
-    value::member::{Alarm, Id, Member},
+    value::{
+        member::{Alarm, Id, Member},
+        put_back::KeyChanges,
+    },
 };
 
 /// The plan of one stack file. A reader ignores keys that it does not know,
@@ -66,6 +69,9 @@ pub struct Document {
     /// there are none.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub access_changes: Vec<AccessChange>,
+    /// How the keys differ from those that are restored, with `--prefix` or `--keys`. Otherwise it is left out.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub key_changes: Option<KeyChanges>,
     /// Foreign fields: set in the stack's objects by another tool or user, and not
     /// by the stack.
     pub foreign_fields: Vec<ForeignField>,

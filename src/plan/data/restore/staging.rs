@@ -5,6 +5,7 @@ use crate::{
     desired::{DISK, Desired, Staging, holder_claim, restore_pod, restorer, staged, with_disk},
     plan::{
         Blocked, Code, Intent, Restore,
+        data::keys,
         model::{admission_help, facts::replicas, given::Given},
         objects::dry_runs::next_backup_pod,
     },
@@ -124,7 +125,8 @@ pub fn snapshot_pods(desired: &Desired, live: &Live, intent: &Intent) -> Vec<Obj
 /// The pod that a requested restore needs once all members have stopped.
 pub fn restoring_pod(desired: &Desired, live: &Live, intent: &Intent) -> Option<Object> {
     live.object(&desired.namespace.key)?;
-    let needs_one = matches!(intent.restore, Some(Restore::Snapshot { .. } | Restore::Survivors));
+    let needs_one = matches!(intent.restore, Some(Restore::Snapshot { .. } | Restore::Survivors))
+        && !keys::is_asked(desired, intent);
     needs_one.then(|| with_disk(restore_pod(&desired.stack, &desired.names, 0), size(intent)))
 }
 

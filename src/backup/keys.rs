@@ -1,0 +1,229 @@
+//! Compares the keys under a prefix with what they were, and lists the writes that put them back.
+
+use std::{collections::BTreeMap, path::Path};
+
+use bytes::Bytes;
+use jiff::Timestamp;
+use sha2::{Digest as _, Sha256};
+
+use super::{
+    snapshot::{self, records::Records},
+    store::{self, Location},
+};
+use crate::{
+    clients::etcd::{self, Client, Ended, KeyWrite, Reach, Record},
+    stack::Stack,
+    value::{
+        key::Key,
+        limit,
+        point::Point,
+        put_back::{Fate, KeyChanges, NotCompared, Origin, PutBack},
+    },
+};
+
+/// Where keys are read.
+#[derive(Clone, Copy)]
+pub struct Sources<'a> {
+    /// `None` for a cluster that does not exist yet.
+    pub member: Option<&'a Client>,
+    pub stack: &'a Stack,
+    /// Where a snapshot from the bucket is copied to, and stays.
+    pub folder: Option<&'a Path>,
+}
+
+/// What a comparison is for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Purpose {
+    /// A plan, which needs only a hash of each value.
+    Plan,
+    /// The same for a restore of the whole cluster, which also restores leases.
+    WholeRestore,
+    /// A run, which needs the values.
+    Run,
+}
+
+impl From<etcd::Error> for NotCompared {
+    fn from(error: etcd::Error) -> Self {
+        match error.is_transient() || error.is_ambiguous() {
+            true => NotCompared::NoAnswer(error.to_string()),
+            false => NotCompared::Failed(error.to_string(), None),
+        }
+    }
+}
+
+impl From<store::Error> for NotCompared {
+    fn from(error: store::Error) -> Self {
+        NotCompared::Failed(error.to_string(), error.help())
+    }
+}
+
+impl From<snapshot::Error> for NotCompared {
+    fn from(error: snapshot::Error) -> Self {
+        NotCompared::Failed(error.to_string(), Some(error.help().to_owned()))
+    }
+}
+
+/// What differs. The writes are only listed for a run.
+pub async fn compare(
+    asked: &PutBack,
+    sources: Sources<'_>,
+    purpose: Purpose,
+) -> Result<(KeyChanges, Vec<KeyWrite>), NotCompared> {
+    let PutBack { prefix, overwrite, planned_at, cluster_id, .. } = asked;
+    if let Some(member) = sources.member {
+        let (found, _) = member.revision().await?;
+        if let Some(planned) = cluster_id.filter(|planned| *planned != found) {
+            return Err(NotCompared::Failed(format!("this is cluster {found}, not {planned}"), None));
+        }
+        match member.reach(*planned_at).await? {
+            Reach::Readable => {}
+            Reach::Compacted => return Err(NotCompared::PlannedAtCompacted),
+            Reach::Future => return Err(NotCompared::PlannedAtInFuture),
+        }
+    }
+    let (mut old, source) = old_keys(asked, sources, purpose).await?;
+    let (prefix, compared_with, old_bytes) = (prefix.clone(), *planned_at, old.bytes);
+    let mut changes =
+        KeyChanges { prefix: prefix.clone(), source, compared_with, old_bytes, ..KeyChanges::default() };
+    let mut writes = Vec::new();
+    let mut differs = |key: Key, was: Option<Value>, is: Option<&Record>| {
+        let is_leased = was.as_ref().is_some_and(|was| was.is_leased) || is.is_some_and(|is| is.lease != 0);
+        let fate = match (&was, is) {
+            _ if is_leased && purpose != Purpose::WholeRestore => Fate::Leased,
+            (_, None) => Fate::Create,
+            _ if !overwrite => Fate::Stays,
+            (Some(_), _) => Fate::Reset,
+            (None, _) => Fate::Delete,
+        };
+        changes.add(fate, key.clone(), was.as_ref().map_or(0, |was| was.size));
+        if purpose == Purpose::Run && fate <= Fate::Delete {
+            writes.push(KeyWrite {
+                key,
+                value: was.map(|was| was.kept),
+                seen: is.map_or(0, |is| is.revision),
+            });
+        }
+    };
+    if let Some(member) = sources.member {
+        let each = |is: Record| {
+            let key = Key(is.key.to_vec());
+            let was = old.keys.remove(&key);
+            if was.as_ref().is_none_or(|was| was.kept != kept(&is.value, purpose)) {
+                differs(key, was, Some(&is));
+            }
+            Ok::<_, NotCompared>(())
+        };
+        member.scan(&prefix, *planned_at, each).await?;
+    }
+    old.keys.into_iter().for_each(|(key, was)| differs(key, Some(was), None));
+    changes.listed.sort_unstable();
+    Ok((changes, writes))
+}
+
+/// The keys as they were.
+struct Old {
+    keys: BTreeMap<Key, Value>,
+    /// Their size with their values.
+    bytes: u64,
+    purpose: Purpose,
+}
+
+struct Value {
+    /// The value, or its hash.
+    kept: Bytes,
+    size: u64,
+    is_leased: bool,
+}
+
+/// A copy, so that the page which a value came in can be freed.
+fn kept(value: &[u8], purpose: Purpose) -> Bytes {
+    if purpose == Purpose::Run {
+        Bytes::copy_from_slice(value)
+    } else {
+        Sha256::digest(value).to_vec().into()
+    }
+}
+
+impl Old {
+    fn add(&mut self, Record { key, value, lease, .. }: &Record) -> Result<(), NotCompared> {
+        self.bytes += (key.len() + value.len()) as u64;
+        if self.purpose == Purpose::Run {
+            limit::OLD_KEYS
+                .admit(self.bytes)
+                .map_err(|exceeded| NotCompared::Failed(exceeded.to_string(), None))?;
+        }
+        let value =
+            Value { kept: kept(value, self.purpose), size: value.len() as u64, is_leased: *lease != 0 };
+        self.keys.insert(Key(key.to_vec()), value);
+        Ok(())
+    }
+
+    /// Adds the keys that a snapshot ends with. Only their last changes count, so those are found first.
+    fn add_from(&mut self, file: &Path, prefix: &Key) -> Result<(), NotCompared> {
+        let (records, mut last) = (Records::open(file)?, BTreeMap::new());
+        records.each(|place, change| {
+            let key = &change.record.key;
+            match change.is_delete {
+                true => last.remove(&key[..]),
+                false if key.starts_with(&prefix.0) && !key.is_empty() => last.insert(key.to_vec(), place),
+                false => None,
+            };
+            Ok::<_, NotCompared>(())
+        })?;
+        records.each(|place, change| match last.get(&change.record.key[..]) == Some(&place) {
+            true => self.add(&change.record),
+            false => Ok(()),
+        })
+    }
+}
+
+/// Also says where they were read.
+async fn old_keys(
+    asked: &PutBack,
+    sources: Sources<'_>,
+    purpose: Purpose,
+) -> Result<(Old, String), NotCompared> {
+    let (mut old, prefix) = (Old { keys: BTreeMap::new(), bytes: 0, purpose }, asked.prefix.clone());
+    let (location, sha256, source) = match (&asked.origin, sources.member) {
+        (Origin::Revision(revision), Some(member)) if member.reach(*revision).await? == Reach::Readable => {
+            member.scan(&prefix, *revision, |record| old.add(&record)).await?;
+            return Ok((old, format!("revision {revision}, from etcd's history")));
+        }
+        (Origin::Revision(revision), _) => {
+            let location = in_log(*revision, sources).await?;
+            let sha256 = location.describe(sources.stack).await?.sha256;
+            (location, sha256, format!("revision {revision}, from the change log"))
+        }
+        (Origin::Snapshot { path, sha256 }, _) => (
+            Location::named(path)?,
+            sha256.clone(),
+            format!("from {}", path.rsplit('/').next().unwrap_or_default()),
+        ),
+    };
+    let folder = sources.folder.or(matches!(location, Location::Local(_)).then_some(Path::new("")));
+    let (file, sha256) =
+        location.fetch_as_planned(sources.stack, folder.ok_or(store::Error::NoFolder)?, &sha256).await?;
+    let read = tokio::task::spawn_blocking(move || {
+        if snapshot::sha256(&file)? != sha256 {
+            return Err(snapshot::Error::Another(file).into());
+        }
+        old.add_from(&file, &prefix).map(|()| (old, source))
+    });
+    read.await.unwrap_or_else(|failed| std::panic::resume_unwind(failed.into_panic()))
+}
+
+/// Finds a revision that etcd does not have.
+async fn in_log(revision: i64, Sources { member, stack, .. }: Sources<'_>) -> Result<Location, NotCompared> {
+    let error = match store::find(None, Point::Revision(revision), stack, Timestamp::MAX).await {
+        Ok(found) => return Ok(Location::Point(found.base, revision)),
+        Err(error) => error,
+    };
+    let Some(member) = member else { return Err(error.into()) };
+    match member.changes(&Key(vec![0]), (revision, revision), |_| {}).await {
+        Err(Ended::Compacted(oldest)) => {
+            let help = error.help().map(|help| format!(": {help}")).unwrap_or_default();
+            Err(NotCompared::Compacted { oldest, log: stack.continuous().map(|_| format!("{error}{help}")) })
+        }
+        _ => Err(error.into()),
+    }
+}

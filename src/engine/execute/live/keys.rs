@@ -1,0 +1,53 @@
+//! The keys that a run puts back.
+
+use std::collections::BTreeSet;
+
+use super::LiveWorld;
+use crate::{
+    backup::keys::{self, Purpose, Sources},
+    clients::etcd::{self, Ended, KeyWrite},
+    engine::execute::Failure,
+    value::{
+        key::Key,
+        put_back::{NotCompared, PutBack},
+    },
+};
+
+impl LiveWorld {
+    pub(super) async fn list_keys(&self, via: usize, asked: &PutBack) -> Result<Vec<KeyWrite>, Failure> {
+        let (member, stack) = (self.client(via).await?, &self.source()?.desired.stack);
+        let sources = Sources { member: Some(&member), stack, folder: self.snapshot_folder().ok() };
+        let compared =
+            self.while_moving(async { Ok(Box::pin(keys::compare(asked, sources, Purpose::Run)).await) });
+        match compared.await? {
+            Ok((_, writes)) => Ok(writes),
+            Err(NotCompared::NoAnswer(why)) => {
+                self.members.lock().await.remove(&via);
+                Err(Failure::NotNow(why))
+            }
+            Err(NotCompared::Failed(why, _)) => Err(Failure::Refused(why)),
+            Err(_) => Err(compacted()),
+        }
+    }
+
+    pub(super) async fn watch_keys(&self, via: usize, asked: &PutBack) -> Result<BTreeSet<Key>, Failure> {
+        let watch = async |member: etcd::Client| {
+            let (mut changed, revisions) =
+                (BTreeSet::new(), (asked.planned_at + 1, member.revision().await?.1));
+            let note = |change: etcd::Written| changed.extend([Key(change.record.key.to_vec())]);
+            match member.changes(&asked.prefix, revisions, note).await {
+                Ok(()) => Ok(Ok(changed)),
+                Err(Ended::Failed(error)) => Err(error),
+                Err(Ended::Compacted(_)) => Ok(Err(compacted())),
+                Err(other) => Ok(Err(Failure::Refused(other.to_string()))),
+            }
+        };
+        self.while_moving(async { self.ask(via, watch).await?? }).await
+    }
+}
+
+fn compacted() -> Failure {
+    Failure::Refused(
+        "etcd has compacted its history since the plan was made; `plan` says how to go on".to_owned(),
+    )
+}

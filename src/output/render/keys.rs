@@ -1,0 +1,68 @@
+//! The keys that a restore changes, for a terminal. Values are never shown.
+
+use std::{collections::BTreeMap, fmt::Write as _};
+
+use super::{
+    detail::Detail,
+    style::{Style, bytes, count, padded, plain},
+};
+use crate::{
+    plan::Plan,
+    value::{
+        key::Key,
+        put_back::{Fate, KeyChanges},
+    },
+};
+
+/// How many groups are shown of each kind of change, unless every key is listed.
+const GROUPS: usize = 10;
+
+/// A line for each folder below the prefix, or for each key.
+pub fn keys(plan: &Plan, detail: Detail, style: Style) -> String {
+    let Some(found @ KeyChanges { prefix, source, compared_with, .. }) = &plan.keys else {
+        return String::new();
+    };
+    let title = if prefix.0.is_empty() { "Keys".to_owned() } else { format!("Keys under {prefix}") };
+    let head = [style.bold(&title), plain(source), format!("compared with revision {compared_with}")];
+    let mut text = format!("{}\n", style.join(2, &head));
+    let all = groups(found, detail);
+    let width = all.keys().map(|(_, name)| name.chars().count()).max().unwrap_or(0).min(48);
+    for fate in [Fate::Create, Fate::Reset, Fate::Delete, Fate::Stays, Fate::Leased] {
+        let (sign, words) = match fate {
+            Fate::Create => (style.good("+"), ""),
+            Fate::Reset => (style.mind("~"), ""),
+            Fate::Delete => (style.bad("-"), ""),
+            Fate::Stays => (style.dim("="), ", written since"),
+            Fate::Leased => (style.dim("="), ", with a lease"),
+        };
+        let mut lines = all.iter().filter(|((of, _), _)| *of == fate);
+        for ((_, name), (keys, size)) in
+            lines.by_ref().take(if detail > Detail::Counted { usize::MAX } else { GROUPS })
+        {
+            let size = if fate < Fate::Delete { format!(", {}", bytes(*size)) } else { String::new() };
+            let _infallible =
+                writeln!(text, "  {sign} {}  {}{size}{words}", padded(name, width), count(*keys, "key"));
+        }
+        let more: usize = lines.map(|(_, (keys, _))| keys).sum();
+        if more > 0 {
+            let _infallible =
+                writeln!(text, "  {sign} and {}{words}; -v lists them", count(more, "more key"));
+        }
+    }
+    text + "\n"
+}
+
+/// How many keys each line stands for, and the size of their old values.
+fn groups(found: &KeyChanges, detail: Detail) -> BTreeMap<(Fate, String), (usize, u64)> {
+    let mut all: BTreeMap<_, (usize, u64)> = BTreeMap::new();
+    for (fate, Key(key), size) in &found.listed {
+        // A slash that follows the prefix at once ends no folder.
+        let from = found.prefix.0.len() + 1;
+        let slash =
+            key.iter().skip(from).position(|byte| *byte == b'/').filter(|_| detail == Detail::Counted);
+        let name = Key(key[..slash.map_or(key.len(), |slash| from + slash + 1)].to_vec());
+        let group = all.entry((*fate, name.to_string())).or_default();
+        *group = (group.0 + 1, group.1 + size);
+    }
+    all
+}

@@ -1,0 +1,320 @@
+//! Keys that are put back while the cluster serves: those with a prefix, or all of them in a cluster whose
+//! members have no volumes to restore a snapshot onto.
+
+use crate::{
+    desired::Desired,
+    plan::{
+        Action, Blocked, Code, Cost, Intent, Restore, Step,
+        model::{facts::recorded_cluster, given::Given},
+    },
+    value::{
+        key::Key,
+        limit,
+        point::WATCHES_FROM,
+        put_back::{Fate, KeyChanges, NotCompared, Origin, PutBack, REQUEST, size_in_a_request},
+        quantity::{Quantity, count},
+        shell::quoted,
+    },
+    world::{
+        observed::{EMPTY_REVISION, Intended, Members, Observed, journal::Run},
+        roster::Known,
+    },
+};
+
+/// What a database needs for a key besides its bytes.
+const IN_DATABASE: u64 = 64;
+
+/// Whether `--restore` means keys, and not the members' data.
+pub fn is_asked(desired: &Desired, intent: &Intent) -> bool {
+    intent.restore.as_ref().and_then(Restore::origin).is_some()
+        && (intent.prefix.is_some() || desired.names.data_in_pods)
+}
+
+/// The keys that are put back, as they were requested now or by an unfinished run, and whether that is done.
+fn requested(desired: &Desired, observed: &Observed, intent: &Intent) -> (Option<PutBack>, bool) {
+    let run = intent.unfinished_run(&observed.live).map(|run| &run.intended);
+    let (begun, is_done) =
+        (run.and_then(|run| run.put_back.clone()), run.is_some_and(|run| run.keys_are_back));
+    let Some(asked) = as_typed(desired, observed, intent).filter(|_| is_asked(desired, intent)) else {
+        return (begun, is_done);
+    };
+    // Asking again must not bring back what clients have deleted since the first attempt.
+    let is_same = |begun: &PutBack| {
+        (&begun.prefix, begun.overwrite, begun.origin.typed().1)
+            == (&asked.prefix, asked.overwrite, asked.origin.typed().1)
+            && intent.planned_at.is_none_or(|typed| typed == begun.planned_at)
+    };
+    match begun.filter(is_same) {
+        Some(begun) => (Some(PutBack { origin: asked.origin, ..begun }), is_done),
+        None => (Some(asked), false),
+    }
+}
+
+fn as_typed(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<PutBack> {
+    let cluster_id = recorded_cluster(desired, &observed.live).ok().flatten();
+    let revisions = match &observed.members {
+        Members::Read(reading) if cluster_id.is_some() => {
+            reading.statuses.values().flatten().map(|one| one.revision).max()
+        }
+        _ => None,
+    };
+    Some(PutBack {
+        prefix: intent.prefix.clone().unwrap_or_default(),
+        overwrite: intent.overwrite || intent.prefix.is_none(),
+        origin: intent.restore.as_ref()?.origin()?,
+        planned_at: intent.planned_at.or(revisions).unwrap_or(EMPTY_REVISION),
+        cluster_id,
+    })
+}
+
+/// What has to be compared for a plan, and whether that is only to show what a whole restore changes.
+pub fn to_compare(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<(PutBack, bool)> {
+    let (asked, is_shown) = match requested(desired, observed, intent) {
+        _ if intent.end.is_some() => return None,
+        _ if intent.show_keys && !is_asked(desired, intent) => (as_typed(desired, observed, intent)?, true),
+        (asked, is_done) => (asked.filter(|_| !is_done)?, false),
+    };
+    let has_quorum = matches!(&observed.members, Members::Read(reading) if reading.linearizable);
+    (has_quorum || asked.cluster_id.is_none()).then_some((asked, is_shown))
+}
+
+/// Adds the keys to the other operations, and refuses flags that do not go together.
+pub fn resolve(
+    desired: &Desired,
+    observed: &Observed,
+    intent: &Intent,
+    intended: &mut Intended,
+) -> Option<Blocked> {
+    (intended.put_back, intended.keys_are_back) = requested(desired, observed, intent);
+    let (reason, help) = match &intent.restore {
+        _ if is_asked(desired, intent) => return None,
+        Some(Restore::Revision(_)) => {
+            ("only keys can be put back from a revision of etcd's history", "add `--prefix`")
+        }
+        _ if intent.prefix.is_some() => {
+            ("`--prefix` needs a snapshot or a point", "name one with `--restore`")
+        }
+        _ if intent.planned_at.is_some() || intent.overwrite => (
+            "`--planned-at` and `--overwrite` only apply to keys that are put back",
+            "add `--prefix`, or leave them out",
+        ),
+        _ => return None,
+    };
+    Some(cannot(reason, help))
+}
+
+/// What a plan says and does about the keys.
+#[derive(Debug, Default)]
+pub struct Planned {
+    pub steps: Vec<Step>,
+    pub blocked: Vec<Blocked>,
+    pub warnings: Vec<String>,
+}
+
+/// `saves` says whether a snapshot is still owed.
+pub fn plan(given: Given<'_>, saves: bool) -> Planned {
+    let Given { desired, observed, intended, .. } = given;
+    let Some(asked) = intended.put_back.as_ref().filter(|_| !intended.keys_are_back) else {
+        return Planned::default();
+    };
+    let found = observed.live.keys.as_ref().and_then(|read| read.as_ref().ok());
+    if let Some(reason) = refused(given, asked).or_else(|| too_large(given, found?)) {
+        return Planned { blocked: vec![reason], ..Planned::default() };
+    }
+    let mut warnings = found.map(left_alone).unwrap_or_default();
+    if found.is_some_and(|found| found.writes() == 0) {
+        return Planned { warnings, ..Planned::default() };
+    }
+    let resets = found.is_some_and(|found| found.reset + found.delete > 0);
+    let action = Action::PutKeysBack { keys: asked.clone(), max_request: desired.stack.etcd.max_request };
+    let step = Step::new(title(asked, found), vec![action]).costing(resets.then_some(Cost::Rollback));
+    warnings.push(match asked.cluster_id {
+        Some(_) => "keys come back up to 100 at a time, not atomically; watchers see ordinary puts, with new revisions",
+        None => "the keys get new, low revisions: restart every client that watched the earlier cluster",
+    }.to_owned());
+    let first = (saves && asked.cluster_id.is_some()).then(Step::snapshot);
+    Planned { steps: first.into_iter().chain([step]).collect(), blocked: Vec::new(), warnings }
+}
+
+fn title(asked: &PutBack, found: Option<&KeyChanges>) -> String {
+    let (back, deleted) = found.map_or((None, 0), |found| (Some(found.create + found.reset), found.delete));
+    let back = back.map_or("the keys".to_owned(), |back| count(back, "key"));
+    let deleted =
+        if deleted > 0 { format!(" and delete {}", count(deleted, "newer key")) } else { String::new() };
+    let from = match &asked.origin {
+        Origin::Revision(revision) => format!("revision {revision}"),
+        Origin::Snapshot { path, .. } => path.rsplit('/').next().unwrap_or_default().to_owned(),
+    };
+    let except =
+        asked.cluster_id.map(|_| format!(", except those that change after revision {}", asked.planned_at));
+    format!("put back {back}{} from {from}{deleted}{}", asked.prefix.under(), except.unwrap_or_default())
+}
+
+fn left_alone(found: &KeyChanges) -> Vec<String> {
+    let stay = format!(
+        "left alone, because they were written since: {}. `--overwrite` resets or deletes them",
+        count(found.stay, "key")
+    );
+    let leased =
+        format!("left to their owners, because they had or have a lease: {}", count(found.leased, "key"));
+    let nothing = format!("no key{} has to be put back", found.prefix.under());
+    let all = [(found.writes() == 0, nothing), (found.stay > 0, stay), (found.leased > 0, leased)];
+    all.into_iter().filter_map(|(applies, text)| applies.then_some(text)).collect()
+}
+
+/// What a whole restore changes, if that was asked for. It blocks nothing.
+pub fn of_a_whole_restore(Given { observed, .. }: Given<'_>, intent: &Intent) -> Option<String> {
+    let why = match observed.live.keys.as_ref().filter(|_| intent.show_keys) {
+        Some(Ok(KeyChanges { create, reset, delete, compared_with, .. })) => {
+            return Some(format!(
+                "compared with revision {compared_with}, this brings back {}, resets {reset}, and drops {delete}",
+                count(*create, "key")
+            ));
+        }
+        Some(Err(NotCompared::Failed(why, _) | NotCompared::NoAnswer(why))) => why,
+        _ => "that needs a snapshot, and a cluster with a quorum",
+    };
+    intent.show_keys.then(|| format!("the keys were not compared: {why}"))
+}
+
+fn cannot(reason: impl Into<String>, help: impl Into<String>) -> Blocked {
+    Blocked::because(Code::CannotRestore, reason, help)
+}
+
+fn refused(given: Given<'_>, asked: &PutBack) -> Option<Blocked> {
+    let Given { desired, observed, roster, .. } = given;
+    let oldest = roster
+        .reading
+        .and_then(|reading| reading.versions().into_iter().min())
+        .unwrap_or(desired.stack.version);
+    if asked.cluster_id.is_some() && !roster.has_quorum() {
+        let help = "`status` says how to bring the cluster back first";
+        return Some(cannot("keys can only be put back while the cluster has a quorum", help));
+    }
+    if asked.cluster_id.is_none()
+        && given.bootstrapped
+        && given.observed.live.journal.found().is_none_or(|it| it.founding.is_none())
+    {
+        return Some(cannot(
+            "a cluster cannot be adopted and restored in one plan",
+            "adopt it first, then restore",
+        ));
+    }
+    if oldest < WATCHES_FROM {
+        let reason = format!(
+            "putting keys back needs etcd {WATCHES_FROM} or newer: {oldest} may hide a delete from this tool"
+        );
+        return Some(cannot(reason, "first upgrade with `cluster.version`"));
+    }
+    if matches!(asked.origin, Origin::Revision(revision) if revision > asked.planned_at)
+        && asked.cluster_id.is_some()
+    {
+        let reason = format!(
+            "`{}` is in the future: the keys are compared with revision {}",
+            asked.origin.typed().0,
+            asked.planned_at
+        );
+        return Some(cannot(reason, "`etcdctl-stack changes FILE` lists the revisions"));
+    }
+    match &observed.live.keys {
+        Some(Ok(_)) => None,
+        Some(Err(why)) => Some(not_compared(given, asked, why)),
+        None => {
+            asked.cluster_id.map(|_| cannot("a recording has no keys to compare", "plan without `--against`"))
+        }
+    }
+}
+
+fn not_compared(given: Given<'_>, asked: &PutBack, why: &NotCompared) -> Blocked {
+    let PutBack { prefix, overwrite, origin, planned_at, .. } = asked;
+    let run = given.observed.live.journal.found().and_then(|journal| journal.unfinished());
+    let run = run.filter(|run| run.intended.put_back.as_ref() == Some(asked));
+    let again = |from: &str| {
+        let abandon = if run.is_some() { " --abandon" } else { "" };
+        format!("`etcdctl-stack plan FILE --restore {}{}{abandon}`", quoted(from), flags(prefix, *overwrite))
+    };
+    // A snapshot has etcd's history too.
+    let saved = run.and_then(|run: &Run| run.snapshot.as_ref());
+    let from = match (origin, saved) {
+        (Origin::Revision(revision), Some(saved)) => format!("{}@{revision}", saved.path),
+        _ => origin.typed().0,
+    };
+    match why {
+        NotCompared::PlannedAtInFuture => {
+            cannot(format!("the cluster has not reached revision {planned_at}"), "leave out `--planned-at`")
+        }
+        NotCompared::PlannedAtCompacted => cannot(
+            format!(
+                "etcd has compacted revision {planned_at}, so nothing shows which keys have changed since the plan"
+            ),
+            format!("plan again: {}", again(&from)),
+        ),
+        NotCompared::Compacted { oldest, log } => {
+            let log = log.as_ref().map(|log| format!(", and {log}")).unwrap_or_default();
+            let help = match saved {
+                Some(_) => format!("the snapshot of the unfinished run has it: {}", again(&from)),
+                None => format!(
+                    "the oldest revision that etcd has is `@{oldest}`. For older keys, name a snapshot: {}",
+                    again("latest")
+                ),
+            };
+            cannot(format!("etcd has compacted `{}`{log}", origin.typed().0), help)
+        }
+        NotCompared::Failed(why, help) => {
+            let help =
+                help.clone().unwrap_or("`etcdctl-stack backups FILE` lists what can be restored".to_owned());
+            cannot(format!("the old keys cannot be read: {why}"), help)
+        }
+        NotCompared::NoAnswer(why) => cannot(format!("the keys cannot be read now: {why}"), "plan again"),
+    }
+}
+
+fn flags(prefix: &Key, overwrite: bool) -> String {
+    let overwrite = if overwrite { " --overwrite" } else { "" };
+    if prefix.0.is_empty() {
+        String::new()
+    } else {
+        format!(" --prefix {}{overwrite}", quoted(&prefix.to_string()))
+    }
+}
+
+fn too_large(Given { desired, roster, .. }: Given<'_>, found: &KeyChanges) -> Option<Blocked> {
+    let etcd = &desired.stack.etcd;
+    let no_room = |reason: String, help: String| Some(Blocked::because(Code::NoRoom, reason, help));
+    if limit::OLD_KEYS.admit(found.old_bytes).is_err() {
+        let reason = format!(
+            "the old keys take {}, and at most {} can be put back at once",
+            Quantity::in_mebibytes(found.old_bytes),
+            limit::OLD_KEYS
+        );
+        return no_room(reason, "choose a longer `--prefix`, and repeat that for the others".to_owned());
+    }
+    let written = found.listed.iter().filter(|(fate, ..)| *fate <= Fate::Delete);
+    let largest = written.map(|(_, key, size)| REQUEST + size_in_a_request(key, *size)).max()?;
+    if largest > etcd.max_request {
+        let reason = "a value does not fit into a request together with the check that its key is unchanged";
+        return no_room(
+            reason.to_owned(),
+            format!("first set `etcd.max_request` to {} or more, and apply", Quantity::in_mebibytes(largest)),
+        );
+    }
+    let in_use =
+        roster.members().filter_map(Known::answer).map(|one| one.db_size_in_use.unsigned_abs()).max();
+    let needs = in_use.unwrap_or(0) + found.bytes + IN_DATABASE * found.writes() as u64;
+    let is_full =
+        roster.reading.is_some_and(|reading| reading.alarms.iter().any(|alarm| alarm.is_of_space()));
+    if needs < etcd.quota && !is_full {
+        return None;
+    }
+    no_room(
+        format!(
+            "the keys do not fit into the database: `etcd.quota` is {}",
+            Quantity::from_bytes(etcd.quota)
+        ),
+        // Compacting would delete the old values.
+        format!(
+            "first set `etcd.quota` above {}, and apply; do not use `--maintain` yet",
+            Quantity::in_mebibytes(needs.max(etcd.quota))
+        ),
+    )
+}

@@ -1,0 +1,147 @@
+//! Keys that are put back while the cluster serves: which ones, and what that changes. No value is here.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::{key::Key, member::Id};
+
+/// The keys to put back. Their list follows from this alone, so it stays the same while clients write.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct PutBack {
+    /// What they begin with; empty for all keys.
+    pub prefix: Key,
+    /// Whether changed keys are reset, and newer ones deleted. Otherwise only missing keys are created.
+    pub overwrite: bool,
+    /// Where their old values come from.
+    pub origin: Origin,
+    /// The revision that those are compared with. A key that changes after it is left alone.
+    pub planned_at: i64,
+    /// The cluster that this revision is of; `None` if the same run creates it.
+    pub cluster_id: Option<Id>,
+}
+
+/// Where old values come from.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum Origin {
+    /// A revision of the cluster: from etcd's history if that still has it, or else from the change log.
+    Revision(i64),
+    /// A snapshot.
+    Snapshot {
+        /// The SHA-256 of its database.
+        sha256: String,
+        /// The file, on the machine of the run; or its address in a bucket.
+        path: String,
+    },
+}
+
+impl Origin {
+    /// As `--restore` takes it, and what makes two of them the same.
+    pub(crate) fn typed(&self) -> (String, String) {
+        match self {
+            Origin::Revision(revision) => (format!("@{revision}"), format!("@{revision}")),
+            Origin::Snapshot { sha256, path } => (path.clone(), sha256.clone()),
+        }
+    }
+
+    /// The same wherever its file is.
+    pub(crate) fn forget_path(&mut self) {
+        if let Origin::Snapshot { path, .. } = self {
+            path.clear();
+        }
+    }
+}
+
+/// What happens to a key that differs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Fate {
+    /// It is missing, and is created.
+    Create,
+    /// It gets its old value.
+    Reset,
+    /// It is newer, and is deleted.
+    Delete,
+    /// It was written since, and stays.
+    Stays,
+    /// It had or has a lease: a lock must not come back without its holder.
+    Leased,
+}
+
+/// How the keys differ from what they were.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(default)]
+pub struct KeyChanges {
+    /// What they begin with; empty for all keys.
+    pub prefix: Key,
+    /// Where the old keys were read, in words.
+    pub source: String,
+    /// The revision that they were compared with.
+    pub compared_with: i64,
+    /// How many are missing, and are created.
+    pub create: usize,
+    /// How many get their old values.
+    pub reset: usize,
+    /// How many are newer, and are deleted.
+    pub delete: usize,
+    /// How many were written since, and stay.
+    pub stay: usize,
+    /// How many differ, but are left alone because they had or have a lease.
+    pub leased: usize,
+    /// The size of the keys and values that are written.
+    pub bytes: u64,
+    /// The size of all old keys with their values, which a run keeps in memory. It is not saved.
+    #[serde(skip)]
+    pub old_bytes: u64,
+    /// Each key that differs, with the size of its old value. It is only for a terminal, and never saved.
+    #[serde(skip)]
+    pub listed: Vec<(Fate, Key, u64)>,
+}
+
+impl KeyChanges {
+    /// Counts a key.
+    pub fn add(&mut self, fate: Fate, key: Key, old_size: u64) {
+        *match fate {
+            Fate::Create => &mut self.create,
+            Fate::Reset => &mut self.reset,
+            Fate::Delete => &mut self.delete,
+            Fate::Stays => &mut self.stay,
+            Fate::Leased => &mut self.leased,
+        } += 1;
+        self.bytes += if fate <= Fate::Delete { key.0.len() as u64 + old_size } else { 0 };
+        self.listed.push((fate, key, old_size));
+    }
+
+    /// How many keys are written.
+    pub fn writes(&self) -> usize {
+        self.create + self.reset + self.delete
+    }
+}
+
+/// Why the keys cannot be compared.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum NotCompared {
+    /// The cluster has not reached the revision to compare with.
+    PlannedAtInFuture,
+    /// etcd has compacted it.
+    PlannedAtCompacted,
+    /// It has compacted the old revision.
+    Compacted {
+        /// The oldest one that it has.
+        oldest: i64,
+        /// Why no change log has it either, if there is one.
+        log: Option<String>,
+    },
+    /// Anything else, with what to do about it.
+    Failed(String, Option<String>),
+    /// A member does not answer now.
+    NoAnswer(String),
+}
+
+/// How much a request needs for one key besides its value: the key is in it twice, for the comparison.
+pub(crate) fn size_in_a_request(key: &Key, value: u64) -> u64 {
+    2 * key.0.len() as u64 + value + 48
+}
+
+/// How much a request needs besides its keys.
+pub(crate) const REQUEST: u64 = 128;
