@@ -14,6 +14,7 @@
 
 pub mod bucket;
 mod by_pod;
+mod changes;
 mod drill;
 mod failure;
 mod follow;
@@ -54,6 +55,7 @@ use crate::{
 };
 
 pub(crate) use by_pod::Reported;
+pub(crate) use changes::{Changes, Keys, Row};
 pub use drill::Drill;
 pub(crate) use failure::Failure;
 pub(crate) use follow::{as_nodes_allow, transfer_in};

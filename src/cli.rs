@@ -28,8 +28,8 @@ use arguments::{
     advice::{advise, with_one_dash},
 };
 use commands::{
-    apply, approved, backup, backups, check, comment, connect, guard, history, image, init, plan, scheduled,
-    show, status, unlock,
+    apply, approved, backup, backups, changes, check, comment, connect, guard, history, image, init, plan,
+    scheduled, show, status, unlock,
 };
 use exit::Exit;
 use files::recording;
@@ -113,6 +113,7 @@ fn run(arguments: Arguments, output: &Output) -> Result<Exit, Exit> {
         Command::Backup(arguments) => runtime(backup::backup(&arguments, &global, output), output),
         Command::Drill(arguments) => runtime(backup::drill(&arguments, &global, output), output),
         Command::Backups(arguments) => runtime(backups::backups(&arguments, output), output),
+        Command::Changes(arguments) => runtime(changes::changes(&arguments, &global, output), output),
         Command::Status(arguments) => runtime(status::status(&arguments, &global, output), output),
         Command::Image(arguments) => image::image(&arguments, output),
         Command::Record(arguments) => runtime(recording::record(&arguments, &global, output), output),

@@ -25,7 +25,7 @@ mod restoring;
 pub mod snapshot_folder;
 
 pub use applying::{Applies, Apply, Destroy, Release, Unlock};
-pub use backing_up::{Backup, Backups, Drill, Folder, Image, OfMembers, Scheduled, Stream};
+pub use backing_up::{Backup, Backups, Changes, Drill, Folder, Image, OfMembers, Scheduled, Stream};
 pub use commenting::{Approved, Comment, On, PullRequest, When};
 pub use connecting::{Attached, Connect};
 pub use creating::Init;
@@ -362,19 +362,31 @@ Prints the file or its address in the bucket, and exits with 0 if it is saved an
 Examples:
   etcdctl-stack drill orders.toml                       the newest snapshot of the stack
   etcdctl-stack drill orders.toml /backups/monday.db
+  etcdctl-stack drill orders.toml @end                  the end of the change log
 
 Exits with 0 if all of it could be read, and with 1 if not.")]
     Drill(Drill),
     /// List the snapshots of a stack
     ///
     /// Shows when each was saved, its revision and size, and when a copy was last restored for a
-    /// test. Needs no cluster.
+    /// test; and what the change log covers, if there is one. Needs no cluster.
     #[command(after_help = "\
 Examples:
   etcdctl-stack backups orders.toml
   etcdctl-stack backups orders.toml --max-age 26h    for a cron job: exit with 2 if backups stopped
   etcdctl-stack backups orders.toml --json | jq -r '.[0].path'")]
     Backups(Backups),
+    /// Show which keys were written or deleted, and how to put them back
+    ///
+    /// Reads the last 50,000 revisions of etcd's history, as far as it is not compacted. With
+    /// `backup.continuous`, it reads the last hour of the change log, which also has times. Values are
+    /// never shown, and etcd does not record who made a change.
+    #[command(after_help = "\
+Examples:
+  etcdctl-stack changes orders.toml --deleted
+  etcdctl-stack changes orders.toml --prefix /app/ --since 2026-12-29T14:00:00Z
+  etcdctl-stack plan orders.toml --restore @48113 --prefix /app/    what putting them back would do")]
+    Changes(Changes),
     /// Write a container image with this program, for backups and the guard
     ///
     /// Scheduled backups and the guard run this image. Push it to your registry, and name it in

@@ -4,6 +4,7 @@ pub mod apply;
 pub mod approved;
 pub mod backup;
 pub mod backups;
+pub mod changes;
 pub mod check;
 pub mod comment;
 pub mod connect;

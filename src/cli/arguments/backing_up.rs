@@ -5,10 +5,11 @@ use std::{path::PathBuf, time::Duration};
 use clap::{Args, Parser};
 use http::Uri;
 
-use super::applying::duration;
+use super::{applying::duration, restoring::prefix};
 use crate::{
     desired::{SHARED, guard::PORT},
     stack::Address,
+    value::{key::Key, point::Point},
 };
 
 #[derive(Debug, Args)]
@@ -53,6 +54,28 @@ pub struct Backups {
     /// List only the timelines of the change log
     #[arg(long, conflicts_with_all = ["max_age", "snapshot_dir"])]
     pub timelines: bool,
+    /// Print JSON
+    #[arg(long)]
+    pub json: bool,
+}
+
+#[derive(Debug, Args)]
+pub struct Changes {
+    /// The stack file
+    #[arg(default_value = "stack.toml", value_name = "FILE")]
+    pub file: PathBuf,
+    /// Only keys with this prefix; write \xNN for any byte, and \\ for a backslash
+    #[arg(long, value_name = "PREFIX", value_parser = prefix)]
+    pub prefix: Option<Key>,
+    /// Only keys that were deleted, or whose lease ended
+    #[arg(long)]
+    pub deleted: bool,
+    /// Begin after this revision; with a change log, also after a time such as 2026-12-29T14:03:10Z
+    #[arg(long, value_name = "POINT", value_parser = |typed: &str| typed.trim_start_matches('@').parse::<Point>())]
+    pub since: Option<Point>,
+    /// How many of the newest revisions to show
+    #[arg(long, default_value_t = 50, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
+    pub limit: u32,
     /// Print JSON
     #[arg(long)]
     pub json: bool,

@@ -1,0 +1,150 @@
+//! `changes`: which keys were written or deleted when, and how to undo that.
+
+use std::fmt::Write as _;
+
+use serde_json::json;
+
+use crate::{
+    backup::{self, Changes, Keys, Row, Source, store::Store},
+    cli::{
+        arguments::{Changes as Arguments, Global},
+        exit::Exit,
+        files::{snapshots, stacks},
+        terminal::output::Output,
+    },
+    clients::etcd::Client,
+    desired::desired,
+    engine::{observe::glance, stack_file::StackFile},
+    output::render::{Style, count, quoted},
+    value::{
+        key::Key,
+        member::Id,
+        point::{Point, WATCHES_FROM, to_the_second},
+    },
+};
+
+/// Reads the log if there is one, and the rest from a member. Either is enough.
+pub async fn changes(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
+    let Arguments { file, prefix, deleted, since, limit, json } = arguments;
+    let loaded = stacks::load(file, output)?;
+    let (stack, member) = (&loaded.checked.stack, member(&loaded, global).await);
+    let (prefix, most) = (prefix.clone().unwrap_or_default(), usize::try_from(*limit).unwrap_or(usize::MAX));
+    let mut found = Changes { prefix, only_deleted: *deleted, most, ..Changes::default() };
+    let needs_log = !matches!(since, None | Some(Point::Revision(_)));
+    if let Some(store) = stack.continuous().and(Store::in_bucket(stack)) {
+        let cluster = member.as_ref().ok().map(|(cluster, _)| *cluster);
+        match store.with_log(async |log| found.read_log(log, cluster, *since, output.now()).await).await {
+            Err(error) if needs_log || member.is_err() => return Err(snapshots::failed(&error, output)),
+            Err(error) => {
+                output.warning(&error.to_string(), "this is etcd's own history instead, which has no times")
+            }
+            Ok(()) => {}
+        }
+    } else if needs_log {
+        return Err(output.error(
+            "only a change log has times, and this stack has none",
+            Some("give --since a revision, or leave it out"),
+        ));
+    }
+    let revision = if let Some(Point::Revision(revision)) = since { Some(*revision) } else { None };
+    let history = match member {
+        Ok((_, member)) => found.read_history(&member, revision).await.map_err(|ended| ended.to_string()),
+        Err(why) => Err(why),
+    };
+    match history.map_err(|why| format!("etcd's history cannot be read: {why}")) {
+        Err(what) if found.range.is_none() => {
+            return Err(output.error(&what, Some("`status` says what is wrong")));
+        }
+        Err(what) => output.warning(&what, "this is only what the change log has"),
+        Ok(()) => {}
+    }
+    found.judge_last();
+    let (after, up_to) = found.range.unwrap_or_default();
+    if after > up_to {
+        return Err(
+            output.error(&format!("revision {after} is in the future: the cluster is at {up_to}"), None)
+        );
+    }
+    Ok(output.answer(&match json {
+        true => format!(
+            "{:#}\n",
+            json!({ "after": after, "up_to": up_to, "count": found.count, "revisions": found.rows })
+        ),
+        false => {
+            table(&found, output.answer) + &undo(&found, &stacks::target(&loaded, global)).unwrap_or_default()
+        }
+    }))
+}
+
+async fn member(loaded: &StackFile, global: &Global) -> Result<(Id, Client), String> {
+    let (cluster, desired) =
+        (global.cluster_for(loaded).await.map_err(text)?, &desired(&loaded.checked.stack));
+    let observed = glance(&cluster.reader(), desired).await.map_err(text)?;
+    let source = Source { reader: cluster.reader(), writer: cluster.writer(), desired };
+    let (_, member) = source.follower(&observed).await.map_err(|error| match error {
+        backup::Error::Nobody(why) => format!("no member is healthy: {why}"),
+        other => other.to_string(),
+    })?;
+    let status = member.status().await.map_err(text)?;
+    if status.version.parse().is_ok_and(|version| WATCHES_FROM > version) {
+        return Err(format!("that needs etcd {WATCHES_FROM} or newer, not {}", status.version));
+    }
+    Ok((status.cluster_id, member))
+}
+
+fn text(error: impl ToString) -> String {
+    error.to_string()
+}
+
+fn table(found: &Changes, style: Style) -> String {
+    let (after, up_to) = found.range.unwrap_or_default();
+    let what = if found.only_deleted { "deleted" } else { "changed" };
+    let range = format!("{what} keys{} after revision {after}, up to {up_to}", found.prefix.under());
+    if found.rows.is_empty() {
+        return format!("{}\n", style.wrap("", 0, &format!("No revision has {range}.")));
+    }
+    let has_times = found.rows.iter().any(|row| row.time.is_some());
+    let width = up_to.to_string().len().max("revision".len());
+    let time = |time: &str| if has_times { format!("{time:<23}  ") } else { String::new() };
+    let mut text = format!("{}\n", style.bold(&format!("{:>width$}  {}keys", "revision", time("time"))));
+    for row in &found.rows {
+        let when = time(&row.time.map_or("not in the log yet".to_owned(), to_the_second));
+        let _infallible = writeln!(text, "{:>width$}  {when}{}", row.revision, keys(row));
+    }
+    let hidden = found.count - found.rows.len();
+    let hidden = if hidden > 0 {
+        format!("; `--limit {}` also shows the first {hidden}", found.count)
+    } else {
+        String::new()
+    };
+    let have = if found.count == 1 { "has" } else { "have" };
+    format!(
+        "{text}\n{}\n",
+        style.wrap("", 0, &format!("{} {have} {range}{hidden}.", count(found.count, "revision")))
+    )
+}
+
+fn keys(row: &Row) -> String {
+    let some = |(Keys { count, first, .. }, verb): (&Keys, &str)| {
+        let more = if *count > 1 { format!(" and {} more", count - 1) } else { String::new() };
+        Some(format!("{count} {verb}: {}{more}", first.as_ref()?))
+    };
+    [(&row.deleted, "deleted"), (&row.put, "put")].into_iter().filter_map(some).collect::<Vec<_>>().join("; ")
+}
+
+/// The command that undoes the largest delete. Its prefix ends with a folder, unless one was asked for.
+fn undo(found: &Changes, target: &str) -> Option<String> {
+    let Row { revision, deleted: Keys { count: keys, prefix: Key(shared), .. }, .. } =
+        found.worst.as_ref()?;
+    let folder = shared.iter().rposition(|byte| *byte == b'/').filter(|last| *keys > 1 && *last > 0);
+    let length = folder.map_or(shared.len(), |last| last + 1).max(found.prefix.0.len());
+    let prefix = Key(shared[..length].to_vec()).to_string();
+    let first = format!("To put back the {} of revision {revision}:", count(*keys, "deleted key"));
+    (!prefix.is_empty()).then(|| {
+        format!(
+            "{first}  etcdctl-stack plan {target} --restore @{} --prefix {}\n",
+            revision - 1,
+            quoted(&prefix)
+        )
+    })
+}
