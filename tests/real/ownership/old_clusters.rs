@@ -306,9 +306,11 @@ fn a_cluster_on_etcd_3_3_reaches_3_6_in_three_steps() {
     let place = made_by("kubernetes-etcd-cluster-with-3.3", "etcd");
     described(&place);
     let text = fs::read_to_string(&place.file).expect("a stack file");
-    let here =
-        |text: &str| text.replace("gcr.io/etcd-development/etcd\"", "localhost/old-etcd\"\ntag = \"3.4\"");
-    fs::write(&place.file, here(&text)).expect("a writable file");
+    // The mark below comes from replaying a join, which a raft snapshot on 3.4 would hide.
+    let here = text
+        .replace("gcr.io/etcd-development/etcd\"", "localhost/old-etcd\"\ntag = \"3.4\"")
+        .replace("\n[etcd]\n", "\n[etcd]\nsnapshot_count = 100000\n");
+    fs::write(&place.file, here).expect("a writable file");
     let load = Load::without_tls(&place);
     place.tool("apply", &["--auto-approve", "--adopt", "StatefulSet/etcd"]).expect(0);
     load.finish("from 3.3 to 3.4");
