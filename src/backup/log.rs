@@ -115,9 +115,7 @@ impl<'a> Log<'a> {
         let (folders, _) = self.bucket.level(&self.folder()).await?;
         let names: Vec<TimelineName> = folders.iter().filter_map(|name| TimelineName::parse(name)).collect();
         let all = stream::iter(names).map(|name| self.timeline(name, snapshots)).buffered(AT_ONCE);
-        let mut all: Vec<Timeline> = all.try_collect::<Vec<_>>().await?.into_iter().flatten().collect();
-        all.sort_by_key(|one| std::cmp::Reverse((one.end().1, one.name)));
-        Ok(all)
+        Ok(timeline::sorted(all.try_collect::<Vec<_>>().await?.into_iter().flatten().collect()))
     }
 
     async fn timeline(

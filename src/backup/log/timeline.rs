@@ -99,12 +99,25 @@ impl Timeline {
     }
 }
 
+/// Sorts timelines by their ends, the newest first. One that has a successor loses the snapshots since then.
+pub fn sorted(mut all: Vec<Timeline>) -> Vec<Timeline> {
+    let names: Vec<TimelineName> = all.iter().map(|one| one.name).collect();
+    for one in &mut all {
+        let later = |next: &&TimelineName| next.cluster_id == one.name.cluster_id && next.began > one.end().1;
+        let next = names.iter().filter(later).map(|next| next.began).min();
+        one.bases.retain(|base| next.is_none_or(|next| base.saved_at < next));
+    }
+    all.sort_by_key(|one| std::cmp::Reverse((one.end().1, one.name)));
+    all
+}
+
 /// The one timeline that has a point. They are sorted by their ends, the newest first.
 pub fn choose(all: &[Timeline], point: Point, now: Timestamp) -> Result<&Timeline, Error> {
     let mut covering = all.iter().filter(|one| one.covers(point));
     let Some(newest) = covering.next() else { return Err(not_covered(all, point, now)) };
     // A restore and a gap both go on with higher revisions. An empty cluster in place of a lost one does not.
-    let is_superseded = |one: &Timeline| point == Point::End && one.end().0 <= newest.name.start;
+    // Before revision 2, nothing was written.
+    let is_superseded = |one: &Timeline| point == Point::End && one.end().0 < newest.name.start.max(2);
     let rivals: Vec<&Timeline> =
         covering.filter(|one| !one.is_twin_of(newest) && !is_superseded(one)).collect();
     if rivals.is_empty() {
