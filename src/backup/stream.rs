@@ -35,9 +35,9 @@ use super::{
     snapshot::{self, Confirmed, Place},
 };
 use crate::{
-    clients::kubernetes::Clock,
+    clients::{input, kubernetes::Clock},
     stack::Address,
-    value::{member::Id, streamer::Health},
+    value::{limit, member::Id, streamer::Health},
 };
 pub use finder::Finder;
 use spool::Spool;
@@ -154,7 +154,7 @@ impl<'a> Streamer<'a> {
     /// Stores the oldest segment; `false` if none waits.
     async fn upload_next(&self) -> Result<bool, bucket::Error> {
         let Some(next) = self.spool.borrow().oldest() else { return Ok(false) };
-        let bytes = tokio::fs::read(&next.path).await;
+        let bytes = input::file(&next.path, limit::SEGMENT);
         let bytes = bytes.map_err(|reason| bucket::Error::File { path: next.path.clone(), reason })?;
         self.asked(self.log.bucket.write(&bytes, &self.log.address_of(&next.timeline, &next.name)).await)
             .await?;

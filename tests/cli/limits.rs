@@ -239,7 +239,7 @@ const UNLIMITED: [&str; 16] = [
 ];
 
 /// Where they are safe. `input` itself is the place for them.
-const SAFE: [(&str, &str, &str); 6] = [
+const SAFE: [(&str, &str, &str); 7] = [
     ("src/cli/commands/image.rs", "fs::read(", "the running program"),
     ("src/backup/image/libraries.rs", "fs::read(", "the libraries of the running program"),
     ("src/backup/image/libraries.rs", ".output()", "a line for each of those libraries"),
@@ -250,6 +250,7 @@ const SAFE: [(&str, &str, &str); 6] = [
     ),
     ("src/clients/kubernetes/connect/kubeconfig.rs", "read_from(", "after `input::screen`"),
     ("src/backup/bucket.rs", ".bytes().await", "limited in `bucket::replies`"),
+    ("src/backup/bucket/download.rs", ".bytes().await", "after its size was checked"),
 ];
 
 #[test]

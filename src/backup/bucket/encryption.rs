@@ -2,7 +2,7 @@
 //! way out. The `age` program reads them too.
 
 use std::{
-    io::{self, Read as _, Write},
+    io::{self, Write},
     sync::{Arc, Mutex, MutexGuard, PoisonError},
 };
 
@@ -15,8 +15,12 @@ use futures::{
 
 use super::Error;
 use crate::{
+    clients::input,
     stack::Address,
-    value::recipient::{self, ENCRYPTED, PRIVATE, VARIABLE},
+    value::{
+        limit,
+        recipient::{self, ENCRYPTED, PRIVATE, VARIABLE},
+    },
 };
 
 /// How much is decrypted at a time.
@@ -55,10 +59,8 @@ impl Keys {
         let keys = self.identities(from)?;
         let opened =
             Decryptor::new_buffered(bytes).and_then(|file| file.decrypt(keys.iter().map(as_identity)));
-        let mut plain = Vec::new();
-        let read =
-            io::Read::take(opened.map_err(|error| not_opened(from, error))?, most).read_to_end(&mut plain);
-        read.map(|_| plain).map_err(|error| not_read(from, error))
+        let plain = io::Read::take(opened.map_err(|error| not_opened(from, error))?, most);
+        input::all(plain, limit::SEGMENT).map_err(|error| not_read(from, error))
     }
 
     /// Decrypts an object piece by piece.
