@@ -1,1 +1,4 @@
-//! The change log.
+//! The change log, without a bucket. `tests/bucket/streaming.rs` compares it with a real etcd.
+
+mod choosing;
+mod reading;

@@ -1,0 +1,178 @@
+//! A log of format 1 that a streamer has written, whole and damaged. It stays here for good.
+
+use std::{
+    fs,
+    io::{Read as _, Write as _},
+    path::{Path, PathBuf},
+};
+
+use flate2::{Compression, read::GzDecoder, write::GzEncoder};
+use proptest::{
+    prelude::Rng as _,
+    test_runner::{RngAlgorithm, TestRng},
+};
+
+use crate::{
+    backup::{
+        log::{
+            Error, build,
+            names::{SegmentName, TimelineName},
+            segment::Segment,
+        },
+        snapshot,
+    },
+    value::member::Id,
+};
+
+/// The last revision, and what etcd's `HashKV` said about it: before any compaction, and after one up to it.
+const LAST: i64 = 11;
+const HASHES: (u32, u32) = (4_164_618_879, 4_078_303_768);
+
+fn files(folder: &Path) -> Vec<PathBuf> {
+    let mut all: Vec<PathBuf> =
+        fs::read_dir(folder).expect("a folder").flatten().map(|it| it.path()).collect();
+    all.sort();
+    all
+}
+
+fn name(path: &Path) -> &str {
+    path.file_name().and_then(|name| name.to_str()).expect("a plain name")
+}
+
+struct Stored {
+    base: PathBuf,
+    cluster: Id,
+    segments: Vec<(SegmentName, Vec<u8>)>,
+}
+
+impl Stored {
+    fn new() -> Self {
+        let [base, log] = files(Path::new("tests/log/1")).try_into().expect("a snapshot and its log");
+        let timeline = files(&log).remove(0);
+        let read = |path: PathBuf| {
+            (SegmentName::parse(name(&path)).expect("a segment"), fs::read(&path).expect("a file"))
+        };
+        let segments = files(&timeline).iter().flat_map(|hour| files(hour)).map(read).collect();
+        Stored {
+            base,
+            cluster: TimelineName::parse(name(&timeline)).expect("a timeline").cluster_id,
+            segments,
+        }
+    }
+
+    /// The segments and then `None`, again and again.
+    fn log(&self) -> impl FnMut() -> Option<Result<Segment, Error>> {
+        let mut all = self.segments.iter().map(Some).chain([None]).cycle();
+        move || {
+            all.next()?
+                .map(|(name, packed)| Segment::decode(packed, self.cluster, name).map_err(Error::Segment))
+        }
+    }
+
+    fn hash(&self, compacted: i64) -> Result<u32, Error> {
+        build::hash(&self.base, &mut self.log(), LAST, compacted).map(|hash| hash.hash)
+    }
+}
+
+/// Flips a bit, cuts the end off, or overwrites a few bytes.
+fn damaged(bytes: &[u8], random: &mut TestRng) -> Vec<u8> {
+    let (mut bytes, at) = (bytes.to_vec(), random.next_u32() as usize % bytes.len());
+    match random.next_u32() % 4 {
+        0 => bytes.truncate(at),
+        1 => bytes[at..].iter_mut().take(8).for_each(|byte| *byte = 0xff),
+        _ => bytes[at] ^= 1 << (random.next_u32() % 8),
+    }
+    bytes
+}
+
+fn seeded() -> TestRng {
+    TestRng::from_seed(RngAlgorithm::ChaCha, &[7; 32])
+}
+
+#[test]
+fn a_log_of_format_1_gives_what_etcd_had() {
+    let (stored, folder) = (Stored::new(), tempfile::tempdir().expect("a folder"));
+    assert_eq!((stored.hash(-1).expect("a hash"), stored.hash(LAST).expect("a hash")), HASHES);
+    let built = folder.path().join("built.db");
+    build::snapshot(&stored.base, &mut stored.log(), LAST, &built).expect("it is built");
+    snapshot::sha256(&built).expect("a whole snapshot");
+    assert_eq!(build::hash(&built, &mut || None, LAST, LAST).expect("a hash").hash, HASHES.1);
+}
+
+#[test]
+fn no_segment_passes_with_other_contents_or_under_another_name() {
+    let (Stored { cluster, segments, .. }, mut random) = (Stored::new(), seeded());
+    for (name, packed) in &segments {
+        let whole = Segment::decode(packed, cluster, name).expect("a segment");
+        let mut records = Vec::new();
+        GzDecoder::new(&packed[..]).read_to_end(&mut records).expect("gzip");
+        for _ in 0..500 {
+            // The header of gzip has a time, which means nothing.
+            assert!(
+                !Segment::decode(&damaged(packed, &mut random), cluster, name)
+                    .is_ok_and(|read| read != whole)
+            );
+            // With a fitting checksum, only the proof can tell another value.
+            let (mut again, changed) =
+                (GzEncoder::new(Vec::new(), Compression::none()), damaged(&records, &mut random));
+            again.write_all(&changed).expect("memory");
+            let read = Segment::decode(&again.finish().expect("memory"), cluster, name);
+            assert!(read.is_err() || changed.len() == records.len());
+        }
+        let later = SegmentName::new(name.first + 1, name.last + 1, name.closed);
+        assert!(
+            Segment::decode(packed, cluster, &later).is_err()
+                && Segment::decode(packed, Id(1), name).is_err()
+        );
+    }
+}
+
+#[test]
+fn a_missing_or_damaged_segment_names_the_last_revision_before_it() {
+    for at in 1..Stored::new().segments.len() {
+        let mut stored = Stored::new();
+        let reaches = format!("`@{}`", stored.segments[at].0.first - 1);
+        stored.segments[at].1.pop();
+        assert!(stored.hash(LAST).expect_err("it is damaged").to_string().ends_with(&reaches));
+        stored.segments.remove(at);
+        assert!(stored.hash(LAST).expect_err("it is missing").to_string().ends_with(&reaches));
+    }
+}
+
+#[test]
+fn no_damaged_snapshot_passes_its_check_or_makes_a_reader_panic() {
+    let (mut stored, folder, mut random) = (Stored::new(), tempfile::tempdir().expect("a folder"), seeded());
+    let whole = fs::read(&stored.base).expect("a snapshot");
+    // Most of a page is empty.
+    let used: Vec<usize> = (0..whole.len()).filter(|at| whole[*at] != 0).collect();
+    stored.base = folder.path().join("base.db");
+    for round in 0..1500 {
+        let (mut bytes, from) = (whole.clone(), used[random.next_u32() as usize % used.len()]);
+        let piece = from..whole.len().min(from + 8);
+        bytes.splice(piece.clone(), damaged(&whole[piece], &mut random));
+        fs::write(&stored.base, &bytes).expect("room for it");
+        assert_eq!(snapshot::sha256(&stored.base).is_ok(), bytes == whole);
+        // As if somebody had written a fitting SHA-256 too.
+        let _either = stored.hash(LAST);
+        if round % 10 == 0 {
+            let _either = build::snapshot(
+                &stored.base,
+                &mut stored.log(),
+                LAST,
+                &folder.path().join(round.to_string()),
+            );
+        }
+    }
+}
+
+#[test]
+fn a_snapshot_of_another_history_is_not_continued() {
+    let (mut stored, folder) = (Stored::new(), tempfile::tempdir().expect("a folder"));
+    let mut bytes = fs::read(&stored.base).expect("a snapshot");
+    while let Some(at) = bytes.windows(8).position(|found| found == b"the last") {
+        bytes[at] = b'T';
+    }
+    stored.base = folder.path().join("base.db");
+    fs::write(&stored.base, bytes).expect("room for it");
+    assert!(matches!(stored.hash(LAST), Err(Error::OtherHistory(_))));
+}
