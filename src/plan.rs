@@ -77,7 +77,7 @@ pub(crate) use approval::same_action::destroys_other;
 pub use approval::same_action::{action_hashes, is_left_of, not_ours, owes_snapshot, removed, resumes};
 pub(crate) use check::guard::notices as guard_notices;
 pub use compare::predict::predict;
-pub(crate) use data::keys::to_compare;
+pub use data::keys::to_compare;
 pub use data::restore::restoring_pod;
 pub(crate) use data::restore::{recovering_pod, snapshot_pods};
 pub(crate) use data::vanished::snapshot as snapshot_of_vanished;

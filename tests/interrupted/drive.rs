@@ -111,7 +111,8 @@ impl Goal {
                 || journal.and_then(|journal| journal.run).is_some_and(|run| {
                     // That has progressed since.
                     let maintained = plan.intended.maintained.clone();
-                    Intended { maintained, read: plan.intended.read.clone(), ..run.intended } == plan.intended
+                    let Intended { read, keys_are_back, .. } = plan.intended.clone();
+                    Intended { maintained, read, keys_are_back, ..run.intended } == plan.intended
                 });
         }
         stopped.dedup();
@@ -162,6 +163,7 @@ impl Goal {
     /// What must be true of every history.
     pub fn is_unharmed(&self, world: &Simulator) -> Result<(), String> {
         let mut wrong = world.violations();
+        wrong.extend(world.read().history.harm());
         if world.foundings() != 1 {
             wrong.push(format!("{} foundings", world.foundings()));
         }
@@ -179,6 +181,7 @@ impl Goal {
             return Err(format!("the pods are {:?} instead of {pods:?}", world.pods()));
         }
         world.is_access_as_wanted()?;
+        world.read().history.is_back()?;
         if !world.is_sealed() {
             return Err("the window is still open".to_owned());
         }

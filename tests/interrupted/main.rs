@@ -45,6 +45,7 @@ mod guard;
 mod in_pods;
 mod incidents;
 mod inventory;
+mod keys;
 mod manual_edits;
 mod meanwhile;
 mod obstacles;

@@ -222,6 +222,7 @@ pub struct State {
     pub leaderless: Timestamp,
     pub alarms: Vec<Alarm>,
     pub acknowledged: Vec<u64>,
+    pub history: crate::keys::History,
     pub foundings: usize,
     /// Whether clients have ever found the cluster.
     pub found_by_clients: bool,
@@ -266,6 +267,7 @@ impl Simulator {
             counter: 0,
             format: Default::default(),
             folders: Default::default(),
+            history: Default::default(),
             ailments: Default::default(),
             obstacles: Default::default(),
             before_step: None,

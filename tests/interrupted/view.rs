@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use etcdctl_stack::{
     desired::{ORDINALS, data_folder},
-    plan::{Intent, Plan, adoptions, plan, questions},
+    plan::{Intent, Plan, adoptions, plan, questions, to_compare},
     value::{
         certificate::{Handshake, Refused, Side},
         member::{Id, Member, Membership, Role, Status},
@@ -63,7 +63,10 @@ impl Simulator {
             .chain(state.pods.keys().map(|ordinal| (state.names.pod(*ordinal), state.admission())))
             .collect();
         let (members, handshakes) = (state.members_read(), state.handshakes());
-        Observed { live, proposals, members, handshakes }
+        let mut observed = Observed { live, proposals, members, handshakes };
+        let asked = to_compare(&self.desired, &observed, intent);
+        observed.live.keys = asked.map(|(asked, _)| Ok(state.history.compare(&asked)));
+        observed
     }
 
     fn live(&self) -> Live {

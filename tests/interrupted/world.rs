@@ -1,18 +1,23 @@
 //! The world as execute sees it, with faults.
 
-use std::{collections::BTreeMap, time::Duration};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    time::Duration,
+};
 
 use etcdctl_stack::{
     backup::snapshot::Confirmed,
-    clients::etcd::Change,
+    clients::etcd::{Change, KeyWrite},
     desired::protected,
     engine::execute::{Failure, OnVolume, World},
     plan::SnapshotFile,
     value::{
         access::{self, SecretVersion},
         certificate::{Handshake, Request, Side, Writes},
+        key::Key,
         member::{Alarm, DataHash, Id, Membership, Status},
         object::{Kind, Object, ObjectKey},
+        put_back::PutBack,
         quantity::Quantity,
         vitals::Vitals,
     },
@@ -37,6 +42,7 @@ impl Simulator {
             let mut state = self.state.borrow_mut();
             // Clients keep writing meanwhile.
             state.write_a_key();
+            state.meddle();
             let call = state.calls;
             state.calls += 1;
             state.log.push(name.to_owned());
@@ -123,6 +129,19 @@ impl World for Simulator {
 
     async fn secret(&self, key: &ObjectKey) -> Lookup<SecretFacts> {
         self.read().secrets.get(key).cloned().map_or(Lookup::Absent, Lookup::Found)
+    }
+
+    async fn keys_to_write(&self, via: usize, keys: &PutBack) -> Result<Vec<KeyWrite>, Failure> {
+        self.call("list keys", |state| state.served_by(via).map(|_| state.history.to_write(keys))).await
+    }
+
+    async fn changed_keys(&self, via: usize, keys: &PutBack) -> Result<BTreeSet<Key>, Failure> {
+        let since = keys.planned_at;
+        self.call("watch keys", |state| state.served_by(via).map(|_| state.history.changed(since))).await
+    }
+
+    async fn write_keys(&self, via: usize, writes: &[KeyWrite]) -> Result<Vec<bool>, Failure> {
+        self.call("write keys", |state| state.served_by(via).map(|_| state.write_unchanged(writes))).await
     }
 
     async fn successor(&self, _ordinal: usize) -> Proposal {
