@@ -2,6 +2,7 @@
 
 pub mod ending;
 pub mod kept;
+pub mod keys;
 pub mod pod_progress;
 pub mod recovering;
 pub mod remains;

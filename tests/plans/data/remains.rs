@@ -173,3 +173,17 @@ fn what_was_stored_amid_a_recovery_opens_whole() {
     // Older tools can share the stack at all other times.
     assert_eq!(World::founded().journal().format(), "1.0");
 }
+
+#[test]
+fn the_end_of_the_change_log_is_advised_unless_a_volume_has_more() {
+    let mut world = after_a_power_cut();
+    has_snapshot(&mut world, CLUSTER, 40);
+    has_snapshot(&mut world, CLUSTER, 90);
+    world.live.snapshots.found[1].path = "@end".into();
+    assert_eq!(advice(&world), "--recover --allow-rollback");
+    has_read(&mut world, [Some(91), None, Some(50)]);
+    assert!(!advice(&world).contains("@end"));
+    has_read(&mut world, [Some(89), None, Some(50)]);
+    assert!(world.plan().blocked[0].reason.contains("the change log has more"));
+    assert!(advice(&world).contains("--restore @end"), "{}", advice(&world));
+}

@@ -149,7 +149,8 @@ impl World {
     pub fn plan(&self) -> Plan {
         let plan = plan(&self.desired, &self.observed(), &self.intent, NOW);
         told::valid(&plan);
-        recorded::agreed(self, plan)
+        // A recording has no keys.
+        if self.live.keys.is_some() { plan } else { recorded::agreed(self, plan) }
     }
 
     /// Puts an object there as the API server would keep it.

@@ -1,0 +1,104 @@
+//! Keys that are put back: what an approval covers, what blocks it, and what is stored.
+
+use etcdctl_stack::{
+    output::plan_file::Saved,
+    plan::{Intent, Plan, Restore},
+    value::{
+        key::Key,
+        put_back::{Fate, KeyChanges, NotCompared},
+    },
+    world::{observed::Journal, recording::Recording},
+};
+use serde_json::{Value, json};
+
+use crate::harness::{
+    faults::losing,
+    records::{run, saved},
+    told::valid,
+    worlds::{World, codes, titles},
+};
+
+fn found(keys: &[(Fate, u64)]) -> Option<Result<KeyChanges, NotCompared>> {
+    let mut found = KeyChanges::default();
+    keys.iter().for_each(|(fate, size)| found.add(*fate, Key(b"/app/secret-name".to_vec()), *size));
+    Some(Ok(found))
+}
+
+fn asking(rest: &str) -> World {
+    let mut world = World::applied(rest);
+    let (restore, prefix) = (Some(Restore::Revision(7)), Some(Key(b"/app/".to_vec())));
+    world.intent = Intent { restore, prefix, planned_at: Some(9), ..Intent::default() };
+    world.live.keys = found(&[(Fate::Create, 10), (Fate::Stays, 10)]);
+    world
+}
+
+#[track_caller]
+fn blocked(plan: &Plan) -> String {
+    assert_eq!(plan.blocked.len(), 1, "{:?}", plan.blocked);
+    format!("{}: {}", plan.blocked[0].reason, plan.blocked[0].help.clone().unwrap_or_default())
+}
+
+#[test]
+fn an_approval_covers_the_prefix_the_mode_and_both_revisions() {
+    let (plan, digest) = (asking("").plan(), |change: fn(&mut World)| {
+        let mut world = asking("");
+        change(&mut world);
+        world.plan().digest
+    });
+    valid(&plan);
+    assert!(!plan.needs().rollback && titles(&plan)[1].starts_with("put back 1 key under `/app/`"));
+    assert_eq!(digest(|world| world.status("orders-0").revision += 50), plan.digest);
+    assert_ne!(digest(|world| world.intent.planned_at = Some(10)), plan.digest);
+    assert_ne!(digest(|world| world.intent.restore = Some(Restore::Revision(8))), plan.digest);
+    assert_ne!(digest(|world| world.intent.prefix = Some(Key(b"/ap".to_vec()))), plan.digest);
+    assert_ne!(digest(|world| world.intent.overwrite = true), plan.digest);
+    assert!(!format!("{}", json!(plan.keys)).contains("secret-name"));
+}
+
+#[test]
+fn resetting_a_key_needs_an_allowance() {
+    let mut world = asking("");
+    (world.intent.overwrite, world.live.keys) = (true, found(&[(Fate::Reset, 10)]));
+    assert!(world.plan().needs().rollback);
+}
+
+#[test]
+fn keys_that_do_not_fit_name_the_key_of_the_stack_file() {
+    let mut world = asking("[etcd]\nquota = \"100Mi\"\nmax_request = \"1Mi\"\n");
+    world.live.keys = found(&[(Fate::Create, 1 << 20)]);
+    assert!(blocked(&world.plan()).contains("`etcd.max_request` to 2Mi"));
+    world.live.keys = found(&[(Fate::Create, 1 << 19); 200]);
+    assert!(blocked(&world.plan()).contains("set `etcd.quota` above"));
+}
+
+#[test]
+fn nothing_is_put_back_without_a_quorum_or_on_an_etcd_that_may_hide_a_delete() {
+    let mut world = asking("");
+    losing(&mut world, &[1, 2]);
+    assert!(codes(&world.plan()).contains(&"plan::cannot_restore") && !world.plan().is_applicable());
+    let mut world = asking("");
+    world.status("orders-1").version = "3.5.17".into();
+    assert!(format!("{:?}", world.plan().blocked).contains("needs etcd 3.5.18"));
+}
+
+#[test]
+fn a_run_whose_point_was_compacted_is_sent_to_the_snapshot_that_it_has_saved() {
+    let mut world = asking("");
+    world.journal().run = Some(run(world.plan().intended, saved()));
+    world.intent = Intent::default();
+    world.live.keys = Some(Err(NotCompared::Compacted { oldest: 8, log: None }));
+    let help = format!("--restore {}@7 --prefix /app/ --abandon`", saved().expect("one").path);
+    assert!(blocked(&world.plan()).ends_with(&help), "{}", blocked(&world.plan()));
+}
+
+#[test]
+fn the_first_formats_with_keys_open_whole() {
+    let text = include_str!("../../journals/1.4.json");
+    let journal: Journal = serde_json::from_str(text).unwrap();
+    assert_eq!(json!(journal), serde_json::from_str::<Value>(text).unwrap());
+    assert_eq!(journal.run.unwrap().intended.put_back.unwrap().planned_at, 10);
+    let text = include_str!("../../saved/1.6.json");
+    assert_eq!(Saved::read(text).unwrap().text(), text);
+    let text = include_str!("../../recordings/1.6.json");
+    assert_eq!(Recording::read(text).unwrap().text(), text);
+}
