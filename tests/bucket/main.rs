@@ -4,9 +4,14 @@
 //! ```console
 //! S3_BIN=/path/to/versitygw cargo test --test bucket -- --ignored
 //! ```
+//!
+//! Tests of the streamer also need `age`, and in `ETCD_FOLDERS` the folders of some versions of etcd,
+//! separated by colons.
 
 mod clouds;
+mod rig;
 mod s3;
+mod streaming;
 
 use std::{
     fs,
