@@ -1,6 +1,8 @@
 //! Backups, restores, and the end of a stack.
 
+pub mod continuous;
 pub mod ending;
 pub mod restoring;
 pub mod scheduled;
 pub mod transfers;
+pub mod undoing;

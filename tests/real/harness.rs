@@ -13,6 +13,7 @@ pub mod nodes;
 pub mod own_cluster;
 pub mod policies;
 pub mod s3;
+pub mod second;
 pub mod snapshots;
 pub mod terminal;
 pub mod typing;

@@ -2,15 +2,17 @@
 
 use std::{
     fs,
-    io::{BufRead, BufReader},
-    process::{Child, Command, Stdio},
+    process::{Command, Stdio},
 };
 
 use serde_json::{Value, json};
 
 use crate::{
     github::{GitHub, HEAD, Review},
-    harness::kubernetes::{Ended, Place, kubeconfig, kubectl, run, says, wait_until},
+    harness::{
+        kubernetes::{Ended, Place, kubeconfig, kubectl, run, says, wait_until},
+        second::Second,
+    },
     server::Server,
 };
 
@@ -79,31 +81,6 @@ impl Fleet {
                 .kubectl(&["get", "statefulset", "-l", &of, "-o", "jsonpath={.items[*].spec}"])
                 .expect(0)
                 .stdout
-    }
-}
-
-/// `tests/cluster/second`, until it is dropped.
-struct Second(Child, String);
-
-impl Second {
-    fn start() -> Self {
-        let mut script = Command::new(std::env::var("CLUSTER_SECOND").expect("tests/cluster/enter sets it"));
-        let child = script.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().expect("the script starts");
-        let mut second = Second(child, String::new());
-        let first = BufReader::new(second.0.stdout.take().expect("piped")).lines().next();
-        second.1 = first.and_then(Result::ok).expect("its kubeconfig");
-        second
-    }
-
-    fn kubectl(&self, arguments: &[&str]) -> Ended {
-        kubectl(&[&["--kubeconfig", &self.1], arguments].concat())
-    }
-}
-
-impl Drop for Second {
-    fn drop(&mut self) {
-        // Waiting closes its input, which ends it.
-        self.0.wait().expect("our own child");
     }
 }
 

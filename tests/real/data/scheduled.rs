@@ -15,8 +15,8 @@ use crate::{
 };
 
 /// Runs the job now, and returns whether it succeeded and what it said.
-fn job(place: &Place, name: &str) -> (bool, String) {
-    place.kubectl(&["create", "job", name, "--from=cronjob/scheduled-backup"]).expect(0);
+pub fn job(place: &Place, name: &str) -> (bool, String) {
+    place.kubectl(&["create", "job", name, &format!("--from=cronjob/{}-backup", place.name)]).expect(0);
     let mut status = Value::Null;
     wait_until("the job ends", 180, || {
         status = place.get("job", name)["status"].clone();

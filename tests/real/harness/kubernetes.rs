@@ -16,6 +16,8 @@ use serde_json::Value;
 /// A stack file in a folder of its own, for a namespace of its own. Dropped,
 /// both are removed.
 pub struct Place {
+    /// What the tool gets besides.
+    pub variables: Vec<(&'static str, String)>,
     pub namespace: String,
     pub name: String,
     pub file: PathBuf,
@@ -72,7 +74,7 @@ impl Place {
         let folder = tempfile::tempdir().expect("a temporary folder");
         let file = folder.path().join("stack.toml");
         let program = env!("CARGO_BIN_EXE_etcdctl-stack").into();
-        let place = Place { namespace, name: name.to_owned(), file, program, folder };
+        let place = Place { namespace, name: name.to_owned(), file, program, folder, variables: Vec::new() };
         place.write(rest);
         place
     }
@@ -89,7 +91,7 @@ impl Place {
         program.arg(command).arg(&self.file).args(rest).current_dir(self.folder.path());
         program.stdin(Stdio::null()).env_remove("CI").env("NO_COLOR", "1");
         // Snapshots go with the place.
-        program.env("XDG_STATE_HOME", self.folder.path());
+        program.env("XDG_STATE_HOME", self.folder.path()).envs(self.variables.clone());
         program
     }
 

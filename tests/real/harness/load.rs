@@ -211,6 +211,14 @@ impl Load {
         self.shared.record().revision
     }
 
+    /// Forgets the writes after a revision. Returns for how long they were acknowledged.
+    pub fn forget_after(&self, revision: i64) -> Duration {
+        let mut record = self.shared.record();
+        record.written.retain(|one| one.revision <= revision);
+        let lost = record.times.split_off(&(revision + 1));
+        lost.values().max().zip(lost.values().min()).map_or(Duration::ZERO, |(last, first)| *last - *first)
+    }
+
     /// Reads every acknowledged key back, linearizably; the keys that are not
     /// as they were acknowledged, and what is there instead.
     pub fn verify(&self) -> Vec<String> {

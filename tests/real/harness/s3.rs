@@ -3,6 +3,7 @@
 use std::{
     fs,
     net::TcpStream,
+    path::Path,
     process::{Child, Command, Stdio},
 };
 
@@ -34,17 +35,32 @@ pub fn server() -> Server {
     let listener = std::net::TcpListener::bind((host.as_str(), 0)).expect("a free port");
     let address = listener.local_addr().expect("an address").to_string();
     drop(listener);
-    let program = std::env::var("CLUSTER_S3").expect("tests/cluster/enter sets CLUSTER_S3");
-    let process = Command::new(program)
-        .args(["--port", &address, "--access", "test", "--secret", SECRET, "posix"])
-        .arg(folder.path())
+    let server = Server { process: started(&address, folder.path(), SECRET), address, folder };
+    server.listens();
+    server
+}
+
+impl Server {
+    /// The same bucket, which now takes another secret.
+    pub fn restart_with(&mut self, secret: &str) {
+        self.process.kill().and_then(|()| self.process.wait()).expect("our own child");
+        self.process = started(&self.address, self.folder.path(), secret);
+        self.listens();
+    }
+
+    fn listens(&self) {
+        wait_until("the server listens", 20, || TcpStream::connect(&self.address).is_ok());
+    }
+}
+
+fn started(address: &str, folder: &Path, secret: &str) -> Child {
+    Command::new(std::env::var("CLUSTER_S3").expect("tests/cluster/enter sets CLUSTER_S3"))
+        .args(["--port", address, "--access", "test", "--secret", secret, "posix"])
+        .arg(folder)
         .stdout(Stdio::null())
         .stderr(Stdio::null())
         .spawn()
-        .expect("the server starts");
-    let server = Server { process, address, folder };
-    wait_until("the server listens", 20, || TcpStream::connect(&server.address).is_ok());
-    server
+        .expect("the server starts")
 }
 
 /// The tool with the keys to the bucket.

@@ -14,7 +14,7 @@ impl Place {
         let mut shell = Command::new("sh");
         shell.args(["-c", &format!("{line}{yes}")]).env("PATH", env::join_paths(path).expect("plain names"));
         shell.env("XDG_STATE_HOME", self.file.with_file_name("")).env("NO_COLOR", "1").env_remove("CI");
-        let ended = run(&mut shell);
+        let ended = run(shell.envs(self.variables.clone()));
         println!("$ {line}\n{}{}", ended.stdout, ended.stderr);
         ended
     }

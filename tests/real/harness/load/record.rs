@@ -5,7 +5,7 @@
 //! about it; revisions do: they never go back.
 
 use std::{
-    collections::BTreeSet,
+    collections::{BTreeMap, BTreeSet},
     time::{Duration, Instant},
 };
 
@@ -36,6 +36,8 @@ pub struct Record {
     pub hot: Vec<Hot>,
     /// The highest revision that was acknowledged.
     pub revision: i64,
+    /// When each write was acknowledged, by its revision.
+    pub times: BTreeMap<i64, Instant>,
     pub faults: Vec<String>,
     total: Verdict,
     lap: Verdict,
@@ -78,6 +80,7 @@ impl Record {
             written: Vec::new(),
             hot: vec![Hot::default(); writers],
             revision: 0,
+            times: BTreeMap::new(),
             faults: Vec::new(),
             total: NOTHING,
             lap: NOTHING,
@@ -100,6 +103,7 @@ impl Record {
         self.count(|verdict| verdict.acknowledged += 1);
         self.gap();
         self.last_write = Instant::now();
+        self.times.insert(written.revision, self.last_write);
         match hot {
             Some((writer, value)) => self.hot[writer].learn(value, written.revision),
             None => self.written.push(written),

@@ -1,0 +1,309 @@
+//! A streamer in a pod, with TLS, users, encryption and a real S3 server.
+
+use std::{fs, net::SocketAddr, path::PathBuf, process::Command, thread::sleep, time::Duration};
+
+use jiff::Timestamp;
+use serde_json::{Value, json};
+
+use crate::{
+    data::scheduled::job,
+    harness::{
+        changing::members,
+        kubernetes::{Place, fault, kubectl, may_break, run, says, wait_until},
+        link::Link,
+        load::Load,
+        s3::{IMAGE, KEYS, SECRET, Server, server},
+        snapshots::{ALLOWED, has},
+    },
+};
+
+const STREAMER: &str = "--selector=app.kubernetes.io/name=etcdctl-stack-streamer";
+
+/// A stack whose streamer is up to date.
+struct Streamed {
+    place: Place,
+    /// Between pods and the server.
+    link: Link,
+    server: Server,
+}
+
+fn private_key() -> (String, String) {
+    let made = run(&mut Command::new("age-keygen")).expect(0).stdout;
+    let word =
+        |start| made.split_whitespace().find(|word| word.starts_with(start)).expect("a key").to_owned();
+    (word("AGE-SECRET-KEY-"), word("age1"))
+}
+
+impl Streamed {
+    fn new(name: &str, count: usize, more: &str) -> Self {
+        let (server, (private, public)) = (server(), private_key());
+        let address: SocketAddr = server.address.parse().expect("an address");
+        let link = Link::to(address, address.ip(), 0);
+        let file = format!(
+            "{}{more}[backup]\nbucket = \"s3://backups\"\nendpoint = \"http://{}\"\n\
+             image = \"{IMAGE}\"\nsecret = \"bucket\"\nschedule = \"@yearly\"\nkeep = 1\ncontinuous = \"1h\"\n\
+             encrypt_to = [\"{public}\"]\n",
+            members(count).replace("[cluster]\n", "[cluster]\nversion = \"3.6.16\"\n"),
+            link.address
+        );
+        let mut place = Place::new(name, &file);
+        place.variables.extend(KEYS.map(|(name, value)| (name, value.to_owned())));
+        place.variables.push(("ESTACK_AGE_KEY", private));
+        let streamed = Streamed { place, link, server };
+        streamed.namespace_with_keys();
+        streamed.place.apply(&[]);
+        streamed.is_up_to_date();
+        streamed
+    }
+
+    fn namespace_with_keys(&self) {
+        kubectl(&["create", "namespace", &self.place.namespace]).expect(0);
+        let keys = self.place.variables.iter().map(|(name, value)| format!("--from-literal={name}={value}"));
+        run(Command::new("kubectl")
+            .args(["-n", &self.place.namespace, "create", "secret", "generic", "bucket"])
+            .args(keys))
+        .expect(0);
+    }
+
+    fn timelines(&self) -> Vec<Value> {
+        let listed = self.place.tool("backups", &["--timelines", "--json"]).expect(0).json();
+        listed.as_array().cloned().expect("a list")
+    }
+
+    /// Waits until the newest timeline has a snapshot, and everything that was written so far.
+    fn is_up_to_date(&self) {
+        let now =
+            self.place.tool("connect", &["--", "etcdctl", "get", "none", "-w", "json"]).expect(0).json();
+        wait_until("the log is up to date", 120, || {
+            self.timelines().first().is_some_and(|newest| {
+                !newest["from"].is_null()
+                    && newest["to"]["revision"].as_i64() >= now["header"]["revision"].as_i64()
+            })
+        });
+    }
+
+    fn edit(&self, from: &str, to: &str) {
+        let text = fs::read_to_string(&self.place.file).expect("a stack file");
+        assert!(text.contains(from), "{text}");
+        fs::write(&self.place.file, text.replace(from, to)).expect("a writable file");
+    }
+
+    fn streamers(&self, count: usize) {
+        let name = format!("deployment/{}-streamer", self.place.name);
+        self.place.kubectl(&["scale", &name, &format!("--replicas={count}")]).expect(0);
+        self.place.kubectl(&["rollout", "status", &name, "--timeout=120s"]).expect(0);
+    }
+
+    fn streamer(&self) -> String {
+        self.place.kubectl(&["get", "pods", STREAMER, "-o", "jsonpath={.items[0].metadata.name}"]).stdout
+    }
+
+    /// Freezes every pod, deletes the namespace, and does what the tool then advises.
+    fn survives_a_disaster(&self, after: &str, mut load: Load) {
+        let place = &self.place;
+        sleep(Duration::from_secs(3));
+        fault(&["freeze", &place.namespace]);
+        load.stop();
+        kubectl(&["delete", "namespace", &place.namespace, "--wait=false"]).expect(0);
+        place.kubectl(&["delete", "pods", "--all", "--force"]).expect(0);
+        wait_until("the namespace is gone", 180, || {
+            kubectl(&["get", "namespace", &place.namespace]).code != 0
+        });
+        let timelines = self.timelines();
+        assert_eq!(timelines.len(), 1, "the log has a gap: {timelines:#?}");
+        let lost = load.forget_after(timelines[0]["to"]["revision"].as_i64().expect("a revision"));
+        println!("after {after}, `@end` lacks {lost:.1?} of acknowledged writes");
+        assert!(lost <= Duration::from_secs(5));
+
+        says(&place.tool("status", &[]), &["--restore @end"]);
+        self.namespace_with_keys();
+        place.follows(&place.tool("plan", &["--restore", "@end"]).expect(0), "Apply it:").expect(0);
+        load.restart_clients(place);
+        assert_eq!(load.verify(), [""; 0]);
+        assert!(load.acknowledged() > 50);
+    }
+
+    /// Every object whose name ends like this, in order.
+    fn objects(&self, ending: &str) -> Vec<PathBuf> {
+        let found = run(Command::new("find").arg(self.server.folder.path()).args(["-type", "f"])).stdout;
+        let mut found: Vec<_> =
+            found.lines().filter(|path| path.ends_with(ending)).map(PathBuf::from).collect();
+        found.sort();
+        found
+    }
+}
+
+type Disturbance = (&'static str, fn(&Streamed, &Load));
+
+const RESTART: Disturbance = ("a rolling restart", |it, _| drop(it.place.apply(&["--restart"])));
+const KILLED: Disturbance = ("a killed streamer", |it, _| {
+    fault(&["kill", &it.place.namespace, &it.streamer()]);
+    it.is_up_to_date();
+});
+const TWO: Disturbance = ("two streamers", |it, _| it.streamers(2));
+const UPGRADE: Disturbance = ("an upgrade", |it, _| {
+    it.edit("3.6.16", "3.7.3");
+    it.place.apply(&[]);
+});
+const ROTATION: Disturbance = ("new authorities", |it, load| {
+    it.place.apply(&["--rotate-ca", "peer", "--rotate-ca", "client"]);
+    load.restart_clients(&it.place);
+    it.place.apply(&["--retire-ca", "client"]);
+});
+const NO_BUCKET: Disturbance = ("ten minutes without the bucket", |it, _| {
+    it.link.stall(600);
+    sleep(Duration::from_secs(60));
+    says(&it.place.tool("status", &[]), &["change log"]);
+    sleep(Duration::from_secs(540));
+    it.is_up_to_date();
+});
+
+fn disaster_after(disturbances: &[Disturbance]) {
+    let streamed = Streamed::new("disaster", 3, "[auth]\nenabled = true\n");
+    let load = Load::start(&streamed.place);
+    for (what, disturb) in disturbances {
+        load.during(what, || disturb(&streamed, &load));
+    }
+    streamed.survives_a_disaster(disturbances.last().map_or("nothing", |(what, _)| what), load);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn at_most_five_seconds_are_lost_with_a_namespace() {
+    if may_break("frozen pods") {
+        disaster_after(&[KILLED, RESTART, TWO]);
+    }
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_at_most_five_seconds_are_lost_after_each_disturbance() {
+    if may_break("frozen pods") {
+        disaster_after(&[]);
+        [RESTART, KILLED, TWO, UPGRADE, ROTATION].into_iter().for_each(|one| disaster_after(&[one]));
+    }
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_at_most_five_seconds_are_lost_after_ten_minutes_without_the_bucket() {
+    if may_break("frozen pods") {
+        disaster_after(&[NO_BUCKET]);
+    }
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_streamer_whose_credentials_are_refused_restarts_with_new_ones_and_loses_nothing() {
+    if !may_break("a streamer") {
+        return;
+    }
+    let mut streamed = Streamed::new("refused", 1, "");
+    let (place, changed) = (&mut streamed.place, format!("not-{SECRET}"));
+    streamed.server.restart_with(&changed);
+    place.variables.push((KEYS[1].0, changed.clone()));
+    let patch = json!({ "stringData": { KEYS[1].0: changed } }).to_string();
+    place.kubectl(&["patch", "secret", "bucket", "-p", &patch]).expect(0);
+    let revision = place.put(&["key", "waits on disk"]);
+    wait_until("it is stored", 420, || streamed.timelines()[0]["to"]["revision"] == revision);
+    assert_eq!(streamed.timelines().len(), 1);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn any_moment_is_proven_drilled_and_restored_and_a_broken_log_changes_nothing() {
+    if !may_break("a streamer") {
+        return;
+    }
+    let streamed = Streamed::new("moments", 1, "");
+    let place = &streamed.place;
+    let first = place.put(&["/app/key", "a-known-value"]);
+    streamed.is_up_to_date();
+    let moment = format!("@{}", Timestamp::now());
+    place.put(&["/app/key", "second"]);
+    streamed.is_up_to_date();
+    let deleted = place.etcdctl(&["del", "/app/key", "-w", "json"]).expect(0).json();
+    let last = place.put(&["other", "third"]);
+    place.etcdctl(&["compact", &last.to_string()]).expect(0);
+    streamed.is_up_to_date();
+    assert_eq!(place.status()["continuous_backup"], json!(true), "{:#}", place.status());
+    let changes = place.tool("changes", &["--deleted", "--json"]).expect(0).json();
+    assert_eq!(changes["revisions"][0]["revision"], deleted["header"]["revision"]);
+    assert!(changes["revisions"][0]["time"].is_string(), "{changes}");
+    says(&place.tool("drill", &[&moment]).expect(0), &["can be restored"]);
+
+    let plan = |flags: &[&str]| place.tool("plan", flags);
+    says(&plan(&["--restore", "@2999-01-01T00:00:00Z"]).expect(1), &["in the future", &format!("`@{last}`")]);
+    says(&plan(&["--restore", "@2001-01-01T00:00:00Z"]).expect(1), &["does not cover", "nearest point"]);
+    let wrong = run(place.command("plan", &["--restore", "@end"]).env("ESTACK_AGE_KEY", private_key().0));
+    says(&wrong.expect(1), &["ESTACK_AGE_KEY"]);
+    let (pods, end) = (place.pods(), [&["--restore", "@end"], &ALLOWED[..]].concat());
+    let has_second = format!("{0:019}-{0:019}-", first + 1);
+    let segments = streamed.objects(".gz.age");
+    let segment = segments.iter().find(|path| path.to_string_lossy().contains(&has_second)).expect("its own");
+    let whole = fs::read(segment).expect("an object");
+    fs::write(segment, &whole[..whole.len() - 1]).expect("a writable object");
+    says(&place.apply_amid_changes(&end).expect(5), &[&format!("`@{first}`")]);
+    fs::remove_file(segment).expect("an object");
+    says(&plan(&["--restore", "@end", "--abandon"]).expect(1), &["is missing", &format!("`@{first}`")]);
+    fs::write(segment, whole).expect("a writable object");
+    assert!(place.pods().contains(&pods[0]) && has(place, "other") == "third");
+    place.apply(&["--abandon"]);
+
+    let old = segment
+        .ancestors()
+        .nth(3)
+        .expect("the log")
+        .join(format!("7f3a-{:019}-20200101T000000Z/20200101T00", 1));
+    fs::create_dir_all(&old).expect("a writable bucket");
+    fs::write(
+        old.join(format!("{0:019}-{0:019}-20200101T000001.000Z.v1.gz", 2)),
+        "of a timeline without a snapshot",
+    )
+    .expect("room");
+    let (succeeded, logs) = job(place, "proof");
+    assert!(
+        succeeded && logs.contains("gives the same hash") && logs.contains("Deleted 1 segment"),
+        "{logs}"
+    );
+    assert_eq!(streamed.timelines()[0]["proven"]["revision"], json!(last), "{logs}");
+    assert_eq!(streamed.objects(".db.age").len(), 2, "`keep` must spare the window");
+
+    // etcd has compacted it.
+    place.follows(&plan(&["--restore", &moment, "--prefix", "/app/"]).expect(0), "Apply it:").expect(0);
+    assert_eq!(has(place, "/app/key"), "a-known-value");
+    let whole = plan(&["--restore", &format!("@{}", first + 1), "--keys"]).expect(3);
+    says(&whole, &["resets 1, and drops 1"]);
+    place.follows(&whole, "Apply it:").expect(0);
+    assert_eq!([has(place, "/app/key"), has(place, "other")], ["second", ""]);
+
+    // The restored cluster has a timeline of its own, and a snapshot that was built is as good as any.
+    place.put(&["other", "fourth"]);
+    streamed.is_up_to_date();
+    assert_eq!(streamed.timelines().len(), 2);
+    says(&place.tool("drill", &["@end"]).expect(0), &["can be restored"]);
+
+    // Only the hash shows this, unless the value is the last one of its segment.
+    let tampered = place.put(&["key", "value-1"]);
+    place.put(&["other", "fifth"]);
+    streamed.is_up_to_date();
+    let script = r#"key() { echo "$ESTACK_AGE_KEY"; }; for file in "$@"; do
+        age -d -i <(key) "$file" | gunzip | sed s/value-1/value-2/ | gzip | age -e -i <(key) > "$file.new" &&
+        mv "$file.new" "$file"; done"#;
+    let mut tamper = Command::new("bash");
+    tamper.args(["-o", "pipefail", "-c", script, "-"]).args(streamed.objects(".gz.age"));
+    run(tamper.envs(place.variables.clone())).expect(0);
+    let (succeeded, logs) = job(place, "tampered");
+    assert!(
+        !succeeded && (logs.contains("gives the hash") || logs.contains(&format!("@{}", tampered - 1))),
+        "{logs}"
+    );
+    let reasons = || place.get("job", "tampered")["status"]["conditions"].to_string();
+    wait_until("the job fails without a retry", 30, || reasons().contains("PodFailurePolicy"));
+
+    for object in streamed.objects("") {
+        let bytes = String::from_utf8_lossy(&fs::read(&object).expect("an object")).into_owned();
+        assert!(!bytes.contains("a-known-value") && !bytes.contains("/app/"), "{object:?}");
+        assert!(bytes.starts_with("age-encryption.org/v1") || bytes.starts_with('{'), "{object:?}");
+    }
+}
