@@ -1,5 +1,6 @@
 // Fills an etcd cluster with random values, until it has enough keys or its quota is reached.
-// Prints how many keys were acknowledged, and NOSPACE if that is what ended it.
+// Prints how many keys were acknowledged, and NOSPACE if that is what ended it. With a rate, it then
+// prints the median latency in microseconds.
 package main
 
 import (
@@ -13,6 +14,7 @@ import (
 	"net"
 	"net/url"
 	"path/filepath"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -24,10 +26,7 @@ import (
 	"google.golang.org/grpc"
 )
 
-const (
-	writers  = 4
-	patience = time.Minute
-)
+const patience = time.Minute
 
 var (
 	endpoint = flag.String("endpoint", "", "the URL of one member")
@@ -37,6 +36,8 @@ var (
 	keys     = flag.Int64("keys", 1<<62, "how many keys to write")
 	size     = flag.Int("size", 100_000, "the bytes in each value")
 	batch    = flag.Int64("batch", 1, "the keys in each transaction")
+	writers  = flag.Int("writers", 4, "how many transactions may be under way")
+	rate     = flag.Int64("rate", 0, "the keys in each second; as many as possible by default")
 )
 
 func main() {
@@ -48,7 +49,10 @@ func main() {
 	var claimed, acknowledged atomic.Int64
 	var full atomic.Bool
 	var group sync.WaitGroup
-	for range writers {
+	var lock sync.Mutex
+	var latencies []time.Duration
+	began := time.Now()
+	for range *writers {
 		group.Go(func() {
 			for !full.Load() {
 				first := claimed.Add(*batch) - *batch
@@ -56,8 +60,16 @@ func main() {
 				if count <= 0 {
 					return
 				}
+				if *rate > 0 {
+					time.Sleep(time.Until(began.Add(time.Duration(first) * time.Second / time.Duration(*rate))))
+				}
+				sent := time.Now()
 				switch err := write(client, first, count); {
 				case err == nil:
+					took := time.Since(sent)
+					lock.Lock()
+					latencies = append(latencies, took)
+					lock.Unlock()
 					acknowledged.Add(count)
 				case errors.Is(err, rpctypes.ErrNoSpace):
 					full.Store(true)
@@ -71,6 +83,10 @@ func main() {
 	fmt.Println(acknowledged.Load())
 	if full.Load() {
 		fmt.Println("NOSPACE")
+	}
+	if *rate > 0 && len(latencies) > 0 {
+		slices.Sort(latencies)
+		fmt.Println(latencies[len(latencies)/2].Microseconds())
 	}
 }
 
