@@ -9,7 +9,7 @@ export CARGO_INCREMENTAL ?= 0
 
 BINARY = $(CARGO_TARGET_DIR)/debug/etcdctl-stack
 
-.PHONY: help named try build programs release image demo demo-guard demo-clean test test-rest test-all soak bench pictures texts lint cluster-up cluster-down
+.PHONY: help named try build programs release image demo demo-guard demo-undo demo-clean test test-rest test-all soak bench pictures texts lint cluster-up cluster-down
 
 help:
 	@echo 'make try           plan a recorded stack: needs Rust, and no cluster'
@@ -17,12 +17,13 @@ help:
 	@echo '                   with KUBECONFIG=FILE on your own cluster, with STACK=FILE your own stack'
 	@echo 'make demo-guard    delete the pod of a member, and see the guard bring it back;'
 	@echo '                   on your own cluster, also name an image with this tool: IMAGE=NAME'
+	@echo 'make demo-undo     delete the keys of a prefix, find the moment, and put them back'
 	@echo 'make demo-clean    remove what the demos made'
 	@echo 'make test          the tests that prove what the README promises'
 	@echo 'make test-rest     the other tests: upgrades, backups, older charts, the guard'
 	@echo 'make test-all      both'
 	@echo 'make soak          long tests: kills at every step, broken nodes, a full database, Argo CD, earlier releases'
-	@echo 'make bench         plan beside kubectl diff, the overhead of apply, the memory of etcd, snapshots of a gigabyte, the guard'
+	@echo 'make bench         plan beside kubectl diff, the overhead of apply, the memory of etcd, snapshots of a gigabyte, the change log, the guard'
 	@echo 'make pictures      regenerate docs/pictures; needs Chromium'
 	@echo 'make texts         every text that the tool prints, as one page'
 	@echo 'make lint          formatting, clippy, documentation, licences'
@@ -71,6 +72,11 @@ demo-guard: named
 	tests/cluster/load-tool
 	tests/cluster/enter tests/demo-guard $(BINARY) $(IMAGE)
 
+demo-undo: named
+	$(MAKE) --no-print-directory -j2 build programs
+	tests/cluster/up
+	tests/cluster/enter tests/demo-undo $(BINARY)
+
 demo-clean: named
 	tests/cluster/enter tests/demo --clean
 
@@ -93,6 +99,8 @@ bench: named release cluster-up
 	tests/cluster/enter tests/bench/waits $(CARGO_TARGET_DIR)/release/etcdctl-stack
 	tests/bench/memory
 	tests/bench/log
+	tests/cluster/build bench
+	tests/cluster/enter tests/bench/undo $(CARGO_TARGET_DIR)/release/etcdctl-stack
 	tests/cluster/load-tool release
 	tests/cluster/enter tests/bench/snapshots $(CARGO_TARGET_DIR)/release/etcdctl-stack
 	tests/cluster/enter tests/bench/guard $(CARGO_TARGET_DIR)/release/etcdctl-stack
