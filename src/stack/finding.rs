@@ -11,6 +11,7 @@ use thiserror::Error;
 
 use super::{
     invisible,
+    mask::without_private_keys,
     places::{Places, Position},
     source::NamedText,
 };
@@ -52,13 +53,13 @@ pub struct Finding {
 impl Finding {
     /// Sets what is said next to the marked text.
     pub(super) fn label(&mut self, label: impl Into<String>) -> &mut Self {
-        self.label = label.into();
+        self.label = without_private_keys(label.into());
         self
     }
 
     /// Sets what to do.
     pub(super) fn help(&mut self, help: impl Into<String>) -> &mut Self {
-        self.help = Some(help.into());
+        self.help = Some(without_private_keys(help.into()));
         self
     }
 
@@ -235,6 +236,7 @@ impl Finder {
         message: String,
     ) -> &mut Finding {
         let (key, label, file) = (key.to_owned(), String::new(), self.file.clone());
+        let message = without_private_keys(message);
         self.found.push(Finding { code, severity, message, help: None, label, key, span, first: None, file });
         self.found.last_mut().expect("one was pushed")
     }

@@ -34,13 +34,17 @@ pub(super) fn masked(text: &str, places: &Places, whole: bool) -> String {
     if !whole {
         lines_with_secrets(text).into_iter().for_each(|range| hide(&mut bytes, range));
     }
-    // A private key does not belong in the file, but it is easily taken for the public one.
-    for (start, _) in text.match_indices(PRIVATE) {
-        let key = &text[start + PRIVATE.len()..];
-        let length = key.find(|c: char| !c.is_ascii_alphanumeric() && c != '-').unwrap_or(key.len());
-        bytes[start + PRIVATE.len()..][..length].fill(b'*');
+    without_private_keys(String::from_utf8(bytes).unwrap_or_else(|_| text.to_owned()))
+}
+
+/// A private key does not belong in the file, but it is easily taken for the public one.
+pub(super) fn without_private_keys(mut text: String) -> String {
+    let starts: Vec<usize> = text.match_indices(PRIVATE).map(|(start, _)| start + PRIVATE.len()).collect();
+    for start in starts {
+        let length = text[start..].bytes().take_while(|c| c.is_ascii_alphanumeric() || *c == b'-').count();
+        text.replace_range(start..start + length, &"*".repeat(length));
     }
-    String::from_utf8(bytes).unwrap_or_else(|_| text.to_owned())
+    text
 }
 
 fn hide(bytes: &mut [u8], value: Range<usize>) {

@@ -96,7 +96,7 @@ pub(super) fn backup(
         }
         ScheduledBackup { at, image: image.unwrap_or_default(), keep, secret, service_account, disk, continuous }
     });
-    let encrypt_to = public_keys(f, encrypt_to.unwrap_or_default());
+    let encrypt_to = encrypt_to.map(|keys| public_keys(f, keys)).unwrap_or_default();
     let bucket = bucket?;
     text(f, "backup.bucket", &bucket, "an address such as `s3://BUCKET/PREFIX`", |it| {
         it.parse().map(|_: crate::stack::Address| ())
@@ -136,6 +136,11 @@ fn window(f: &mut Finder, text: Option<&str>, version: Version, has_schedule: bo
 
 fn public_keys(f: &mut Finder, keys: Vec<String>) -> Vec<String> {
     let key = "backup.encrypt_to";
+    if keys.is_empty() {
+        f.error("stack::bad_text", key, format!("`{key}` is empty"))
+            .label("nothing would be encrypted")
+            .help("add a public key, or remove the line");
+    }
     each(f, key, &keys, "a public key of age", |one| recipient::parse(one).map(drop));
     if keys
         .windows(2)
