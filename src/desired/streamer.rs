@@ -51,10 +51,12 @@ pub fn deployment(stack: &Stack, names: &Names) -> Option<Object> {
     spec["terminationGracePeriodSeconds"] = json!(10);
     disk::request(spec, disk::needed(spec, stack.etcd.quota + SEGMENTS));
     disk::reserve_nothing(spec);
+    // The old pod goes on until the new one has caught up. With encryption it must not, or it would keep
+    // storing plain data, or use a key that was withdrawn, while the new one cannot start.
+    let unavailable = u8::from(!backup.encrypt_to.is_empty());
     let spec = json!({
         "replicas": u8::from(!stack.hibernate),
-        // The old one goes on until the new one has caught up.
-        "strategy": { "type": "RollingUpdate", "rollingUpdate": { "maxSurge": 1, "maxUnavailable": 0 } },
+        "strategy": { "type": "RollingUpdate", "rollingUpdate": { "maxSurge": 1, "maxUnavailable": unavailable } },
         "revisionHistoryLimit": 2,
         "selector": { "matchLabels": pod_labels(names) },
         "template": pod,

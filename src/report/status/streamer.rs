@@ -1,6 +1,7 @@
 //! Whether every change reaches the bucket, by what Kubernetes says of the streamer's Deployment.
 
 use jiff::{SignedDuration, Timestamp};
+use serde_json::Value;
 
 use crate::{
     desired::Desired,
@@ -24,12 +25,43 @@ pub fn state(desired: &Desired, live: &Live, now: Timestamp) -> (Option<bool>, O
     let since = available["lastTransitionTime"].as_str().and_then(|time| time.parse::<Timestamp>().ok());
     let since =
         since.map(|since| format!(" since {}", since.strftime("%Y-%m-%d %H:%M UTC"))).unwrap_or_default();
-    let trouble = format!(
-        "the continuous backup has stopped, or is more than {} s behind{since}: `kubectl -n {} logs deployment/{}` \
-         says why",
-        BEHIND.as_secs(),
-        desired.names.namespace,
-        found.key.name
-    );
-    (Some(is_ready), (!is_ready && !is_new).then_some(trouble))
+    let (namespace, name) = (&desired.names.namespace, &found.key.name);
+    let trouble = match is_ready {
+        false if !is_new => Some(format!(
+            "the continuous backup has stopped, or is more than {} s behind{since}: `kubectl -n {namespace} logs \
+             deployment/{name}` says why",
+            BEHIND.as_secs()
+        )),
+        true if is_update_stuck(&found.body["status"], now) => Some(format!(
+            "the continuous backup still has its earlier settings, because its new pod is not ready: `kubectl -n \
+             {namespace} logs deployment/{name} --all-pods` says why"
+        )),
+        _ => None,
+    };
+    (Some(is_ready), trouble)
+}
+
+/// Whether an old pod is left, although nothing has progressed for a while.
+fn is_update_stuck(status: &Value, now: Timestamp) -> bool {
+    let progress = items(&status["conditions"]).find(|one| one["type"] == "Progressing");
+    let last = progress.and_then(|one| one["lastUpdateTime"].as_str()?.parse().ok());
+    status["replicas"].as_u64() > status["updatedReplicas"].as_u64()
+        && last.is_some_and(|last| now.duration_since(last) >= STARTS_WITHIN)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_update_is_stuck_if_an_old_pod_outlasts_a_minute() {
+        let is_stuck = |replicas: u8, seconds| {
+            let conditions =
+                [serde_json::json!({ "type": "Progressing", "lastUpdateTime": Timestamp::UNIX_EPOCH })];
+            let status =
+                serde_json::json!({ "replicas": replicas, "updatedReplicas": 1, "conditions": conditions });
+            is_update_stuck(&status, Timestamp::constant(seconds, 0))
+        };
+        assert_eq!([is_stuck(2, 60), is_stuck(2, 59), is_stuck(1, 60)], [true, false, false]);
+    }
 }
