@@ -5,11 +5,15 @@ use crate::{
     desired::Desired,
     plan::{
         Action, Blocked, Code, Cost, Intent, Restore, Step,
-        model::{facts::recorded_cluster, given::Given},
+        model::{
+            facts::{recorded_cluster, running_quota},
+            given::Given,
+        },
     },
     value::{
         key::Key,
         limit,
+        options::option,
         point::WATCHES_FROM,
         put_back::{Fate, KeyChanges, NotCompared, Origin, PutBack, REQUEST, size_in_a_request},
         quantity::{Quantity, count},
@@ -113,7 +117,7 @@ pub struct Planned {
 
 /// `saves` says whether a snapshot is still owed.
 pub fn plan(given: Given<'_>, saves: bool) -> Planned {
-    let Given { desired, observed, intended, .. } = given;
+    let Given { observed, intended, .. } = given;
     let Some(asked) = intended.put_back.as_ref().filter(|_| !intended.keys_are_back) else {
         return Planned::default();
     };
@@ -126,7 +130,7 @@ pub fn plan(given: Given<'_>, saves: bool) -> Planned {
         return Planned { warnings, ..Planned::default() };
     }
     let resets = found.is_some_and(|found| found.reset + found.delete > 0);
-    let action = Action::PutKeysBack { keys: asked.clone(), max_request: desired.stack.etcd.max_request };
+    let action = Action::PutKeysBack { keys: asked.clone(), max_request: in_force(given).1 };
     let step = Step::new(title(asked, found), vec![action]).costing(resets.then_some(Cost::Rollback));
     warnings.push(match asked.cluster_id {
         Some(_) => "keys come back up to 100 at a time, not atomically; watchers see ordinary puts, with new revisions",
@@ -278,8 +282,16 @@ fn flags(prefix: &Key, overwrite: bool) -> String {
     }
 }
 
-fn too_large(Given { desired, roster, .. }: Given<'_>, found: &KeyChanges) -> Option<Blocked> {
-    let etcd = &desired.stack.etcd;
+/// The quota and the largest request. Keys are written before any member restarts with larger ones.
+fn in_force(Given { desired, observed, roster, .. }: Given<'_>) -> (u64, u64) {
+    let (etcd, set) = (&desired.stack.etcd, observed.live.object(&desired.names.stateful_set()));
+    let quotas = roster.members().filter_map(Known::answer).filter_map(|one| running_quota(one, set));
+    let request = set.and_then(|set| option(set.etcd()?, "max-request-bytes")?.parse().ok());
+    (quotas.fold(etcd.quota, u64::min), request.unwrap_or(u64::MAX).min(etcd.max_request))
+}
+
+fn too_large(given: Given<'_>, found: &KeyChanges) -> Option<Blocked> {
+    let (roster, (quota, max_request)) = (given.roster, in_force(given));
     let no_room = |reason: String, help: String| Some(Blocked::because(Code::NoRoom, reason, help));
     if limit::OLD_KEYS.admit(found.old_bytes).is_err() {
         let reason = format!(
@@ -291,11 +303,14 @@ fn too_large(Given { desired, roster, .. }: Given<'_>, found: &KeyChanges) -> Op
     }
     let written = found.listed.iter().filter(|(fate, ..)| *fate <= Fate::Delete);
     let largest = written.map(|(_, key, size)| REQUEST + size_in_a_request(key, *size)).max()?;
-    if largest > etcd.max_request {
+    if largest > max_request {
         let reason = "a value does not fit into a request together with the check that its key is unchanged";
         return no_room(
             reason.to_owned(),
-            format!("first set `etcd.max_request` to {} or more, and apply", Quantity::in_mebibytes(largest)),
+            format!(
+                "first set `etcd.max_request` to {} or more, and apply without `--restore`",
+                Quantity::in_mebibytes(largest)
+            ),
         );
     }
     let in_use =
@@ -303,18 +318,15 @@ fn too_large(Given { desired, roster, .. }: Given<'_>, found: &KeyChanges) -> Op
     let needs = in_use.unwrap_or(0) + found.bytes + IN_DATABASE * found.writes() as u64;
     let is_full =
         roster.reading.is_some_and(|reading| reading.alarms.iter().any(|alarm| alarm.is_of_space()));
-    if needs < etcd.quota && !is_full {
+    if needs < quota && !is_full {
         return None;
     }
     no_room(
-        format!(
-            "the keys do not fit into the database: `etcd.quota` is {}",
-            Quantity::from_bytes(etcd.quota)
-        ),
+        format!("the keys do not fit into the database: its quota is {}", Quantity::from_bytes(quota)),
         // Compacting would delete the old values.
         format!(
-            "first set `etcd.quota` above {}, and apply; do not use `--maintain` yet",
-            Quantity::in_mebibytes(needs.max(etcd.quota))
+            "first set `etcd.quota` above {}, and apply without `--restore`; do not use `--maintain` yet",
+            Quantity::in_mebibytes(needs.max(quota))
         ),
     )
 }

@@ -15,7 +15,7 @@ use crate::harness::{
     faults::losing,
     records::{run, saved},
     told::valid,
-    worlds::{World, codes, titles},
+    worlds::{World, codes, stack, titles},
 };
 
 fn found(keys: &[(Fate, u64)]) -> Option<Result<KeyChanges, NotCompared>> {
@@ -69,6 +69,9 @@ fn keys_that_do_not_fit_name_the_key_of_the_stack_file() {
     assert!(blocked(&world.plan()).contains("`etcd.max_request` to 2Mi"));
     world.live.keys = found(&[(Fate::Create, 1 << 19); 200]);
     assert!(blocked(&world.plan()).contains("set `etcd.quota` above"));
+    // The members would only get it after the keys.
+    world.desired = stack("[etcd]\nquota = \"1Gi\"\nmax_request = \"1Mi\"\n");
+    assert!(blocked(&world.plan()).contains("apply without `--restore`"));
 }
 
 #[test]
