@@ -63,6 +63,8 @@ pub struct Changes {
     pub worst: Option<Row>,
     /// The revision after which they were looked for, and up to which.
     pub range: Option<(i64, i64)>,
+    /// The first and the last revision in between that could not be read.
+    pub skipped: Option<(i64, i64)>,
 }
 
 impl Changes {
@@ -117,7 +119,8 @@ impl Changes {
     /// Reads from etcd what the log has not had, as far as etcd still has it.
     pub async fn read_history(&mut self, member: &Client, since: Option<i64>) -> Result<(), Ended> {
         let (now, prefix) = (member.revision().await?.1, self.prefix.clone());
-        let mut after = self.range.map(|(_, read)| read).or(since).unwrap_or(now - REVISIONS).max(1);
+        let read = self.range.map(|(_, read)| read);
+        let mut after = since.filter(|_| read.is_none()).unwrap_or(now - REVISIONS).max(read.unwrap_or(1));
         while let Err(ended) =
             member.changes(&prefix, (after + 1, now), |change| self.add(&change, None)).await
         {
@@ -126,6 +129,7 @@ impl Changes {
                 other => return Err(other),
             }
         }
+        self.skipped = read.filter(|read| *read < after).map(|read| (read + 1, after));
         self.range = Some((self.range.map_or(after, |(first, _)| first), now));
         Ok(())
     }

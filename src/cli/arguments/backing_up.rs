@@ -65,7 +65,7 @@ pub struct Changes {
     #[arg(default_value = "stack.toml", value_name = "FILE")]
     pub file: PathBuf,
     /// Only keys with this prefix; write \xNN for any byte, and \\ for a backslash
-    #[arg(long, value_name = "PREFIX", value_parser = prefix)]
+    #[arg(long, value_name = "PREFIX", allow_hyphen_values = true, value_parser = prefix)]
     pub prefix: Option<Key>,
     /// Only keys that were deleted, or whose lease ended
     #[arg(long)]

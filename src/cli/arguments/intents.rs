@@ -85,7 +85,7 @@ pub struct Intents {
     ///
     /// A revision that etcd still has needs no backup: `changes` finds it. Keys with a lease are left
     /// alone. Write \xNN for any byte, and \\ for a backslash.
-    #[arg(long, requires = "restore", value_name = "PREFIX", value_parser = restoring::prefix)]
+    #[arg(long, requires = "restore", value_name = "PREFIX", allow_hyphen_values = true, value_parser = restoring::prefix)]
     pub prefix: Option<Key>,
     /// With --prefix: also reset keys that have changed, and delete newer ones
     #[arg(long, requires = "prefix")]

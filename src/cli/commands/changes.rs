@@ -59,6 +59,10 @@ pub async fn changes(arguments: &Arguments, global: &Global, output: &Output) ->
         Ok(()) => {}
     }
     found.judge_last();
+    if let Some((first, last)) = found.skipped {
+        let what = format!("revisions {first} to {last} are left out: the change log ends before them");
+        output.warning(&what, "`status` says whether the streamer runs");
+    }
     let (after, up_to) = found.range.unwrap_or_default();
     if after > up_to {
         return Err(
@@ -68,7 +72,7 @@ pub async fn changes(arguments: &Arguments, global: &Global, output: &Output) ->
     Ok(output.answer(&match json {
         true => format!(
             "{:#}\n",
-            json!({ "after": after, "up_to": up_to, "count": found.count, "revisions": found.rows })
+            json!({ "after": after, "up_to": up_to, "skipped": found.skipped, "count": found.count, "revisions": found.rows })
         ),
         false => {
             table(&found, output.answer) + &undo(&found, &stacks::target(&loaded, global)).unwrap_or_default()
