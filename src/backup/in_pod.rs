@@ -13,7 +13,7 @@ use tokio::time::{Instant, sleep};
 use super::{
     Backup, Failure, Members,
     bucket::{self, Bucket},
-    log::{recipe::Recipe, upkeep::Verdict},
+    log::{self, recipe::Recipe, upkeep::Verdict},
     snapshot::{self, Confirmed, Place},
     store::{self, Location, Store, Stored, authority_in_pod},
 };
@@ -114,7 +114,8 @@ pub async fn build(from: &Address, revision: i64, identity: &str) -> Result<Data
         }
         Ok((recipe.build(&bucket, &base, Path::new(&received_file())).await?, base))
     };
-    let (hash, base) = built.await.map_err(|error| store::Error::of_log(from.cloud, error))?;
+    let (hash, base) =
+        built.await.map_err(|error: log::Error| store::Error::of_log(from.cloud, error.with_base(from)))?;
     fs::remove_file(base)
         .and_then(|()| fs::write(mark_file(Mark::Arrived), ""))
         .map_err(Failure::NotShared)?;

@@ -7,6 +7,8 @@ use jiff::Timestamp;
 use sha2::{Digest as _, Sha256};
 
 use super::{
+    bucket::plain_name,
+    log::recipe::Found,
     snapshot::{self, records::Records},
     store::{self, Location},
 };
@@ -16,6 +18,7 @@ use crate::{
     value::{
         key::Key,
         limit,
+        member::Id,
         point::Point,
         put_back::{Fate, KeyChanges, NotCompared, Origin, PutBack},
     },
@@ -190,7 +193,7 @@ async fn old_keys(
             return Ok((old, format!("revision {revision}, from etcd's history")));
         }
         (Origin::Revision(revision), _) => {
-            let location = in_log(*revision, sources).await?;
+            let location = in_log(*revision, asked.cluster_id, sources).await?;
             let sha256 = location.describe(sources.stack).await?.sha256;
             (location, sha256, format!("revision {revision}, from the change log"))
         }
@@ -213,12 +216,31 @@ async fn old_keys(
 }
 
 /// Finds a revision that etcd does not have.
-async fn in_log(revision: i64, Sources { member, stack, .. }: Sources<'_>) -> Result<Location, NotCompared> {
+async fn in_log(
+    revision: i64,
+    cluster: Option<Id>,
+    Sources { member, stack, .. }: Sources<'_>,
+) -> Result<Location, NotCompared> {
     let error = match store::find(None, Point::Revision(revision), stack, Timestamp::MAX).await {
-        Ok(found) => return Ok(Location::Point(found.base, revision)),
+        Ok(Found { base, .. }) => {
+            let of =
+                snapshot::named(&stack.namespace, &stack.name, plain_name(&base)).map(|one| one.cluster_id);
+            let point = Location::Point(base, revision);
+            return match cluster.is_none_or(|cluster| Some(cluster.to_string()) == of) {
+                true => Ok(point),
+                false => Err(NotCompared::Failed(
+                    format!("only the change log of an earlier cluster has revision {revision}"),
+                    Some(format!("if that is the one you mean, use `--restore {point}`")),
+                )),
+            };
+        }
         Err(error) => error,
     };
+    // A watch on a revision that is still to come would only stay silent.
     let Some(member) = member else { return Err(error.into()) };
+    if member.reach(revision).await? != Reach::Compacted {
+        return Err(error.into());
+    }
     match member.changes(&Key(vec![0]), (revision, revision), |_| {}).await {
         Err(Ended::Compacted(oldest)) => {
             let help = error.help().map(|help| format!(": {help}")).unwrap_or_default();

@@ -19,6 +19,8 @@ pub mod upkeep;
 #[path = "../../tests/log/mod.rs"]
 mod tests;
 
+use std::fmt;
+
 use futures::{StreamExt as _, TryStreamExt as _, stream};
 use jiff::Timestamp;
 
@@ -42,13 +44,15 @@ pub enum Error {
     Snapshot(#[from] snapshot::Error),
     #[error("{what}")]
     NoSuchPoint { what: String, help: String },
-    #[error("the snapshot no longer has revision {wanted}: the oldest one that it can give is `@{oldest}`")]
-    Compacted { wanted: i64, oldest: i64 },
+    #[error(
+        "the snapshot no longer has revision {wanted}: the oldest one that it can give is `{base}@{oldest}`"
+    )]
+    Compacted { wanted: i64, oldest: i64, base: String },
     /// One segment cannot be used.
     #[error("{0}")]
     Segment(String),
-    #[error("{why}; the last point that can be reached from this snapshot is `@{reaches}`")]
-    Broken { why: String, reaches: i64 },
+    #[error("{why}; the last point that can be reached is `{base}@{reaches}`")]
+    Broken { why: String, reaches: i64, base: String },
     #[error("the snapshot and the change log differ at revision {0}, so they are of different histories")]
     OtherHistory(i64),
 }
@@ -57,9 +61,19 @@ impl Error {
     /// The same error, for a reader that has got as far as this revision.
     fn after(self, reaches: i64) -> Self {
         match self {
-            Error::Segment(why) => Error::Broken { why, reaches },
+            Error::Segment(why) => Error::Broken { why, reaches, base: String::new() },
             other => other,
         }
+    }
+
+    /// The same error, with points that can be typed: they are on the timeline of this snapshot.
+    pub fn with_base(mut self, name: &dyn fmt::Display) -> Self {
+        match &mut self {
+            Error::Compacted { base, .. } | Error::Broken { base, .. } => *base = name.to_string(),
+            Error::NoSuchPoint { help, .. } => *help = help.replace("`@", &format!("`{name}@")),
+            _ => {}
+        }
+        self
     }
 
     /// Whether what is stored is at fault, wherever it is read.

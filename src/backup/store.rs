@@ -252,7 +252,7 @@ pub async fn find(
         return store.with_log(async |log| log.find(None, point, now).await).await;
     };
     if let Point::Revision(revision) = point {
-        return Ok(Found { base: base.clone(), revision, is_current: false, notes: Vec::new() });
+        return Ok(Found { base: base.clone(), revision, notes: Vec::new() });
     }
     let bucket = Store::of(stack, Location::Bucket(base.clone())).open(base)?;
     let renamed = || {
@@ -262,7 +262,7 @@ pub async fn find(
         )
     };
     let (log, _) = Log::beside(&bucket, base).ok_or_else(renamed)?;
-    log.find(Some(base), point, now).await.map_err(|error| Error::of_log(base.cloud, error))
+    log.find(Some(base), point, now).await.map_err(|error| Error::of_log(base.cloud, error.with_base(base)))
 }
 
 async fn with_recipe<T>(
@@ -273,7 +273,7 @@ async fn with_recipe<T>(
 ) -> Result<T, Error> {
     let bucket = Store::of(stack, Location::Bucket(base.clone())).open(base)?;
     let done = async { work(&bucket, Recipe::of(&bucket, base, revision).await?).await };
-    Box::pin(done).await.map_err(|error| Error::of_log(base.cloud, error))
+    Box::pin(done).await.map_err(|error| Error::of_log(base.cloud, error.with_base(base)))
 }
 
 /// Whether the snapshot that a run has saved is still there. Large files take a while to read.

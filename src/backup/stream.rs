@@ -16,6 +16,7 @@ mod spool;
 
 use std::{
     cell::{Cell, RefCell},
+    collections::BTreeSet,
     convert::Infallible,
     fs,
     path::Path,
@@ -62,6 +63,8 @@ pub struct Streamer<'a> {
     say: &'a dyn Fn(&str),
     spool: RefCell<Spool>,
     has_closed: Notify,
+    /// The leases whose time is not in the log yet.
+    leases: RefCell<BTreeSet<i64>>,
     /// The last timeline that is known to have a snapshot.
     based: Cell<Option<TimelineName>>,
     /// How many timelines it has begun.
@@ -85,7 +88,7 @@ impl<'a> Streamer<'a> {
         let spool =
             Spool::open(&place.folder.join("segments")).map_err(|error| on_disk(place.folder, &error))?;
         let log = Log::of(bucket, below, place.namespace, place.stack);
-        let (has_closed, based, timelines, refused_since) = Default::default();
+        let (has_closed, leases, based, timelines, refused_since) = Default::default();
         Ok(Streamer {
             finder,
             log,
@@ -95,6 +98,7 @@ impl<'a> Streamer<'a> {
             say,
             spool: spool.into(),
             has_closed,
+            leases,
             based,
             timelines,
             refused_since,
@@ -119,8 +123,14 @@ impl<'a> Streamer<'a> {
 
     /// Stores what it has, as far as there is time for that.
     pub async fn finish(&self) {
-        if self.spool.borrow().has_open() {
-            drop(self.spool.borrow_mut().close(&[], self.clock.now()));
+        let mut leases = Vec::new();
+        if !self.leases.borrow().is_empty()
+            && let Ok(Ok((_, client))) = timeout(SECOND, self.finder.find(None)).await
+        {
+            leases = self.ask_about(&client).await;
+        }
+        if self.spool.borrow().has_open() || !leases.is_empty() {
+            drop(self.spool.borrow_mut().close(&leases, self.clock.now()));
         }
         drop(timeout(LAST_UPLOADS, async { while let Ok(true) = self.upload_next().await {} }).await);
     }

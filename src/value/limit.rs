@@ -80,6 +80,8 @@ limits! {
     FORGE_LIST = 500, Some("pages"), "a list from GitHub or GitLab";
     /// A page of a listing has 1,000 names of at most 1 KiB. Snapshots are streamed instead.
     BUCKET_REPLY = 16 * MIB, None, "a reply from a bucket";
+    /// A watch that catches up gets a thousand revisions at once, which may be all the keys that were put back.
+    ETCD_HISTORY = 512 * MIB, None, "a message with past changes from etcd";
     /// Unpacked. A segment is closed at 8 MiB, but a revision is never split.
     SEGMENT = 160 * MIB, None, "a segment of the change log";
     /// A record is one change, which came in such a message.

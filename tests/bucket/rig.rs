@@ -15,7 +15,7 @@ use serde_json::Value;
 use crate::{SECRET, Server, free_port, server};
 
 /// A process that ends when it is dropped.
-pub struct Process(Child);
+pub struct Process(pub Child);
 
 impl Drop for Process {
     fn drop(&mut self) {

@@ -8,7 +8,7 @@ use proptest::{
 };
 use serde_json::Value;
 
-use crate::rig::{Member, Rig, signal, succeeds, versions};
+use crate::rig::{Member, Rig, eventually, signal, succeeds, versions};
 
 /// One random change. A lease may end at any time, so only a fresh one gets keys.
 fn change(member: &Member, random: &mut TestRng) {
@@ -22,7 +22,7 @@ fn change(member: &Member, random: &mut TestRng) {
         3 | 4 => member.transact(&format!("put {key} {value}\ndel {other}\nput {key}/x 1")),
         5 => member.transact(&format!("del --prefix {}\nput {other} 2", &key[..3])),
         6 | 7 => {
-            let lease = member.ask(&["lease", "grant", ["5", "900"][below(2) as usize]])["ID"].as_i64();
+            let lease = member.ask(&["lease", "grant", ["10", "900"][below(2) as usize]])["ID"].as_i64();
             let lease = format!("{:x}", lease.expect("an ID"));
             member.transact(&format!("put --lease={lease} {key} {value}\nput --lease={lease} {other} 3"));
             if below(3) == 0 {
@@ -96,7 +96,7 @@ async fn segments_outlast_the_bucket_and_the_process_and_leases_keep_their_time(
     let is_closed =
         |file: fs::DirEntry| file.file_name().to_string_lossy().contains(&format!("-{last:019}-"));
     let waiting = || fs::read_dir(rig.path("spool/segments")).expect("a folder").flatten();
-    crate::rig::eventually(|| rig.log(), || waiting().any(is_closed));
+    eventually(|| rig.log(), || waiting().any(is_closed));
     // Now only the disk has them.
     let state = rig.members[0].compact(last);
     drop(streamer);
@@ -106,6 +106,23 @@ async fn segments_outlast_the_bucket_and_the_process_and_leases_keep_their_time(
     let copy = rig.restore(&format!("@{last}"));
     assert_eq!(copy.state(last), state);
     assert_eq!(copy.ask(&["lease", "timetolive", &lease])["granted-ttl"], 900);
+}
+
+#[tokio::test]
+#[ignore = "needs etcd and an S3 server: make test-all"]
+async fn a_streamer_that_is_told_to_end_stores_what_it_has_with_its_leases() {
+    let rig = Rig::new(&versions()[1], 1).await;
+    let (member, streamer) = (&rig.members[0], rig.streamer("spool"));
+    rig.has_stored(1, 1);
+    let lease = format!("{:x}", member.ask(&["lease", "grant", "900"])["ID"].as_i64().expect("an ID"));
+    let last = member.write(&["put", "leased", "1", "--lease", &lease]);
+    let has_segment = || {
+        rig.path("spool/segments/open").exists() || rig.backups(&["--timelines"])[0]["to"]["revision"] == last
+    };
+    eventually(|| rig.log(), has_segment);
+    signal(&streamer.0, "-TERM");
+    rig.has_stored(1, last);
+    assert_eq!(rig.restore("@end").ask(&["lease", "timetolive", &lease])["granted-ttl"], 900);
 }
 
 #[tokio::test]
@@ -183,8 +200,9 @@ async fn soak_what_would_stall_a_member_or_fill_the_streamer_begins_a_timeline()
     drop(streamer);
     let _streamer = rig.streamer("spool");
     rig.has_stored(2, fill(&["-keys", "700", "-prefix", &"long".repeat(25_000)]));
-    member.write(&["del", "--prefix", "long"]);
+    rig.has_stored(3, member.write(&["del", "--prefix", "long"]));
     rig.has_stored(3, member.write(&["put", "key", "2"]));
+    assert_eq!(value(&rig.restore("@end"), "key"), value(member, "key"));
 }
 
 #[tokio::test]

@@ -97,7 +97,11 @@ impl History<'_> {
         mut keep: impl FnMut(Bytes, &Written) -> Result<(), Error>,
     ) -> Result<DataHash, Error> {
         if self.base.compacted > compacted.max(0) {
-            return Err(Error::Compacted { wanted: compacted, oldest: self.base.compacted });
+            return Err(Error::Compacted {
+                wanted: compacted,
+                oldest: self.base.compacted,
+                base: String::new(),
+            });
         }
         let mut keys: HashMap<[u8; 16], Life> = HashMap::new();
         self.each(|place, change| {
@@ -151,7 +155,10 @@ impl History<'_> {
             self.leases.extend(leases.into_iter().map(|lease| (lease.id, lease.seconds)));
             let at_seam = revisions.iter().find(|(stamp, _)| stamp.revision == seam);
             let logged = at_seam.map(|(_, changes)| fingerprint(changes));
-            if logged.or((end.last == seam).then_some(end.fingerprint)).is_some_and(|logged| logged != last) {
+            if logged
+                .or(Some(end.fingerprint).filter(|known| end.last == seam && !known.is_empty()))
+                .is_some_and(|logged| logged != last)
+            {
                 return Err(Error::OtherHistory(seam));
             }
             // A second streamer stores the same revisions again.
@@ -163,7 +170,7 @@ impl History<'_> {
             }
         }
         if has < to {
-            Err(Error::Broken { why: format!("revision {} is missing", has + 1), reaches: has })
+            Err(Error::Segment(format!("revision {} is missing", has + 1)).after(has))
         } else {
             Ok(())
         }

@@ -36,8 +36,6 @@ const LATE: SignedDuration = SignedDuration::from_secs(5);
 pub struct Found {
     pub base: Address,
     pub revision: i64,
-    /// Whether the revision alone means the same: it is on the newest timeline, and on no other.
-    pub is_current: bool,
     /// What a reviewer should know.
     pub notes: Vec<String>,
 }
@@ -47,7 +45,7 @@ impl Log<'_> {
     pub async fn find(&self, base: Option<&Address>, point: Point, now: Timestamp) -> Result<Found, Error> {
         let snapshots = self.snapshots().await?;
         let all = self.timelines(&snapshots).await?;
-        let among = base.map_or_else(|| all.clone(), |base| continuing(&all, base));
+        let among = if let Some(base) = base { continuing(&all, base) } else { all };
         let timeline = timeline::choose(&among, point, now)?;
         let (last, ended) = timeline.end();
         let (revision, mut notes) = match point {
@@ -64,9 +62,7 @@ impl Log<'_> {
             .extend(newer.map(|one| format!("`{}` has more: revision {}", one.path.display(), one.revision)));
         let chosen = || timeline.base_for(revision)?.path.to_str()?.parse().ok();
         let base = base.cloned().or_else(chosen).ok_or(snapshot::Error::Unreadable)?;
-        let is_current =
-            timeline::choose(&all, Point::Revision(revision), now).is_ok_and(|one| one.name == all[0].name);
-        Ok(Found { base, revision, is_current, notes })
+        Ok(Found { base, revision, notes })
     }
 
     /// The last revision that had arrived by then.

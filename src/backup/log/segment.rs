@@ -53,7 +53,7 @@ pub struct End {
     pub first: i64,
     #[prost(int64, tag = "3")]
     pub last: i64,
-    /// The [`fingerprint`] of the last revision.
+    /// The [`fingerprint`] of the last revision; empty if that was too large to be read.
     #[prost(bytes = "vec", tag = "4")]
     pub fingerprint: Vec<u8>,
     /// The time up to which the log has every write.

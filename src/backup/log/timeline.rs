@@ -184,7 +184,7 @@ pub fn chain(mut all: Vec<Listed>, from: i64, to: i64) -> Result<Vec<Listed>, Er
         let begun = std::iter::from_fn(|| all.pop_if(|one| one.name.first <= reaches + 1));
         let Some(next) = begun.filter(|one| one.name.last > reaches).max_by_key(|one| one.name.last) else {
             let why = format!("the segment with revision {} is missing", reaches + 1);
-            return Err(Error::Broken { why, reaches });
+            return Err(Error::Segment(why).after(reaches));
         };
         reaches = next.name.last;
         chain.push(next);

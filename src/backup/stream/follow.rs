@@ -6,12 +6,7 @@
 //!
 //! The watch of a member that is cut off stays open and silent. Only a linearizable read shows that.
 
-use std::{
-    collections::{BTreeSet, VecDeque},
-    io, mem,
-    pin::pin,
-    time::Duration,
-};
+use std::{collections::VecDeque, io, mem, pin::pin, time::Duration};
 
 use futures::{StreamExt as _, stream};
 use tokio::time::{Instant, sleep, timeout};
@@ -25,7 +20,7 @@ use crate::{
         segment::{End, Lease, fingerprint},
     },
     clients::etcd::{self, Client, Ended, Watch, Watched, Written},
-    value::{key::Key, member::Id},
+    value::{key::Key, limit::ETCD_KEYS, member::Id},
 };
 
 /// How many revisions are caught up at most: that stalls the member's writes for longer and longer.
@@ -88,12 +83,10 @@ struct Reading {
 impl Streamer<'_> {
     /// Watches one member after another. Only a disk that fails ends it.
     pub(super) async fn follow(&self) -> io::Error {
-        let (mut failed, mut gap, mut said, mut leases) = (None, None, String::new(), BTreeSet::new());
+        let (mut failed, mut gap, mut said) = (None, None, String::new());
         loop {
             let ended = match self.finder.find(failed.as_deref()).await {
-                Ok((address, client)) => {
-                    self.connection(failed.insert(address), &client, &mut gap, &mut leases).await
-                }
+                Ok((address, client)) => self.connection(failed.insert(address), &client, &mut gap).await,
                 Err(why) => Err(Interruption::Member(why)),
             };
             // In a disaster, this is the last one.
@@ -120,13 +113,12 @@ impl Streamer<'_> {
         }
     }
 
-    /// Watches a member until the disk is full. `leases` are those whose time is not in the log yet.
+    /// Watches a member until the disk is full.
     async fn connection(
         &self,
         address: &str,
         client: &Client,
         gap: &mut Option<String>,
-        leases: &mut BTreeSet<i64>,
     ) -> Result<(), Interruption> {
         let (cluster_id, Begun { mut watch, later, .. }) = self.join(client, gap).await?;
         (self.say)(&format!("Watching {address} from revision {}", self.last()));
@@ -136,11 +128,11 @@ impl Streamer<'_> {
             timeout(SECOND, self.read(client)).await.map_err(|_| late())?
         };
         let (mut reading, mut ahead, mut moved) = (pin!(next_reading()), VecDeque::new(), Instant::now());
-        self.take(&later, leases)?;
+        self.take(&later)?;
         loop {
             tokio::select! {
                 watched = watch.next() => if let Watched::Changes(changes) = watched? {
-                    self.take(&changes, leases)?;
+                    self.take(&changes)?;
                     moved = Instant::now();
                 },
                 read = &mut reading => {
@@ -159,7 +151,7 @@ impl Streamer<'_> {
                 return Err(Interruption::Member(format!("the watch on {address} makes no progress")));
             }
             if self.spool.borrow().is_due() {
-                self.close(&self.ask_about(client, leases).await)?;
+                self.close(&self.ask_about(client).await)?;
                 if self.spool.borrow().is_full() {
                     return Ok(());
                 }
@@ -195,8 +187,15 @@ impl Streamer<'_> {
                 Err(other) => return Err(other),
             },
         };
-        let (begun, timeline) =
-            (begin(client, revision).await?, TimelineName::new(cluster_id, revision, self.clock.now()));
+        let begun = match begin(client, revision).await {
+            // That revision is too large, and on an idle cluster it stays the last one. The snapshot has it.
+            Err(Interruption::Gap(_)) => {
+                let watch = client.watch(&Key::default(), revision + 1, ETCD_KEYS).await?;
+                Begun { watch, fingerprint: Vec::new(), later: Vec::new() }
+            }
+            begun => begun?,
+        };
+        let timeline = TimelineName::new(cluster_id, revision, self.clock.now());
         let (fingerprint, in_use) =
             (begun.fingerprint.clone(), client.status().await?.db_size_in_use.unsigned_abs());
         let end =
@@ -235,7 +234,7 @@ impl Streamer<'_> {
         self.spool.borrow().position.as_ref().map_or(0, |position| position.end.last)
     }
 
-    fn take(&self, changes: &[Written], leases: &mut BTreeSet<i64>) -> Result<(), Interruption> {
+    fn take(&self, changes: &[Written]) -> Result<(), Interruption> {
         let now = self.clock.now();
         for changes in changes.chunk_by(|one, other| one.record.revision == other.record.revision) {
             let (revision, last) = (changes[0].record.revision, self.last());
@@ -243,6 +242,7 @@ impl Streamer<'_> {
                 return Err(Interruption::Gap(format!("revision {revision} came after {last}")));
             }
             self.spool.borrow_mut().add(changes, now)?;
+            let mut leases = self.leases.borrow_mut();
             let room = LEASES.saturating_sub(leases.len());
             leases.extend(changes.iter().map(|one| one.record.lease).filter(|lease| *lease != 0).take(room));
         }
@@ -251,14 +251,14 @@ impl Streamer<'_> {
 
     /// Learns what events do not say: the size of the database, and for how long leases were granted. Those
     /// that are not answered in time stay in the set.
-    async fn ask_about(&self, client: &Client, leases: &mut BTreeSet<i64>) -> Vec<Lease> {
-        let mut granted = Vec::new();
+    pub(super) async fn ask_about(&self, client: &Client) -> Vec<Lease> {
+        let (mut granted, leases) = (Vec::new(), self.leases.borrow().clone());
         let of_leases = async {
-            let asked = stream::iter(leases.clone()).map(async |id| (id, client.granted(id).await));
+            let asked = stream::iter(leases).map(async |id| (id, client.granted(id).await));
             let mut answers = pin!(asked.buffer_unordered(AT_ONCE));
             while let Some((id, answer)) = answers.next().await {
                 let Ok(seconds) = answer else { continue };
-                leases.remove(&id);
+                self.leases.borrow_mut().remove(&id);
                 granted.extend(seconds.map(|seconds| Lease { id, seconds }));
             }
         };
@@ -280,7 +280,7 @@ impl Streamer<'_> {
 /// Watches all keys from a revision that the member has. That of a new or restored cluster has no changes.
 async fn begin(client: &Client, revision: i64) -> Result<Begun, Interruption> {
     let begun = async {
-        let mut watch = client.watch(&Key::default(), revision).await?;
+        let mut watch = client.watch(&Key::default(), revision, ETCD_KEYS).await?;
         let mut changes = match watch.soon().await? {
             Watched::Changes(changes) => changes,
             Watched::Reached(_) => Vec::new(),

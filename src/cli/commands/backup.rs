@@ -65,7 +65,7 @@ pub async fn drill(arguments: &Drill, global: &Global, output: &Output) -> Resul
         None => newest(&loaded, &arguments.folder, output).await?,
     };
     let mut finder = Finder::new(&loaded.checked.stack, arguments.folder.snapshot_dir.as_deref(), output);
-    let (location, _) = finder.locate(&named).await?;
+    let location = finder.locate(&named).await?;
     let named = if matches!(location, Location::Point(..)) { location.to_string() } else { named };
     // A damaged file is reported without a cluster.
     let known = if let Location::Local(path) = &location { Some(snapshot::sha256(path)) } else { None };

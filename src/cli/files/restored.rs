@@ -50,10 +50,12 @@ impl<'a> Finder<'a> {
             intent.restore = Some(Restore::Revision(revision));
             return Ok(Vec::new());
         }
-        let (location, revision) = self.locate(&name).await?;
-        intent.restore = Some(match location {
-            _ if let (Some(revision), Some(_)) = (revision, &intent.prefix) => Restore::Revision(revision),
-            _ if location.for_pods(stack).is_some() && folder_from(self.folder) == FolderFrom::Default => {
+        let location = self.locate(&name).await?;
+        // What stands for a point in an approval must not depend on the folder.
+        let stays =
+            matches!(location, Location::Point(..)) || folder_from(self.folder) == FolderFrom::Default;
+        intent.restore = Some(match location.for_pods(stack) {
+            Some(_) if stays => {
                 let described = location.describe(stack).await;
                 let Described { sha256, bytes, contents } =
                     described.map_err(|error| failed(&error, output))?;
@@ -69,24 +71,23 @@ impl<'a> Finder<'a> {
         Ok(self.notes)
     }
 
-    /// Where a snapshot is. For a point on the stack's newest timeline, also its revision.
-    pub async fn locate(&mut self, name: &str) -> Result<(Location, Option<i64>), Exit> {
+    /// Where a snapshot is, or what that of a point is built from.
+    pub async fn locate(&mut self, name: &str) -> Result<Location, Exit> {
         let output = self.output;
         let failed = |error: store::Error| failed(&error, output);
         let (name, point) = with_point(name).map_err(|why| output.error(&why, None))?;
         let name = if name == LATEST { self.latest(point.is_none()).await? } else { name.to_owned() };
         let location = Location::named(&name).map_err(failed)?;
         let base = match (&location, point) {
-            (_, None) => return Ok((location, None)),
+            (_, None) => return Ok(location),
             (Location::Bucket(base) | Location::Point(base, _), _) => Some(base),
             _ if name.is_empty() => None,
-            (Location::Local(file), Some(point)) => return Ok((self.earlier_in(file, point)?, None)),
+            (Location::Local(file), Some(point)) => return self.earlier_in(file, point),
         };
         let found =
             store::find(base, point.unwrap_or(Point::End), self.stack, output.now()).await.map_err(failed)?;
         self.notes.extend(found.notes);
-        let revision = (found.is_current && base.is_none()).then_some(found.revision);
-        Ok((Location::Point(found.base, found.revision), revision))
+        Ok(Location::Point(found.base, found.revision))
     }
 
     /// The newest proven snapshot.
@@ -120,7 +121,8 @@ impl<'a> Finder<'a> {
         let built = path::absolute(recipe::file_in(&folder, &sha256[..16], revision))
             .map_err(|error| failed(&error))?;
         if snapshot::sha256(&built).is_err() {
-            build::snapshot(file, &mut || None, revision, &built).map_err(|error| failed(&error))?;
+            build::snapshot(file, &mut || None, revision, &built)
+                .map_err(|error| failed(&error.with_base(&file.display())))?;
         }
         Ok(Location::Local(built))
     }

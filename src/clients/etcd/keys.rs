@@ -7,7 +7,11 @@ use super::{
     deadlines::PAGE_DEADLINE,
     proto::{self, kv_client::KvClient, lease_client::LeaseClient, request_op::Request},
 };
-use crate::value::{key::Key, limit, member::Id};
+use crate::value::{
+    key::Key,
+    limit::{self, Limit},
+    member::Id,
+};
 
 /// How many keys a page has at least and at most, and from which size on the next one has fewer. A member
 /// keeps a whole page in memory, and nothing says how large values are until they are read.
@@ -93,7 +97,7 @@ impl Client {
                 serializable: false,
             };
             let call = async |channel, request| {
-                KvClient::new(channel).max_decoding_message_size(most()).range(request).await
+                KvClient::new(channel).max_decoding_message_size(most(limit::ETCD_KEYS)).range(request).await
             };
             let proto::RangeResponse { kvs, more, .. } = self.ask(PAGE_DEADLINE, message, call).await?;
             let bytes: usize = kvs.iter().map(|one| one.value.len()).sum();
@@ -129,8 +133,8 @@ impl Client {
 }
 
 /// The size of the largest message with keys.
-pub(super) fn most() -> usize {
-    usize::try_from(limit::ETCD_KEYS.most).unwrap_or(usize::MAX)
+pub(super) fn most(limit: Limit) -> usize {
+    usize::try_from(limit.most).unwrap_or(usize::MAX)
 }
 
 fn if_unchanged(KeyWrite { key: Key(key), value, seen }: &KeyWrite) -> proto::RequestOp {

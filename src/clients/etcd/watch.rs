@@ -22,7 +22,7 @@ use super::{
 };
 use crate::value::{
     key::Key,
-    limit::{self, Exceeded},
+    limit::{self, Exceeded, Limit},
 };
 
 /// How often a quiet watch is asked how far it has got. etcd ignores that while the watch is behind.
@@ -66,8 +66,8 @@ pub enum Watched {
 pub enum Ended {
     #[error("etcd has compacted its history up to revision {0}")]
     Compacted(i64),
-    #[error("cannot read the changes: {}", Exceeded(limit::ETCD_KEYS))]
-    TooLarge,
+    #[error("cannot read the changes: {}", Exceeded(*.0))]
+    TooLarge(Limit),
     #[error("{0}")]
     Failed(#[from] Error),
 }
@@ -76,19 +76,29 @@ pub enum Ended {
 pub struct Watch {
     requests: mpsc::Sender<proto::WatchRequest>,
     answers: Streaming<proto::WatchResponse>,
+    limit: Limit,
 }
 
 impl Client {
     /// Watches a prefix, beginning with the changes of this revision. One in the future only stays silent.
-    pub(crate) async fn watch(&self, prefix: &Key, start_revision: i64) -> Result<Watch, Error> {
+    pub(crate) async fn watch(
+        &self,
+        prefix: &Key,
+        start_revision: i64,
+        limit: Limit,
+    ) -> Result<Watch, Error> {
         let (requests, mut queue) = mpsc::channel(2);
         let (key, range_end) = prefix.range();
         let create_request = Some(proto::WatchCreateRequest { key, range_end, start_revision });
         drop(requests.try_send(proto::WatchRequest { create_request, progress_request: None }));
         let request = self.request(stream::poll_fn(move |context| queue.poll_recv(context))).await?;
-        let mut client = WatchClient::new(self.route.bulk_channel()).max_decoding_message_size(most());
+        let mut client = WatchClient::new(self.route.bulk_channel()).max_decoding_message_size(most(limit));
         let opened = async { client.watch(request).await.map_err(Error::from) };
-        Ok(Watch { requests, answers: in_time(CONNECT_TIMEOUT + READ_DEADLINE, opened).await?.into_inner() })
+        Ok(Watch {
+            requests,
+            answers: in_time(CONNECT_TIMEOUT + READ_DEADLINE, opened).await?.into_inner(),
+            limit,
+        })
     }
 
     /// Shows the changes to a prefix from one revision to another, which this member has reached.
@@ -101,7 +111,7 @@ impl Client {
         if from > to {
             return Ok(());
         }
-        let mut watch = self.watch(prefix, from).await?;
+        let mut watch = self.watch(prefix, from, limit::ETCD_HISTORY).await?;
         loop {
             let reached = match watch.soon().await? {
                 Watched::Reached(revision) => revision,
@@ -124,7 +134,7 @@ impl Watch {
         let ended = |why: String| Ended::Failed(Error::Unreachable(why));
         loop {
             let answer = self.answers.message().await.map_err(|status| match status.code() {
-                Code::OutOfRange if status.message().contains("too large") => Ended::TooLarge,
+                Code::OutOfRange if status.message().contains("too large") => Ended::TooLarge(self.limit),
                 _ => Ended::Failed(status.into()),
             })?;
             let proto::WatchResponse { header, created, canceled, compact_revision, cancel_reason, events } =

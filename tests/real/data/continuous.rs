@@ -2,7 +2,6 @@
 
 use std::{fs, net::SocketAddr, path::PathBuf, process::Command, thread::sleep, time::Duration};
 
-use jiff::Timestamp;
 use serde_json::{Value, json};
 
 use crate::{
@@ -70,7 +69,8 @@ impl Streamed {
         listed.as_array().cloned().expect("a list")
     }
 
-    /// Waits until the newest timeline has a snapshot, and everything that was written so far.
+    /// Waits until the newest timeline has a snapshot, and everything that was written so far, and until
+    /// Kubernetes knows that.
     fn is_up_to_date(&self) {
         let now =
             self.place.tool("connect", &["--", "etcdctl", "get", "none", "-w", "json"]).expect(0).json();
@@ -80,6 +80,7 @@ impl Streamed {
                     && newest["to"]["revision"].as_i64() >= now["header"]["revision"].as_i64()
             })
         });
+        self.place.kubectl(&["rollout", "status", &self.deployment(), "--timeout=120s"]).expect(0);
     }
 
     fn edit(&self, from: &str, to: &str) {
@@ -88,10 +89,8 @@ impl Streamed {
         fs::write(&self.place.file, text.replace(from, to)).expect("a writable file");
     }
 
-    fn streamers(&self, count: usize) {
-        let name = format!("deployment/{}-streamer", self.place.name);
-        self.place.kubectl(&["scale", &name, &format!("--replicas={count}")]).expect(0);
-        self.place.kubectl(&["rollout", "status", &name, "--timeout=120s"]).expect(0);
+    fn deployment(&self) -> String {
+        format!("deployment/{}-streamer", self.place.name)
     }
 
     fn streamer(&self) -> String {
@@ -125,7 +124,10 @@ impl Streamed {
 
     /// Every object whose name ends like this, in order.
     fn objects(&self, ending: &str) -> Vec<PathBuf> {
-        let found = run(Command::new("find").arg(self.server.folder.path()).args(["-type", "f"])).stdout;
+        let found = run(Command::new("find")
+            .arg(self.server.folder.path().join("backups"))
+            .args(["-name", ".sgwtmp", "-prune", "-o", "-type", "f", "-print"]))
+        .stdout;
         let mut found: Vec<_> =
             found.lines().filter(|path| path.ends_with(ending)).map(PathBuf::from).collect();
         found.sort();
@@ -140,7 +142,10 @@ const KILLED: Disturbance = ("a killed streamer", |it, _| {
     fault(&["kill", &it.place.namespace, &it.streamer()]);
     it.is_up_to_date();
 });
-const TWO: Disturbance = ("two streamers", |it, _| it.streamers(2));
+const TWO: Disturbance = ("two streamers", |it, _| {
+    it.place.kubectl(&["scale", &it.deployment(), "--replicas=2"]).expect(0);
+    it.is_up_to_date();
+});
 const UPGRADE: Disturbance = ("an upgrade", |it, _| {
     it.edit("3.6.16", "3.7.3");
     it.place.apply(&[]);
@@ -219,7 +224,7 @@ fn any_moment_is_proven_drilled_and_restored_and_a_broken_log_changes_nothing() 
     let place = &streamed.place;
     let first = place.put(&["/app/key", "a-known-value"]);
     streamed.is_up_to_date();
-    let moment = format!("@{}", Timestamp::now());
+    let moment = format!("@{}", streamed.timelines()[0]["to"]["time"].as_str().expect("a time"));
     place.put(&["/app/key", "second"]);
     streamed.is_up_to_date();
     let deleted = place.etcdctl(&["del", "/app/key", "-w", "json"]).expect(0).json();
@@ -243,9 +248,9 @@ fn any_moment_is_proven_drilled_and_restored_and_a_broken_log_changes_nothing() 
     let segment = segments.iter().find(|path| path.to_string_lossy().contains(&has_second)).expect("its own");
     let whole = fs::read(segment).expect("an object");
     fs::write(segment, &whole[..whole.len() - 1]).expect("a writable object");
-    says(&place.apply_amid_changes(&end).expect(5), &[&format!("`@{first}`")]);
+    says(&place.apply_amid_changes(&end).expect(5), &[&format!("@{first}`")]);
     fs::remove_file(segment).expect("an object");
-    says(&plan(&["--restore", "@end", "--abandon"]).expect(1), &["is missing", &format!("`@{first}`")]);
+    says(&plan(&["--restore", "@end", "--abandon"]).expect(1), &["is missing", &format!("@{first}`")]);
     fs::write(segment, whole).expect("a writable object");
     assert!(place.pods().contains(&pods[0]) && has(place, "other") == "third");
     place.apply(&["--abandon"]);
@@ -270,7 +275,9 @@ fn any_moment_is_proven_drilled_and_restored_and_a_broken_log_changes_nothing() 
     assert_eq!(streamed.objects(".db.age").len(), 2, "`keep` must spare the window");
 
     // etcd has compacted it.
-    place.follows(&plan(&["--restore", &moment, "--prefix", "/app/"]).expect(0), "Apply it:").expect(0);
+    says(&plan(&["--restore", &moment, "--prefix", "/app/"]).expect(0), &["put back 1 key"]);
+    let revision = plan(&["--restore", &format!("@{first}"), "--prefix", "/app/"]).expect(0);
+    place.follows(&revision, "Apply it:").expect(0);
     assert_eq!(has(place, "/app/key"), "a-known-value");
     let whole = plan(&["--restore", &format!("@{}", first + 1), "--keys"]).expect(3);
     says(&whole, &["resets 1, and drops 1"]);
@@ -281,6 +288,8 @@ fn any_moment_is_proven_drilled_and_restored_and_a_broken_log_changes_nothing() 
     place.put(&["other", "fourth"]);
     streamed.is_up_to_date();
     assert_eq!(streamed.timelines().len(), 2);
+    let earlier = plan(&["--restore", &format!("@{first}"), "--prefix", "/app/"]).expect(3);
+    says(&earlier, &["of an earlier cluster", &format!(".db.age@{first}`")]);
     says(&place.tool("drill", &["@end"]).expect(0), &["can be restored"]);
 
     // Only the hash shows this, unless the value is the last one of its segment.
@@ -294,8 +303,9 @@ fn any_moment_is_proven_drilled_and_restored_and_a_broken_log_changes_nothing() 
     tamper.args(["-o", "pipefail", "-c", script, "-"]).args(streamed.objects(".gz.age"));
     run(tamper.envs(place.variables.clone())).expect(0);
     let (succeeded, logs) = job(place, "tampered");
+    let logs = logs.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(
-        !succeeded && (logs.contains("gives the hash") || logs.contains(&format!("@{}", tampered - 1))),
+        !succeeded && (logs.contains("cannot be trusted") || logs.contains(&format!("@{}", tampered - 1))),
         "{logs}"
     );
     let reasons = || place.get("job", "tampered")["status"]["conditions"].to_string();
