@@ -70,7 +70,7 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
     ("tunnel", &["kubernetes", "desired", "observed", "etcd", "pki"]),
     ("snapshot", &["etcd", "input"]),
     ("bucket", &["stack", "snapshot", "input", "progress"]),
-    ("keys", &["stack", "snapshot", "store", "etcd"]),
+    ("keys", &["stack", "snapshot", "bucket", "log", "store", "etcd"]),
     ("log", &["stack", "snapshot", "bucket", "etcd", "input", "progress"]),
     ("store", &["stack", "desired", "observed", "snapshot", "bucket", "log"]),
     ("image", &["desired"]),

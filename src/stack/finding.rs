@@ -11,11 +11,10 @@ use thiserror::Error;
 
 use super::{
     invisible,
-    mask::without_private_keys,
     places::{Places, Position},
     source::NamedText,
 };
-use crate::value::quantity::count;
+use crate::value::{quantity::count, recipient::without_private_keys};
 
 /// Whether the file can still be used.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -53,13 +52,13 @@ pub struct Finding {
 impl Finding {
     /// Sets what is said next to the marked text.
     pub(super) fn label(&mut self, label: impl Into<String>) -> &mut Self {
-        self.label = without_private_keys(label.into());
+        self.label = label.into();
         self
     }
 
     /// Sets what to do.
     pub(super) fn help(&mut self, help: impl Into<String>) -> &mut Self {
-        self.help = Some(without_private_keys(help.into()));
+        self.help = Some(help.into());
         self
     }
 
@@ -236,7 +235,6 @@ impl Finder {
         message: String,
     ) -> &mut Finding {
         let (key, label, file) = (key.to_owned(), String::new(), self.file.clone());
-        let message = without_private_keys(message);
         self.found.push(Finding { code, severity, message, help: None, label, key, span, first: None, file });
         self.found.last_mut().expect("one was pushed")
     }
@@ -269,6 +267,12 @@ impl Finder {
         };
         let mut found: Vec<Finding> = self.found.iter().filter(trusted).cloned().collect();
         found.sort_by_key(|finding| (finding.span.start, finding.severity, finding.span.end));
+        for Finding { message, label, help, .. } in &mut found {
+            [message, label]
+                .into_iter()
+                .chain(help)
+                .for_each(|text| *text = without_private_keys(text.clone()));
+        }
         (found, self.places)
     }
 

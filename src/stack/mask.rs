@@ -6,7 +6,7 @@
 use std::ops::Range;
 
 use super::{finding::holds, invisible::plain, places::Places};
-use crate::value::recipient::PRIVATE;
+use crate::value::recipient::without_private_keys;
 
 /// Keys whose values, and everything inside them, are secret.
 const SECRET: [&str; 2] = ["cluster.token", "etcd.extra_env"];
@@ -35,16 +35,6 @@ pub(super) fn masked(text: &str, places: &Places, whole: bool) -> String {
         lines_with_secrets(text).into_iter().for_each(|range| hide(&mut bytes, range));
     }
     without_private_keys(String::from_utf8(bytes).unwrap_or_else(|_| text.to_owned()))
-}
-
-/// A private key does not belong in the file, but it is easily taken for the public one.
-pub(super) fn without_private_keys(mut text: String) -> String {
-    let starts: Vec<usize> = text.match_indices(PRIVATE).map(|(start, _)| start + PRIVATE.len()).collect();
-    for start in starts {
-        let length = text[start..].bytes().take_while(|c| c.is_ascii_alphanumeric() || *c == b'-').count();
-        text.replace_range(start..start + length, &"*".repeat(length));
-    }
-    text
 }
 
 fn hide(bytes: &mut [u8], value: Range<usize>) {

@@ -30,3 +30,13 @@ pub fn parse(key: &str) -> Result<Box<dyn Recipient + Send>, String> {
     };
     parsed.ok_or_else(|| why.to_owned())
 }
+
+/// Hides each private key, byte for byte. One is easily put into a stack file in place of the public key.
+pub fn without_private_keys(mut text: String) -> String {
+    let starts: Vec<usize> = text.match_indices(PRIVATE).map(|(start, _)| start + PRIVATE.len()).collect();
+    for start in starts {
+        let length = text[start..].bytes().take_while(|c| c.is_ascii_alphanumeric() || *c == b'-').count();
+        text.replace_range(start..start + length, &"*".repeat(length));
+    }
+    text
+}
