@@ -14,7 +14,7 @@ use crate::harness::{
 mod drains;
 mod meanwhile;
 mod people;
-mod prometheus;
+pub mod prometheus;
 mod random;
 mod repairs;
 

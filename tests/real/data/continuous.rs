@@ -6,14 +6,17 @@ use serde_json::{Value, json};
 
 use crate::{
     data::scheduled::job,
+    guard::prometheus::{MONITORING, Prometheus},
     harness::{
         changing::members,
+        identities::Identity,
         kubernetes::{Place, fault, kubectl, may_break, run, says, wait_until},
         link::Link,
         load::Load,
         s3::{IMAGE, KEYS, SECRET, Server, server},
         snapshots::{ALLOWED, has},
     },
+    objects::monitoring::kinds,
 };
 
 const STREAMER: &str = "--selector=app.kubernetes.io/name=etcdctl-stack-streamer";
@@ -316,4 +319,34 @@ fn any_moment_is_proven_drilled_and_restored_and_a_broken_log_changes_nothing() 
         assert!(!bytes.contains("a-known-value") && !bytes.contains("/app/"), "{object:?}");
         assert!(bytes.starts_with("age-encryption.org/v1") || bytes.starts_with('{'), "{object:?}");
     }
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_streamer_is_scraped_and_a_deployer_hibernates_and_destroys_it_without_a_gap() {
+    if !may_break("a streamer") {
+        return;
+    }
+    kinds(&Place::new("kinds", ""));
+    let streamed = Streamed::new("orders", 1, MONITORING);
+    let place = &streamed.place;
+    let prometheus = Prometheus::scraping(place, &["orders", "orders-streamer"]);
+    let count = |query: &str| prometheus.values(query).map(|values| values.len());
+    let alert = "ALERTS{alertname=\"EtcdContinuousBackupBehind\"}";
+    wait_until("it is scraped", 60, || count("etcdctl_stack_changes_timelines_total == 1") == Some(1));
+    wait_until("no alert is pending", 30, || count(alert) == Some(0));
+
+    let deployer = Identity::beside(place, "deployer", &["apply.yaml", "streamer.yaml", "monitoring.yaml"]);
+    let apply = || deployer.tool("apply", &["--auto-approve", "--allow-downtime"]).expect(0);
+    streamed.edit("[cluster]\n", "[cluster]\nhibernate = true\n");
+    apply();
+    wait_until("the alert is pending", 60, || count(alert) == Some(1));
+    streamed.edit("hibernate = true\n", "");
+    apply();
+    streamed.is_up_to_date();
+    let last = place.put(&["key", "the last"]);
+    deployer.tool("destroy", &["--auto-approve", "--skip-snapshot"]).expect(0);
+    place.kubectl(&["get", &streamed.deployment()]).expect(1);
+    wait_until("the log has the last write", 30, || streamed.timelines()[0]["to"]["revision"] == last);
+    assert_eq!(streamed.timelines().len(), 1);
 }

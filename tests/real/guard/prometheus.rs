@@ -17,7 +17,7 @@ use crate::{
     objects::monitoring::kinds,
 };
 
-const MONITORING: &str = "[monitoring]\npod_monitor = true\nrules = true\n";
+pub const MONITORING: &str = "[monitoring]\npod_monitor = true\nrules = true\n";
 
 fn program(name: &str) -> Command {
     Command::new(
@@ -31,7 +31,7 @@ fn write(folder: &Path, name: &str, content: &Value) -> PathBuf {
     folder.join(name)
 }
 
-struct Prometheus(Child, String);
+pub struct Prometheus(Child, String);
 
 impl Drop for Prometheus {
     fn drop(&mut self) {
@@ -41,7 +41,7 @@ impl Drop for Prometheus {
 }
 
 impl Prometheus {
-    fn scraping(place: &Place, monitors: &[&str]) -> Self {
+    pub fn scraping(place: &Place, monitors: &[&str]) -> Self {
         let folder = place.file.parent().expect("a folder");
         let rules = write(folder, "rules.json", &place.get("prometheusrule", "orders")["spec"]);
         let jobs: Vec<Value> = monitors.iter().map(|name| job(place, name)).collect();
@@ -56,7 +56,7 @@ impl Prometheus {
     }
 
     /// The values of a query; `None` if it fails.
-    fn values(&self, query: &str) -> Option<Vec<String>> {
+    pub fn values(&self, query: &str) -> Option<Vec<String>> {
         let url = format!("http://{}", self.1);
         let answer = run(program("promtool").args(["query", "instant", "-o", "json", &url, query]));
         let all: Vec<Value> = serde_json::from_str(&answer.stdout).ok()?;
