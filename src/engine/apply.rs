@@ -164,7 +164,7 @@ where
         let options = Options { approved: digest.to_owned(), ..self.runner.options.clone() };
         let risk = Risk::of(plan, |in_folder| self.runner.permissions.missing(in_folder).is_empty());
         self.world.follow(Route::of(&planned.desired.stack, Saver::Run(self.folder_from, risk))).await;
-        let mut report = execute(plan, names, &self.world, &options, stop, events).await;
+        let mut report = Box::pin(execute(plan, names, &self.world, &options, stop, events)).await;
         if report.outcome == Outcome::Completed {
             let (number, title) = (report.done + 1, "check that nothing is left to do".to_owned());
             match self.check_again(plan).await {

@@ -164,7 +164,7 @@ impl Handle {
         self.is_for(&file.checked.stack)?;
         let (folder, stack) = (self.snapshots.as_deref(), &file.checked.stack);
         let mut planned =
-            with_snapshots_in(folder, &self.reader(), stack, intent, self.clock.machine()).await?;
+            Box::pin(with_snapshots_in(folder, &self.reader(), stack, intent, self.clock.machine())).await?;
         file.complete(&mut planned, intent);
         planned.plan.warnings.extend(self.clock.is_wrong());
         Ok(planned)
@@ -210,8 +210,8 @@ impl Handle {
         stop: &Stop,
         events: &mut dyn FnMut(Event),
     ) -> Result<Report, Refused> {
-        let locked = self.lock(ready, settings, |_| {}).await.map_err(Refused::Cluster)?;
-        let ended = locked.run(ready.planned(), stop, events).await;
+        let locked = Box::pin(self.lock(ready, settings, |_| {})).await.map_err(Refused::Cluster)?;
+        let ended = Box::pin(locked.run(ready.planned(), stop, events)).await;
         locked.unlock().await;
         ended
     }

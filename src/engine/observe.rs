@@ -120,7 +120,7 @@ async fn read_and_plan(
 ) -> Result<Planned, kubernetes::Error> {
     reader.expect_forwards(if stack.hibernate { 0 } else { stack.members.into() });
     let (desired, mut observed) = survey.begin(&desired(stack), reads::PLAN, unless_as_applied).await?;
-    let plan = survey.plan(&desired, &mut observed, reader.corrected(clock())).await?;
+    let plan = Box::pin(survey.plan(&desired, &mut observed, reader.corrected(clock()))).await?;
     Ok(Planned { plan, desired, observed })
 }
 

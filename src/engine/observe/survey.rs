@@ -66,8 +66,9 @@ impl<'a> Survey<'a> {
         meanwhile: Meanwhile,
     ) -> Result<(Desired, Observed), Error> {
         let reader = self.reader;
-        let (target, (desired, mut observed)) =
-            reader.on_one_connection(reader.target(), self.stack(wanted, set, meanwhile)).await?;
+        // Unboxed, each caller would have copies of this future, and together they would fill a thread's stack.
+        let stack = Box::pin(self.stack(wanted, set, meanwhile));
+        let (target, (desired, mut observed)) = reader.on_one_connection(reader.target(), stack).await?;
         observed.live.target = target;
         Ok((desired, observed))
     }
