@@ -57,8 +57,9 @@ fn a_first_member_that_cannot_write_is_cured_by_running_as_root() {
     }
     let place = Place::new("rooted", &file(1, ""));
     let _volume = host_volume(&place, 0);
+    // Between its third start and its fourth: while it runs, the timeout has no last words to show.
     says(
-        &place.tool("apply", &["--auto-approve", "--step-timeout", "15s"]).expect(5),
+        &place.tool("apply", &["--auto-approve", "--step-timeout", "27s"]).expect(5),
         &["permission denied"],
     );
     place.write(&file(1, ROOT));
