@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! finder.rs    chooses a member
-//! follow.rs    watches it, and decides whether a timeline goes on
+//! follow.rs    watches it, and decides whether a timeline continues
 //! spool.rs     keeps segments on disk
 //! here         uploads those in order, and gives each timeline a snapshot
 //! ```
@@ -105,7 +105,7 @@ impl<'a> Streamer<'a> {
         })
     }
 
-    /// Works until it cannot go on, and returns why. Keeps `health` up to date.
+    /// Works until it cannot continue, and returns why. Keeps `health` up to date.
     pub async fn run(&self, health: &Arc<Mutex<Health>>) -> String {
         let report = async {
             while self.refused_since.get().is_none_or(|since| since.elapsed() < REFUSED) {

@@ -51,7 +51,7 @@ pub fn deployment(stack: &Stack, names: &Names) -> Option<Object> {
     spec["terminationGracePeriodSeconds"] = json!(10);
     disk::request(spec, disk::needed(spec, stack.etcd.quota + SEGMENTS));
     disk::reserve_nothing(spec);
-    // The old pod goes on until the new one has caught up. With encryption it must not, or it would keep
+    // The old pod runs until the new one has caught up. With encryption it must not, or it would keep
     // storing plain data, or use a key that was withdrawn, while the new one cannot start.
     let unavailable = u8::from(!backup.encrypt_to.is_empty());
     let spec = json!({

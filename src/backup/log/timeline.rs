@@ -115,7 +115,7 @@ pub fn sorted(mut all: Vec<Timeline>) -> Vec<Timeline> {
 pub fn choose(all: &[Timeline], point: Point, now: Timestamp) -> Result<&Timeline, Error> {
     let mut covering = all.iter().filter(|one| one.covers(point));
     let Some(newest) = covering.next() else { return Err(not_covered(all, point, now)) };
-    // A restore and a gap both go on with higher revisions. An empty cluster in place of a lost one does not.
+    // A restore and a gap both continue with higher revisions. An empty cluster in place of a lost one does not.
     // Before revision 2, nothing was written.
     let is_superseded = |one: &Timeline| point == Point::End && one.end().0 < newest.name.start.max(2);
     let rivals: Vec<&Timeline> =

@@ -22,7 +22,7 @@ const PATIENCE: Duration = Duration::from_millis(500);
 pub struct Finder<'a> {
     /// Their URLs, or one of them.
     pub urls: &'a [Uri],
-    /// A name for the addresses of all members, however many there are by now. They share a certificate.
+    /// A name for the addresses of all members, however many there are. They share a certificate.
     pub service: Option<&'a str>,
     /// The folder with the operator's certificate, which is renewed in place.
     pub certificate: Option<&'a Path>,

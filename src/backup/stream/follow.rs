@@ -1,6 +1,6 @@
-//! One watch on all keys, and the rule that says whether a timeline goes on.
+//! One watch on all keys, and the rule that says whether a timeline continues.
 //!
-//! A connection watches from the last revision of a timeline, not from the next one. The timeline goes on if
+//! A connection watches from the last revision of a timeline, not from the next one. The timeline continues if
 //! the cluster has reached that revision, and sends the same changes for it. That covers restores, gaps, and
 //! disks that were rolled back.
 //!
@@ -38,7 +38,7 @@ const LEASES: usize = 20_000;
 enum Interruption {
     /// Another member, or a later attempt, may do.
     Member(String),
-    /// The timeline cannot go on.
+    /// The timeline cannot continue.
     Gap(String),
     Disk(io::Error),
 }

@@ -90,7 +90,7 @@ impl Spool {
         Ok(spool)
     }
 
-    /// Goes on after a segment that is closed.
+    /// Continues after a segment that is closed.
     pub fn resume(&mut self, mut position: Position) {
         position.end.first = position.end.last + 1;
         self.closed.1 = position.end.complete;

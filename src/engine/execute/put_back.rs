@@ -52,7 +52,7 @@ impl<W: World> Run<'_, W> {
         self.write_journal().await
     }
 
-    /// Goes on until the outcome of a request is not known. Then the watch has to show it.
+    /// Writes until the outcome of a request is not known. Then the watch has to show it.
     async fn write_unchanged(
         &mut self,
         keys: &PutBack,

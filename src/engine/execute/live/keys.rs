@@ -48,6 +48,6 @@ impl LiveWorld {
 
 fn compacted() -> Failure {
     Failure::Refused(
-        "etcd has compacted its history since the plan was made; `plan` says how to go on".to_owned(),
+        "etcd has compacted its history since the plan was made; `plan` says what to do next".to_owned(),
     )
 }
