@@ -69,14 +69,18 @@ impl Refusal {
 
 /// Reads and checks stack files, and prints each finding once.
 pub fn open(files: Vec<Found>, output: &Output) -> Vec<Entry> {
-    let mut reported = Reported::default();
+    read(files, Reported::default(), output)
+}
+
+fn read(files: Vec<Found>, mut reported: Reported, output: &Output) -> Vec<Entry> {
     let entry = |found: Found| Entry { loaded: stacks::open(&found.path, &mut reported, output), found };
     files.into_iter().map(entry).collect()
 }
 
-/// The same for a command that asks the clusters, without the stacks that `--context` leaves out.
+/// The same for a command that only asks the clusters: without warnings, and without the stacks that
+/// `--context` leaves out.
 pub fn of_contexts(files: Vec<Found>, global: &Global, output: &Output) -> Result<Vec<Entry>, Exit> {
-    let mut entries = open(files, output);
+    let mut entries = read(files, Reported::without_warnings(true), output);
     let checked = contexts::check(&entries, global, output);
     checked.and_then(|()| contexts::select(&mut entries, global, output)).map_err(|why| why.print(output))?;
     Ok(entries)

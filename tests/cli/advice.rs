@@ -95,3 +95,16 @@ fn flags_after_two_dashes_belong_to_the_command() {
     let arguments = ["connect", "good.toml", "--kubeconfig", "no-such-file", "--", "tool", "-out=a", "-var"];
     assert!(err(&run(folder.path(), &arguments)).contains("no-such-file"));
 }
+
+#[test]
+fn warnings_about_the_file_are_for_commands_that_check_or_apply_it() {
+    let folder = folder();
+    let single = "[stack]\nname = \"one\"\nnamespace = \"one\"\n[cluster]\nmembers = 1\n";
+    std::fs::write(folder.path().join("one.toml"), single).unwrap();
+    let warns = |words: &[&str]| {
+        err(&run(folder.path(), &[words, &["--kubeconfig", "no-such-file"]].concat())).contains("members = 1")
+    };
+    assert!(["check", "plan", "apply"].iter().all(|command| warns(&[command, "one.toml"])));
+    assert!(!["status", "connect", "history", "backup"].iter().any(|command| warns(&[command, "one.toml"])));
+    assert!(!warns(&["status", "one.toml", "good.toml"]));
+}

@@ -113,9 +113,9 @@ fn help_for_unreadable(error: &io::Error, wanted: Wanted) -> Option<&'static str
     Some(if wanted == Wanted::Stack { for_stack } else { for_plan })
 }
 
-/// Reads and checks a file; prints its findings.
+/// Reads and checks a file for a command that does not apply it, so only errors are printed.
 pub fn load(path: &Path, output: &Output) -> Result<StackFile, Exit> {
-    open(path, &mut Reported::default(), output).map_err(|_| Exit::Error)
+    open(path, &mut Reported::without_warnings(true), output).map_err(|_| Exit::Error)
 }
 
 /// The same. Returns the findings of a file that cannot be used, for programs.
@@ -139,7 +139,7 @@ pub fn checked(
     match StackFile::of(file, text) {
         Ok(loaded) => {
             let warnings = reported.new_ones(&loaded.checked.warnings);
-            if !warnings.is_empty() && !reported.is_warned {
+            if !warnings.is_empty() && !reported.is_quiet {
                 output.say(&diagnostics(&warnings, output.progress));
             }
             Ok(loaded)
@@ -172,14 +172,14 @@ pub fn verdict(file: &str, findings: &Findings) -> String {
 #[derive(Debug, Default)]
 pub struct Reported {
     shown: BTreeSet<(String, usize, String)>,
-    /// Whether another process has shown the warnings.
-    is_warned: bool,
+    /// Whether warnings are left out.
+    is_quiet: bool,
 }
 
 impl Reported {
-    /// Nothing yet, unless another process has shown the warnings.
-    pub fn unless(is_warned: bool) -> Self {
-        Reported { is_warned, ..Reported::default() }
+    /// Nothing yet. Warnings are for `check`, `plan` and `apply`, and a child process does not repeat them.
+    pub fn without_warnings(is_quiet: bool) -> Self {
+        Reported { is_quiet, ..Reported::default() }
     }
 
     /// Those that were not shown for an earlier file.
