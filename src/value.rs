@@ -9,6 +9,7 @@ pub(crate) mod git_ops;
 pub mod key;
 pub mod limit;
 pub mod member;
+pub mod member_log;
 pub mod object;
 pub mod options;
 pub(crate) mod point;

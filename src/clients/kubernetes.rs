@@ -17,6 +17,7 @@ mod content;
 mod dry_run;
 mod error;
 mod event;
+mod evidence;
 mod exec;
 mod former;
 mod git_ops;

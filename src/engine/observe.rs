@@ -118,6 +118,7 @@ async fn read_and_plan(
     stack: &Stack,
     clock: fn() -> Timestamp,
 ) -> Result<Planned, kubernetes::Error> {
+    survey.clock = clock;
     reader.expect_forwards(if stack.hibernate { 0 } else { stack.members.into() });
     let (desired, mut observed) = survey.begin(&desired(stack), reads::PLAN, unless_as_applied).await?;
     let plan = Box::pin(survey.plan(&desired, &mut observed, reader.corrected(clock()))).await?;

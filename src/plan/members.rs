@@ -2,6 +2,7 @@
 
 pub mod budget;
 pub mod cluster_health;
+pub mod evidence;
 pub mod hibernate;
 pub mod member_state;
 pub mod membership;

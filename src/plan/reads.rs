@@ -53,6 +53,8 @@ pub(crate) enum Read {
     WholeGuardView,
     /// The users and roles of etcd.
     Auth,
+    /// What Kubernetes and the logs say about members that do not serve.
+    Evidence,
     /// The stack's snapshots, while its cluster is down or gone.
     Snapshots,
     /// How keys differ from those that are to be restored.
@@ -90,6 +92,7 @@ pub(crate) const PLAN: &[Read] = &[
     Neighbours,
     Setbacks,
     Auth,
+    Evidence,
     Snapshots,
     Keys,
     RecoveringPod,
@@ -111,7 +114,7 @@ pub(crate) fn due(
     let stateful_set = live.object(&names.stateful_set());
     let waits_for = |read: Read| match read {
         Passwords | Kinds | GuardView => Milestone::File,
-        Auth | Snapshots | Keys | RecoveringPod | Vitals => Milestone::Members,
+        Auth | Evidence | Snapshots | Keys | RecoveringPod | Vitals => Milestone::Members,
         _ => Milestone::Objects,
     };
     let applies = |read: Read| match read {
@@ -121,6 +124,7 @@ pub(crate) fn due(
         }
         Neighbours => intent.end == Some(Ending::Destroy),
         Snapshots => is_down(desired, observed) && intent.end.is_none(),
+        Evidence => intent.end.is_none() && !desired.stack.hibernate,
         _ => true,
     };
     set.iter().copied().filter(|read| waits_for(*read) == reached && applies(*read)).collect()

@@ -31,6 +31,7 @@ mod member;
 mod schedule;
 mod streamer;
 
+pub(crate) use crate::world::observed::Clue;
 pub use attention::SOON;
 pub use member::members;
 
@@ -166,6 +167,12 @@ pub struct MemberStatus {
     pub healthy: Option<bool>,
     /// What is wrong with it, in words that follow its name.
     pub problem: Option<String>,
+    /// Why, if the evidence shows that; or that this is not known.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cause: Option<String>,
+    /// What Kubernetes, its log and its peers say, if it does not serve.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub evidence: Vec<Clue>,
     /// Its version.
     pub version: Option<String>,
     /// The node of its pod.
@@ -291,6 +298,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
         status.attention.extend(lost.map(|blocked| blocked.reason.clone()));
     }
     status.attention.extend(attention::attention(&status));
+    status.attention.extend(member::unready(&roster, now));
     status.attention.extend(disks::attention(desired, &roster));
     status.attention.extend(streamer_trouble);
     status.attention.extend(plan::guard_notices(desired, live, now));
@@ -369,9 +377,9 @@ fn problems(
             });
             (known && !desired.stack.hibernate).then_some(problem).into_iter().collect()
         }
-        // If no pod is running, there is nobody to ask.
         Members::Failed(_) if !members.is_empty() && members.iter().all(|one| one.healthy == Some(false)) => {
-            vec!["no member is running".to_owned()]
+            let runs = roster.members().any(|known| known.pod.is_some_and(|pod| pod.runs()));
+            vec![if runs { "no member answers" } else { "no member is running" }.to_owned()]
         }
         Members::Failed(_) => Vec::new(),
     }

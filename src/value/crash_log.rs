@@ -139,6 +139,13 @@ pub(crate) fn fault(words: &str) -> Option<&'static str> {
     row(words).filter(|row| !COMMON.contains(row)).map(|row| row.1)
 }
 
+/// The fault that a process which still runs has logged, if it is one of its disk or its cluster.
+pub(crate) fn lasting_fault(line: &str) -> Option<&'static str> {
+    let lasts =
+        ["no space left on device", "read-only file system", "input/output error", "cluster ID mismatch"];
+    ROWS.iter().find(|row| lasts.contains(&row.0) && line.contains(row.0)).map(|row| row.1)
+}
+
 /// Returns the most informative line; of JSON, its message and error.
 pub fn said(words: &str) -> String {
     let lines: Vec<&str> = words.lines().map(str::trim).filter(|line| is_informative(line)).collect();
@@ -165,7 +172,7 @@ fn row(words: &str) -> Option<&'static Row> {
 }
 
 /// Whether a line is informative: every member warns about its ports at startup.
-fn is_informative(line: &str) -> bool {
+pub(super) fn is_informative(line: &str) -> bool {
     !line.is_empty() && !line.contains("Running http and grpc server on single port")
 }
 
@@ -226,7 +233,7 @@ fn before<'a>(lines: &[&'a str], mark: &str) -> Option<&'a str> {
 
 /// The start and end of a text: etcd puts the reason last, after whole member
 /// lists.
-fn shortened(text: &str) -> String {
+pub(crate) fn shortened(text: &str) -> String {
     const HEAD: usize = 100;
     const TAIL: usize = 120;
     let length = text.chars().count();

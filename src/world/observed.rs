@@ -24,6 +24,7 @@ use crate::value::{
 
 mod dormant;
 mod event;
+mod evidence;
 mod former;
 pub mod guard;
 mod inventory;
@@ -37,6 +38,7 @@ mod trouble;
 mod unread;
 
 pub use event::{Event, Eviction};
+pub use evidence::{Clue, Evidence};
 pub use former::{Former, GitOps, HelmRelease, PartOfRelease};
 pub use inventory::Inventory;
 pub use journal::DormantCluster;
@@ -139,6 +141,9 @@ pub struct Live {
     /// How keys differ from those that are to be restored, if that was asked. It is never stored.
     #[serde(skip)]
     pub keys: Option<Result<KeyChanges, NotCompared>>,
+    /// What is reported about each member that does not serve, by name. It is never stored.
+    #[serde(skip)]
+    pub evidence: BTreeMap<String, Evidence>,
     /// Who holds the lock, or held it last without releasing it.
     pub lease: Lookup<LeaseHolder>,
     /// The last pause of the guard, which may be over.
@@ -184,6 +189,7 @@ impl Live {
             has_snapshot: false,
             snapshots: Snapshots::default(),
             keys: None,
+            evidence: BTreeMap::new(),
             lease: unread(),
             pause: None,
             guard_view: guard::ClusterView::default(),
@@ -276,6 +282,9 @@ pub struct Pod {
     pub phase: String,
     /// Whether it passes its readiness probe.
     pub ready: bool,
+    /// Since when it has not, if that is known. It is never stored.
+    #[serde(skip)]
+    pub unready_since: Option<Timestamp>,
     /// Whether it is being deleted.
     pub terminating: bool,
     /// The image of its etcd container.
@@ -316,6 +325,18 @@ pub struct Pod {
     /// `ImagePullBackOff`, `Unschedulable` or `Evicted`, with the message of the
     /// kubelet or scheduler.
     pub trouble: Option<Trouble>,
+}
+
+impl Pod {
+    /// Whether its etcd process runs, and is not being stopped.
+    pub(crate) fn runs(&self) -> bool {
+        self.phase == "Running" && self.trouble.is_none() && !self.terminating
+    }
+
+    /// Whether it has not been Ready for longer than a start or a restart usually takes.
+    pub(crate) fn stays_unready(&self, now: Timestamp) -> bool {
+        self.unready_since.is_some_and(|since| now.duration_since(since).as_secs() >= 30)
+    }
 }
 
 /// A pod template that the StatefulSet's controller has kept.

@@ -259,6 +259,7 @@ impl Recording {
             lease: Lookup::Absent,
             pause: None,
             guard_view: Default::default(),
+            evidence: Default::default(),
             has_snapshot: true,
             former: self.former.clone().map_or(Lookup::Absent, Lookup::Found),
             unknown_kinds: self.unknown_kinds.clone(),

@@ -2,6 +2,7 @@
 //! then, and the run for the members as they are.
 
 pub(crate) mod admission;
+pub(crate) mod causes;
 pub(crate) mod certificates;
 pub mod claims;
 pub(crate) mod finalizers;

@@ -92,6 +92,7 @@ impl Simulator {
             pause: None,
             keys: None,
             guard_view: Default::default(),
+            evidence: Default::default(),
             target: Target { context: "simulator".into(), cluster_uid: Lookup::Found("c".into()) },
             kubernetes: None,
             objects,
@@ -313,6 +314,7 @@ impl State {
             mounts_no_claim: false,
             killed_for_memory: None,
             evicted: None,
+            unready_since: None,
             counted: [].into(),
             finalizers: finalizers(&self.obstacles.held_pods, ordinal),
             stop_hook: pod.armed.then(|| StopHook {

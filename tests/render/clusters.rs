@@ -18,6 +18,8 @@ fn member(ordinal: u64) -> MemberStatus {
         listed: Some(true),
         healthy: Some(true),
         problem: None,
+        cause: None,
+        evidence: Vec::new(),
         version: Some("3.6.16".into()),
         node: Some(format!("worker-{ordinal}")),
         zone: Some("eu-1a".into()),

@@ -311,6 +311,7 @@ fn killed(plan: &Plan, who: &str) -> Live {
         pause: None,
         keys: None,
         guard_view: Default::default(),
+        evidence: Default::default(),
         target: plan.target.clone(),
         kubernetes: None,
         objects: BTreeMap::new(),

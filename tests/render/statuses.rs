@@ -36,6 +36,7 @@ fn empty() -> Observed {
         pause: None,
         keys: None,
         guard_view: Default::default(),
+        evidence: Default::default(),
         kubernetes: None,
         target,
         objects: keys.into_iter().map(|key| (key, Lookup::Absent)).collect(),
@@ -110,6 +111,7 @@ fn pod(ordinal: usize) -> Pod {
         mounts_no_claim: false,
         killed_for_memory: None,
         evicted: None,
+        unready_since: None,
         counted: [].into(),
         finalizers: Vec::new(),
         restarts: 0,
@@ -416,8 +418,8 @@ orders-0  voter  NOT OK  3.6.16   20 KiB of 4 GiB  node-0  -     a0
 orders-1  voter  NOT OK  -        -                -       -     a1
 orders-2  voter  NOT OK  -        -                -       -     a2
 ✗ orders-0 reports a different leader than the others
-✗ orders-1 has no pod; the StatefulSet will create one
-✗ orders-2 has no pod; the StatefulSet will create one
+✗ orders-1 has no pod; the StatefulSet has not created one yet
+✗ orders-2 has no pod; the StatefulSet has not created one yet
 ✗ there is no quorum: 0 of 3 voters healthy, 2 needed
 
 ✗ claims cannot be read: not asked

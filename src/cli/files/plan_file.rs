@@ -106,7 +106,8 @@ pub fn stack_or_plan(
 ) -> Result<(StackFile, Option<Made>), Exit> {
     let text = stacks::read(path, Wanted::Stack, output).map_err(|_| Exit::Error)?;
     let checked = |file: &str, text: &str| {
-        stacks::checked(file, text, &mut Reported::without_warnings(is_warned), output).map_err(|_| Exit::Error)
+        stacks::checked(file, text, &mut Reported::without_warnings(is_warned), output)
+            .map_err(|_| Exit::Error)
     };
     if !Saved::looks_like_one(&text) {
         return Ok((checked(&path.display().to_string(), &text)?, None));

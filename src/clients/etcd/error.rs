@@ -23,8 +23,6 @@ use crate::value::limit::{self, Exceeded};
 pub const NO_USER: &str = "user name is empty";
 /// The error for a missed deadline where its length is not known.
 const NO_ANSWER: &str = "no answer within the deadline";
-/// Restarted without a quorum, a member accepts TCP and never answers TLS.
-const AS_MUTE: &str = "; a member does not accept connections while it waits for a quorum";
 
 /// Why a request to a member failed. The caller adds which member and which
 /// request.
@@ -216,7 +214,7 @@ fn without_answer(cause: &(dyn error::Error + 'static)) -> Error {
         return Error::Unreachable(text);
     }
     if chain.iter().any(|cause| is_connect_timeout(*cause)) {
-        return Error::Unreachable(format!("no connection within {} s{AS_MUTE}", CONNECT_TIMEOUT.as_secs()));
+        return Error::Unreachable(format!("no connection within {} s", CONNECT_TIMEOUT.as_secs()));
     }
     if text.contains("received fatal alert") {
         return Error::Refused(describe(&text));
@@ -398,7 +396,7 @@ mod tests {
     async fn a_dial_that_hangs_is_abandoned_after_the_connect_timeout() {
         let dial: Dial = Arc::new(|| std::future::pending().boxed());
         let error = Client::plain("orders-0", dial, None).unwrap().status().await.unwrap_err();
-        assert_eq!(error.to_string(), format!("cannot be reached: no connection within 5 s{AS_MUTE}"));
+        assert_eq!(error.to_string(), "cannot be reached: no connection within 5 s");
     }
 
     #[test]

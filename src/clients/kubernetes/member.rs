@@ -1,12 +1,12 @@
 //! What Kubernetes knows about one member beyond its pod: its log, its evictions, and what admission
 //! would say about its next pod.
 
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, time::Duration};
 
 use http::Method;
 use serde_json::{Value, json};
 
-use super::{Reader, content::Content, dry_run, path, quoted, read, secret};
+use super::{Error, Reader, content::Content, dry_run, path, quoted, read, secret};
 use crate::{
     desired::{Names, pod_from},
     value::{
@@ -14,11 +14,13 @@ use crate::{
         object::{CONTAINER, Object, ObjectKey, items},
         vitals::{self, RECENT_SECONDS},
     },
-    world::observed::{Event, Eviction, Lookup, Proposal, SecretFacts},
+    world::observed::{Eviction, Lookup, Proposal, SecretFacts},
 };
 
 /// More than a member logs in a few seconds, unless something else is wrong with it.
 const LOG_BYTES: u32 = 1 << 20;
+/// How long a kubelet gets to send a log. The API server waits much longer for one that is cut off.
+const KUBELET: Duration = Duration::from_secs(4);
 
 impl Reader {
     /// Asks whether the pod that the StatefulSet would create for this member now is admitted. The
@@ -51,13 +53,19 @@ impl Reader {
 
     /// The members that this one has just logged as unreachable; none if its log cannot be read.
     pub(crate) async fn unreached_by(&self, pod: &ObjectKey) -> BTreeMap<Id, String> {
-        let query = format!("container={CONTAINER}&sinceSeconds={RECENT_SECONDS}&limitBytes={LOG_BYTES}");
-        match self.http.get(&format!("{}/log?{query}", path::object(pod))).await.map(|answer| answer.body) {
-            Ok(Value::String(log)) => vitals::unreached(&log),
+        let log = self.log(pod, &format!("sinceSeconds={RECENT_SECONDS}")).await;
+        vitals::unreached(&log.unwrap_or_default())
+    }
+
+    /// The part of a member's log that this query selects.
+    pub(crate) async fn log(&self, pod: &ObjectKey, query: &str) -> Result<String, Error> {
+        let path = format!("{}/log?container={CONTAINER}&{query}&limitBytes={LOG_BYTES}", path::object(pod));
+        let answer = tokio::time::timeout(KUBELET, self.http.get(&path)).await;
+        Ok(match answer.map_err(|_| Error::Timeout { seconds: KUBELET.as_secs() })??.body {
+            Value::String(log) => log,
             // A single line is read as JSON.
-            Ok(line) => vitals::unreached(&line.to_string()),
-            Err(_) => BTreeMap::new(),
-        }
+            line => line.to_string(),
+        })
     }
 
     /// The last eviction of a pod of this name. The pod itself is replaced within seconds.
@@ -71,13 +79,6 @@ impl Reader {
             Some(Eviction { at: read::last_seen(event).parse().ok()?, message })
         };
         items(&answer.ok()?.body["items"]).filter_map(eviction).max_by_key(|one| one.at)
-    }
-
-    /// Why the StatefulSet last failed to create this pod: a quota, a policy, a webhook.
-    pub(crate) async fn events_of_no_pod(&self, set: &Object, pod: &str) -> Vec<Event> {
-        let mut events = self.events(&set.key, set.uid().unwrap_or_default()).await;
-        events.retain(|event| event.message.contains(pod));
-        events
     }
 
     /// What a Secret with a certificate contains now.

@@ -50,6 +50,7 @@ pub fn pod(value: &Value) -> Pod {
         node: text(value, "/spec/nodeName"),
         phase: text(value, "/status/phase").unwrap_or_default(),
         ready: holds(value, "Ready"),
+        unready_since: unready_since(value),
         terminating: value.pointer("/metadata/deletionTimestamp").is_some(),
         image: etcd_container(value, CONTAINERS).and_then(|container| text(container, "/image")),
         client_port: port(value, "client").or_else(|| listening_port(value, "listen-client-urls")),
@@ -68,6 +69,15 @@ pub fn pod(value: &Value) -> Pod {
         owner: controller(value),
         trouble: trouble(value),
     }
+}
+
+/// A pod that has no node yet has no such condition.
+fn unready_since(pod: &Value) -> Option<Timestamp> {
+    let since = match condition(pod, "Ready") {
+        Some(ready) => text(ready, "/lastTransitionTime").filter(|_| ready["status"] != "True"),
+        None => text(pod, "/metadata/creationTimestamp"),
+    };
+    since?.parse().ok()
 }
 
 /// The sums over all parts of a pod. A quota counts less if init containers run one after the other.
@@ -123,7 +133,7 @@ fn controller(value: &Value) -> Option<String> {
 const CONTAINERS: &str = "/spec/containers";
 
 /// Where a pod reports the state of its containers.
-const STATES: &str = "/status/containerStatuses";
+pub const STATES: &str = "/status/containerStatuses";
 
 /// A port of the etcd container by its name.
 fn port(value: &Value, name: &str) -> Option<u16> {

@@ -9,7 +9,7 @@ use std::{
 use futures::future::join_all;
 use serde_json::Value;
 
-use super::{Error, Reader, content::Content, parse, path, permissions, quoted, secret};
+use super::{Error, Reader, parse, path, permissions, secret};
 use crate::{
     desired::{Desired, Names, STACK_LABEL},
     value::{
@@ -17,7 +17,7 @@ use crate::{
         object::{Kind, Object, ObjectKey},
     },
     world::observed::{
-        Claim, Event, Journal, Live, Lookup, Neighbours, Node, Password, Pod, Revision, SecretFacts, Target,
+        Claim, Journal, Live, Lookup, Neighbours, Node, Password, Pod, Revision, SecretFacts, Target,
     },
 };
 
@@ -245,31 +245,6 @@ impl Reader {
         }
     }
 
-    /// The latest problems of an object since it was created, newest first and
-    /// without duplicates.
-    pub async fn events(&self, key: &ObjectKey, uid: &str) -> Vec<Event> {
-        let namespace = key.namespace.as_deref().unwrap_or_default();
-        let path = format!("/api/v1/namespaces/{namespace}/events?fieldSelector=involvedObject.uid%3D{uid}");
-        let Ok(answer) = self.http.get(&path).await else { return Vec::new() };
-        let mut events = answer.body["items"].as_array().cloned().unwrap_or_default();
-        events.retain(reports_trouble);
-        // The list is sorted by name, which only says when an event first
-        // happened.
-        events.sort_by(|one, other| last_seen(other).cmp(last_seen(one)));
-        let event = |event: &Value| {
-            let message = quoted::without_values(event["message"].as_str()?, &Content::None);
-            Some(Event { claim: None, reason: event["reason"].as_str()?.to_owned(), message })
-        };
-        let mut told: Vec<Event> = Vec::new();
-        for event in events.iter().filter_map(event) {
-            if !told.contains(&event) {
-                told.push(event);
-            }
-        }
-        told.truncate(3);
-        told
-    }
-
     /// Whether nodes offer disk to pods, judging by a few. Almost all do, so that is assumed if they
     /// cannot be read.
     pub async fn nodes_count_disk(&self) -> bool {
@@ -388,13 +363,6 @@ pub(super) fn lookup<B, T>(
 fn facts(key: &ObjectKey, found: &Result<Option<Value>, Error>) -> Option<(ObjectKey, SecretFacts)> {
     let body = found.as_ref().ok()?.as_ref()?;
     (key.kind == Kind::Secret).then(|| (key.clone(), secret::facts(body)))
-}
-
-/// Warnings, and why a claim has no volume, which Kubernetes reports as normal.
-fn reports_trouble(event: &Value) -> bool {
-    event["type"] == "Warning"
-        || event["reason"] == "FailedBinding"
-        || event["reason"] == "ExternalProvisioning"
 }
 
 /// When an event was last seen: RFC 3339 in UTC, which sorts as text.

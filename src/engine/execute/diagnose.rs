@@ -3,15 +3,15 @@
 
 use std::time::Duration;
 
-use futures::future::join;
+use futures::future::{join, join_all};
 use jiff::Timestamp;
 
 use super::{Halt, Run, World};
 use crate::{
     desired::ORDINALS,
     world::{
-        observed::{Claim, Event, Lookup, Node, Pod, Trouble},
-        rules::{finalizers::Hold, memory},
+        observed::{Claim, Clue, Lookup, Node, Pod, Trouble},
+        rules::{causes, finalizers::Hold, memory},
     },
 };
 
@@ -46,7 +46,7 @@ impl<W: World> Run<'_, W> {
             Some(trouble) => trouble.describe(),
             None if pod.phase == "Pending" => {
                 let events = self.world.events(ordinal).await;
-                let why = events.into_iter().find(|event| adds(event, &pod));
+                let why = events.into_iter().find(|event| event.adds_to(&pod));
                 why.map_or(pod.phase, |why| format!("Pending: {why}"))
             }
             None => state(&pod),
@@ -70,18 +70,18 @@ impl<W: World> Run<'_, W> {
     /// Ends a wait with everything that the person on call would look up next.
     pub(super) async fn gave_up(&mut self, ordinal: usize, reason: String) -> Halt {
         let name = self.names.member(ordinal);
-        let mut events = self.world.events(ordinal).await;
+        let id = self.journal.members.get(&name).map(|member| member.id);
+        let (pod, evidence) = join(self.world.pod(ordinal), self.world.evidence(ordinal, id)).await;
         let mut details = Vec::new();
-        match self.world.pod(ordinal).await {
+        match &pod {
             Lookup::Found(pod) => {
-                details.extend(described(&pod));
-                details.extend(self.lost_node(&pod).await.map(|lost| format!("pod {name} is {lost}")));
+                details.extend(described(pod));
+                details.extend(self.lost_node(pod).await.map(|lost| format!("pod {name} is {lost}")));
                 if pod.trouble.is_none()
                     && let Err(failure) = self.world.status(ordinal).await
                 {
                     details.push(format!("etcd on {name}: {failure}"));
                 }
-                events.retain(|event| adds(event, &pod));
             }
             Lookup::Absent => details.push(format!("pod {name} does not exist")),
             Lookup::Failed(reason) => details.push(format!("pod {name} cannot be read: {reason}")),
@@ -95,7 +95,11 @@ impl<W: World> Run<'_, W> {
                 .iter()
                 .map(|hold| format!("{hold}; to remove that: {}", hold.command(&self.names.namespace))),
         );
-        details.extend(events.into_iter().take(3).map(|event| format!("event: {event}")));
+        let pods = join_all((0..ORDINALS).map(|other| self.world.pod(other))).await;
+        let pods: Vec<&Pod> = pods.iter().filter_map(Lookup::found).collect();
+        let cause = causes::shown(&name, &evidence, &pods, &self.names.peer_url(ordinal));
+        details.extend(cause.map(|cause| format!("cause: {cause}")));
+        details.extend(Clue::lines(&evidence.clues(pod.found()), &mut [].into()));
         details.extend(self.describe_members().await);
         Halt::Stopped { reason, details }
     }
@@ -195,28 +199,12 @@ fn is_unbound(trouble: &Trouble) -> bool {
     trouble.reason == "Unschedulable" && trouble.message.contains("unbound")
 }
 
-/// Whether an event says more than the pod's own state.
-fn adds(event: &Event, pod: &Pod) -> bool {
-    let is = |reason: &str| event.claim.is_none() && event.reason == reason;
-    // The pod's own condition says so while it holds.
-    if is("FailedScheduling") {
-        return false;
-    }
-    let Some(trouble) = &pod.trouble else { return true };
-    if trouble.is_of_image() && is("Failed")
-        || trouble.exit_code.is_some() && (is("BackOff") || is("Unhealthy"))
-    {
-        return false;
-    }
-    !event.message.ends_with(&trouble.message)
-}
-
 #[cfg(test)]
 mod tests {
     use jiff::SignedDuration;
 
     use super::*;
-    use crate::engine::execute::fake::Fake;
+    use crate::{engine::execute::fake::Fake, world::observed::Event};
 
     fn pod() -> Pod {
         let healthy = Fake::of(1).state().pods[&0].clone();
@@ -294,7 +282,7 @@ mod tests {
             ("Unhealthy", "Liveness probe failed: timeout", &pod(), true),
         ] {
             let event = Event { claim: None, reason: reason.to_owned(), message: message.to_owned() };
-            assert_eq!(adds(&event, pod), wanted, "{event}");
+            assert_eq!(event.adds_to(pod), wanted, "{event}");
         }
     }
 

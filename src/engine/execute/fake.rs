@@ -169,6 +169,7 @@ fn pod(name: &str, ordinal: usize) -> Pod {
         mounts_no_claim: false,
         killed_for_memory: None,
         evicted: None,
+        unready_since: None,
         counted: [].into(),
         finalizers: Vec::new(),
         restarts: 0,

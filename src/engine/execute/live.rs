@@ -206,23 +206,13 @@ impl World for LiveWorld {
     }
 
     async fn events(&self, ordinal: usize) -> Vec<observed::Event> {
-        let (pod, claim) = (self.names.pod(ordinal), self.names.claim(ordinal));
-        let mut told = match self.reader.pod(&self.names, ordinal).await {
-            Lookup::Found(found) => self.reader.events(&pod, &found.uid).await,
-            Lookup::Absent => match self.reader.object(&self.names.stateful_set()).await {
-                Lookup::Found(set) => self.reader.events_of_no_pod(&set, &pod.name).await,
-                Lookup::Absent | Lookup::Failed(_) => Vec::new(),
-            },
-            Lookup::Failed(_) => Vec::new(),
-        };
-        if let Lookup::Found(found) = self.reader.claim(&self.names, ordinal).await
-            && found.phase != "Bound"
-        {
-            let events = self.reader.events(&claim, &found.uid).await;
-            let of_it = |event| observed::Event { claim: Some(claim.name.clone()), ..event };
-            told.extend(events.into_iter().map(of_it));
-        }
-        told
+        self.reader.member_events(&self.names, ordinal).await
+    }
+
+    async fn evidence(&self, ordinal: usize, id: Option<Id>) -> observed::Evidence {
+        let pods = self.reader.pods(&self.names).await.ok().and_then(|pods| pods.found().cloned());
+        let all = self.reader.evidence(&self.names, &pods.unwrap_or_default(), &[(ordinal, id)]).await;
+        all.into_values().next().unwrap_or_default()
     }
 
     async fn secret(&self, key: &ObjectKey) -> Lookup<SecretFacts> {

@@ -7,7 +7,7 @@ use crate::{
     plan::{Action, Plan, Step},
     report::{Event, WayBack},
     world::{
-        observed::{Lookup, Trouble},
+        observed::{Lookup, Pod, Trouble},
         rules::outage::{Outage, outage},
     },
 };
@@ -93,13 +93,19 @@ impl<W: World> Run<'_, W> {
         ))
     }
 
-    /// Whether the API server answers, but no member does for a quorum.
+    /// Whether the API server answers, but nothing shows that a member serves.
     async fn has_no_quorum(&self) -> bool {
         if self.world.object(&self.names.stateful_set()).await.found().is_none() {
             return false;
         }
-        let answers = futures::future::join_all((0..ORDINALS).map(|via| self.world.members(via))).await;
-        answers.iter().all(Result::is_err)
+        // A pod may be Ready although this tool cannot connect.
+        let serves = async |via| {
+            let is_ready = |pod: &Pod| pod.ready && !pod.terminating;
+            self.world.members(via).await.is_ok()
+                || self.world.status(via).await.is_err()
+                    && self.world.pod(via).await.found().is_some_and(is_ready)
+        };
+        !futures::future::join_all((0..ORDINALS).map(serves)).await.contains(&true)
     }
 }
 

@@ -25,7 +25,7 @@ use crate::{
         vitals::Vitals,
     },
     world::observed::{
-        Claim, Conflict, Event, Journal, Lookup, Neighbours, Node, Pod, Proposal, SecretFacts,
+        Claim, Conflict, Event, Evidence, Journal, Lookup, Neighbours, Node, Pod, Proposal, SecretFacts,
         journal::Snapshot,
     },
 };
@@ -51,6 +51,10 @@ pub trait World {
     /// Warnings about a member's pod, newest first, then about its claim while it has no
     /// volume. Without a pod, why none is created.
     async fn events(&self, ordinal: usize) -> Vec<Event>;
+    /// What is reported about a member that does not serve. Its peers' logs name it by this ID.
+    async fn evidence(&self, ordinal: usize, _id: Option<Id>) -> Evidence {
+        Evidence { events: self.events(ordinal).await, ..Evidence::default() }
+    }
 
     /// What a Secret with a certificate contains.
     async fn secret(&self, key: &ObjectKey) -> Lookup<SecretFacts> {

@@ -1,12 +1,19 @@
-//! Reads why members have not come back: the Events of those without a pod, or with one that is not Ready.
+//! Reads why members have not come back: the Events of those without a pod, or with one that is not Ready,
+//! and the evidence about those that do not serve.
+
+use std::collections::BTreeMap;
 
 use futures::future::{join, join_all};
+use jiff::Timestamp;
 
 use crate::{
     clients::kubernetes::Reader,
     desired::Names,
     value::object::ObjectKey,
-    world::observed::{Live, Lookup, Pod, Proposal},
+    world::{
+        observed::{Evidence, Live, Lookup, Observed, Pod, Proposal},
+        roster::{Known, Roster},
+    },
 };
 
 /// The pods with their last evictions, and why the missing ones were refused.
@@ -29,11 +36,32 @@ async fn refusals(reader: &Reader, names: &Names, live: &Live) -> Vec<(ObjectKey
     let Some(set) = live.object(&names.stateful_set()) else { return Vec::new() };
     let expected = (0..set.replicas().unwrap_or(1)).map(|ordinal| names.pod(ordinal));
     let refusals = expected.filter(|pod| live.pod(&pod.name).is_none()).map(async |pod| {
-        let events = reader.events_of_no_pod(set, &pod.name).await;
+        let events = reader.events_of_no_pod(set, &pod.name).await.ok()?;
         let event = events.into_iter().find(|event| event.reason == "FailedCreate")?;
         let message =
             event.message.split_once("failed error: ").map_or(event.message.as_str(), |(_, why)| why);
         Some((pod, Proposal::Rejected { message: message.to_owned(), fields: Vec::new() }))
     });
     join_all(refusals).await.into_iter().flatten().collect()
+}
+
+/// What is reported about each member that should serve and does not. A healthy stack costs no request.
+pub async fn evidence(
+    reader: &Reader,
+    names: &Names,
+    observed: &Observed,
+    now: Timestamp,
+) -> BTreeMap<String, Evidence> {
+    let (live, roster) = (&observed.live, Roster::of(names, observed));
+    let Some(pods) = live.pods.found() else { return BTreeMap::new() };
+    let replicas = live.object(&names.stateful_set()).and_then(|set| set.replicas()).unwrap_or(0);
+    let is_down = |known: &&Known<'_>| match known.pod {
+        // If no member can be asked, a Ready one most likely serves.
+        Some(pod) if roster.reading.is_none() => !pod.ready,
+        Some(pod) => known.answer().is_none() || roster.complaint(known).is_some() || pod.stays_unready(now),
+        None => known.ordinal < replicas,
+    };
+    let id = |known: &Known<'_>| known.id().or(known.record.map(|record| record.id));
+    let down: Vec<_> = roster.members().filter(is_down).map(|known| (known.ordinal, id(known))).collect();
+    if down.is_empty() { BTreeMap::new() } else { reader.evidence(names, pods, &down).await }
 }

@@ -19,7 +19,7 @@ use jiff::Timestamp;
 
 use super::{
     members::{self, Clients, note},
-    setbacks::setbacks,
+    setbacks::{evidence, setbacks},
     snapshots, vitals,
 };
 use crate::{
@@ -40,6 +40,8 @@ pub struct Survey<'a> {
     intent: &'a Intent,
     /// Where this machine keeps snapshots.
     pub folder: Option<&'a Path>,
+    /// Tells how long a pod has not been Ready. Only a plan asks.
+    pub clock: fn() -> Timestamp,
     /// The members that answered. Further questions go over the same connections.
     pub clients: Clients,
     /// What has been read.
@@ -55,7 +57,14 @@ type Answer = Box<dyn FnOnce(&mut Observed) + Send>;
 impl<'a> Survey<'a> {
     /// Starts with nothing read.
     pub fn new(reader: &'a Reader, intent: &'a Intent) -> Self {
-        Survey { reader, intent, folder: None, clients: Clients::new(), done: Reads::new() }
+        Survey {
+            reader,
+            intent,
+            folder: None,
+            clock: Timestamp::default,
+            clients: Clients::new(),
+            done: Reads::new(),
+        }
     }
 
     /// Reads which cluster this is, and the [stack](Self::stack) in it.
@@ -150,7 +159,7 @@ impl<'a> Survey<'a> {
     }
 
     async fn ask(&self, read: Read, desired: &Desired, observed: &Observed) -> Result<Answer, Error> {
-        let Survey { reader, intent, folder, ref clients, .. } = *self;
+        let Survey { reader, intent, folder, clock, ref clients, .. } = *self;
         let (Desired { stack, names, .. }, live) = (desired, &observed.live);
         Ok(match read {
             Read::Passwords => {
@@ -188,6 +197,11 @@ impl<'a> Survey<'a> {
                 to.live.pods = pods;
                 to.proposals.extend(refusals);
             }),
+            Read::Evidence => {
+                answer(evidence(reader, names, observed, reader.corrected(clock())).await, |to, it| {
+                    to.live.evidence = it
+                })
+            }
             Read::Surroundings => {
                 answer(reader.read_surroundings(desired).await?, |to, note| note(&mut to.live))
             }

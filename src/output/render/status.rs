@@ -1,7 +1,7 @@
 //! The state of a cluster: a table, or a few lines for each member where a table
 //! does not fit. Nothing is left out to save space.
 
-use std::fmt::Write as _;
+use std::{collections::BTreeSet, fmt::Write as _};
 
 use super::{
     plan::recording,
@@ -10,7 +10,7 @@ use super::{
 };
 use crate::{
     report::status::{
-        CertificateStatus, ClusterStatus, MemberStatus, Next, Pending, PendingState, SOON, State,
+        CertificateStatus, Clue, ClusterStatus, MemberStatus, Next, Pending, PendingState, SOON, State,
     },
     value::member::Role,
 };
@@ -103,11 +103,25 @@ pub(super) fn tolerated_failures(status: &ClusterStatus, style: Style) -> Option
 /// A line for every problem and every note.
 fn wrong(status: &ClusterStatus, style: Style) -> String {
     let (bad, mind) = (format!("{} ", style.bad("✗")), format!("{} ", style.mind("!")));
-    let of_member = |member: &MemberStatus| Some(format!("{} {}", member.name, member.problem.as_ref()?));
-    let members = status.members.iter().filter_map(of_member).map(|problem| style.line(&bad, 4, &problem));
+    let members = of_members(status).into_iter().flat_map(|(problem, evidence)| {
+        let evidence = evidence.into_iter().map(move |line| style.line("    ", 6, &line));
+        std::iter::once(style.line(&bad, 4, &problem)).chain(evidence)
+    });
     let problems = status.problems.iter().cloned().chain(status.describe_alarms());
     let notes = status.notes.iter().chain(&status.attention).map(|note| style.line(&mind, 2, note));
     members.chain(problems.map(|problem| style.line(&bad, 2, &problem))).chain(notes).collect()
+}
+
+/// What is wrong with each member, and the lines with its cause and its evidence.
+pub(super) fn of_members(status: &ClusterStatus) -> Vec<(String, Vec<String>)> {
+    let mut shown = BTreeSet::new();
+    let of_one = |member: &MemberStatus| {
+        let unready = (!member.evidence.is_empty()).then_some("is not Ready");
+        let problem = format!("{} {}", member.name, member.problem.as_deref().or(unready)?);
+        let cause = member.cause.iter().map(|cause| format!("cause: {cause}"));
+        Some((problem, cause.chain(Clue::lines(&member.evidence, &mut shown)).collect()))
+    };
+    status.members.iter().filter_map(of_one).collect()
 }
 
 /// On one line, however long: it is meant to be copied.

@@ -12,7 +12,7 @@ use crate::{
         compare::{self, Comparison},
         data::encryption,
         empty::empty,
-        members::{membership::Moves, protect},
+        members::{evidence, membership::Moves, protect},
         model::{given::Given, removal::Removal},
         new_defaults,
         objects::changes_by_moves,
@@ -120,6 +120,7 @@ impl Parts<'_> {
             (checks, failed) = check::checks(given, &members, &inputs.recreated, &mut warnings);
             blocked.extend(failed);
         }
+        warnings.extend(evidence::warnings(roster));
         warnings.extend(protect::exposed_pods(&inputs));
         warnings.extend(encryption::warning(given));
         warnings.extend(new_defaults::dangers(desired));

@@ -18,7 +18,7 @@ use crate::{
         version::Version,
     },
     world::{
-        observed::{EtcdReading, Live, Trouble},
+        observed::{EtcdReading, Live, Pod, Trouble},
         roster::{Known, Roster},
         rules::{
             health::{CORRUPT, Health, TooFew, Voter},
@@ -262,6 +262,9 @@ fn too_few(Given { roster, intended, .. }: Given<'_>, few: &TooFew, health: &Hea
         "check the pods named here. To replace a member that is lost, use `--abandon` and `--replace`, without \
          `--maintain`"
             .to_owned()
+    } else if held_up.is_empty() && sick.iter().all(|known| known.evidence().is_some()) {
+        "first fix what is reported about them above, or revert the stack file if a change to it broke them"
+            .to_owned()
     } else if held_up.is_empty() {
         "check the pods named here. Revert the stack file if a change to it broke them, or use `--replace` to \
          replace a member that is lost"
@@ -292,6 +295,10 @@ pub fn warnings(given: Given<'_>, state: &State) -> Vec<String> {
             Some(trouble) => format!("{name} {what}: its pod is not running ({})", trouble.describe()),
             None if what == CORRUPT => {
                 format!("{name} {what}; `--replace {name}` rebuilds it from the other members")
+            }
+            // Its data is most likely intact, and a new member would meet the same fault.
+            None if known.evidence().is_some() && known.pod.is_some_and(Pod::runs) => {
+                format!("{name} {what}")
             }
             None => {
                 format!(

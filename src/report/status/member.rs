@@ -59,6 +59,8 @@ fn member(
         // If no member answers, one whose pod is not known to be down may be up.
         healthy: if problem.is_none() && reading.is_none() { None } else { Some(problem.is_none()) },
         problem,
+        cause: known.verdict(),
+        evidence: known.clues(),
         version: answer.map(|status| status.version.clone()),
         node: known.pod.and_then(|pod| pod.node.clone()),
         zone: known.node.and_then(|node| node.zone.clone()),
@@ -95,6 +97,19 @@ pub fn handshakes(
     })
 }
 
+/// Healthy members that the Service leaves out.
+pub fn unready<'a>(roster: &'a Roster<'_>, now: Timestamp) -> impl Iterator<Item = String> + 'a {
+    let is_it = move |known: &&Known<'_>| {
+        known.is_voter()
+            && roster.complaint(known).is_none()
+            && known.pod.is_some_and(|pod| pod.stays_unready(now))
+    };
+    let line = |known: &Known<'_>| {
+        format!("{} answers, but its pod is not Ready, so the Service sends it no clients", known.name)
+    };
+    roster.members().filter(is_it).map(line)
+}
+
 const REFUSES: &str = "refuses new connections: the authority that it has loaded is not valid, or did not issue \
                        the certificates in use; only a restart helps";
 
@@ -113,13 +128,18 @@ fn problem(
         return Some(format!("is down: {cause}"));
     }
     let stopped = stopped(known, comes_back);
-    let Some(reading) = reading else { return stopped };
+    let Some(reading) = reading else {
+        let is_unready =
+            known.pod.is_some_and(|pod| pod.unready_since.is_some()) && known.unseen_on().is_none();
+        return stopped
+            .or_else(|| is_unready.then(|| "runs, but does not answer and is not Ready".to_owned()));
+    };
     let Some(member) = listed else {
         return stopped.or_else(|| Some("is running, but is not in etcd's member list".to_owned()));
     };
     let complaint = complaint(reading, member, &known.name)?;
     Some(match known.pod {
-        None if comes_back => "has no pod; the StatefulSet will create one".to_owned(),
+        None if comes_back => "has no pod; the StatefulSet has not created one yet".to_owned(),
         Some(_) if known.answer().is_none() => stopped.unwrap_or(complaint),
         _ => complaint,
     })
@@ -148,7 +168,8 @@ fn stopped(known: &Known<'_>, comes_back: bool) -> Option<String> {
             "is not running: its data was lost with its last pod, and it cannot start without it".to_owned(),
         ),
         Some(trouble) => Some(format!("is not running: {}", trouble.describe())),
-        None if pod.phase == "Pending" => Some("is starting".to_owned()),
+        None if pod.phase == "Pending" && known.clues().is_empty() => Some("is starting".to_owned()),
+        None if pod.phase == "Pending" => Some("has not started".to_owned()),
         None => None,
     }
 }

@@ -4,6 +4,8 @@ use std::fmt;
 
 use jiff::Timestamp;
 
+use super::Pod;
+
 /// An event about a pod, its StatefulSet or its claim.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Event {
@@ -13,6 +15,24 @@ pub struct Event {
     pub reason: String,
     /// The rest.
     pub message: String,
+}
+
+impl Event {
+    /// Whether it says more than the pod's own state.
+    pub(crate) fn adds_to(&self, pod: &Pod) -> bool {
+        let is = |reason: &str| self.claim.is_none() && self.reason == reason;
+        // The pod's own condition says so while it holds.
+        if is("FailedScheduling") {
+            return false;
+        }
+        let Some(trouble) = &pod.trouble else { return true };
+        if trouble.is_of_image() && is("Failed")
+            || trouble.exit_code.is_some() && (is("BackOff") || is("Unhealthy"))
+        {
+            return false;
+        }
+        !self.message.ends_with(&trouble.message)
+    }
 }
 
 impl fmt::Display for Event {

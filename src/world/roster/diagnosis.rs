@@ -9,8 +9,9 @@ use crate::{
     desired::Names,
     value::crash_log::{self, DISK_FULL, Loss},
     world::{
-        observed::{EtcdReading, Live, Lookup, Trouble},
+        observed::{Clue, EtcdReading, Evidence, Live, Lookup, Trouble},
         rules::{
+            causes::{self, Cause},
             claims::{Doubt, doubt},
             finalizers::Hold,
             links::{self, Gap},
@@ -38,6 +39,10 @@ pub struct Diagnosis<'a> {
     is_corrupt: bool,
     /// A proven gap between the member and another voter.
     cut: Option<Gap>,
+    /// What is reported about the member, if it does not serve.
+    evidence: Option<&'a Evidence>,
+    /// The cause that this shows.
+    cause: Option<Cause>,
 }
 
 impl<'a> Diagnosis<'a> {
@@ -50,7 +55,14 @@ impl<'a> Diagnosis<'a> {
         let Known { pod, claim, record, .. } = *known;
         let cluster = live.journal.found().and_then(|journal| journal.cluster_id);
         let volume = without_its_node(live, &names.claim(known.ordinal));
+        let evidence = live.evidence.get(&known.name);
+        let cause = evidence.and_then(|evidence| {
+            let pods = Vec::from_iter(live.pods.found().into_iter().flatten());
+            causes::shown(&known.name, evidence, &pods, &names.peer_url(known.ordinal))
+        });
         Diagnosis {
+            evidence,
+            cause,
             doubt: doubt(claim, record, cluster),
             are_claims_read: !matches!(live.claims, Lookup::Failed(_)),
             is_annotated: claim.and_then(|it| it.cluster_id).is_some_and(|id| cluster.unwrap_or(id) == id),
@@ -213,14 +225,45 @@ impl Known<'_> {
         hold.or_else(|| Some(format!("the StatefulSet could not create its pod: {}", self.refusal?)))
     }
 
-    /// The same, or else a voter that the member cannot reach.
+    /// The same, or else what the evidence shows, or a voter that the member cannot reach.
     pub(crate) fn outside_cause(&self) -> Option<String> {
-        self.held_up().or_else(|| self.diagnosis.cut.as_ref().map(Gap::to_string))
+        let cut = || self.diagnosis.cut.as_ref().map(Gap::to_string);
+        self.held_up().or_else(|| self.shown_cause().map(Cause::to_string)).or_else(cut)
     }
 
-    /// What holds the pod up, or else why it is not running.
+    /// What holds the pod up, why it is not running, or what the evidence shows.
     pub(crate) fn why_down(&self) -> Option<String> {
-        self.held_up().or_else(|| Some(self.trouble()?.describe()))
+        let shown = || self.shown_cause().map(Cause::to_string);
+        self.held_up().or_else(|| Some(self.trouble()?.describe())).or_else(shown)
+    }
+}
+
+/// What is reported about a member that does not serve.
+impl Known<'_> {
+    /// The evidence; `None` if the member serves, or nothing was read, as in a recording.
+    pub(crate) fn evidence(&self) -> Option<&Evidence> {
+        self.diagnosis.evidence
+    }
+
+    /// As much of it as is shown.
+    pub(crate) fn clues(&self) -> Vec<Clue> {
+        self.evidence().map(|evidence| evidence.clues(self.pod)).unwrap_or_default()
+    }
+
+    /// The cause that it shows.
+    pub(crate) fn shown_cause(&self) -> Option<&Cause> {
+        self.diagnosis.cause.as_ref()
+    }
+
+    /// What to say about the cause, unless the pod's state or a cut says it. A member that answers may
+    /// only lack the others.
+    pub(crate) fn verdict(&self) -> Option<String> {
+        let is_open = self.outside_cause().or_else(|| self.why_down()).is_none()
+            && self.answer().is_none()
+            && self.pod.is_none_or(|pod| !pod.terminating)
+            && self.unseen_on().is_none();
+        let unknown = || self.evidence().filter(|_| is_open).map(|_| "not known to this tool".to_owned());
+        self.shown_cause().map(Cause::to_string).or_else(unknown)
     }
 }
 

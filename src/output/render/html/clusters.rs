@@ -11,7 +11,7 @@ use super::{
 use crate::{
     output::render::{
         size,
-        status::{Fact, TITLES, cells, facts, health, next_step, tolerated_failures},
+        status::{Fact, TITLES, cells, facts, health, next_step, of_members, tolerated_failures},
         style::{PLAIN, count},
         when,
     },
@@ -144,10 +144,9 @@ fn cluster_section(index: usize, row: &Row<'_>, is_alone: bool) -> Markup {
             } };
         }
     };
-    let wrong: Vec<String> = status
-        .members
-        .iter()
-        .filter_map(|member| Some(format!("{} {}", member.name, member.problem.as_ref()?)))
+    let wrong: Vec<String> = of_members(status)
+        .into_iter()
+        .flat_map(|(problem, evidence)| std::iter::once(problem).chain(evidence))
         .chain(status.problems.iter().cloned())
         .chain(status.describe_alarms())
         .chain(status.unread.iter().cloned())

@@ -1,0 +1,272 @@
+//! Reads what is reported about members that do not serve: Events, the state of their pods, and logs.
+//!
+//! All of it is text from outside, so it passes through [`shown`].
+
+use std::collections::BTreeMap;
+
+use futures::future::{join, join_all};
+use serde_json::Value;
+
+use super::{Error, Reader, content::Content, parse, quoted, read::last_seen, secret};
+use crate::{
+    desired::Names,
+    value::{
+        crash_log,
+        member::Id,
+        member_log::{self, Line},
+        object::{CONTAINER, NOT_SHOWN, Object, ObjectKey, etcd_container, items},
+    },
+    world::observed::{Event, Evidence, Lookup, Pod},
+};
+
+/// The end of the log of a member that does not serve, however old that is.
+const OWN_LOG: &str = "timestamps=true&tailLines=600";
+/// Long enough for a peer to have repeated each complaint.
+const PEER_LOG: &str = "timestamps=true&sinceSeconds=20";
+
+/// The lines of each member's log, or why they were not read, by name.
+type Logs = BTreeMap<String, Result<Vec<Line>, Error>>;
+
+impl Reader {
+    /// The latest problems of an object since it was created, newest first and
+    /// without duplicates.
+    pub async fn events(&self, key: &ObjectKey, uid: &str) -> Vec<Event> {
+        self.events_since(key, uid, "").await.unwrap_or_default().into_iter().take(3).collect()
+    }
+
+    /// The same since a time as Kubernetes writes it, which sorts as text.
+    async fn events_since(&self, key: &ObjectKey, uid: &str, since: &str) -> Result<Vec<Event>, Error> {
+        let namespace = key.namespace.as_deref().unwrap_or_default();
+        let path = format!("/api/v1/namespaces/{namespace}/events?fieldSelector=involvedObject.uid%3D{uid}");
+        let body = self.http.get(&path).await?.body;
+        let mut events: Vec<&Value> = items(&body["items"])
+            .filter(|event| reports_trouble(event) && last_seen(event) >= since)
+            .collect();
+        // The list is sorted by name, which only says when an event first happened.
+        events.sort_by(|one, other| last_seen(other).cmp(last_seen(one)));
+        let event = |event: &Value| {
+            let (reason, message) = (shown(event["reason"].as_str()?), cleaned(event["message"].as_str()?));
+            Some(Event { claim: None, reason, message })
+        };
+        let mut told: Vec<Event> = Vec::new();
+        for event in events.into_iter().filter_map(event) {
+            if !told.contains(&event) {
+                told.push(event);
+            }
+        }
+        Ok(told)
+    }
+
+    /// Why the StatefulSet last failed to create this pod: a quota, a policy, a webhook.
+    pub(crate) async fn events_of_no_pod(&self, set: &Object, pod: &str) -> Result<Vec<Event>, Error> {
+        let mut events = self.events_since(&set.key, set.uid().unwrap_or_default(), "").await?;
+        events.retain(|event| event.message.contains(pod));
+        Ok(events)
+    }
+
+    /// The current warnings about a member's pod, then about its claim; none if they cannot be read.
+    pub(crate) async fn member_events(&self, names: &Names, ordinal: usize) -> Vec<Event> {
+        let Ok(pod) = self.get(&names.pod(ordinal)).await else { return Vec::new() };
+        self.current_events(names, ordinal, pod.as_ref()).await.unwrap_or_default()
+    }
+
+    async fn current_events(
+        &self,
+        names: &Names,
+        ordinal: usize,
+        pod: Option<&Value>,
+    ) -> Result<Vec<Event>, Error> {
+        let key = names.pod(ordinal);
+        let mut told = match pod {
+            // What kept the container from starting is over once it has started.
+            Some(pod) => self.events_since(&key, parse::metadata(pod, "uid"), last_start(pod)).await?,
+            None => match self.object(&names.stateful_set()).await.found() {
+                Some(set) => self.events_of_no_pod(set, &key.name).await?,
+                None => Vec::new(),
+            },
+        };
+        if let Lookup::Found(claim) = self.claim(names, ordinal).await
+            && (claim.phase != "Bound" || claim.growing.is_some())
+        {
+            let events = self.events_since(&names.claim(ordinal), &claim.uid, "").await?;
+            told.extend(events.into_iter().map(|event| Event { claim: Some(claim.name.clone()), ..event }));
+        }
+        Ok(told)
+    }
+
+    /// What is reported about the members with these ordinals and IDs, by name.
+    pub(crate) async fn evidence(
+        &self,
+        names: &Names,
+        pods: &[Pod],
+        about: &[(usize, Option<Id>)],
+    ) -> BTreeMap<String, Evidence> {
+        let started = pods.iter().filter(|pod| pod.phase != "Pending");
+        let logs = started.filter_map(|pod| Some((names.ordinal_named(&pod.name)?, pod))).map(
+            async |(ordinal, pod)| {
+                let query = if about.iter().any(|(one, _)| *one == ordinal) { OWN_LOG } else { PEER_LOG };
+                let log = self.log(&names.pod(ordinal), query).await;
+                (pod.name.clone(), log.map(|log| member_log::lines(&log, shown)))
+            },
+        );
+        let states = about.iter().map(|(ordinal, _)| self.pod_evidence(names, *ordinal));
+        let (logs, states) = join(join_all(logs), join_all(states)).await;
+        let logs: Logs = logs.into_iter().collect();
+        let whole = |((ordinal, id), mut evidence): (&(usize, Option<Id>), Evidence)| {
+            let name = names.member(*ordinal);
+            match logs.get(&name) {
+                Some(Ok(lines)) => evidence.log = Some(member_log::telling(lines)),
+                Some(Err(error)) => {
+                    evidence.unread.push(unread("its log", error, names, &format!("logs {name}")))
+                }
+                None => {}
+            }
+            evidence.reports = reports(&name, *id, pods, &logs);
+            (name, evidence)
+        };
+        about.iter().zip(states).map(whole).collect()
+    }
+
+    /// What Kubernetes says about a member.
+    async fn pod_evidence(&self, names: &Names, ordinal: usize) -> Evidence {
+        let Ok(pod) = self.get(&names.pod(ordinal)).await else { return Evidence::default() };
+        let mut evidence = Evidence { pod: pod.iter().flat_map(hindrances).collect(), ..Evidence::default() };
+        match self.current_events(names, ordinal, pod.as_ref()).await {
+            Ok(events) => evidence.events = events,
+            Err(error) => evidence.unread.push(unread("its events", &error, names, "events --types=Warning")),
+        }
+        evidence
+    }
+}
+
+/// What the members that run have logged about another one that runs. They also miss one that does not.
+fn reports(name: &str, id: Option<Id>, pods: &[Pod], logs: &Logs) -> Vec<(String, Line)> {
+    let running = || pods.iter().filter(|pod| pod.runs());
+    let Some(pod) = running().find(|pod| pod.name == name) else { return Vec::new() };
+    let aliases: Vec<String> =
+        id.map(|id| id.to_string()).into_iter().chain(pod.ip.map(|ip| format!("{ip}:"))).collect();
+    let mut all: Vec<(String, Line)> = Vec::new();
+    for peer in running().filter(|peer| peer.name != name) {
+        let Some(Ok(lines)) = logs.get(&peer.name) else { continue };
+        let about_it = member_log::warnings(lines.iter().filter(|line| line.is_about(name, &aliases)));
+        for line in about_it.into_iter().filter(Line::is_specific) {
+            if all.iter().all(|(_, other)| other.kind() != line.kind()) {
+                all.push((peer.name.clone(), line));
+            }
+        }
+    }
+    all
+}
+
+fn unread(what: &str, error: &Error, names: &Names, command: &str) -> String {
+    let why = if matches!(error, Error::Forbidden(_)) {
+        "no permission".to_owned()
+    } else {
+        shown(&error.to_string())
+    };
+    format!("{what} ({why}): `kubectl -n {} {command}`", names.namespace)
+}
+
+/// What keeps a pod from being Ready besides etcd's own state, and how etcd last ended if it runs again.
+fn hindrances(pod: &Value) -> Vec<String> {
+    let (status, text) = (&pod["status"], |value: &Value| value.as_str().unwrap_or_default().to_owned());
+    let others = items(&status["initContainerStatuses"]).chain(items(&status["containerStatuses"]));
+    let others = others.filter(|one| one["name"] != CONTAINER && one["ready"] == false);
+    let others = others.filter_map(|one| {
+        let (state, details) = one["state"].as_object()?.iter().next()?;
+        let ended = one.pointer("/lastState/terminated").unwrap_or(details);
+        let parts = [&details["reason"], &ended["message"]].map(text);
+        Some(format!("container {} is {state} and not ready {}", text(&one["name"]), parts.join(" ")))
+    });
+    // The rest only repeat the state of the containers.
+    let usual =
+        ["ContainersNotReady", "ContainersNotInitialized", "Unschedulable", "PodFailed", "PodCompleted"];
+    let conditions = items(&status["conditions"]).filter(|one| {
+        let is_bad = (one["status"] == "True") == (one["type"] == "DisruptionTarget");
+        is_bad && one["message"].is_string() && !usual.iter().any(|reason| one["reason"] == *reason)
+    });
+    let conditions = conditions.map(|one| format!("{}: {}", text(&one["reason"]), text(&one["message"])));
+    let runs_again = etcd_container(pod, parse::STATES).filter(|one| one["state"]["running"].is_object());
+    let ended = runs_again.and_then(|one| one.pointer("/lastState/terminated")).map(|ended| {
+        let said = crash_log::said(&text(&ended["message"]));
+        let said =
+            if said.is_empty() || ended["exitCode"] == 137 { String::new() } else { format!(": {said}") };
+        let (at, reason) = (text(&ended["finishedAt"]), text(&ended["reason"]));
+        format!("etcd last ended at {at} ({reason}, exit code {}){said}", ended["exitCode"])
+    });
+    others.take(2).chain(conditions.take(2)).chain(ended).map(|text| shown(&text)).collect()
+}
+
+/// When a pod's etcd container last started; empty if it never has.
+fn last_start(pod: &Value) -> &str {
+    let places = ["/state/running", "/state/terminated", "/lastState/terminated"];
+    let state = etcd_container(pod, parse::STATES);
+    places.iter().find_map(|place| state?.pointer(place)?["startedAt"].as_str()).unwrap_or_default()
+}
+
+/// Warnings, and why a claim has no volume, which Kubernetes reports as normal.
+fn reports_trouble(event: &Value) -> bool {
+    event["type"] == "Warning"
+        || event["reason"] == "FailedBinding"
+        || event["reason"] == "ExternalProvisioning"
+}
+
+/// A text from outside on one line, without quoted objects and passwords. Kubernetes limits an Event to 1 KiB.
+fn cleaned(text: &str) -> String {
+    let text = secret::without_passwords(&quoted::without_values(text, &Content::None));
+    let text =
+        text.split_once("-----BEGIN").map_or(text.clone(), |(before, _)| format!("{before}{NOT_SHOWN}"));
+    let word = |word: &str| match (word.split_once("://"), word.rsplit_once('@')) {
+        (Some((scheme, rest)), Some((_, host)))
+            if rest.split('/').next().is_some_and(|it| it.contains('@')) =>
+        {
+            format!("{scheme}://{NOT_SHOWN}@{host}")
+        }
+        // What is in backquotes is taken for a command of this tool's own.
+        _ => word.replace('`', "'"),
+    };
+    text.split_whitespace().map(word).collect::<Vec<_>>().join(" ").chars().take(1024).collect()
+}
+
+/// The same in about two lines of a terminal.
+fn shown(text: &str) -> String {
+    crash_log::shortened(&cleaned(text))
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn text_from_outside_is_short_and_has_no_secrets() {
+        let text = "dial https://ann:hunter2@proxy/a\n--password hunter2 {\"value\":\"hunter2\"} `apply FILE` -----BEGIN hunter2";
+        let wanted =
+            "dial https://(not shown)@proxy/a --password (not shown) {(not shown)} 'apply FILE' (not shown)";
+        assert_eq!(shown(text), wanted);
+        assert!(shown(&"word ".repeat(10_000)).len() < 240);
+    }
+
+    #[test]
+    fn a_pod_says_what_holds_it_up_besides_etcd() {
+        let ended = json!({ "terminated": { "reason": "Error", "exitCode": 1, "message": "no token", "finishedAt": "then" } });
+        let waiting = json!({ "waiting": { "reason": "CrashLoopBackOff" } });
+        let pod = json!({ "status": {
+            "initContainerStatuses": [{ "name": "agent", "ready": false, "state": waiting, "lastState": ended }],
+            "containerStatuses": [
+                { "name": "etcd", "ready": false, "state": { "running": { "startedAt": "now" } }, "lastState": ended },
+            ],
+            "conditions": [
+                { "type": "Ready", "status": "False", "reason": "ReadinessGatesNotReady", "message": "no condition lb" },
+                { "type": "ContainersReady", "status": "False", "reason": "ContainersNotReady", "message": "[etcd]" },
+            ],
+        } });
+        let wanted = [
+            "container agent is waiting and not ready CrashLoopBackOff no token",
+            "ReadinessGatesNotReady: no condition lb",
+            "etcd last ended at then (Error, exit code 1): no token",
+        ];
+        assert_eq!((hindrances(&pod), last_start(&pod)), (wanted.map(str::to_owned).into(), "now"));
+    }
+}

@@ -1,0 +1,20 @@
+//! What a plan shows about members that do not serve.
+
+use std::collections::BTreeSet;
+
+use crate::world::{
+    observed::Clue,
+    roster::{Known, Roster},
+};
+
+/// A warning for each, with a line for its cause and for each piece of evidence.
+pub fn warnings(roster: &Roster<'_>) -> Vec<String> {
+    let mut shown = BTreeSet::new();
+    let warning = |known: &Known<'_>| {
+        let clues = Some(known.clues()).filter(|clues| !clues.is_empty())?;
+        let cause = known.why_down().or_else(|| known.verdict()).map(|cause| format!("cause: {cause}"));
+        let lines: Vec<String> = cause.into_iter().chain(Clue::lines(&clues, &mut shown)).collect();
+        Some(format!("what is reported about {}:\n{}", known.name, lines.join("\n")))
+    };
+    roster.members().filter_map(warning).collect()
+}

@@ -1,0 +1,72 @@
+//! What the system itself says about a member that does not serve, before anything is concluded from it.
+
+use std::collections::BTreeSet;
+
+use serde::Serialize;
+
+use super::{Event, Pod};
+use crate::value::member_log::Line;
+
+/// How many events, lines of the member's log, and lines of its peers' logs are shown.
+const MOST: [usize; 3] = [2, 3, 2];
+
+/// What Kubernetes, a member and its peers report about that member.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Evidence {
+    /// The current warnings about its pod, its claim or its StatefulSet, the newest first.
+    pub events: Vec<Event>,
+    /// What keeps its pod from being Ready besides etcd, and how etcd last ended if it runs again.
+    pub pod: Vec<String>,
+    /// What its log says, the most telling line first; `None` if that was not read.
+    pub log: Option<Vec<Line>>,
+    /// What other members have logged about it, each with the name of that member.
+    pub reports: Vec<(String, Line)>,
+    /// What could not be read, each with the command that reads it.
+    pub unread: Vec<String>,
+}
+
+/// One piece of evidence.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct Clue {
+    /// Who says it: `event`, `pod`, `log`, another member's log as in `log of orders-0`, or `not read`.
+    pub source: String,
+    /// What they say.
+    pub text: String,
+    /// What is the same if several members have it.
+    #[serde(skip)]
+    kind: String,
+}
+
+impl Evidence {
+    /// As much as is shown. Events that only repeat the state of this pod are left out.
+    pub(crate) fn clues(&self, pod: Option<&Pod>) -> Vec<Clue> {
+        let clue = |source: &str, text: String, kind: String| Clue { source: source.to_owned(), text, kind };
+        let words =
+            |source: &str, text: String| clue(source, text.clone(), text.replace(char::is_numeric, ""));
+        let events = self.events.iter().filter(|event| pod.is_none_or(|pod| event.adds_to(pod)));
+        let events = events.take(MOST[0]).map(|event| words("event", event.to_string()));
+        let log =
+            self.log.iter().flatten().take(MOST[1]).map(|line| clue("log", line.to_string(), line.kind()));
+        let reports = self.reports.iter().take(MOST[2]);
+        let reports =
+            reports.map(|(peer, line)| clue(&format!("log of {peer}"), line.to_string(), line.kind()));
+        let unread = self.unread.iter().map(|text| clue("not read", text.clone(), text.clone()));
+        let pod = self.pod.iter().map(|text| words("pod", text.clone()));
+        events.chain(pod).chain(log).chain(reports).chain(unread).collect()
+    }
+}
+
+impl Clue {
+    /// A line for each of these clues, except those of a kind that was `shown` already, as for another member.
+    pub(crate) fn lines(clues: &[Clue], shown: &mut BTreeSet<String>) -> Vec<String> {
+        let new = clues.iter().filter(|clue| shown.insert(clue.kind.clone()));
+        let lines: Vec<String> = new.map(|clue| format!("{}: {}", clue.source, clue.text)).collect();
+        if lines.is_empty() && !clues.is_empty() {
+            vec!["the evidence is the same as above".to_owned()]
+        } else {
+            lines
+        }
+    }
+}

@@ -1,0 +1,79 @@
+//! The causes that evidence shows by itself. Where it shows none, none is claimed.
+
+use std::fmt;
+
+use crate::{
+    value::{crash_log, member_log::Line},
+    world::observed::{Evidence, Pod},
+};
+
+/// Why a member does not serve.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Cause {
+    /// Its volume's folder or device is not on its node.
+    VolumeMissing,
+    /// It waits for the lock on its database.
+    Locked,
+    /// Its data lists the members at addresses in this other namespace.
+    LooksIn(String),
+    /// It has logged this fault.
+    Logged(&'static str),
+    /// Its peers cannot look up its name.
+    Unresolved,
+    /// It cannot look up the names of peers that run.
+    CannotResolve,
+    /// TLS fails between it and a peer.
+    Certificates,
+}
+
+impl fmt::Display for Cause {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Cause::VolumeMissing => "the path of its volume does not exist on its node",
+            Cause::Locked => {
+                "it waits for the lock on its database file: another process holds it, on its node or on the file \
+                 server, or the disk hangs"
+            }
+            Cause::LooksIn(namespace) => {
+                return write!(f, "it looks for the other members in namespace `{namespace}`, where its data is from");
+            }
+            Cause::Logged(fault) => fault,
+            Cause::Unresolved => "its name does not resolve in DNS",
+            Cause::CannotResolve => "it cannot look up the other members in DNS",
+            Cause::Certificates => "TLS fails between it and another member",
+        })
+    }
+}
+
+/// The cause that the evidence about the member with this name and peer URL shows, among these pods.
+pub fn shown(name: &str, evidence: &Evidence, pods: &[&Pod], peer_url: &str) -> Option<Cause> {
+    let running = || pods.iter().filter(|pod| pod.runs()).map(|pod| pod.name.as_str());
+    if !running().any(|one| one == name) {
+        let mut mounts = evidence.events.iter().filter(|event| event.reason == "FailedMount");
+        let is_missing =
+            mounts.any(|it| it.message.contains(" path ") && it.message.ends_with("does not exist"));
+        return is_missing.then_some(Cause::VolumeMissing);
+    }
+    let own = || evidence.log.iter().flatten().map(|line| line.text.as_str());
+    let of_peers = || evidence.reports.iter().map(|(_, Line { text, .. })| text.as_str());
+    let looks_up = |text: &str, name: &str| text.contains(&format!("lookup {name}."));
+    let when = |holds: bool, cause: Cause| holds.then_some(cause);
+    let is_of_tls = |text: &str| {
+        let is_of_peer = !text.contains("client endpoint");
+        is_of_peer && (text.contains("x509: ") || text.contains("tls: ") && text.contains("certificate"))
+    };
+    when(own().next().is_some_and(|last| last.starts_with("db file is flocked")), Cause::Locked)
+        .or_else(|| own().find_map(|text| other_namespace(text, peer_url)).map(Cause::LooksIn))
+        .or_else(|| own().find_map(crash_log::lasting_fault).map(Cause::Logged))
+        .or_else(|| when(own().chain(of_peers()).any(is_of_tls), Cause::Certificates))
+        .or_else(|| when(of_peers().any(|text| looks_up(text, name)), Cause::Unresolved))
+        .or_else(|| when(own().any(|text| running().any(|peer| looks_up(text, peer))), Cause::CannotResolve))
+}
+
+/// The namespace of a member's address in a text, unless it is that of this URL: `MEMBER.SERVICE.NAMESPACE.svc`.
+fn other_namespace(text: &str, peer_url: &str) -> Option<String> {
+    let mut parts = peer_url.split('.').skip(1);
+    let (service, ours) = (parts.next()?, parts.next()?);
+    let (namespace, rest) = text.split_once(&format!(".{service}."))?.1.split_once('.')?;
+    (rest.starts_with("svc") && namespace != ours).then(|| namespace.to_owned())
+}
