@@ -121,18 +121,17 @@ pub fn as_between_moves(inputs: &Inputs<'_>, object: &Object) -> Object {
 /// Applies the StatefulSet with this many replicas, once the cluster is bootstrapped. It
 /// keeps its immutable fields until it is recreated.
 pub fn sized(inputs: &Inputs<'_>, recreate: bool, replicas: usize) -> Action {
-    let wanted = &inputs.desired.stateful_set;
-    let is_new = inputs.recreated.contains_key(&wanted.key) && !recreate;
-    let stateful_set = if is_new { wanted.clone() } else { with_kept(inputs) };
-    let body = with_cluster_id(with_replicas(&stateful_set, replicas), inputs.cluster_id);
+    let body = with_cluster_id(with_replicas(&stateful_set(inputs, recreate), replicas), inputs.cluster_id);
     let fill = if inputs.cluster_id.is_some() { Vec::new() } else { vec![Fill::ClusterId] };
     apply(inputs, &body, fill)
 }
 
-/// The StatefulSet with its immutable fields as they are live.
-pub fn with_kept(inputs: &Inputs<'_>) -> Object {
+/// The StatefulSet, with its immutable fields as they are live unless an earlier step has deleted it.
+/// `recreate` says whether that is still to come.
+pub fn stateful_set(inputs: &Inputs<'_>, recreate: bool) -> Object {
     let wanted = &inputs.desired.stateful_set;
-    let live = inputs.live.object(&wanted.key);
+    let is_new = inputs.recreated.contains_key(&wanted.key) && !recreate;
+    let live = inputs.live.object(&wanted.key).filter(|_| !is_new);
     live.map_or_else(|| wanted.clone(), |live| immutable::with_kept(wanted, live))
 }
 

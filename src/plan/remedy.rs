@@ -28,6 +28,7 @@ mod causes;
 mod caveats;
 mod last_copy;
 mod surroundings;
+mod unexplained;
 
 /// What to do next.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -112,7 +113,8 @@ pub fn remedy(desired: &Desired, observed: &Observed, plain: &Plan, now: Timesta
     first
         .or_else(|| without_quorum(given, plain))
         .or_else(|| repair(given, plain))
-        .or_else(|| surroundings::cut(given))
+        .or_else(|| Some(unexplained::or_recover(given, surroundings::cut(given)?)))
+        .or_else(|| unexplained::way_out(given, plain))
 }
 
 /// What helps if the members can never be a quorum again.

@@ -96,11 +96,12 @@ pub struct Intents {
     /// With --restore: show which keys it changes; this downloads the snapshot
     #[arg(long, requires = "restore")]
     pub keys: bool,
-    /// Recover a cluster whose members can never be a quorum again, from what they and their volumes still have
+    /// Recover a cluster without a quorum from what its members and their volumes still have
     ///
-    /// Saves a snapshot of each member that answers, and reads the database on the volume of each other
-    /// one. Then it stops the members, and restores the newest of these, unless an existing snapshot is
-    /// newer. Any writes that none of them has are gone. Refused while enough members could still come back.
+    /// Saves a snapshot of each member that answers, stops the members, reads the databases on their
+    /// volumes, and restores the newest data, unless an existing snapshot is newer. Writes that none of them
+    /// has are gone. Allowed once too many members are lost, or none has served for two minutes. Refused
+    /// while the cluster may be serving.
     #[arg(long, conflicts_with_all = ["restore", "skip_snapshot"])]
     pub recover: bool,
     /// Do not save a snapshot before a restore, or before members or data are deleted

@@ -1,8 +1,10 @@
 //! Checks in the live cluster what must hold when a step begins.
 
+use futures::future::join_all;
+
 use super::{Halt, Run, World};
 use crate::{
-    desired::CLUSTER_ID,
+    desired::{CLUSTER_ID, ORDINALS},
     plan::Precondition,
     value::{member::Role, object::Object, quantity::count},
     world::{
@@ -39,6 +41,7 @@ impl<W: World> Run<'_, W> {
             Precondition::ClaimsStay { ordinals } => self.claims_stay(ordinals).await,
             Precondition::SnapshotStaged { pod } => self.still_staged(pod).await,
             Precondition::StillDown { ordinal } => self.still_down(*ordinal).await,
+            Precondition::NoQuorum => self.still_without_quorum().await,
             Precondition::SameData => self.same_data().await,
             Precondition::NobodyMarkedRemoved => self.nobody_marked_removed().await,
             Precondition::NothingOfOthers => self.require_no_foreign_objects().await,
@@ -72,6 +75,16 @@ impl<W: World> Run<'_, W> {
             return Err(Halt::because(format!("{name} is starting again")));
         }
         Ok(())
+    }
+
+    async fn still_without_quorum(&mut self) -> Result<(), Halt> {
+        if join_all((0..ORDINALS).map(|via| self.world.members(via))).await.iter().all(Result::is_err) {
+            return Ok(());
+        }
+        Err(Halt::Stopped {
+            reason: "the cluster has a quorum again, so no member was stopped".to_owned(),
+            details: vec!["`apply FILE --abandon` drops the recovery".to_owned()],
+        })
     }
 
     async fn stateful_set(&mut self) -> Result<Option<Object>, Halt> {

@@ -35,16 +35,21 @@ use crate::{
     },
 };
 
+mod larger;
 mod lost;
 mod recover;
 mod saving;
 mod staging;
+pub mod stalled;
 mod version;
 
+pub use larger::too_small;
 use lost::is_mostly_lost;
 
 use recover::describe_remains;
-pub use recover::{Remains, newest_snapshot, recovery_advice, remains, snapshot_to_restore};
+pub use recover::{
+    Remains, newest_snapshot, recovery_advice, remains, remains_on_request, snapshot_to_restore,
+};
 pub use saving::{already_saved, are_exclusive, saves_again, to_rescue};
 use staging::largest_database;
 pub use staging::{Delivery, recovering_pod, restoring_pod, snapshot_pods};
@@ -310,7 +315,7 @@ pub fn cannot_return(desired: &Desired, live: &Live, previous: &DormantCluster) 
 }
 
 /// What to know before it begins. `saves` says whether the plan saves a snapshot.
-pub fn warning(given: Given<'_>, saves: bool) -> Option<String> {
+pub fn warning(given: Given<'_>, saves: bool, deletes_claims: bool) -> Option<String> {
     let (live, roster, restored) = (&given.observed.live, given.roster, given.restore?);
     let (folder, journal) = (restored.instead_of.as_ref()?, live.journal.found()?);
     if given.desired.names.data_in_pods || journal.cluster_id.is_none() {
@@ -332,13 +337,21 @@ pub fn warning(given: Given<'_>, saves: bool) -> Option<String> {
     Some(match &restored.source {
         // Members that never had volumes have left nothing behind.
         Source::Snapshot { .. } if journal.members.is_empty() && live.claims.found().is_some_and(Vec::is_empty) => return None,
-        Source::Survivors => format!(
-            "any writes that reached only the lost members are gone{}. The cluster gets a new ID, and its revision jumps \
-             ahead by at least a billion. What the remaining members have now stays on their \
-             volumes, in the folder `{folder}`",
-            describe_remains(given)
-        ),
-        Source::Snapshot { .. } if remains(given).is_ok() => format!(
+        Source::Survivors => {
+            let lost = match lost::may_revive(given.desired, live, roster) {
+                true => "writes that no member has saved to its database are gone",
+                false => "any writes that reached only the lost members are gone",
+            };
+            let old = match deletes_claims {
+                true => "Once the small volumes are deleted, the saved snapshot is the only copy until the first member runs".to_owned(),
+                false => format!("What the remaining members have now stays on their volumes, in the folder `{folder}`"),
+            };
+            format!(
+                "{lost}{}. The cluster gets a new ID, and its revision jumps ahead by at least a billion. {old}",
+                describe_remains(given)
+            )
+        }
+        Source::Snapshot { .. } if remains_on_request(given).is_ok() => format!(
             "members or their volumes may still have newer data{}. To keep that data instead of \
              restoring the snapshot, use `--recover`. `--restore previous` cannot undo this restore",
             describe_remains(given)
@@ -399,11 +412,12 @@ pub fn refused(given: Given<'_>, recreate: bool) -> Vec<Blocked> {
             "a cluster cannot be adopted and restored in one plan",
             "adopt it first, then restore",
         ));
-    } else if recreate {
+    } else if recreate && !larger::may_recreate(given) {
         let help = "change `[storage]` before or after the restore; if the old storage is gone, delete the \
                     StatefulSet and plan again";
         all.push(cannot("a restore cannot also recreate the StatefulSet", help));
     }
+    all.extend(larger::still_full(given, recreate));
     // A recovery has checks of its own.
     let recovers = given.restore.is_some_and(Restored::is_recovery);
     if roster.has_quorum() || !recovers && roster.has_answers() {

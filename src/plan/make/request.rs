@@ -10,7 +10,7 @@ use crate::{
         approval::resolve::{self, Resolved},
         check,
         compare::{self, Comparison},
-        data::encryption,
+        data::{encryption, restore},
         empty::empty,
         members::{evidence, membership::Moves, protect},
         model::{given::Given, removal::Removal},
@@ -84,7 +84,9 @@ impl<'a> Request<'a> {
         // An object that belongs to others, or is adopted, is reported as a whole.
         foreign.retain(|one| !adopt::is_of_others(desired, live, &intended.adopt, &one.key));
         foreign.iter_mut().for_each(|one| one.lost = found.recreated.contains_key(&one.key));
-        found.blocked.extend(inventory::foreign(desired, live));
+        // A restore starts a cluster of its own here, and records only this namespace from then on.
+        let starts_here = restore::pending(desired, live, intended).is_some();
+        found.blocked.extend(inventory::foreign(desired, live).filter(|_| !starts_here));
         found.warnings.extend(inventory::ignored(desired, live));
         let help = "install the Prometheus operator, and apply again to create it";
         let unknown = |kind| format!("Kubernetes does not know the kind {kind}: {help}");

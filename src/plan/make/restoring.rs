@@ -17,7 +17,7 @@ use crate::{
             budget,
             member_state::{MemberState, objects, unused},
             membership::{DraftMoves, MemberFindings, Moves},
-            procedures::{Restoring, State},
+            procedures::{Recreation, Restoring, State},
         },
         model::given::Given,
         new_defaults,
@@ -79,7 +79,12 @@ fn members(
         has_new_authority.then(|| lost_authority::what_clients_need(given.desired)),
         restore::unmeasured(given),
         draft.to_revert(),
-        restore::warning(given, saves),
+        restore::warning(
+            given,
+            saves,
+            !restore::too_small(given, inputs.recreated.contains_key(&given.desired.names.stateful_set()))
+                .is_empty(),
+        ),
     ];
     draft.finish(given.roster.voters(), warnings, Vec::new())
 }
@@ -111,7 +116,7 @@ fn state(
             Some(names.filter_map(|name| desired.names.ordinal_named(name)).collect())
         }
     };
-    let Remains { answering, volumes } =
+    let Remains { answering, volumes, stops_first } =
         restore::to_rescue(given, &restored.source, snapshot.is_owed()).map_err(|reason| vec![reason])?;
     if roster.serves_unseen() && snapshot.is_owed() {
         return Err(vec![Blocked::because(
@@ -120,21 +125,24 @@ fn state(
             "first fix what `status` reports, or continue without a snapshot of the current data: `--skip-snapshot`",
         )]);
     }
+    let mut to_delete = restore::too_small(given, recreate);
+    to_delete.extend(roster.at(0).filter(|known| known.volume_is_gone()).map(|known| known.ordinal));
     let restoring = Restoring {
         restored: restored.clone(),
         earlier,
         to_stage: delivery.staged.is_some(),
         delivery,
-        has_exclusive_volumes: restore::are_exclusive(roster, &volumes),
+        reads_after_stop: stops_first || restore::are_exclusive(roster, &volumes),
         to_rescue: answering,
         to_read: volumes,
         has_survivors: restore::already_saved(given).is_some(),
-        has_no_volume: roster.at(0).is_some_and(|known| known.volume_is_gone()),
+        to_delete,
     };
     Ok(State {
         // Without a quorum, the members are saved one by one instead.
         snapshot: snapshot.after(!roster.has_quorum()),
         restore: Some(restoring),
+        recreate: Recreation { is_due: recreate, ..Recreation::default() },
         claims: roster.members().filter(|known| known.claim.is_some()).map(unused).collect(),
         ..objects(given)
     })

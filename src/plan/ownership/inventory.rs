@@ -67,7 +67,8 @@ pub fn foreign(desired: &Desired, live: &Live) -> Option<Blocked> {
         Code::ForeignJournal,
         format!("`{}` was copied from namespace `{from}`: it lists `{first}`{more}", names.journal()),
         format!(
-            "to change what is in `{from}`, use its stack file. If this namespace is a copy, delete this \
+            "to change what is in `{from}`, use its stack file. If this namespace is a copy with the \
+             members' volumes, `apply FILE --recover` starts a cluster here with their data. Otherwise delete this \
              journal with kubectl: the objects here are then recognized by their labels"
         ),
     ))

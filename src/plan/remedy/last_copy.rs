@@ -2,12 +2,12 @@
 
 use super::Remedy;
 use crate::{
-    plan::{data::lost_in_pods, model::given::Given},
-    value::{member::quorum, quantity::Quantity},
-    world::{
-        observed::Claim,
-        roster::{Known, claims_of},
+    plan::{
+        data::{lost_in_pods, restore},
+        model::given::Given,
     },
+    value::{member::quorum, quantity::Quantity},
+    world::{observed::Claim, roster::Known},
 };
 
 /// What keeps the data, which comes before anything else.
@@ -54,39 +54,23 @@ fn in_pods(given: Given<'_>) -> Option<Remedy> {
     })
 }
 
-/// Too many members cannot start on their full volumes, which cannot grow.
-fn on_full_volumes(Given { desired, roster, .. }: Given<'_>) -> Option<Remedy> {
+/// Too many members cannot start on their full volumes, which cannot grow. A recovery can give them larger ones.
+fn on_full_volumes(given @ Given { desired, roster, .. }: Given<'_>) -> Option<Remedy> {
     let voters = roster.members().filter(|known| known.record.is_some()).count();
-    let full: Vec<&str> =
-        roster.members().filter(|known| known.is_full_for_good()).map(|known| known.name.as_str()).collect();
-    if full.is_empty() || voters.saturating_sub(full.len()) >= quorum(voters) {
+    let full: Vec<&Known<'_>> = roster.members().filter(|known| known.is_full_for_good()).collect();
+    let small = restore::too_small(given, true);
+    if voters.saturating_sub(full.len()) >= quorum(voters)
+        || full.iter().all(|known| small.contains(&known.ordinal))
+    {
         return None;
     }
-    let why = format!("the volumes of {} are full and cannot grow", full.join(", "));
-    let then = |file: &str| {
-        format!(
-            "Then move to larger volumes: run `kubectl -n {} delete statefulset/{} pvc/{}`, set `storage.size` to at \
-             least \"{}\", and run `apply --restore {file}`",
-            desired.names.namespace,
-            desired.names.stateful_set().name,
-            claims_of(roster.members()).join(" pvc/"),
-            desired.stack.storage.size.max(larger(roster.members())),
-        )
-    };
-    Some(match roster.newest_voter() {
-        Some(Known { name, .. }) => Remedy::Save {
-            member: name.clone(),
-            purpose: format!(
-                "saves the data of {name}, because {why}. {}. Writes that never reached {name} are lost with the old volumes",
-                then(&format!("{name}.db"))
-            ),
-        },
-        None => Remedy::ByHand {
-            what: format!(
-                "save a database as \"Copying a member's database\" in docs/runbooks.md describes, because {why}. {}",
-                then("SNAPSHOT")
-            ),
-        },
+    let size = desired.stack.storage.size.max(larger(roster.members()));
+    Some(Remedy::Edit {
+        set: [("storage.size".to_owned(), size.to_string())].into(),
+        purpose: format!(
+            "the volumes of {} are full and cannot grow, so `--recover` has to move the data to new ones",
+            full.iter().map(|known| known.name.as_str()).collect::<Vec<_>>().join(", ")
+        ),
     })
 }
 

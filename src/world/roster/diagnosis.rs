@@ -114,11 +114,17 @@ impl Known<'_> {
         let lacks_its_claim = match self.diagnosis.doubt {
             Some(Doubt::Absent) => self.diagnosis.are_claims_read,
             Some(Doubt::Terminating | Doubt::Another) => true,
-            // A claim that was bound again may have all its data: only a member that starts shows it.
-            Some(Doubt::Recreated) => self.pod.is_some(),
-            Some(Doubt::Unrecorded) | None => false,
+            // A claim that was bound again may have all its data: only the member's log shows that it has not.
+            Some(Doubt::Recreated | Doubt::Unrecorded) | None => false,
         };
         self.answer().is_none() && (lacks_its_claim || self.diagnosis.loss.is_some() || self.volume_is_gone())
+    }
+
+    /// The same, or the member may start but can never join the others as it is.
+    pub(crate) fn cannot_serve_again(&self) -> bool {
+        self.cannot_start_again()
+            || self.is_full_for_good()
+            || matches!(self.shown_cause(), Some(Cause::LooksIn(_)))
     }
 
     /// Whether a person is advised to replace the member.
@@ -186,6 +192,14 @@ impl Known<'_> {
     pub(crate) fn may_be_serving(&self) -> bool {
         let is_cut_off = !self.node.is_some_and(|node| node.ready);
         self.answer().is_some() || self.pod.is_some_and(|pod| pod.ready || pod.node.is_some() && is_cut_off)
+    }
+
+    /// Whether the member may be serving clients without this tool seeing it. A kubelet that has just sent
+    /// a log would also report that the pod is Ready.
+    pub(crate) fn may_serve_unseen(&self) -> bool {
+        let has_sent_log = self.evidence().is_some_and(|evidence| evidence.log.is_some());
+        self.pod.is_some_and(|pod| pod.ready)
+            || self.answer().is_none() && self.may_be_serving() && !has_sent_log
     }
 
     /// The node of the member, if neither answers: the member may still be running there.

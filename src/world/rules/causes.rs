@@ -45,6 +45,23 @@ impl fmt::Display for Cause {
     }
 }
 
+impl Cause {
+    /// What a person has to do about it for the member with this name.
+    pub fn cure(&self, name: &str) -> String {
+        match self {
+            Cause::VolumeMissing => format!("mount the disk of {name} again"),
+            Cause::Locked => format!("end the process that holds the lock on the database of {name}"),
+            Cause::Unresolved | Cause::CannotResolve => {
+                "fix DNS: check the cluster's DNS server, and that no NetworkPolicy blocks it".to_owned()
+            }
+            Cause::Certificates => {
+                format!("fix the certificate that the logs above reject, for {name} or its peers")
+            }
+            Cause::LooksIn(_) | Cause::Logged(_) => format!("fix what keeps {name} from serving: {self}"),
+        }
+    }
+}
+
 /// The cause that the evidence about the member with this name and peer URL shows, among these pods.
 pub fn shown(name: &str, evidence: &Evidence, pods: &[&Pod], peer_url: &str) -> Option<Cause> {
     let running = || pods.iter().filter(|pod| pod.runs()).map(|pod| pod.name.as_str());

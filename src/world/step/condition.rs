@@ -100,6 +100,8 @@ pub enum Precondition {
         /// Ordinals.
         ordinals: Vec<usize>,
     },
+    /// No member gets its member list confirmed by a quorum, so the cluster has not come back.
+    NoQuorum,
     /// All voters hold the same data, so a snapshot of one is a snapshot of all.
     SameData,
     /// A pod still has the snapshot that is to be restored.

@@ -28,14 +28,23 @@ pub fn voters<'a>(desired: &Desired, live: &Live, roster: &'a Roster<'a>) -> Vec
     roster.members().filter(is_one).collect()
 }
 
-/// Whether too few voters can start to ever be a quorum again.
+/// Whether too few voters can serve to ever be a quorum again.
 pub fn is_mostly_lost(desired: &Desired, live: &Live, roster: &Roster<'_>) -> bool {
+    are_too_few(desired, live, roster, |known| known.cannot_serve_again())
+}
+
+/// Whether enough voters have their data to elect a leader at any moment, if the fault passes.
+pub fn may_revive(desired: &Desired, live: &Live, roster: &Roster<'_>) -> bool {
+    !are_too_few(desired, live, roster, |known| known.cannot_start_again())
+}
+
+fn are_too_few(desired: &Desired, live: &Live, roster: &Roster<'_>, is_lost: fn(&Known<'_>) -> bool) -> bool {
     let all = voters(desired, live, roster);
     // A list without a quorum may be older than a member, but a removed one also keeps exiting.
     let is_removed = |known: &Known<'_>| {
         let exits = known.trouble().is_some_and(|trouble| trouble.exit_code.is_some());
         roster.reading.is_some() && known.listed.is_none() && exits
     };
-    let left = all.iter().filter(|known| !known.cannot_start_again() && !is_removed(known));
+    let left = all.iter().filter(|known| !is_lost(known) && !is_removed(known));
     !all.is_empty() && left.count() < quorum(all.len())
 }

@@ -1,4 +1,4 @@
-//! A cluster that will never have a quorum again: what is left of its data, and where.
+//! A cluster that will not have a quorum again: what is left of its data, and where.
 //!
 //! Members that answer can send what they have. The volume of any other may still hold a database,
 //! whatever keeps its member from starting. So data only counts as lost once its claim is gone, or its
@@ -7,8 +7,8 @@
 use std::collections::BTreeSet;
 
 use super::{
-    lost::{is_mostly_lost, voters},
-    pending,
+    lost::{is_mostly_lost, may_revive, voters},
+    pending, stalled,
 };
 use crate::{
     desired::Desired,
@@ -39,18 +39,30 @@ pub struct Remains {
     pub answering: BTreeSet<usize>,
     /// Members whose volumes have to be read.
     pub volumes: BTreeSet<usize>,
+    /// Whether the members stop before that, because they might serve again and write more.
+    pub stops_first: bool,
 }
 
 /// What is left, if the cluster can only continue with that; or why it cannot, or need not.
 pub fn remains(given: Given<'_>) -> Result<Remains, Blocked> {
+    remains_of(given, false)
+}
+
+/// The same if a person asks for it, who may also give up a cluster that has not served for a while.
+pub fn remains_on_request(given: Given<'_>) -> Result<Remains, Blocked> {
+    remains_of(given, stalled::recoverable_from(given.roster).is_some_and(|from| from <= given.now))
+}
+
+fn remains_of(given: Given<'_>, is_given_up: bool) -> Result<Remains, Blocked> {
     let Given { desired, observed: Observed { live, .. }, roster, intended, .. } = given;
     let all = voters(desired, live, roster);
-    if let Some(reason) = too_early(given, &all) {
+    if let Some(reason) = too_early(given, &all, is_given_up) {
         return Err(reason);
     }
+    let stops_first = may_revive(desired, live, roster);
     let answers = |known: &Known<'_>| known.answer().is_some() && !lost_authority::locks_us_out(intended);
-    let (answering, silent): (Vec<&Known<'_>>, Vec<&Known<'_>>) =
-        all.iter().partition(|known| answers(known));
+    let answering: Vec<&Known<'_>> = all.iter().copied().filter(|known| answers(known)).collect();
+    let to_read = all.iter().copied().filter(|known| stops_first || !answers(known));
     let may_have_data = |known: &&Known<'_>| {
         // No new pod can use a claim that is being deleted.
         known.may_hold_data()
@@ -58,7 +70,7 @@ pub fn remains(given: Given<'_>) -> Result<Remains, Blocked> {
             && intended.read.get(&known.name) != Some(&None)
     };
     let (stranded, volumes): (Vec<&Known<'_>>, Vec<&Known<'_>>) =
-        silent.into_iter().filter(may_have_data).partition(|known| known.is_stranded());
+        to_read.filter(may_have_data).partition(|known| known.is_stranded());
     // The first volume takes the recovered data.
     let is_needed =
         stranded.iter().any(|known| known.ordinal == 0) || answering.is_empty() && volumes.is_empty();
@@ -67,7 +79,7 @@ pub fn remains(given: Given<'_>) -> Result<Remains, Blocked> {
         return Err(Blocked::because(Code::CannotRecover, reason, help));
     }
     let ordinals = |all: &[&Known<'_>]| all.iter().map(|known| known.ordinal).collect();
-    let remains = Remains { answering: ordinals(&answering), volumes: ordinals(&volumes) };
+    let remains = Remains { answering: ordinals(&answering), volumes: ordinals(&volumes), stops_first };
     if volumes.iter().any(|known| !intended.read.contains_key(&known.name)) {
         return Ok(remains);
     }
@@ -92,7 +104,7 @@ pub fn remains(given: Given<'_>) -> Result<Remains, Blocked> {
 }
 
 /// Why nothing may be given up yet.
-fn too_early(given: Given<'_>, all: &[&Known<'_>]) -> Option<Blocked> {
+fn too_early(given: Given<'_>, all: &[&Known<'_>], is_given_up: bool) -> Option<Blocked> {
     let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
     let not_yet = |reason: String, help: String| Some(Blocked::because(Code::CannotRecover, reason, help));
     let run = live.journal.found().and_then(Journal::unfinished);
@@ -130,12 +142,18 @@ fn too_early(given: Given<'_>, all: &[&Known<'_>]) -> Option<Blocked> {
     }
     // Stopped members have no logs to show that they cannot start.
     let begun = run.and_then(|run| pending(desired, live, &run.intended));
-    if is_mostly_lost(desired, live, roster)
+    if is_given_up
+        || is_mostly_lost(desired, live, roster)
         || begun.is_some_and(Restored::is_recovery) && is_scaled_to_zero(desired, live)
     {
         return None;
     }
     let left: Vec<&Known<'_>> = all.iter().copied().filter(|known| !known.cannot_start_again()).collect();
+    if unreachable(&left).is_none()
+        && let Some(reason) = stalled::too_early(given)
+    {
+        return Some(reason);
+    }
     let (reason, first) = match all.len() {
         1 => (
             format!("{}, the only member, still has its volume", names(&left)),
@@ -259,7 +277,7 @@ pub fn recovery_advice(given: Given<'_>) -> Option<Blocked> {
     if desired.names.data_in_pods || roster.has_quorum() {
         return None;
     }
-    let Remains { answering, volumes } = match remains(given) {
+    let Remains { answering, volumes, .. } = match remains(given) {
         Err(reason) => return Some(reason).filter(|reason| !reason.is(Code::CannotRecover)),
         Ok(remains) => remains,
     };

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use super::{
     pending,
-    recover::{Remains, remains},
+    recover::{Remains, remains_on_request},
 };
 use crate::{
     desired::Desired,
@@ -69,9 +69,11 @@ pub fn already_saved(given: Given<'_>) -> Option<&Snapshot> {
 /// have had a quorum again for a while.
 fn unsaved(given: Given<'_>) -> Result<Remains, Blocked> {
     let Given { desired, observed, roster, intended, .. } = given;
-    let (Some(saved), false) = (already_saved(given), roster.has_quorum()) else { return remains(given) };
+    let (Some(saved), false) = (already_saved(given), roster.has_quorum()) else {
+        return remains_on_request(given);
+    };
     let is_stopped = is_scaled_to_zero(desired, &observed.live);
-    let Remains { mut answering, mut volumes } = match remains(given) {
+    let Remains { mut answering, mut volumes, stops_first } = match remains_on_request(given) {
         Err(reason) if reason.is(Code::DataGone) || is_stopped && !reason.is(Code::SnapshotIsNewer) => {
             Remains::default()
         }
@@ -86,7 +88,7 @@ fn unsaved(given: Given<'_>) -> Result<Remains, Blocked> {
     if !intended.read.is_empty() {
         volumes.clear();
     }
-    Ok(Remains { answering, volumes })
+    Ok(Remains { answering, volumes, stops_first })
 }
 
 /// The restore of an interrupted run and the snapshot that it saved, if this machine has the file.

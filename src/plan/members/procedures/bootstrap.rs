@@ -9,7 +9,7 @@ use crate::{
     desired::{Window, with_replicas},
     plan::{
         Action, Fill, Precondition, Step, Wait,
-        actions::{Inputs, apply, window, with_kept},
+        actions::{Inputs, apply, stateful_set, window},
     },
 };
 
@@ -51,8 +51,8 @@ impl Move for Bootstrap {
     fn step(&self, inputs: &Inputs<'_>, before: &State, _: &State) -> Step {
         match self {
             Bootstrap::OpenFounding => open(inputs),
-            Bootstrap::StartFounder => start(inputs, before.has_data),
-            Bootstrap::RecordCluster => record(inputs, before.has_data),
+            Bootstrap::StartFounder => start(inputs, before),
+            Bootstrap::RecordCluster => record(inputs, before),
         }
     }
 }
@@ -64,9 +64,12 @@ fn open(inputs: &Inputs<'_>) -> Step {
         .requires([Precondition::NeverFounded])
 }
 
-fn start(inputs: &Inputs<'_>, has_data: bool) -> Step {
-    let (first, set) = (inputs.desired.names.member(0), &with_kept(inputs));
-    let title = if has_data && inputs.live.object(&set.key).is_some() {
+fn start(inputs: &Inputs<'_>, before: &State) -> Step {
+    let (first, set) = (inputs.desired.names.member(0), &stateful_set(inputs, before.recreate.is_due));
+    let title = if before.has_data
+        && inputs.live.object(&set.key).is_some()
+        && !inputs.recreated.contains_key(&set.key)
+    {
         format!("replicas 0 -> 1, then wait until {first} is the leader: clients can connect again")
     } else {
         format!("create {} with 1 replica and wait until {first} is the leader", set.key)
@@ -77,12 +80,12 @@ fn start(inputs: &Inputs<'_>, has_data: bool) -> Step {
         .waits_for([Wait::Founded { ordinal: 0 }])
 }
 
-fn record(inputs: &Inputs<'_>, has_data: bool) -> Step {
+fn record(inputs: &Inputs<'_>, before: &State) -> Step {
     // A snapshot saved during a downgrade brings the downgrade with it, which keeps members from
     // joining. The cancel comes last, because recording the cluster waits for the member to start.
     // etcd 3.5 does not report a downgrade, so there it is cancelled when the first learner is added.
-    let cancel = has_data.then_some(Action::Downgrade { to: None });
-    let one = with_replicas(&with_kept(inputs), 1);
+    let cancel = before.has_data.then_some(Action::Downgrade { to: None });
+    let one = with_replicas(&stateful_set(inputs, before.recreate.is_due), 1);
     let actions = [Action::RecordCluster, apply(inputs, &one, vec![Fill::ClusterId])];
     let title = "record the cluster ID; from now on it can never be bootstrapped again";
     Step::new(title, actions.into_iter().chain(cancel).collect())

@@ -11,7 +11,7 @@ use crate::{
     desired::{FOLDER, Window, reading_pod, restore_pod},
     plan::{
         Action, Cost, Expects, NewestSnapshot, Precondition, SnapshotFile, Step,
-        actions::{Inputs, bare_claim, claim_uid, window},
+        actions::{Inputs, bare_claim, claim_uid, same_managers, uid, window},
         data::restore,
         model::facts::data_folder,
         objects::between_moves::with_cluster_id,
@@ -32,8 +32,10 @@ enum Phase {
     Rescue,
     /// Save the newest database on the volumes of the others.
     Read,
-    /// Delete the first member's claim, whose volume no pod can use.
+    /// Delete the claims that cannot take the data.
     Vacate,
+    /// Delete the StatefulSet, which has no replicas, so that new claims come from the wanted template.
+    Discard,
     /// Restore the snapshot.
     Bring,
     /// Let these members use an earlier folder.
@@ -41,7 +43,7 @@ enum Phase {
 }
 
 pub fn next(state: &State, left: &Restoring) -> Box<dyn Move> {
-    let can_read = !(state.runs() && left.has_exclusive_volumes);
+    let can_read = !(state.runs() && left.reads_after_stop);
     let phase = match &left.earlier {
         // Staging can take long, and the snapshot of the current data is to be as recent as possible.
         _ if left.to_stage => Phase::Stage,
@@ -49,9 +51,11 @@ pub fn next(state: &State, left: &Restoring) -> Box<dyn Move> {
         _ if !left.to_read.is_empty() && can_read => Phase::Read,
         _ if state.runs() => {
             let staged = left.delivery.staged.as_ref().map(|pod| pod.key.clone());
-            return saved_before(state, Box::new(StopAll { downtime: left.delivery.downtime(), staged }));
+            let (downtime, is_recovery) = (left.delivery.downtime(), left.restored.is_recovery());
+            return saved_before(state, Box::new(StopAll { downtime, staged, is_recovery }));
         }
-        _ if left.has_no_volume => Phase::Vacate,
+        _ if !left.to_delete.is_empty() => Phase::Vacate,
+        _ if state.recreate.is_due => Phase::Discard,
         None => Phase::Bring,
         Some(members) => Phase::Return(members.clone()),
     };
@@ -66,8 +70,12 @@ impl Move for Restore {
             Phase::Rescue => Some(Restoring { to_rescue: [].into(), has_survivors: true, ..left.clone() }),
             Phase::Read => Some(Restoring { to_read: [].into(), ..left.clone() }),
             Phase::Vacate => {
-                state.claims.remove(&0);
-                Some(Restoring { has_no_volume: false, ..left.clone() })
+                state.claims.retain(|ordinal, _| !left.to_delete.contains(ordinal));
+                Some(Restoring { to_delete: [].into(), ..left.clone() })
+            }
+            Phase::Discard => {
+                state.recreate.is_due = false;
+                Some(left.clone())
             }
             Phase::Bring => {
                 (state.has_data, state.window) = (true, Some(Window::Sealed));
@@ -87,7 +95,8 @@ impl Move for Restore {
             Phase::Stage => stage(left),
             Phase::Rescue => rescue(inputs, left),
             Phase::Read => read(inputs, left, before.has_pods),
-            Phase::Vacate => clear_member_step(inputs),
+            Phase::Vacate => vacate(inputs, left),
+            Phase::Discard => discard(inputs),
             Phase::Bring => bring(inputs, left),
             Phase::Return(members) => go_back(inputs, left, members),
         }
@@ -131,12 +140,27 @@ fn read(inputs: &Inputs<'_>, left: &Restoring, has_pods: bool) -> Step {
     Step::new(title, vec![Action::ReadVolumes { pods, after_survivors: left.has_survivors, newest }])
 }
 
-fn clear_member_step(inputs: &Inputs<'_>) -> Step {
-    let key = inputs.desired.names.claim(0);
-    let uid = claim_uid(inputs, 0);
-    let title = format!("delete {key} and its data, because its volume was deleted");
-    let cost = Cost::DataLoss { claim: key.name.clone() };
-    Step::new(title, vec![Action::Delete { key, uid }]).costing([cost])
+fn vacate(inputs: &Inputs<'_>, left: &Restoring) -> Step {
+    let keys = || left.to_delete.iter().map(|ordinal| (*ordinal, inputs.desired.names.claim(*ordinal)));
+    let all = keys().map(|(_, key)| key.to_string()).collect::<Vec<_>>().join(", ");
+    let is_gone = |ordinal: &usize| inputs.roster.at(*ordinal).is_some_and(|known| known.volume_is_gone());
+    let title = match left.to_delete.iter().all(is_gone) {
+        true => format!("delete {all} and its data, because its volume was deleted"),
+        false => format!("delete {all} with the old data, because the volumes cannot grow"),
+    };
+    Step::new(
+        title,
+        keys().map(|(ordinal, key)| Action::Delete { key, uid: claim_uid(inputs, ordinal) }).collect(),
+    )
+    .costing(keys().map(|(_, key)| Cost::DataLoss { claim: key.name }))
+}
+
+fn discard(inputs: &Inputs<'_>) -> Step {
+    let key = inputs.desired.names.stateful_set();
+    let what = inputs.recreated.get(&key).map(|recreated| recreated.what.as_str()).unwrap_or_default();
+    let title = format!("delete {key}, to create it again: {what}");
+    let unchanged = same_managers(inputs, &key);
+    Step::new(title, vec![Action::Orphan { uid: uid(inputs, &key), key, replicas: 0 }]).requires([unchanged])
 }
 
 /// The snapshot that was named, and what a title calls it.

@@ -183,12 +183,12 @@ pub struct Restoring {
     pub to_rescue: BTreeSet<usize>,
     /// Members that do not answer, and whose volumes a recovery looks for a database on.
     pub to_read: BTreeSet<usize>,
-    /// Whether one of those volumes can only be read once its member's pod is gone.
-    pub has_exclusive_volumes: bool,
+    /// Whether those volumes are only read once the members' pods are gone.
+    pub reads_after_stop: bool,
     /// Whether a recovery has saved the data of a member that answered.
     pub has_survivors: bool,
-    /// Whether no pod can use the first member's volume.
-    pub has_no_volume: bool,
+    /// Members that need new claims, because the volumes are gone or too small.
+    pub to_delete: BTreeSet<usize>,
 }
 
 /// Whether etcd has room for writes.

@@ -20,6 +20,8 @@ pub struct StopAll {
     pub downtime: Option<String>,
     /// The pod that must have a snapshot first.
     pub staged: Option<ObjectKey>,
+    /// Whether the members are only stopped because they do not serve.
+    pub is_recovery: bool,
 }
 
 /// Without a quorum, no snapshot can be saved first.
@@ -54,6 +56,7 @@ impl Move for StopAll {
         let step = Step::new(title, vec![Action::StopMembers { object, expects, take }])
             .requires([Precondition::ClaimsStay { ordinals: ordinals.clone() }])
             .requires(staged)
+            .requires(self.is_recovery.then_some(Precondition::NoQuorum))
             .waits_for(ordinals.into_iter().map(|ordinal| Wait::Gone { ordinal }))
             .costing(members.into_iter().map(cost));
         Step { tally: (before.voters() > 0).then(|| Tally { can_lose: 0, ..before.tally() }), ..step }
