@@ -10,7 +10,7 @@ use super::{
         snapshot::{self, Snapshot},
     },
     ending::end_of_stack,
-    ownership::{adopt_cluster::addresses, name_taken},
+    ownership::{adopt_cluster::addresses, name_taken, restored},
     resumes,
 };
 use crate::{
@@ -31,7 +31,8 @@ use request::Request;
 /// `desired` has been through [`settle`](super::settle()), and `observed` holds an
 /// answer for each of [`questions`](super::questions()).
 pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, now: Timestamp) -> Plan {
-    let mut plan = plan_for_intent(desired, &addresses::corrected(desired, observed), intent, now);
+    let accepted = restored::accepted(desired, observed, intent);
+    let mut plan = plan_for_intent(desired, &addresses::corrected(desired, &accepted), intent, now);
     emptied_nodes::add_risk(&mut plan, desired, &observed.live, intent);
     // A reviewer would have to notice that a step is missing.
     if intent.skip_snapshot && !plan.needs().data_loss.is_empty() {

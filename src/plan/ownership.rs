@@ -9,3 +9,4 @@ pub mod inventory;
 pub mod name_taken;
 pub mod prune;
 pub mod renamed_stack;
+pub mod restored;

@@ -13,7 +13,9 @@ use super::{
     Blocked, Code, Intent, Plan, Restore, Wait,
     data::{restore, vanished},
     model::given::Given,
-    needed, plan,
+    needed,
+    ownership::restored,
+    plan,
 };
 use crate::{
     desired::Desired,
@@ -105,6 +107,7 @@ pub fn remedy(desired: &Desired, observed: &Observed, plain: &Plan, now: Timesta
     }
     let first = surroundings::misfit(given)
         .or_else(|| causes::silent_nodes(given))
+        .or_else(|| from_a_backup(given))
         .or_else(|| surroundings::hold(given))
         .or_else(|| surroundings::refused_pod(given, plain))
         .or_else(|| causes::closed_nodes(given))
@@ -115,6 +118,19 @@ pub fn remedy(desired: &Desired, observed: &Observed, plain: &Plan, now: Timesta
         .or_else(|| repair(given, plain))
         .or_else(|| Some(unexplained::or_recover(given, surroundings::cut(given)?)))
         .or_else(|| unexplained::way_out(given, plain))
+}
+
+/// What takes back a stack that a backup tool has restored. Its members have their data.
+fn from_a_backup(given: Given<'_>) -> Option<Remedy> {
+    let (desired, live) = (given.desired, &given.observed.live);
+    let is_due = restored::has_objects(desired, live) || restored::has_claims(desired, live);
+    let purpose =
+        "takes the stack back from the backup tool that has restored it, with the data that it has now";
+    (is_due && given.roster.has_quorum()).then(|| {
+        let replace = given.roster.members().filter(|known| known.is_voter() && known.cannot_start_again());
+        let replace = replace.map(|known| known.name.clone()).collect();
+        Tried::with(given, Intent { adopt_restored: true, replace, ..Intent::default() }).advise(purpose)
+    })
 }
 
 /// What helps if the members can never be a quorum again.
@@ -221,6 +237,8 @@ struct Tried {
 
 impl Tried {
     fn with(given: Given<'_>, mut intent: Intent) -> Self {
+        intent.adopt_restored |=
+            intent.restore.is_some() && restored::has_objects(given.desired, &given.observed.live);
         loop {
             let (before, plan) = (intent.clone(), plan(given.desired, given.observed, &intent, given.now));
             // An authority that only differs from a certificate may be the right one of the two.

@@ -63,6 +63,11 @@ pub struct Intents {
     /// The plan names the tool that created it, and shows what would change.
     #[arg(long, value_name = "KIND/NAME")]
     pub adopt: Vec<Named>,
+    /// Adopt the stack's objects and claims after a backup tool, such as Velero, has restored them
+    ///
+    /// No member restarts. The data on the restored volumes is accepted as it is.
+    #[arg(long)]
+    pub adopt_restored: bool,
     /// Compact and defragment the databases, and let a full one accept writes again
     ///
     /// Deletes the old values of all keys, then defragments one member after another, the leader last.
@@ -199,6 +204,7 @@ impl Intents {
             remove: self.remove.iter().copied().collect(),
             take: self.take.iter().cloned().collect(),
             adopt: self.adopt.iter().cloned().collect(),
+            adopt_restored: self.adopt_restored,
             end: self.end,
             delete: self.delete.iter().chain(self.users_and_roles()).cloned().collect(),
             maintain: self.maintain,

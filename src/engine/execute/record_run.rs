@@ -3,10 +3,16 @@
 
 use super::{Failure, Halt, Options, Run, World, until::SECOND};
 use crate::{
-    desired::FOLDER,
+    desired::{CLUSTER_ID, FOLDER},
     plan::{Etcd, Expects, Fill, Plan, action_hashes, not_ours, removed},
-    value::object::Object,
-    world::observed::journal::{self, Ending, Journal, PastRun, RecordedMember, StepCount},
+    value::{
+        field::{self, Path},
+        object::Object,
+    },
+    world::observed::{
+        Conflict,
+        journal::{self, Ending, Journal, PastRun, RecordedMember, StepCount},
+    },
 };
 
 /// How many earlier runs of people the journal keeps, and how many of the guard.
@@ -100,8 +106,8 @@ impl<W: World> Run<'_, W> {
         let Some(found) = self.claim(ordinal).await? else {
             return Err(Halt::because(format!("the claim of {name} is gone")));
         };
-        // Once other members are recorded, 0 may have been replaced.
-        let alone = self.journal.members.keys().all(|other| other == name);
+        // Once any member is recorded, 0 may have been replaced, or restored by a backup tool.
+        let alone = self.journal.members.is_empty();
         let bootstrapped_on = self.journal.founding.as_ref().and_then(|founding| founding.claim_uid.as_ref());
         if ordinal == 0 && alone && bootstrapped_on.is_some_and(|uid| *uid != found.uid) {
             return Err(Halt::because(format!("claim `{}` was recreated after the bootstrap", found.name)));
@@ -114,10 +120,12 @@ impl<W: World> Run<'_, W> {
         if found.prunable {
             self.protect_claim(ordinal).await?;
         }
+        let mut take = Vec::new();
         if let Some(folder) = &self.journal.folder {
             claim.body["metadata"]["annotations"][FOLDER] = folder.as_str().into();
+            take.extend(self.look(&claim.key).await?.iter().flat_map(copied_marks));
         }
-        self.apply(&claim, &Expects::Uid(found.uid), &[Fill::ClusterId], &[]).await
+        self.apply(&claim, &Expects::Uid(found.uid), &[Fill::ClusterId], &take).await
     }
 
     /// Writes the journal, and repeats that if the outcome is unknown.
@@ -134,6 +142,19 @@ impl<W: World> Run<'_, W> {
         }
         Ok(self.world.write_journal(&self.journal).await?)
     }
+}
+
+/// This tool's own annotations on a claim that a backup tool has copied, and therefore owns.
+fn copied_marks(claim: &Object) -> Vec<Conflict> {
+    let marks = [CLUSTER_ID, FOLDER].map(|name| Path::of(&["metadata", "annotations", name]));
+    let owners = field::owners(&claim.body);
+    let of_owner = |owner: &field::Owner| {
+        let owned = marks.iter().filter(|path| !owner.is_us() && owner.fields.contains(*path));
+        owned
+            .map(|path| Conflict { field: path.to_string(), manager: owner.manager.clone() })
+            .collect::<Vec<_>>()
+    };
+    owners.iter().flat_map(of_owner).collect()
 }
 
 /// Records that a run is finished, if that only became known when the next plan was made.

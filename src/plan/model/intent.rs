@@ -42,6 +42,9 @@ pub struct Intent {
     pub take: BTreeSet<Owned>,
     /// Objects of others to adopt.
     pub adopt: BTreeSet<Named>,
+    /// Whether to adopt the objects and claims that a backup tool has restored.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub adopt_restored: bool,
     /// Whether to delete or release the stack as a whole.
     pub end: Option<Ending>,
     /// What to delete with it that would otherwise stay.

@@ -4,7 +4,11 @@ use std::collections::BTreeSet;
 
 use super::intent::{Intent, Restore};
 use crate::{
-    value::{object::Named, put_back::PutBack, shell::quoted},
+    value::{
+        object::{Kind, Named},
+        put_back::PutBack,
+        shell::quoted,
+    },
     world::observed::{Intended, journal::Source},
 };
 
@@ -100,6 +104,14 @@ pub const OPERATIONS: &[Operation] = &[
         typed: |intent| values(&intent.adopt),
         recorded: |run| texts(run.adopt.iter().map(|one| Named::from(&one.object))),
         describe: |run| run.adopt.iter().map(|one| format!("adopt {}", one.object)).collect(),
+    },
+    Operation {
+        name: "adopt_restored",
+        is_for_one_stack: false,
+        waits_for_restore: false,
+        typed: |intent| switch(intent.adopt_restored),
+        recorded: |run| when(run.adopt.iter().any(|one| one.object.kind == Kind::PersistentVolumeClaim), ""),
+        describe: |_| Vec::new(),
     },
     Operation {
         name: "maintain",
@@ -253,7 +265,7 @@ mod tests {
         }
         let fields = names!(
             replace, restart, rotate, retire, allow_new_certificates, remove, take, adopt, maintain, restore,
-            prefix, overwrite, planned_at;
+            prefix, overwrite, planned_at, adopt_restored;
             show_keys, end, delete, skip_snapshot, stop_first, abandon, verify, scope
         );
         // `--recover` is a value of `restore`.

@@ -23,7 +23,7 @@ use crate::{
         model::change::{self, Difference, Part},
     },
     value::{
-        field::is_in,
+        field::{Path, is_in, owners},
         object::{Kind, Object, ObjectKey, words},
         quantity::Quantity,
     },
@@ -204,7 +204,12 @@ pub fn with_kept(object: &Object, live: &Object) -> Object {
     }
     for (field, _) in OF_A_STATEFUL_SET {
         let part = |object: &Object| object.body.pointer(&format!("/spec/{field}")).cloned();
-        if let Some(value) = part(live).filter(|value| Some(bare(value.clone())) != part(object).map(bare)) {
+        // The list is atomic, so even what the server adds to it would conflict with another owner.
+        let path = Path::of(&["spec", field]);
+        let is_shared =
+            || owners(&live.body).iter().any(|owner| !owner.is_us() && owner.fields.contains(&path));
+        let differs = |value: &Value| Some(bare(value.clone())) != part(object).map(bare);
+        if let Some(value) = part(live).filter(|value| differs(value) || is_shared()) {
             asked.body["spec"][field] = value;
         }
     }

@@ -6,6 +6,7 @@
 
 use std::collections::BTreeSet;
 
+use super::restored;
 use crate::{
     desired::{self, CLUSTER_ID, Desired, STACK_LABEL, Window},
     plan::{
@@ -72,6 +73,13 @@ pub fn resolve(
         }
     }
     adopt.extend(adopted_with_members(desired, live, adopt));
+    if intent.adopt_restored {
+        let copy = |object: &Object| {
+            Some(Adopted { uid: adoptable(desired, live, object).ok()?, object: object.key.clone() })
+        };
+        adopt
+            .extend(restored::objects(desired, live).filter_map(copy).chain(restored::claims(desired, live)));
+    }
     blocked
 }
 

@@ -170,7 +170,10 @@ pub fn lost_claims(given: Given<'_>, state: &State) -> Vec<Blocked> {
             Code::ClaimLost,
             format!("{} {what}, so {member} {effect}", names.holder(known.ordinal)),
             match what {
-                Doubt::Recreated if !state.has_pods || are_all_recreated => format!(
+                Doubt::Recreated if are_all_recreated => {
+                    "if a backup tool has restored the claims, `apply FILE --adopt-restored` accepts them".to_owned()
+                }
+                Doubt::Recreated if !state.has_pods => format!(
                     "if every claim holds the data that its member had when it stopped, delete `{}` and apply. \
                      That also deletes the history of past runs, and `--restore previous` will no longer work",
                     names.journal()

@@ -1,0 +1,73 @@
+//! A stack that a backup tool such as Velero has created again: its objects have our labels but that tool's
+//! managers, and its claims have the data but other UIDs than the journal records.
+
+use std::{borrow::Cow, collections::BTreeSet};
+
+use super::adopt;
+use crate::{
+    desired::{Desired, ORDINALS, STACK_LABEL},
+    plan::Intent,
+    value::{field, object::Object},
+    world::{
+        observed::{Live, Lookup, Members, Observed, journal::Adopted},
+        rules::claims::{Doubt, doubt},
+    },
+};
+
+/// Whether the StatefulSet is such a copy.
+pub fn has_objects(desired: &Desired, live: &Live) -> bool {
+    live.object(&desired.names.stateful_set()).is_some_and(|set| is_copy(desired, set))
+}
+
+/// Whether the claim of every recorded member is one.
+pub fn has_claims(desired: &Desired, live: &Live) -> bool {
+    let recorded = live.journal.found().map_or(0, |journal| journal.members.len());
+    recorded > 0 && claims(desired, live).len() == recorded
+}
+
+/// The objects that are copies.
+pub fn objects<'a>(desired: &'a Desired, live: &'a Live) -> impl Iterator<Item = &'a Object> {
+    desired
+        .objects()
+        .into_iter()
+        .filter(|one| live.object(&one.key).is_some_and(|found| is_copy(desired, found)))
+}
+
+fn is_copy(desired: &Desired, found: &Object) -> bool {
+    let owners = field::owners(&found.body);
+    found.label(STACK_LABEL) == Some(&desired.stack.name)
+        && !owners.is_empty()
+        && owners.iter().all(|owner| owner.manager != field::OURS)
+}
+
+/// The claims that name this cluster, but are not the recorded ones.
+pub fn claims(desired: &Desired, live: &Live) -> BTreeSet<Adopted> {
+    let copy = |ordinal: usize| {
+        let (object, journal) = (desired.names.claim(ordinal), live.journal.found()?);
+        let (claim, record) =
+            (live.claim(&object.name)?, journal.members.get(&desired.names.member(ordinal)));
+        let is_copy = doubt(Some(claim), record, journal.cluster_id) == Some(Doubt::Recreated);
+        is_copy.then(|| Adopted { object, uid: claim.uid.clone() })
+    };
+    (0..ORDINALS).filter_map(copy).collect()
+}
+
+/// What was observed, without the records of members whose claims are adopted, so that a plan records them
+/// again. Only a member that answers in a cluster with a quorum shows that its claim has the data.
+pub fn accepted<'a>(desired: &Desired, observed: &'a Observed, intent: &Intent) -> Cow<'a, Observed> {
+    let (live, mut accepted) = (&observed.live, Cow::Borrowed(observed));
+    let copies = claims(desired, live);
+    let (Members::Read(reading), false) = (&observed.members, copies.is_empty()) else { return accepted };
+    let adopted = &copies & &adopt::requested(desired, live, intent);
+    for ordinal in (0..ORDINALS).filter(|one| adopted.iter().any(|it| it.object == desired.names.claim(*one)))
+    {
+        let name = desired.names.member(ordinal);
+        if reading.linearizable
+            && reading.statuses.get(&name).is_some_and(Result::is_ok)
+            && let Lookup::Found(journal) = &mut accepted.to_mut().live.journal
+        {
+            journal.members.remove(&name);
+        }
+    }
+    accepted
+}
