@@ -3,6 +3,7 @@
 pub mod access;
 pub mod canonical;
 pub mod certificate;
+pub mod claim_metadata;
 pub mod crash_log;
 pub mod field;
 pub(crate) mod git_ops;

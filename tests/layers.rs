@@ -13,6 +13,7 @@ const VALUES: &[&str] = &[
     "access",
     "canonical",
     "certificate",
+    "claim_metadata",
     "crash_log",
     "field",
     "git_ops",

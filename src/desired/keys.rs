@@ -56,8 +56,12 @@ const OF_ETCD: &[(&str, &[&str])] = &[
 ];
 
 /// Fields of the claim template, relative to it.
-const OF_CLAIMS: &[(&str, &[&str])] =
-    &[("spec.resources", &["storage.size"]), ("spec.storageClassName", &["storage.class"])];
+const OF_CLAIMS: &[(&str, &[&str])] = &[
+    ("spec.resources", &["storage.size"]),
+    ("spec.storageClassName", &["storage.class"]),
+    ("metadata.labels", &["storage.labels"]),
+    ("metadata.annotations", &["storage.annotations"]),
+];
 
 /// Fields of every kind.
 const OF_ALL: &[(&str, &[&str])] = &[("metadata.labels", &["stack.labels"])];

@@ -252,7 +252,7 @@ fn claim_template(stack: &Stack, names: &Names) -> Value {
     set_if_any(&mut spec, "storageClassName", &storage.class);
     // The kind is set explicitly because the list is atomic: the server stores it
     // as sent, and any difference would be a change.
-    json!({
+    let mut claim = json!({
         "apiVersion": "v1",
         "kind": "PersistentVolumeClaim",
         "metadata": {
@@ -261,5 +261,11 @@ fn claim_template(stack: &Stack, names: &Names) -> Value {
             "annotations": protected(BTreeMap::new()),
         },
         "spec": spec,
-    })
+    });
+    // Options for Argo CD are merged with ours.
+    let mut metadata = storage.metadata.clone();
+    metadata.annotations = protected(metadata.annotations);
+    metadata.annotations.retain(|name, _| storage.metadata.annotations.contains_key(name));
+    metadata.put_on(&mut claim);
+    claim
 }

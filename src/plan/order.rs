@@ -37,6 +37,7 @@ use crate::{
 mod adopting;
 mod adopting_cluster;
 pub mod end_of_stack;
+mod labelling;
 mod pruning;
 mod recreating;
 mod removing_fields;
@@ -60,6 +61,7 @@ pub fn steps(inputs: &Inputs<'_>, access: &Changes, around: StepsAround, moves: 
     steps.extend(protect::claims(inputs));
     steps.extend(adopting_cluster::adopt_cluster(inputs));
     steps.extend(adopting::adoptions(inputs));
+    steps.extend(labelling::claims(inputs));
     steps.extend(removing_fields::remove_fields(inputs));
     steps.extend(certificates(inputs));
     steps.extend(upgrade.first.iter().cloned());

@@ -39,6 +39,7 @@ pub fn describe(action: &Action) -> String {
         Action::Restart { name, .. } => format!("restart {name}"),
         Action::Orphan { key, .. } => format!("delete {key}, but keep its pods"),
         Action::Grow { claim, size, .. } => format!("grow claim {claim} to {size}"),
+        Action::LabelClaim { key, .. } => format!("set the labels and annotations of claim {}", key.name),
         Action::ProtectClaim { claim, .. } => format!("protect claim {claim} from Argo CD"),
         Action::CreatePod { pod, .. } => format!("create {}", pod.key),
         Action::StartAgain { name, .. } => format!("restart the pod of {name} if it is in back-off"),

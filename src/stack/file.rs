@@ -202,6 +202,12 @@ pub(super) struct StorageSection {
     /// also be allowed when the plan is applied. Defaults to `retain`.
     #[schemars(extend("default" = "retain"))]
     pub on_destroy: Option<OnScaleDown>,
+    /// Labels for every claim, as backup tools select them by. Existing claims get
+    /// them too, and no member restarts.
+    pub labels: Option<Texts>,
+    /// Annotations for every claim, as volume autoscalers read them. Existing
+    /// claims get them too, and no member restarts.
+    pub annotations: Option<Texts>,
 }
 
 /// Resource requests and limits of the etcd container.

@@ -12,6 +12,7 @@ use serde_json::Value;
 use super::{Advertised, Backup, Guard};
 use crate::value::{
     access::Auth,
+    claim_metadata::ClaimMetadata,
     field::Owned,
     object::Named,
     quantity::Quantity,
@@ -221,6 +222,9 @@ pub struct Storage {
     pub on_scale_down: OnScaleDown,
     /// What happens to all claims when the stack is destroyed.
     pub on_destroy: OnScaleDown,
+    /// The labels and annotations of every claim.
+    #[serde(skip_serializing_if = "ClaimMetadata::is_empty")]
+    pub metadata: ClaimMetadata,
 }
 
 /// What holds a member's data.

@@ -14,6 +14,7 @@ use serde_json::Value;
 use crate::value::{
     access::{Auth, SecretVersion},
     certificate::{Authority, Facts, Handshake, Side},
+    claim_metadata::ClaimMetadata,
     member::{Alarm, Id, Membership, Status, quorum},
     object::{Kind, Object, ObjectKey},
     put_back::{KeyChanges, NotCompared},
@@ -390,6 +391,9 @@ pub struct Claim {
     /// The finalizers that other programs are known to have set on it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub finalizers: Vec<String>,
+    /// The labels and annotations that it has from a stack file.
+    #[serde(default, skip_serializing_if = "ClaimMetadata::is_empty")]
+    pub metadata: ClaimMetadata,
     /// The name of its volume. It is never stored.
     #[serde(skip)]
     pub volume: Option<String>,
@@ -414,6 +418,7 @@ impl Claim {
             is_exclusive: false,
             finalizers: Vec::new(),
             volume: None,
+            metadata: ClaimMetadata::default(),
             folder: None,
         }
     }

@@ -381,6 +381,7 @@ impl State {
             growing: None,
             prunable: claim.prunable,
             is_exclusive: false,
+            metadata: Default::default(),
             finalizers: finalizers(&self.obstacles.held_claims, ordinal),
             volume: None,
         })

@@ -9,6 +9,7 @@ use crate::{
     desired::{CLUSTER_ID, FOLDER, STACK_LABEL, missing_protection},
     value::{
         certificate::Side,
+        claim_metadata::ClaimMetadata,
         object::{ZONE, etcd_container, items},
         options::{option, port_of},
         quantity::Quantity,
@@ -291,6 +292,7 @@ pub fn claim(value: &Value) -> Claim {
         is_exclusive: items(&value["spec"]["accessModes"]).any(|mode| mode == "ReadWriteOncePod"),
         finalizers: foreign_finalizers(value),
         volume: text(value, "/spec/volumeName"),
+        metadata: ClaimMetadata::of(value),
     }
 }
 

@@ -209,7 +209,18 @@ impl Writer {
         uid: &str,
         annotations: &BTreeMap<String, String>,
     ) -> Result<(), Error> {
-        let body = json!({ "metadata": { "uid": uid, "annotations": annotations } });
+        self.patch_metadata(key, uid, json!({ "annotations": annotations })).await
+    }
+
+    /// The same with any merge patch for the object's metadata.
+    pub(crate) async fn patch_metadata(
+        &self,
+        key: &ObjectKey,
+        uid: &str,
+        mut patch: Value,
+    ) -> Result<(), Error> {
+        patch["uid"] = json!(uid);
+        let body = json!({ "metadata": patch });
         let annotated = self.http.send(Method::PATCH, &path::patch(key), Content::Merge(&body)).await;
         annotated.map(drop).map_err(Error::or_gone)
     }

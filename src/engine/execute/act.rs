@@ -80,6 +80,9 @@ impl<W: World> Run<'_, W> {
             Action::Orphan { key, uid, replicas } => self.orphan(key, uid, *replicas).await,
             Action::Grow { ordinal, claim: _, uid, size } => self.grow(*ordinal, uid, *size).await,
             Action::ProtectClaim { ordinal, claim: _ } => self.protect_claim(*ordinal).await,
+            Action::LabelClaim { key, uid, patch } => {
+                self.repeated(SOON, async |run| Ok(run.world.patch_metadata(key, uid, patch).await)).await
+            }
             Action::Downgrade { to } => self.downgrade(to.as_deref()).await,
             Action::FlushLogs => self.flush_logs().await,
             Action::SetPeerUrls { name, peer_urls } => self.set_peer_urls(name, peer_urls).await,

@@ -328,6 +328,15 @@ impl World for LiveWorld {
         self.writer.annotate(key, uid, annotations).await.map_err(Failure::from)
     }
 
+    async fn patch_metadata(
+        &self,
+        key: &ObjectKey,
+        uid: &str,
+        patch: &serde_json::Value,
+    ) -> Result<(), Failure> {
+        self.writer.patch_metadata(key, uid, patch.clone()).await.map_err(Failure::from)
+    }
+
     async fn issue(
         &self,
         object: &Object,

@@ -131,6 +131,15 @@ pub trait World {
     ) -> Result<(), Failure> {
         Err(Failure::Refused(format!("`{key}` cannot be annotated")))
     }
+    /// Applies a merge patch to the metadata of the object with this uid.
+    async fn patch_metadata(
+        &self,
+        key: &ObjectKey,
+        _uid: &str,
+        _patch: &serde_json::Value,
+    ) -> Result<(), Failure> {
+        Err(Failure::Refused(format!("`{key}` cannot be labelled")))
+    }
     /// Issues a certificate into a Secret, which must have this uid, or not exist if
     /// there is none. With `take`, a conflict in exactly these fields is forced.
     async fn issue(

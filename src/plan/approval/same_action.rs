@@ -192,6 +192,7 @@ fn may_differ(action: &Action) -> &'static [&'static str] {
         | Action::Orphan { .. }
         | Action::Grow { .. }
         | Action::ProtectClaim { .. }
+        | Action::LabelClaim { .. }
         | Action::CreatePod { .. }
         | Action::StartAgain { .. }
         | Action::SetPeerUrls { .. }

@@ -23,6 +23,7 @@ use crate::{
         model::change::{self, Difference, Part},
     },
     value::{
+        claim_metadata::ClaimMetadata,
         field::{Path, is_in, owners},
         object::{Kind, Object, ObjectKey, words},
         quantity::Quantity,
@@ -101,7 +102,21 @@ fn stateful_set_fields(wanted: &Object, live: &Object, (field, way): (&str, WayO
     let way = if field == "selector" && live.label(STACK_LABEL).is_none() { WayOut::AroundPods } else { way };
     let part =
         |object: &Object| plain(object.body.pointer(&format!("/spec/{field}")).cloned().unwrap_or_default());
-    let (before, after) = (part(live), part(wanted));
+    let (mut before, mut after) = (part(live), part(wanted));
+    // Unlike what admission adds, these also differ if the stack file no longer has them.
+    let [had, has] = [&mut before, &mut after].map(|claims| {
+        let claim = claims.get_mut(0)?;
+        let metadata = ClaimMetadata::of(claim);
+        ClaimMetadata::default().put_on(claim);
+        Some((claim["metadata"]["name"].as_str()?.to_owned(), metadata))
+    });
+    let relabelled =
+        had.zip(has).filter(|(had, has)| had.1 != has.1).map(|((name, had), (_, has))| Unchangeable {
+            path: format!("spec.{field}[{name}].metadata"),
+            before: Some(json!(had)),
+            after: Some(json!(has)),
+            way,
+        });
     let had_none = live.label(STACK_LABEL).is_none() && before.is_null();
     let way = match () {
         () if had_none || same_names(field, &before, &after) => way,
@@ -120,6 +135,7 @@ fn stateful_set_fields(wanted: &Object, live: &Object, (field, way): (&str, WayO
             let value = |part: Option<Part>| part.map(|part| part.value);
             Unchangeable { path, before: value(before), after: value(after), way }
         })
+        .chain(relabelled)
         .collect()
 }
 
@@ -238,6 +254,7 @@ fn claim_as_wanted(stored: &mut Value, wanted: &Value) {
     {
         spec.remove("storageClassName");
     }
+    ClaimMetadata::default().put_on(stored);
     overlay(stored, wanted);
 }
 

@@ -11,6 +11,7 @@ pub(super) fn sizes(f: &mut Finder, stack: &Stack) {
     let none = Texts::new();
     size(f, "stack.annotations", &stack.annotations, &none);
     size(f, "pod.annotations", &stack.pod.annotations, &none);
+    size(f, "storage.annotations", &stack.storage.metadata.annotations, &none);
     if f.right(&["stack.annotations"]) {
         size(f, "service.annotations", &stack.service.annotations, &stack.annotations);
     }

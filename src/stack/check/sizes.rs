@@ -12,11 +12,16 @@ use crate::{
         places::join,
         syntax,
     },
-    value::{object::DISK, quantity::Quantity},
+    value::{claim_metadata::ClaimMetadata, object::DISK, quantity::Quantity},
 };
 
 pub(super) fn storage(section: StorageSection, f: &mut Finder) -> Storage {
-    let StorageSection { kind, size, class, access_mode, on_scale_down, on_destroy } = section;
+    let StorageSection { kind, size, class, access_mode, on_scale_down, on_destroy, labels, annotations } =
+        section;
+    let metadata =
+        ClaimMetadata { labels: labels.unwrap_or_default(), annotations: annotations.unwrap_or_default() };
+    super::labels(f, "storage.labels", &metadata.labels, syntax::label_value);
+    super::annotations(f, "storage.annotations", &metadata.annotations);
     let kind = kind.unwrap_or_default();
     let default = Quantity::mebi(if kind == StorageKind::Memory { 1024 } else { 8 * 1024 });
     let key = "storage.size";
@@ -46,12 +51,14 @@ pub(super) fn storage(section: StorageSection, f: &mut Finder) -> Storage {
         access_mode: access_mode.unwrap_or_else(|| "ReadWriteOnce".to_owned()),
         on_scale_down: on_scale_down.unwrap_or(OnScaleDown::Retain),
         on_destroy: on_destroy.unwrap_or(OnScaleDown::Retain),
+        metadata,
     }
 }
 
 /// What is in a pod has no claim.
 fn check_claim_keys(f: &mut Finder) {
-    let keys = ["class", "access_mode", "on_scale_down", "on_destroy"].map(|key| format!("storage.{key}"));
+    let keys = ["class", "access_mode", "on_scale_down", "on_destroy", "labels", "annotations"]
+        .map(|key| format!("storage.{key}"));
     for key in keys.iter().filter(|key| f.given(key)).collect::<Vec<_>>() {
         f.misplaced(key, format!("`{key}` needs `storage.kind = \"volume\"`"))
             .label("has no effect")

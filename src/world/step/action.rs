@@ -173,6 +173,15 @@ pub enum Action {
         /// Ordinals of possible new leaders, the best one first.
         hand_over: Vec<usize>,
     },
+    /// Sets and removes labels and annotations on the claim with this uid.
+    LabelClaim {
+        /// The claim.
+        key: ObjectKey,
+        /// Its uid when the plan was made.
+        uid: String,
+        /// The merge patch for its `metadata`.
+        patch: serde_json::Value,
+    },
     /// Deletes a removed member's entry from the journal.
     ForgetMember {
         /// Its name.

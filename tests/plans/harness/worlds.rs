@@ -403,6 +403,7 @@ pub fn claim(desired: &Desired, ordinal: usize) -> Claim {
         growing: None,
         prunable: false,
         is_exclusive: false,
+        metadata: Default::default(),
         finalizers: Vec::new(),
         volume: None,
         folder: None,
@@ -518,6 +519,7 @@ fn is_move(step: &Step) -> bool {
         | Action::Adopt { .. }
         | Action::ChangeAuth { .. }
         | Action::ProtectClaim { .. }
+        | Action::LabelClaim { .. }
         | Action::Snapshot => false,
         Action::Apply { object, .. } => object.key.kind == Kind::ConfigMap,
         Action::AdoptCluster { .. }

@@ -1,0 +1,29 @@
+//! Gives existing claims the labels and annotations of the stack file. New ones get them from the template.
+
+use super::Inputs;
+use crate::{
+    plan::{Action, Step},
+    value::{claim_metadata::ClaimMetadata, quantity::count},
+    world::roster::Known,
+};
+
+pub fn claims(inputs: &Inputs<'_>) -> Option<Step> {
+    let template = inputs.desired.claim_of(0)?.body;
+    let wanted = ClaimMetadata::of(&template);
+    let label = |known: &Known<'_>| {
+        let claim = known.claim.filter(|claim| claim.metadata != wanted && !claim.terminating)?;
+        let mut patch = wanted.patch(&claim.metadata);
+        // The protection from Argo CD stays, if the file only had further options for it.
+        for (name, value) in patch["annotations"].as_object_mut().into_iter().flatten() {
+            value.clone_from(&template["metadata"]["annotations"][name]);
+        }
+        Some(Action::LabelClaim {
+            key: inputs.desired.names.claim(known.ordinal),
+            uid: claim.uid.clone(),
+            patch,
+        })
+    };
+    let actions: Vec<Action> = inputs.roster.members().filter_map(label).collect();
+    let title = format!("set the labels and annotations of {}", count(actions.len(), "claim"));
+    (!actions.is_empty()).then(|| Step::new(title, actions))
+}

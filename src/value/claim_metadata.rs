@@ -1,0 +1,98 @@
+//! The labels and annotations that a stack file gives its claims.
+//!
+//! Claims get them from the StatefulSet's controller, which then owns them. So an annotation lists their
+//! names, and a later plan can tell them from those of other programs and remove them.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+use super::object::items;
+
+/// The annotation with the names.
+const NAMES: &str = "etcdctl-stack/claim-metadata";
+
+/// The labels and annotations of a claim that come from a stack file.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct ClaimMetadata {
+    /// `storage.labels`.
+    pub labels: BTreeMap<String, String>,
+    /// `storage.annotations`.
+    pub annotations: BTreeMap<String, String>,
+}
+
+impl ClaimMetadata {
+    /// Whether there are none.
+    pub fn is_empty(&self) -> bool {
+        self.labels.is_empty() && self.annotations.is_empty()
+    }
+
+    /// Those that a claim or a claim template has.
+    pub(crate) fn of(claim: &Value) -> Self {
+        let metadata = &claim["metadata"];
+        let names: Value = metadata["annotations"][NAMES]
+            .as_str()
+            .and_then(|text| serde_json::from_str(text).ok())
+            .unwrap_or_default();
+        let table = |table: &str| {
+            let entry = |name: &str| Some((name.to_owned(), metadata[table][name].as_str()?.to_owned()));
+            items(&names[table]).filter_map(Value::as_str).filter_map(entry).collect()
+        };
+        ClaimMetadata { labels: table("labels"), annotations: table("annotations") }
+    }
+
+    /// The merge patch for the `metadata` of a claim that has `before`.
+    pub(crate) fn patch(&self, before: &ClaimMetadata) -> Value {
+        let table = |before: &BTreeMap<String, String>, after: &BTreeMap<String, String>| {
+            let removed = before.keys().map(|name| (name.clone(), Value::Null));
+            Value::Object(
+                removed.chain(after.iter().map(|(name, value)| (name.clone(), json!(value)))).collect(),
+            )
+        };
+        let mut patch = json!({
+            "labels": table(&before.labels, &self.labels),
+            "annotations": table(&before.annotations, &self.annotations),
+        });
+        let [labels, annotations] =
+            [&self.labels, &self.annotations].map(|table| Vec::from_iter(table.keys()));
+        let names = json!({ "labels": labels, "annotations": annotations }).to_string();
+        patch["annotations"][NAMES] = json!((!self.is_empty()).then_some(names));
+        patch
+    }
+
+    /// Gives them to a claim or a claim template, instead of those that it has.
+    pub(crate) fn put_on(&self, claim: &mut Value) {
+        let patch = self.patch(&ClaimMetadata::of(claim));
+        for table in ["labels", "annotations"] {
+            for (name, value) in patch[table].as_object().into_iter().flatten() {
+                match claim.pointer_mut(&format!("/metadata/{table}")).and_then(Value::as_object_mut) {
+                    Some(has) if value.is_null() => drop(has.shift_remove(name)),
+                    _ if value.is_null() => {}
+                    _ => claim["metadata"][table][name] = value.clone(),
+                }
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_what_a_stack_file_has_set_is_removed_again() {
+        let plain = json!({ "metadata": { "labels": { "theirs": "1" }, "annotations": { "note": "2" } } });
+        let wanted =
+            ClaimMetadata { labels: [("ours".into(), "3".into())].into(), ..ClaimMetadata::default() };
+        let mut claim = plain.clone();
+        wanted.put_on(&mut claim);
+        assert_eq!(
+            (ClaimMetadata::of(&claim), &claim["metadata"]["labels"]),
+            (wanted, &json!({ "theirs": "1", "ours": "3" }))
+        );
+        ClaimMetadata::default().put_on(&mut claim);
+        assert_eq!(claim, plain);
+    }
+}
