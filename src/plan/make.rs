@@ -23,8 +23,10 @@ mod emptied_nodes;
 mod repairing;
 mod request;
 mod restoring;
+mod starting_over;
 
 use request::Request;
+use starting_over::Recovery;
 
 /// Makes the plan that turns what was observed into what is desired.
 ///
@@ -55,6 +57,13 @@ fn plan_for_intent(desired: &Desired, observed: &Observed, intent: &Intent, now:
     }
     if let Some(plan) = end_of_stack::ending(desired, observed, intent) {
         return plan;
+    }
+    match starting_over::asked(desired, observed, intent) {
+        Some(Recovery::Due) => return starting_over::plan(desired, observed, intent, now),
+        Some(Recovery::Begun) => {
+            return plan_for_intent(desired, observed, &Intent { restore: None, ..intent.clone() }, now);
+        }
+        None => {}
     }
     let with = |snapshot: Snapshot| {
         let request = Request::resolve(desired, observed, intent, now);

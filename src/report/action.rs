@@ -22,6 +22,7 @@ pub fn describe(action: &Action) -> String {
         Action::SaveSurvivors { .. } => "save a snapshot of each voter that answers".to_owned(),
         Action::ReadVolumes { pods, .. } => format!("look for a database on {}", count(pods.len(), "volume")),
         Action::RemoveMember { name, .. } => format!("remove {name} from etcd's member list"),
+        Action::ForgetCluster => "remove the cluster from the journal".to_owned(),
         Action::ForgetMember { name } => format!("remove {name} from the journal"),
         Action::DeleteClaim { claim, .. } => format!("delete claim {claim}"),
         Action::Delete { key, .. } => format!("delete {key}"),

@@ -58,6 +58,7 @@ impl<W: World> Run<'_, W> {
             Action::RemoveMember { name, peer_url, id, hand_over } => {
                 self.remove_member(name, peer_url, *id, hand_over).await
             }
+            Action::ForgetCluster => self.forget_cluster().await,
             Action::ForgetMember { name } => self.forget_member(name).await,
             Action::DeleteClaim { ordinal, claim: _, uid } => self.delete_claim(*ordinal, uid).await,
             Action::Delete { key, uid } | Action::DeleteNamespace { key, uid } => {

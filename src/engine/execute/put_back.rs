@@ -11,7 +11,7 @@ use crate::{
     clients::etcd::KeyWrite,
     value::{
         key::Key,
-        put_back::{PutBack, REQUEST, size_in_a_request},
+        put_back::{Origin, PutBack, REQUEST, size_in_a_request},
         quantity::count,
     },
 };
@@ -32,7 +32,25 @@ struct Tally {
 }
 
 impl<W: World> Run<'_, W> {
-    pub(super) async fn put_keys_back(&mut self, keys: &PutBack, max_request: u64) -> Result<(), Halt> {
+    /// From then on, the run is that of a new stack which gets the keys of the saved snapshot.
+    pub(super) async fn forget_cluster(&mut self) -> Result<(), Halt> {
+        let run = self.journal.run.as_mut();
+        let Some((saved, intended)) = run.and_then(|run| Some((run.snapshot.clone()?, &mut run.intended)))
+        else {
+            return Err(Halt::because("no snapshot was saved to take the keys from"));
+        };
+        let origin = Origin::Snapshot { sha256: saved.sha256, path: saved.path };
+        intended.put_back.iter_mut().for_each(|keys| keys.origin = origin.clone());
+        intended.restore = None;
+        self.journal = std::mem::take(&mut self.journal).without_cluster();
+        self.write_journal().await
+    }
+
+    pub(super) async fn put_keys_back(&mut self, planned: &PutBack, max_request: u64) -> Result<(), Halt> {
+        // The plan of a recovery cannot name the snapshot that it has yet to save.
+        let is_open = matches!(&planned.origin, Origin::Snapshot { sha256, .. } if sha256.is_empty());
+        let recorded = self.journal.run.as_ref().and_then(|run| run.intended.put_back.clone());
+        let keys = &recorded.filter(|_| is_open).unwrap_or_else(|| planned.clone());
         let list = async |run: &mut Self| {
             let via = run.follower().await?;
             run.say("the list of keys".to_owned());

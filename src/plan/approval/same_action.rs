@@ -180,6 +180,7 @@ fn may_differ(action: &Action) -> &'static [&'static str] {
         | Action::Snapshot
         | Action::SaveSurvivors { .. }
         | Action::ReadVolumes { .. }
+        | Action::ForgetCluster
         | Action::ForgetMember { .. }
         | Action::DeleteClaim { .. }
         | Action::Delete { .. }

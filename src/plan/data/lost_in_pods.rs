@@ -1,13 +1,10 @@
 //! Members that kept their data in their pods and have lost it with them.
 //!
 //! The others have a copy, so nobody needs to ask for such a member to join again. Once a
-//! quorum has lost its data, there is no way back but a snapshot.
+//! quorum has lost its data, there is no way back but the snapshot of a survivor, or an older one.
 
 use crate::{
-    plan::{
-        Blocked, Code,
-        model::{blocked::saves, given::Given},
-    },
+    plan::{Blocked, Code, model::given::Given},
     value::{member::quorum, repair::Repair, shell::quoted},
     world::{
         observed::journal::Replaced,
@@ -69,14 +66,10 @@ pub fn beyond_repair(given: Given<'_>) -> Option<Blocked> {
     }
     let names: Vec<&str> = lost.iter().map(|known| known.name.as_str()).collect();
     let help = match roster.newest_voter() {
-        Some(known) => {
-            format!(
-                "save the data of {0} with {1}. Then {2}",
-                known.name,
-                saves(&known.name),
-                starting_over(&format!("{}.db", known.name))
-            )
-        }
+        Some(known) => format!(
+            "keep the pod of {}: `apply FILE --recover` saves its data, and starts a new cluster with the keys",
+            known.name
+        ),
         None => {
             let newest = given.observed.live.snapshots.to_restore(given.recorded);
             starting_over(newest.map_or("SNAPSHOT", |newest| &newest.path))

@@ -390,8 +390,7 @@ fn dropped(intent: &Intent) -> Option<Blocked> {
 pub fn refused(given: Given<'_>, recreate: bool) -> Vec<Blocked> {
     let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
     let mut all = Vec::from_iter(if desired.names.data_in_pods {
-        let reason =
-            "the members keep their data in their pods, so there are no volumes to recover from or return to";
+        let reason = "the members keep their data in their pods, so there are no volumes to return to";
         Some(cannot(reason, "name a snapshot with `--restore`"))
     } else {
         adopt_cluster::half_adopted(desired, live)

@@ -1,8 +1,9 @@
 //! Clusters that will not serve again as they are, and whose data is one mistake from being lost.
 
-use super::Remedy;
+use super::{Remedy, Tried};
 use crate::{
     plan::{
+        Intent, Restore,
         data::{lost_in_pods, restore},
         model::given::Given,
     },
@@ -42,7 +43,11 @@ fn on_held_claims(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
 /// Too many members have lost their data with their pods.
 fn in_pods(given: Given<'_>) -> Option<Remedy> {
     let reason = lost_in_pods::beyond_repair(given)?;
+    let recover = Tried::with(given, Intent { restore: Some(Restore::Survivors), ..Intent::default() });
     Some(match given.roster.newest_voter() {
+        Some(Known { name, .. }) if recover.plan.is_applicable() => recover.advise(&format!(
+            "saves the data of {name}, which is lost with its pod, and starts a new cluster with the keys"
+        )),
         Some(Known { name, .. }) => Remedy::Save {
             member: name.clone(),
             purpose: format!(

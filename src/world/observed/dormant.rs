@@ -35,6 +35,12 @@ impl Journal {
         self.set_aside.insert(before, left);
     }
 
+    /// The journal of the same stack, before any cluster was bootstrapped in it.
+    pub(crate) fn without_cluster(self) -> Journal {
+        let Journal { run, history, version, place, inventory, guard, .. } = self;
+        Journal { run, history, version, place, inventory, guard, ..Journal::default() }
+    }
+
     /// The version of the data in this folder, if an unfinished restore replaces that data.
     pub fn version_being_replaced(&self, folder: &str) -> Option<&str> {
         let restored = self.unfinished()?.intended.restore.as_ref()?;

@@ -182,6 +182,9 @@ pub enum Action {
         /// The merge patch for its `metadata`.
         patch: serde_json::Value,
     },
+    /// Deletes the cluster from the journal, once its members and their data are gone. The snapshot that this
+    /// run has saved becomes the origin of the keys to put back.
+    ForgetCluster,
     /// Deletes a removed member's entry from the journal.
     ForgetMember {
         /// Its name.

@@ -532,6 +532,7 @@ fn is_move(step: &Step) -> bool {
         | Action::AddLearner { .. }
         | Action::Promote { .. }
         | Action::RemoveMember { .. }
+        | Action::ForgetCluster
         | Action::ForgetMember { .. }
         | Action::DeleteClaim { .. }
         | Action::Delete { .. }

@@ -1,0 +1,172 @@
+//! The recovery of a cluster whose members keep their data in their pods.
+//!
+//! ```text
+//! save the survivors · take the Service away · stop · forget the cluster · create one with the saved keys
+//! ```
+//!
+//! There is no volume to restore onto, so the last part is the plan for a new stack with `--restore`. It is
+//! made for the world as the first parts leave it.
+
+use jiff::Timestamp;
+
+use super::{changing, request::Request};
+use crate::{
+    desired::{Desired, with_replicas},
+    plan::{
+        Action, Blocked, Code, Cost, Expects, Intent, Plan, Precondition, Restore, Step, Verb, Wait,
+        data::{lost_in_pods, restore::stalled, snapshot::Snapshot},
+        members::{cluster_health, evidence},
+        model::given::Given,
+        objects::between_moves::settled,
+        ownership::field_owner,
+    },
+    value::{member::Role, object::ObjectKey},
+    world::{
+        observed::{
+            Intended, Journal, Lookup, Members, Observed,
+            journal::{Restored, Source},
+        },
+        roster::{Known, Roster},
+    },
+};
+
+/// What is left of the request for such a stack.
+pub enum Recovery {
+    /// All of it, or the part before the cluster is forgotten.
+    Due,
+    /// Only the new cluster, which an ordinary plan resumes.
+    Begun,
+}
+
+/// `None` if the stack has volumes, or no recovery is requested.
+pub fn asked(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Recovery> {
+    let run = intent.unfinished_run(&observed.live).map(|run| &run.intended);
+    let is_resumed = intent.restore.is_none()
+        && run.is_some_and(|run| run.restore.as_ref().is_some_and(Restored::is_recovery));
+    if !desired.names.data_in_pods
+        || intent.scope.is_some()
+        || !is_resumed && intent.restore != Some(Restore::Survivors)
+    {
+        return None;
+    }
+    let is_new = |run: &Intended| {
+        run.restore.is_none()
+            && run.put_back.as_ref().is_some_and(|keys| keys.cluster_id.is_none() && !run.keys_are_back)
+    };
+    Some(if run.is_some_and(is_new) { Recovery::Begun } else { Recovery::Due })
+}
+
+pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, now: Timestamp) -> Plan {
+    let (live, roster) = (&observed.live, &Roster::of(&desired.names, observed));
+    let emptied = emptied(desired, observed);
+    let (path, contents) = ("the saved snapshot".to_owned(), Default::default());
+    let restore = Some(Restore::Snapshot { path, sha256: String::new(), bytes: 0, contents });
+    let of_new_stack = Intent { restore, ..intent.clone() };
+    let mut plan = changing::plan(Request::resolve(desired, &emptied, &of_new_stack, now), Snapshot::Skipped);
+    plan.intended.restore = Some(Restored { source: Source::Survivors, instead_of: None, old_version: None });
+    let run = intent.unfinished_run(live).filter(|run| run.intended.restore.is_some() && live.has_snapshot);
+    plan.saved = run.and_then(|run| run.snapshot.clone());
+    let given = Given::new(desired, observed, roster, &plan.intended, now);
+    let (refusal, first) = (refused(given, plan.saved.is_some()), first_steps(given));
+    plan.blocked.extend(refusal);
+    plan.steps.splice(..0, first);
+    for change in plan
+        .changes
+        .iter_mut()
+        .filter(|change| live.object(&change.key).is_some() && gone(desired).contains(&change.key))
+    {
+        change.verb = Verb::Recreate;
+    }
+    plan.warnings.push(WHAT_IS_LOST.to_owned());
+    plan.warnings.extend(evidence::warnings(roster));
+    plan.etcd = cluster_health::summary(desired, live, roster);
+    plan.voters.before = roster.voters();
+    plan.sealed(desired, observed)
+}
+
+const WHAT_IS_LOST: &str = "only keys come back, at most 256 MiB of them: no leases, and no users but those of the stack \
+                            file. The saved snapshot has everything, and can also be restored into a stack with volumes";
+
+/// The objects that are deleted and created again. Without its Service, no client finds the new cluster empty.
+fn gone(desired: &Desired) -> [ObjectKey; 3] {
+    [desired.names.client_service(), desired.names.stateful_set(), desired.names.bootstrap()]
+}
+
+/// The world once the old cluster is forgotten.
+fn emptied(desired: &Desired, observed: &Observed) -> Observed {
+    let mut emptied = Observed { members: Members::NotRunning, handshakes: [].into(), ..observed.clone() };
+    let live = &mut emptied.live;
+    for key in gone(desired) {
+        emptied.proposals.remove(&key);
+        live.objects.insert(key, Lookup::Absent);
+    }
+    (live.pods, live.claims) =
+        (live.pods.clone().map(|_| Vec::new()), live.claims.clone().map(|_| Vec::new()));
+    (live.keys, live.evidence, live.snapshots) = Default::default();
+    // The old pods still count against the quotas.
+    live.quotas = Lookup::Found(Vec::new());
+    live.journal = live.journal.clone().map(|journal| Journal { run: None, ..journal.without_cluster() });
+    emptied
+}
+
+/// Why the cluster may not be given up. `is_saved` says whether an interrupted run has saved its data.
+fn refused(given @ Given { roster, .. }: Given<'_>, is_saved: bool) -> Option<Blocked> {
+    let cannot = |reason: &str, help: String| Some(Blocked::because(Code::CannotRecover, reason, help));
+    if roster.has_quorum() {
+        let help = "`status` shows each member. `--abandon` drops a recovery that did not finish".to_owned();
+        return cannot("the cluster has a quorum, so there is nothing to recover", help);
+    }
+    let may_be_given_up = lost_in_pods::beyond_repair(given).is_some()
+        || stalled::recoverable_from(roster).is_some_and(|from| from <= given.now);
+    if !may_be_given_up {
+        let help = "once they reach each other, the cluster recovers by itself".to_owned();
+        return stalled::too_early(given).or_else(|| cannot("enough members still have their data", help));
+    }
+    if roster.newest_voter().is_none() && !is_saved {
+        let reason = "no member answers, and the data in their pods cannot be read in any other way";
+        return cannot(reason, lost_in_pods::starting_over("SNAPSHOT"));
+    }
+    None
+}
+
+fn first_steps(given @ Given { desired, observed, roster, intended, .. }: Given<'_>) -> Vec<Step> {
+    let (live, names) = (&observed.live, &desired.names);
+    let members = |ordinals: &[usize]| ordinals.iter().map(|one| names.member(*one)).collect::<Vec<_>>();
+    let delete =
+        |key: &ObjectKey| Some(Action::Delete { key: key.clone(), uid: live.object(key)?.uid()?.to_owned() });
+    let [service, set, bootstrap] = gone(desired);
+    let mut steps = Vec::new();
+    // A learner refuses to send a snapshot.
+    let can_send = |known: &Known<'_>| known.answer().is_some_and(|status| status.role == Role::Voter);
+    let ordinals = Vec::from_iter(given.ordinals(can_send));
+    if !ordinals.is_empty() {
+        let title = format!("save a snapshot of {}, and use the newest", members(&ordinals).join(", "));
+        steps.push(Step::new(title, vec![Action::SaveSurvivors { ordinals }]));
+    }
+    let pods = Vec::from_iter(given.ordinals(|known| known.pod.is_some()));
+    if !pods.is_empty() {
+        let stop = match live.object(&set).and_then(|found| found.uid()) {
+            Some(uid) => Action::StopMembers {
+                object: with_replicas(&settled(desired, live, &desired.stateful_set), 0),
+                expects: Expects::Uid(uid.to_owned()),
+                take: field_owner::taken(live, intended, &set),
+            },
+            None => Action::EndPods { ordinals: pods.clone() },
+        };
+        let with_data = roster.members().filter(|known| known.has_data_in_pod());
+        let title =
+            format!("delete {service}, then stop {}, which deletes their data", members(&pods).join(", "));
+        let step = Step::new(title, delete(&service).into_iter().chain([stop]).collect())
+            .requires([Precondition::NoQuorum])
+            .waits_for(pods.iter().map(|ordinal| Wait::Gone { ordinal: *ordinal }))
+            .costing(with_data.map(|known| Cost::DataLoss { claim: known.name.clone() }));
+        steps.push(step);
+    }
+    let left = pods.is_empty().then_some(&service).into_iter().chain([&set, &bootstrap]);
+    let forget = left.filter_map(delete).chain([Action::ForgetCluster]).collect();
+    steps.push(
+        Step::new("forget the old cluster, so that a new one can be bootstrapped", forget)
+            .costing([Cost::Rollback]),
+    );
+    steps
+}
