@@ -112,7 +112,7 @@ fn run(arguments: Arguments, output: &Output) -> Result<Exit, Exit> {
         Command::Approved(arguments) => runtime(approved::approved(&arguments, output), output),
         Command::Backup(arguments) => runtime(backup::backup(&arguments, &global, output), output),
         Command::Drill(arguments) => runtime(backup::drill(&arguments, &global, output), output),
-        Command::Backups(arguments) => runtime(backups::backups(&arguments, output), output),
+        Command::Backups(arguments) => runtime(backups::backups(&arguments, &global, output), output),
         Command::Changes(arguments) => runtime(changes::changes(&arguments, &global, output), output),
         Command::Status(arguments) => runtime(status::status(&arguments, &global, output), output),
         Command::Image(arguments) => image::image(&arguments, output),

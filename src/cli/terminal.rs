@@ -1,5 +1,6 @@
 //! What is printed, what is asked, and the signals that a terminal sends.
 
+pub mod commands;
 pub mod consent;
 pub mod events;
 pub mod output;

@@ -80,7 +80,7 @@ impl StackFile {
     }
 
     /// A text whose commands name this file.
-    pub(crate) fn named_in(&self, text: &str) -> String {
+    fn named_in(&self, text: &str) -> String {
         text.replace(" FILE", &format!(" {}", quoted(&self.file)))
     }
 

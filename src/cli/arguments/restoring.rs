@@ -9,7 +9,7 @@ use crate::{
     backup::snapshot,
     plan::Restore,
     stack::Cloud,
-    value::{key::Key, member::Contents, point::Point, recipient::ENCRYPTED, shell::quoted},
+    value::{key::Key, point::Point, recipient::ENCRYPTED, shell::quoted},
 };
 
 /// What `--restore` takes for the newest proven snapshot.
@@ -45,12 +45,7 @@ pub fn restored(typed: &str) -> Result<Restore, String> {
     }
     if with_point(typed)?.1.is_some() || typed == LATEST || Cloud::of(typed).is_some() {
         // Not on this machine yet: it is fetched once the stack is known.
-        return Ok(Restore::Snapshot {
-            path: typed.to_owned(),
-            sha256: String::new(),
-            bytes: 0,
-            contents: Contents::default(),
-        });
+        return Ok(Restore::unread(typed.to_owned()));
     }
     if typed.ends_with(ENCRYPTED) {
         let (file, plain) = (quoted(typed), quoted(typed.trim_end_matches(ENCRYPTED)));

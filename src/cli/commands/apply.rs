@@ -8,7 +8,13 @@ use crate::{
         exit::Exit,
         files::{plan_file, recording, restored::Finder, snapshots, stacks},
         process,
-        terminal::{consent, events::Events, output::Output, parent::Parent},
+        terminal::{
+            commands::{Commands, Found},
+            consent,
+            events::Events,
+            output::Output,
+            parent::Parent,
+        },
     },
     engine::{
         handle::{NotReady, Proposal, Ready, Settings},
@@ -44,6 +50,7 @@ pub async fn apply(arguments: &Arguments, global: &Global, output: &Output) -> R
         process::take_name();
     }
     let (loaded, saved) = plan_file::stack_or_plan(&arguments.file, arguments.how.warned, output)?;
+    output.is_about(Commands::of(&loaded, global));
     let approving = Approving { arguments, saved: saved.as_ref() };
     let approval = approving.given(output)?;
     let events = Events::of(arguments, output);
@@ -55,7 +62,7 @@ pub async fn apply(arguments: &Arguments, global: &Global, output: &Output) -> R
     let cluster = &cluster.with_snapshots_in(snapshot_folder::folder(folder));
     let proposal = cluster.propose(&loaded, intent, approval.as_ref()).await;
     let mut proposal = proposal.map_err(|why| not_ready(&why, None, approving, output))?;
-    proposal.planned.plan.warnings.extend(notes.iter().map(|note| loaded.named_in(note)));
+    proposal.planned.plan.warnings.extend(notes);
     let Some(ready) = present(proposal, Turn::First, &loaded, approving, global, output)? else {
         return Ok(Exit::Success);
     };
@@ -97,6 +104,7 @@ fn present<'a>(
 ) -> Result<Option<Ready<'a>>, Exit> {
     let folder = approving.arguments.how.snapshot_dir.as_deref();
     snapshots::announce(&mut proposal.planned.plan, &loaded.checked.stack, folder);
+    Commands::of(loaded, global).in_planned(&mut proposal.planned, output.now());
     show(&proposal, turn, loaded, approving, global, output)?;
     proposal.ready().map_err(|why| not_ready(&why, None, approving, output))
 }
@@ -126,6 +134,7 @@ fn show(
     if (!plan.is_applicable() || plan.is_empty())
         && let Some(remedy) = planned.remedy(&arguments.intents.intent(), now)
     {
+        let remedy = Commands::of(loaded, global).in_remedy(remedy, Found(planned, now));
         text.push_str(&render::remedy(&remedy, &stacks::target(loaded, global), style));
     }
     if arguments.how.json || is_news {

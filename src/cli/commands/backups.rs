@@ -12,7 +12,7 @@ use crate::{
         snapshot::Kept,
     },
     cli::{
-        arguments::Backups,
+        arguments::{Backups, Global},
         exit::Exit,
         files::{snapshots, stacks},
         terminal::output::Output,
@@ -26,8 +26,8 @@ use crate::{
 };
 
 /// Lists the snapshots of a stack.
-pub async fn backups(arguments: &Backups, output: &Output) -> Result<Exit, Exit> {
-    let loaded = stacks::load(&arguments.file, output)?;
+pub async fn backups(arguments: &Backups, global: &Global, output: &Output) -> Result<Exit, Exit> {
+    let loaded = stacks::load(&arguments.file, global, output)?;
     let (all, timelines, place) =
         snapshots::all(&loaded.checked.stack, arguments.folder.snapshot_dir.as_deref(), output).await?;
     let now = output.now();

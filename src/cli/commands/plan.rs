@@ -11,7 +11,7 @@ use crate::{
             stacks,
         },
         fleet::{self, contexts::Look},
-        terminal::{consent, output::Output},
+        terminal::{commands::Commands, consent, output::Output},
     },
     output::render,
     plan::Plan,
@@ -63,6 +63,7 @@ pub async fn plan(arguments: &Arguments, global: &Global, output: &Output) -> Re
 
 async fn single(file: Found, asked: &Asked<'_>, output: &Output) -> Result<Exit, Exit> {
     let entry = &fleet::open(vec![file], output).remove(0);
+    entry.loaded.iter().for_each(|loaded| output.is_about(Commands::of(loaded, asked.global)));
     let made = asked.plan(entry, &Look::new(asked.global), output).await;
     if let Err(Failed::Cluster(error)) = &made {
         output.cluster_error(error);

@@ -17,7 +17,11 @@ use crate::{
             self, Entry,
             contexts::{self, Look},
         },
-        terminal::{output::Output, signal::Signals},
+        terminal::{
+            commands::{self, Commands},
+            output::Output,
+            signal::Signals,
+        },
     },
     clients::kubernetes,
     engine::{
@@ -68,7 +72,7 @@ async fn status_of_one(
     global: &Global,
     output: &Output,
 ) -> Result<Exit, Exit> {
-    let loaded = stacks::load(file, output).inspect_err(|_| unread(file, None, arguments, output))?;
+    let loaded = stacks::load(file, global, output).inspect_err(|_| unread(file, None, arguments, output))?;
     let failed = |error: &kubernetes::Error| {
         unread(file, Some(&loaded.checked.stack), arguments, output);
         output.cluster_error(error)
@@ -77,7 +81,7 @@ async fn status_of_one(
     if let Some(path) = &arguments.against.against {
         let planned = recording::plan(&loaded, Path::new(""), path, &Intent::default(), output)
             .map_err(|_| Exit::Error)?;
-        return show(&loaded, &planned, arguments, &target, output);
+        return show(&loaded, &planned, arguments, global, output);
     }
     let cluster = global.cluster_for(&loaded).await.map_err(|error| failed(&error))?;
     let mut signals = Signals::listen();
@@ -88,9 +92,11 @@ async fn status_of_one(
             let (planned, output) = (read(&loaded, &cluster).await, output.clone().resized());
             if redraws {
                 picture = match planned {
-                    Ok(planned) => {
-                        render::status(&status_of(&planned, &target, output.now()), &target, output.answer)
-                    }
+                    Ok(planned) => render::status(
+                        &status_of(&loaded, &planned, global, output.now()),
+                        &target,
+                        output.answer,
+                    ),
                     Err(error) => output.error_text(&error.to_string(), error.help()) + "\n",
                 };
                 // An API server that hangs leaves the last picture on the screen.
@@ -98,7 +104,7 @@ async fn status_of_one(
                 output.draw(&picture);
             } else {
                 let exit = match planned {
-                    Ok(planned) => show(&loaded, &planned, arguments, &target, &output)?,
+                    Ok(planned) => show(&loaded, &planned, arguments, global, &output)?,
                     // One failure is no reason to stop watching.
                     Err(error) => failed(&error),
                 };
@@ -126,9 +132,9 @@ async fn read(loaded: &StackFile, cluster: &Handle) -> Result<Planned, kubernete
     Ok(planned)
 }
 
-fn status_of(planned: &Planned, target: &str, now: Timestamp) -> ClusterStatus {
+fn status_of(loaded: &StackFile, planned: &Planned, global: &Global, now: Timestamp) -> ClusterStatus {
     let mut status = status::of(&planned.plan, &planned.desired, &planned.observed, now);
-    status.attention.iter_mut().for_each(|note| *note = note.replace(" FILE", &format!(" {target}")));
+    Commands::of(loaded, global).in_status(&mut status, commands::Found(planned, now));
     status
 }
 
@@ -144,7 +150,7 @@ pub async fn of_entry(entry: &Entry, look: &Look<'_>, global: &Global) -> Asked 
     let loaded = entry.loaded.as_ref().map_err(|_| "the file cannot be used; see above")?;
     let cluster = look.cluster_for(loaded).await.map_err(|error| error.to_string())?;
     let planned = read(loaded, &cluster).await.map_err(|error| error.to_string())?;
-    Ok((status_of(&planned, &stacks::target(loaded, global), cluster.now()), samples_of(&planned)))
+    Ok((status_of(loaded, &planned, global, cluster.now()), samples_of(&planned)))
 }
 
 /// Asks all clusters, and shows a line for each.
@@ -218,11 +224,12 @@ fn show(
     loaded: &StackFile,
     planned: &Planned,
     arguments: &Arguments,
-    target: &str,
+    global: &Global,
     output: &Output,
 ) -> Result<Exit, Exit> {
     let (stack, context) = (&loaded.checked.stack, loaded.checked.stack.context.as_deref());
-    let status = status_of(planned, target, output.now());
+    let status = status_of(loaded, planned, global, output.now());
+    let target = &stacks::target(loaded, global);
     let text = if arguments.format() == Format::Html {
         render::clusters_in_contexts_html(&[(target, Ok(&status), context)], output.now())
     } else if arguments.format() == Format::Prometheus {

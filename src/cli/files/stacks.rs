@@ -10,7 +10,11 @@ use miette::{GraphicalReportHandler, GraphicalTheme, Report};
 use serde_json::{Value, json};
 
 use crate::{
-    cli::{arguments::Global, exit::Exit, terminal::output::Output},
+    cli::{
+        arguments::Global,
+        exit::Exit,
+        terminal::{commands::Commands, output::Output},
+    },
     clients::input,
     engine::stack_file::{StackFile, is_shared_file},
     output::{
@@ -114,8 +118,10 @@ fn help_for_unreadable(error: &io::Error, wanted: Wanted) -> Option<&'static str
 }
 
 /// Reads and checks a file for a command that does not apply it, so only errors are printed.
-pub fn load(path: &Path, output: &Output) -> Result<StackFile, Exit> {
-    open(path, &mut Reported::without_warnings(true), output).map_err(|_| Exit::Error)
+pub fn load(path: &Path, global: &Global, output: &Output) -> Result<StackFile, Exit> {
+    let loaded = open(path, &mut Reported::without_warnings(true), output).map_err(|_| Exit::Error)?;
+    output.is_about(Commands::of(&loaded, global));
+    Ok(loaded)
 }
 
 /// The same. Returns the findings of a file that cannot be used, for programs.

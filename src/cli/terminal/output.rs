@@ -1,8 +1,12 @@
 //! The one place that prints. Standard output carries the answer, standard
 //! error the progress and the errors.
 
-use std::io::{self, IsTerminal, Write};
+use std::{
+    io::{self, IsTerminal, Write},
+    sync::{Arc, OnceLock},
+};
 
+use super::commands::Commands;
 use crate::{
     cli::{
         arguments::{Color, Global},
@@ -25,6 +29,8 @@ pub struct Output {
     /// Whether standard output goes there too.
     pub redraws: bool,
     clock: kubernetes::Clock,
+    /// How help names the stack, once a command has read its only one.
+    commands: Arc<OnceLock<Commands>>,
 }
 
 impl Output {
@@ -44,7 +50,18 @@ impl Output {
             live,
             redraws: stdout && live,
             clock: global.connection.clock.clone(),
+            commands: Arc::default(),
         }
+    }
+
+    /// From now on, the commands in errors and warnings are those for this stack.
+    pub fn is_about(&self, commands: Commands) {
+        self.commands.get_or_init(|| commands);
+    }
+
+    /// A text whose commands name that stack.
+    pub fn with_commands(&self, text: &str) -> String {
+        self.commands.get().map_or_else(|| text.to_owned(), |commands| commands.in_text(text, None))
     }
 
     /// The time by which to date what is printed.
@@ -115,8 +132,9 @@ impl Output {
     }
 
     fn with_help(&self, label: &str, what: &str, help: Option<&str>) -> String {
-        let help = help.map(|help| format!("\n{}", self.progress.wrap("  help: ", 8, help)));
-        self.progress.wrap(label, 2, what) + &help.unwrap_or_default()
+        let help =
+            help.map(|help| format!("\n{}", self.progress.wrap("  help: ", 8, &self.with_commands(help))));
+        self.progress.wrap(label, 2, &self.with_commands(what)) + &help.unwrap_or_default()
     }
 
     /// Prints an error of the API server.

@@ -16,7 +16,7 @@ use crate::{
     output::render::{self, live},
     plan::Plan,
     report::{
-        Event, Report, WayBack,
+        Event, Outcome, Report, WayBack,
         status::{self, MemberStatus},
     },
     value::transfer::Transfer,
@@ -166,6 +166,10 @@ impl Progress {
 
     /// Shows the end. `flags` are those that a command needs to resume.
     pub fn end(self, report: &Report, plan: &Plan, target: &str, flags: &str) {
+        let report = &mut report.clone();
+        if let Outcome::Stopped { reason, details, .. } = &mut report.outcome {
+            details.iter_mut().chain([reason]).for_each(|text| *text = self.output.with_commands(text));
+        }
         if self.form == Form::Json {
             let lines = render::report_json(report, plan, self.output.now()).into_iter();
             let _printed = self.output.answer(&lines.map(|line| format!("{line}\n")).collect::<String>());

@@ -54,7 +54,7 @@ impl Style {
     }
 
     /// Breaks text at spaces to fit behind `first`, with later lines behind as
-    /// many spaces as `indent` says. A word is never broken: names are copied.
+    /// many spaces as `indent` says. A word or a command is never broken: both are copied.
     ///
     /// `words` may come from a server: its line breaks are kept, and control
     /// sequences are shown instead of interpreted. `first` is ours.
@@ -66,7 +66,7 @@ impl Style {
             if number > 0 {
                 column = new_line(&mut text, indent);
             }
-            for word in line.split(' ').map(plain) {
+            for word in words_of(line).into_iter().map(plain) {
                 let length = word.chars().count();
                 let space = usize::from(!begins);
                 let would_fit_below = column > indent && indent + length <= self.width;
@@ -108,6 +108,23 @@ impl Style {
         }
         text
     }
+}
+
+/// The words of a line. A command in backquotes counts as one.
+fn words_of(line: &str) -> Vec<&str> {
+    let (mut words, mut start, mut in_command) = (Vec::new(), 0, false);
+    for (at, mark) in line.match_indices([' ', '`']) {
+        let rest = &line[at + 1..];
+        if mark == "`" {
+            let begins = ["etcdctl-stack ", "kubectl "].iter().any(|program| rest.starts_with(program));
+            in_command = !in_command && begins && rest.contains('`');
+        } else if !in_command {
+            words.push(&line[start..at]);
+            start = at + 1;
+        }
+    }
+    words.push(&line[start..]);
+    words
 }
 
 fn new_line(text: &mut String, indent: usize) -> usize {

@@ -59,8 +59,7 @@ pub fn asked(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<
 pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, now: Timestamp) -> Plan {
     let (live, roster) = (&observed.live, &Roster::of(&desired.names, observed));
     let emptied = emptied(desired, observed);
-    let (path, contents) = ("the saved snapshot".to_owned(), Default::default());
-    let restore = Some(Restore::Snapshot { path, sha256: String::new(), bytes: 0, contents });
+    let restore = Some(Restore::unread("the saved snapshot".to_owned()));
     let of_new_stack = Intent { restore, ..intent.clone() };
     let mut plan = changing::plan(Request::resolve(desired, &emptied, &of_new_stack, now), Snapshot::Skipped);
     plan.intended.restore = Some(Restored { source: Source::Survivors, instead_of: None, old_version: None });

@@ -145,6 +145,11 @@ impl Intent {
 }
 
 impl Restore {
+    /// A snapshot of which only the place is known.
+    pub(crate) fn unread(path: String) -> Self {
+        Restore::Snapshot { path, sha256: String::new(), bytes: 0, contents: Contents::default() }
+    }
+
     /// The same as the origin of keys that are put back, if it can be one.
     pub(crate) fn origin(&self) -> Option<Origin> {
         match self.clone() {

@@ -22,7 +22,10 @@ use crate::{
             snapshots, stacks,
         },
         fleet::{Entry, contexts::Look},
-        terminal::output::Output,
+        terminal::{
+            commands::{self, Commands},
+            output::Output,
+        },
     },
     clients::kubernetes,
     engine::stack_file::StackFile,
@@ -170,13 +173,16 @@ impl<'a> Asked<'a> {
             }
         };
         intent.pin(&planned.plan.intended);
-        planned.plan.warnings.extend(notes.iter().map(|note| loaded.named_in(note)));
+        planned.plan.warnings.extend(notes);
         snapshots::announce(&mut planned.plan, &loaded.checked.stack, None);
+        let commands = Commands::of(loaded, self.global);
+        commands.in_planned(&mut planned, now);
+        let remedy = (self.format == Format::Text).then(|| planned.remedy(&intent, now)).flatten();
         let live = &planned.observed.live;
         let mut made = PlanOfFile {
             loaded,
             unfinished: unfinished(&planned.plan, live, now),
-            remedy: (self.format == Format::Text).then(|| planned.remedy(&intent, now)).flatten(),
+            remedy: remedy.map(|remedy| commands.in_remedy(remedy, commands::Found(&planned, now))),
             last_run: live.journal.found().and_then(|journal| Some(journal.run.as_ref()?.started_at)),
             made_at: now,
             intent,
