@@ -44,6 +44,7 @@ mod markdown;
 mod mismatch;
 mod new_object;
 mod outline;
+mod performance;
 mod plan;
 mod prometheus;
 mod remedy;
@@ -73,6 +74,7 @@ pub(crate) use plan::blocked;
 pub use plan::{About, Hint, View, plan};
 pub use prometheus::prometheus;
 pub use remedy::remedy;
+pub(crate) use status::status_with;
 pub use status::{status, statuses};
 pub use stream::{
     Lock, event_json, events_schema, lock_json, planned_json, report_json, stopped_json, version_json,

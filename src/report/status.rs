@@ -14,6 +14,7 @@ use crate::{
         certificate::{Handshake, Side},
         member::{Alarm, Id, Role, quorum},
         object::{Kind, Named, ObjectKey},
+        vitals::Performance,
     },
     world::{
         observed::{
@@ -29,6 +30,7 @@ mod attention;
 mod disks;
 mod member;
 mod schedule;
+mod slowness;
 mod streamer;
 
 pub(crate) use crate::world::observed::Clue;
@@ -192,6 +194,9 @@ pub struct MemberStatus {
     /// What it says in TLS handshakes with clients and with other members: which
     /// authorities it has loaded.
     pub tls: BTreeMap<Side, Handshake>,
+    /// How fast its disk and its links are, if it is a voter whose metrics were read.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub performance: Option<Performance>,
 }
 
 /// One certificate.
@@ -300,6 +305,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     status.attention.extend(attention::attention(&status));
     status.attention.extend(member::unready(&roster, now));
     status.attention.extend(disks::attention(desired, &roster));
+    slowness::add(&mut status, &roster);
     status.attention.extend(streamer_trouble);
     status.attention.extend(plan::guard_notices(desired, live, now));
     if !desired.stack.hibernate {

@@ -1,10 +1,15 @@
-//! What a member's metrics and log say that its status does not: whom it reaches, and how much it has logged.
+//! What a member's metrics and log say that its status does not: whom it reaches, how fast, and how much it has logged.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
 
 use super::member::Id;
+
+mod performance;
+
+pub use performance::{Latency, Performance, Recent};
+pub(crate) use performance::{MANY_ELECTIONS, WINDOW_SECONDS};
 
 /// What one member says about its connections and its write-ahead log.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -19,18 +24,23 @@ pub struct Vitals {
     pub unreached: BTreeMap<Id, String>,
     /// A size in bytes that its write-ahead log has reached since it started. It may have been larger.
     pub log_bytes: u64,
+    /// How fast its disk and its links are.
+    pub performance: Performance,
 }
 
 impl Vitals {
     /// Reads the page `/metrics`.
-    pub(crate) fn of_metrics(page: &str) -> Self {
+    pub fn of_metrics(page: &str) -> Self {
+        // Most of the page is about gRPC, and the rest is searched many times.
+        let is_read = |line: &&str| line.starts_with("etcd_") || line.starts_with("go_memstats_");
+        let page = &page.lines().filter(is_read).collect::<Vec<_>>().join("\n");
         let peer = |(labels, count): (&str, f64)| {
             let id = labels.split_once("Remote=\"")?.1.split_once('"')?.0;
             Some((id.parse::<Id>().ok()?, count > 0.0))
         };
         let peers: Vec<(Id, bool)> = series(page, "etcd_network_active_peers").filter_map(peer).collect();
         let connected = peers.iter().filter(|(_, is_active)| *is_active).map(|(id, _)| *id);
-        let total = |name: &str| series(page, name).next().map(|(_, value)| value);
+        let total = |name: &str| total(page, name);
         // etcd frees no log between two snapshots, so the longest such stretch is at least the average.
         let stretches =
             total("etcd_debugging_snap_save_total_duration_seconds_count").map(|saved| saved + 1.0);
@@ -39,6 +49,7 @@ impl Vitals {
             connected: (!peers.is_empty()).then(|| connected.collect()),
             unreached: BTreeMap::new(),
             log_bytes: average.map_or(0, |bytes| bytes as u64),
+            performance: Performance::of_metrics(page),
         }
     }
 
@@ -60,6 +71,11 @@ pub(crate) fn unreached(log: &str) -> BTreeMap<Id, String> {
         Some((id, entry["error"].as_str()?.to_owned()))
     };
     log.lines().filter_map(complaint).collect()
+}
+
+/// The value of a metric that has one series.
+fn total(page: &str, name: &str) -> Option<f64> {
+    series(page, name).next().map(|(_, value)| value)
 }
 
 /// The labels and the value of each series with this name.
@@ -84,7 +100,7 @@ mod tests {
                     etcd_debugging_snap_save_total_duration_seconds_count 2\n";
         let vitals = Vitals::of_metrics(page);
         let connected = Some([Id(0xa1)].into());
-        assert_eq!(vitals, Vitals { connected, unreached: BTreeMap::new(), log_bytes: 1_000_000 });
+        assert_eq!(vitals, Vitals { connected, log_bytes: 1_000_000, ..Vitals::default() });
         assert_eq!([0xa1, 0xa2, 0xa3].map(|id| vitals.lacks(Id(id))), [false, true, true]);
         assert!(!Vitals::of_metrics("404 page not found").lacks(Id(0xa1)));
     }

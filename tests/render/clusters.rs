@@ -19,6 +19,7 @@ fn member(ordinal: u64) -> MemberStatus {
         healthy: Some(true),
         problem: None,
         cause: None,
+        performance: None,
         evidence: Vec::new(),
         version: Some("3.6.16".into()),
         node: Some(format!("worker-{ordinal}")),

@@ -92,9 +92,10 @@ async fn status_of_one(
             let (planned, output) = (read(&loaded, &cluster).await, output.clone().resized());
             if redraws {
                 picture = match planned {
-                    Ok(planned) => render::status(
+                    Ok(planned) => render::status_with(
                         &status_of(&loaded, &planned, global, output.now()),
                         &target,
+                        global.verbose > 0,
                         output.answer,
                     ),
                     Err(error) => output.error_text(&error.to_string(), error.help()) + "\n",
@@ -244,7 +245,7 @@ fn show(
         if arguments.watch { format!("{value}\n") } else { format!("{value:#}\n") }
     } else {
         let between = if arguments.watch { "\n" } else { "" };
-        format!("{}{between}", render::status(&status, target, output.answer))
+        format!("{}{between}", render::status_with(&status, target, global.verbose > 0, output.answer))
     };
     output.answer_on(&text).map(|()| exit(&status, arguments))
 }

@@ -8,7 +8,7 @@ use super::members::{Clients, connect};
 use crate::{
     clients::kubernetes::Reader,
     desired::Names,
-    value::vitals::Vitals,
+    value::vitals::{Recent, Vitals, WINDOW_SECONDS},
     world::{
         observed::{EtcdReading, Members, Observed},
         rules::links,
@@ -40,4 +40,17 @@ pub async fn read(
         }
     }
     reading.vitals
+}
+
+/// Adds what members have logged lately, for those whose counters cannot tell whether a trouble is over.
+pub async fn add_recent(reader: &Reader, names: &Names, reading: &mut EtcdReading) {
+    let all = reading
+        .vitals
+        .iter_mut()
+        .filter_map(|(name, vitals)| Some((names.ordinal_named(name)?, vitals.as_mut().ok()?)));
+    let asked = all.filter(|(_, vitals)| vitals.performance.needs_log()).map(async |(ordinal, vitals)| {
+        let log = reader.log(&names.pod(ordinal), &format!("sinceSeconds={WINDOW_SECONDS}")).await;
+        vitals.performance.recent = log.ok().map(|log| Recent::of_log(&log));
+    });
+    join_all(asked).await;
 }

@@ -4,6 +4,7 @@
 use std::{collections::BTreeSet, fmt::Write as _};
 
 use super::{
+    performance::performance,
     plan::recording,
     remedy::remedy,
     style::{Style, bytes, count, padded, plain, when},
@@ -17,12 +18,18 @@ use crate::{
 
 /// The status as text; `target` is how the stack was named.
 pub fn status(status: &ClusterStatus, target: &str, style: Style) -> String {
+    status_with(status, target, false, style)
+}
+
+/// The same, with the members' `figures` or without.
+pub fn status_with(status: &ClusterStatus, target: &str, figures: bool, style: Style) -> String {
     let mut text = format!("{}\n\n", style.join(2, &header(status, style)));
     text.push_str(&members(&status.members, style));
     text.push_str(&wrong(status, style));
     if !status.members.is_empty() {
         text.push('\n');
     }
+    text.extend(figures.then(|| performance(status, style)));
     for Fact { name, mark, words } in facts(status, style) {
         text += &style.line(&format!("{name:<14}{mark}"), 14, &words);
     }

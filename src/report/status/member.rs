@@ -70,6 +70,8 @@ fn member(
         restarts: known.pod.map(|pod| pod.restarts),
         killed_for_memory: known.pod.and_then(|pod| pod.killed_for_memory),
         tls: BTreeMap::new(),
+        performance: reading
+            .and_then(|it| Some(it.vitals.get(&known.name)?.as_ref().ok()?.performance.clone())),
     }
 }
 

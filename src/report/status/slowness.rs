@@ -1,0 +1,110 @@
+//! Why etcd is slow, or is about to run out of memory: a line for each kind, about the member that has it worst.
+//!
+//! Each threshold is etcd's own. Past that of its FAQ, a line is a note; past that of its alerts, it needs attention.
+//! <https://etcd.io/docs/v3.6/faq/#performance>
+//! <https://github.com/etcd-io/etcd/blob/main/contrib/mixin/alerts/alerts.libsonnet>
+
+use super::{ClusterStatus, MemberStatus};
+use crate::{
+    value::{
+        quantity::Quantity,
+        vitals::{Latency, MANY_ELECTIONS, Performance},
+    },
+    world::roster::Roster,
+};
+
+/// The 99th percentiles of the FAQ and of the alerts, in microseconds.
+const WAL_FSYNC: [u64; 2] = [10_000, 500_000];
+const BACKEND_COMMIT: [u64; 2] = [25_000, 250_000];
+/// Only an alert has one for this. Probes are so few that a slow start would keep it firing, so it stays a note.
+const ROUND_TRIP: u64 = 150_000;
+/// Fewer slow samples are chance.
+const ENOUGH: u64 = 10;
+/// From this share of its limit on, memory is short. etcd has no threshold for it.
+const SHORT: u64 = 90;
+
+/// Adds the lines.
+pub fn add(status: &mut ClusterStatus, roster: &Roster<'_>) {
+    let measured = status.members.iter().filter_map(|member| Some((member, member.performance.as_ref()?)));
+    let measured: Vec<(&MemberStatus, &Performance)> = measured.collect();
+    let (disk, link) = (disk(&measured), link(&measured));
+    let urgent: Vec<String> = elections(&measured).into_iter().chain(memory(&measured, roster)).collect();
+    match disk {
+        Some((true, line)) => status.attention.push(line),
+        Some((false, line)) => status.notes.push(line),
+        None => {}
+    }
+    status.notes.extend(link);
+    status.attention.extend(urgent);
+}
+
+type Measured<'a> = [(&'a MemberStatus, &'a Performance)];
+
+/// What more than 1% took, if that is proven to be above this threshold.
+fn above(latency: &Latency, threshold: u64) -> Option<u64> {
+    Some(latency.p99_above_microseconds).filter(|took| *took >= threshold && latency.slow >= ENOUGH)
+}
+
+/// Whether the line needs attention, and the line.
+fn disk(measured: &Measured<'_>) -> Option<(bool, String)> {
+    const SO: &str = "so writes wait and leaders can be lost: give it a faster disk, or one of its own";
+    let stalls =
+        measured.iter().filter_map(|(member, figures)| Some((figures.recent?.stalled_writes, &member.name)));
+    if let Some((stalls @ 3.., name)) = stalls.max() {
+        return Some((
+            true,
+            format!("the disk of {name} is slow: {stalls} writes took over 1 s in the last 15 minutes, {SO}"),
+        ));
+    }
+    let kinds = measured.iter().flat_map(|(member, figures)| {
+        let kinds =
+            [("log", figures.wal_fsync, WAL_FSYNC), ("database", figures.backend_commit, BACKEND_COMMIT)];
+        kinds.into_iter().filter_map(|(what, latency, [advised, alert])| {
+            let took = above(&latency?, advised)?;
+            Some((took >= alert, took, &member.name, what, advised))
+        })
+    });
+    let (is_urgent, took, name, what, advised) = kinds.max()?;
+    let figure = format!("since it started, 1% of the writes to its {what} took over {} ms", took / 1000);
+    Some((
+        is_urgent,
+        format!("the disk of {name} is slow: {figure} (etcd advises {} ms), {SO}", advised / 1000),
+    ))
+}
+
+fn link(measured: &Measured<'_>) -> Option<String> {
+    let name = |id| measured.iter().find(|(member, _)| member.id == Some(id)).map(|(member, _)| &member.name);
+    let links = measured.iter().flat_map(|(member, figures)| {
+        let trips = figures.round_trip.iter();
+        trips.filter_map(|(id, latency)| Some((above(latency, ROUND_TRIP)?, &member.name, name(*id)?)))
+    });
+    let (took, from, to) = links.max()?;
+    Some(format!(
+        "the link from {from} to {to} is slow: since {from} started, 1% of its round trips took over {} ms (etcd alerts \
+         at {} ms). Check the network and the processors of their nodes",
+        took / 1000,
+        ROUND_TRIP / 1000
+    ))
+}
+
+fn elections(measured: &Measured<'_>) -> Option<String> {
+    let most = measured.iter().filter_map(|(_, figures)| Some(figures.recent?.elections)).max()?;
+    (most >= MANY_ELECTIONS).then(|| {
+        format!(
+            "the leader has changed {most} times in the last 15 minutes, and writes pause each time. Unless someone \
+             restarted members, check their disks, processors and network, or raise `etcd.election_timeout`"
+        )
+    })
+}
+
+fn memory(measured: &Measured<'_>, roster: &Roster<'_>) -> Option<String> {
+    let shares = measured.iter().filter_map(|(member, figures)| {
+        let pod = roster.members().find(|known| known.name == member.name)?.pod?;
+        let limit = *pod.counted.get("limits.memory")?;
+        Some(((figures.memory_bytes * 100).checked_div(limit.bytes())?, &member.name, limit))
+    });
+    let (share, name, limit): (u64, _, Quantity) = shares.max()?;
+    (share >= SHORT).then(|| {
+        format!("{name} holds {share}% of its {limit} of memory, and is killed at the limit: raise `resources.limits.memory`")
+    })
+}
