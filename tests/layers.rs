@@ -190,6 +190,8 @@ const VALUES_NAMED_BY: &[(&str, &[&str])] = &[
     ("certificate", &[]),
     ("version", &[]),
     ("crash_log", &[]),
+    ("member_log", &["crash_log"]),
+    ("claim_metadata", &["object"]),
     ("canonical", &[]),
     ("key", &[]),
     ("recipient", &[]),
@@ -208,6 +210,7 @@ const VALUES_NAMED_BY: &[(&str, &[&str])] = &[
         &[
             "access",
             "canonical",
+            "claim_metadata",
             "quantity",
             "version",
             "field",

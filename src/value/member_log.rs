@@ -13,8 +13,7 @@ use super::crash_log;
 const CURRENT: SignedDuration = SignedDuration::from_secs(60);
 
 /// Errors that follow from almost any fault, and so say least about it.
-const VAGUE: [&str; 6] =
-    ["context deadline exceeded", "context canceled", "etcdserver: ", "EOF", "[+]", "[-]"];
+const VAGUE: [&str; 4] = ["context deadline exceeded", "context canceled", "etcdserver: ", "EOF"];
 
 /// The fields by which a line names another member.
 const PEERS: [&str; 3] = ["remote-peer-id", "remote-member-id", "remote-addr"];
@@ -75,31 +74,36 @@ pub fn lines(log: &str, shown: impl Fn(&str) -> String) -> Vec<Line> {
         Some((at.parse::<Timestamp>().ok()?, rest))
     });
     let timed: Vec<(Timestamp, &str)> = timed.collect();
-    let Some((end, _)) = timed.last().copied() else { return Vec::new() };
-    let current = || timed.iter().filter(|(at, _)| end.duration_since(*at) <= CURRENT);
-    let mut lines: Vec<Line> = current().filter_map(|(at, rest)| entry(*at, rest, &shown)).collect();
+    let mut lines: Vec<Line> = timed.iter().filter_map(|(at, rest)| entry(*at, rest, &shown)).collect();
     // A panic or a usage text takes many lines, and is not JSON.
-    let mut plain: Vec<&str> =
-        current().rev().map(|(_, rest)| *rest).take_while(|rest| !rest.starts_with('{')).collect();
-    plain.reverse();
-    let text = shown(&crash_log::said(&plain.join("\n")));
-    if !text.is_empty() {
-        lines.push(Line { at: end, message: text.len(), text, weight: Weight::Fatal, peers: Vec::new() });
+    let plain =
+        &timed[timed.iter().rposition(|(_, rest)| rest.starts_with('{')).map_or(0, |last| last + 1)..];
+    let words = plain.iter().map(|(_, rest)| *rest).collect::<Vec<_>>().join("\n");
+    let text = shown(&crash_log::said(&words));
+    if let Some((at, _)) = plain.last().filter(|_| !text.is_empty()) {
+        let is_fatal = words.contains("\ngoroutine ") || words.contains("\nUsage:");
+        let weight = if is_fatal { Weight::Fatal } else { Weight::Warning };
+        lines.push(Line { at: *at, message: text.len(), text, weight, peers: Vec::new() });
     }
+    let end = lines.last().map(|last| last.at).unwrap_or_default();
+    lines.retain(|line| end.duration_since(line.at) <= CURRENT);
     lines
 }
 
 fn entry(at: Timestamp, json: &str, shown: impl Fn(&str) -> String) -> Option<Line> {
     let entry: Value = serde_json::from_str(json).ok().filter(|_| crash_log::is_informative(json))?;
     let (message, error) = (entry["msg"].as_str()?.trim(), entry["error"].as_str());
+    // This tool's own handshakes come through the loopback interface, and some are meant to be rejected.
+    let from = entry["remote-addr"].as_str().unwrap_or_default();
+    if from.starts_with("127.0.0.1:") || from.starts_with("[::1]:") || message == "Health check error" {
+        return None;
+    }
     let weight = match entry["level"].as_str()? {
         // Every attempt at an election.
         "debug" | "info" if entry["logger"] == "raft" => return None,
         "debug" | "info" => Weight::Information,
         "fatal" | "panic" => Weight::Fatal,
-        _ if error.is_some_and(|error| !VAGUE.iter().any(|vague| error.starts_with(vague))) => {
-            Weight::Specific
-        }
+        _ if error.is_some_and(|error| !VAGUE.iter().any(|vague| error.contains(vague))) => Weight::Specific,
         _ => Weight::Warning,
     };
     let text = shown(&error.map_or_else(|| message.to_owned(), |error| format!("{message}: {error}")));
@@ -172,6 +176,9 @@ mod tests {
     fn a_process_that_hangs_or_panics_is_told_by_its_last_words() {
         let locked = json!({ "level": "info", "msg": "db file is flocked by another process" });
         assert_eq!(told(&[(1, locked.clone())]), ["08:00:01 db file is flocked by another process"]);
+        let ours =
+            json!({ "level": "warn", "msg": "rejected", "remote-addr": "127.0.0.1:9", "error": "tls: bad" });
+        assert_eq!(told(&[(1, locked.clone()), (200, ours)]), told(&[(1, locked.clone())]));
         let panic = [(1, locked), (2, json!("panic: bad page")), (2, json!("goroutine 1 [running]:"))];
         assert_eq!(told(&panic), ["08:00:02 bad page"]);
         assert_eq!(lines("no time\n{\"cut", str::to_owned), []);

@@ -20,9 +20,9 @@ fn a_reason_comes_with_what_to_do() {
         &text[text.find('✗').expect("a reason")..],
         r#"✗ only 2 of 3 voters are healthy:
   `orders-2` does not answer
-  help: repair it first; `etcdctl-stack
-        status` shows what is wrong with
-        it
+  help: repair it first;
+        `etcdctl-stack status` shows
+        what is wrong with it
   plan::unhealthy
 
 ✗ the API server refuses

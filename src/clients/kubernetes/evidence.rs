@@ -85,6 +85,9 @@ impl Reader {
                 None => Vec::new(),
             },
         };
+        // The newest failed probe stands for the others, which may be from before the process was up.
+        let mut probes = 0..;
+        told.retain(|event| event.reason != "Unhealthy" || probes.next() == Some(0));
         if let Lookup::Found(claim) = self.claim(names, ordinal).await
             && (claim.phase != "Bound" || claim.growing.is_some())
         {

@@ -81,6 +81,7 @@ impl<'a, W: World> Held<'a, W> {
         fn orphan(key: &ObjectKey, uid: &str, version: &str) -> ();
         fn grow(key: &ObjectKey, uid: &str, version: &str, size: Quantity) -> ();
         fn annotate(key: &ObjectKey, uid: &str, annotations: &BTreeMap<String, String>) -> ();
+        fn patch_metadata(key: &ObjectKey, uid: &str, patch: &serde_json::Value) -> ();
         fn issue(
             object: &Object, request: &Request, authority: Option<&ObjectKey>, uid: Option<&str>,
             writes: Writes, take: &[Conflict]

@@ -58,7 +58,11 @@ pub async fn evidence(
     let is_down = |known: &&Known<'_>| match known.pod {
         // If no member can be asked, a Ready one most likely serves.
         Some(pod) if roster.reading.is_none() => !pod.ready,
-        Some(pod) => known.answer().is_none() || roster.complaint(known).is_some() || pod.stays_unready(now),
+        Some(pod) => {
+            known.answer().is_none()
+                || roster.complaint(known).is_some()
+                || known.is_voter() && pod.stays_unready(now)
+        }
         None => known.ordinal < replicas,
     };
     let id = |known: &Known<'_>| known.id().or(known.record.map(|record| record.id));

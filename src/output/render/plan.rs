@@ -269,7 +269,12 @@ pub fn open(checks: &[Check]) -> Vec<(&str, Vec<&str>)> {
 
 fn notes(plan: &Plan, style: Style) -> String {
     let mark = format!("{} ", style.mind("!"));
-    paragraph(plan.warnings.iter().map(|warning| style.line(&mark, 2, warning)).collect())
+    let warning = |text: &String| {
+        let mut lines = text.lines();
+        let first = style.line(&mark, 2, lines.next().unwrap_or_default());
+        lines.fold(first, |text, line| text + &style.line("    ", 6, line))
+    };
+    paragraph(plan.warnings.iter().map(warning).collect())
 }
 
 pub(crate) fn blocked(plan: &Plan, style: Style) -> String {

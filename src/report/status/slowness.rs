@@ -27,7 +27,7 @@ const SHORT: u64 = 90;
 pub fn add(status: &mut ClusterStatus, roster: &Roster<'_>) {
     let measured = status.members.iter().filter_map(|member| Some((member, member.performance.as_ref()?)));
     let measured: Vec<(&MemberStatus, &Performance)> = measured.collect();
-    let (disk, link) = (disk(&measured), link(&measured));
+    let (disk, link) = (disk(&measured), link(&measured, &status.members));
     let urgent: Vec<String> = elections(&measured).into_iter().chain(memory(&measured, roster)).collect();
     match disk {
         Some((true, line)) => status.attention.push(line),
@@ -72,8 +72,8 @@ fn disk(measured: &Measured<'_>) -> Option<(bool, String)> {
     ))
 }
 
-fn link(measured: &Measured<'_>) -> Option<String> {
-    let name = |id| measured.iter().find(|(member, _)| member.id == Some(id)).map(|(member, _)| &member.name);
+fn link(measured: &Measured<'_>, all: &[MemberStatus]) -> Option<String> {
+    let name = |id| all.iter().find(|member| member.id == Some(id)).map(|member| &member.name);
     let links = measured.iter().flat_map(|(member, figures)| {
         let trips = figures.round_trip.iter();
         trips.filter_map(|(id, latency)| Some((above(latency, ROUND_TRIP)?, &member.name, name(*id)?)))

@@ -214,7 +214,8 @@ impl Known<'_> {
 
     /// Whether the member does not answer, because its volume is full.
     pub(crate) fn is_out_of_disk(&self) -> bool {
-        self.answer().is_none() && self.trouble().and_then(Trouble::meaning) == Some(DISK_FULL)
+        let is_logged = self.shown_cause() == Some(&Cause::Logged(DISK_FULL));
+        self.answer().is_none() && (is_logged || self.trouble().and_then(Trouble::meaning) == Some(DISK_FULL))
     }
 
     /// The same, on a volume that cannot grow.
@@ -239,10 +240,10 @@ impl Known<'_> {
         hold.or_else(|| Some(format!("the StatefulSet could not create its pod: {}", self.refusal?)))
     }
 
-    /// The same, or else what the evidence shows, or a voter that the member cannot reach.
+    /// The same, or else a voter that the member cannot reach, or what the evidence shows.
     pub(crate) fn outside_cause(&self) -> Option<String> {
         let cut = || self.diagnosis.cut.as_ref().map(Gap::to_string);
-        self.held_up().or_else(|| self.shown_cause().map(Cause::to_string)).or_else(cut)
+        self.held_up().or_else(cut).or_else(|| self.shown_cause().map(Cause::to_string))
     }
 
     /// What holds the pod up, why it is not running, or what the evidence shows.
@@ -277,7 +278,9 @@ impl Known<'_> {
             && self.pod.is_none_or(|pod| !pod.terminating)
             && self.unseen_on().is_none();
         let unknown = || self.evidence().filter(|_| is_open).map(|_| "not known to this tool".to_owned());
-        self.shown_cause().map(Cause::to_string).or_else(unknown)
+        let is_told =
+            |cause: &String| self.trouble().is_some_and(|trouble| trouble.describe().contains(cause));
+        self.shown_cause().map(Cause::to_string).filter(|cause| !is_told(cause)).or_else(unknown)
     }
 }
 

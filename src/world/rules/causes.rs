@@ -1,11 +1,16 @@
 //! The causes that evidence shows by itself. Where it shows none, none is claimed.
 
-use std::fmt;
+use std::{fmt, net::SocketAddr};
+
+use jiff::SignedDuration;
 
 use crate::{
     value::{crash_log, member_log::Line},
     world::observed::{Evidence, Pod},
 };
+
+/// etcd repeats a complaint about the network every five seconds. One that it has not repeated is over.
+const REPEATED: SignedDuration = SignedDuration::from_secs(12);
 
 /// Why a member does not serve.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -18,10 +23,12 @@ pub enum Cause {
     LooksIn(String),
     /// It has logged this fault.
     Logged(&'static str),
-    /// Its peers cannot look up its name.
+    /// Its name cannot be looked up.
     Unresolved,
     /// It cannot look up the names of peers that run.
     CannotResolve,
+    /// Packets between it and a peer that runs do not arrive.
+    Unreachable,
     /// TLS fails between it and a peer.
     Certificates,
 }
@@ -40,6 +47,7 @@ impl fmt::Display for Cause {
             Cause::Logged(fault) => fault,
             Cause::Unresolved => "its name does not resolve in DNS",
             Cause::CannotResolve => "it cannot look up the other members in DNS",
+            Cause::Unreachable => "connections between its pod and another member do not get through",
             Cause::Certificates => "TLS fails between it and another member",
         })
     }
@@ -54,6 +62,11 @@ impl Cause {
             Cause::Unresolved | Cause::CannotResolve => {
                 "fix DNS: check the cluster's DNS server, and that no NetworkPolicy blocks it".to_owned()
             }
+            Cause::Unreachable => {
+                format!(
+                    "reconnect {name} and its peers: check NetworkPolicies, firewalls and the routes between their nodes"
+                )
+            }
             Cause::Certificates => {
                 format!("fix the certificate that the logs above reject, for {name} or its peers")
             }
@@ -65,13 +78,20 @@ impl Cause {
 /// The cause that the evidence about the member with this name and peer URL shows, among these pods.
 pub fn shown(name: &str, evidence: &Evidence, pods: &[&Pod], peer_url: &str) -> Option<Cause> {
     let running = || pods.iter().filter(|pod| pod.runs()).map(|pod| pod.name.as_str());
+    let own = || evidence.log.iter().flatten().map(|line| line.text.as_str());
+    // The end of a log that Kubernetes keeps with a pod is often too short for this.
+    let logged = || own().find_map(crash_log::lasting_fault).map(Cause::Logged);
     if !running().any(|one| one == name) {
         let mut mounts = evidence.events.iter().filter(|event| event.reason == "FailedMount");
         let is_missing =
             mounts.any(|it| it.message.contains(" path ") && it.message.ends_with("does not exist"));
-        return is_missing.then_some(Cause::VolumeMissing);
+        return is_missing.then_some(Cause::VolumeMissing).or_else(logged);
     }
-    let own = || evidence.log.iter().flatten().map(|line| line.text.as_str());
+    let end = evidence.log.iter().flatten().map(|line| line.at).max().unwrap_or_default();
+    let lasting = || {
+        let lines = evidence.log.iter().flatten().filter(move |line| end.duration_since(line.at) <= REPEATED);
+        lines.map(|line| line.text.as_str())
+    };
     let of_peers = || evidence.reports.iter().map(|(_, Line { text, .. })| text.as_str());
     let looks_up = |text: &str, name: &str| text.contains(&format!("lookup {name}."));
     let when = |holds: bool, cause: Cause| holds.then_some(cause);
@@ -81,10 +101,25 @@ pub fn shown(name: &str, evidence: &Evidence, pods: &[&Pod], peer_url: &str) -> 
     };
     when(own().next().is_some_and(|last| last.starts_with("db file is flocked")), Cause::Locked)
         .or_else(|| own().find_map(|text| other_namespace(text, peer_url)).map(Cause::LooksIn))
-        .or_else(|| own().find_map(crash_log::lasting_fault).map(Cause::Logged))
-        .or_else(|| when(own().chain(of_peers()).any(is_of_tls), Cause::Certificates))
-        .or_else(|| when(of_peers().any(|text| looks_up(text, name)), Cause::Unresolved))
-        .or_else(|| when(own().any(|text| running().any(|peer| looks_up(text, peer))), Cause::CannotResolve))
+        .or_else(logged)
+        .or_else(|| when(lasting().chain(of_peers()).any(is_of_tls), Cause::Certificates))
+        .or_else(|| when(of_peers().chain(lasting()).any(|text| looks_up(text, name)), Cause::Unresolved))
+        .or_else(|| {
+            when(lasting().any(|text| running().any(|peer| looks_up(text, peer))), Cause::CannotResolve)
+        })
+        .or_else(|| {
+            when(lasting().chain(of_peers()).any(|text| is_lost_on_the_way(text, pods)), Cause::Unreachable)
+        })
+}
+
+/// Whether an error says that a connection to the present address of a running pod was neither accepted nor
+/// refused. The kernel does one or the other even for a process that hangs.
+fn is_lost_on_the_way(text: &str, pods: &[&Pod]) -> bool {
+    let Some((_, dialled)) = text.split_once("dial tcp ") else { return false };
+    let address =
+        dialled.split(' ').next().and_then(|it| it.trim_end_matches(':').parse::<SocketAddr>().ok());
+    let is_running = address.is_some_and(|it| pods.iter().any(|pod| pod.runs() && pod.ip == Some(it.ip())));
+    is_running && !dialled.ends_with("connection refused")
 }
 
 /// The namespace of a member's address in a text, unless it is that of this URL: `MEMBER.SERVICE.NAMESPACE.svc`.
