@@ -10,7 +10,7 @@ use super::{
         snapshot::{self, Snapshot},
     },
     ending::end_of_stack,
-    ownership::{adopt_cluster::addresses, name_taken, restored},
+    ownership::{adopt, adopt_cluster::addresses, name_taken, restored},
     resumes,
 };
 use crate::{
@@ -33,7 +33,7 @@ use starting_over::Recovery;
 /// `desired` has been through [`settle`](super::settle()), and `observed` holds an
 /// answer for each of [`questions`](super::questions()).
 pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, now: Timestamp) -> Plan {
-    let accepted = restored::accepted(desired, observed, intent);
+    let accepted = restored::accepted(desired, observed, &adopt::requested(desired, &observed.live, intent));
     let mut plan = plan_for_intent(desired, &addresses::corrected(desired, &accepted), intent, now);
     emptied_nodes::add_risk(&mut plan, desired, &observed.live, intent);
     // A reviewer would have to notice that a step is missing.

@@ -2,7 +2,7 @@
 
 use etcdctl_stack::{
     desired::{Desired, desired},
-    plan::{Intent, Plan, action_hashes, resumes},
+    plan::{Intent, Plan, action_hashes, is_left_of, resumes},
     report::{Outcome, Report},
     stack::parse_and_check,
     world::observed::Intended,
@@ -154,7 +154,10 @@ impl Goal {
     fn is_approved(&self, plan: &Plan, world: &Simulator) -> Result<(), String> {
         let journal = world.read().journal.clone();
         let Some(run) = journal.as_ref().and_then(|journal| journal.unfinished()) else { return Ok(()) };
-        if self.undisturbed && !resumes(&run.actions, &action_hashes(&plan.steps)) {
+        if self.undisturbed
+            && !resumes(&run.actions, &action_hashes(&plan.steps))
+            && !is_left_of(run, plan, false)
+        {
             return Err(format!("the approval does not hold for the rest: {:?}", titles(plan)));
         }
         Ok(())

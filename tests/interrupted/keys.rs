@@ -169,3 +169,17 @@ fn so_do_all_keys_of_a_stack_without_volumes_also_when_it_is_created() {
     all("a new stack in memory", Simulator::new(running.desired.clone()), intent.clone());
     all("a stack in memory", running, intent);
 }
+
+#[test]
+fn the_survivor_of_a_stack_without_volumes_gives_its_keys_to_a_new_cluster() {
+    let world = crate::in_pods::founded(3);
+    world.let_time_pass(5);
+    [0, 1].into_iter().for_each(|ordinal| world.lose_pod(ordinal));
+    world.let_time_pass(40);
+    let world = after_a_mistake(world);
+    let goal = Goal { data_loss: true, ..crate::restoring::restoring(Restore::Survivors, 3) };
+    let (count, wrong) =
+        interrupted("a survivor in memory", &world, &goal, crate::drive::stride("FAULTS", 2));
+    println!("a survivor in memory: {count} interleavings");
+    nothing_wrong(&wrong);
+}

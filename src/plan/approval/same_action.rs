@@ -13,6 +13,7 @@ use crate::{
         certificate::Writes,
         member::Id,
         object::{Kind, ObjectKey},
+        put_back::{Origin, PutBack},
     },
     world::observed::{Intended, journal::Run},
 };
@@ -47,8 +48,24 @@ pub fn resumes(approved: &[String], left: &[String]) -> bool {
 pub fn is_left_of(run: &Run, plan: &Plan, skips_snapshot: bool) -> bool {
     let cannot_save = plan.intended.restore.is_some() && !plan.steps.iter().any(Step::saves_snapshot);
     !(owes_snapshot(run) && (skips_snapshot || cannot_save))
-        && resumes(&run.actions, &action_hashes(&plan.steps))
+        && [&plan.steps, &before_saving(run, &plan.steps)]
+            .iter()
+            .any(|it| resumes(&run.actions, &action_hashes(it)))
         && removed(&plan.steps).all(|id| run.removed.contains(&id))
+}
+
+/// The steps as they were planned before this run saved the snapshot that their keys come from.
+fn before_saving(run: &Run, steps: &[Step]) -> Vec<Step> {
+    let mut steps = steps.to_vec();
+    for action in steps.iter_mut().flat_map(|step| &mut step.actions) {
+        if let Action::PutKeysBack { keys: PutBack { origin: Origin::Snapshot { sha256, .. }, .. }, .. } =
+            action
+            && run.snapshot.as_ref().is_some_and(|saved| saved.sha256 == *sha256)
+        {
+            sha256.clear();
+        }
+    }
+    steps
 }
 
 /// Whether a plan destroys what an earlier plan for the same request did not: another member under the

@@ -13,7 +13,7 @@ use super::{changing, request::Request};
 use crate::{
     desired::{Desired, with_replicas},
     plan::{
-        Action, Blocked, Code, Cost, Expects, Intent, Plan, Precondition, Restore, Step, Verb, Wait,
+        Action, Blocked, Code, Cost, Expects, Intent, Plan, Precondition, Restore, Step, Wait,
         data::{lost_in_pods, restore::stalled, snapshot::Snapshot},
         members::{cluster_health, evidence},
         model::given::Given,
@@ -49,9 +49,11 @@ pub fn asked(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<
     {
         return None;
     }
+    // Once it has the keys, the new cluster can be lost like any other.
     let is_new = |run: &Intended| {
         run.restore.is_none()
-            && run.put_back.as_ref().is_some_and(|keys| keys.cluster_id.is_none() && !run.keys_are_back)
+            && run.put_back.as_ref().is_some_and(|keys| keys.cluster_id.is_none())
+            && (!run.keys_are_back || Roster::of(&desired.names, observed).has_quorum())
     };
     Some(if run.is_some_and(is_new) { Recovery::Begun } else { Recovery::Due })
 }
@@ -69,13 +71,6 @@ pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, now: Timest
     let (refusal, first) = (refused(given, plan.saved.is_some()), first_steps(given));
     plan.blocked.extend(refusal);
     plan.steps.splice(..0, first);
-    for change in plan
-        .changes
-        .iter_mut()
-        .filter(|change| live.object(&change.key).is_some() && gone(desired).contains(&change.key))
-    {
-        change.verb = Verb::Recreate;
-    }
     plan.warnings.push(WHAT_IS_LOST.to_owned());
     plan.warnings.extend(evidence::warnings(roster));
     plan.etcd = cluster_health::summary(desired, live, roster);
