@@ -237,10 +237,8 @@ impl Comparison {
             Some(found) if !unchangeable.is_empty() => {
                 recreate::refused(desired, &observed.live, found, &unchangeable)
             }
-            // A recreated or adopted object has no other owner by then.
-            Some(found) if issue.is_some() && adopted.is_none() => {
-                field_owner::foreign_certificates(&given.intended.take, object, found)
-            }
+            // A recreated object has no other owner by then.
+            Some(found) if issue.is_some() => field_owner::foreign_certificates(given, object, found),
             _ => Vec::new(),
         };
         if !refused.is_empty() {

@@ -71,7 +71,7 @@ pub fn schedule(given: Given<'_>, moves: &[Moved], found: &mut Comparison) -> Sc
         && held != wanted
     {
         let field = [Path::of(&["spec", "minAvailable"])];
-        found.blocked.extend(field_owner::contested(&given.intended.take, budget, live, &field));
+        found.blocked.extend(field_owner::contested(given, budget, live, &field));
     }
     let is_lasting = has.is_some_and(|has| has > last);
     Schedule { first, raise, lower, is_lasting }

@@ -238,9 +238,8 @@ fn needs_our_stateful_set(given: Given<'_>, moves: &[Moved]) -> Option<Blocked> 
 /// Fields that the moves change and that others own too: without force, an apply would be
 /// rejected in the middle of the run.
 fn shared_fields(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
-    let contested = |wanted: &Object, live: &Object, fields: &[Path]| {
-        field_owner::contested(&given.intended.take, wanted, live, fields)
-    };
+    let contested =
+        |wanted: &Object, live: &Object, fields: &[Path]| field_owner::contested(given, wanted, live, fields);
     let found = |wanted: &Object| given.observed.live.object(&wanted.key);
     let is_scaled = |set: &&Object| moves.iter().any(|one| one.after.replicas != facts::replicas(set));
     let opens = moves.iter().any(|one| one.before.window != one.after.window);

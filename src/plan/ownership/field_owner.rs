@@ -6,9 +6,10 @@ use std::collections::BTreeSet;
 
 use serde_json::Value;
 
+use super::adopt;
 use crate::{
     desired::CERTIFICATE_KEYS,
-    plan::{Action, Blocked, Code, Contested, Fact, Plan},
+    plan::{Action, Blocked, Code, Contested, Fact, Plan, model::given::Given},
     value::{
         field::{self, Owned, Owner, Path},
         object::{Kind, NOT_SHOWN, Object, ObjectKey, words},
@@ -62,14 +63,18 @@ pub const REPLICAS: &str = "spec.replicas";
 
 /// Parts of a certificate that others set and that a new one would replace. A dry-run
 /// cannot tell, because it sends the live values.
-pub fn foreign_certificates(take: &BTreeSet<Owned>, object: &Object, live: &Object) -> Vec<Blocked> {
-    contested(take, object, live, &CERTIFICATE_KEYS.map(|key| Path::of(&["data", key])))
+pub fn foreign_certificates(given: Given<'_>, object: &Object, live: &Object) -> Vec<Blocked> {
+    contested(given, object, live, &CERTIFICATE_KEYS.map(|key| Path::of(&["data", key])))
 }
 
-/// Which of these fields others own without the user having asked to take them.
-pub fn contested(take: &BTreeSet<Owned>, wanted: &Object, live: &Object, fields: &[Path]) -> Vec<Blocked> {
+/// Which of these fields others own without the user having asked to take them. Whoever made an object
+/// gives up its fields when it is adopted.
+pub fn contested(given: Given<'_>, wanted: &Object, live: &Object, fields: &[Path]) -> Vec<Blocked> {
+    let Intended { take, adopt, .. } = given.intended;
+    let is_adopted = adopt::is_pending(adopt, given.desired, &given.observed.live, wanted, live);
     let conflicts = fields.iter().flat_map(|field| {
-        let owners = others(live, field).into_iter();
+        let owners =
+            others(live, field).into_iter().filter(|owner| !is_adopted || owner.subresource.is_some());
         owners.map(move |owner| Conflict { field: field.to_string(), manager: owner.manager })
     });
     let not_taken = conflicts.filter(|conflict| !is_taken(take, &wanted.key, conflict));

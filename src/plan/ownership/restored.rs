@@ -3,10 +3,8 @@
 
 use std::{borrow::Cow, collections::BTreeSet};
 
-use super::adopt;
 use crate::{
     desired::{Desired, ORDINALS, STACK_LABEL},
-    plan::Intent,
     value::{field, object::Object},
     world::{
         observed::{Live, Lookup, Members, Observed, journal::Adopted},
@@ -54,11 +52,14 @@ pub fn claims(desired: &Desired, live: &Live) -> BTreeSet<Adopted> {
 
 /// What was observed, without the records of members whose claims are adopted, so that a plan records them
 /// again. Only a member that answers in a cluster with a quorum shows that its claim has the data.
-pub fn accepted<'a>(desired: &Desired, observed: &'a Observed, intent: &Intent) -> Cow<'a, Observed> {
+pub fn accepted<'a>(
+    desired: &Desired,
+    observed: &'a Observed,
+    requested: &BTreeSet<Adopted>,
+) -> Cow<'a, Observed> {
     let (live, mut accepted) = (&observed.live, Cow::Borrowed(observed));
-    let copies = claims(desired, live);
-    let (Members::Read(reading), false) = (&observed.members, copies.is_empty()) else { return accepted };
-    let adopted = &copies & &adopt::requested(desired, live, intent);
+    let Members::Read(reading) = &observed.members else { return accepted };
+    let adopted = &claims(desired, live) & requested;
     for ordinal in (0..ORDINALS).filter(|one| adopted.iter().any(|it| it.object == desired.names.claim(*one)))
     {
         let name = desired.names.member(ordinal);
