@@ -209,7 +209,13 @@ fn repair(given: Given<'_>, plain: &Plan) -> Option<Remedy> {
         return Some(tried.advise(&purpose));
     }
     if given.roster.has_quorum() {
-        return causes::only_kept_by_pods(given).or_else(|| Some(tried.advise(&purpose)));
+        // Another fault may be what blocks this repair.
+        let other = || surroundings::cut(given).or_else(|| unexplained::way_out(given, plain));
+        let is_unhealthy =
+            tried.plan.blocked.iter().any(|reason| reason.is(Code::Unhealthy) || reason.is(Code::MembersCut));
+        return causes::only_kept_by_pods(given)
+            .or_else(|| is_unhealthy.then(other)?)
+            .or_else(|| Some(tried.advise(&purpose)));
     }
     // Members may have to come back before any can be replaced.
     let first = Tried::with(given, Intent::default());

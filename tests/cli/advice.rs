@@ -102,9 +102,10 @@ fn warnings_about_the_file_are_for_commands_that_check_or_apply_it() {
     let single = "[stack]\nname = \"one\"\nnamespace = \"one\"\n[cluster]\nmembers = 1\n";
     std::fs::write(folder.path().join("one.toml"), single).unwrap();
     let warns = |words: &[&str]| {
-        err(&run(folder.path(), &[words, &["--kubeconfig", "no-such-file"]].concat())).contains("members = 1")
+        err(&run(folder.path(), &[words, &["--kubeconfig", "no-such-file"]].concat()))
+            .contains("tolerates no failures")
     };
-    assert!(["check", "plan", "apply"].iter().all(|command| warns(&[command, "one.toml"])));
+    assert!(["plan", "apply"].iter().all(|command| warns(&[command, "one.toml"])));
     assert!(!["status", "connect", "history", "backup"].iter().any(|command| warns(&[command, "one.toml"])));
     assert!(!warns(&["status", "one.toml", "good.toml"]));
 }

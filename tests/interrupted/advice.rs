@@ -82,6 +82,10 @@ impl OnCall {
             self.world.let_time_pass(45);
             self.world.write_a_key();
             let Some(told) = self.ask()? else { return Ok(End::Healthy(self.commands)) };
+            // Waiting is no command.
+            if told.0.contains("`status` offers a recovery") && !told.0.contains("reconnect") {
+                continue;
+            }
             let (line, is_repeated) = (told.0.clone(), self.told.contains(&told));
             self.told.push(told);
             if is_repeated {
@@ -92,6 +96,11 @@ impl OnCall {
                 _ if line.contains("Copying a member's database") => return Ok(End::CopyByHand),
                 ["Next:", "in", "orders.toml,", "set", ..] => {
                     self.edit(&line);
+                    continue;
+                }
+                // Nor is mending the network.
+                _ if line.starts_with("Next: reconnect") || line.contains("first fix the network") => {
+                    self.world.by_hand(|state| state.obstacles.severed.clear());
                     continue;
                 }
                 _ if self.commands >= self.most => return Err("too many commands".to_owned()),
@@ -118,6 +127,15 @@ impl OnCall {
                     let pods = line.split("delete pod ").nth(1).and_then(|rest| rest.split('`').next());
                     pods.expect("pods").split(' ').for_each(|pod| self.world.delete_pod(ordinal(pod)));
                     (self.commands, self.most) = (self.commands + 1, BY_HAND);
+                }
+                // The command line adds the allowances to a command in a sentence.
+                _ if let Some((_, flags)) = line.split_once("at fault, run `apply orders.toml ") => {
+                    let flags: Vec<&str> = flags.trim_end_matches('`').split(' ').collect();
+                    let replace = flags.iter().skip(1).step_by(2).map(|name| (*name).to_owned()).collect();
+                    let allowances = needed(&self.world.plan_with(&Intent { replace, ..Intent::default() }))
+                        .flags()
+                        .join(" ");
+                    self.apply(&flags.into_iter().chain(allowances.split_whitespace()).collect::<Vec<_>>())?;
                 }
                 _ if line.contains("`etcdctl-stack connect orders.toml -- etcdctl alarm disarm`") => {
                     self.world.by_hand(|state| state.alarms.clear());
@@ -301,6 +319,10 @@ fn well_known_incidents_take_few_commands() {
         (vec![Incident::NamespaceDeleted], 1),
         (pruned.into_iter().collect(), 1),
         (vec![Incident::Deleted(vec![Part::Authority(etcdctl_stack::value::certificate::Side::Client)])], 1),
+        (vec![Incident::AllHung], 1),
+        (vec![Incident::Hung(0), Incident::Hung(1)], 1),
+        (vec![Incident::Hung(1)], 2),
+        (vec![Incident::Cut(0), Incident::Cut(1), Incident::Cut(2)], 0),
         (vec![Incident::NodeLost(1)], 2),
         (vec![Incident::NodeLost(0), Incident::NodeLost(1)], 3),
     ] {

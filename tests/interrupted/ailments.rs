@@ -31,6 +31,10 @@ pub enum Damage {
 pub struct Ailments {
     /// By the member whose data it is.
     pub damaged: BTreeMap<Id, Damage>,
+    /// The members whose processes start with their data, and then do nothing.
+    pub hung: BTreeSet<Id>,
+    /// Whether the StorageClass lets no volume grow.
+    pub cannot_grow: bool,
     /// How much memory the members with these ordinals need.
     pub hungry: BTreeMap<usize, Quantity>,
     /// The size of the database, and how much of it is in use.
@@ -85,6 +89,10 @@ impl State {
             None => return Ok(()),
         };
         Err(words.to_owned())
+    }
+
+    pub fn hangs(&self, ordinal: usize) -> bool {
+        self.data(ordinal).is_some_and(|data| self.ailments.hung.contains(&data.id))
     }
 
     pub fn is_stranded(&self, ordinal: usize) -> bool {

@@ -53,6 +53,11 @@ pub enum Incident {
     /// With the volume on it.
     NodeLost(usize),
     Removed(usize),
+    /// It runs and never serves, in any pod, and nothing says why.
+    Hung(usize),
+    AllHung,
+    /// From the next member.
+    Cut(usize),
     /// Damages every log.
     PowerCut,
     AllOutOfMemory,
@@ -87,6 +92,8 @@ pub fn all(members: usize) -> Vec<Incident> {
             Incident::OutOfMemory,
             Incident::NodeLost,
             Incident::Removed,
+            Incident::Hung,
+            Incident::Cut,
         ];
         others.map(|kind| kind(ordinal)).into_iter().chain(damaged)
     };
@@ -102,6 +109,7 @@ pub fn all(members: usize) -> Vec<Incident> {
     let whole = [
         Incident::PowerCut,
         Incident::AllOutOfMemory,
+        Incident::AllHung,
         Incident::Full,
         Incident::Bloated,
         Incident::Orphaned,
@@ -127,6 +135,11 @@ impl Incident {
             }
             Incident::AllOutOfMemory => {
                 (0..members).for_each(|one| Incident::OutOfMemory(one).befalls(world))
+            }
+            Incident::AllHung => (0..members).for_each(|one| Incident::Hung(one).befalls(world)),
+            Incident::Cut(one) if members > 1 => {
+                let other = (one + 1) % members;
+                world.by_hand(|state| state.obstacles.severed.insert((other.min(*one), other.max(*one))));
             }
             Incident::Scaled(replicas) if has_set => world.scale(*replicas),
             Incident::Orphaned => world.delete_stateful_set(false),
@@ -165,6 +178,10 @@ impl Incident {
             }
             Incident::OutOfMemory(ordinal) => {
                 state.ailments.hungry.insert(ordinal, limit + Quantity::mebi(1));
+                kill(state, ordinal);
+            }
+            Incident::Hung(ordinal) => {
+                state.ailments.hung.insert(state.data(ordinal)?.id);
                 kill(state, ordinal);
             }
             Incident::NodeLost(ordinal) => {

@@ -4,8 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use etcdctl_stack::{
-    value::{member::Id, vitals::Vitals},
-    world::observed::Proposal,
+    value::{member::Id, member_log, vitals::Vitals},
+    world::observed::{Evidence, Proposal},
 };
 
 use crate::simulator::State;
@@ -63,6 +63,23 @@ impl State {
             .peers(ordinal)
             .filter(|(other, _)| self.obstacles.shows_logs && !self.connected(ordinal, *other));
         lost.map(|(_, id)| (id, "i/o timeout".to_owned())).collect()
+    }
+
+    /// What is reported about a member that is not Ready. Only a cut shows in its log.
+    pub fn evidence(&self, ordinal: usize) -> Evidence {
+        let cut = self.peers(ordinal).filter(|(other, _)| self.obstacles.is_severed(ordinal, *other));
+        let line = |(other, _)| {
+            let error = format!("dial tcp 10.0.0.{other}:2380: i/o timeout");
+            format!(
+                "{} {}\n",
+                self.now,
+                serde_json::json!({ "level": "warn", "msg": "prober", "error": error })
+            )
+        };
+        let mut evidence = Evidence::default();
+        evidence.log =
+            self.runs(ordinal).then(|| member_log::lines(&cut.map(line).collect::<String>(), str::to_owned));
+        evidence
     }
 
     /// The answer to a dry-run of a pod that exists.

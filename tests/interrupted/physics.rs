@@ -190,6 +190,7 @@ impl State {
             revision: revision.to_owned(),
             phase: Phase::Waiting(now + SCHEDULED),
             served: false,
+            unready_since: Some(now),
             linked: now,
             restarts: 0,
             words: None,
@@ -254,11 +255,21 @@ impl State {
                         self.pods.get_mut(&ordinal).expect("exists").phase = Phase::Booting(due + BOOT, env);
                     }
                 }
-                Phase::Booting(due, env) if *due <= now => {
+                Phase::Booting(due, env) if *due <= now && !self.hangs(ordinal) => {
                     let env = env.clone();
                     self.boot(ordinal, &env);
                 }
                 _ => {}
+            }
+        }
+    }
+
+    /// The kubelet: notes when a pod stops being Ready.
+    pub fn probe(&mut self) {
+        for ordinal in 0..self.urls.len() {
+            let (now, is_ready) = (self.now, self.is_ready(ordinal));
+            if let Some(pod) = self.pods.get_mut(&ordinal) {
+                pod.unready_since = pod.unready_since.or(Some(now)).filter(|_| !is_ready);
             }
         }
     }

@@ -130,6 +130,34 @@ fn the_newest_database_on_a_volume_brings_the_cluster_back() {
 }
 
 #[test]
+fn members_that_run_and_never_serve_are_stopped_and_recovered_also_onto_larger_volumes() {
+    let mut world = founded(3);
+    (0..3).for_each(|_| world.write_a_key());
+    let before = world.read().acknowledged.clone();
+    [0, 1].into_iter().for_each(|ordinal| Incident::Hung(ordinal).befalls(&world));
+    let goal = restoring(Restore::Survivors, 3);
+    world.let_time_pass(100);
+    assert!(!world.plan_with(&goal.intent).is_applicable(), "they may still come back");
+    world.let_time_pass(30);
+    let recovered = all("recover members that hang", &world, &goal);
+    assert_eq!(recovered.read().acknowledged[..before.len()], before);
+
+    // If they come back after the plan, they keep running.
+    let (revived, plan) = (world.clone(), world.plan_with(&goal.intent));
+    revived.by_hand(|state| state.ailments.hung.clear());
+    revived.let_time_pass(10);
+    let pods = revived.pods();
+    revived.run(&plan);
+    assert_eq!((revived.pods(), revived.leader().is_some()), (pods, true));
+
+    world.state.borrow_mut().ailments.cannot_grow = true;
+    world.desired = stack(3, "[storage]\nsize = \"16Gi\"\n");
+    let recovered = all("recover onto larger volumes", &world, &Goal { data_loss: true, ..goal });
+    assert_eq!(recovered.read().acknowledged[..before.len()], before);
+    assert!(recovered.read().claims.values().all(|claim| claim.capacity.to_string() == "16Gi"));
+}
+
+#[test]
 fn a_lost_authority_is_replaced_and_the_members_restart_together() {
     let world = founded(3);
     Incident::Deleted(Side::BOTH.map(Part::Authority).into()).befalls(&world);

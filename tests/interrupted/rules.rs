@@ -128,7 +128,8 @@ impl State {
     /// Voters change one at a time, there is at most one learner, no key is lost, and the budget
     /// keeps a drain from doing harm.
     pub fn judge_call(&mut self, before: &Before) {
-        if self.rules.ends || mem::take(&mut self.rules.begins_anew) {
+        let is_stopped = self.rules.restores && self.replicas() == 0 && self.claims.is_empty();
+        if self.rules.ends || mem::take(&mut self.rules.begins_anew) || is_stopped {
             return;
         }
         let after = self.before();
@@ -269,7 +270,7 @@ impl State {
 
     /// Data is only deleted after its member was removed and a snapshot was saved.
     pub fn judge_data_loss(&mut self, ordinal: usize) {
-        if self.rules.ends {
+        if self.rules.ends || self.rules.restores && self.replicas() == 0 {
             return self.judge_end(ordinal);
         }
         let log = self.furthest().unwrap_or_default();
@@ -292,6 +293,15 @@ impl State {
         if !self.pods.is_empty() {
             self.against(format!("the claim of {ordinal} was deleted while pods were there"));
         }
+    }
+
+    /// A stack without volumes may be bootstrapped again once its keys are saved and its pods are gone.
+    pub fn judge_forgetting(&mut self) {
+        let all = |keys: &Vec<u64>| self.acknowledged.iter().all(|key| keys.contains(key));
+        if !self.names.data_in_pods || !self.pods.is_empty() || !self.snapshots.values().any(all) {
+            self.against(format!("the cluster was forgotten with {}", self.last_call()));
+        }
+        (self.foundings, self.acknowledged, self.found_by_clients) = (0, Vec::new(), false);
     }
 
     pub fn judge_removal(&mut self, id: Id) {

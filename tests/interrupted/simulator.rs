@@ -141,6 +141,8 @@ pub struct Pod {
     pub phase: Phase,
     /// Whether it has known a leader since its start: before that, it does not answer.
     pub served: bool,
+    /// Since when it has not been Ready.
+    pub unready_since: Option<Timestamp>,
     /// Since when it has been connected to the others that are.
     pub linked: Timestamp,
     pub restarts: i32,
@@ -367,5 +369,6 @@ impl State {
         self.replicate();
         self.change_format();
         self.judge_quorum();
+        self.probe();
     }
 }

@@ -78,7 +78,7 @@ impl Simulator {
         let class = StorageClass {
             name: "local".into(),
             is_default: true,
-            expandable: true,
+            expandable: !state.ailments.cannot_grow,
             binding_mode: "Immediate".into(),
         };
         let right = Permission {
@@ -92,7 +92,9 @@ impl Simulator {
             pause: None,
             keys: None,
             guard_view: Default::default(),
-            evidence: Default::default(),
+            evidence: (state.pods.keys().filter(|ordinal| !state.is_ready(**ordinal)))
+                .map(|ordinal| (state.names.member(*ordinal), state.evidence(*ordinal)))
+                .collect(),
             target: Target { context: "simulator".into(), cluster_uid: Lookup::Found("c".into()) },
             kubernetes: None,
             objects,
@@ -283,21 +285,31 @@ impl State {
         })
     }
 
+    pub fn is_ready(&self, ordinal: usize) -> bool {
+        let Some(data) = self.data(ordinal).filter(|_| self.answers(ordinal)) else { return false };
+        let is_cut = |other: usize| {
+            self.cut.contains(&ordinal)
+                || self.cut.contains(&other)
+                || self.obstacles.is_severed(ordinal, other)
+        };
+        data.log.member(data.id).is_some_and(|member| member.role == Role::Voter)
+            && self.leader.as_ref().is_some_and(|leader| leader.ordinal == ordinal || !is_cut(leader.ordinal))
+    }
+
     fn pod(&self, ordinal: usize) -> Option<Pod> {
         let pod = self.pods.get(&ordinal)?;
-        let status = self.status(ordinal);
-        let ready = status.is_some_and(|status| status.role == Role::Voter && status.leader != Id(0));
+        let ready = self.is_ready(ordinal);
         let held = self.held.contains(&ordinal) && !self.runs(ordinal) || self.is_stranded(ordinal);
         let trouble = match &pod.words {
             _ if held => Some(("Unschedulable", "no node is available", None)),
-            Some(words) if !self.runs(ordinal) => {
+            Some(words) if !self.runs(ordinal) && !self.hangs(ordinal) => {
                 Some(("CrashLoopBackOff", "back-off restarting failed container", Some(words.clone())))
             }
             _ => None,
         };
         let begun = !held && (pod.restarts > 0 || !matches!(pod.phase, Phase::Waiting(_)));
         Some(Pod {
-            ip: None,
+            ip: Some([10, 0, 0, u8::try_from(ordinal).expect("few")].into()),
             name: self.names.member(ordinal),
             uid: pod.uid.clone(),
             created: Some(pod.created),
@@ -314,7 +326,7 @@ impl State {
             mounts_no_claim: false,
             killed_for_memory: None,
             evicted: None,
-            unready_since: None,
+            unready_since: pod.unready_since,
             counted: [].into(),
             finalizers: finalizers(&self.obstacles.held_pods, ordinal),
             stop_hook: pod.armed.then(|| StopHook {

@@ -381,6 +381,10 @@ impl World for Simulator {
             if state.over {
                 state.rules.violations.push("the journal was written after its end".into());
             }
+            let had_one = state.journal.as_ref().is_some_and(|old| old.cluster_id.is_some());
+            if had_one && journal.cluster_id.is_none() && journal.set_aside.is_empty() {
+                state.judge_forgetting();
+            }
             state.journal = Some(journal.clone());
             Ok(())
         })

@@ -2,6 +2,7 @@
 
 pub mod attention;
 pub mod budgets;
+pub mod evidence;
 pub mod founding;
 pub mod growth;
 pub mod in_pods;
@@ -15,5 +16,6 @@ pub mod put_back;
 pub mod resized;
 pub mod restarting;
 pub mod room;
+pub mod slowness;
 pub mod stopping;
 pub mod upgrading;

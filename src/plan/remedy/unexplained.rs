@@ -1,9 +1,10 @@
 //! The way out of a fault that no other remedy knows: fix what the evidence shows, or else do what needs no
 //! diagnosis. With a quorum, that is a new pod or a new member. Without one, it is a recovery.
 
-use super::{Remedy, Tried};
+use super::{Remedy, Tried, causes};
 use crate::{
-    plan::{Intent, Plan, Restore, data::restore::stalled, model::given::Given},
+    plan::{Action, Intent, Plan, Restore, data::restore::stalled, model::given::Given},
+    value::object::Kind,
     world::{observed::Pod, roster::Known},
 };
 
@@ -11,41 +12,79 @@ const SHOWN: &str = "fix what is shown above";
 
 /// `None` while members may only be starting, and if a plain `apply` has something to try.
 pub fn way_out(given: Given<'_>, plain: &Plan) -> Option<Remedy> {
-    if !given.bootstrapped || plain.is_applicable() && !plain.is_empty() {
+    let has_waited = |known: &Known<'_>| known.pod.is_none_or(|pod| pod.stays_unready(given.now));
+    let is_stuck =
+        |known: &&Known<'_>| known.shown_cause().is_some() || known.evidence().is_some() && has_waited(known);
+    let stuck: Vec<&Known<'_>> = given.roster.members().filter(is_stuck).collect();
+    // A member that answers may only be missing the one that has the fault.
+    let explained = stuck
+        .iter()
+        .filter(|known| known.shown_cause().is_some())
+        .min_by_key(|known| known.answer().is_some());
+    let cure = explained.and_then(|known| Some(known.shown_cause()?.cure(&known.name)));
+    let waits_in_vain = explained.is_some_and(|known| has_waited(known) && known.answer().is_none())
+        && only_resumes(given, plain);
+    if !given.bootstrapped || plain.is_applicable() && !plain.is_empty() && !waits_in_vain {
         return None;
     }
-    let is_stuck = |known: &&Known<'_>| {
-        let has_waited = known.pod.is_none_or(|pod| pod.stays_unready(given.now));
-        known.shown_cause().is_some() || known.evidence().is_some() && has_waited
-    };
-    let stuck = || given.roster.members().filter(is_stuck);
-    let explained = stuck().find(|known| known.shown_cause().is_some());
-    let cure = explained.and_then(|known| Some(known.shown_cause()?.cure(&known.name)));
     if given.roster.has_quorum() {
-        Some(of_a_member(given, explained.or_else(|| stuck().next())?, cure))
+        Some(of_a_member(given, explained.or(stuck.first())?, &stuck, cure))
     } else {
         of_the_cluster(given, cure)
     }
 }
 
-fn of_a_member(given: Given<'_>, known: &Known<'_>, cure: Option<String>) -> Remedy {
-    let (name, names) = (&known.name, &given.desired.names);
-    let runs = known.pod.is_some_and(Pod::runs);
-    let is_down = given.roster.complaint(known).is_some() && known.pod.is_some_and(|pod| !pod.ready);
-    if cure.is_none() && runs && is_down && !names.data_in_pods {
+/// Whether a plan resumes a run, and changes nothing that members need to reach each other.
+fn only_resumes(given: Given<'_>, plain: &Plan) -> bool {
+    let may_help = |kind: Kind| matches!(kind, Kind::Service | Kind::NetworkPolicy | Kind::Secret);
+    Intent::default().unfinished_run(&given.observed.live).is_some()
+        && !plain.changes.iter().any(|change| may_help(change.key.kind))
+        && !plain
+            .steps
+            .iter()
+            .flat_map(|step| &step.actions)
+            .any(|action| matches!(action, Action::StopMembers { .. }))
+}
+
+fn of_a_member(given: Given<'_>, known: &Known<'_>, stuck: &[&Known<'_>], cure: Option<String>) -> Remedy {
+    let names = &given.desired.names;
+    let is_down = |known: &Known<'_>| {
+        given.roster.complaint(known).is_some() && known.pod.is_some_and(|pod| !pod.ready)
+    };
+    let down = || stuck.iter().filter(|known| is_down(known));
+    let may_restart = down().filter(|known| known.pod.is_some_and(|pod| pod.runs() && has_served(pod)));
+    let pods: Vec<&str> = may_restart.map(|known| known.name.as_str()).collect();
+    let lost = causes::to_replace(given);
+    if cure.is_none() && !pods.is_empty() && !names.data_in_pods && lost.is_empty() {
         return Remedy::Kubectl {
-            arguments: ["-n", &names.namespace, "delete", "pod", name].map(str::to_owned).into(),
-            purpose: format!("starts {name} again with its data. If that does not help, {SHOWN}"),
+            arguments: ["-n", &names.namespace, "delete", "pod"]
+                .iter()
+                .chain(&pods)
+                .map(|word| (*word).to_owned())
+                .collect(),
+            purpose: format!(
+                "starts {} again, with the data. If that does not help, {SHOWN}",
+                pods.join(" and ")
+            ),
         };
     }
-    let mut what = cure.unwrap_or_else(|| format!("{SHOWN} for {name}"));
-    // A member that runs has its data, and a new one would meet the same fault.
-    let replace = Tried::with(given, Intent { replace: [name.clone()].into(), ..Intent::default() });
-    if !runs && known.pod.is_some() && replace.plan.is_applicable() {
-        what +=
-            &format!(". Only if its volume or its data is lost, `apply FILE --replace {name}` rebuilds it");
+    // A member that runs has its data, and a new one would meet the same cause.
+    let may_help = is_down(known) && !(known.pod.is_some_and(Pod::runs) && cure.is_some());
+    let mut what = cure.unwrap_or_else(|| format!("{SHOWN} for {}", known.name));
+    let replace = down().map(|known| known.name.clone()).chain(lost).collect();
+    let Tried { intent, plan } = Tried::with(given, Intent { replace, ..Intent::default() });
+    if may_help && plan.is_applicable() {
+        let flags = intent.operation_flags().join(" ");
+        what += &format!(". Only if the volume or the data is at fault, run `apply FILE {flags}`");
     }
     Remedy::ByHand { what }
+}
+
+/// Whether a pod has been Ready. If not, a new one would be like it. The kubelet reports a new pod within seconds.
+fn has_served(pod: &Pod) -> bool {
+    pod.created
+        .zip(pod.unready_since)
+        .is_some_and(|(created, since)| since.duration_since(created).as_secs() > 10)
 }
 
 fn of_the_cluster(given: Given<'_>, cure: Option<String>) -> Option<Remedy> {

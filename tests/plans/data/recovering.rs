@@ -138,6 +138,7 @@ fn nothing_is_recovered_while_the_others_may_come_back() {
     let silent = |world: &mut World| {
         losing(world, &[0]);
         world.reading().statuses.insert("orders-1".into(), Err("connection refused".into()));
+        world.pods().iter_mut().for_each(|pod| pod.ready = false);
     };
     assert_eq!(refused(&silent), "2 of 3 members still have their volumes: orders-1, orders-2");
     // Their volumes are fine, but no node can use them now.

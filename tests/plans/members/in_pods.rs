@@ -111,7 +111,7 @@ fn a_quorum_that_lost_its_pods_is_gone_for_good() {
         (
             lost_two,
             "2 of 3 members lost their data with their pods (orders-1, orders-2)",
-            "save the data of orders-0",
+            "keep the pod of orders-0",
         ),
         (lost_all, "3 of 3 members lost their data with their pods", "start over with"),
     ] {

@@ -148,5 +148,12 @@ fn a_cluster_that_came_back_from_a_backup_is_not_told_to_delete_its_volumes() {
     let mut world = World::founded();
     world.claims().iter_mut().for_each(|claim| claim.uid.push_str(" from a backup"));
     let help = world.plan().blocked.remove(0).help.expect("a way out");
-    assert!(help.contains("orders-journal") && !help.contains("--replace"), "{help}");
+    assert!(help.contains("--adopt-restored") && !help.contains("--replace"), "{help}");
+    world.intent.adopt_restored = true;
+    assert_eq!(
+        titles(&world.plan()),
+        [0, 1, 2].map(|ordinal| format!("record orders-{ordinal} in the journal"))
+    );
+    world.reading().statuses.insert("orders-2".into(), Err("connection refused".into()));
+    assert_eq!(codes(&world.plan()), ["plan::claim_lost"], "only a member that answers shows its data");
 }

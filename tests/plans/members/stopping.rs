@@ -284,7 +284,7 @@ fn a_learner_does_not_count_for_members_in_memory_and_the_last_voter_is_saved_fi
     assert_eq!(codes(&planned(&world)), ["plan::data_gone"]);
     let told = status(&world);
     assert!(
-        matches!(&told.remedy, Some(Remedy::Save { member, .. }) if member == "orders-2"),
+        matches!(&told.remedy, Some(Remedy::Apply { flags, purpose }) if flags[0] == "--recover" && purpose.contains("orders-2")),
         "{:?}",
         told.remedy
     );
@@ -302,11 +302,11 @@ fn a_full_volume_that_cannot_grow_is_not_told_to() {
     );
     silence(&mut world, 0, Some("no space left on device"));
     without_leader(&mut world);
-    let Some(Remedy::Save { member, purpose }) = status(&world).remedy else { panic!("no advice") };
-    assert!(
-        member == "orders-1" && purpose.contains("\"16Gi\"") && purpose.contains("--restore orders-1.db"),
-        "{purpose}"
-    );
+    let Some(Remedy::Edit { set, purpose }) = status(&world).remedy else { panic!("no advice") };
+    assert!(set["storage.size"] == "16Gi" && purpose.contains("`--recover`"), "{purpose}");
+    world.intent.restore = Some(etcdctl_stack::plan::Restore::Survivors);
+    assert_eq!(codes(&planned(&world)), ["plan::no_room"]);
+    world.intent.restore = None;
     world.classes()[0].expandable = true;
     assert!(matches!(status(&world).remedy, Some(Remedy::Edit { .. })));
 }

@@ -1,0 +1,126 @@
+//! What is said about members that do not serve, and what is advised.
+
+use etcdctl_stack::{
+    output::render::{self, Style},
+    plan::Restore,
+    report::status,
+    value::member_log::{Line, lines, telling},
+    world::observed::{Event, Evidence, Members},
+};
+use jiff::SignedDuration;
+use serde_json::json;
+
+use crate::harness::worlds::{NOW, World, reasons, titles};
+
+fn logged(level: &str, message: &str, error: Option<&str>) -> Vec<Line> {
+    let entry = json!({ "level": level, "msg": message, "error": error });
+    telling(&lines(&format!("{NOW} {entry}\n"), str::to_owned))
+}
+
+/// The member has run without answering for so many seconds. Returns what is reported about it.
+fn silent(world: &mut World, ordinal: usize, seconds: i64) -> &mut Evidence {
+    let name = world.desired.names.member(ordinal);
+    world.reading().statuses.insert(name.clone(), Err("no connection within 5 s".into()));
+    let pod = &mut world.pods()[ordinal];
+    (pod.ready, pod.unready_since) = (false, Some(NOW - SignedDuration::from_secs(seconds)));
+    pod.created = Some(NOW - SignedDuration::from_hours(1));
+    world.live.evidence.entry(name).or_default()
+}
+
+fn all_silent(seconds: i64, log: &[Line]) -> World {
+    let mut world = World::founded();
+    (0..3).for_each(|ordinal| silent(&mut world, ordinal, seconds).log = Some(log.to_vec()));
+    world.members = Members::Failed("no connection within 5 s".into());
+    world
+}
+
+#[track_caller]
+fn says(world: &World, words: &[&str], never: &[&str]) {
+    let status = status::of(&world.plan(), &world.desired, &world.observed(), NOW);
+    let text = render::status(&status, "orders.toml", Style { color: false, width: 1000 });
+    assert!(words.iter().all(|word| text.contains(word)), "{words:?}\n{text}");
+    assert!(!never.iter().any(|word| text.contains(word)), "{never:?}\n{text}");
+}
+
+#[test]
+fn a_cause_is_named_only_if_the_evidence_shows_it() {
+    let mut world = World::founded();
+    silent(&mut world, 1, 60).log = Some(logged("info", "db file is flocked by another process", None));
+    says(
+        &world,
+        &["cause: it waits for the lock", "log: 08:00:00 db file is flocked", "Next: end the process"],
+        &["--replace"],
+    );
+    assert!(world.plan().warnings.concat().contains("log: 08:00:00 db file is flocked"));
+
+    silent(&mut world, 1, 60).log = Some(logged("warn", "gremlins \u{1b}[2J", Some("in the wires")));
+    let next = "Next: kubectl -n shop delete pod orders-1".replace("shop", &world.desired.names.namespace);
+    says(&world, &["cause: not known", "gremlins \\u{1b}[2J: in the wires", &next], &["quorum;", "\u{1b}"]);
+
+    let lookup = logged("warn", "prober", Some("dial tcp: lookup orders-1.orders-peer.x.svc: i/o timeout"));
+    silent(&mut world, 1, 60).reports.push(("orders-0".into(), lookup[0].clone()));
+    says(
+        &world,
+        &["does not resolve in DNS", "log of orders-0: 08:00:00 prober", "Next: fix DNS"],
+        &["--replace"],
+    );
+    assert!(!world.plan().warnings.concat().contains("--replace"));
+}
+
+#[test]
+fn a_pod_that_waits_for_its_volume_is_not_starting() {
+    let mut world = World::founded();
+    let message = "initialization failed for volume \"a\" : path \"/disks/a\" does not exist".to_owned();
+    silent(&mut world, 1, 5).events.push(Event { claim: None, reason: "FailedMount".into(), message });
+    world.pods()[1].phase = "Pending".into();
+    let words =
+        ["has not started", "event: FailedMount", "Next: mount the disk of orders-1", "--replace orders-1`"];
+    says(&world, &words, &["is starting"]);
+}
+
+#[test]
+fn members_that_never_serve_are_recovered_after_a_while_unless_one_may_be_serving() {
+    let log = logged("warn", "failed to publish", Some("context deadline exceeded"));
+    let mut world = all_silent(60, &log);
+    says(
+        &world,
+        &["UNHEALTHY", "no member answers", "same as above", "by 08:01:00 UTC"],
+        &["no member is running"],
+    );
+    world.intent.restore = Some(Restore::Survivors);
+    assert!(reasons(&world.plan())[0].1.contains("only been down since 07:59:00 UTC"));
+
+    let mut world = all_silent(120, &log);
+    says(&world, &["Next: etcdctl-stack apply orders.toml --recover --allow-rollback\n"], &[]);
+    world.intent.restore = Some(Restore::Survivors);
+    let plan = world.plan();
+    assert!(titles(&plan)[0].starts_with("stop ") && titles(&plan)[1].starts_with("verify a copy"));
+    assert!(plan.is_applicable() && plan.needs().data_loss.is_empty());
+    world.pods()[2].ready = true;
+    assert_eq!(reasons(&world.plan())[0].1, "orders-2 may be serving clients: its pod is Ready");
+}
+
+#[test]
+fn members_from_another_namespace_are_recovered_at_once() {
+    let world = all_silent(
+        5,
+        &logged("warn", "prober", Some("lookup orders-2.orders-peer.earlier.svc: no such host")),
+    );
+    says(&world, &["in namespace `earlier`", "Next: etcdctl-stack apply orders.toml --recover"], &["DNS"]);
+}
+
+#[test]
+fn a_complaint_about_the_network_that_is_not_repeated_is_no_cause() {
+    let mut world = World::founded();
+    let mut log = logged(
+        "warn",
+        "failed to resolve",
+        Some("lookup orders-1.orders-peer.etcd-orders.svc: no such host"),
+    );
+    silent(&mut world, 1, 60).log = Some(log.clone());
+    says(&world, &["cause: its name does not resolve"], &[]);
+    log[0].at -= SignedDuration::from_secs(16);
+    log.extend(logged("info", "serving client traffic", None));
+    silent(&mut world, 1, 60).log = Some(log);
+    says(&world, &["cause: not known", "no such host"], &["fix DNS"]);
+}

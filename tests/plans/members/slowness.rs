@@ -1,0 +1,64 @@
+//! What `status` makes of the members' metrics.
+
+use etcdctl_stack::{
+    report::status::{self, ClusterStatus},
+    value::{
+        quantity::Quantity,
+        vitals::{Recent, Vitals},
+    },
+};
+
+use crate::harness::worlds::{NOW, World};
+
+const FSYNC: &str = "etcd_disk_wal_fsync_duration_seconds_bucket{";
+const TRIP: &str = "etcd_network_peer_round_trip_time_seconds_bucket{To=\"a2\",";
+
+/// A histogram with so many fast samples, and so many slow ones that took just over this many seconds.
+fn histogram(name: &str, fast: u32, slow: u32, over: f64) -> String {
+    let all = fast + slow;
+    format!("{name}le=\"{over}\"}} {fast}\n{name}le=\"{}\"}} {all}\n{name}le=\"+Inf\"}} {all}\n", over * 2.0)
+}
+
+fn status(page: &str, recent: Option<Recent>) -> ClusterStatus {
+    let (mut world, mut vitals) = (World::founded(), Vitals::of_metrics(page));
+    vitals.performance.recent = recent;
+    world.reading().vitals.insert("orders-1".into(), Ok(vitals));
+    world.pods()[1].counted.insert("limits.memory".into(), Quantity::mebi(100));
+    status::of(&world.plan(), &world.desired, &world.observed(), NOW)
+}
+
+#[test]
+fn a_figure_gets_a_line_only_past_etcds_threshold() {
+    let memory =
+        |bytes: f64| format!("go_memstats_sys_bytes {bytes}\ngo_memstats_heap_released_bytes 5e+07\n");
+    for (page, note, attention) in [
+        (histogram(FSYNC, 900, 100, 0.008), "", ""),
+        (histogram(FSYNC, 99_900, 100, 0.016), "", ""),
+        (histogram(FSYNC, 20, 5, 0.016), "", ""),
+        (histogram(FSYNC, 900, 100, 0.016), "the disk of orders-1 is slow", ""),
+        (histogram(FSYNC, 900, 100, 0.512), "", "took over 512 ms"),
+        (histogram(TRIP, 10, 50, 0.1024), "", ""),
+        (histogram(TRIP, 10, 50, 0.2048), "the link from orders-1 to orders-2 is slow", ""),
+        (memory(1.4e8), "", ""),
+        (memory(1.5e8), "", "orders-1 holds 95% of its 100Mi"),
+    ] {
+        let told = status(&page, None);
+        for (lines, wanted) in [(told.notes, note), (told.attention, attention)] {
+            assert!(
+                lines.concat().contains(wanted) && lines.len() == usize::from(!wanted.is_empty()),
+                "{page}{lines:?}"
+            );
+        }
+    }
+}
+
+#[test]
+fn elections_only_count_if_the_log_shows_that_they_are_recent() {
+    let after = |elections| {
+        let mut recent = Recent::default();
+        recent.elections = elections;
+        status("etcd_server_leader_changes_seen_total 40\n", Some(recent)).attention.concat()
+    };
+    assert_eq!(after(3), "");
+    assert!(after(4).starts_with("the leader has changed 4 times in the last 15 minutes"));
+}
