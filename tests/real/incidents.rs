@@ -6,4 +6,6 @@ mod deletions;
 mod idle;
 mod obstacles;
 mod on_call;
+mod restored;
 mod two_faults;
+mod unforeseen;

@@ -1,0 +1,157 @@
+//! Members that do not serve although their data is intact. The evidence has the cause, and there is a way
+//! out that does not depend on it.
+
+use std::{fs, path::PathBuf, process::Command, thread};
+
+use super::{damage::files, on_call::OnCall};
+use crate::harness::{
+    changing::{members, steady},
+    kubernetes::{Place, fault, may_break, run, says, try_fault, wait_until},
+    typing::quoted,
+};
+
+/// Does something when it is dropped, so that a test that fails leaves nothing behind.
+struct Finally<F: FnMut()>(F);
+
+impl<F: FnMut()> Drop for Finally<F> {
+    fn drop(&mut self) {
+        (self.0)();
+    }
+}
+
+/// Kills a member, and holds the lock on its database from then on.
+fn locked(place: &Place, member: &str) -> fs::File {
+    let file = fs::File::open(files(place, member).join("snap/db")).expect("a database");
+    thread::scope(|scope| {
+        scope.spawn(|| file.lock().expect("the lock"));
+        fault(&["kill", &place.namespace, member]);
+    });
+    file
+}
+
+fn volume(place: &Place, member: &str) -> PathBuf {
+    try_fault(&["volume", &place.namespace, &place.claim(member)]).expect(0).stdout.trim().into()
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn a_locked_database_is_named_and_the_survivor_of_a_stack_in_memory_is_recovered() {
+    if !may_break("a lock on a database") {
+        return;
+    }
+    let place = Place::new("locked", &steady(1));
+    let person = OnCall::of(&place);
+    let lock = locked(&place, "locked-0");
+    let memory = Place::new("left", &format!("{}[storage]\nkind = \"memory\"\n", members(3)));
+    memory.apply(&[]);
+    let status =
+        person.sees(&["cause: it waits for the lock", "db file is flocked", "Next: end the process"]);
+    assert!(!status.stdout.contains("no member is running"), "{}", status.stdout);
+    says(&place.tool("plan", &[]), &["db file is flocked"]);
+    drop(lock);
+    person.sees(&["· healthy"]);
+    assert_eq!(person.ends("a locked database", 1), 0);
+
+    memory.etcdctl_in(2, &["put", "kept", "value"]).expect(0);
+    memory.kubectl(&["delete", "pod", "left-0", "left-1"]).expect(0);
+    wait_until("`status` advises a recovery", 120, || {
+        memory.tool("status", &[]).stdout.contains("--recover --allow")
+    });
+    memory.follows(&memory.tool("status", &[]), "Next:").expect(0);
+    memory.is_settled(3);
+    says(&memory.etcdctl(&["get", "kept"]), &["value"]);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_members_that_stay_locked_are_recovered_with_every_write() {
+    if !may_break("a lock on a database") {
+        return;
+    }
+    let place = Place::new("stuck", &steady(3));
+    let mut person = OnCall::of(&place);
+    let _first = locked(&place, "stuck-1");
+    person.sees(&["can lose 0", "stuck-1 does not answer", "cause: it waits for the lock"]);
+    let _second = locked(&place, "stuck-2");
+    person.sees(&["no quorum", "`status` offers a recovery"]);
+    says(&place.tool("plan", &["--recover"]).expect(3), &["may still come back"]);
+    let status = person.sees(&["If that cannot be done"]);
+    person.types(&quoted(&status.stdout, "etcdctl-stack apply")[0]);
+    assert_eq!(person.ends("two locked databases", 3), 0);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_dead_dns_is_named_by_a_timeout_and_by_status() {
+    if !may_break("the cluster's DNS") {
+        return;
+    }
+    let place = Place::new("names", &steady(3));
+    let mut person = OnCall::of(&place);
+    fault(&["dns", "STOP"]);
+    let thaw = Finally(|| fault(&["dns", "CONT"]));
+    let stopped = place.tool("apply", &["--auto-approve", "--restart", "--step-timeout", "45s"]).expect(5);
+    println!("{}", stopped.stderr);
+    says(&stopped, &["cause: its name does not resolve", "log of names-"]);
+    let status = person.sees(&["cause: its name does not resolve", "Next: fix DNS"]);
+    for text in [stopped.stderr, status.stdout, place.tool("plan", &[]).stdout] {
+        assert!(!text.contains("--replace") && !text.contains("FailedMount"), "{text}");
+    }
+    drop(thaw);
+    let status = person.sees(&["· healthy", "to resume"]);
+    person.types(
+        status.stdout.split("Next: ").nth(1).and_then(|next| next.split("  ").next()).expect("a command"),
+    );
+    assert_eq!(person.ends("DNS is down", 3), 0);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_volume_whose_folder_is_gone_is_named() {
+    if !may_break("a missing disk") {
+        return;
+    }
+    let place = Place::new("folder", &steady(3));
+    let mut person = OnCall::of(&place);
+    let folder = volume(&place, "folder-1");
+    fault(&["kill", &place.namespace, "folder-1", "STOP"]);
+    fs::remove_dir_all(&folder).expect("the tests run as root");
+    let _back = Finally(|| drop(fs::create_dir(&folder)));
+    place.kubectl(&["delete", "pod", "folder-1", "--grace-period=1"]).expect(0);
+    let status = person.sees(&[
+        "cause: the path of its volume does not exist",
+        "event: FailedMount",
+        "mount the disk",
+    ]);
+    person.types(&quoted(&status.stdout, "etcdctl-stack apply")[0]);
+    assert_eq!(person.ends("a disk is gone", 3), 0);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_full_volumes_that_cannot_grow_are_left_for_larger_ones() {
+    if !may_break("full disks") {
+        return;
+    }
+    let file = |size: &str| format!("{}[storage]\nsize = \"{size}\"\n", members(3));
+    let place = Place::new("brim", &file("256Mi"));
+    let mut person = OnCall::of(&place);
+    let shell =
+        |script: &str, folder: &PathBuf| run(Command::new("sh").args(["-ec", script, "sh"]).arg(folder));
+    let folders = ["brim-0", "brim-1"].map(|member| (member, volume(&place, member)));
+    let _unmount = Finally(|| folders.iter().for_each(|(_, folder)| drop(shell("umount -l \"$1\"", folder))));
+    for (member, _) in &folders {
+        fault(&["kill", &place.namespace, member, "STOP"]);
+    }
+    for (member, folder) in &folders {
+        // Without the file that etcd has reserved for its next log, so that it has to find room for one.
+        let script = "cd \"$1\"; rm -f data/member/wal/*.tmp; mount -t tmpfs -o size=80M full \"$1\"
+                      tar c . | tar x -C \"$1\"; cat /dev/zero > \"$1/filler\" || true";
+        shell(script, folder).expect(0);
+        place.kubectl(&["delete", "pod", member, "--grace-period=1"]).expect(0);
+    }
+    place.write(&file(&person.is_told_to_set("storage.size")));
+    person.follows(&["--recover --allow-data-loss"]);
+    assert_eq!(place.get("pvc", "data-brim-2")["spec"]["resources"]["requests"]["storage"], "512Mi");
+    assert_eq!(person.ends("full volumes that cannot grow", 3), 0);
+}
