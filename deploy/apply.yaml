@@ -49,7 +49,7 @@ rules:
   - { apiGroups: [apps], resources: [controllerrevisions], verbs: [list] }
   # Optional: shows what the scheduler and the kubelet report if a member does not start.
   - { apiGroups: [""], resources: [events], verbs: [list] }
-  # Optional: confirms that two members cannot reach each other, and says why.
+  # Optional: shows why a member does not serve or is slow, and confirms that two cannot reach each other.
   - { apiGroups: [""], resources: [pods/log], verbs: [get] }
   # Optional: tells you in advance if the members would exceed a quota.
   - { apiGroups: [""], resources: [resourcequotas], verbs: [list] }

@@ -14,7 +14,7 @@ rules:
   - { apiGroups: [""], resources: [secrets], verbs: [get, create, patch, delete] }
   # Connects to members.
   - { apiGroups: [""], resources: [pods/portforward], verbs: [get, create] }
-  # Optional: confirms that two members cannot reach each other, and says why.
+  # Optional: shows why a member does not serve or is slow, and confirms that two cannot reach each other.
   - { apiGroups: [""], resources: [pods/log], verbs: [get] }
 ---
 apiVersion: rbac.authorization.k8s.io/v1
