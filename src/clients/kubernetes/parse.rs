@@ -72,8 +72,11 @@ pub fn pod(value: &Value) -> Pod {
     }
 }
 
-/// A pod that has no node yet has no such condition.
+/// `None` while etcd is ready, whatever else holds the pod up. A pod that has no node yet has no such condition.
 fn unready_since(pod: &Value) -> Option<Timestamp> {
+    if etcd_container(pod, STATES).is_some_and(|etcd| etcd["ready"] == true) {
+        return None;
+    }
     let since = match condition(pod, "Ready") {
         Some(ready) => text(ready, "/lastTransitionTime").filter(|_| ready["status"] != "True"),
         None => text(pod, "/metadata/creationTimestamp"),

@@ -95,17 +95,18 @@ impl<W: World> Run<'_, W> {
 
     /// Whether the API server answers, but nothing shows that a member serves.
     async fn has_no_quorum(&self) -> bool {
-        if self.world.object(&self.names.stateful_set()).await.found().is_none() {
-            return false;
-        }
-        // A pod may be Ready although this tool cannot connect.
+        self.world.object(&self.names.stateful_set()).await.found().is_some() && !self.may_serve().await
+    }
+
+    /// Whether a member serves, or has a Ready pod although this tool cannot connect.
+    pub(super) async fn may_serve(&self) -> bool {
         let serves = async |via| {
             let is_ready = |pod: &Pod| pod.ready && !pod.terminating;
             self.world.members(via).await.is_ok()
                 || self.world.status(via).await.is_err()
                     && self.world.pod(via).await.found().is_some_and(is_ready)
         };
-        !futures::future::join_all((0..ORDINALS).map(serves)).await.contains(&true)
+        futures::future::join_all((0..ORDINALS).map(serves)).await.contains(&true)
     }
 }
 

@@ -78,13 +78,26 @@ impl<W: World> Run<'_, W> {
     }
 
     async fn still_without_quorum(&mut self) -> Result<(), Halt> {
-        if join_all((0..ORDINALS).map(|via| self.world.members(via))).await.iter().all(Result::is_err) {
-            return Ok(());
+        let stopped = |why: &str, next: &str| {
+            Err(Halt::Stopped {
+                reason: format!("{why}, so no member was stopped"),
+                details: vec![next.to_owned()],
+            })
+        };
+        if self.may_serve().await {
+            return stopped("the cluster seems to serve again", "`apply FILE --abandon` drops the recovery");
         }
-        Err(Halt::Stopped {
-            reason: "the cluster has a quorum again, so no member was stopped".to_owned(),
-            details: vec!["`apply FILE --abandon` drops the recovery".to_owned()],
-        })
+        // Volumes are read again after the stop, but what is in a pod goes with it.
+        let saved = self.journal.run.as_ref().and_then(|run| Some(run.snapshot.as_ref()?.revision));
+        let voters = join_all((0..ORDINALS).map(|via| self.world.status(via))).await.into_iter().flatten();
+        let newest = voters.filter(|status| status.role == Role::Voter).map(|status| status.revision).max();
+        if self.names.data_in_pods && newest > saved {
+            return stopped(
+                "clients have written since the snapshot was saved",
+                "`status FILE` says what to do now",
+            );
+        }
+        Ok(())
     }
 
     async fn stateful_set(&mut self) -> Result<Option<Object>, Halt> {

@@ -70,7 +70,9 @@ impl<W: World> Run<'_, W> {
             Some(Wanting::Nothing) => format!("no volume has a usable database; {snapshot}"),
             Some(Wanting::Older(best)) => format!("the best database has revision {best}, but {snapshot}"),
         };
-        let help = newest.map(|newest| format!("go back to it with `--restore {}`", quoted(&newest.path)));
+        let help = newest.map(|newest| {
+            format!("`status FILE` prints the command that goes back to {}", quoted(&newest.path))
+        });
         Err(Halt::Stopped { reason, details: help.into_iter().collect() })
     }
 

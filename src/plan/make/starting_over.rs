@@ -14,13 +14,21 @@ use crate::{
     desired::{Desired, with_replicas},
     plan::{
         Action, Blocked, Code, Cost, Expects, Intent, Plan, Precondition, Restore, Step, Wait,
-        data::{lost_in_pods, restore::stalled, snapshot::Snapshot},
+        data::{
+            lost_in_pods,
+            restore::{self, stalled},
+            snapshot::Snapshot,
+        },
         members::{cluster_health, evidence},
-        model::given::Given,
+        model::{blocked::saves, given::Given},
         objects::between_moves::settled,
         ownership::field_owner,
     },
-    value::{member::Role, object::ObjectKey},
+    value::{
+        limit,
+        member::{Role, quorum},
+        object::ObjectKey,
+    },
     world::{
         observed::{
             Intended, Journal, Lookup, Members, Observed,
@@ -68,7 +76,9 @@ pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, now: Timest
     let run = intent.unfinished_run(live).filter(|run| run.intended.restore.is_some() && live.has_snapshot);
     plan.saved = run.and_then(|run| run.snapshot.clone());
     let given = Given::new(desired, observed, roster, &plan.intended, now);
-    let (refusal, first) = (refused(given, plan.saved.is_some()), first_steps(given));
+    let saved = plan.saved.as_ref().map(|saved| saved.revision);
+    let (refusal, first) =
+        (refused(given, saved).or_else(|| loses_more(given, saved)), first_steps(given, saved));
     plan.blocked.extend(refusal);
     plan.steps.splice(..0, first);
     plan.warnings.push(WHAT_IS_LOST.to_owned());
@@ -79,7 +89,7 @@ pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, now: Timest
 }
 
 const WHAT_IS_LOST: &str = "only keys come back, at most 256 MiB of them: no leases, and no users but those of the stack \
-                            file. The saved snapshot has everything, and can also be restored into a stack with volumes";
+                            file. The saved snapshot has those too, and can also be restored into a stack with volumes";
 
 /// The objects that are deleted and created again. Without its Service, no client finds the new cluster empty.
 fn gone(desired: &Desired) -> [ObjectKey; 3] {
@@ -103,8 +113,8 @@ fn emptied(desired: &Desired, observed: &Observed) -> Observed {
     emptied
 }
 
-/// Why the cluster may not be given up. `is_saved` says whether an interrupted run has saved its data.
-fn refused(given @ Given { roster, .. }: Given<'_>, is_saved: bool) -> Option<Blocked> {
+/// Why the cluster may not be given up. `saved` is the revision that an interrupted run has saved.
+fn refused(given @ Given { roster, .. }: Given<'_>, saved: Option<i64>) -> Option<Blocked> {
     let cannot = |reason: &str, help: String| Some(Blocked::because(Code::CannotRecover, reason, help));
     if roster.has_quorum() {
         let help = "`status` shows each member. `--abandon` drops a recovery that did not finish".to_owned();
@@ -116,14 +126,56 @@ fn refused(given @ Given { roster, .. }: Given<'_>, is_saved: bool) -> Option<Bl
         let help = "once they reach each other, the cluster recovers by itself".to_owned();
         return stalled::too_early(given).or_else(|| cannot("enough members still have their data", help));
     }
-    if roster.newest_voter().is_none() && !is_saved {
+    if roster.newest_voter().is_none() && saved.is_none() {
         let reason = "no member answers, and the data in their pods cannot be read in any other way";
         return cannot(reason, lost_in_pods::starting_over("SNAPSHOT"));
     }
     None
 }
 
-fn first_steps(given @ Given { desired, observed, roster, intended, .. }: Given<'_>) -> Vec<Step> {
+/// Why the new cluster would have less than there is now. The pods take their data with them.
+fn loses_more(Given { desired, observed, roster, .. }: Given<'_>, saved: Option<i64>) -> Option<Blocked> {
+    let answers = || roster.members().filter_map(Known::answer).filter(|status| status.role == Role::Voter);
+    let is_unread = |known: &&Known<'_>| {
+        known.has_data_in_pod() && known.answer().is_none() && known.pod.is_some_and(|pod| !pod.terminating)
+    };
+    // Every acknowledged write is on one member of any quorum.
+    if let Some(known) =
+        roster.members().find(is_unread).filter(|_| answers().count() < quorum(roster.voters()))
+    {
+        let reason =
+            format!("{} does not answer, and its pod may have newer data than the others", known.name);
+        let help = format!(
+            "bring it back: `status FILE` shows why it is down. To give its data up, run `kubectl -n {} delete pod {}`",
+            desired.names.namespace, known.name
+        );
+        return Some(Blocked::because(Code::CannotRecover, reason, help));
+    }
+    let best = answers().map(|status| status.revision).chain(saved).max()?;
+    if let Some(newest) = restore::newest_snapshot(desired, &observed.live).filter(|it| it.revision > best) {
+        let reason =
+            format!("what the members have left is at revision {best}, but a backup has more: {newest}");
+        return Some(Blocked::because(
+            Code::SnapshotIsNewer,
+            reason,
+            lost_in_pods::starting_over(&newest.path),
+        ));
+    }
+    let known = roster.newest_voter()?;
+    limit::OLD_KEYS.admit(known.answer()?.db_size_in_use.unsigned_abs()).err().map(|exceeded| {
+        let reason = format!(
+            "the database of {} may not fit into a new cluster without volumes: {exceeded}",
+            known.name
+        );
+        let help = format!("save it with {}, and restore that into a stack with volumes", saves(&known.name));
+        Blocked::because(Code::CannotRecover, reason, help)
+    })
+}
+
+fn first_steps(
+    given @ Given { desired, observed, roster, intended, .. }: Given<'_>,
+    saved: Option<i64>,
+) -> Vec<Step> {
     let (live, names) = (&observed.live, &desired.names);
     let members = |ordinals: &[usize]| ordinals.iter().map(|one| names.member(*one)).collect::<Vec<_>>();
     let delete =
@@ -131,7 +183,9 @@ fn first_steps(given @ Given { desired, observed, roster, intended, .. }: Given<
     let [service, set, bootstrap] = gone(desired);
     let mut steps = Vec::new();
     // A learner refuses to send a snapshot.
-    let can_send = |known: &Known<'_>| known.answer().is_some_and(|status| status.role == Role::Voter);
+    let can_send = |known: &Known<'_>| {
+        known.answer().is_some_and(|status| status.role == Role::Voter && Some(status.revision) > saved)
+    };
     let ordinals = Vec::from_iter(given.ordinals(can_send));
     if !ordinals.is_empty() {
         let title = format!("save a snapshot of {}, and use the newest", members(&ordinals).join(", "));

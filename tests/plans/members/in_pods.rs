@@ -1,11 +1,11 @@
 //! Members that keep their data in their pods, and lose it with them.
 
 use etcdctl_stack::{
-    plan::{Verb, settle},
-    world::observed::{Claim, Lookup, Members},
+    plan::{Restore, Verb, settle},
+    world::observed::{Claim, KnownSnapshot, Lookup, Members},
 };
 
-use crate::harness::worlds::{Change, World, codes, reasons, stack, titles};
+use crate::harness::worlds::{Change, NOW, World, codes, days, reasons, stack, titles};
 
 mod disk;
 
@@ -210,4 +210,38 @@ fn the_kind_cannot_change_without_a_stateful_set_either() {
     claim_pods(&mut world);
     world.delete(&world.desired.names.stateful_set());
     assert!(codes(&world.plan()).contains(&"plan::immutable"));
+}
+
+#[test]
+fn a_recovery_gives_up_no_pod_or_backup_that_may_have_more() {
+    let survivor = |change: Change| {
+        let mut world = founded();
+        ["orders-1", "orders-2"].into_iter().for_each(|member| lose(&mut world, member));
+        world.reading().linearizable = false;
+        world.intent.restore = Some(Restore::Survivors);
+        change(&mut world);
+        let plan = etcdctl_stack::plan::plan(&world.desired, &world.observed(), &world.intent, NOW);
+        reasons(&plan).into_iter().map(|(_, reason)| reason).collect::<String>()
+    };
+    assert_eq!(survivor(&|_| {}), "");
+    let hangs = survivor(&|world| {
+        world.pods()[1].uid = world.journal().members["orders-1"].claim_uid.clone();
+        world.pods().iter_mut().for_each(|pod| (pod.ready, pod.unready_since) = (false, Some(days(-1))));
+        claim_pods(world);
+        world.live.evidence.entry("orders-1".into()).or_default().log = Some(Vec::new());
+    });
+    assert!(hangs.contains("orders-1 does not answer, and its pod may have newer data"), "{hangs}");
+    let is_behind = survivor(&|world| {
+        let (path, cluster_id) = ("a.db".into(), world.journal().cluster_id.expect("one"));
+        world.live.snapshots.found.push(KnownSnapshot {
+            path,
+            cluster_id,
+            revision: 1 << 40,
+            saved_at: NOW,
+            bytes: 9,
+        });
+    });
+    assert!(is_behind.contains("a backup has more"), "{is_behind}");
+    let is_large = survivor(&|world| world.status("orders-0").db_size_in_use = 300 << 20);
+    assert!(is_large.contains("may not fit"), "{is_large}");
 }

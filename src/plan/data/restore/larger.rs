@@ -22,13 +22,19 @@ pub fn too_small(given: Given<'_>, recreated: bool) -> BTreeSet<usize> {
     given.ordinals(|known| recreated && known.claim.is_some_and(is_small))
 }
 
-/// Whether this is a recovery after which every claim has the wanted size.
+/// Whether this is a recovery from full volumes, after which every claim has the wanted size. It deletes no
+/// claim that it cannot read.
 pub fn may_recreate(given: Given<'_>) -> bool {
     let (size, small) = (given.desired.stack.storage.size, too_small(given, true));
     let fits = |known: &Known<'_>| {
-        small.contains(&known.ordinal) || known.claim.is_none_or(|claim| claim.requested == Some(size))
+        small.contains(&known.ordinal) && !known.is_stranded()
+            || known.claim.is_none_or(|claim| claim.requested == Some(size))
     };
-    given.restore.is_some_and(Restored::is_recovery) && given.roster.members().all(fits)
+    // Stopped members have no logs to show that their volumes are full.
+    let run = given.observed.live.journal.found().and_then(|journal| journal.unfinished());
+    let is_due = run.is_some_and(|run| run.intended.restore.is_some())
+        || given.roster.members().any(Known::is_full_for_good);
+    given.restore.is_some_and(Restored::is_recovery) && is_due && given.roster.members().all(fits)
 }
 
 /// Refuses a recovery that would have to write to a full volume.
