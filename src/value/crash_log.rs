@@ -118,11 +118,7 @@ const ROWS: &[Row] = &[
 ];
 
 /// Warnings that healthy members log too, so they do not explain another, fatal error.
-const COMMON: &[Row] = &[
-    ("match any of DNSNames", "a peer's certificate does not match its address", None),
-    ("failed to reach the peer URL", "a peer does not answer", None),
-    ("took too long", "the disk, the processor or the network is slow", None),
-];
+const COMMON: &[Row] = &[("match any of DNSNames", "a peer's certificate does not match its address", None)];
 
 /// Returns what the last log lines prove about the volume.
 pub fn loss(words: &str) -> Option<Loss> {

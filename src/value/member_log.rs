@@ -78,12 +78,12 @@ pub fn lines(log: &str, shown: impl Fn(&str) -> String) -> Vec<Line> {
     // A panic or a usage text takes many lines, and is not JSON.
     let plain =
         &timed[timed.iter().rposition(|(_, rest)| rest.starts_with('{')).map_or(0, |last| last + 1)..];
-    let words = plain.iter().map(|(_, rest)| *rest).collect::<Vec<_>>().join("\n");
-    let text = shown(&crash_log::said(&words));
-    if let Some((at, _)) = plain.last().filter(|_| !text.is_empty()) {
-        let is_fatal = words.contains("\ngoroutine ") || words.contains("\nUsage:");
-        let weight = if is_fatal { Weight::Fatal } else { Weight::Warning };
-        lines.push(Line { at: *at, message: text.len(), text, weight, peers: Vec::new() });
+    let words = plain.iter().map(|(_, rest)| shown(rest)).collect::<Vec<_>>().join("\n");
+    // Other plain lines have no fields to leave out, and can hold keys.
+    let is_fatal = words.contains("\ngoroutine ") || words.contains("\nUsage:");
+    if let Some((at, _)) = plain.last().filter(|_| is_fatal) {
+        let text = crash_log::said(&words);
+        lines.push(Line { at: *at, message: text.len(), text, weight: Weight::Fatal, peers: Vec::new() });
     }
     let end = lines.last().map(|last| last.at).unwrap_or_default();
     lines.retain(|line| end.duration_since(line.at) <= CURRENT);
@@ -181,6 +181,10 @@ mod tests {
         assert_eq!(told(&[(1, locked.clone()), (200, ours)]), told(&[(1, locked.clone())]));
         let panic = [(1, locked), (2, json!("panic: bad page")), (2, json!("goroutine 1 [running]:"))];
         assert_eq!(told(&panic), ["08:00:02 bad page"]);
+        assert_eq!(
+            log(&[(1, json!("W | etcdserver: read-only range request key:\"/secret\" took too long"))]),
+            []
+        );
         assert_eq!(lines("no time\n{\"cut", str::to_owned), []);
     }
 }

@@ -178,8 +178,13 @@ fn hindrances(pod: &Value) -> Vec<String> {
     let others = others.filter_map(|one| {
         let (state, details) = one["state"].as_object()?.iter().next()?;
         let ended = one.pointer("/lastState/terminated").unwrap_or(details);
-        let parts = [&details["reason"], &ended["message"]].map(text);
-        Some(format!("container {} is {state} and not ready {}", text(&one["name"]), parts.join(" ")))
+        // What another program has printed may hold its secrets.
+        let code = ended["exitCode"].as_i64().map(|code| format!("(exit code {code})")).unwrap_or_default();
+        Some(format!(
+            "container {} is {state} and not ready {} {code}",
+            text(&one["name"]),
+            text(&details["reason"])
+        ))
     });
     // The rest only repeat the state of the containers.
     let usual =
@@ -191,9 +196,8 @@ fn hindrances(pod: &Value) -> Vec<String> {
     let conditions = conditions.map(|one| format!("{}: {}", text(&one["reason"]), text(&one["message"])));
     let runs_again = etcd_container(pod, parse::STATES).filter(|one| one["state"]["running"].is_object());
     let ended = runs_again.and_then(|one| one.pointer("/lastState/terminated")).map(|ended| {
-        let said = crash_log::said(&text(&ended["message"]));
-        let said =
-            if said.is_empty() || ended["exitCode"] == 137 { String::new() } else { format!(": {said}") };
+        let fault = crash_log::fault(&text(&ended["message"])).map(|fault| format!(": {fault}"));
+        let said = fault.unwrap_or_default();
         let (at, reason) = (text(&ended["finishedAt"]), text(&ended["reason"]));
         format!("etcd last ended at {at} ({reason}, exit code {}){said}", ended["exitCode"])
     });
@@ -253,7 +257,7 @@ mod tests {
 
     #[test]
     fn a_pod_says_what_holds_it_up_besides_etcd() {
-        let ended = json!({ "terminated": { "reason": "Error", "exitCode": 1, "message": "no token", "finishedAt": "then" } });
+        let ended = json!({ "terminated": { "reason": "Error", "exitCode": 1, "message": "TOKEN=a: no space left on device", "finishedAt": "then" } });
         let waiting = json!({ "waiting": { "reason": "CrashLoopBackOff" } });
         let pod = json!({ "status": {
             "initContainerStatuses": [{ "name": "agent", "ready": false, "state": waiting, "lastState": ended }],
@@ -266,9 +270,9 @@ mod tests {
             ],
         } });
         let wanted = [
-            "container agent is waiting and not ready CrashLoopBackOff no token",
+            "container agent is waiting and not ready CrashLoopBackOff (exit code 1)",
             "ReadinessGatesNotReady: no condition lb",
-            "etcd last ended at then (Error, exit code 1): no token",
+            "etcd last ended at then (Error, exit code 1): the disk is full",
         ];
         assert_eq!((hindrances(&pod), last_start(&pod)), (wanted.map(str::to_owned).into(), "now"));
     }

@@ -6,6 +6,7 @@
 
 use super::{ClusterStatus, MemberStatus};
 use crate::{
+    stack::{Stack, StorageKind},
     value::{
         quantity::Quantity,
         vitals::{Latency, MANY_ELECTIONS, Performance},
@@ -24,11 +25,12 @@ const ENOUGH: u64 = 10;
 const SHORT: u64 = 90;
 
 /// Adds the lines.
-pub fn add(status: &mut ClusterStatus, roster: &Roster<'_>) {
+pub fn add(status: &mut ClusterStatus, roster: &Roster<'_>, stack: &Stack) {
     let measured = status.members.iter().filter_map(|member| Some((member, member.performance.as_ref()?)));
     let measured: Vec<(&MemberStatus, &Performance)> = measured.collect();
     let (disk, link) = (disk(&measured), link(&measured, &status.members));
-    let urgent: Vec<String> = elections(&measured).into_iter().chain(memory(&measured, roster)).collect();
+    let urgent: Vec<String> =
+        elections(&measured).into_iter().chain(memory(&measured, roster, stack)).collect();
     match disk {
         Some((true, line)) => status.attention.push(line),
         Some((false, line)) => status.notes.push(line),
@@ -97,11 +99,14 @@ fn elections(measured: &Measured<'_>) -> Option<String> {
     })
 }
 
-fn memory(measured: &Measured<'_>, roster: &Roster<'_>) -> Option<String> {
+fn memory(measured: &Measured<'_>, roster: &Roster<'_>, stack: &Stack) -> Option<String> {
     let shares = measured.iter().filter_map(|(member, figures)| {
-        let pod = roster.members().find(|known| known.name == member.name)?.pod?;
-        let limit = *pod.counted.get("limits.memory")?;
-        Some(((figures.memory_bytes * 100).checked_div(limit.bytes())?, &member.name, limit))
+        let known = roster.members().find(|known| known.name == member.name)?;
+        let limit = *known.pod?.counted.get("limits.memory")?;
+        let log = roster.reading?.vitals.get(&member.name)?.as_ref().ok()?.log_bytes;
+        let files = known.answer()?.db_size.unsigned_abs() + log;
+        let held = figures.memory_bytes + if stack.storage.kind == StorageKind::Memory { files } else { 0 };
+        Some(((held * 100).checked_div(limit.bytes())?, &member.name, limit))
     });
     let (share, name, limit): (u64, _, Quantity) = shares.max()?;
     (share >= SHORT).then(|| {

@@ -38,8 +38,7 @@ impl fmt::Display for Cause {
         f.write_str(match self {
             Cause::VolumeMissing => "the path of its volume does not exist on its node",
             Cause::Locked => {
-                "it waits for the lock on its database file: another process holds it, on its node or on the file \
-                 server, or the disk hangs"
+                "it waits for the lock on its database file, or is slow to open it: etcd logs the same for both"
             }
             Cause::LooksIn(namespace) => {
                 return write!(f, "it looks for the other members in namespace `{namespace}`, where its data is from");
@@ -58,7 +57,10 @@ impl Cause {
     pub fn cure(&self, name: &str) -> String {
         match self {
             Cause::VolumeMissing => format!("mount the disk of {name} again"),
-            Cause::Locked => format!("end the process that holds the lock on the database of {name}"),
+            Cause::Locked => format!(
+                "end the process that holds the lock on the database of {name}, on its node or on the file server. If \
+                 there is none, check its disk"
+            ),
             Cause::Unresolved | Cause::CannotResolve => {
                 "fix DNS: check the cluster's DNS server, and that no NetworkPolicy blocks it".to_owned()
             }
@@ -119,13 +121,17 @@ fn is_lost_on_the_way(text: &str, pods: &[&Pod]) -> bool {
     let address =
         dialled.split(' ').next().and_then(|it| it.trim_end_matches(':').parse::<SocketAddr>().ok());
     let is_running = address.is_some_and(|it| pods.iter().any(|pod| pod.runs() && pod.ip == Some(it.ip())));
-    is_running && !dialled.ends_with("connection refused")
+    is_running
+        && ["i/o timeout", "no route to host", "network is unreachable"]
+            .iter()
+            .any(|it| dialled.ends_with(it))
 }
 
-/// The namespace of a member's address in a text, unless it is that of this URL: `MEMBER.SERVICE.NAMESPACE.svc`.
+/// The namespace of a member's address that a text says was looked up, unless it is that of this URL: `MEMBER.SERVICE.NAMESPACE.svc`.
 fn other_namespace(text: &str, peer_url: &str) -> Option<String> {
     let mut parts = peer_url.split('.').skip(1);
     let (service, ours) = (parts.next()?, parts.next()?);
-    let (namespace, rest) = text.split_once(&format!(".{service}."))?.1.split_once('.')?;
+    let (namespace, rest) =
+        text.split_once("lookup ")?.1.split_once(&format!(".{service}."))?.1.split_once('.')?;
     (rest.starts_with("svc") && namespace != ours).then(|| namespace.to_owned())
 }
