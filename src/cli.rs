@@ -29,7 +29,7 @@ use arguments::{
 };
 use commands::{
     apply, approved, backup, backups, changes, check, comment, connect, guard, history, image, init, plan,
-    scheduled, show, status, unlock,
+    probe, scheduled, show, status, unlock,
 };
 use exit::Exit;
 use files::recording;
@@ -84,6 +84,11 @@ fn automated() -> bool {
 /// mean that it failed.
 fn run(arguments: Arguments, output: &Output) -> Result<Exit, Exit> {
     let Arguments { global, command } = arguments;
+    if global.namespace.is_some() && !command.takes_namespace() {
+        return Err(
+            output.error("this command does not work on a running stack", Some("leave out `--namespace`"))
+        );
+    }
     match command {
         Command::Check(arguments) => check::check(&arguments, output),
         Command::Schema(arguments) => check::schema(arguments.of, output),
@@ -106,7 +111,7 @@ fn run(arguments: Arguments, output: &Output) -> Result<Exit, Exit> {
         Command::Plan(arguments) => runtime(plan::plan(&arguments, &global, output), output),
         Command::Show(arguments) => show::show(&arguments, &global, output),
         Command::Apply(arguments) => runtime(apply::applies(arguments, &global, output), output),
-        Command::Destroy(arguments) => runtime(apply::apply(&arguments.into(), &global, output), output),
+        Command::Destroy(arguments) => runtime(apply::destroy(arguments, &global, output), output),
         Command::Release(arguments) => runtime(apply::apply(&arguments.into(), &global, output), output),
         Command::Comment(arguments) => runtime(comment::comment(&arguments, output), output),
         Command::Approved(arguments) => runtime(approved::approved(&arguments, output), output),
@@ -115,6 +120,7 @@ fn run(arguments: Arguments, output: &Output) -> Result<Exit, Exit> {
         Command::Backups(arguments) => runtime(backups::backups(&arguments, &global, output), output),
         Command::Changes(arguments) => runtime(changes::changes(&arguments, &global, output), output),
         Command::Status(arguments) => runtime(status::status(&arguments, &global, output), output),
+        Command::Probe { file } => runtime(probe::probe(&file, &global, output), output),
         Command::Image(arguments) => image::image(&arguments, output),
         Command::Record(arguments) => runtime(recording::record(&arguments, &global, output), output),
         Command::History(arguments) => runtime(history::history(&arguments, &global, output), output),

@@ -87,6 +87,12 @@ pub struct Global {
     /// The kubeconfig file; defaults to KUBECONFIG, then ~/.kube/config
     #[arg(long, global = true, env = "ESTACK_KUBECONFIG", value_name = "FILE")]
     pub kubeconfig: Option<PathBuf>,
+    /// Name a running stack in this namespace instead of its file
+    ///
+    /// FILE is then the stack's name, and can be left out if the namespace has only one. The command
+    /// uses the stack file that was last applied.
+    #[arg(long, short, global = true, value_name = "NAMESPACE")]
+    pub namespace: Option<String>,
     /// When to use colour; NO_COLOR and CLICOLOR_FORCE are honoured
     #[arg(long, global = true, value_enum, default_value_t = Color::Auto, value_name = "WHEN")]
     pub color: Color,
@@ -128,6 +134,24 @@ impl Global {
     async fn connect(&self, context: Option<&str>) -> Result<Handle, kubernetes::Error> {
         let handle = self.connection.handle(&self.options(context)).await?;
         Ok(handle.with_snapshots_in(snapshot_folder::folder(None)))
+    }
+}
+
+impl Command {
+    /// Whether `--namespace` means anything to it.
+    pub fn takes_namespace(&self) -> bool {
+        use Command::{Approved, Check, Comment, Completions, Image, Man, Schema, Show};
+        !matches!(
+            self,
+            Approved(_)
+                | Check(_)
+                | Comment(_)
+                | Completions { .. }
+                | Image(_)
+                | Man { .. }
+                | Schema(_)
+                | Show(_)
+        )
     }
 }
 
@@ -327,6 +351,8 @@ it says why, prints no digest and exits with 3.")]
     #[command(after_help = "\
 Examples:
   etcdctl-stack status orders.toml
+  etcdctl-stack status -n etcd-orders orders                     without the file
+  etcdctl-stack status -A                                        every stack of the Kubernetes cluster
   etcdctl-stack status orders.toml --watch
   etcdctl-stack status stacks/ --detailed-exitcode               every cluster, for a cron job
   etcdctl-stack status orders.toml --against state/orders.json   as it was recorded
@@ -337,6 +363,21 @@ Examples:
 Exits with 0 if the members could be checked, healthy or not, and with 1 if they could not. With
 --detailed-exitcode, it exits with 2 if a cluster is unhealthy or needs attention.")]
     Status(Status),
+    /// Write a key, read it back and delete it
+    ///
+    /// Shows that the cluster accepts writes, which `status` does not try. The key is below
+    /// /etcdctl-stack/probe/.
+    #[command(after_help = "\
+Examples:
+  etcdctl-stack probe orders.toml
+  etcdctl-stack probe -n etcd-orders orders
+
+Exits with 0 if all three worked, and with 1 if not.")]
+    Probe {
+        /// The stack file
+        #[arg(default_value = "stack.toml", value_name = "FILE")]
+        file: PathBuf,
+    },
     /// Save a snapshot, and prove that it can be restored
     ///
     /// Takes the snapshot from a healthy follower. Then it restores a copy in a separate pod, starts
@@ -433,6 +474,7 @@ Exits with 0 if the recording was written, and with 1 if something could not be 
     #[command(after_help = "\
 Examples:
   etcdctl-stack history orders.toml
+  etcdctl-stack history -n etcd-orders orders --print-file > orders.toml
   etcdctl-stack history orders.toml --json | jq '.runs[0].ended'")]
     History(History),
     /// Free the lock of a run that is stuck

@@ -14,6 +14,7 @@ pub mod history;
 pub mod image;
 pub mod init;
 pub mod plan;
+pub mod probe;
 pub mod scheduled;
 pub mod show;
 pub mod status;

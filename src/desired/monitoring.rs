@@ -194,6 +194,9 @@ fn alert(
     json!({
         "alert": alert, "expr": expression, "for": lasts,
         "labels": { "severity": severity, "stack": name, "namespace": namespace },
-        "annotations": { "summary": format!("etcd cluster {namespace}/{name}: {summary}") },
+        "annotations": {
+            "summary": format!("etcd cluster {namespace}/{name}: {summary}"),
+            "description": names.in_commands("`etcdctl-stack status FILE` shows the cause, and what to do"),
+        },
     })
 }

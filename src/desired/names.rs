@@ -268,7 +268,17 @@ impl Names {
 
     /// The journal.
     pub fn journal(&self) -> ObjectKey {
-        self.key(Kind::ConfigMap, "-journal")
+        Names::journal_of(&self.namespace, &self.stack)
+    }
+
+    /// The same for a stack of which only the name is known.
+    pub(crate) fn journal_of(namespace: &str, stack: &str) -> ObjectKey {
+        ObjectKey::new(Kind::ConfigMap, namespace, &format!("{stack}-journal"))
+    }
+
+    /// A text whose commands name this stack in the place of its file.
+    pub(crate) fn in_commands(&self, text: &str) -> String {
+        text.replace(" FILE", &format!(" -n {} {}", self.namespace, self.stack))
     }
 
     /// The lock.

@@ -117,7 +117,6 @@ fn in_command(command: &str, typed: &str) -> Option<&'static str> {
         ("init", "--values" | "-f") => {
             Some("`init FILE --from VALUES --chart CHART` reads the values of a chart")
         }
-        ("init", "-n") => Some("use `--namespace`"),
         (
             _,
             "--output" | "--out" | "-o" | "--force" | "--yes" | "-y" | "--dry-run" | "--check" | "--prune",
@@ -156,7 +155,7 @@ fn alternative(typed: &str) -> Option<&'static str> {
             "only `plan`, `apply` and `destroy` accept it"
         }
         "--abandon" => "only `plan`, `apply`, `destroy` and `release` accept it",
-        "--namespace" | "-n" => "set the namespace in the stack file, as `stack.namespace`",
+        "--all-namespaces" | "-A" => "only `status` accepts it",
         "--lock-timeout" | "--lock" => {
             "only `apply`, `destroy` and `release` wait for the lock: `apply FILE --lock-timeout 5m`"
         }

@@ -193,6 +193,9 @@ pub struct Destroy {
     /// Do not resume an unfinished run; drop its one-time operations
     #[arg(long)]
     pub abandon: bool,
+    /// With --namespace: exit with 0 if there is no such stack
+    #[arg(long)]
+    pub ignore_not_found: bool,
     #[command(flatten)]
     pub allowed: Deletion,
 }
@@ -211,7 +214,7 @@ pub struct Release {
 
 impl From<Destroy> for Apply {
     fn from(typed: Destroy) -> Self {
-        let Destroy { file, how, delete, skip_snapshot, abandon, allowed } = typed;
+        let Destroy { file, how, delete, skip_snapshot, abandon, allowed, ignore_not_found: _ } = typed;
         let allowed = Allowed { deletion: allowed, ..Allowed::default() };
         let end = Some(Ending::Destroy);
         let intents = Intents { end, delete, skip_snapshot, abandon, allowed, ..Intents::default() };

@@ -15,7 +15,7 @@ pub struct Init {
     #[arg(long, value_name = "NAME")]
     pub name: Option<String>,
     /// The namespace; defaults to etcd-NAME
-    #[arg(long, value_name = "NAMESPACE")]
+    #[arg(long, short, value_name = "NAMESPACE")]
     pub namespace: Option<String>,
     /// What to describe: the StatefulSet of a running cluster, as NAMESPACE/NAME
     ///

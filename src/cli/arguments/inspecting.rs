@@ -13,6 +13,9 @@ pub struct Status {
     pub files: Vec<PathBuf>,
     #[command(flatten)]
     pub depth: Depth,
+    /// Show every stack of the Kubernetes cluster, without their files
+    #[arg(long, short = 'A', conflicts_with_all = ["files", "recursive", "watch", "against"])]
+    pub all_namespaces: bool,
     /// Exit with 2 if a cluster is not healthy, or if something needs attention
     #[arg(long)]
     pub detailed_exitcode: bool,
@@ -65,6 +68,9 @@ pub struct History {
     /// Print JSON
     #[arg(long)]
     pub json: bool,
+    /// Print the stack file of the last run instead
+    #[arg(long, conflicts_with = "json")]
+    pub print_file: bool,
 }
 
 #[derive(Debug, Args)]

@@ -1,12 +1,14 @@
 //! `apply`: plan, show, ask, lock, plan again, compare, carry out, check again.
 
+use std::path::PathBuf;
+
 use super::plan;
 use crate::{
     cli::{
         approval::Approving,
-        arguments::{Applies, Apply as Arguments, Global, snapshot_folder},
+        arguments::{Applies, Apply as Arguments, Destroy, Global, snapshot_folder},
         exit::Exit,
-        files::{plan_file, recording, restored::Finder, snapshots, stacks},
+        files::{applied, plan_file, recording, restored::Finder, snapshots, stacks},
         process,
         terminal::{
             commands::{Commands, Found},
@@ -21,7 +23,10 @@ use crate::{
         observe::Planned,
         stack_file::StackFile,
     },
-    output::render::{self, About, Detail, View},
+    output::{
+        plan_file::Made,
+        render::{self, About, Detail, View},
+    },
     report::{Outcome, unfinished},
 };
 
@@ -33,6 +38,15 @@ use running::{Applying, Ended};
 
 /// Carries out the plan of each file.
 pub async fn applies(mut arguments: Applies, global: &Global, output: &Output) -> Result<Exit, Exit> {
+    if let Some(namespace) = &global.namespace {
+        if arguments.approved {
+            return Err(
+                output.error("`--approved` needs the stack files", Some("name them instead of a namespace"))
+            );
+        }
+        let loaded = applied::one(&arguments.files, namespace, global, output).await?;
+        return apply_loaded(loaded, None, &arguments.of(PathBuf::new()), global, output).await;
+    }
     arguments.files = stacks::named(arguments.files, output)?;
     match arguments.files.as_slice() {
         [file] if !file.is_dir() && !arguments.approved => {
@@ -43,13 +57,42 @@ pub async fn applies(mut arguments: Applies, global: &Global, output: &Output) -
     }
 }
 
-/// Carries out the plan of one file.
+/// Destroys one stack.
+pub async fn destroy(arguments: Destroy, global: &Global, output: &Output) -> Result<Exit, Exit> {
+    let Some(namespace) = global.namespace.as_ref().filter(|_| arguments.ignore_not_found) else {
+        return apply(&arguments.into(), global, output).await;
+    };
+    match applied::find(std::slice::from_ref(&arguments.file), namespace, global, output).await? {
+        Some(loaded) => apply_loaded(loaded, None, &arguments.into(), global, output).await,
+        None => {
+            output.say("There is no such stack, so nothing was destroyed.");
+            Ok(Exit::Success)
+        }
+    }
+}
+
+/// Carries out the plan of one stack.
 pub async fn apply(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
+    let (loaded, saved) = match &global.namespace {
+        Some(namespace) => {
+            (applied::one(std::slice::from_ref(&arguments.file), namespace, global, output).await?, None)
+        }
+        None => plan_file::stack_or_plan(&arguments.file, arguments.how.warned, output)?,
+    };
+    apply_loaded(loaded, saved, arguments, global, output).await
+}
+
+async fn apply_loaded(
+    loaded: StackFile,
+    saved: Option<Made>,
+    arguments: &Arguments,
+    global: &Global,
+    output: &Output,
+) -> Result<Exit, Exit> {
     let parent = arguments.how.child.then(Parent::follow).unwrap_or_default();
     if arguments.how.child {
         process::take_name();
     }
-    let (loaded, saved) = plan_file::stack_or_plan(&arguments.file, arguments.how.warned, output)?;
     output.is_about(Commands::of(&loaded, global));
     let approving = Approving { arguments, saved: saved.as_ref() };
     let approval = approving.given(output)?;

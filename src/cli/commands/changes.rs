@@ -26,7 +26,7 @@ use crate::{
 /// Reads the log if there is one, and the rest from a member. Either is enough.
 pub async fn changes(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let Arguments { file, prefix, deleted, since, limit, json } = arguments;
-    let loaded = stacks::load(file, global, output)?;
+    let loaded = stacks::load(file, global, output).await?;
     let (stack, member) = (&loaded.checked.stack, member(&loaded, global).await);
     let (prefix, most) = (prefix.clone().unwrap_or_default(), usize::try_from(*limit).unwrap_or(usize::MAX));
     let mut found = Changes { prefix, only_deleted: *deleted, most, ..Changes::default() };
@@ -80,7 +80,8 @@ pub async fn changes(arguments: &Arguments, global: &Global, output: &Output) ->
     }))
 }
 
-async fn member(loaded: &StackFile, global: &Global) -> Result<(Id, Client), String> {
+/// A healthy member, if possible not the leader.
+pub async fn healthy_member(loaded: &StackFile, global: &Global) -> Result<Client, String> {
     let (cluster, desired) =
         (global.cluster_for(loaded).await.map_err(text)?, &desired(&loaded.checked.stack));
     let observed = glance(&cluster.reader(), desired).await.map_err(text)?;
@@ -89,6 +90,11 @@ async fn member(loaded: &StackFile, global: &Global) -> Result<(Id, Client), Str
         backup::Error::Nobody(why) => format!("no member is healthy: {why}"),
         other => other.to_string(),
     })?;
+    Ok(member)
+}
+
+async fn member(loaded: &StackFile, global: &Global) -> Result<(Id, Client), String> {
+    let member = healthy_member(loaded, global).await?;
     let status = member.status().await.map_err(text)?;
     if status.version.parse().is_ok_and(|version| WATCHES_FROM > version) {
         return Err(format!("that needs etcd {WATCHES_FROM} or newer, not {}", status.version));

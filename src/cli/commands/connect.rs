@@ -39,7 +39,7 @@ const DESTROYED: &str = "`destroy` has disconnected all clients";
 
 /// Runs the command, and ends as it ends.
 pub async fn connect(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
-    let loaded = stacks::load(&arguments.file, global, output)?;
+    let loaded = stacks::load(&arguments.file, global, output).await?;
     let desired = desired(&loaded.checked.stack);
     let cluster = global.cluster_for(&loaded).await.map_err(|error| output.cluster_error(&error))?;
     let reader = cluster.reader();
@@ -70,7 +70,7 @@ pub async fn connect(arguments: &Arguments, global: &Global, output: &Output) ->
     {
         let help = format!(
             "to let them connect again, run `etcdctl-stack apply {} --abandon`",
-            arguments.file.display()
+            stacks::target(&loaded, global)
         );
         return Err(output.error(DESTROYED, Some(&help)));
     }

@@ -7,9 +7,8 @@ use crate::{
         arguments::{Format, Global, Plan as Arguments},
         connection::machine_time,
         exit::Exit,
-        files::folders,
         fleet::{
-            self, Entry,
+            Entry,
             contexts::{self, Look},
         },
         terminal::output::Output,
@@ -25,14 +24,12 @@ use crate::{
 /// Shows the drift of each stack. With `as_list`, JSON is a list even for a single
 /// one.
 pub async fn drift(
-    files: Vec<folders::Found>,
+    entries: Vec<Entry>,
     as_list: bool,
     arguments: &Arguments,
     global: &Global,
     output: &Output,
 ) -> Result<Exit, Exit> {
-    let entries =
-        if as_list { fleet::of_contexts(files, global, output)? } else { fleet::open(files, output) };
     let all = contexts::each(&entries, arguments.parallelism, global, async |entry, look| {
         of(entry, look, output).await
     })

@@ -17,7 +17,7 @@ use crate::{
 
 /// Shows the runs in the journal of one stack.
 pub async fn history(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
-    let loaded = stacks::load(&arguments.file, global, output)?;
+    let loaded = stacks::load(&arguments.file, global, output).await?;
     let failed = |error: kubernetes::Error| output.cluster_error(&error);
     let reader = global.cluster_for(&loaded).await.map_err(failed)?.reader();
     let names = loaded.names();
@@ -27,6 +27,12 @@ pub async fn history(arguments: &Arguments, global: &Global, output: &Output) ->
         Lookup::Absent => Journal::default(),
         Lookup::Failed(reason) => return Err(output.error(&reason, None)),
     };
+    if arguments.print_file {
+        let text = journal.run.map(|run| run.stack).filter(|text| !text.is_empty());
+        return Ok(
+            output.answer(&text.ok_or_else(|| output.error("no run has recorded its stack file", None))?)
+        );
+    }
     // An expired lock is held by nobody. One that cannot be read counts as free.
     let holder = lease.found().filter(|holder| holder.until > output.now());
     let history = report::history(&names.stack, &names.namespace, &journal, holder);

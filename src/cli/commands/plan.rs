@@ -1,16 +1,19 @@
 //! `plan`: one file, or many in parallel with a summary.
 
+use std::path::Path;
+
 use crate::{
     cli::{
         arguments::{Format, Global, Plan as Arguments},
         document,
         exit::Exit,
         files::{
+            applied,
             folders::{self, Found, Kind},
             plan_file::Out,
             stacks,
         },
-        fleet::{self, contexts::Look},
+        fleet::{self, Entry, contexts::Look},
         terminal::{commands::Commands, consent, output::Output},
     },
     output::render,
@@ -27,15 +30,30 @@ pub use several::plan_together;
 
 /// Makes a plan for each file.
 pub async fn plan(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
-    let named = stacks::named(arguments.files.clone(), output)?;
-    let kind = if arguments.changed_since.is_some() { Kind::Remaining } else { Kind::Stacks };
-    let files = folders::files(&named, kind, arguments.depth, output)?;
+    let (named, files, applied) = match &global.namespace {
+        Some(namespace) => {
+            let loaded = applied::one(&arguments.files, namespace, global, output).await?;
+            let found = Found::named(Path::new(&loaded.file));
+            (vec![found.path.clone()], vec![found.clone()], Some(Entry { found, loaded: Ok(loaded) }))
+        }
+        None => {
+            let named = stacks::named(arguments.files.clone(), output)?;
+            let kind = if arguments.changed_since.is_some() { Kind::Remaining } else { Kind::Stacks };
+            let files = folders::files(&named, kind, arguments.depth, output)?;
+            (named, files, None)
+        }
+    };
     let only = folders::only(&files, &named).cloned();
     if arguments.drift && matches!(arguments.printed.format(), Format::Markdown | Format::Html) {
         return Err(output.error("`--drift` is only printed as text or JSON", Some("leave out `--format`")));
     }
     if arguments.drift {
-        return super::drift::drift(files, only.is_none(), arguments, global, output).await;
+        let entries = match (applied, &only) {
+            (Some(entry), _) => vec![entry],
+            (None, Some(_)) => fleet::open(files, output),
+            (None, None) => fleet::of_contexts(files, global, output)?,
+        };
+        return super::drift::drift(entries, only.is_none(), arguments, global, output).await;
     }
     let intents = arguments.end.of(&arguments.intents);
     let out = if only.is_some() { Out::File } else { Out::Folder };
@@ -52,7 +70,10 @@ pub async fn plan(arguments: &Arguments, global: &Global, output: &Output) -> Re
             let what = "--changed-since chooses among several stacks, but you named a single file";
             Err(output.error(what, Some("name its folder, or leave out --changed-since")))
         }
-        (Some(file), _) => single(file, &asked, output).await,
+        (Some(file), _) => {
+            let entry = applied.unwrap_or_else(|| fleet::open(vec![file], output).remove(0));
+            single(&entry, &asked, output).await
+        }
         (None, Some(flag)) => {
             let what = format!("{flag} is for a single stack, but you named several files or a folder");
             Err(output.error(&what, Some("name only the file of that stack")))
@@ -61,8 +82,7 @@ pub async fn plan(arguments: &Arguments, global: &Global, output: &Output) -> Re
     }
 }
 
-async fn single(file: Found, asked: &Asked<'_>, output: &Output) -> Result<Exit, Exit> {
-    let entry = &fleet::open(vec![file], output).remove(0);
+async fn single(entry: &Entry, asked: &Asked<'_>, output: &Output) -> Result<Exit, Exit> {
     entry.loaded.iter().for_each(|loaded| output.is_about(Commands::of(loaded, asked.global)));
     let made = asked.plan(entry, &Look::new(asked.global), output).await;
     if let Err(Failed::Cluster(error)) = &made {

@@ -31,6 +31,7 @@ use crate::{
 /// Runs the container's part.
 pub fn main() -> ExitCode {
     let global = Global {
+        namespace: None,
         context: None,
         kubeconfig: None,
         color: Color::Never,

@@ -10,6 +10,7 @@ use crate::{
         arguments::{Global, Status as Arguments, StatusFormat as Format},
         exit::Exit,
         files::{
+            applied,
             folders::{self, Found, Kind},
             recording, stacks,
         },
@@ -43,8 +44,6 @@ pub const AT_ONCE: u16 = 10;
 
 /// Shows the cluster of one file, once or until interrupted, or those of several.
 pub async fn status(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
-    let named = stacks::named(arguments.files.clone(), output)?;
-    let files = folders::files(&named, Kind::Stacks, arguments.depth, output)?;
     if arguments.format() == Format::Markdown {
         let what = "the status is printed as text, JSON, HTML or metrics, not as Markdown";
         return Err(output.error(what, Some("choose another `--format`")));
@@ -55,26 +54,60 @@ pub async fn status(arguments: &Arguments, global: &Global, output: &Output) -> 
             return Err(output.error(&what, Some("leave out `--watch`")));
         }
     }
+    let is_for_one = arguments.watch || arguments.against.against.is_some();
+    match (&global.namespace, arguments.files.as_slice()) {
+        (namespace, _)
+            if arguments.all_namespaces
+                || namespace.is_some() && arguments.files.is_empty() && !is_for_one =>
+        {
+            let entries =
+                applied::all(namespace.as_deref().filter(|_| !arguments.all_namespaces), global, output)
+                    .await?;
+            // Advice names each stack in its own namespace.
+            let global = Global { namespace: Some(String::new()), ..global.clone() };
+            return several(&entries, arguments, &global, output).await;
+        }
+        (Some(namespace), names) => {
+            let loaded = applied::one(names, namespace, global, output).await?;
+            output.is_about(Commands::of(&loaded, global));
+            return status_of_one(loaded, arguments, global, output).await;
+        }
+        (None, _) => {}
+    }
+    let named = stacks::named(arguments.files.clone(), output)?;
+    let files = folders::files(&named, Kind::Stacks, arguments.depth, output)?;
     match folders::only(&files, &named) {
-        Some(file) => status_of_one(&file.path, arguments, global, output).await,
-        _ if arguments.watch || arguments.against.against.is_some() => {
+        Some(Found { path, .. }) => {
+            let loaded = stacks::load(path, global, output).await;
+            let loaded =
+                loaded.inspect_err(|_| unread(&path.display().to_string(), None, arguments, output))?;
+            status_of_one(loaded, arguments, global, output).await
+        }
+        _ if is_for_one => {
             let what =
                 "--watch and --against are for a single stack, but you named several files or a folder";
             Err(output.error(what, Some("name only the file of that stack")))
         }
-        _ => several(files, arguments, global, output).await,
+        _ => {
+            let entries = fleet::of_contexts(files, global, output)?;
+            let others = async {
+                if named.iter().any(|path| path.is_dir()) && arguments.format() == Format::Text {
+                    applied::name_others(&entries, global, output).await;
+                }
+            };
+            futures::join!(several(&entries, arguments, global, output), others).0
+        }
     }
 }
 
 async fn status_of_one(
-    file: &Path,
+    loaded: StackFile,
     arguments: &Arguments,
     global: &Global,
     output: &Output,
 ) -> Result<Exit, Exit> {
-    let loaded = stacks::load(file, global, output).inspect_err(|_| unread(file, None, arguments, output))?;
     let failed = |error: &kubernetes::Error| {
-        unread(file, Some(&loaded.checked.stack), arguments, output);
+        unread(&loaded.file, Some(&loaded.checked.stack), arguments, output);
         output.cluster_error(error)
     };
     let target = stacks::target(&loaded, global);
@@ -156,14 +189,13 @@ pub async fn of_entry(entry: &Entry, look: &Look<'_>, global: &Global) -> Asked 
 
 /// Asks all clusters, and shows a line for each.
 async fn several(
-    files: Vec<Found>,
+    entries: &[Entry],
     arguments: &Arguments,
     global: &Global,
     output: &Output,
 ) -> Result<Exit, Exit> {
-    let entries = fleet::of_contexts(files, global, output)?;
     let asked =
-        contexts::each(&entries, AT_ONCE, global, async |entry, look| of_entry(entry, look, global).await)
+        contexts::each(entries, AT_ONCE, global, async |entry, look| of_entry(entry, look, global).await)
             .await;
     let all: Vec<(String, &Entry, Asked)> =
         entries.iter().zip(asked).map(|(entry, asked)| (entry.found.name(), entry, asked)).collect();
@@ -205,9 +237,9 @@ async fn several(
 }
 
 /// Prints the metric which says that a single stack could not be read, if metrics were asked for.
-fn unread(file: &Path, stack: Option<&Stack>, arguments: &Arguments, output: &Output) {
+fn unread(file: &str, stack: Option<&Stack>, arguments: &Arguments, output: &Output) {
     if arguments.format() == Format::Prometheus {
-        output.answer(&render::prometheus(&metrics::of_file(&file.display().to_string(), stack, None)));
+        output.answer(&render::prometheus(&metrics::of_file(file, stack, None)));
     }
 }
 

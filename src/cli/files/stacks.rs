@@ -107,7 +107,10 @@ fn help_for_unreadable(error: &io::Error, wanted: Wanted) -> Option<&'static str
             "check that this is the right file; the journal in the cluster cannot hold a longer one",
             "check that this is the right file",
         ),
-        ErrorKind::NotFound => ("create one with `etcdctl-stack init FILE`", create),
+        ErrorKind::NotFound => (
+            "create one with `etcdctl-stack init FILE`, or name a running stack with `-n NAMESPACE NAME`",
+            create,
+        ),
         ErrorKind::IsADirectory => (
             "name one stack file; only `plan`, `apply`, `status` and `check` accept folders",
             "name one saved plan; only `apply` and `comment` accept folders",
@@ -118,8 +121,11 @@ fn help_for_unreadable(error: &io::Error, wanted: Wanted) -> Option<&'static str
 }
 
 /// Reads and checks a file for a command that does not apply it, so only errors are printed.
-pub fn load(path: &Path, global: &Global, output: &Output) -> Result<StackFile, Exit> {
-    let loaded = open(path, &mut Reported::without_warnings(true), output).map_err(|_| Exit::Error)?;
+pub async fn load(path: &Path, global: &Global, output: &Output) -> Result<StackFile, Exit> {
+    let loaded = match &global.namespace {
+        Some(namespace) => super::applied::one(&[path.to_owned()], namespace, global, output).await?,
+        None => open(path, &mut Reported::without_warnings(true), output).map_err(|_| Exit::Error)?,
+    };
     output.is_about(Commands::of(&loaded, global));
     Ok(loaded)
 }
@@ -217,5 +223,14 @@ fn diagnostic(finding: &Finding, style: Style) -> String {
 
 /// The stack as it was named, for a command to copy.
 pub fn target(loaded: &StackFile, global: &Global) -> String {
-    render::target(&loaded.file, global.context.as_deref(), global.kubeconfig.as_deref())
+    let whole = render::target(&loaded.file, global.context.as_deref(), global.kubeconfig.as_deref());
+    whole.replacen(&render::quoted(&loaded.file), &typed(loaded, global), 1)
+}
+
+/// The same without the flags that choose the cluster.
+pub fn typed(loaded: &StackFile, global: &Global) -> String {
+    match global.namespace {
+        Some(_) => loaded.names().in_commands(" FILE").trim_start().to_owned(),
+        None => render::quoted(&loaded.file),
+    }
 }

@@ -89,7 +89,8 @@ fn names_none(files: &[&str]) -> String {
     format!("{} {} none", listed(files), if files.len() == 1 { "names" } else { "name" })
 }
 
-fn listed(names: &[&str]) -> String {
+/// The first few of these names.
+pub fn listed(names: &[&str]) -> String {
     const SHOWN: usize = 10;
     let shown = names.iter().take(SHOWN).map(|name| format!("`{name}`")).collect::<Vec<_>>().join(", ");
     if names.len() > SHOWN { format!("{shown} and {} more", names.len() - SHOWN) } else { shown }

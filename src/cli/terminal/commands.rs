@@ -15,7 +15,10 @@ use clap::Parser as _;
 use jiff::Timestamp;
 
 use crate::{
-    cli::arguments::{Apply, Arguments, Command, Global},
+    cli::{
+        arguments::{Apply, Arguments, Command, Global},
+        files::stacks,
+    },
     engine::{observe::Planned, stack_file::StackFile},
     plan::{self, Fact, Intent, Remedy, Restore},
     report::status::ClusterStatus,
@@ -37,6 +40,7 @@ const OF_A_STACK: &[&str] = &[
     "guard resume",
     "history",
     "plan",
+    "probe",
     "record",
     "release",
     "status",
@@ -49,6 +53,9 @@ const OPERATIONS: [&str; 4] = ["--replace ", "--remove ", "--restore ", "--recov
 /// How one stack is named in commands.
 #[derive(Clone, Debug)]
 pub struct Commands {
+    /// As it is typed: a file, or a namespace and a name.
+    stack: String,
+    /// As plans call its file.
     file: String,
     /// The flags that choose the cluster, for this tool and for kubectl. Only kubectl needs the file's context.
     connection: [String; 2],
@@ -67,7 +74,7 @@ impl Commands {
         };
         let typed = global.context.as_deref();
         let connection = [flags(typed), flags(typed.or(loaded.checked.stack.context.as_deref()))];
-        Commands { file: quoted(&loaded.file), connection }
+        Commands { stack: stacks::typed(loaded, global), file: quoted(&loaded.file), connection }
     }
 
     /// The text with whole commands. Without a stack that was `found`, only those that name a file are completed.
@@ -134,7 +141,8 @@ impl Commands {
             .iter()
             .find_map(|command| Some((*command, words.strip_prefix(command)?.strip_prefix(' ')?)));
         let (command, rest) = named.or(is_operation.then_some(("apply", words)))?;
-        let after_file = ["FILE", &self.file].into_iter().find_map(|file| rest.strip_prefix(file));
+        let after_file =
+            ["FILE", &self.stack, &self.file].into_iter().find_map(|file| rest.strip_prefix(file));
         let flags = match after_file.filter(|flags| flags.is_empty() || flags.starts_with(' ')) {
             Some(flags) => flags.strip_prefix(connection.as_str()).unwrap_or(flags).to_owned(),
             None if rest.starts_with("--") && found.is_some() => format!(" {rest}"),
@@ -146,7 +154,7 @@ impl Commands {
         }
         Some(format!(
             "{PROGRAM} {command} {}{connection}{flags}{}",
-            self.file,
+            self.stack,
             allowances.unwrap_or_default()
         ))
     }

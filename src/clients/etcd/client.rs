@@ -218,7 +218,7 @@ impl Client {
         Ok(self.ask(CHANGE_DEADLINE, message, call).await?.id)
     }
 
-    /// Stores a value; returns the revision at which it was written. Only tests write keys.
+    /// Stores a value; returns the revision at which it was written.
     pub async fn put(&self, key: impl Into<Vec<u8>>, value: impl Into<Vec<u8>>) -> Result<i64, Error> {
         let message = proto::PutRequest { key: key.into(), value: value.into(), lease: 0 };
         let call = async |channel, request| KvClient::new(channel).put(request).await;

@@ -37,10 +37,28 @@ impl Reader {
     ///
     /// [`Error::NewerJournal`], or if every request would fail.
     pub async fn journal(&self, names: &Names) -> Result<Lookup<(Journal, Version)>, Error> {
-        Ok(match self.get(&names.journal()).await {
+        self.journal_in(&names.journal()).await
+    }
+
+    /// The namespace and the name of each stack in one namespace, or in all.
+    pub(crate) async fn stacks(&self, namespace: Option<&str>) -> Result<Vec<(String, String)>, Error> {
+        let path = format!("{}?labelSelector={STACK_LABEL}", path::collection(Kind::ConfigMap, namespace));
+        let named = |item: Value| {
+            let text = |place: &str| item.pointer(place)?.as_str();
+            let (namespace, stack) =
+                (text("/metadata/namespace")?, item["metadata"]["labels"][STACK_LABEL].as_str()?);
+            let is_journal = text("/metadata/name")? == Names::journal_of(namespace, stack).name;
+            is_journal.then(|| (namespace.to_owned(), stack.to_owned()))
+        };
+        self.http.pages(&path, Content::Metadata, named).await
+    }
+
+    /// Reads the journal in this ConfigMap.
+    pub(crate) async fn journal_in(&self, key: &ObjectKey) -> Result<Lookup<(Journal, Version)>, Error> {
+        Ok(match self.get(key).await {
             Ok(Some(body)) => {
-                has_known_format(names, &body)?;
-                parse(&body).map_or_else(|reason| Lookup::Failed(unreadable(names, &reason)), Lookup::Found)
+                has_known_format(key, &body)?;
+                parse(&body).map_or_else(|reason| Lookup::Failed(unreadable(key, &reason)), Lookup::Found)
             }
             Ok(None) => Lookup::Absent,
             Err(error) if error.is_fatal() => return Err(error),
@@ -101,7 +119,7 @@ impl Writer {
     /// left to whoever needs its contents.
     pub(super) async fn knows_journal_format(&self, names: &Names) -> Result<(), Error> {
         match self.http.get(&path::object(&names.journal())).await {
-            Ok(answer) => has_known_format(names, &answer.body),
+            Ok(answer) => has_known_format(&names.journal(), &answer.body),
             Err(error) if error.is_fatal() => Err(error),
             Err(_) => Ok(()),
         }
@@ -148,10 +166,10 @@ impl Writer {
     }
 }
 
-fn has_known_format(names: &Names, body: &Value) -> Result<(), Error> {
+fn has_known_format(key: &ObjectKey, body: &Value) -> Result<(), Error> {
     match body.pointer("/data/format_version").and_then(Value::as_str) {
         Some(format) if !KNOWN_FORMATS.contains(&format) => {
-            Err(Error::NewerJournal { journal: names.journal(), format: format.to_owned() })
+            Err(Error::NewerJournal { journal: key.clone(), format: format.to_owned() })
         }
         _ => Ok(()),
     }
@@ -159,13 +177,13 @@ fn has_known_format(names: &Names, body: &Value) -> Result<(), Error> {
 
 /// Deleting it helps: the next apply records the members that answer, like those
 /// of any cluster without a journal.
-fn unreadable(names: &Names, reason: &str) -> String {
-    let key = names.journal();
+fn unreadable(key: &ObjectKey, reason: &str) -> String {
     format!(
         "`{key}` is not a valid journal: {reason}. If it cannot be repaired and all members are running, delete it \
          with `kubectl -n {} delete configmap {}`: the next apply records the members again, but the history of \
          past runs is lost, and `--restore previous` will no longer work",
-        names.namespace, key.name
+        key.namespace.as_deref().unwrap_or_default(),
+        key.name
     )
 }
 

@@ -45,7 +45,7 @@ pub fn alerts(stack: &Stack, names: &Names) -> Vec<Value> {
             "EtcdGuardBreakerOpen",
             "1m",
             format!("max by (repair) ({}) == 1", metric("guard_breaker_open")),
-            "its guard has stopped the repair {{ $labels.repair }}; `etcdctl-stack status` says why",
+            "its guard has stopped the repair {{ $labels.repair }}",
         ),
         warning(
             "EtcdCertificateExpiring",

@@ -49,10 +49,10 @@ impl Guard<'_> {
     /// Returns whether that is done with: if the API server does not answer, it is tried again.
     pub(super) async fn tell(&self, notice: &Notice) -> bool {
         let (reason, set) = (notice.reason.to_string(), self.names.stateful_set());
-        (self.log)(&format!("{reason}: {}", notice.message));
+        let message = self.names.in_commands(&notice.message);
+        (self.log)(&format!("{reason}: {message}"));
         let about = (&set, self.told.about.as_deref());
-        let told =
-            self.writer.event(about, (&reason, &notice.message), !notice.is_good_news(), self.handle.now());
+        let told = self.writer.event(about, (&reason, &message), !notice.is_good_news(), self.handle.now());
         let Err(error) = told.await else { return true };
         (self.log)(&format!("no Event was written: {error}"));
         !error.is_ambiguous()

@@ -27,10 +27,11 @@ pub fn remedy(remedy: &Remedy, target: &str, style: Style) -> String {
         ),
         Remedy::Edit { set, purpose } => {
             let set: Vec<String> = set.iter().map(|(key, value)| format!("`{key}` to \"{value}\"")).collect();
-            words(
-                "Next: ",
-                &format!("in {file}, set {}, because {purpose}. Then run `status` again", set.join(" and ")),
-            )
+            let (file, then) = match file.starts_with("-n ") {
+                true => ("the stack file or the chart's values", "apply that"),
+                false => (file, "run `status` again"),
+            };
+            words("Next: ", &format!("in {file}, set {}, because {purpose}. Then {then}", set.join(" and ")))
         }
         Remedy::ByHand { what } => words("Next: ", what),
         Remedy::NoCopy { what } => words(&style.bad("No copy of the data is left: "), what),

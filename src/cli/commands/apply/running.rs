@@ -148,7 +148,8 @@ impl Applying<'_> {
         let how = render::mismatch(Approved::Plan(&ready.planned().plan), &planned.plan, output.progress);
         let (first, now) = (&ready.planned().plan, &planned.plan);
         let repeats = destroys_other((&first.steps, &first.intended), (&now.steps, &now.intended));
-        if repeats || !approving.takes_any_plan() {
+        // Another run may have applied a newer file than the one that was taken from the journal.
+        if repeats || !approving.takes_any_plan() || global.namespace.is_some() {
             let help = "run `plan` again, and approve the new plan";
             output.error(CHANGED, None);
             output.say(&format!("{how}{}", output.progress.wrap("  help: ", 8, help)));

@@ -1,0 +1,31 @@
+//! `probe`: writes a key, reads it back and deletes it.
+
+use std::{path::Path, time::Instant};
+
+use super::changes::healthy_member;
+use crate::{
+    cli::{arguments::Global, exit::Exit, files::stacks, terminal::output::Output},
+    clients::etcd::{Client, Error, KeyWrite},
+    value::key::Key,
+};
+
+/// Asks one healthy member. A write and a linearizable read each need a quorum.
+pub async fn probe(file: &Path, global: &Global, output: &Output) -> Result<Exit, Exit> {
+    let loaded = stacks::load(file, global, output).await?;
+    let failed = |why: &str| {
+        output.error(&format!("the probe failed: {why}"), Some("`status FILE` shows the members"))
+    };
+    let member = healthy_member(&loaded, global).await.map_err(|why| failed(&why))?;
+    let (key, began) = (format!("/etcdctl-stack/probe/{}", output.now().as_nanosecond()), Instant::now());
+    if !comes_back(&member, &key).await.map_err(|error| failed(&error.to_string()))? {
+        return Err(failed(&format!("another client has changed {key}")));
+    }
+    Ok(output.answer(&format!("Wrote, read and deleted {key} in {} ms.\n", began.elapsed().as_millis())))
+}
+
+async fn comes_back(member: &Client, key: &str) -> Result<bool, Error> {
+    let seen = member.put(key, key).await?;
+    let read = member.get(key, true).await?;
+    let deleted = member.write_keys(&[KeyWrite { key: Key(key.into()), value: None, seen }]).await?;
+    Ok(read.is_some_and(|entry| entry.value == key.as_bytes()) && deleted == [true])
+}

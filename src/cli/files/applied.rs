@@ -1,0 +1,175 @@
+//! Stacks that are named with `--namespace`. Their file is the one that was last applied, from the journal.
+
+use std::path::{Path, PathBuf};
+
+use futures::{StreamExt, stream};
+
+use super::{folders::Found, stacks};
+use crate::{
+    cli::{arguments::Global, exit::Exit, fleet::Entry, terminal::output::Output},
+    clients::kubernetes::Reader,
+    desired::Names,
+    engine::stack_file::StackFile,
+    output::render::when,
+    report::short_name,
+    stack::parse_stored,
+    world::observed::{Lookup, journal::Run},
+};
+
+/// What the commands for one stack get if nothing is named.
+const UNNAMED: &str = "stack.toml";
+/// How many journals are read at once.
+const AT_ONCE: usize = 10;
+
+/// The stack with this name, or the only one of the namespace. Says which file that is.
+pub async fn one(
+    named: &[PathBuf],
+    namespace: &str,
+    global: &Global,
+    output: &Output,
+) -> Result<StackFile, Exit> {
+    find(named, namespace, global, output).await?.ok_or_else(|| {
+        let name = named.first().map(|name| format!(" `{}`", name.display())).unwrap_or_default();
+        let what = format!("namespace `{namespace}` has no stack{name}");
+        output.error(&what, Some("`etcdctl-stack status -A` lists the stacks of this Kubernetes cluster"))
+    })
+}
+
+/// The same; `None` if there is no such stack.
+pub async fn find(
+    named: &[PathBuf],
+    namespace: &str,
+    global: &Global,
+    output: &Output,
+) -> Result<Option<StackFile>, Exit> {
+    let names = named.iter().filter(|name| **name != Path::new(UNNAMED) || named.len() > 1);
+    let mut names = names.map(|name| as_name(name, output)).collect::<Result<Vec<_>, _>>()?;
+    as_name(Path::new(namespace), output)?;
+    let reader = reader(global, output).await?;
+    if names.is_empty() {
+        names = listed(&reader, Some(namespace), output).await?.into_iter().map(|(_, name)| name).collect();
+    }
+    let name = match names.as_slice() {
+        [] => return Ok(None),
+        [name] => name,
+        all => {
+            let what = format!("this command takes one stack of namespace `{namespace}`");
+            return Err(output.error(&what, Some(&format!("name one of {}", all.join(", ")))));
+        }
+    };
+    let read = read(&reader, namespace, name).await.map_err(|reason| output.error(&reason, None))?;
+    Ok(read.map(|(loaded, run)| {
+        let (target, who) = (stacks::target(&loaded, global), short_name(&run.who));
+        output.say(&output.progress.wrap(
+            "",
+            0,
+            &format!(
+                "Using the stack file of the last run, {} by {who}: `etcdctl-stack history {target} --print-file`",
+                when(run.started_at)
+            ),
+        ));
+        loaded
+    }))
+}
+
+/// Every stack of one namespace, or of all.
+pub async fn all(namespace: Option<&str>, global: &Global, output: &Output) -> Result<Vec<Entry>, Exit> {
+    namespace.map(|namespace| as_name(Path::new(namespace), output)).transpose()?;
+    let reader = reader(global, output).await?;
+    let entry = async |(namespace, name): (String, String)| {
+        let file = format!("{namespace}/{name}");
+        let loaded =
+            read(&reader, &namespace, &name).await.transpose()?.map(|(loaded, _)| loaded).map_err(|why| {
+                output.error(&why, None);
+                vec![stacks::unplaced("stack::unreadable", &file, why, "")]
+            });
+        Some(Entry { found: Found::named(Path::new(&file)), loaded })
+    };
+    let entries = stream::iter(listed(&reader, namespace, output).await?).map(entry).buffered(AT_ONCE);
+    let entries: Vec<Entry> = entries.collect::<Vec<_>>().await.into_iter().flatten().collect();
+    output.say(match entries.is_empty() {
+        true => "No stacks were found.",
+        false => "Using the stack files of their last runs.",
+    });
+    Ok(entries)
+}
+
+/// Names the stacks that run in the contexts of these files and have none, as far as they may be listed.
+pub async fn name_others(entries: &[Entry], global: &Global, output: &Output) {
+    let mut contexts: Vec<&StackFile> = entries.iter().flat_map(|entry| &entry.loaded).collect();
+    contexts.sort_by_key(|file| &file.checked.stack.context);
+    contexts.dedup_by_key(|file| &file.checked.stack.context);
+    let others = async |file: &StackFile| {
+        let context = &file.checked.stack.context;
+        let reader = global.cluster_for(file).await.ok()?.reader();
+        let has_file = |namespace: &str, name: &str| {
+            let mut stacks = entries.iter().filter_map(Entry::stack);
+            stacks.any(|it| {
+                (it.context == *context || it.context.is_none() || context.is_none())
+                    && it.namespace == namespace
+                    && it.name == name
+            })
+        };
+        let mut all = reader.stacks(None).await.ok()?;
+        all.retain(|(namespace, name)| !has_file(namespace, name));
+        let names: Vec<String> = all.iter().map(|(namespace, name)| format!("{namespace}/{name}")).collect();
+        let names = crate::cli::fleet::contexts::listed(&Vec::from_iter(names.iter().map(String::as_str)));
+        let place = context.as_ref().map(|context| format!(" in context `{context}`")).unwrap_or_default();
+        (!all.is_empty())
+            .then(|| format!("Stacks{place} that have no file here: {names}. `status -A` shows them."))
+    };
+    for line in futures::future::join_all(contexts.into_iter().map(others)).await.into_iter().flatten() {
+        output.say(&output.progress.wrap("", 0, &line));
+    }
+}
+
+async fn reader(global: &Global, output: &Output) -> Result<Reader, Exit> {
+    Ok(global.cluster().await.map_err(|error| output.cluster_error(&error))?.reader())
+}
+
+async fn listed(
+    reader: &Reader,
+    namespace: Option<&str>,
+    output: &Output,
+) -> Result<Vec<(String, String)>, Exit> {
+    reader.stacks(namespace).await.map_err(|error| {
+        let help = error.help().unwrap_or("name the stack, as in `etcdctl-stack status -n NAMESPACE NAME`");
+        output.error(&format!("cannot list the stacks: {error}"), Some(help))
+    })
+}
+
+/// A name goes into the path of a request.
+fn as_name(typed: &Path, output: &Output) -> Result<String, Exit> {
+    let name = typed.display().to_string();
+    if !name.is_empty() && name.chars().all(|it| it.is_ascii_lowercase() || it.is_ascii_digit() || it == '-')
+    {
+        return Ok(name);
+    }
+    let help = "`--namespace` names a running stack, as in `-n etcd-orders orders`. A file sets `stack.namespace` instead";
+    Err(output.error(&format!("`{name}` is not the name of a stack or a namespace"), Some(help)))
+}
+
+async fn read(reader: &Reader, namespace: &str, name: &str) -> Result<Option<(StackFile, Run)>, String> {
+    let run = match reader
+        .journal_in(&Names::journal_of(namespace, name))
+        .await
+        .map_err(|error| error.to_string())?
+    {
+        Lookup::Found((journal, _)) => journal.run.filter(|run| !run.stack.is_empty()),
+        Lookup::Absent => return Ok(None),
+        Lookup::Failed(reason) => return Err(reason),
+    };
+    let file = format!("{namespace}/{name}");
+    let unusable = |why: &str| format!("the journal of {file} {why}: name its stack file instead");
+    let run = run.ok_or_else(|| unusable("has no file"))?;
+    let mut checked = parse_stored(&file, &run.stack).map_err(|findings| {
+        unusable(&format!("has a file that this version does not accept ({findings})"))
+    })?;
+    // A backup tool may have restored the journal here.
+    if (checked.stack.namespace.as_str(), checked.stack.name.as_str()) != (namespace, name) {
+        return Err(unusable(&format!("is that of {}/{}", checked.stack.namespace, checked.stack.name)));
+    }
+    // Whoever applied it may have another name for this cluster.
+    checked.stack.context = None;
+    Ok(Some((StackFile { file, text: run.stack.clone(), checked }, run)))
+}
