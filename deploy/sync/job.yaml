@@ -35,7 +35,7 @@ spec:
           terminationMessagePolicy: FallbackToLogsOnError
           securityContext:
             allowPrivilegeEscalation: false
-            # A snapshot here would be deleted with the pod. So a plan that saves one fails before it
+            # A snapshot here would be deleted with the pod. So a plan that saves one is blocked before it
             # changes anything, unless the stack has `backup.bucket` and `backup.image`.
             readOnlyRootFilesystem: true
             capabilities: { drop: [ALL] }

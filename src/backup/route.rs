@@ -1,8 +1,13 @@
 //! Where a new snapshot goes, and who takes it there. A plan prints its route, and the run follows it.
 
-use std::path::Path;
+use std::{io, path::Path};
 
-use crate::{plan::Plan, stack::Stack};
+use rustix::fs::{Access, access};
+
+use crate::{
+    plan::{Blocked, Code, Plan, Step},
+    stack::Stack,
+};
 
 /// The way of a snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -96,10 +101,33 @@ impl Route {
         }
     }
 
+    /// Why a plan that saves a snapshot on this route may not begin: it would stop part way, and a `destroy` only
+    /// after it has shut clients out.
+    pub(crate) fn refusal(self, plan: &Plan, folder: Option<&Path>) -> Option<Blocked> {
+        let route = if plan.intended.end.is_some() { self.by_port_forward() } else { self };
+        if matches!(route, Route::ByPod(_)) || !plan.steps.iter().any(Step::saves_snapshot) {
+            return None;
+        }
+        let reason = match folder {
+            Some(folder) => {
+                format!("the snapshot cannot be saved in `{}`: {}", folder.display(), writable(folder).err()?)
+            }
+            None => "there is no folder to save the snapshot in".to_owned(),
+        };
+        let help = "name a folder that can be written, with `--snapshot-dir` or ESTACK_SNAPSHOT_DIR";
+        Some(Blocked::because(Code::NoSnapshot, reason, help))
+    }
+
     /// The route from a member that no pod can reach, as before its stack is destroyed.
     pub fn by_port_forward(self) -> Self {
         if let Route::ByPod(fallback) = self { Route::ThroughHere(fallback) } else { self }
     }
+}
+
+/// Fails unless a folder can be written, or created.
+fn writable(folder: &Path) -> io::Result<()> {
+    let there = folder.ancestors().find(|one| one.exists()).unwrap_or(Path::new("."));
+    Ok(access(there.join("."), Access::WRITE_OK)?)
 }
 
 #[cfg(test)]

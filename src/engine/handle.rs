@@ -24,6 +24,7 @@ use super::{
     stack_file::StackFile,
 };
 use crate::{
+    backup::route::{FolderFrom, Risk, Route, Saver},
     backup::snapshot,
     clients::kubernetes::{Answers, Clock, Cluster, Connect, Error, Reader, Writer},
     plan::{Action, Approval, Intent, NotApproved, Plan, SnapshotFile},
@@ -210,6 +211,17 @@ impl Handle {
         stop: &Stop,
         events: &mut dyn FnMut(Event),
     ) -> Result<Report, Refused> {
+        let (Planned { plan, desired, observed }, folder) = (ready.planned(), settings.snapshots.as_deref());
+        let route =
+            Route::of(&desired.stack, Saver::Run(FolderFrom::setting(folder), Risk::of(plan, |_| true)));
+        if let Some(reason) = route.refusal(plan, folder) {
+            let plan = Plan { blocked: vec![reason], ..plan.clone() };
+            return Err(Refused::Blocked(Box::new(Planned {
+                plan,
+                desired: desired.clone(),
+                observed: observed.clone(),
+            })));
+        }
         let locked = Box::pin(self.lock(ready, settings, |_| {})).await.map_err(Refused::Cluster)?;
         let ended = Box::pin(locked.run(ready.planned(), stop, events)).await;
         locked.unlock().await;

@@ -1,6 +1,9 @@
 //! `apply`: plan, show, ask, lock, plan again, compare, carry out, check again.
 
-use std::path::PathBuf;
+use std::{
+    path::PathBuf,
+    time::{Duration, Instant},
+};
 
 use super::plan;
 use crate::{
@@ -103,8 +106,18 @@ async fn apply_loaded(
     let notes = Finder::new(&loaded.checked.stack, folder, output).resolve(&mut intent).await?;
     let cluster = global.cluster_for(&loaded).await.map_err(|error| events.failed(&error))?;
     let cluster = &cluster.with_snapshots_in(snapshot_folder::folder(folder));
-    let proposal = cluster.propose(&loaded, intent, approval.as_ref()).await;
-    let mut proposal = proposal.map_err(|why| not_ready(&why, None, approving, output))?;
+    let began = Instant::now();
+    let mut proposal = loop {
+        let proposal = cluster.propose(&loaded, intent.clone(), approval.as_ref()).await;
+        let proposal = proposal.map_err(|why| not_ready(&why, None, approving, output))?;
+        let Planned { plan, observed, .. } = &proposal.planned;
+        // In the middle of another run, a cluster can look as if something were wrong with it.
+        let is_busy = observed.live.lease.found().is_some_and(|holder| holder.until > cluster.now());
+        if plan.is_applicable() || !is_busy || began.elapsed() >= how.lock_timeout {
+            break proposal;
+        }
+        tokio::time::sleep(Duration::from_secs(2)).await;
+    };
     proposal.planned.plan.warnings.extend(notes);
     let Some(ready) = present(proposal, Turn::First, &loaded, approving, global, output)? else {
         return Ok(Exit::Success);
@@ -112,7 +125,7 @@ async fn apply_loaded(
     let settings = Settings {
         allowances: approving.allowances(&ready.planned().plan, output)?,
         step_timeout: how.step_timeout,
-        lock_timeout: how.lock_timeout,
+        lock_timeout: how.lock_timeout.saturating_sub(began.elapsed()),
         snapshots: snapshot_folder::folder(folder),
     };
     let applying = Applying { cluster, loaded: &loaded, approving, global, settings, output };
@@ -147,6 +160,7 @@ fn present<'a>(
 ) -> Result<Option<Ready<'a>>, Exit> {
     let folder = approving.arguments.how.snapshot_dir.as_deref();
     snapshots::announce(&mut proposal.planned.plan, &loaded.checked.stack, folder);
+    snapshots::check_folder(&mut proposal.planned.plan, &loaded.checked.stack, folder);
     Commands::of(loaded, global).in_planned(&mut proposal.planned, output.now());
     show(&proposal, turn, loaded, approving, global, output)?;
     proposal.ready().map_err(|why| not_ready(&why, None, approving, output))

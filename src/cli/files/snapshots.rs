@@ -53,6 +53,12 @@ pub fn announce(plan: &mut Plan, stack: &Stack, given: Option<&Path>) {
     plan.warnings.push(format!("the snapshot will be saved to {to}"));
 }
 
+/// Blocks a plan whose snapshot this machine could not save.
+pub fn check_folder(plan: &mut Plan, stack: &Stack, given: Option<&Path>) {
+    let route = Route::of(stack, Saver::Run(folder_from(given), Risk::of(plan, |_| true)));
+    plan.blocked.extend(route.refusal(plan, folder(given).as_deref()));
+}
+
 /// Why a folder will not be kept.
 fn why_not_kept(folder: &Path, temporary: &Path, of_a_runner: bool) -> Option<&'static str> {
     if folder.starts_with(temporary) {
