@@ -253,7 +253,8 @@ fn volumes(given: Given<'_>) -> Option<Check> {
 fn dry_run(name: &str, key: &ObjectKey, observed: &Observed, more: bool) -> Checked {
     let kind = key.kind;
     let is_of = |place: &ObjectKey| place.namespace.is_none() && key.namespace.as_ref() == Some(&place.name);
-    let there = observed.live.objects.iter().any(|(key, found)| is_of(key) && found.found().is_some());
+    let there =
+        observed.live.objects.iter().any(|(key, found)| is_of(key) && !matches!(found, Lookup::Absent));
     match observed.proposals.get(key) {
         None if there => unchecked(name, NOBODY_ASKED),
         None | Some(Proposal::NamespaceMissing) => unchecked(

@@ -135,10 +135,10 @@ impl<'a> Walk<'a> {
                 Some(self.table(path, schema, table))
             }
             DeValue::Array(items) => self.items(path, &schema["items"], items.iter()),
-            DeValue::Integer(_) => self.integer(path, schema, got),
+            DeValue::Integer(_) | DeValue::Float(_) => self.integer(path, schema, got),
             DeValue::String(text) => self.text(path, schema, text),
             DeValue::Boolean(value) => Some(json!(value)),
-            DeValue::Float(_) | DeValue::Datetime(_) => None,
+            DeValue::Datetime(_) => None,
         }
     }
 
@@ -275,8 +275,8 @@ impl<'a> Walk<'a> {
     }
 
     fn integer(&mut self, path: &str, schema: &Value, value: &DeValue<'_>) -> Option<Value> {
-        let number = value.as_integer()?;
-        let parsed = i64::from_str_radix(&number.as_str().replace('_', ""), number.radix()).ok();
+        let (number, radix) = whole(value)?;
+        let parsed = i64::from_str_radix(&number.replace('_', ""), radix).ok();
         let (low, high) = (schema["minimum"].as_i64(), schema["maximum"].as_i64());
         let fits = |n: &i64| low.is_none_or(|low| *n >= low) && high.is_none_or(|high| *n <= high);
         if let Some(number) = parsed.filter(fits) {
@@ -287,7 +287,7 @@ impl<'a> Walk<'a> {
             (Some(low), None) => format!("must be {low} or more"),
             _ => "the number is too large".to_owned(),
         };
-        let message = format!("`{path}` is {}, which is out of range", number.as_str());
+        let message = format!("`{path}` is {number}, which is out of range");
         self.finder.error("stack::out_of_range", path, message).label(range);
         None
     }
@@ -307,9 +307,21 @@ impl<'a> Walk<'a> {
     }
 }
 
+/// The digits and the radix of a whole number. Helm writes the 3 of a values file as `3.0`.
+fn whole(value: &DeValue<'_>) -> Option<(String, u32)> {
+    match value {
+        DeValue::Integer(number) => Some((number.as_str().to_owned(), number.radix())),
+        DeValue::Float(number) => {
+            let number = number.as_str().parse::<f64>().ok().filter(|number| number.fract() == 0.0)?;
+            Some((format!("{number:.0}"), 10))
+        }
+        _ => None,
+    }
+}
+
 fn has_type(value: &DeValue<'_>, wanted: &str) -> bool {
     match wanted {
-        "integer" => value.is_integer(),
+        "integer" => whole(value).is_some(),
         "boolean" => value.is_bool(),
         "array" => value.is_array(),
         "object" => value.is_table(),

@@ -47,7 +47,8 @@ fn needed(desired: &Desired) -> Vec<Permission> {
     need(Kind::PersistentVolumeClaim, &["get", "list", "create", "patch", "delete"], namespace);
     need(Kind::Pod, &["get", "list", "create", "delete"], namespace);
     need(Kind::Lease, &["get", "create", "update"], namespace);
-    need(Kind::Namespace, &["get"], None);
+    // A request for a namespace counts as one within it, so a Role is enough.
+    need(Kind::Namespace, &["get"], namespace);
     if desired.stack.create_namespace {
         need(Kind::Namespace, &["create"], None);
     }
