@@ -6,6 +6,7 @@
 
 #![expect(clippy::print_stdout, reason = "says what is left out")]
 
+mod chart;
 mod charts;
 mod dashboard;
 mod deploy;

@@ -36,9 +36,15 @@ impl ArgoCd {
     /// deleted anything else in the namespace, except resources of these kinds.
     #[track_caller]
     pub fn prunes_only_a_decoy(&self, place: &Place, except: &[&str]) {
+        self.prunes_only_a_decoy_of(&place.name, place, except);
+    }
+
+    /// The same for an application with this name.
+    #[track_caller]
+    pub fn prunes_only_a_decoy_of(&self, application: &str, place: &Place, except: &[&str]) {
         place.kubectl(&["create", "configmap", "decoy"]).expect(0);
         place
-            .kubectl(&["label", "configmap", "decoy", &format!("app.kubernetes.io/instance={}", place.name)])
+            .kubectl(&["label", "configmap", "decoy", &format!("app.kubernetes.io/instance={application}")])
             .expect(0);
         wait_until("the decoy is pruned", 180, || place.uid("configmap", "decoy").is_empty());
         let log = std::fs::read_to_string(std::env::var("CLUSTER_AUDIT_LOG").expect("an audit log"))

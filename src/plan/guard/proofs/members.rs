@@ -21,8 +21,10 @@ fn need(scene: Scene<'_>, waits: &mut Waits, known: &Known<'_>) -> Option<Need> 
         let need = Need::new(scene, repair, proof, "");
         return Some(Need { subject, obstacle: no_quorum(scene), is_free: true, ..need });
     }
-    // At a terminal, `apply` asks before it deletes the claim.
-    let (id, need) = (known.id()?, Need::new(scene, repair, proof, &format!("--replace {subject}")));
+    let claim = known.claim.filter(|claim| !claim.terminating && !scene.desired.names.data_in_pods);
+    let allowance = claim.map(|claim| format!(" --allow-data-loss {}", claim.name)).unwrap_or_default();
+    let (id, need) =
+        (known.id()?, Need::new(scene, repair, proof, &format!("--replace {subject}{allowance}")));
     let need = Need { subject, identity: id.to_string(), obstacle: too_frail(scene, Some(known)), ..need };
     if repair == Repair::LostNode {
         return Some(need);

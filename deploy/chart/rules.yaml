@@ -1,0 +1,19 @@
+# What the Jobs may do in the namespace of the release. deploy/apply.yaml and deploy/apply-guard.yaml say why.
+- { apiGroups: [""], resources: [namespaces], verbs: [get] }
+- { apiGroups: [""], resources: [secrets, services, serviceaccounts], verbs: [get, create, patch, delete] }
+- { apiGroups: [""], resources: [configmaps], verbs: [get, list, watch, create, patch, update, delete] }
+- { apiGroups: [""], resources: [persistentvolumeclaims], verbs: [get, list, create, patch, delete] }
+- { apiGroups: [""], resources: [pods], verbs: [get, list, watch, create, delete] }
+- { apiGroups: [""], resources: [pods/portforward], verbs: [get, create] }
+- { apiGroups: [""], resources: [pods/log], verbs: [get] }
+- { apiGroups: [""], resources: [events], verbs: [list, create] }
+- { apiGroups: [""], resources: [resourcequotas], verbs: [list] }
+- { apiGroups: [apps], resources: [statefulsets], verbs: [get, list, watch, create, patch, delete] }
+- { apiGroups: [apps], resources: [deployments], verbs: [get, create, patch, delete] }
+- { apiGroups: [apps], resources: [controllerrevisions], verbs: [list] }
+- { apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [get, create, patch, delete] }
+- { apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: [get, create, patch, delete] }
+- { apiGroups: [batch], resources: [cronjobs], verbs: [get, create, patch, delete] }
+- { apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, create, update, delete] }
+- { apiGroups: [rbac.authorization.k8s.io], resources: [roles, rolebindings], verbs: [get, create, patch, delete] }
+- { apiGroups: [authorization.k8s.io], resources: [localsubjectaccessreviews], verbs: [create] }

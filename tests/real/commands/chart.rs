@@ -1,0 +1,264 @@
+//! The Helm chart with real Helm, and the commands of someone who has no stack file.
+
+use std::{
+    fs,
+    path::{Path, PathBuf},
+    process::Command,
+};
+
+use serde_json::{Value, json};
+
+use crate::harness::{
+    argo_cd::ArgoCd,
+    kubernetes::{Ended, Place, kubectl, run, says, wait_until},
+    load::Load,
+    typing::{after, quoted},
+};
+
+const CHART: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/deploy/chart");
+const IMAGE: &str = concat!("etcdctl-stack:", env!("CARGO_PKG_VERSION"));
+
+/// A pod that is only Ready once it reads from etcd with a password. An etcd of its own keeps it running.
+const WEB: &str = "
+apiVersion: v1
+kind: Secret
+metadata: { name: web }
+stringData: { password: open-sesame }
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata: { name: web }
+spec:
+  selector: { matchLabels: { app: web } }
+  template:
+    metadata: { labels: { app: web } }
+    spec:
+      terminationGracePeriodSeconds: 0
+      containers:
+        - name: web
+          image: registry.k8s.io/etcd:v3.6.16
+          command: [etcd, --data-dir=/tmp/idle]
+          readinessProbe: { exec: { command: [etcdctl, get, /web/a] }, timeoutSeconds: 5 }
+          env:
+            - { name: ETCDCTL_ENDPOINTS, value: 'https://shop-etcd:2379' }
+            - { name: ETCDCTL_INSECURE_SKIP_TLS_VERIFY, value: 'true' }
+            - { name: ETCDCTL_USER, value: web }
+            - { name: ETCDCTL_PASSWORD, valueFrom: { secretKeyRef: { name: web, key: password } } }
+";
+
+/// The namespace of a release whose stack is `RELEASE-etcd`.
+fn place(release: &str) -> Place {
+    let place = Place::new(&format!("{release}-etcd"), "");
+    kubectl(&["create", "namespace", &place.namespace]).expect(0);
+    place
+}
+
+impl Place {
+    fn helm(&self, rest: &str) -> Ended {
+        self.types(&format!("helm --namespace {} {rest}", self.namespace))
+    }
+
+    /// The tool, with the stack's name in the place of its file.
+    fn by_name(&self, command: &str, rest: &str) -> Ended {
+        self.types(&format!("etcdctl-stack {command} -n {} {} {rest}", self.namespace, self.name))
+    }
+
+    /// Writes a parent chart with these templates and values for etcd, and ours as its dependency.
+    fn parent(&self, templates: &str, mut values: Value) -> String {
+        let folder = self.file.with_file_name("parent");
+        values["tool"]["image"] = json!(IMAGE);
+        let chart =
+            "apiVersion: v2\nname: parent\nversion: 1.0.0\ndependencies: [{ name: etcd, version: '*' }]\n";
+        let _none_yet = fs::remove_dir_all(folder.join("charts"));
+        write(&folder, &[("Chart.yaml", chart), ("templates/all.yaml", templates), ("charts/.keep", "")]);
+        write(&folder, &[("values.yaml", &json!({ "etcd": values }).to_string())]);
+        run(Command::new("cp").args(["-r", CHART]).arg(folder.join("charts/etcd"))).expect(0);
+        folder.display().to_string()
+    }
+
+    /// The harness reads the stack file.
+    fn gets_the_applied_file(&self) {
+        fs::write(&self.file, self.by_name("history", "--print-file").expect(0).stdout)
+            .expect("a writable file");
+    }
+
+    fn names_of(&self, kinds: &str) -> Vec<String> {
+        self.kubectl(&["get", kinds, "-o", "name"]).expect(0).stdout.lines().map(str::to_owned).collect()
+    }
+}
+
+fn write(folder: &Path, files: &[(&str, &str)]) {
+    for (name, text) in files {
+        fs::create_dir_all(folder.join(name).with_file_name("")).expect("a writable folder");
+        fs::write(folder.join(name), text).expect("a writable folder");
+    }
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn a_release_is_installed_named_in_commands_and_uninstalled_with_its_data_kept() {
+    let place = place("one");
+    let install = format!("install one {CHART} --set tool.image={IMAGE},cluster.members=1,storage.size=1Gi");
+    let notes = place.helm(&install).expect(0).stdout;
+    for line in after(&notes, "  etcdctl-stack ") {
+        says(
+            &place.types(&format!("etcdctl-stack {line}")).expect(0),
+            &["Using the stack file of the last run"],
+        );
+    }
+    place.helm("test one").expect(0);
+    says(&place.types("etcdctl-stack status -A"), &[&format!("{}/one-etcd", place.namespace)]);
+    let unnamed = place.types(&format!("etcdctl-stack plan -n {} --restart", place.namespace)).expect(3);
+    says(&unnamed, &[&format!("apply -n {} one-etcd --restart", place.namespace)]);
+    says(
+        &place.types(&format!("etcdctl-stack status -n {} two", place.namespace)).expect(1),
+        &["has no stack `two`"],
+    );
+    let no_folder = place.by_name("destroy", "--auto-approve --snapshot-dir /dev/null/snapshots").expect(3);
+    says(&no_folder, &["the snapshot cannot be saved"]);
+    place.by_name("probe", "").expect(0);
+
+    place.helm("uninstall one").expect(0);
+    assert_eq!(place.names_of("statefulset,service,role"), [""; 0]);
+    place.helm(&install).expect(0);
+    says(&place.by_name("connect", "-- etcdctl get greeting").expect(0), &["hello"]);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_parent_chart_is_scaled_upgraded_rolled_back_and_installed_again() {
+    let place = place("shop");
+    let values = json!({
+        "cluster": { "members": 3, "version": "3.6.16" },
+        "storage": { "size": "1Gi", "on_scale_down": "delete" },
+        "placement": { "nodes": "off" },
+        "tls": { "client": { "mode": "server" } },
+        "auth": {
+            "enabled": true,
+            "roles": [{ "name": "web", "permissions": [{ "prefix": "/web/", "access": "read" }] }],
+            "users": [{ "name": "web", "roles": ["web"], "password_secret": "web" }],
+        },
+    });
+    let chart = place.parent(WEB, values);
+    let upgrade = |set: &str| place.helm(&format!("upgrade shop {chart} --wait --timeout 10m --set {set}"));
+    place.helm(&format!("install shop {chart} --wait")).expect(0);
+    place.gets_the_applied_file();
+    place.is_settled(3);
+    let mut load = Load::start(&place);
+    let five = "etcd.cluster.members=5";
+    load.during("scaling to five", || upgrade(five).expect(0));
+
+    let (pods, journal) = (place.uid("pod", "shop-etcd-4"), place.get("configmap", "shop-etcd-journal"));
+    says(
+        &upgrade("etcd.cluster.members=3").expect(1),
+        &["--allow-data-loss data-shop-etcd-4,data-shop-etcd-3"],
+    );
+    assert_eq!(
+        (pods, journal),
+        (place.uid("pod", "shop-etcd-4"), place.get("configmap", "shop-etcd-journal"))
+    );
+
+    let versions = || {
+        let status = place.by_name("status", "--json").expect(0).json();
+        Vec::from_iter(status["members"].as_array().into_iter().flatten().map(|it| it["version"].clone()))
+    };
+    let next = format!("{five},etcd.cluster.version=3.7.3,etcd.guard.repairs={{certificates}}");
+    load.during("upgrading etcd", || upgrade(&format!("'{next}'")).expect(0));
+    assert_eq!(versions(), ["3.7.3"; 5]);
+    place.kubectl(&["rollout", "status", "deployment/shop-etcd-guard", "--timeout=120s"]).expect(0);
+    let volume = crate::harness::kubernetes::try_fault(&["volume", &place.namespace, "shop-etcd-snapshots"]);
+    says(&run(Command::new("find").arg(volume.expect(0).stdout.trim())), &[".db"]);
+    load.during("rolling back", || place.helm("rollback shop 2 --wait --timeout 10m").expect(0));
+    assert_eq!(versions(), ["3.6.16"; 5]);
+    place.helm("test shop").expect(0);
+
+    load.stop();
+    place.helm("uninstall shop --wait").expect(0);
+    assert_eq!(place.names_of("statefulset,deployment,service"), [""; 0]);
+    place.helm(&format!("install shop {chart} --wait --set {five}")).expect(0);
+    assert_eq!(load.verify(), [""; 0]);
+    println!("chart: none of {} acknowledged writes is missing", load.acknowledged());
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_parent_moves_from_the_subchart_of_bitnami_to_ours_while_clients_write() {
+    let place = place("cache");
+    let own = "apiVersion: v1\nkind: ConfigMap\nmetadata: { name: settings }\n";
+    let chart = place.parent(own, json!({}));
+    let theirs = PathBuf::from(format!("{chart}/charts/etcd"));
+    fs::remove_dir_all(&theirs).expect("a folder of this test");
+    let objects = include_str!("../ownership/old_clusters/bitnami.yaml");
+    write(
+        &theirs,
+        &[("Chart.yaml", "apiVersion: v2\nname: etcd\nversion: 10.7.0\n"), ("templates/all.yaml", objects)],
+    );
+    place.helm(&format!("install cache {chart} --wait")).expect(0);
+    let enable =
+        "etcdctl user add root:$ETCD_ROOT_PASSWORD; etcdctl user grant-role root root && etcdctl auth enable";
+    wait_until("auth is enabled", 60, || {
+        place.kubectl(&["exec", "cache-etcd-0", "--", "sh", "-c", enable]).code == 0
+    });
+
+    fs::remove_file(&place.file).expect("a file of this test");
+    let init = format!("etcdctl-stack init {} --from {}/cache-etcd", place.file.display(), place.namespace);
+    let init = place.types(&init).expect(0);
+    let load = Load::without_tls(&place);
+    let plan = place.types(after(&init.stdout, "then run: ")[0]);
+    place.types(after(&plan.stdout, "Apply it:")[0]).expect(0);
+    load.lap("adopting");
+
+    let pods = || [0, 1, 2].map(|ordinal| place.uid("pod", &place.member(ordinal)));
+    let (before, file) = (pods(), fs::read_to_string(&place.file).expect("a stack file"));
+    place.parent(own, toml::from_str(&file).expect("TOML"));
+    place.helm(&format!("upgrade cache {chart} --wait")).expect(0);
+    assert_eq!(pods(), before);
+    says(&place.by_name("history", "--print-file"), &["create_namespace = false"]);
+    place.helm("test cache").expect(0);
+    load.finish("moving to our chart");
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_argo_cd_syncs_the_chart() {
+    let place = place("sync");
+    let commit = |members: usize| {
+        let folder =
+            place.parent("", json!({ "cluster": { "members": members }, "storage": { "size": "1Gi" } }));
+        let git = "git init -q && git add -A && git -c user.name=test -c user.email=test@example.com commit -qm values";
+        run(Command::new("sh").args(["-c", git]).current_dir(&folder)).expect(0);
+        PathBuf::from(folder)
+    };
+    let is_applied = |members: usize| {
+        let status = place.by_name("status", "--json");
+        status.code == 0 && status.json()["healthy"] == true && status.json()["voters"] == members
+    };
+    let argo = ArgoCd::syncing(&place, "sync", &commit(1), "label");
+    wait_until("one member serves", 180, || is_applied(1));
+    place.by_name("connect", "-- etcdctl put kept value").expect(0);
+    commit(3);
+    wait_until("three members serve", 300, || is_applied(3));
+    argo.prunes_only_a_decoy_of("sync", &place, &["jobs"]);
+    says(&place.by_name("connect", "-- etcdctl get kept"), &["value"]);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_member_is_replaced_with_the_text_of_an_event() {
+    let place = place("paged");
+    place
+        .helm(&format!("install paged {CHART} --set tool.image={IMAGE},storage.size=1Gi,guard.mode=report"))
+        .expect(0);
+    place.by_name("connect", "-- etcdctl put kept value").expect(0);
+    place.gets_the_applied_file();
+    place.wipe("paged-etcd-1");
+    let mut commands = Vec::new();
+    wait_until("the guard says what to type", 180, || {
+        let events = place.kubectl(&["events", "--for", "statefulset/paged-etcd"]).stdout;
+        commands = quoted(&events, "etcdctl-stack apply");
+        !commands.is_empty()
+    });
+    place.types(&commands[0]).expect(0);
+    place.is_settled(3);
+    says(&place.etcdctl_in(1, &["get", "kept", "--consistency=s"]), &["value"]);
+}

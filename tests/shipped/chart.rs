@@ -1,0 +1,73 @@
+//! The Helm chart says nothing twice: its schema comes from that of stack files, and its Role from `deploy/`.
+
+use std::collections::BTreeSet;
+
+use serde_json::{Value, json};
+
+use crate::{documents, read, strings};
+
+fn table(properties: Value) -> Value {
+    json!({ "type": "object", "additionalProperties": false, "properties": properties })
+}
+
+fn remove(table: &mut Value, key: &str) {
+    table.as_object_mut().and_then(|table| table.remove(key)).expect(key);
+}
+
+#[test]
+fn the_schema_of_the_values_is_that_of_stack_files() {
+    let mut schema: Value = serde_json::from_str(&read("stack.schema.json")).unwrap();
+    // The chart fills these in.
+    for place in ["", "/properties/stack", "/definitions/GuardSection"] {
+        remove(schema.pointer_mut(place).unwrap(), "required");
+    }
+    remove(&mut schema["properties"], "extends");
+    // `helm uninstall` never deletes a claim.
+    remove(&mut schema["definitions"]["StorageSection"]["properties"], "on_destroy");
+    let (text, texts) =
+        (json!({ "type": "string" }), json!({ "type": "array", "items": { "type": "string" } }));
+    schema["properties"]["tool"] = table(json!({
+        "image": text,
+        "allow": table(json!({ "data_loss": texts, "delete": texts, "downtime": { "type": "boolean" } })),
+        "snapshots": table(json!({ "size": text, "class": text })),
+        "resources": { "type": "object" },
+        "fs_group": { "type": ["integer", "null"] },
+    }));
+    schema["properties"]["enabled"] = json!({ "type": "boolean" });
+    schema["properties"]["global"] = json!({ "type": "object" });
+    let (path, wanted) = ("deploy/chart/values.schema.json", format!("{schema:#}\n"));
+    if std::env::var_os("UPDATE").is_some() {
+        std::fs::write(format!("{}/{path}", env!("CARGO_MANIFEST_DIR")), &wanted).unwrap();
+    }
+    assert!(read(path) == wanted, "{path} is out of date: run this test with UPDATE=1");
+}
+
+fn granted<'a>(rules: impl Iterator<Item = &'a Value>) -> BTreeSet<String> {
+    let mut all = BTreeSet::new();
+    for rule in rules {
+        for resource in strings(&rule["resources"]) {
+            all.extend(
+                strings(&rule["verbs"])
+                    .iter()
+                    .map(|verb| format!("{verb} {}/{resource}", rule["apiGroups"][0])),
+            );
+        }
+    }
+    all
+}
+
+#[test]
+fn its_role_is_that_of_a_deployer_within_one_namespace() {
+    let mut roles =
+        ["apply", "apply-guard", "streamer"].map(|name| documents(&format!("deploy/{name}.yaml"))).concat();
+    roles.retain(|role| role["metadata"]["name"] != "etcdctl-stack-apply-cluster");
+    let mut wanted = granted(roles.iter().filter_map(|role| role["rules"].as_array()).flatten());
+    wanted.insert("get \"\"/namespaces".to_owned());
+    assert_eq!(granted(documents("deploy/chart/rules.yaml")[0].as_array().unwrap().iter()), wanted);
+}
+
+#[test]
+fn it_has_the_version_of_the_tool() {
+    let chart = &documents("deploy/chart/Chart.yaml")[0];
+    assert_eq!([&chart["version"], &chart["appVersion"]], [env!("CARGO_PKG_VERSION"); 2]);
+}
