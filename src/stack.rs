@@ -34,6 +34,7 @@ pub use advertised::Advertised;
 pub use backup::{Address, Backup, BucketPods, Cloud, ScheduledBackup};
 pub use finding::{Finding, Findings, Severity};
 pub use guard::{Guard, GuardMode};
+pub(crate) use import::from_cluster::from_cluster_with;
 pub use import::from_cluster::{Theirs, from_cluster, selector};
 pub use import::from_values::{
     CHARTS, Chart, FromValues, StackNames, UnusableValues, ValuesChoice, ValuesFile, from_values,

@@ -112,7 +112,7 @@ impl Source<'_> {
         let Operator { credentials, password } = self.operator().await.map_err(refused)?;
         let client = match credentials {
             Some(credentials) if self.desired.uses_tls() => {
-                etcd::Client::new(&names.host(0), dial, &credentials)?
+                etcd::Client::new(&names.client_host(0), dial, &credentials)?
             }
             _ => etcd::Client::plain(&names.host(0), dial, password)?,
         };

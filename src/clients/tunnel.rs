@@ -87,7 +87,8 @@ pub fn client(
     pod: &Pod,
     operator: &Operator,
 ) -> Result<etcd::Client, etcd::Error> {
-    let at = |one: usize| (names.host(one), dial_member(reader, names, one, pod, client_port(names, pod)));
+    let at =
+        |one: usize| (names.client_host(one), dial_member(reader, names, one, pod, client_port(names, pod)));
     let (host, dial) = at(ordinal);
     match &operator.credentials {
         _ if pod.plain.contains(&Side::Client) => {

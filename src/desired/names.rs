@@ -246,7 +246,22 @@ impl Names {
     }
 
     fn secret(&self, provided: Option<&Provided>, part: &str) -> ObjectKey {
-        self.given_or(Kind::Secret, provided.map(|provided| &provided.secret), part)
+        provided.map_or_else(|| self.key(Kind::Secret, part), |provided| self.certificate_in(provided))
+    }
+
+    /// Everything that is known about a certificate is kept by the key of its Secret. A second one in the same
+    /// Secret is told apart as `SECRET:KEY`, which is the name of no object.
+    fn certificate_in(&self, Provided { secret, keys, .. }: &Provided) -> ObjectKey {
+        let first = [&self.existing.client, &self.existing.peer]
+            .into_iter()
+            .flatten()
+            .find(|it| it.secret == *secret);
+        let name = if first.is_some_and(|it| it.keys != *keys) {
+            format!("{secret}:{}", keys[1])
+        } else {
+            secret.clone()
+        };
+        ObjectKey::new(Kind::Secret, &self.namespace, &name)
     }
 
     /// The Secret with an authority that the client authority is a copy of.
@@ -254,11 +269,11 @@ impl Names {
         self.authority.as_ref().map(|secret| ObjectKey::new(Kind::Secret, &self.namespace, secret))
     }
 
-    /// The Secrets that another program writes, each once.
+    /// The certificates that another program writes, each once.
     pub fn provided(&self) -> BTreeMap<ObjectKey, &Provided> {
-        let Existing { client, peer, operator } = &self.existing;
+        let Existing { client, peer, operator, .. } = &self.existing;
         let all = [operator, peer, client].into_iter().flatten();
-        all.map(|one| (ObjectKey::new(Kind::Secret, &self.namespace, &one.secret), one)).collect()
+        all.map(|one| (self.certificate_in(one), one)).collect()
     }
 
     /// The client certificate of a user, whose Secret can have any name.
@@ -326,6 +341,16 @@ impl Names {
     /// list adds it, so that it is not part of any URL.
     pub fn host(&self, ordinal: usize) -> String {
         format!("{}.{}.{}.svc", self.member(ordinal), self.peer_service().name, self.namespace)
+    }
+
+    /// The name of a pod in its certificate for clients.
+    pub(crate) fn client_host(&self, ordinal: usize) -> String {
+        self.host(ordinal) + &self.client_domain()
+    }
+
+    /// What that has after `.svc`.
+    pub(crate) fn client_domain(&self) -> String {
+        if self.existing.names_with_domain { format!(".{}", self.domain) } else { String::new() }
     }
 
     /// The peer URL of a member, whose host and port identify it in etcd's member list.

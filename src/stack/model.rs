@@ -339,6 +339,9 @@ pub struct Existing {
     pub peer: Option<Provided>,
     /// What this tool presents to members.
     pub operator: Option<Provided>,
+    /// Whether the certificate for clients names the pods only with the cluster's domain.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub names_with_domain: bool,
 }
 
 /// A Secret that another program writes.

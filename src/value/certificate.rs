@@ -206,3 +206,11 @@ pub struct Facts {
     /// authority is stored with it. An authority can have signed itself.
     pub signed_by: Option<String>,
 }
+
+impl Facts {
+    /// Whether it has this DNS name, or a wildcard for it.
+    pub(crate) fn is_for(&self, host: &str) -> bool {
+        let wildcard = host.split_once('.').map(|(_, parent)| format!("*.{parent}"));
+        self.dns_names.iter().any(|name| name == host || Some(name) == wildcard.as_ref())
+    }
+}

@@ -13,6 +13,7 @@ use serde_json::{Value, json};
 use super::{Error, Reader, Writer, content::Content, path, secret};
 use crate::{
     desired::{FIELD_MANAGER, MANAGED_BY, Names, STACK_LABEL, protected},
+    stack::Provided,
     value::{
         certificate::Credentials,
         object::{Kind, ObjectKey},
@@ -90,7 +91,8 @@ impl Reader {
             Ok(Some(body)) => match secret::credentials(&body) {
                 Some(found) => Lookup::Found(found),
                 None => Lookup::Failed(format!(
-                    "`{key}` does not hold authorities, a certificate and its private key"
+                    "`{key}` does not hold authorities, a certificate and its private key{}",
+                    self.other_keys(names, key).await.unwrap_or_default()
                 )),
             },
             Ok(None) => Lookup::Absent,
@@ -98,12 +100,26 @@ impl Reader {
         }
     }
 
+    async fn secret_of(&self, names: &Names, provided: &Provided) -> Result<Option<Value>, Error> {
+        self.get(&ObjectKey::new(Kind::Secret, &names.namespace, &provided.secret)).await
+    }
+
+    /// Which keys were looked for in the Secret of another program, and which it has.
+    async fn other_keys(&self, names: &Names, key: &ObjectKey) -> Option<String> {
+        let provided = names.provided().get(key).copied()?;
+        let has = Vec::from_iter(secret::values(&self.secret_of(names, provided).await.ok()??).into_keys());
+        let table = if names.existing.client.as_ref() == Some(provided) { "keys" } else { "operator_keys" };
+        Some(format!(
+            " under {}: it has {}. Name the right ones in `tls.existing.{table}`",
+            provided.keys[usize::from(provided.trust.is_some())..].join(", "),
+            has.join(", ")
+        ))
+    }
+
     /// Reads the Secret of a certificate. One of another program looks like ours.
     pub(super) async fn certificate(&self, names: &Names, key: &ObjectKey) -> Result<Option<Value>, Error> {
-        let body = self.get(key).await?;
-        let (Some(theirs), Some(provided)) = (&body, names.provided().get(key).copied()) else {
-            return Ok(body);
-        };
+        let Some(provided) = names.provided().get(key).copied() else { return self.get(key).await };
+        let Some(theirs) = &self.secret_of(names, provided).await? else { return Ok(None) };
         let trust = match &provided.trust {
             Some(trust) => self.get(&ObjectKey::new(trust.kind, &names.namespace, &trust.name)).await?,
             None => None,

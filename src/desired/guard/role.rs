@@ -69,7 +69,7 @@ fn read(desired: &Desired) -> Vec<ObjectKey> {
     (desired.objects().into_iter().map(|object| object.key.clone()))
         .chain(own.map(|kind| names.guard(kind)))
         .chain([names.journal(), names.lease()])
-        .chain(provided.keys().cloned())
+        .chain(provided.values().map(|one| here(Kind::Secret, &one.secret)))
         .chain(trusted)
         .chain(names.imported())
         .chain(passwords)

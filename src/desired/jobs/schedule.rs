@@ -87,7 +87,7 @@ pub fn endpoints(stack: &Stack, names: &Names) -> Vec<String> {
 /// The URL of one.
 pub fn endpoint(stack: &Stack, names: &Names, ordinal: usize) -> String {
     let scheme = if stack.tls.clients == ClientTls::Off { "http" } else { "https" };
-    format!("{scheme}://{}:{}", names.host(ordinal), names.ports.client)
+    format!("{scheme}://{}:{}", names.client_host(ordinal), names.ports.client)
 }
 
 /// The volume with the operator's certificate.

@@ -60,8 +60,8 @@ fn listen(stack: &Stack, names: &Names) -> Vec<String> {
     // Older clients go where members say that they are.
     let advertised = if stack.tls.accept_plain && !names.inherited.is_nothing() { "http" } else { clients };
     let host = format!("$(POD_NAME).{}.$(POD_NAMESPACE).svc", names.peer_service().name);
-    let for_clients =
-        stack.service.advertised.as_ref().map_or(format!("{host}:{}", ports.client), ToString::to_string);
+    let own = format!("{host}{}:{}", names.client_domain(), ports.client);
+    let for_clients = stack.service.advertised.as_ref().map_or(own, ToString::to_string);
     vec![
         "--name=$(POD_NAME)".to_owned(),
         format!("--data-dir={DATA_MOUNT}/$(DATA_FOLDER)"),

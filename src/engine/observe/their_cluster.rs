@@ -8,15 +8,15 @@ use serde_json::json;
 use super::{look, observe};
 use crate::{
     clients::kubernetes::{Reader, TheirCluster},
-    desired::STACK_LABEL,
+    desired::{Names, STACK_LABEL},
     plan::{Intent, MISSING_RIGHTS, Plan},
-    stack::{Theirs, from_cluster, parse_and_check, selector},
+    stack::{Theirs, from_cluster_with, parse_and_check, selector},
     value::{
         object::{Kind, Named, Object, selects},
         options::{Refusal, Starts, unseen},
         version::Version,
     },
-    world::observed::Members,
+    world::observed::{Members, Observed},
 };
 
 /// The stack file of this cluster, once a member has said which version it runs.
@@ -52,23 +52,36 @@ pub async fn stack_file_of(reader: &Reader, found: TheirCluster) -> Result<Strin
         asks_for_certificates: false,
         stateful_set,
     };
-    let first = from_cluster(&theirs)?;
-    let stack = parse_and_check("the new file", &first).map_err(|findings| findings.count())?.stack;
-    let observed = look(reader, &stack).await.map_err(|error| error.to_string())?;
+    let with = async |has_long_names: bool| {
+        let file = from_cluster_with(&theirs, has_long_names)?;
+        let stack = parse_and_check("the new file", &file).map_err(|findings| findings.count())?.stack;
+        let observed = look(reader, &stack).await.map_err(|error| error.to_string())?;
+        Ok::<_, String>((Names::of(&stack), observed))
+    };
+    let (names, observed) = with(false).await?;
+    let has_long_names = has_long_names(&names, &observed);
+    let observed = if has_long_names { with(true).await?.1 } else { observed };
     let theirs = Theirs { asks_for_certificates: observed.client_authorities().is_some(), ..theirs };
     let why = match observed.members {
         Members::Read(reading) => match reading.versions().first() {
-            Some(oldest) => return from_cluster(&Theirs { version: *oldest, ..theirs }),
+            Some(oldest) => return from_cluster_with(&Theirs { version: *oldest, ..theirs }, has_long_names),
             None => "no member answers".to_owned(),
         },
         Members::NotRunning => "it has no pods".to_owned(),
         Members::Failed(reason) => reason,
     };
     if tag.is_some() {
-        from_cluster(&theirs)
+        from_cluster_with(&theirs, has_long_names)
     } else {
         Err(format!("its members do not say which version they run: {why}"))
     }
+}
+
+/// Whether the certificate for clients names the first pod only with the cluster's domain.
+fn has_long_names(names: &Names, observed: &Observed) -> bool {
+    let held = observed.live.secrets.get(&names.server_secret()).and_then(|held| held.certificate.as_ref());
+    let Some(Ok(facts)) = held else { return false };
+    !facts.is_for(&names.host(0)) && facts.is_for(&format!("{}.{}", names.host(0), names.domain))
 }
 
 /// The plan of the adoption with this stack file, if it is refused: `init` already says why.

@@ -1,6 +1,8 @@
 //! Certificates that another program issues: etcd exits at start, or refuses everybody, if
 //! they do not fit.
 
+use std::collections::BTreeSet;
+
 use super::Comparison;
 use crate::{
     desired::{Desired, NewDefault, ORDINALS},
@@ -184,10 +186,13 @@ fn missing(given: Given<'_>, facts: &Facts, sides: &[Side]) -> Vec<String> {
     let is_named = |host: &String| {
         // Members that came with such a certificate have found each other by it.
         let may_be_wild = !sides.contains(&Side::Peer) || !names.inherited.is_nothing();
-        facts.dns_names.contains(host) || (may_be_wild && has_wildcard_for(facts, host))
+        facts.dns_names.contains(host) || (may_be_wild && facts.is_for(host))
     };
-    let hosts = (0..members).map(|ordinal| names.host(ordinal));
-    if sides.is_empty() { Vec::new() } else { hosts.filter(|host| !is_named(host)).collect() }
+    let host = |side: &Side, ordinal| {
+        if *side == Side::Client { names.client_host(ordinal) } else { names.host(ordinal) }
+    };
+    let hosts = sides.iter().flat_map(|side| (0..members).map(move |ordinal| host(side, ordinal)));
+    Vec::from_iter(hosts.filter(|host| !is_named(host)).collect::<BTreeSet<_>>())
 }
 
 /// The host that members advertise, if clients cannot verify a certificate for it.
@@ -196,11 +201,7 @@ fn uncovered_address<'a>(given: Given<'a>, facts: &Facts) -> Option<&'a str> {
     let host = &advertised.host;
     let is_covered = match advertised.ip_address() {
         Some(address) => facts.ip_addresses.contains(&address),
-        None => facts.dns_names.contains(host) || has_wildcard_for(facts, host),
+        None => facts.is_for(host),
     };
     (given.desired.uses_tls() && !is_covered).then_some(host)
-}
-
-fn has_wildcard_for(facts: &Facts, host: &str) -> bool {
-    host.split_once('.').is_some_and(|(_, parent)| facts.dns_names.contains(&format!("*.{parent}")))
 }

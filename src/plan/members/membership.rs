@@ -163,7 +163,7 @@ impl<'a> DraftMoves<'a> {
             _ => self.found.cut_off.then(|| CUT_OFF.to_owned()),
         });
         all.extend(adopt_cluster::former_owners::warnings(given));
-        all.extend(adopt_cluster::dropped(given));
+        all.extend(adopt_cluster::dropped(given).into_iter().chain(adopt_cluster::dropped_ports(given)));
         all.extend(adopt_cluster::unchecked_folder(given));
         all.extend(lost_in_pods::warning(given));
         all

@@ -27,6 +27,7 @@ use crate::{
         member::{Id, quorum},
         object::{Object, etcd_container, other_containers},
         options::{LIMITS_ON_ACCESS, data_folder, has_self_signed_peers, option},
+        service_ports,
     },
     world::{
         observed::{
@@ -190,6 +191,14 @@ pub fn dropped(given: Given<'_>) -> Option<String> {
     let containers = other_containers(old).map(|name| format!("container `{name}`"));
     let all: Vec<String> = containers.chain(limits.map(|name| format!("`--{name}`"))).collect();
     (!all.is_empty()).then(|| format!("once they restart, the pods will no longer have {}", all.join(", ")))
+}
+
+/// Warns of the ports that the Service for clients loses.
+pub fn dropped_ports(Given { desired, observed, intended, .. }: Given<'_>) -> Option<String> {
+    theirs(desired, &observed.live, &intended.adopt)?;
+    let service = observed.live.object(&desired.client_service.key)?;
+    let ports = service_ports::other_ports(&service.body, Some(desired.names.ports.client)).join(", ");
+    (!ports.is_empty()).then(|| format!("`{}` loses {ports}: {}", service.key, service_ports::WITHOUT_A_PORT))
 }
 
 /// Warns if only the stack file says where the data is.

@@ -19,13 +19,21 @@ pub(super) fn authority(f: &mut Finder, stack: &str, section: AuthoritySection) 
 }
 
 pub(super) fn existing(f: &mut Finder, stack: &str, section: ExistingSection) -> Existing {
-    let ExistingSection { client_secret, peer_secret, operator_secret, keys, client_trust, peer_trust } =
-        section;
-    let KeysSection { ca, cert, key } = keys.unwrap_or_default();
-    let keys = [(ca, "ca.crt"), (cert, "tls.crt"), (key, "tls.key")];
-    let keys = keys.map(|(key, default)| key.unwrap_or_else(|| default.to_owned()));
-    needs(f, "client_secret", &["operator_secret", "client_trust"]);
-    needs(f, "peer_secret", &["peer_trust"]);
+    let ExistingSection {
+        client_secret,
+        peer_secret,
+        operator_secret,
+        keys,
+        peer_keys,
+        operator_keys,
+        names_with_domain,
+        client_trust,
+        peer_trust,
+    } = section;
+    let keys = key_names(keys.unwrap_or_default());
+    needs(f, "client_secret", &["operator_secret", "client_trust", "names_with_domain"]);
+    needs(f, "operator_secret", &["operator_keys"]);
+    needs(f, "peer_secret", &["peer_trust", "peer_keys"]);
     if client_secret.is_some() {
         useless(f, "client_secret", &["tls.ca", "tls.users", "tls.server"]);
         useless(f, "client_secret", &["tls.client.extra_dns_names", "tls.client.extra_ip_addresses"]);
@@ -35,15 +43,27 @@ pub(super) fn existing(f: &mut Finder, stack: &str, section: ExistingSection) ->
     }
     let client_trust = client_trust.and_then(|typed| trust(f, "client_trust", typed));
     let peer_trust = peer_trust.and_then(|typed| trust(f, "peer_trust", typed));
-    let mut provided = |key: &str, secret: Option<String>, trust: Option<Named>| {
+    let mut provided = |key: &str, secret: Option<String>, own: Option<KeysSection>, trust: Option<Named>| {
         let secret = secret?;
         name(f, stack, &format!("tls.existing.{key}"), &secret);
-        Some(Provided { secret, keys: keys.clone(), trust })
+        Some(Provided { secret, keys: own.map_or_else(|| keys.clone(), key_names), trust })
     };
-    let operator = provided("operator_secret", operator_secret, client_trust.clone());
-    let client = provided("client_secret", client_secret, client_trust);
-    let peer = provided("peer_secret", peer_secret, peer_trust);
-    Existing { operator: operator.or(client.clone()), client, peer }
+    // A Secret of type kubernetes.io/tls need not have the authorities.
+    let has_no_authorities =
+        operator_keys.as_ref().is_some_and(|own| own.ca.is_none()) && keys[0] == "ca.crt";
+    let of_server =
+        client_secret.clone().filter(|_| has_no_authorities).map(|name| Named { kind: Kind::Secret, name });
+    let operator =
+        provided("operator_secret", operator_secret, operator_keys, client_trust.clone().or(of_server));
+    let client = provided("client_secret", client_secret, None, client_trust);
+    let peer = provided("peer_secret", peer_secret, peer_keys, peer_trust);
+    let names_with_domain = names_with_domain.unwrap_or_default();
+    Existing { operator: operator.or(client.clone()), client, peer, names_with_domain }
+}
+
+fn key_names(KeysSection { ca, cert, key }: KeysSection) -> [String; 3] {
+    [(ca, "ca.crt"), (cert, "tls.crt"), (key, "tls.key")]
+        .map(|(key, usual)| key.unwrap_or_else(|| usual.to_owned()))
 }
 
 /// Keys that say more about a Secret need that Secret.

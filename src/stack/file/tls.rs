@@ -55,6 +55,14 @@ pub struct ExistingSection {
     pub operator_secret: Option<String>,
     /// Names of the keys in these Secrets.
     pub keys: Option<KeysSection>,
+    /// The same for `peer_secret`, if they differ. Both can then be one Secret.
+    pub peer_keys: Option<KeysSection>,
+    /// The same for `operator_secret`. Without `ca`, the authorities are those of `client_secret`.
+    pub operator_keys: Option<KeysSection>,
+    /// Whether the certificate in `client_secret` names the pods only with the cluster's domain, as in
+    /// `POD.SERVICE.NAMESPACE.svc.cluster.local`. Members then advertise those names. Defaults to `false`.
+    #[schemars(extend("default" = false))]
+    pub names_with_domain: Option<bool>,
     /// Where the authorities of clients are, if not in `client_secret`: a
     /// `ConfigMap/NAME` or `Secret/NAME` with the key `ca.crt`.
     pub client_trust: Option<String>,

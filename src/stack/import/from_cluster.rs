@@ -21,6 +21,7 @@ use crate::{
         object::{MANAGED_BY, NOT_SHOWN, Object},
         options::{LIMITS_ON_ACCESS, OF_GO, all_options, data_folder, log_folder, option, port_of, variable},
         quantity::Quantity,
+        service_ports::{WITHOUT_A_PORT, other_ports},
         version::Version,
     },
 };
@@ -54,13 +55,18 @@ const OF_A_CHART: [&str; 6] =
 
 /// The stack file that adopts this cluster, or why there is none.
 pub fn from_cluster(theirs: &Theirs) -> Result<String, String> {
+    from_cluster_with(theirs, false)
+}
+
+/// The same, knowing whether the members' certificate names their pods only with the cluster's domain.
+pub(crate) fn from_cluster_with(theirs: &Theirs, has_long_names: bool) -> Result<String, String> {
     let body = &theirs.stateful_set.body;
     let etcd = theirs
         .stateful_set
         .etcd()
         .ok_or_else(|| format!("`{}` does not run etcd", theirs.stateful_set.key))?;
     let version = next_version(theirs.version)?;
-    let mut draft = draft(theirs, etcd, version);
+    let mut draft = draft(theirs, etcd, version, has_long_names);
     let (secret, options): (Options, Options) =
         options(etcd).into_iter().partition(|(_, (value, _))| value == NOT_SHOWN);
     // Only a script knows what a variable holds.
@@ -86,6 +92,12 @@ pub fn from_cluster(theirs: &Theirs) -> Result<String, String> {
         left,
         secret,
         unseen,
+        theirs
+            .client_service
+            .iter()
+            .flat_map(|service| other_ports(&service.body, client_port(etcd)))
+            .map(|port| format!("{port} of the Service: {WITHOUT_A_PORT}"))
+            .collect(),
         left_out::pod_settings(&body["spec"]["template"]["spec"]),
     ]
     .concat();
@@ -112,7 +124,7 @@ fn next_version(runs: Version) -> Result<Version, String> {
 }
 
 /// All but the options of etcd.
-fn draft(theirs: &Theirs, etcd: &Value, version: Version) -> Draft {
+fn draft(theirs: &Theirs, etcd: &Value, version: Version, has_long_names: bool) -> Draft {
     let key = &theirs.stateful_set.key;
     let body = &theirs.stateful_set.body;
     let namespace = key.namespace.as_deref().unwrap_or_default();
@@ -137,7 +149,7 @@ fn draft(theirs: &Theirs, etcd: &Value, version: Version) -> Draft {
     draft.add("ports", ports(etcd, theirs.peer_service.as_ref()));
     draft.add("service", service(theirs.client_service.as_ref()));
     let has_volumes = theirs.stateful_set.claim_template().is_some();
-    for (name, rows) in tls::tables(etcd, pod, has_volumes, theirs.asks_for_certificates) {
+    for (name, rows) in tls::tables(etcd, pod, has_volumes, theirs.asks_for_certificates, has_long_names) {
         draft.add(name, rows);
     }
     draft.add("placement", placement(theirs, pod));
@@ -196,6 +208,10 @@ fn ports(etcd: &Value, service: Option<&Object>) -> Vec<Row> {
         Some(row(name, port.filter(|port| *port != usual)?.to_string(), "as before"))
     };
     [("client", client, 2379), ("peer", peer, 2380)].into_iter().filter_map(differs).collect()
+}
+
+fn client_port(etcd: &Value) -> Option<u16> {
+    port_of(&option(etcd, "listen-client-urls")?)
 }
 
 fn service(found: Option<&Object>) -> Vec<Row> {

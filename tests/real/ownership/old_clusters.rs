@@ -18,6 +18,7 @@ mod by_hand;
 mod flux;
 mod git_ops;
 mod manifests;
+mod own_keys;
 mod printed;
 mod subcharts;
 

@@ -4,7 +4,10 @@ use serde_json::{Value, json};
 
 use crate::{
     stack::draft::{Row, inline, quoted, row},
-    value::options::{has_self_signed_peers, option},
+    value::{
+        object::items,
+        options::{has_self_signed_peers, option},
+    },
 };
 
 /// The tables for it. Certificates stay what they are: another authority would cut off every
@@ -14,12 +17,13 @@ pub fn tables(
     pod: &Value,
     has_volumes: bool,
     asks_for_certificates: bool,
+    has_long_names: bool,
 ) -> Vec<(&'static str, Vec<Row>)> {
     let plain =
         |name: &str| option(etcd, name).map(|urls| urls.contains("http://") && !urls.contains("https://"));
     let [clients_plain, peers_plain] = ["listen-client-urls", "listen-peer-urls"].map(plain);
-    let client = certificate(etcd, pod, "cert-file").filter(|_| clients_plain != Some(true));
-    let peer = certificate(etcd, pod, "peer-cert-file").filter(|_| peers_plain != Some(true));
+    let client = Certificate::of(etcd, pod, "").filter(|_| clients_plain != Some(true));
+    let peer = Certificate::of(etcd, pod, "peer-").filter(|_| peers_plain != Some(true));
     let is_self_signed = has_self_signed_peers(etcd) && peers_plain != Some(true);
     // An authority alone already makes etcd require a certificate.
     let needs_certificate = asks_for_certificates
@@ -50,27 +54,50 @@ pub fn tables(
         ("tls.client", of_clients),
         ("tls.peer", of_peers),
         ("tls.existing", existing(client, peer.filter(|_| !is_self_signed))),
+        (
+            "tls.existing",
+            Vec::from_iter(has_long_names.then(|| row("names_with_domain", "true", "as in its certificate"))),
+        ),
     ]
 }
 
 /// A Secret with a certificate, and the names of its keys.
-#[derive(Clone)]
 struct Certificate {
     secret: String,
-    file: String,
+    keys: Value,
+    /// Another Secret, whose `ca.crt` has the authorities.
+    trust: Option<String>,
+}
+
+impl Certificate {
+    /// The one in the options that begin like this.
+    fn of(etcd: &Value, pod: &Value, side: &str) -> Option<Self> {
+        let file = |name: &str| file(etcd, pod, &format!("{side}{name}"));
+        let (secret, cert) =
+            file("cert-file").or_else(|| Some((only_secret(etcd, pod)?, "tls.crt".to_owned())))?;
+        let in_it = |name: &str| file(name).filter(|(its, _)| *its == secret).map(|(_, key)| key);
+        let (ca, key) = (in_it("trusted-ca-file"), in_it("key-file"));
+        let keys = json!({ "ca": ca.as_deref().unwrap_or("ca.crt"), "cert": cert, "key": key.as_deref().unwrap_or("tls.key") });
+        let trust = file("trusted-ca-file")
+            .filter(|(its, key)| *its != secret && key == "ca.crt")
+            .map(|(its, _)| its);
+        Some(Certificate { secret, keys, trust })
+    }
 }
 
 fn existing(client: Option<Certificate>, peer: Option<Certificate>) -> Vec<Row> {
-    let secret = |key: &str, one: &Option<Certificate>| {
-        one.as_ref().map(|one| row(key, quoted(&one.secret), "as before"))
-    };
-    let secrets = secret("client_secret", &client).into_iter().chain(secret("peer_secret", &peer));
-    let file = client.or(peer).map(|one| one.file).unwrap_or_default();
-    let keys = file.strip_suffix(".pem").map(|name| {
-        let key = if name == "cert" { "key.pem".to_owned() } else { format!("{name}-key.pem") };
-        row("keys", inline(&json!({ "ca": "ca.crt", "cert": file, "key": key })), "in these Secrets")
-    });
-    secrets.chain(keys).collect()
+    let (mut rows, mut known) = (Vec::new(), json!({ "ca": "ca.crt", "cert": "tls.crt", "key": "tls.key" }));
+    let of_peers = if client.is_some() { "peer_keys" } else { "keys" };
+    for (side, table, certificate) in [("client", "keys", client), ("peer", of_peers, peer)] {
+        let Some(Certificate { secret, keys, trust }) = certificate else { continue };
+        rows.push(row(format!("{side}_secret"), quoted(&secret), "as before"));
+        rows.extend(
+            trust.map(|it| row(format!("{side}_trust"), quoted(&format!("Secret/{it}")), "as before")),
+        );
+        rows.extend((keys != known).then(|| row(table, inline(&keys), "as the options name them")));
+        known = keys;
+    }
+    rows
 }
 
 /// The Secret and its key with the password of etcd's user `root`: as a variable, or as a file.
@@ -80,35 +107,42 @@ pub fn root_password(etcd: &Value, pod: &Value) -> Option<Row> {
     let place = match named.find_map(|variable| variable.pointer("/valueFrom/secretKeyRef")) {
         Some(place) => format!("{}/{}", place["name"].as_str()?, place["key"].as_str()?),
         None => {
-            option(etcd, "root-password-file")?;
-            let Certificate { secret, file } = certificate(etcd, pod, "root-password-file")?;
-            format!("{secret}/{file}")
+            let (secret, key) = file(etcd, pod, "root-password-file")?;
+            format!("{secret}/{key}")
         }
     };
     Some(row("root_password", quoted(&place), "remove it once the cluster is adopted"))
 }
 
-/// The Secret that an option points into. A script that cannot be seen here may set the
-/// option: then it is the only Secret that the container mounts.
-fn certificate(etcd: &Value, pod: &Value, name: &str) -> Option<Certificate> {
-    let volumes = pod["spec"]["volumes"].as_array()?;
-    let secret = |mount: &Value| {
-        let volume = volumes.iter().find(|volume| volume["name"] == mount["name"])?;
-        let sources = &volume["projected"]["sources"];
-        let only = sources[0]["secret"]["name"].as_str().filter(|_| sources[1].is_null());
-        volume["secret"]["secretName"].as_str().or(only).map(str::to_owned)
+/// The Secret and its key that an option points to.
+fn file(etcd: &Value, pod: &Value, name: &str) -> Option<(String, String)> {
+    let path = option(etcd, name)?;
+    let below = |mount| {
+        Some((mount, path.strip_prefix(Value::get(mount, "mountPath")?.as_str()?)?.trim_start_matches('/')))
     };
-    let mounts = || etcd["volumeMounts"].as_array().into_iter().flatten();
-    if let Some(path) = option(etcd, name) {
-        let is_in =
-            |mount: &&Value| mount["mountPath"].as_str().is_some_and(|folder| path.starts_with(folder));
-        let file = path.rsplit('/').next()?.to_owned();
-        return Some(Certificate { secret: mounts().find(is_in).and_then(secret)?, file });
-    }
-    let is_seen = option(etcd, "listen-client-urls").is_some();
-    let all: Vec<String> = mounts().filter_map(secret).collect();
-    match all.as_slice() {
-        [only] if !is_seen => Some(Certificate { secret: only.clone(), file: "tls.crt".to_owned() }),
-        _ => None,
-    }
+    let (mount, rest) = items(&etcd["volumeMounts"]).filter_map(below).min_by_key(|(_, rest)| rest.len())?;
+    let (secret, source) = secret(pod, mount)?;
+    let place = mount["subPath"].as_str().filter(|_| rest.is_empty()).unwrap_or(rest);
+    let renamed =
+        items(&source["items"]).find(|item| item["path"] == place).and_then(|item| item["key"].as_str());
+    Some((secret, renamed.or(place.rsplit('/').next())?.to_owned()))
+}
+
+/// A script that cannot be seen here may set the options: then it is the only Secret that the container mounts.
+fn only_secret(etcd: &Value, pod: &Value) -> Option<String> {
+    let mut all = items(&etcd["volumeMounts"]).filter_map(|mount| secret(pod, mount));
+    let (only, _) = all.next().filter(|_| option(etcd, "listen-client-urls").is_none())?;
+    all.next().is_none().then_some(only)
+}
+
+/// The Secret behind a mount, and how the volume takes it.
+fn secret<'a>(pod: &'a Value, mount: &Value) -> Option<(String, &'a Value)> {
+    let volume = items(&pod["spec"]["volumes"]).find(|volume| volume["name"] == mount["name"])?;
+    let sources = &volume["projected"]["sources"];
+    let source = if sources[0].is_object() && sources[1].is_null() {
+        &sources[0]["secret"]
+    } else {
+        &volume["secret"]
+    };
+    Some((source["secretName"].as_str().or(source["name"].as_str())?.to_owned(), source))
 }
