@@ -204,6 +204,11 @@ impl<'a> Walk<'a> {
             None if name == "extends" => {
                 ("no such key in this table".to_owned(), Some("move it above the first table".to_owned()))
             }
+            _ if path == "pod.host_network" => {
+                let why = "members find each other by their pods' names in DNS, so they need the pod network and \
+                           cannot be the store of a network plugin";
+                ("not supported".to_owned(), Some(why.to_owned()))
+            }
             Some(near) => (format!("did you mean `{near}`?"), None),
             None => ("no such key".to_owned(), Some(format!("valid keys: {}", listed(&known)))),
         };

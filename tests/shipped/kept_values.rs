@@ -352,3 +352,51 @@ fn a_single_text_is_searched_in_the_same_way() {
     let (reason, _) = made(json!({ "etcd": { "enabled": false } })).expect_err("switched off");
     assert!(reason.contains("`etcd.enabled` is false"), "{reason}");
 }
+
+#[test]
+fn what_would_give_another_cluster_is_refused_with_its_cause_whatever_the_path() {
+    let kustomize = "{apiVersion: v1, kind: Kustomization, helmCharts: [{name: etcd, valuesInline: ETCD}]}";
+    let operator =
+        object("Milvus", "a", "spec: {dependencies: {etcd: {inCluster: {values: {replicaCount: 5}}}}}");
+    let options = "{replicaCount: 3, auth: {peer: {enabled: true}}, config: {autoCompactionMode: periodic}}";
+    let helper = "{replicas: 3, autoCompactionMode: periodic, jobs: {etcd: {image: etcd, tag: v3.5.21}}}";
+    let rows: [(&str, &[&str], &str); 10] = [
+        ("releases: [{chart: bitnami/etcd, values: [etcd.yaml]}]", &["."], "the values are in `etcd.yaml`"),
+        ("{resources: [a], helmCharts: [{name: etcd, valuesFile: etcd.yaml}]}", &["."], "are in `etcd.yaml`"),
+        (kustomize, &["."], "`--values-path 'helmCharts[0].valuesInline'`"),
+        (&operator, &["spec.dependencies.etcd"], "`--values-path spec.dependencies.etcd.inCluster.values`"),
+        (options, &[".", "config"], "another chart for etcd: `config` has options"),
+        (helper, &[".", "jobs.etcd"], "another chart for etcd: `replicas`"),
+        (
+            "etcd: {replicas: 3, storage: {requestedSize: 30Gi}, service: {type: ClusterIP}}",
+            &["etcd"],
+            "without --chart",
+        ),
+        ("{global: {etcd: {install: false}}, etcd: ETCD}", &[], "`global.etcd.install` is false"),
+        ("resource \"helm_release\" \"a\" {\n  chart = \"etcd\"\n}\n", &[], "line 1 is Terraform"),
+        ("persistence:\n  storageClass: {{ class }}\n", &[], "line 2 has a template"),
+    ];
+    for (text, paths, words) in rows {
+        for flags in paths.iter().map(|path| format!("--values-path {path}")).chain([String::new()]) {
+            let UnusableValues { reason, help, .. } =
+                init(&[text], &flags).expect_err(&format!("{text} {flags}"));
+            assert!(format!("{reason} {help}").contains(words), "{text} {flags}: {reason}; {help}");
+        }
+    }
+    assert!(made(&[kustomize], "--values-path helmCharts[0].valuesInline").text.contains("members = 5"));
+    let of_operator = made(&[&operator], "--values-path spec.dependencies.etcd.inCluster.values");
+    assert!(of_operator.notes.concat().contains("its own defaults"));
+}
+
+#[test]
+fn a_version_survives_a_digest_and_a_wrong_mode_is_named() {
+    for (values, words) in [
+        ("image: {tag: 'v3.7.1@sha256:00'}", "version = \"3.7."),
+        ("image: {tag: '3.5.21@sha256:00'}", "version = \"3.5."),
+        ("image: {tag: 3.5}", "version = \"3.5."),
+        ("autoCompactionMode: Periodic", "must be `periodic` or `revision`"),
+    ] {
+        let text = made(&[&format!("replicaCount: 3\n{values}")], "").text;
+        assert!(text.contains(words), "{text}");
+    }
+}

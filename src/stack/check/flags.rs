@@ -24,7 +24,10 @@ const OWNED: &[(&str, &str)] = &[
     ("data-dir", FIXED),
     ("wal-dir", FIXED),
     ("config-file", FIXED),
-    ("listen-client-http-urls", FIXED),
+    (
+        "listen-client-http-urls",
+        "remove it; the Service and the NetworkPolicy have no port for it, so HTTP clients would be cut off",
+    ),
     ("listen-client-urls", "use `ports.client`"),
     ("listen-peer-urls", "use `ports.peer`"),
     ("listen-metrics-urls", "use `ports.metrics`"),

@@ -56,6 +56,10 @@ pub fn other_options(options: Options, version: Version) -> (Vec<Row>, Vec<Strin
     for (name, (value, from)) in options {
         let key = match flag_known(version, &name) {
             _ if value.contains('$') => Err("it contains a variable".to_owned()),
+            // With a known mode, these two have been taken.
+            _ if name.starts_with("auto-compaction-") => {
+                Err("the mode of compaction must be `periodic` or `revision`".to_owned())
+            }
             Known::Renamed(other) => Ok(other),
             Known::Yes => Ok(name),
             Known::Gate(_) | Known::OnlyIn(_) | Known::No => {

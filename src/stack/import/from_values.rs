@@ -7,6 +7,7 @@
 
 mod bitnami_etcd;
 mod etcd_cluster;
+mod foreign;
 mod image;
 mod incubator_etcd;
 mod known;

@@ -12,6 +12,10 @@ const FROZEN: [&str; 2] = ["k8s.gcr.io/", "gcr.io/google_containers/"];
 /// A repository of one's own may only have the tag that the chart used. Otherwise, or if members
 /// cannot run that one, a new cluster gets the newest patch release.
 pub fn choose(values: &mut Transfer, repository: &str, tag: &str, from: [&str; 2]) {
+    let (tag, digest) = tag.split_once('@').unwrap_or((tag, ""));
+    if !digest.is_empty() {
+        values.leave(from[1], "only its tag is carried over, not its digest");
+    }
     let is_frozen = FROZEN.iter().any(|registry| repository.starts_with(registry));
     let is_own = !is_frozen && ![DEFAULT_REPOSITORY, ""].contains(&repository);
     let of_tag = Version::of_tag(tag).filter(|version| version.supported());
@@ -20,8 +24,9 @@ pub fn choose(values: &mut Transfer, repository: &str, tag: &str, from: [&str; 2
         values.set("image.repository", repository, from[0], "");
         return values.set("image.tag", tag, from[1], "");
     }
-    let newest = of_tag.and_then(|old| Version::newest(&format!("{}.{}", old.major, old.minor)));
-    values.version = newest.unwrap_or(Version::DEFAULT);
+    // A tag can also name a minor version alone.
+    let minor = Vec::from_iter(tag.trim_start_matches('v').split(['.', '-', '_']).take(2)).join(".");
+    values.version = Version::newest(&minor).unwrap_or(Version::DEFAULT);
     let version = values.version.to_string();
     if is_frozen {
         values.set("image.repository", DEFAULT_REPOSITORY, from[0], "the old registry gets no new images");
@@ -34,10 +39,11 @@ pub fn choose(values: &mut Transfer, repository: &str, tag: &str, from: [&str; 2
     }
 }
 
-/// Splits `registry/name:tag`.
+/// Splits `registry/name:tag`. A digest stays with the tag.
 pub fn split(image: &str) -> (&str, &str) {
-    match image.rsplit_once(':') {
-        Some((repository, tag)) if !tag.contains('/') => (repository, tag),
-        _ => (image, ""),
+    let name = image.split('@').next().unwrap_or(image);
+    match name.rsplit_once(':') {
+        Some((repository, tag)) if !tag.contains('/') => (repository, &image[repository.len() + 1..]),
+        _ => (name, &image[name.len()..]),
     }
 }

@@ -60,6 +60,12 @@ impl<'c> Known<'c> {
         Keys { known, unknown }
     }
 
+    /// Whether a table has keys, and the chart has none of them.
+    pub fn is_foreign(&self, table: &Value) -> bool {
+        let keys = self.keys(table);
+        keys.known.is_empty() && !keys.unknown.is_empty()
+    }
+
     /// Whether the chart has a key of a table, or anything below that key.
     pub fn has(&self, table: &Value, name: &str) -> bool {
         // A parent keeps the chart's values under this name, so it takes more to call it our own.

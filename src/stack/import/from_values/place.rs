@@ -8,6 +8,7 @@
 use serde_json::Value;
 
 use super::{
+    foreign::other_chart,
     known::{Known, image},
     path::ValuePath,
     switched_off,
@@ -38,8 +39,8 @@ pub enum Doubt {
 pub enum Why {
     /// The chart has hardly any of its keys.
     HardlyKnown(ValuePath),
-    /// It sets the number of members with this key, which belongs to another chart for etcd.
-    OtherCount(ValuePath, &'static str),
+    /// It belongs to another chart for etcd, for this reason.
+    OtherEtcd(ValuePath, String),
     /// It is the top level, and the release is of another chart.
     OtherChart,
     /// It is the top level, and has this key, which hints at a parent.
@@ -58,10 +59,16 @@ struct Section<'v> {
 
 /// Returns the place of etcd's values. `chart` is what the release calls its chart, if anything.
 pub fn find(known: &Known, tree: &Value, chart: &str) -> Result<ValuePath, Doubt> {
-    let path = likely(known, tree, chart)?;
-    match path.get(tree).and_then(|table| known.other_count(table)) {
-        Some(key) => Err(Doubt::Nowhere { why: Why::OtherCount(path.clone(), key), guesses: vec![path] }),
-        None => Ok(path),
+    let found = likely(known, tree, chart);
+    let places = match &found {
+        Ok(path) => std::slice::from_ref(path),
+        Err(Doubt::Several(places) | Doubt::Nowhere { guesses: places, .. }) => places,
+        Err(Doubt::SwitchedOff { .. }) => &[],
+    };
+    let others = places.iter().map(|path| Some((path.clone(), other_chart(known, tree, path)?)));
+    match others.collect::<Option<Vec<_>>>().and_then(|all| all.into_iter().next()) {
+        Some((path, why)) => Err(Doubt::Nowhere { why: Why::OtherEtcd(path, why), guesses: Vec::new() }),
+        None => found,
     }
 }
 
@@ -82,10 +89,27 @@ fn likely(known: &Known, tree: &Value, chart: &str) -> Result<ValuePath, Doubt> 
         [only] => Ok(only.path.clone()),
         [] => Err(match places().chain(hints.iter().copied()).find_map(|one| Some((off(one)?, one))) {
             Some((cause, one)) => Doubt::SwitchedOff { cause, place: Some(one.path.clone()) },
-            None => Doubt::Nowhere { why: Why::HardlyKnown(hints[0].path.clone()), guesses: paths(&hints) },
+            None => Doubt::Nowhere {
+                why: Why::HardlyKnown(hints[0].path.clone()),
+                guesses: fitting(known, &hints, &sections),
+            },
         }),
         several => Err(Doubt::Several(paths(several))),
     }
+}
+
+/// The tables with a number of members and the chart's keys. Without one, those of the hints that have any key of it.
+fn fitting(known: &Known, hints: &[&Section], all: &[Section]) -> Vec<ValuePath> {
+    let is_inside =
+        |one: &&Section| one.path.parents().any(|parent| hints.iter().any(|hint| hint.path == parent));
+    let mut fitting: Vec<&Section> =
+        all.iter().filter(is_inside).filter(|one| one.could_be_alias(known)).collect();
+    if fitting.is_empty() {
+        let says_nothing =
+            |one: &Section| known.is_foreign(one.table) && known.other_count(one.table).is_none();
+        fitting.extend(hints.iter().filter(|one| !says_nothing(one)));
+    }
+    fitting.into_iter().map(|one| one.path.clone()).collect()
 }
 
 /// Whether the top level could be etcd's even though a table below it looks like that, too.
@@ -106,11 +130,8 @@ fn top_level(known: &Known, tree: &Value, chart: &str, sections: &[Section]) -> 
             return Err(Doubt::SwitchedOff { cause, place: (!is_about_etcd).then_some(top) });
         }
     }
-    let could_be_alias = |one: &&Section| {
-        !one.is_own && known.has_members(one.table) && known.keys(one.table).are_mostly_known()
-    };
     let aliases: Vec<ValuePath> =
-        sections.iter().filter(could_be_alias).map(|one| one.path.clone()).collect();
+        sections.iter().filter(|one| one.could_be_alias(known)).map(|one| one.path.clone()).collect();
     let is_of_parent = |name: &&str| tree[*name].is_object() || name.to_lowercase().contains("etcd");
     let global = at(tree, "global.etcd").map(|_| "global.etcd");
     // A chart that only wraps the real one is often called `etcd`, too.
@@ -149,6 +170,10 @@ impl Section<'_> {
         !self.is_own && names_etcd(self.path.name())
     }
 
+    fn could_be_alias(&self, known: &Known) -> bool {
+        !self.is_own && known.has_members(self.table) && known.keys(self.table).are_mostly_known()
+    }
+
     /// Parents add keys of their own to the table, such as the prefix that they use in etcd.
     fn is_etcd(&self, known: &Known) -> bool {
         let keys = known.keys(self.table);
@@ -163,7 +188,7 @@ impl Section<'_> {
 }
 
 /// Whether a key, or the name, path or URL of a chart, stands for etcd itself.
-fn names_etcd(name: &str) -> bool {
+pub fn names_etcd(name: &str) -> bool {
     let last = name.rsplit('/').find(|part| part.to_lowercase().contains("etcd"));
     last.is_some_and(|part| !serves_etcd(part))
 }

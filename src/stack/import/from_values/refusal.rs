@@ -2,6 +2,7 @@
 
 use super::{
     CHARTS, UnusableValues,
+    foreign::ADOPT,
     known::Known,
     path::ValuePath,
     place::{self, Doubt, Why},
@@ -40,12 +41,17 @@ pub fn of_doubt(known: &Known, release: &Release, doubt: &Doubt, flags: &str) ->
                 Why::OtherChart if release.unread.is_empty() => {
                     format!("if that chart runs etcd with its defaults, {ADD_DEFAULTS}. Otherwise, ")
                 }
-                Why::HardlyKnown(path) | Why::OtherCount(path, _) => {
+                Why::HardlyKnown(path) | Why::OtherEtcd(path, _) => {
                     other_chart(known, release, path).unwrap_or_default()
                 }
                 _ => String::new(),
             };
-            (against(known, release, why), format!("{hint}{}", name_the_place(guesses, flags)))
+            let last = if matches!(why, Why::OtherEtcd(..)) {
+                ADOPT.to_owned()
+            } else {
+                name_the_place(guesses, flags)
+            };
+            (against(known, release, why), format!("{hint}{last}"))
         }
     };
     if let Some(resource) = &release.resource {
@@ -62,9 +68,7 @@ fn against(known: &Known, release: &Release, why: &Why) -> String {
     let chart = known.chart.name;
     match why {
         Why::HardlyKnown(path) => hardly_known(known, release, path),
-        Why::OtherCount(path, key) => {
-            format!("`{key}` sets the number of members {}, but not in {chart}", path.describe())
-        }
+        Why::OtherEtcd(_, why) => format!("these are the values of another chart for etcd: {why}"),
         Why::OtherChart => {
             // The rest of a URL could hold a password.
             let name = release.chart.rsplit(['/', '@']).find(|part| !part.is_empty()).unwrap_or_default();

@@ -3,10 +3,10 @@
 use serde_json::{Map, Value};
 
 use super::{
-    Chart, UnusableValues, ValuesChoice, ValuesFile,
+    Chart, UnusableValues, ValuesChoice, ValuesFile, foreign,
     known::Known,
     path::ValuePath,
-    place::{self, Doubt},
+    place::{self, Doubt, Why},
     refusal::{self, ADD_DEFAULTS, ADD_THEM, listed},
     releases::{self, Release},
     switched_off::{self, SWITCHES},
@@ -37,12 +37,24 @@ pub fn find(
 ) -> Result<EtcdValues, UnusableValues> {
     let (known, all) = (Known::of(chart), releases::all(files)?);
     let releases = named(&all, choice.resource.as_deref())?;
+    let is_top = choice.path.as_deref().is_none_or(|typed| typed == ".");
+    if let ([only], true) = (releases.as_slice(), is_top) {
+        foreign::list_of_releases(&only.values).map_or(Ok(()), Err)?;
+    }
     let (release, path) = match &choice.path {
         Some(typed) => at_path(&known, &releases, typed)?,
         None => search(&known, &releases)?,
     };
     let table = yaml::embedded(path.get(&release.values).unwrap_or(&Value::Null), &path.to_string())
         .map_err(|reason| UnusableValues::new(reason, name_the_place(&known, release)))?;
+    if let Some(why) = foreign::other_chart(&known, &release.values, &path) {
+        let doubt = Doubt::Nowhere { why: Why::OtherEtcd(path, why), guesses: Vec::new() };
+        return Err(refusal::of_doubt(&known, release, &doubt, ""));
+    }
+    if known.is_foreign(&table) {
+        let reason = format!("{} has none of the keys {}", chart.name, path.describe());
+        return Err(UnusableValues::new(reason, name_the_place(&known, release)));
+    }
     let resource = release.resource.iter().map(|resource| format!(" of {resource}")).collect::<String>();
     let in_files = listed(release.files.iter().cloned(), "and");
     Ok(EtcdValues {
@@ -169,7 +181,8 @@ fn notes(known: &Known, release: &Release, path: &ValuePath, table: &Value) -> V
     } else if !keys.are_mostly_known() {
         notes.push("The chart has hardly any of the keys there, so most values are its defaults.".to_owned());
     }
-    if path.depth() > 0 && !release.is_other_object {
+    if path.depth() > 0 && (!release.is_other_object || path.parents().any(|parent| parent.name() == "etcd"))
+    {
         if !known.has_members(table) {
             notes.push(format!(
                 "The number of members is not set there, so it is the default of {}.",

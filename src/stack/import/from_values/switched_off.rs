@@ -18,9 +18,9 @@ pub fn cause(tree: &Value, path: &ValuePath) -> Option<String> {
     let tables = || [path.clone()].into_iter().chain(path.parents());
     let conditions = tables().flat_map(|table| SWITCHES.map(|name| table.join(name)));
     let tags = tables().map(|table| ValuePath::of_keys("tags").join(table.name()));
-    let global = ValuePath::of_keys("global").join(path.name()).join("enabled");
+    let global = SWITCHES.map(|name| ValuePath::of_keys("global").join(path.name()).join(name));
     let elsewhere = path.parents().flat_map(|parent| namesakes(tree, &ValuePath::default(), parent.name()));
-    let mut conditions = conditions.chain(tags).chain([global]).chain(elsewhere);
+    let mut conditions = conditions.chain(tags).chain(global).chain(elsewhere);
     let off = conditions.find(|condition| condition.get(tree).and_then(switch) == Some(false));
     off.map(|condition| format!("`{condition}` is false"))
         .or_else(|| tables().take(2).find_map(|table| external(tree, &table, is_on)))

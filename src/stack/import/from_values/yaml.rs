@@ -35,7 +35,7 @@ pub fn parse(text: &str) -> Result<Yaml, String> {
     // To YAML, a no-break space is no indentation, but the start of a key.
     let is_sound = |document: &Value| document.is_object() && !has_odd_key(document);
     let is_misread = !documents.as_ref().is_ok_and(|documents| documents.iter().all(is_sound));
-    if let Some(cause) = pasted(text).filter(|_| is_misread) {
+    if let Some(cause) = pasted(text).or_else(|| other_language(text)).filter(|_| is_misread) {
         return Err(cause);
     }
     // A snippet of the file could show a password.
@@ -85,5 +85,21 @@ fn pasted(text: &str) -> Option<String> {
         let odd = invisible::in_syntax(line).filter(|odd| odd.is_blank())?;
         let column = line[..odd.at].chars().count() + 1;
         Some(format!("line {number} contains {odd} in column {column}; {}", odd.help()))
+    })
+}
+
+/// The first line that shows the text to be something that only becomes values later.
+fn other_language(text: &str) -> Option<String> {
+    let lines = (1..).zip(text.lines().map(str::trim_start)).filter(|(_, line)| !line.starts_with('#'));
+    lines.into_iter().find_map(|(number, line)| {
+        let is_template = [": {{", "- {{"].iter().any(|it| line.contains(it))
+            || line.starts_with("{{")
+            || line.starts_with("{%");
+        let what = match () {
+            () if line.starts_with("resource \"") => "is Terraform, which is not read",
+            () if is_template => "has a template that was not rendered",
+            () => return None,
+        };
+        Some(format!("line {number} {what}; use the output of `helm get values RELEASE`"))
     })
 }
