@@ -28,6 +28,7 @@ use crate::{
 
 mod causes;
 mod caveats;
+mod edits;
 mod last_copy;
 mod surroundings;
 mod unexplained;
@@ -112,10 +113,12 @@ pub fn remedy(desired: &Desired, observed: &Observed, plain: &Plan, now: Timesta
         .or_else(|| surroundings::refused_pod(given, plain))
         .or_else(|| causes::closed_nodes(given))
         .or_else(|| causes::inherited_alarm(given))
+        .or_else(|| edits::moved_member(given, plain))
         .or_else(|| causes::in_stack_file(given, plain));
     first
         .or_else(|| without_quorum(given, plain))
         .or_else(|| repair(given, plain))
+        .or_else(|| edits::taken_back(given, plain))
         .or_else(|| Some(unexplained::or_recover(given, surroundings::cut(given)?)))
         .or_else(|| unexplained::way_out(given, plain))
 }

@@ -21,7 +21,7 @@ use crate::{
             EtcdReading, Journal, KnownSnapshot, Live, Lookup, Members, Observed, Unread,
             journal::{Ending, Run},
         },
-        roster::Roster,
+        roster::{Known, Roster},
         rules::links,
     },
 };
@@ -396,6 +396,12 @@ fn problems(
 fn not_listed(desired: &Desired, observed: &Observed, roster: &Roster<'_>) -> Option<String> {
     let set = observed.live.object(&desired.names.stateful_set())?;
     let started = roster.members().take(set.replicas().unwrap_or(1));
+    let moved = |known: &Known<'_>| {
+        Some(format!("etcd lists {} at {}", known.name, roster.moved(known)?.peer_urls.join(", ")))
+    };
+    if let Some(moved) = roster.members().find_map(moved) {
+        return Some(format!("{moved}, which is not the address of its pod"));
+    }
     let missing: Vec<&str> =
         started.filter(|known| known.listed.is_none()).map(|known| known.name.as_str()).collect();
     let is = if missing.len() == 1 { "is" } else { "are" };

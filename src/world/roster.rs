@@ -124,6 +124,11 @@ impl<'a> Roster<'a> {
         all.filter(|member| self.with_id(member.id).is_none())
     }
 
+    /// The entry of a member that etcd lists by its recorded ID, but at another address than its pod's.
+    pub(crate) fn moved(&self, known: &Known<'_>) -> Option<&'a Member> {
+        self.unknown().find(|member| known.record.is_some_and(|record| record.id == member.id))
+    }
+
     /// How many members vote, as far as is known.
     pub fn voters(&self) -> usize {
         self.reading.map_or(0, |reading| reading.membership.voters())

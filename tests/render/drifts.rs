@@ -111,7 +111,7 @@ fn roles_and_users_that_others_changed_are_listed() {
 #[test]
 fn no_drift_is_a_single_line() {
     let text = "orders  ·  applied 2027-01-15 08:00 UTC  ·  by ci@runner/4711  ·  plan c04d-5e77\n\
-                No drift: nothing has changed since the last apply.\n";
+                No drift: its objects and members are as the last apply left them.\n";
     shows(&shown(&Drift::default(), WIDE), text);
 }
 

@@ -117,10 +117,10 @@ impl Commands {
         }
         match &mut remedy {
             Remedy::ByHand { what } | Remedy::NoCopy { what } => *what = self.in_text(what, Some(found)),
-            Remedy::Kubectl { purpose, .. } | Remedy::Save { purpose, .. } => {
-                *purpose = self.in_text(purpose, Some(found))
-            }
-            Remedy::Apply { .. } | Remedy::Edit { .. } => {}
+            Remedy::Apply { purpose, .. }
+            | Remedy::Kubectl { purpose, .. }
+            | Remedy::Save { purpose, .. } => *purpose = self.in_text(purpose, Some(found)),
+            Remedy::Edit { .. } => {}
         }
         remedy
     }

@@ -201,7 +201,13 @@ fn hindrances(pod: &Value) -> Vec<String> {
         let (at, reason) = (text(&ended["finishedAt"]), text(&ended["reason"]));
         format!("etcd last ended at {at} ({reason}, exit code {}){said}", ended["exitCode"])
     });
-    others.take(2).chain(conditions.take(2)).chain(ended).map(|text| shown(&text)).collect()
+    // The scheduler does not say which labels no node has.
+    let selector = pod["spec"]["nodeSelector"].as_object().filter(|_| pod["spec"]["nodeName"].is_null());
+    let selector = selector.map(|labels| {
+        let labels = labels.iter().map(|(key, value)| format!("{key}={}", text(value)));
+        format!("its nodeSelector is {}", labels.collect::<Vec<_>>().join(","))
+    });
+    others.take(2).chain(conditions.take(2)).chain(selector).chain(ended).map(|text| shown(&text)).collect()
 }
 
 /// When a pod's etcd container last started; empty if it never has.

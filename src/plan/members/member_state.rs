@@ -107,7 +107,7 @@ pub fn state(given: Given<'_>, found: &Comparison, snapshot: Snapshot) -> Member
     blocked.extend(reasons::foreign_members(given));
     blocked.extend(reasons::lost_claims(given, &state));
     blocked.extend(reasons::lost_volumes(roster, &state));
-    blocked.extend(reasons::members_in_doubt(desired, &state));
+    blocked.extend(reasons::members_in_doubt(given, &state));
     blocked.extend(volumes::refused(given, &state));
     // A lost quorum that a move would restore blocks nothing, unless something else does.
     let sleeps = state.hibernates && !state.has_pods;

@@ -198,7 +198,5 @@ pub fn to_replace(given: Given<'_>) -> BTreeSet<String> {
 /// The replicas, if the plan is blocked because someone else has set them. Other foreign fields may
 /// have been set for a reason.
 pub fn scaled_by(reason: &Blocked) -> Option<Owned> {
-    let contested = reason.contested.as_ref().filter(|contested| contested.field == REPLICAS)?;
-    let (kind, name) = (contested.object.kind, contested.object.name.clone());
-    Some(Owned { kind, name, field: contested.field.clone(), manager: contested.manager.clone() })
+    super::edits::contested(reason).filter(|field| field.field == REPLICAS)
 }

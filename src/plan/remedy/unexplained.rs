@@ -71,6 +71,7 @@ fn of_a_member(given: Given<'_>, known: &Known<'_>, stuck: &[&Known<'_>], cure: 
     // A member that runs has its data, and a new one would meet the same cause.
     let may_help = is_down(known) && !(known.pod.is_some_and(Pod::runs) && cure.is_some());
     let mut what = cure.unwrap_or_else(|| format!("{SHOWN} for {}", known.name));
+    what += &new_pods(given);
     let replace = down().map(|known| known.name.clone()).chain(lost).collect();
     let Tried { intent, plan } = Tried::with(given, Intent { replace, ..Intent::default() });
     if may_help && plan.is_applicable() {
@@ -89,15 +90,39 @@ fn has_served(pod: &Pod) -> bool {
 
 fn of_the_cluster(given: Given<'_>, cure: Option<String>) -> Option<Remedy> {
     let from = stalled::recoverable_from(given.roster)?;
-    let recover = Tried::with(given, Intent { restore: Some(Restore::Survivors), ..Intent::default() });
+    let recover = recovery(given);
     if cure.is_none() && recover.plan.is_applicable() {
         return Some(recover.advise(&format!(
             "continues with the newest data that the members have, as a new cluster. Only run it if you cannot \
-             {SHOWN}: the cluster would then recover by itself"
+             {SHOWN}: the cluster would then recover by itself{}",
+            new_pods(given)
         )));
     }
     let fix = format!("{}. The cluster then recovers by itself", cure.as_deref().unwrap_or(SHOWN));
-    Some(Remedy::ByHand { what: fix + &otherwise(given, from, &recover) })
+    Some(Remedy::ByHand { what: fix + &new_pods(given) + &otherwise(given, from, &recover) })
+}
+
+fn recovery(given: Given<'_>) -> Tried {
+    Tried::with(given, Intent { restore: Some(Restore::Survivors), ..Intent::default() })
+}
+
+/// A sentence about the pods that do not answer, if new ones would keep the data. A fix does not reach a pod that
+/// hangs or has no node, and reaches one that crashes only minutes later.
+fn new_pods(Given { desired, roster, .. }: Given<'_>) -> String {
+    let is_silent = |known: &&Known<'_>| {
+        let is_there =
+            known.pod.is_some_and(|pod| !pod.ready && !pod.terminating) && known.unseen_on().is_none();
+        is_there && known.answer().is_none() && known.claim.is_some() && !known.claim_is_terminating()
+    };
+    let pods: Vec<&str> = roster.members().filter(is_silent).map(|known| known.name.as_str()).collect();
+    if pods.is_empty() || desired.names.data_in_pods {
+        return String::new();
+    }
+    format!(
+        ". To try again with new pods and the same data: `kubectl -n {} delete pod {}`",
+        desired.names.namespace,
+        pods.join(" ")
+    )
 }
 
 /// The sentence that offers a recovery after advice that may not work.
@@ -107,7 +132,7 @@ fn otherwise(given: Given<'_>, from: jiff::Timestamp, recover: &Tried) -> String
         format!(
             ". If that cannot be done, `apply FILE {flags}` continues with the newest data that the members have"
         )
-    } else if from > given.now {
+    } else if from > given.now && recovery(Given { now: from, ..given }).plan.is_applicable() {
         format!(
             ". If it has not by {}, `status` offers a recovery from the members' data",
             stalled::time(from)
@@ -121,6 +146,6 @@ fn otherwise(given: Given<'_>, from: jiff::Timestamp, recover: &Tried) -> String
 pub fn or_recover(given: Given<'_>, remedy: Remedy) -> Remedy {
     let from = stalled::recoverable_from(given.roster).filter(|_| !given.roster.has_quorum());
     let (Remedy::ByHand { what }, Some(from)) = (&remedy, from) else { return remedy };
-    let recover = Tried::with(given, Intent { restore: Some(Restore::Survivors), ..Intent::default() });
+    let recover = recovery(given);
     Remedy::ByHand { what: format!("{what}{}", otherwise(given, from, &recover)) }
 }

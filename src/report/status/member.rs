@@ -27,7 +27,9 @@ pub fn members(desired: &Desired, observed: &Observed) -> Vec<MemberStatus> {
         ours.map(|known| member(roster.reading, known, listed(roster, known), stateful_set)).collect();
     for other in roster.unknown() {
         if all.iter().all(|one| one.name != other.name) {
-            all.push(member(roster.reading, &Known::named(&other.name), Some(other), None));
+            // It only gets a name when it starts.
+            let name = if other.name.is_empty() { other.id.to_string() } else { other.name.clone() };
+            all.push(member(roster.reading, &Known::named(&name), Some(other), None));
         }
     }
     all.sort_by(|one, other| one.name.cmp(&other.name));

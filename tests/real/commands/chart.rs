@@ -41,9 +41,13 @@ spec:
           readinessProbe: { exec: { command: [etcdctl, get, /web/a] }, timeoutSeconds: 5 }
           env:
             - { name: ETCDCTL_ENDPOINTS, value: 'https://shop-etcd:2379' }
-            - { name: ETCDCTL_INSECURE_SKIP_TLS_VERIFY, value: 'true' }
+            - { name: ETCDCTL_CACERT, value: /tls/ca.crt }
+            - { name: ETCDCTL_CERT, value: /tls/tls.crt }
+            - { name: ETCDCTL_KEY, value: /tls/tls.key }
             - { name: ETCDCTL_USER, value: web }
             - { name: ETCDCTL_PASSWORD, valueFrom: { secretKeyRef: { name: web, key: password } } }
+          volumeMounts: [{ name: tls, mountPath: /tls }]
+      volumes: [{ name: tls, secret: { secretName: shop-etcd-user-login } }]
 ";
 
 /// The namespace of a release whose stack is `RELEASE-etcd`.
@@ -132,7 +136,7 @@ fn soak_a_parent_chart_is_scaled_upgraded_rolled_back_and_installed_again() {
         "cluster": { "members": 3, "version": "3.6.16" },
         "storage": { "size": "1Gi", "on_scale_down": "delete" },
         "placement": { "nodes": "off" },
-        "tls": { "client": { "mode": "server" } },
+        "tls": { "users": [{ "name": "login", "login": "password" }] },
         "auth": {
             "enabled": true,
             "roles": [{ "name": "web", "permissions": [{ "prefix": "/web/", "access": "read" }] }],

@@ -7,7 +7,7 @@ use super::{damage::files, on_call::OnCall};
 use crate::harness::{
     changing::{members, steady},
     kubernetes::{Place, fault, may_break, run, says, try_fault, wait_until},
-    typing::quoted,
+    typing::{after, quoted},
 };
 
 /// Does something when it is dropped, so that a test that fails leaves nothing behind.
@@ -154,4 +154,31 @@ fn soak_full_volumes_that_cannot_grow_are_left_for_larger_ones() {
     person.follows(&["--recover --allow-data-loss"]);
     assert_eq!(place.get("pvc", "data-brim-2")["spec"]["resources"]["requests"]["storage"], "512Mi");
     assert_eq!(person.ends("full volumes that cannot grow", 3), 0);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_what_others_have_changed_is_undone_first() {
+    let place = Place::new("edits", &steady(3));
+    let mut person = OnCall::of(&place);
+    let patch = |service: &str, patch: &str| {
+        place.kubectl(&["patch", "service", service, "--field-manager=controller", "-p", patch]).expect(0)
+    };
+    patch("edits", r#"{"spec":{"ports":[{"port":2379,"targetPort":9}]}}"#);
+    person.follows(&["--take"]);
+
+    patch("edits-peer", r#"{"spec":{"selector":{"team":"a"}}}"#);
+    place.kubectl(&["delete", "pod", "edits-1", "edits-2"]).expect(0);
+    person.follows(&["--take"]);
+    let status = person.sees(&["· healthy"]);
+    if let Some(resume) = after(&status.stdout, "Next: ").first() {
+        person.types(resume.split("  ").next().expect("a command"));
+    }
+
+    let id = place.status()["members"][1]["id"].as_str().expect("an ID").to_owned();
+    place.etcdctl(&["member", "update", &id, "--peer-urls=https://elsewhere:2390"]).expect(0);
+    let status = person.sees(&["the peer URL of edits-1 was changed"]);
+    assert!(!place.tool("plan", &[]).stdout.contains("removed"));
+    place.types(&quoted(&status.stdout, "etcdctl-stack connect")[0]).expect(0);
+    assert_eq!(person.ends("what others have changed", 3), 0);
 }

@@ -154,7 +154,7 @@ fn drift_tells_who_changed_what_since_the_last_apply() {
     place.apply(&[]);
     says(
         &place.tool("plan", &["--drift"]).expect(0),
-        &["No drift: nothing has changed since the last apply."],
+        &["No drift: its objects and members are as the last apply left them."],
     );
     // An edit of the file is none, and it is not compared with.
     place.write(&format!("labels = {{ team = \"db\" }}\n{}", members(1)));

@@ -92,6 +92,18 @@ pub fn foreign_members(given: Given<'_>) -> Vec<Blocked> {
         .filter(|member| !intended.remove.contains(&member.id))
         .map(|member| {
             let urls = member.peer_urls.join(", ");
+            if let Some(known) = roster.members().find(|known| roster.moved(known) == Some(member)) {
+                let url = desired.names.peer_url(known.ordinal);
+                let help = format!(
+                    "`connect FILE -- etcdctl member update {} --peer-urls={url}` puts it back",
+                    member.id
+                );
+                return Blocked::because(
+                    Code::ForeignMember,
+                    format!("the peer URL of {} was changed to {urls}", known.name),
+                    help,
+                );
+            }
             Blocked::because(
                 Code::ForeignMember,
                 format!(
@@ -262,8 +274,8 @@ pub fn lost_volumes(roster: &Roster<'_>, state: &State) -> Vec<Blocked> {
 
 /// Members in a state that the tool never leaves behind and that no one asked to replace,
 /// and replacements that make no sense.
-pub fn members_in_doubt(desired: &Desired, state: &State) -> Vec<Blocked> {
-    let mut all = gaps(desired, state);
+pub fn members_in_doubt(Given { desired, roster, .. }: Given<'_>, state: &State) -> Vec<Blocked> {
+    let mut all = gaps(desired, roster, state);
     all.extend(unstarted_voters(desired, state));
     all.extend(only_member(desired, state));
     all.extend(leaving_anyway(desired, state));
@@ -271,7 +283,7 @@ pub fn members_in_doubt(desired: &Desired, state: &State) -> Vec<Blocked> {
 }
 
 /// Ordinals below a listed one that are not listed themselves.
-fn gaps(desired: &Desired, state: &State) -> Vec<Blocked> {
+fn gaps(desired: &Desired, roster: &Roster<'_>, state: &State) -> Vec<Blocked> {
     let Some(highest) = state.members.keys().next_back() else { return Vec::new() };
     let missing =
         |ordinal: &usize| !state.members.contains_key(ordinal) && !state.replace.contains_key(ordinal);
@@ -285,7 +297,8 @@ fn gaps(desired: &Desired, state: &State) -> Vec<Blocked> {
             format!("`--replace {member}` lets it rejoin on an empty volume"),
         )
     };
-    (0..state.wanted.min(*highest)).filter(missing).map(gap).collect()
+    let is_removed = |ordinal: &usize| roster.at(*ordinal).is_none_or(|known| roster.moved(known).is_none());
+    (0..state.wanted.min(*highest)).filter(missing).filter(is_removed).map(gap).collect()
 }
 
 fn unstarted_voters(desired: &Desired, state: &State) -> Vec<Blocked> {
