@@ -1,5 +1,5 @@
 # Publishes a release for each tag such as v0.2.0: archives, checksums, SBOMs, an image for both
-# processors, and signed build provenance.
+# processors, the Helm chart, and signed build provenance.
 name: Release
 
 on:
@@ -93,6 +93,16 @@ jobs:
           done
           docker manifest create "$image" "$image-x86_64" "$image-aarch64"
           docker manifest push "$image"
+      - name: Push the chart, with that image as its default
+        env:
+          TOKEN: ${{ github.token }}
+        run: |
+          repository="ghcr.io/${GITHUB_REPOSITORY,,}" version=${GITHUB_REF_NAME#v}
+          sed -i "s|^  image: \"\"$|  image: $repository:$version|" deploy/chart/values.yaml
+          helm lint --strict deploy/chart
+          helm package deploy/chart --destination "$RUNNER_TEMP"
+          helm registry login --username "$GITHUB_ACTOR" --password-stdin ghcr.io <<< "$TOKEN"
+          helm push "$RUNNER_TEMP/etcd-$version.tgz" "oci://$repository/charts"
       - name: Publish
         env:
           GH_TOKEN: ${{ github.token }}
