@@ -4,6 +4,7 @@
 //! clashes   stacks that cannot both be right
 //! contexts  those of one context, and work on all of them at once
 //! changed   those that a branch changes
+//! running   those that a cluster has
 //! git       what the repository held earlier
 //! ```
 
@@ -24,6 +25,7 @@ pub mod changed;
 pub mod clashes;
 pub mod contexts;
 mod git;
+pub mod running;
 
 /// One file of a command.
 pub struct Entry {

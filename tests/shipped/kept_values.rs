@@ -259,7 +259,7 @@ fn a_refusal_names_its_cause_and_what_it_offers_works() {
         (
             "etcd: {replicas: 5, nodeSelector: {disk: ssd}}",
             "`replicas` sets the number of members under `etcd`, but not in bitnami/etcd",
-            &["--chart incubator/etcd", "etcd"],
+            &["--chart incubator/etcd"],
         ),
         ("containerPorts.client: 12379", "Helm does not split a key at its dots", &[]),
         (
@@ -305,8 +305,9 @@ fn a_refusal_names_its_cause_and_what_it_offers_works() {
     for (values, cause, offers) in rows {
         let UnusableValues { reason, help, .. } = init(&[values], "").expect_err(values);
         assert!(reason.contains(cause) && !reason.contains("hunter2"), "{values}: {reason}");
-        assert!(help.contains("--values-"), "{values}: {help}");
-        let offered: Vec<&str> = help.split('`').filter(|part| part.starts_with("--")).collect();
+        assert!(help.contains("--values-") || help.contains("without --chart"), "{values}: {help}");
+        let is_flag = |part: &&str| part.starts_with("--") && !part.starts_with("--from");
+        let offered: Vec<&str> = help.split('`').filter(is_flag).collect();
         let short: Vec<&str> =
             offered.iter().map(|flags| flags.trim_start_matches("--values-path ")).collect();
         assert_eq!(short, offers, "{values}: {help}");

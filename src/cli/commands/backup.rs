@@ -17,7 +17,7 @@ use crate::{
             snapshot_folder::{folder, folder_from},
         },
         exit::Exit,
-        files::{restored::Finder, snapshots, stacks},
+        files::{applied, restored::Finder, snapshots},
         terminal::{output::Output, signal::Signals, transfers::shown},
     },
     desired::{Desired, desired},
@@ -29,7 +29,7 @@ use crate::{
 
 /// Saves a snapshot, and proves it.
 pub async fn backup(arguments: &Backup, global: &Global, output: &Output) -> Result<Exit, Exit> {
-    let loaded = stacks::load(&arguments.file, global, output).await?;
+    let loaded = applied::load(&arguments.file, global, output).await?;
     let (cluster, desired, observed) = looked(&loaded, global, output).await?;
     let (given, is_proven) = (arguments.folder.snapshot_dir.as_deref(), !arguments.no_drill);
     let (route, folder) = (Route::of(&desired.stack, Saver::Backup(folder_from(given))), folder(given));
@@ -59,7 +59,7 @@ fn announce(taken: &Taken, observed: &Observed, output: &Output) {
 
 /// Proves an older snapshot.
 pub async fn drill(arguments: &Drill, global: &Global, output: &Output) -> Result<Exit, Exit> {
-    let loaded = stacks::load(&arguments.file, global, output).await?;
+    let loaded = applied::load(&arguments.file, global, output).await?;
     let named = match &arguments.snapshot {
         Some(named) => named.clone(),
         None => newest(&loaded, &arguments.folder, output).await?,

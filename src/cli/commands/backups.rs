@@ -14,7 +14,7 @@ use crate::{
     cli::{
         arguments::{Backups, Global},
         exit::Exit,
-        files::{snapshots, stacks},
+        files::{applied, snapshots},
         terminal::output::Output,
     },
     output::render::{Style, count, size, when},
@@ -27,7 +27,7 @@ use crate::{
 
 /// Lists the snapshots of a stack.
 pub async fn backups(arguments: &Backups, global: &Global, output: &Output) -> Result<Exit, Exit> {
-    let loaded = stacks::load(&arguments.file, global, output).await?;
+    let loaded = applied::load(&arguments.file, global, output).await?;
     let (all, timelines, place) =
         snapshots::all(&loaded.checked.stack, arguments.folder.snapshot_dir.as_deref(), output).await?;
     let now = output.now();

@@ -9,7 +9,7 @@ use crate::{
     cli::{
         arguments::{Changes as Arguments, Global},
         exit::Exit,
-        files::{snapshots, stacks},
+        files::{applied, snapshots, stacks},
         terminal::output::Output,
     },
     clients::etcd::Client,
@@ -26,7 +26,7 @@ use crate::{
 /// Reads the log if there is one, and the rest from a member. Either is enough.
 pub async fn changes(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let Arguments { file, prefix, deleted, since, limit, json } = arguments;
-    let loaded = stacks::load(file, global, output).await?;
+    let loaded = applied::load(file, global, output).await?;
     let (stack, member) = (&loaded.checked.stack, member(&loaded, global).await);
     let (prefix, most) = (prefix.clone().unwrap_or_default(), usize::try_from(*limit).unwrap_or(usize::MAX));
     let mut found = Changes { prefix, only_deleted: *deleted, most, ..Changes::default() };

@@ -22,7 +22,7 @@ use crate::{
     cli::{
         arguments::{Connect as Arguments, Global},
         exit::Exit,
-        files::stacks,
+        files::{applied, stacks},
         terminal::{output::Output, signal::Signals},
     },
     clients::{
@@ -39,7 +39,7 @@ const DESTROYED: &str = "`destroy` has disconnected all clients";
 
 /// Runs the command, and ends as it ends.
 pub async fn connect(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
-    let loaded = stacks::load(&arguments.file, global, output).await?;
+    let loaded = applied::load(&arguments.file, global, output).await?;
     let desired = desired(&loaded.checked.stack);
     let cluster = global.cluster_for(&loaded).await.map_err(|error| output.cluster_error(&error))?;
     let reader = cluster.reader();

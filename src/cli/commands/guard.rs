@@ -10,7 +10,7 @@ use crate::{
     cli::{
         arguments::{Global, Guard as Arguments},
         exit::Exit,
-        files::stacks,
+        files::{applied, stacks},
         terminal::{output::Output, signal::Signals},
     },
     desired::Names,
@@ -82,7 +82,7 @@ async fn resume(file: &Path, global: &Global, output: &Output) -> Result<Exit, E
 
 /// The cluster, the names of a stack that has a guard there, and how commands name its file.
 async fn guarded(file: &Path, global: &Global, output: &Output) -> Result<(Handle, Names, String), Exit> {
-    let loaded = stacks::load(file, global, output).await?;
+    let loaded = applied::load(file, global, output).await?;
     let cluster = global.cluster_for(&loaded).await.map_err(|error| output.cluster_error(&error))?;
     let (names, target) = (loaded.names(), stacks::target(&loaded, global));
     // The file may be ahead of the cluster, or behind it.

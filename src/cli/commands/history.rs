@@ -6,7 +6,7 @@ use crate::{
     cli::{
         arguments::{Global, History as Arguments},
         exit::Exit,
-        files::stacks,
+        files::applied,
         terminal::output::Output,
     },
     clients::kubernetes,
@@ -17,7 +17,7 @@ use crate::{
 
 /// Shows the runs in the journal of one stack.
 pub async fn history(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
-    let loaded = stacks::load(&arguments.file, global, output).await?;
+    let loaded = applied::load(&arguments.file, global, output).await?;
     let failed = |error: kubernetes::Error| output.cluster_error(&error);
     let reader = global.cluster_for(&loaded).await.map_err(failed)?.reader();
     let names = loaded.names();

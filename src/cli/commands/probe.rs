@@ -4,14 +4,14 @@ use std::{path::Path, time::Instant};
 
 use super::changes::healthy_member;
 use crate::{
-    cli::{arguments::Global, exit::Exit, files::stacks, terminal::output::Output},
+    cli::{arguments::Global, exit::Exit, files::applied, terminal::output::Output},
     clients::etcd::{Client, Error, KeyWrite},
     value::key::Key,
 };
 
 /// Asks one healthy member. A write and a linearizable read each need a quorum.
 pub async fn probe(file: &Path, global: &Global, output: &Output) -> Result<Exit, Exit> {
-    let loaded = stacks::load(file, global, output).await?;
+    let loaded = applied::load(file, global, output).await?;
     let failed = |why: &str| {
         output.error(&format!("the probe failed: {why}"), Some("`status FILE` shows the members"))
     };

@@ -60,9 +60,12 @@ pub async fn status(arguments: &Arguments, global: &Global, output: &Output) -> 
             if arguments.all_namespaces
                 || namespace.is_some() && arguments.files.is_empty() && !is_for_one =>
         {
-            let entries =
-                applied::all(namespace.as_deref().filter(|_| !arguments.all_namespaces), global, output)
-                    .await?;
+            let entries = fleet::running::all(
+                namespace.as_deref().filter(|_| !arguments.all_namespaces),
+                global,
+                output,
+            )
+            .await?;
             // Advice names each stack in its own namespace.
             let global = Global { namespace: Some(String::new()), ..global.clone() };
             return several(&entries, arguments, &global, output).await;
@@ -78,7 +81,7 @@ pub async fn status(arguments: &Arguments, global: &Global, output: &Output) -> 
     let files = folders::files(&named, Kind::Stacks, arguments.depth, output)?;
     match folders::only(&files, &named) {
         Some(Found { path, .. }) => {
-            let loaded = stacks::load(path, global, output).await;
+            let loaded = applied::load(path, global, output).await;
             let loaded =
                 loaded.inspect_err(|_| unread(&path.display().to_string(), None, arguments, output))?;
             status_of_one(loaded, arguments, global, output).await
@@ -92,7 +95,7 @@ pub async fn status(arguments: &Arguments, global: &Global, output: &Output) -> 
             let entries = fleet::of_contexts(files, global, output)?;
             let others = async {
                 if named.iter().any(|path| path.is_dir()) && arguments.format() == Format::Text {
-                    applied::name_others(&entries, global, output).await;
+                    fleet::running::name_others(&entries, global, output).await;
                 }
             };
             futures::join!(several(&entries, arguments, global, output), others).0

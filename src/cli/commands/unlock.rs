@@ -7,7 +7,7 @@ use crate::{
         approval,
         arguments::{Global, Unlock as Arguments},
         exit::Exit,
-        files::stacks,
+        files::applied,
         terminal::{consent, output::Output},
     },
     clients::kubernetes::{self, Held},
@@ -25,7 +25,7 @@ const NOTICE: u32 = UNRENEWED_SECONDS;
 
 /// Frees the lock of one file's stack.
 pub async fn unlock(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
-    let loaded = stacks::load(&arguments.file, global, output).await?;
+    let loaded = applied::load(&arguments.file, global, output).await?;
     let cluster = global.cluster_for(&loaded).await.map_err(|error| output.cluster_error(&error))?;
     let names = loaded.names();
     // Fails for a stack of a newer version, before the user is asked anything.

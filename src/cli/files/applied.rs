@@ -2,11 +2,13 @@
 
 use std::path::{Path, PathBuf};
 
-use futures::{StreamExt, stream};
-
-use super::{folders::Found, stacks};
+use super::stacks;
 use crate::{
-    cli::{arguments::Global, exit::Exit, fleet::Entry, terminal::output::Output},
+    cli::{
+        arguments::Global,
+        exit::Exit,
+        terminal::{commands::Commands, output::Output},
+    },
     clients::kubernetes::Reader,
     desired::Names,
     engine::stack_file::StackFile,
@@ -18,8 +20,17 @@ use crate::{
 
 /// What the commands for one stack get if nothing is named.
 const UNNAMED: &str = "stack.toml";
-/// How many journals are read at once.
-const AT_ONCE: usize = 10;
+
+/// The stack of a command that does not apply it, by its name or from its file. Only errors are printed.
+pub async fn load(path: &Path, global: &Global, output: &Output) -> Result<StackFile, Exit> {
+    let loaded = match &global.namespace {
+        Some(namespace) => one(&[path.to_owned()], namespace, global, output).await?,
+        None => stacks::open(path, &mut stacks::Reported::without_warnings(true), output)
+            .map_err(|_| Exit::Error)?,
+    };
+    output.is_about(Commands::of(&loaded, global));
+    Ok(loaded)
+}
 
 /// The stack with this name, or the only one of the namespace. Says which file that is.
 pub async fn one(
@@ -72,66 +83,18 @@ pub async fn find(
     }))
 }
 
-/// Every stack of one namespace, or of all.
-pub async fn all(namespace: Option<&str>, global: &Global, output: &Output) -> Result<Vec<Entry>, Exit> {
-    namespace.map(|namespace| as_name(Path::new(namespace), output)).transpose()?;
-    let reader = reader(global, output).await?;
-    let entry = async |(namespace, name): (String, String)| {
-        let file = format!("{namespace}/{name}");
-        let loaded =
-            read(&reader, &namespace, &name).await.transpose()?.map(|(loaded, _)| loaded).map_err(|why| {
-                output.error(&why, None);
-                vec![stacks::unplaced("stack::unreadable", &file, why, "")]
-            });
-        Some(Entry { found: Found::named(Path::new(&file)), loaded })
-    };
-    let entries = stream::iter(listed(&reader, namespace, output).await?).map(entry).buffered(AT_ONCE);
-    let entries: Vec<Entry> = entries.collect::<Vec<_>>().await.into_iter().flatten().collect();
-    output.say(match entries.is_empty() {
-        true => "No stacks were found.",
-        false => "Using the stack files of their last runs.",
-    });
-    Ok(entries)
-}
-
-/// Names the stacks that run in the contexts of these files and have none, as far as they may be listed.
-pub async fn name_others(entries: &[Entry], global: &Global, output: &Output) {
-    let mut contexts: Vec<&StackFile> = entries.iter().flat_map(|entry| &entry.loaded).collect();
-    contexts.sort_by_key(|file| &file.checked.stack.context);
-    contexts.dedup_by_key(|file| &file.checked.stack.context);
-    let others = async |file: &StackFile| {
-        let context = &file.checked.stack.context;
-        let reader = global.cluster_for(file).await.ok()?.reader();
-        let has_file = |namespace: &str, name: &str| {
-            let mut stacks = entries.iter().filter_map(Entry::stack);
-            stacks.any(|it| {
-                (it.context == *context || it.context.is_none() || context.is_none())
-                    && it.namespace == namespace
-                    && it.name == name
-            })
-        };
-        let mut all = reader.stacks(None).await.ok()?;
-        all.retain(|(namespace, name)| !has_file(namespace, name));
-        let names: Vec<String> = all.iter().map(|(namespace, name)| format!("{namespace}/{name}")).collect();
-        let names = crate::cli::fleet::contexts::listed(&Vec::from_iter(names.iter().map(String::as_str)));
-        let place = context.as_ref().map(|context| format!(" in context `{context}`")).unwrap_or_default();
-        (!all.is_empty())
-            .then(|| format!("Stacks{place} that have no file here: {names}. `status -A` shows them."))
-    };
-    for line in futures::future::join_all(contexts.into_iter().map(others)).await.into_iter().flatten() {
-        output.say(&output.progress.wrap("", 0, &line));
-    }
-}
-
-async fn reader(global: &Global, output: &Output) -> Result<Reader, Exit> {
+/// Reads the cluster that the options name.
+pub async fn reader(global: &Global, output: &Output) -> Result<Reader, Exit> {
     Ok(global.cluster().await.map_err(|error| output.cluster_error(&error))?.reader())
 }
 
-async fn listed(
+/// The namespace and the name of each stack in one namespace, or in all.
+pub async fn listed(
     reader: &Reader,
     namespace: Option<&str>,
     output: &Output,
 ) -> Result<Vec<(String, String)>, Exit> {
+    namespace.map(|namespace| as_name(Path::new(namespace), output)).transpose()?;
     reader.stacks(namespace).await.map_err(|error| {
         let help = error.help().unwrap_or("name the stack, as in `etcdctl-stack status -n NAMESPACE NAME`");
         output.error(&format!("cannot list the stacks: {error}"), Some(help))
@@ -149,7 +112,8 @@ fn as_name(typed: &Path, output: &Output) -> Result<String, Exit> {
     Err(output.error(&format!("`{name}` is not the name of a stack or a namespace"), Some(help)))
 }
 
-async fn read(reader: &Reader, namespace: &str, name: &str) -> Result<Option<(StackFile, Run)>, String> {
+/// The file of a stack's last run, and that run; `None` if there is no such stack.
+pub async fn read(reader: &Reader, namespace: &str, name: &str) -> Result<Option<(StackFile, Run)>, String> {
     let run = match reader
         .journal_in(&Names::journal_of(namespace, name))
         .await

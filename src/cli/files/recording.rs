@@ -6,8 +6,8 @@ use std::{
 };
 
 use super::{
+    applied,
     disk::{self, Readers},
-    stacks,
 };
 use crate::{
     cli::{
@@ -31,7 +31,7 @@ pub const USUAL_FOLDER: &str = "state";
 
 /// Records the live state of one stack.
 pub async fn record(arguments: &Record, global: &Global, output: &Output) -> Result<Exit, Exit> {
-    let loaded = stacks::load(&arguments.file, global, output).await?;
+    let loaded = applied::load(&arguments.file, global, output).await?;
     let cluster = global.cluster_for(&loaded).await.map_err(|error| output.cluster_error(&error))?;
     let failed = |reason: String| output.error(&format!("nothing was recorded: {reason}"), None);
     let recording = taken(&loaded, &cluster).await.map_err(failed)?;

@@ -13,7 +13,7 @@ use crate::{
     cli::{
         arguments::Global,
         exit::Exit,
-        terminal::{commands::Commands, output::Output},
+        terminal::{commands::typed_stack, output::Output},
     },
     clients::input,
     engine::stack_file::{StackFile, is_shared_file},
@@ -120,17 +120,7 @@ fn help_for_unreadable(error: &io::Error, wanted: Wanted) -> Option<&'static str
     Some(if wanted == Wanted::Stack { for_stack } else { for_plan })
 }
 
-/// Reads and checks a file for a command that does not apply it, so only errors are printed.
-pub async fn load(path: &Path, global: &Global, output: &Output) -> Result<StackFile, Exit> {
-    let loaded = match &global.namespace {
-        Some(namespace) => super::applied::one(&[path.to_owned()], namespace, global, output).await?,
-        None => open(path, &mut Reported::without_warnings(true), output).map_err(|_| Exit::Error)?,
-    };
-    output.is_about(Commands::of(&loaded, global));
-    Ok(loaded)
-}
-
-/// The same. Returns the findings of a file that cannot be used, for programs.
+/// Reads and checks a file. Returns the findings of one that cannot be used, for programs.
 pub fn open(path: &Path, reported: &mut Reported, output: &Output) -> Result<StackFile, Vec<Value>> {
     let text = read(path, Wanted::Stack, output).map_err(|finding| vec![finding])?;
     checked(&path.display().to_string(), &text, reported, output)
@@ -224,13 +214,5 @@ fn diagnostic(finding: &Finding, style: Style) -> String {
 /// The stack as it was named, for a command to copy.
 pub fn target(loaded: &StackFile, global: &Global) -> String {
     let whole = render::target(&loaded.file, global.context.as_deref(), global.kubeconfig.as_deref());
-    whole.replacen(&render::quoted(&loaded.file), &typed(loaded, global), 1)
-}
-
-/// The same without the flags that choose the cluster.
-pub fn typed(loaded: &StackFile, global: &Global) -> String {
-    match global.namespace {
-        Some(_) => loaded.names().in_commands(" FILE").trim_start().to_owned(),
-        None => render::quoted(&loaded.file),
-    }
+    whole.replacen(&render::quoted(&loaded.file), &typed_stack(loaded, global), 1)
 }

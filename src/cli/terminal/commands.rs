@@ -15,10 +15,7 @@ use clap::Parser as _;
 use jiff::Timestamp;
 
 use crate::{
-    cli::{
-        arguments::{Apply, Arguments, Command, Global},
-        files::stacks,
-    },
+    cli::arguments::{Apply, Arguments, Command, Global},
     engine::{observe::Planned, stack_file::StackFile},
     plan::{self, Fact, Intent, Remedy, Restore},
     report::status::ClusterStatus,
@@ -74,7 +71,7 @@ impl Commands {
         };
         let typed = global.context.as_deref();
         let connection = [flags(typed), flags(typed.or(loaded.checked.stack.context.as_deref()))];
-        Commands { stack: stacks::typed(loaded, global), file: quoted(&loaded.file), connection }
+        Commands { stack: typed_stack(loaded, global), file: quoted(&loaded.file), connection }
     }
 
     /// The text with whole commands. Without a stack that was `found`, only those that name a file are completed.
@@ -157,6 +154,14 @@ impl Commands {
             self.stack,
             allowances.unwrap_or_default()
         ))
+    }
+}
+
+/// The stack as it was named: by its file, or by its namespace and its name.
+pub fn typed_stack(loaded: &StackFile, global: &Global) -> String {
+    match global.namespace {
+        Some(_) => loaded.names().in_commands(" FILE").trim_start().to_owned(),
+        None => quoted(&loaded.file),
     }
 }
 

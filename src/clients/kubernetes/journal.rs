@@ -13,7 +13,6 @@ use serde_json::{Value, json};
 use super::{Error, Reader, Writer, content::Content, path, secret};
 use crate::{
     desired::{FIELD_MANAGER, MANAGED_BY, Names, STACK_LABEL, protected},
-    stack::Provided,
     value::{
         certificate::Credentials,
         object::{Kind, ObjectKey},
@@ -100,14 +99,15 @@ impl Reader {
         }
     }
 
-    async fn secret_of(&self, names: &Names, provided: &Provided) -> Result<Option<Value>, Error> {
-        self.get(&ObjectKey::new(Kind::Secret, &names.namespace, &provided.secret)).await
+    async fn secret_of(&self, names: &Names, name: &str) -> Result<Option<Value>, Error> {
+        self.get(&ObjectKey::new(Kind::Secret, &names.namespace, name)).await
     }
 
     /// Which keys were looked for in the Secret of another program, and which it has.
     async fn other_keys(&self, names: &Names, key: &ObjectKey) -> Option<String> {
         let provided = names.provided().get(key).copied()?;
-        let has = Vec::from_iter(secret::values(&self.secret_of(names, provided).await.ok()??).into_keys());
+        let has =
+            Vec::from_iter(secret::values(&self.secret_of(names, &provided.secret).await.ok()??).into_keys());
         let table = if names.existing.client.as_ref() == Some(provided) { "keys" } else { "operator_keys" };
         Some(format!(
             " under {}: it has {}. Name the right ones in `tls.existing.{table}`",
@@ -119,7 +119,7 @@ impl Reader {
     /// Reads the Secret of a certificate. One of another program looks like ours.
     pub(super) async fn certificate(&self, names: &Names, key: &ObjectKey) -> Result<Option<Value>, Error> {
         let Some(provided) = names.provided().get(key).copied() else { return self.get(key).await };
-        let Some(theirs) = &self.secret_of(names, provided).await? else { return Ok(None) };
+        let Some(theirs) = &self.secret_of(names, &provided.secret).await? else { return Ok(None) };
         let trust = match &provided.trust {
             Some(trust) => self.get(&ObjectKey::new(trust.kind, &names.namespace, &trust.name)).await?,
             None => None,

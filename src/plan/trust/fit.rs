@@ -17,7 +17,8 @@ pub fn misfit(desired: &Desired, observed: &Observed) -> Option<Misfit> {
     let (server, operator) = (names.server_secret(), names.operator_secret());
     // A plan issues the stack's own certificates again.
     (desired.uses_tls() && names.provided().contains_key(&server)).then_some(())?;
-    let held = |key| Some((key, observed.live.secrets.get(key)?));
+    // A Secret without a certificate has a reason of its own.
+    let held = |key| Some((key, observed.live.secrets.get(key).filter(|held| held.certificate.is_some())?));
     let misfit = certificates::misfit(held(&server)?, held(&operator)?, desired.checks_certificates())?;
     (misfit.is_certain || Roster::of(names, observed).serves_unseen()).then_some(misfit)
 }

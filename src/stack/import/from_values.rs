@@ -7,11 +7,11 @@
 
 mod bitnami_etcd;
 mod etcd_cluster;
-mod foreign;
 mod image;
 mod incubator_etcd;
 mod known;
 mod kubernetes_etcd_cluster;
+mod lists;
 mod path;
 mod place;
 mod pods;

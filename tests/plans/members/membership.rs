@@ -128,8 +128,8 @@ fn a_member_with_a_second_address_is_foreign_and_nothing_else() {
     stops(
         &world,
         "plan::foreign_member",
-        "etcd lists member a2 `orders-2` at https://orders-2.orders-peer.etcd-orders.svc:2380, \
-         https://10.0.0.9:2380, which does not belong to this stack",
+        "the peer URL of orders-2 was changed to https://orders-2.orders-peer.etcd-orders.svc:2380, \
+         https://10.0.0.9:2380",
     );
 }
 

@@ -235,7 +235,7 @@ fn soak_argo_cd_syncs_the_chart() {
     };
     let is_applied = |members: usize| {
         let status = place.by_name("status", "--json");
-        status.code == 0 && status.json()["healthy"] == true && status.json()["voters"] == members
+        status.code == 0 && status.json()["healthy"] == true && status.json()["voters_up"] == members
     };
     let argo = ArgoCd::syncing(&place, "sync", &commit(1), "label");
     wait_until("one member serves", 180, || is_applied(1));

@@ -8,12 +8,12 @@
 use serde_json::Value;
 
 use super::{
-    foreign::other_chart,
     known::{Known, image},
     path::ValuePath,
     switched_off,
     values::{at, holds_anchors},
 };
+use crate::value::shell;
 
 /// Why no place is certain.
 pub enum Doubt {
@@ -72,6 +72,23 @@ pub fn find(known: &Known, tree: &Value, chart: &str) -> Result<ValuePath, Doubt
     }
 }
 
+/// Why the table at a path belongs to another chart for etcd. It may also be a part of such values.
+pub fn other_chart(known: &Known, tree: &Value, path: &ValuePath) -> Option<String> {
+    let around = path.parents().filter(|parent| parent.get(tree).is_some_and(|table| known.is_marked(table)));
+    [path.clone()].into_iter().chain(around).find_map(|path| {
+        let (table, place, chart) = (path.get(tree)?, path.describe(), known.chart.name);
+        if let Some(key) = known.other_count(table) {
+            return Some(format!("`{key}` sets the number of members {place}, but not in {chart}"));
+        }
+        let has_options = |name: &&str| {
+            !names_etcd(name) && known.is_marked(&table[*name]) && !known.has_members(&table[*name])
+        };
+        let name =
+            known.keys(table).unknown.into_iter().find(has_options).filter(|_| known.is_marked(table))?;
+        Some(format!("`{}` has options of etcd {place}, but not in {chart}", shell::plain(name)))
+    })
+}
+
 fn likely(known: &Known, tree: &Value, chart: &str) -> Result<ValuePath, Doubt> {
     let top = ValuePath::default();
     let sections = sections(known, tree, &top, false);
@@ -98,18 +115,13 @@ fn likely(known: &Known, tree: &Value, chart: &str) -> Result<ValuePath, Doubt> 
     }
 }
 
-/// The tables with a number of members and the chart's keys. Without one, those of the hints that have any key of it.
+/// The tables inside the hints that have a number of members and the chart's keys, or else the hints.
 fn fitting(known: &Known, hints: &[&Section], all: &[Section]) -> Vec<ValuePath> {
     let is_inside =
         |one: &&Section| one.path.parents().any(|parent| hints.iter().any(|hint| hint.path == parent));
-    let mut fitting: Vec<&Section> =
+    let inside: Vec<&Section> =
         all.iter().filter(is_inside).filter(|one| one.could_be_alias(known)).collect();
-    if fitting.is_empty() {
-        let says_nothing =
-            |one: &Section| known.is_foreign(one.table) && known.other_count(one.table).is_none();
-        fitting.extend(hints.iter().filter(|one| !says_nothing(one)));
-    }
-    fitting.into_iter().map(|one| one.path.clone()).collect()
+    if inside.is_empty() { hints } else { &inside }.iter().map(|one| one.path.clone()).collect()
 }
 
 /// Whether the top level could be etcd's even though a table below it looks like that, too.
@@ -188,7 +200,7 @@ impl Section<'_> {
 }
 
 /// Whether a key, or the name, path or URL of a chart, stands for etcd itself.
-pub fn names_etcd(name: &str) -> bool {
+fn names_etcd(name: &str) -> bool {
     let last = name.rsplit('/').find(|part| part.to_lowercase().contains("etcd"));
     last.is_some_and(|part| !serves_etcd(part))
 }

@@ -2,7 +2,6 @@
 
 use super::{
     CHARTS, UnusableValues,
-    foreign::ADOPT,
     known::Known,
     path::ValuePath,
     place::{self, Doubt, Why},
@@ -16,6 +15,9 @@ pub const ADD_THEM: &str = "save them to a file, and name it with another --from
 /// How to have the defaults of a parent chart read.
 pub const ADD_DEFAULTS: &str =
     "write them to a file with `helm show values`, and name it with the first --from";
+
+/// What to do with the values of another chart for etcd.
+const ADOPT: &str = "to describe the cluster that they run, use `--from NAMESPACE/NAME` without --chart";
 
 /// Says why the values of etcd were not found in a release. `flags` choose that release.
 pub fn of_doubt(known: &Known, release: &Release, doubt: &Doubt, flags: &str) -> UnusableValues {

@@ -3,8 +3,9 @@
 use serde_json::{Map, Value};
 
 use super::{
-    Chart, UnusableValues, ValuesChoice, ValuesFile, foreign,
+    Chart, UnusableValues, ValuesChoice, ValuesFile,
     known::Known,
+    lists,
     path::ValuePath,
     place::{self, Doubt, Why},
     refusal::{self, ADD_DEFAULTS, ADD_THEM, listed},
@@ -39,7 +40,7 @@ pub fn find(
     let releases = named(&all, choice.resource.as_deref())?;
     let is_top = choice.path.as_deref().is_none_or(|typed| typed == ".");
     if let ([only], true) = (releases.as_slice(), is_top) {
-        foreign::list_of_releases(&only.values).map_or(Ok(()), Err)?;
+        lists::list_of_releases(&only.values).map_or(Ok(()), Err)?;
     }
     let (release, path) = match &choice.path {
         Some(typed) => at_path(&known, &releases, typed)?,
@@ -47,11 +48,12 @@ pub fn find(
     };
     let table = yaml::embedded(path.get(&release.values).unwrap_or(&Value::Null), &path.to_string())
         .map_err(|reason| UnusableValues::new(reason, name_the_place(&known, release)))?;
-    if let Some(why) = foreign::other_chart(&known, &release.values, &path) {
+    if let Some(why) = place::other_chart(&known, &release.values, &path) {
         let doubt = Doubt::Nowhere { why: Why::OtherEtcd(path, why), guesses: Vec::new() };
         return Err(refusal::of_doubt(&known, release, &doubt, ""));
     }
-    if known.is_foreign(&table) {
+    let is_inside = |guess: &ValuePath| guess.parents().any(|parent| parent == path);
+    if known.is_foreign(&table) && guesses(&known, release).iter().any(is_inside) {
         let reason = format!("{} has none of the keys {}", chart.name, path.describe());
         return Err(UnusableValues::new(reason, name_the_place(&known, release)));
     }
@@ -110,12 +112,15 @@ fn at_path<'r>(
 
 /// Asks for another path, and offers those that a search finds.
 fn name_the_place(known: &Known, release: &Release) -> String {
-    let guesses = match place::find(known, &release.values, &release.chart) {
+    refusal::name_the_place(&guesses(known, release), "")
+}
+
+fn guesses(known: &Known, release: &Release) -> Vec<ValuePath> {
+    match place::find(known, &release.values, &release.chart) {
         Ok(place) => vec![place],
         Err(Doubt::Several(guesses) | Doubt::Nowhere { guesses, .. }) => guesses,
         Err(Doubt::SwitchedOff { place, .. }) => place.into_iter().collect(),
-    };
-    refusal::name_the_place(&guesses, "")
+    }
 }
 
 /// The only release that runs etcd, and the place of its values.

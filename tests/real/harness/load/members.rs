@@ -123,7 +123,9 @@ impl Members {
     }
 
     fn client(&self, member: &Member) -> Client {
-        let host = format!("{}.{}.{}.svc", member.name, self.names.peer_service().name, self.namespace);
+        let domain = if self.names.existing.names_with_domain { ".cluster.local" } else { "" };
+        let host =
+            format!("{}.{}.{}.svc{domain}", member.name, self.names.peer_service().name, self.namespace);
         let credentials = self.credentials.lock().expect("no panic while held").clone();
         let client = match credentials {
             Some(credentials) => Client::new(&host, self.dial(member), &credentials),

@@ -1,0 +1,73 @@
+//! The stacks that a Kubernetes cluster has, whether or not there are files for them.
+
+use std::path::Path;
+
+use futures::{StreamExt, stream};
+
+use super::{Entry, contexts};
+use crate::{
+    cli::{
+        arguments::Global,
+        exit::Exit,
+        files::{
+            applied::{listed, read, reader},
+            folders::Found,
+            stacks,
+        },
+        terminal::output::Output,
+    },
+    engine::stack_file::StackFile,
+};
+
+/// How many journals are read at once.
+const AT_ONCE: usize = 10;
+
+/// Every stack of one namespace, or of all.
+pub async fn all(namespace: Option<&str>, global: &Global, output: &Output) -> Result<Vec<Entry>, Exit> {
+    let reader = reader(global, output).await?;
+    let entry = async |(namespace, name): (String, String)| {
+        let file = format!("{namespace}/{name}");
+        let loaded =
+            read(&reader, &namespace, &name).await.transpose()?.map(|(loaded, _)| loaded).map_err(|why| {
+                output.error(&why, None);
+                vec![stacks::unplaced("stack::unreadable", &file, why, "")]
+            });
+        Some(Entry { found: Found::named(Path::new(&file)), loaded })
+    };
+    let entries = stream::iter(listed(&reader, namespace, output).await?).map(entry).buffered(AT_ONCE);
+    let entries: Vec<Entry> = entries.collect::<Vec<_>>().await.into_iter().flatten().collect();
+    output.say(match entries.is_empty() {
+        true => "No stacks were found.",
+        false => "Using the stack files of their last runs.",
+    });
+    Ok(entries)
+}
+
+/// Names the stacks that run in the contexts of these files and have none, as far as they may be listed.
+pub async fn name_others(entries: &[Entry], global: &Global, output: &Output) {
+    let mut files: Vec<&StackFile> = entries.iter().flat_map(|entry| &entry.loaded).collect();
+    files.sort_by_key(|file| &file.checked.stack.context);
+    files.dedup_by_key(|file| &file.checked.stack.context);
+    let others = async |file: &StackFile| {
+        let context = &file.checked.stack.context;
+        let reader = global.cluster_for(file).await.ok()?.reader();
+        let has_file = |namespace: &str, name: &str| {
+            let mut stacks = entries.iter().filter_map(Entry::stack);
+            stacks.any(|it| {
+                (it.context == *context || it.context.is_none() || context.is_none())
+                    && it.namespace == namespace
+                    && it.name == name
+            })
+        };
+        let mut all = reader.stacks(None).await.ok()?;
+        all.retain(|(namespace, name)| !has_file(namespace, name));
+        let names: Vec<String> = all.iter().map(|(namespace, name)| format!("{namespace}/{name}")).collect();
+        let names = contexts::listed(&Vec::from_iter(names.iter().map(String::as_str)));
+        let place = context.as_ref().map(|context| format!(" in context `{context}`")).unwrap_or_default();
+        (!all.is_empty())
+            .then(|| format!("Stacks{place} that have no file here: {names}. `status -A` shows them."))
+    };
+    for line in futures::future::join_all(files.into_iter().map(others)).await.into_iter().flatten() {
+        output.say(&output.progress.wrap("", 0, &line));
+    }
+}
