@@ -33,8 +33,8 @@ pub struct Ailments {
     pub damaged: BTreeMap<Id, Damage>,
     /// The members whose processes start with their data, and then do nothing.
     pub hung: BTreeSet<Id>,
-    /// Whether the StorageClass lets no volume grow.
-    pub cannot_grow: bool,
+    /// Whether the volumes of hung members are full, and the StorageClass lets no volume grow.
+    pub are_full: bool,
     /// How much memory the members with these ordinals need.
     pub hungry: BTreeMap<usize, Quantity>,
     /// The size of the database, and how much of it is in use.

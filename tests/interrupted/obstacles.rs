@@ -68,17 +68,20 @@ impl State {
     /// What is reported about a member that is not Ready. Only a cut shows in its log.
     pub fn evidence(&self, ordinal: usize) -> Evidence {
         let cut = self.peers(ordinal).filter(|(other, _)| self.obstacles.is_severed(ordinal, *other));
-        let line = |(other, _)| {
-            let error = format!("dial tcp 10.0.0.{other}:2380: i/o timeout");
+        let errors = cut.map(|(other, _)| format!("dial tcp 10.0.0.{other}:2380: i/o timeout"));
+        let is_full = self.ailments.are_full
+            && self.data(ordinal).is_some_and(|it| self.ailments.hung.contains(&it.id));
+        let errors = errors.chain(is_full.then(|| "no space left on device".to_owned()));
+        let line = |error| {
             format!(
                 "{} {}\n",
                 self.now,
-                serde_json::json!({ "level": "warn", "msg": "prober", "error": error })
+                serde_json::json!({ "level": "warn", "msg": "failed", "error": error })
             )
         };
         let mut evidence = Evidence::default();
-        evidence.log =
-            self.runs(ordinal).then(|| member_log::lines(&cut.map(line).collect::<String>(), str::to_owned));
+        evidence.log = (is_full || self.runs(ordinal))
+            .then(|| member_log::lines(&errors.map(line).collect::<String>(), str::to_owned));
         evidence
     }
 

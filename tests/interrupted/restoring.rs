@@ -150,8 +150,9 @@ fn members_that_run_and_never_serve_are_stopped_and_recovered_also_onto_larger_v
     revived.run(&plan);
     assert_eq!((revived.pods(), revived.leader().is_some()), (pods, true));
 
-    world.state.borrow_mut().ailments.cannot_grow = true;
+    world.state.borrow_mut().ailments.are_full = true;
     world.desired = stack(3, "[storage]\nsize = \"16Gi\"\n");
+    assert_eq!(world.plan_with(&goal.intent).blocked, []);
     let recovered = all("recover onto larger volumes", &world, &Goal { data_loss: true, ..goal });
     assert_eq!(recovered.read().acknowledged[..before.len()], before);
     assert!(recovered.read().claims.values().all(|claim| claim.capacity.to_string() == "16Gi"));

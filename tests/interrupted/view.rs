@@ -78,7 +78,7 @@ impl Simulator {
         let class = StorageClass {
             name: "local".into(),
             is_default: true,
-            expandable: !state.ailments.cannot_grow,
+            expandable: !state.ailments.are_full,
             binding_mode: "Immediate".into(),
         };
         let right = Permission {
