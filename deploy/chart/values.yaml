@@ -22,7 +22,7 @@ tool:
     downtime: false
   # The claim for the snapshots that plans save, unless `backup.bucket` is set. Neither key can change later.
   snapshots:
-    # Defaults to 8Gi, and to no claim if the members have no volumes.
+    # Defaults to 8Gi, and to `none` if the members have no volumes.
     size: ""
     # Defaults to `storage.class`.
     class: ""

@@ -20,9 +20,12 @@ metadata:
 spec:
   {{- if .hook }}
   ttlSecondsAfterFinished: 86400
-  {{- end }}
   # Another attempt resumes a run that has lost its pod, or carries out what needed a second plan.
   backoffLimit: 4
+  {{- else }}
+  # Helm leaves the Job of a failed upgrade behind. Another attempt could undo the upgrade after it.
+  backoffLimit: 0
+  {{- end }}
   podFailurePolicy:
     rules:
       # Wrong values, or a plan that is blocked or needs an allowance.

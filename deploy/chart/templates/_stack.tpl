@@ -21,17 +21,16 @@
 {{- $_ := merge (get $file .) (dict "image" (include "etcdctl-stack.image" $)) -}}
 {{- end -}}
 {{- end -}}
-{{- toToml $file -}}
-{{- end -}}
-
-{{/* Not empty if the members keep their data in their pods. */}}
-{{- define "etcdctl-stack.inPods" -}}
-{{- if has (dig "storage" "kind" "" .Values.AsMap) (list "memory" "node") }}true{{ end -}}
+{{- /* `destroy --of-release` looks for this line. */ -}}
+# Applied by the Helm release {{ .Release.Name }}.
+{{ toToml $file -}}
 {{- end -}}
 
 {{/* The name of the claim for snapshots; empty if there is none. */}}
 {{- define "etcdctl-stack.snapshots" -}}
-{{- if and (not .Values.backup) (or .Values.tool.snapshots.size (not (include "etcdctl-stack.inPods" .))) -}}
+{{- $inPods := has (dig "storage" "kind" "" .Values.AsMap) (list "memory" "node") -}}
+{{- $size := .Values.tool.snapshots.size -}}
+{{- if and (not .Values.backup) (ne $size "none") (or $size (not $inPods)) -}}
 {{- include "etcdctl-stack.name" . }}-snapshots
 {{- end -}}
 {{- end -}}

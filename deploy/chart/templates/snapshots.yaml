@@ -10,8 +10,14 @@ metadata:
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
 spec:
   accessModes: [ReadWriteOnce]
-  {{- with $.Values.tool.snapshots.class | default (dig "storage" "class" "" $.Values.AsMap) }}
-  storageClassName: {{ quote . }}
+  {{- /* The class of a claim cannot change, although `storage.class` can. */}}
+  {{- $there := (lookup "v1" "PersistentVolumeClaim" $.Release.Namespace .).spec | default dict }}
+  {{- if hasKey $there "storageClassName" }}
+  storageClassName: {{ quote $there.storageClassName }}
+  {{- else if $.Values.tool.snapshots.class }}
+  storageClassName: {{ quote $.Values.tool.snapshots.class }}
+  {{- else if hasKey ($.Values.storage | default dict) "class" }}
+  storageClassName: {{ quote $.Values.storage.class }}
   {{- end }}
   resources:
     requests: { storage: {{ $.Values.tool.snapshots.size | default "8Gi" | quote }} }

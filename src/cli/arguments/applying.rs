@@ -193,9 +193,11 @@ pub struct Destroy {
     /// Do not resume an unfinished run; drop its one-time operations
     #[arg(long)]
     pub abandon: bool,
-    /// With --namespace: exit with 0 if there is no such stack
-    #[arg(long)]
-    pub ignore_not_found: bool,
+    /// What `helm uninstall` runs: do nothing unless this release has applied the stack last
+    ///
+    /// Needs --namespace. Allows the loss of data that is in pods, and of no claim.
+    #[arg(long, value_name = "RELEASE")]
+    pub of_release: Option<String>,
     #[command(flatten)]
     pub allowed: Deletion,
 }
@@ -214,7 +216,7 @@ pub struct Release {
 
 impl From<Destroy> for Apply {
     fn from(typed: Destroy) -> Self {
-        let Destroy { file, how, delete, skip_snapshot, abandon, allowed, ignore_not_found: _ } = typed;
+        let Destroy { file, how, delete, skip_snapshot, abandon, allowed, of_release: _ } = typed;
         let allowed = Allowed { deletion: allowed, ..Allowed::default() };
         let end = Some(Ending::Destroy);
         let intents = Intents { end, delete, skip_snapshot, abandon, allowed, ..Intents::default() };

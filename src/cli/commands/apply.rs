@@ -61,17 +61,23 @@ pub async fn applies(mut arguments: Applies, global: &Global, output: &Output) -
 }
 
 /// Destroys one stack.
-pub async fn destroy(arguments: Destroy, global: &Global, output: &Output) -> Result<Exit, Exit> {
-    let Some(namespace) = global.namespace.as_ref().filter(|_| arguments.ignore_not_found) else {
+pub async fn destroy(mut arguments: Destroy, global: &Global, output: &Output) -> Result<Exit, Exit> {
+    let Some(release) = arguments.of_release.clone() else {
         return apply(&arguments.into(), global, output).await;
     };
-    match applied::find(std::slice::from_ref(&arguments.file), namespace, global, output).await? {
-        Some(loaded) => apply_loaded(loaded, None, &arguments.into(), global, output).await,
-        None => {
-            output.say("There is no such stack, so nothing was destroyed.");
-            Ok(Exit::Success)
-        }
+    let Some(namespace) = &global.namespace else {
+        return Err(output.error("`--of-release` is for a stack that is named", Some("add `-n NAMESPACE`")));
+    };
+    let loaded = applied::find(std::slice::from_ref(&arguments.file), namespace, global, output).await?;
+    let mark = format!("# Applied by the Helm release {release}.");
+    let Some(loaded) = loaded.filter(|loaded| loaded.text.lines().next() == Some(&mark)) else {
+        output.say(&format!("Release {release} has not applied such a stack, so nothing was destroyed."));
+        return Ok(Exit::Success);
+    };
+    if loaded.names().data_in_pods {
+        arguments.allowed.allow_data_loss = vec!["all".to_owned()];
     }
+    apply_loaded(loaded, None, &arguments.into(), global, output).await
 }
 
 /// Carries out the plan of one stack.

@@ -31,6 +31,11 @@ pub use several::plan_together;
 /// Makes a plan for each file.
 pub async fn plan(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let (named, files, applied) = match &global.namespace {
+        Some(_) if arguments.out.is_some() => {
+            let help =
+                "save the stack file with `history --print-file`, and plan that; or use `apply --expect`";
+            return Err(output.error("a saved plan needs a stack file", Some(help)));
+        }
         Some(namespace) => {
             let loaded = applied::one(&arguments.files, namespace, global, output).await?;
             let found = Found::named(Path::new(&loaded.file));

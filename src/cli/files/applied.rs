@@ -18,13 +18,14 @@ use crate::{
     world::observed::{Lookup, journal::Run},
 };
 
-/// What the commands for one stack get if nothing is named.
-const UNNAMED: &str = "stack.toml";
-
 /// The stack of a command that does not apply it, by its name or from its file. Only errors are printed.
 pub async fn load(path: &Path, global: &Global, output: &Output) -> Result<StackFile, Exit> {
     let loaded = match &global.namespace {
-        Some(namespace) => one(&[path.to_owned()], namespace, global, output).await?,
+        Some(namespace) => {
+            let mut words = std::env::args_os().take_while(|word| word != "--");
+            let typed = Vec::from_iter(words.any(|word| word == path).then(|| path.to_owned()));
+            one(&typed, namespace, global, output).await?
+        }
         None => stacks::open(path, &mut stacks::Reported::without_warnings(true), output)
             .map_err(|_| Exit::Error)?,
     };
@@ -53,8 +54,7 @@ pub async fn find(
     global: &Global,
     output: &Output,
 ) -> Result<Option<StackFile>, Exit> {
-    let names = named.iter().filter(|name| **name != Path::new(UNNAMED) || named.len() > 1);
-    let mut names = names.map(|name| as_name(name, output)).collect::<Result<Vec<_>, _>>()?;
+    let mut names = named.iter().map(|name| as_name(name, output)).collect::<Result<Vec<_>, _>>()?;
     as_name(Path::new(namespace), output)?;
     let reader = reader(global, output).await?;
     if names.is_empty() {

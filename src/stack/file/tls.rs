@@ -57,7 +57,7 @@ pub struct ExistingSection {
     pub keys: Option<KeysSection>,
     /// The same for `peer_secret`, if they differ. Both can then be one Secret.
     pub peer_keys: Option<KeysSection>,
-    /// The same for `operator_secret`. Without `ca`, the authorities are those of `client_secret`.
+    /// The same for `operator_secret`. Without `ca`, the authorities are those in `ca.crt` of `client_secret`.
     pub operator_keys: Option<KeysSection>,
     /// Whether the certificate in `client_secret` names the pods only with the cluster's domain, as in
     /// `POD.SERVICE.NAMESPACE.svc.cluster.local`. Members then advertise those names. Defaults to `false`.

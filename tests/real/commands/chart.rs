@@ -176,10 +176,17 @@ fn soak_a_parent_chart_is_scaled_upgraded_rolled_back_and_installed_again() {
     assert_eq!(versions(), ["3.6.16"; 5]);
     place.helm("test shop").expect(0);
 
+    let allowed = "'etcd.tool.allow.data_loss={data-shop-etcd-4,data-shop-etcd-3}'";
+    // Without `--wait`, both Jobs start at once.
+    load.during("scaling to three", || {
+        place.helm(&format!("upgrade shop {chart} --set {allowed}")).expect(0)
+    });
+    assert_eq!(versions().len(), 3);
+
     load.stop();
     place.helm("uninstall shop --wait").expect(0);
     assert_eq!(place.names_of("statefulset,deployment,service"), [""; 0]);
-    place.helm(&format!("install shop {chart} --wait --set {five}")).expect(0);
+    place.helm(&format!("install shop {chart} --wait")).expect(0);
     assert_eq!(load.verify(), [""; 0]);
     println!("chart: none of {} acknowledged writes is missing", load.acknowledged());
 }
@@ -265,4 +272,22 @@ fn soak_a_member_is_replaced_with_the_text_of_an_event() {
     place.types(&commands[0]).expect(0);
     place.is_settled(3);
     says(&place.etcdctl_in(1, &["get", "kept", "--consistency=s"]), &["value"]);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_an_uninstall_stops_only_what_its_release_has_applied() {
+    let place = place("mine");
+    place.write("[cluster]\nmembers = 1\n[storage]\nsize = \"1Gi\"\non_destroy = \"delete\"\n");
+    place.apply(&[]);
+    let in_memory = format!("{CHART} --set tool.image={IMAGE},storage.kind=memory,storage.size=256Mi");
+    place.helm(&format!("install mine {in_memory} --atomic")).expect(1);
+    place.helm(&format!("install other {in_memory}")).expect(0);
+    place.helm("uninstall other").expect(0);
+    assert_eq!(place.names_of("statefulset"), ["statefulset.apps/mine-etcd"]);
+    place.by_name("probe", "").expect(0);
+    says(
+        &place.tool("destroy", &["-n", &place.namespace, "--auto-approve"]).expect(1),
+        &["is not the name of a stack"],
+    );
 }

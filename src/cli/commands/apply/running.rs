@@ -128,7 +128,14 @@ impl Applying<'_> {
         let (first, mut show) = (ready.planned(), |event| progress.event(&event));
         let replanned = locked.plan_again(first).await;
         progress.erase();
-        match replanned.map_err(|refused| self.refused(&refused, locked.steps_before()))? {
+        let replanned = replanned.map_err(|refused| self.refused(&refused, locked.steps_before()))?;
+        let (Replanned::Approved(now) | Replanned::Changed(now)) = &replanned;
+        let last = now.observed.live.journal.found().and_then(|journal| journal.run.as_ref());
+        // The file was taken from the journal, and another run has applied a newer one since.
+        if self.global.namespace.is_some() && last.is_some_and(|run| run.stack != self.loaded.text) {
+            return Err(self.refused(&Refused::Changed, 0));
+        }
+        match replanned {
             Replanned::Approved(planned) => {
                 let report = locked.carry_out(first, &planned, ready.digest(), stop, &mut show).await;
                 Ok((report, first.plan.clone()))
@@ -148,8 +155,7 @@ impl Applying<'_> {
         let how = render::mismatch(Approved::Plan(&ready.planned().plan), &planned.plan, output.progress);
         let (first, now) = (&ready.planned().plan, &planned.plan);
         let repeats = destroys_other((&first.steps, &first.intended), (&now.steps, &now.intended));
-        // Another run may have applied a newer file than the one that was taken from the journal.
-        if repeats || !approving.takes_any_plan() || global.namespace.is_some() {
+        if repeats || !approving.takes_any_plan() {
             let help = "run `plan` again, and approve the new plan";
             output.error(CHANGED, None);
             output.say(&format!("{how}{}", output.progress.wrap("  help: ", 8, help)));
