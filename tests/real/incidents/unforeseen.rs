@@ -144,9 +144,9 @@ fn soak_full_volumes_that_cannot_grow_are_left_for_larger_ones() {
         fault(&["kill", &place.namespace, member, "STOP"]);
     }
     for (member, folder) in &folders {
-        // Without the file that etcd has reserved for its next log, so that it has to find room for one.
+        // Without the room that etcd has reserved in its files, so that the next write fails.
         let script = "cd \"$1\"; rm -f data/member/wal/*.tmp; mount -t tmpfs -o size=80M full \"$1\"
-                      tar c --remove-files data | tar x -C \"$1\"; cat /dev/zero > \"$1/filler\" || true";
+                      cp -a --sparse=always data \"$1\"; rm -r data; cat /dev/zero > \"$1/filler\" || true";
         shell(script, folder).expect(0);
         place.kubectl(&["delete", "pod", member, "--grace-period=1"]).expect(0);
     }
