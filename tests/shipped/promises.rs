@@ -1,11 +1,11 @@
-//! `docs/promises.md`: `make test` picks tests by the names on that page, and would pass without a
+//! `.github/promises.md`: `make test` picks tests by the names on that page, and would pass without a
 //! test that was renamed.
 
 use crate::read;
 
 #[test]
 fn every_test_that_the_page_names_exists() {
-    let page = read("docs/promises.md");
+    let page = read(".github/promises.md");
     let links = page.split("[`").filter_map(|link| link.split_once("`](../tests/"));
     let tests: Vec<_> = links.filter(|(name, _)| !name.contains(['.', '/'])).collect();
     assert!(tests.len() > 20, "{tests:?}");
