@@ -212,7 +212,8 @@ For several files the worst result counts: 1, then 3, then 2, then 0."
     /// carries out the steps one by one, but only if the plan is still the one you approved.
     ///
     /// If apply is interrupted, the next one resumes from what it finds. There is no need to
-    /// repeat one-time operations such as --replace, only allowances and --skip-snapshot.
+    /// repeat one-time operations such as --replace, only allowances, --skip-snapshot and
+    /// --stop-first.
     ///
     /// A saved plan is carried out without asking, and only once. If the plan has changed
     /// since it was saved, apply changes nothing and shows the differences.

@@ -90,7 +90,10 @@ fn kind(value: &Value) -> String {
 #[test]
 fn the_reference_of_the_stack_file_is_made_from_its_schema() {
     let schema = serde_json::to_value(stack::schema()).expect("plain data");
-    let mut text = HEAD.to_owned();
+    let extends = schema["properties"]["extends"]["description"].as_str().expect("a description");
+    let extends = extends.replace('\n', " ");
+    let mut text =
+        format!("{HEAD}\n## `extends`\n\n{extends} See [Shared defaults](fleets.md#shared-defaults).\n");
     for (name, part) in schema["properties"].as_object().expect("sections") {
         section(&schema, name, &resolved(&schema, part), &mut text);
     }

@@ -67,3 +67,28 @@ fn a_folder_gives_a_plan_for_each_file_and_a_summary() {
     let ended = run(&mut command).expect(1);
     says(&ended, &["3 stacks: 2 with errors, 1 to create", "broken.toml", "elsewhere.toml", "`nowhere`"]);
 }
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn the_commands_of_the_tutorial_print_what_it_says() {
+    let place = Place::new("orders", "");
+    let page = include_str!("../../../docs/tutorial.md").replace("etcd-orders", &place.namespace);
+    let blocks = |language: &str| {
+        let all = page.split("\n```").skip(1).step_by(2).filter_map(|block| block.split_once('\n'));
+        all.filter(|(its, _)| *its == language).map(|(_, inner)| inner).collect::<Vec<_>>()
+    };
+    // The reader answers at a terminal.
+    let approving = r#"etcdctl-stack() {
+        case $1 in apply | destroy) set -- "$@" --auto-approve ;; esac
+        command etcdctl-stack "$@"
+    }"#;
+    let script = place.file.with_file_name("tutorial.sh");
+    fs::write(&script, format!("cd \"$(dirname \"$0\")\"\n{approving}\n{}\n", blocks("sh").join("\n")))
+        .expect("a writable folder");
+    let ended = place.types(&format!("bash -e {}", script.display())).expect(0);
+    for shown in blocks("") {
+        assert!(ended.stdout.contains(shown), "{shown}");
+    }
+    says(&ended, &["healthy · quorum 2, can lose 1", "--restore @3 --prefix /app/"]);
+    assert!(ended.stdout.ends_with(&format!("namespace \"{}\" deleted\n", place.namespace)));
+}
