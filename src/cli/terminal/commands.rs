@@ -132,8 +132,11 @@ impl Commands {
             return is_command.then(|| format!("kubectl{of_kubectl} {rest}"));
         }
         let words = words.strip_prefix(PROGRAM).map_or(words, str::trim_start);
-        let is_operation =
-            OPERATIONS.iter().any(|flag| words.starts_with(flag)) && !words.ends_with(" previous");
+        // There, `--restore` stands for one flag of the typed command. Without `--prefix`, all keys would go back.
+        let is_about_keys = found.is_some_and(|Found(planned, _)| planned.observed.live.keys.is_some());
+        let is_operation = OPERATIONS.iter().any(|flag| words.starts_with(flag))
+            && !words.ends_with(" previous")
+            && !is_about_keys;
         let named = OF_A_STACK
             .iter()
             .find_map(|command| Some((*command, words.strip_prefix(command)?.strip_prefix(' ')?)));
