@@ -89,6 +89,6 @@ fn the_commands_of_the_tutorial_print_what_it_says() {
     for shown in blocks("") {
         assert!(ended.stdout.contains(shown), "{shown}");
     }
-    says(&ended, &["healthy · quorum 2, can lose 1", "--restore @3 --prefix /app/"]);
+    says(&ended, &["· healthy", "quorum 2, can lose 1", "--restore @3 --prefix /app/"]);
     assert!(ended.stdout.ends_with(&format!("namespace \"{}\" deleted\n", place.namespace)));
 }
