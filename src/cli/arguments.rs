@@ -60,7 +60,9 @@ Start with:
 /// It shows what would change, in what order, and how many members the cluster can
 /// lose at every step. `apply` does exactly that, or stops and tells you why.
 ///
-/// A stack file describes one cluster.
+/// A stack is one etcd cluster with its Kubernetes objects, and a stack file describes it. In the
+/// output, a claim is a PVC and an authority is a CA. An allowance is an --allow flag: your consent
+/// to a step that deletes data or causes downtime.
 ///
 /// Some flags can also be set in the environment: ESTACK_CONTEXT, ESTACK_KUBECONFIG,
 /// ESTACK_PARALLELISM, ESTACK_STEP_TIMEOUT, ESTACK_LOCK_TIMEOUT and ESTACK_SNAPSHOT_DIR.
@@ -211,9 +213,8 @@ For several files the worst result counts: 1, then 3, then 2, then 0."
     /// Shows the plan and asks for your approval. Then it takes the lock, plans again, and
     /// carries out the steps one by one, but only if the plan is still the one you approved.
     ///
-    /// If apply is interrupted, the next one resumes from what it finds. There is no need to
-    /// repeat one-time operations such as --replace, only allowances, --skip-snapshot and
-    /// --stop-first.
+    /// If apply is interrupted, run it again to resume. Repeat the --allow flags, --skip-snapshot
+    /// and --stop-first. Other one-time operations, such as --replace, are remembered.
     ///
     /// A saved plan is carried out without asking, and only once. If the plan has changed
     /// since it was saved, apply changes nothing and shows the differences.
@@ -232,13 +233,13 @@ Examples:
     etcdctl-stack apply orders.toml --replace orders-1
   restart all members, one by one
     etcdctl-stack apply orders.toml --restart
-  replace the certificate authority that members use among themselves
+  replace the CA that members use among themselves
     etcdctl-stack apply orders.toml --rotate-ca peer
-  scale down: lower `members` in orders.toml, then name the claims whose data is deleted
+  scale down: lower `members` in orders.toml, then name the PVCs whose data is deleted
     etcdctl-stack apply orders.toml --allow-data-loss data-orders-4,data-orders-3
 
 Before apply deletes data, you have to type the stack's name. Without a terminal, name the
-claims with --allow-data-loss instead. If the cluster becomes unavailable, apply also needs
+PVCs with --allow-data-loss instead. If the cluster becomes unavailable, apply also needs
 --allow-downtime. A restore asks for the stack's name too, or needs --allow-rollback.
 
 The first Ctrl-C stops after the current step, the second stops waiting for that step, and
@@ -263,11 +264,10 @@ Examples:
     /// that `apply` can create again. The cluster becomes unavailable. You have to type the
     /// stack's name first; `plan --destroy` shows the plan without deleting anything.
     ///
-    /// The PersistentVolumeClaims with the data are kept, and so are the Secrets of the
-    /// certificate authorities: `apply` with the same file brings the cluster back with its
-    /// data. Claims are deleted only if you name them with --delete, or if the stack file
-    /// has `on_destroy = "delete"`. With `storage.kind` "memory" or "node" there are no claims:
-    /// the data is deleted with the pods, which needs --allow-data-loss.
+    /// The PVCs with the data are kept, and so are the Secrets of the CAs: `apply` with the same
+    /// file brings the cluster back with its data. PVCs are deleted only if you name them with
+    /// --delete, or if the stack file has `on_destroy = "delete"`. With `storage.kind` "memory" or
+    /// "node" there are no PVCs: the data is deleted with the pods, which needs --allow-data-loss.
     ///
     /// Anything in the namespace that does not belong to the stack is left alone. If destroy
     /// is interrupted, the next one resumes.
@@ -277,7 +277,7 @@ Examples:
   etcdctl-stack plan orders.toml --destroy         what would be deleted, and what is kept
   etcdctl-stack destroy orders.toml --auto-approve --json
 
-  also delete a one-member stack's data and client authority, allowing each by name
+  also delete a one-member stack's data and client CA, allowing each by name
     etcdctl-stack destroy orders.toml \\
         --delete PersistentVolumeClaim/data-orders-0,Secret/orders-client-ca \\
         --allow-data-loss data-orders-0 --allow-delete Secret/orders-client-ca
@@ -346,14 +346,17 @@ it says why, prints no digest and exits with 3.")]
     /// Shows each member's role, version, database size and node, and which one is the leader.
     /// Also shows alarms, when certificates expire, whether the cluster matches the stack file, and
     /// what needs attention: a database that is near its quota or mostly free space, two
-    /// members on a node that the quorum depends on, an old version. Changes nothing.
+    /// members on a node that the quorum depends on, a slow disk, an old version. Changes nothing.
+    ///
+    /// For a member that does not serve, it shows the Events and log lines that explain why, and
+    /// ends with the command to run next.
     ///
     /// For several files or a folder, it shows a line for each cluster.
     #[command(after_help = "\
 Examples:
   etcdctl-stack status orders.toml
   etcdctl-stack status -n etcd-orders orders                     without the file
-  etcdctl-stack status -A                                        every stack of the Kubernetes cluster
+  etcdctl-stack status -A                                        every stack, in all namespaces
   etcdctl-stack status orders.toml --watch
   etcdctl-stack status stacks/ --detailed-exitcode               every cluster, for a cron job
   etcdctl-stack status orders.toml --against state/orders.json   as it was recorded
@@ -381,9 +384,9 @@ Exits with 0 if all three worked, and with 1 if not.")]
     },
     /// Save a snapshot, and prove that it can be restored
     ///
-    /// Takes the snapshot from a healthy follower. Then it restores a copy in a separate pod, starts
-    /// etcd with it, reads all of it, and compares it with what the member has. The cluster and its
-    /// clients are not affected.
+    /// Takes the snapshot from a healthy follower. Then a separate pod starts etcd from a copy, reads
+    /// all the data, and compares it with the member's. A snapshot that passes this trial restore,
+    /// or drill, is called proven. The cluster and its clients are not affected.
     ///
     /// If the stack file names a bucket, the snapshot is kept there.
     ///
@@ -404,14 +407,14 @@ Prints the file or its address in the bucket, and exits with 0 if it is saved an
 Examples:
   etcdctl-stack drill orders.toml                       the newest snapshot of the stack
   etcdctl-stack drill orders.toml /backups/monday.db
-  etcdctl-stack drill orders.toml @end                  the end of the change log
+  etcdctl-stack drill orders.toml @end                  the end of the continuous backup
 
 Exits with 0 if all of it could be read, and with 1 if not.")]
     Drill(Drill),
     /// List the snapshots of a stack
     ///
-    /// Shows when each was saved, its revision and size, and when a copy was last restored for a
-    /// test; and what the change log covers, if there is one. Needs no cluster.
+    /// Shows when each snapshot was saved, its revision and size, and when it last passed a trial
+    /// restore. With a continuous backup, also shows which times can be restored. Needs no cluster.
     #[command(after_help = "\
 Examples:
   etcdctl-stack backups orders.toml
@@ -420,9 +423,9 @@ Examples:
     Backups(Backups),
     /// Show which keys were written or deleted, and how to put them back
     ///
-    /// Reads the last 50,000 revisions of etcd's history, as far as it is not compacted. With
-    /// `backup.continuous`, it reads the last hour of the change log, which also has times. Values are
-    /// never shown, and etcd does not record who made a change.
+    /// Reads the last 50,000 revisions from etcd, or as many as etcd has not yet compacted. With
+    /// `backup.continuous`, it reads the last hour of that backup instead, and also shows times.
+    /// Values are never shown, and etcd does not record who made a change.
     #[command(after_help = "\
 Examples:
   etcdctl-stack changes orders.toml --deleted
@@ -445,7 +448,7 @@ Examples:
     /// Record the live state, so that you can plan without the cluster
     ///
     /// The recording holds everything that a plan depends on: the objects and who set their
-    /// fields, members, pods, claims, nodes, and details of certificates. It holds no secrets.
+    /// fields, members, pods, PVCs, nodes, and details of certificates. It holds no secrets.
     /// Values of variables that others set are left out, except for a few etcd options such as
     /// ETCD_DATA_DIR. Changes nothing in the cluster.
     ///
@@ -468,7 +471,7 @@ there is no digest for `apply --expect`.
 
 Exits with 0 if the recording was written, and with 1 if something could not be read.")]
     Record(Record),
-    /// Show past applies
+    /// Show past applies and repairs
     ///
     /// Lists the runs in the stack's journal, newest first: when, who, which plan, how many
     /// steps were done, and how it ended. Changes nothing.
@@ -498,8 +501,9 @@ from the one you named.")]
     /// Pause or resume a stack's guard
     ///
     /// With `[guard]` in the stack file, `apply` starts a pod that repairs the members while nobody
-    /// watches. It only makes the repairs that the file names, and only on proof. `history` lists
-    /// them, and `kubectl describe statefulset` shows what the guard has reported.
+    /// watches. It only makes the repairs that the file names, and only once it has proof of the
+    /// fault. `history` lists the repairs, and `kubectl describe statefulset` shows what the guard
+    /// has reported.
     #[command(
         subcommand,
         after_help = "\
@@ -511,9 +515,9 @@ Examples:
     /// Run etcdctl, or any other command, with endpoints and credentials set
     ///
     /// Forwards a local port to each member and sets ETCDCTL_ENDPOINTS, ETCDCTL_CACERT,
-    /// ETCDCTL_CERT and ETCDCTL_KEY. Unless you choose a --user, the command connects as the
-    /// operator, who has full access to the data. If the members check passwords instead of
-    /// certificates, give etcdctl its own `--user root`, after the `--`.
+    /// ETCDCTL_CERT and ETCDCTL_KEY. Unless you choose a --user, the command connects with the
+    /// admin certificate, which has full access to the data. If the members check passwords instead
+    /// of certificates, give etcdctl its own `--user root`, after the `--`.
     ///
     /// Pods may restart while the command runs: each connection gets a new port-forward.
     /// Signals are passed on to the command. The credentials are removed when it ends. If

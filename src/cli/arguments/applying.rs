@@ -181,9 +181,9 @@ pub struct Destroy {
     pub file: PathBuf,
     #[command(flatten)]
     pub how: RunFlags,
-    /// Also delete these claims, Secrets or the namespace, which are kept otherwise
+    /// Also delete these PVCs, Secrets or the namespace, which are kept otherwise
     ///
-    /// Each one needs an allowance as well: --allow-data-loss for a claim, --allow-delete for
+    /// Each one needs an allowance as well: --allow-data-loss for a PVC, --allow-delete for
     /// anything else, or the stack's name typed at a terminal.
     #[arg(long, value_name = "KIND/NAME,...", value_delimiter = ',')]
     pub delete: Vec<Named>,
@@ -193,9 +193,9 @@ pub struct Destroy {
     /// Do not resume an unfinished run; drop its one-time operations
     #[arg(long)]
     pub abandon: bool,
-    /// What `helm uninstall` runs: do nothing unless this release has applied the stack last
+    /// What `helm uninstall` runs: do nothing unless this Helm release has applied the stack last
     ///
-    /// Needs --namespace. Allows the loss of data that is in pods, and of no claim.
+    /// Needs --namespace. Deletes no PVC. If members keep their data in their pods, it is lost.
     #[arg(long, value_name = "RELEASE")]
     pub of_release: Option<String>,
     #[command(flatten)]

@@ -19,7 +19,7 @@ pub struct Backup {
     pub file: PathBuf,
     #[command(flatten)]
     pub folder: Folder,
-    /// Do not restore a copy to prove the snapshot
+    /// Skip the trial restore; the snapshot then does not count as proven
     #[arg(long)]
     pub no_drill: bool,
     #[command(flatten)]
@@ -51,7 +51,7 @@ pub struct Backups {
     /// Exit with 2 unless a proven backup is newer than this, such as 26h
     #[arg(long, value_name = "TIME", value_parser = duration)]
     pub max_age: Option<Duration>,
-    /// List only the timelines of the change log
+    /// List only what the continuous backup covers
     #[arg(long, conflicts_with_all = ["max_age", "snapshot_dir"])]
     pub timelines: bool,
     /// Print JSON
@@ -70,7 +70,7 @@ pub struct Changes {
     /// Only keys that were deleted, or whose lease ended
     #[arg(long)]
     pub deleted: bool,
-    /// Begin after this revision; with a change log, also after a time such as 2026-12-29T14:03:10Z
+    /// Begin after this revision; with a continuous backup, also after a time such as 2026-12-29T14:03:10Z
     #[arg(long, value_name = "POINT", value_parser = |typed: &str| typed.trim_start_matches('@').parse::<Point>())]
     pub since: Option<Point>,
     /// How many of the newest revisions to show

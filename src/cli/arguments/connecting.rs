@@ -11,7 +11,7 @@ pub struct Connect {
     /// The stack file
     #[arg(default_value = "stack.toml", value_name = "FILE")]
     pub file: PathBuf,
-    /// Connect as this user from [[tls.users]]; defaults to the operator
+    /// Connect as this user from [[tls.users]]; defaults to the admin certificate
     #[arg(long, value_name = "NAME")]
     pub user: Option<String>,
     /// Connect to this member only, such as `orders-0`

@@ -27,9 +27,9 @@ pub struct Init {
     /// The Helm chart whose values --from names
     #[arg(long, value_name = "CHART", value_parser = PossibleValuesParser::new(CHARTS.map(|chart| chart.name)))]
     pub chart: Option<String>,
-    /// Where in the values those of etcd are, such as `milvus.etcd`; `.` is the top level
+    /// The path of etcd's table in the values, such as `milvus.etcd`; `.` is the top level
     ///
-    /// By default, they are searched for. With a path, they are read even if etcd is switched off.
+    /// By default, the table is searched for. With a path, it is read even if etcd is switched off.
     #[arg(long, value_name = "PATH", requires = "chart")]
     pub values_path: Option<String>,
     /// Which HelmRelease, Application or HelmChart to read, if several have values for etcd

@@ -31,19 +31,19 @@ pub struct Intents {
     /// Restart every member, one by one
     #[arg(long)]
     pub restart: bool,
-    /// Replace a certificate authority with a new one, without cutting off anyone; can be repeated
+    /// Replace a certificate authority (CA) with a new one, without cutting off anyone; can be repeated
     ///
-    /// Members restart twice, one by one. For the client authority, clients have to restart
+    /// Members restart twice, one by one. For the client CA, clients have to restart
     /// too: the plan says when.
     #[arg(long, value_name = "client|peer", value_parser = side())]
     pub rotate_ca: Vec<Side>,
-    /// Stop trusting the old client authority, once every client has restarted
+    /// Stop trusting the old client CA, once every client has restarted
     #[arg(long, value_name = "client", value_parser = ["client"])]
     pub retire_ca: Option<String>,
-    /// Give up a lost certificate authority for a new one; clients then need new certificates
+    /// Replace a lost CA with a new one; clients then need new certificates
     ///
-    /// For a stack whose authority's Secret was deleted, if no backup has it. Every certificate is
-    /// issued again, and running members restart together. Does nothing if no authority is lost.
+    /// For a stack whose CA's Secret was deleted, if no backup has it. Every certificate is
+    /// issued again, and running members restart together. Does nothing if no CA is lost.
     #[arg(long)]
     pub allow_new_certificates: bool,
     /// Remove an unknown member, which does not belong to the stack, by its ID; can be repeated
@@ -63,7 +63,7 @@ pub struct Intents {
     /// The plan names the tool that created it, and shows what would change.
     #[arg(long, value_name = "KIND/NAME")]
     pub adopt: Vec<Named>,
-    /// Adopt the stack's objects and claims after a backup tool, such as Velero, has restored them
+    /// Adopt the stack's objects and PVCs after a backup tool, such as Velero, has restored them
     ///
     /// No member restarts. The data on the restored volumes is accepted as it is.
     #[arg(long)]
@@ -79,11 +79,12 @@ pub struct Intents {
     ///
     /// Takes a file, an address such as s3://BUCKET/NAME, or `latest` for the newest proven
     /// snapshot that `backups` lists. With `backup.continuous`, it also takes @REVISION, @TIME (such
-    /// as @2026-12-29T14:03:10Z) or @end. After a snapshot, the point is on that snapshot's timeline.
+    /// as @2026-12-29T14:03:10Z) or @end. If several timelines have the point,
+    /// choose one with SNAPSHOT@POINT.
     ///
-    /// If there is no cluster yet, it is created with that data. Otherwise all members stop once the
-    /// snapshot is in the cluster, which is unavailable until the first one has started again. What they
-    /// have now stays on their volumes: `--restore previous` returns to it.
+    /// If there is no cluster yet, it is created with that data. Otherwise the snapshot is sent to
+    /// Kubernetes, all members stop, and etcd is unavailable until the first member has started again.
+    /// The old data stays on the volumes, and `--restore previous` returns to it.
     #[arg(long, value_name = "SNAPSHOT|@POINT|latest|previous", value_parser = restoring::restored)]
     pub restore: Option<Restore>,
     /// With --restore: only put back the missing keys with this prefix, while the cluster serves
@@ -154,7 +155,7 @@ pub struct Allowed {
 #[derive(Clone, Debug, Default, Args)]
 #[command(next_help_heading = "Allowances")]
 pub struct Deletion {
-    /// Allow the data of these claims to be deleted or put at risk: the names from the plan, or `all`
+    /// Allow the data of these PVCs to be deleted or put at risk: the names from the plan, or `all`
     #[arg(long, value_name = "CLAIM,...|all", value_delimiter = ',')]
     pub allow_data_loss: Vec<String>,
     /// Allow these objects to be deleted, although they cannot be recreated as they are
@@ -175,7 +176,7 @@ pub struct End {
     /// Show what `release` would do
     #[arg(long, alias = "forget", conflicts_with_all = operations(), conflicts_with = "skip_snapshot")]
     pub release: bool,
-    /// With --destroy: also delete these claims, Secrets or the namespace
+    /// With --destroy: also delete these PVCs, Secrets or the namespace
     #[arg(long, requires = "destroy", value_name = "KIND/NAME,...", value_delimiter = ',')]
     pub delete: Vec<Named>,
 }
