@@ -113,7 +113,7 @@ pub(super) struct StackSection {
     /// while the stacks of earlier waves are healthy. Stacks without a wave go last.
     #[schemars(range(min = 0, max = 1000))]
     pub wave: Option<u16>,
-    /// Labels for the objects of the stack, except pods, claims, the journal and the
+    /// Labels for the objects of the stack, except pods, PVCs, the journal and the
     /// lock. Changing them does not restart any member.
     pub labels: Option<Texts>,
     /// Annotations for the same objects as `labels`. Changing them does not restart
@@ -191,22 +191,22 @@ pub(super) struct StorageSection {
     /// `ReadWriteOnce`.
     #[schemars(extend("enum" = ["ReadWriteOnce", "ReadWriteOncePod"], "default" = "ReadWriteOnce"))]
     pub access_mode: Option<String>,
-    /// What happens to the claims of members that are removed when
+    /// What happens to the PVCs of members that are removed when
     /// `cluster.members` is lowered: `retain` keeps them, `delete` deletes them
     /// and their data. Deleting must also be allowed when the plan is applied.
     /// Defaults to `retain`.
     #[schemars(extend("default" = "retain"))]
     pub on_scale_down: Option<OnScaleDown>,
-    /// What happens to the claims of all members when the stack is destroyed:
+    /// What happens to the PVCs of all members when the stack is destroyed:
     /// `retain` keeps them, `delete` deletes them and their data. Deleting must
     /// also be allowed when the plan is applied. Defaults to `retain`.
     #[schemars(extend("default" = "retain"))]
     pub on_destroy: Option<OnScaleDown>,
-    /// Labels for every claim, as backup tools select them by. Existing claims get
+    /// Labels for every PVC, for example for a backup tool. Existing PVCs get
     /// them too, and no member restarts.
     pub labels: Option<Texts>,
-    /// Annotations for every claim, as volume autoscalers read them. Existing
-    /// claims get them too, and no member restarts.
+    /// Annotations for every PVC, for example for a volume autoscaler. Existing
+    /// PVCs get them too, and no member restarts.
     pub annotations: Option<Texts>,
 }
 
@@ -403,7 +403,7 @@ pub(super) struct BackupSection {
     #[schemars(length(min = 1), extend("examples" = [["age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p"]]))]
     pub encrypt_to: Option<Vec<String>>,
     /// Secret with the variables that give pods access to the bucket, such as AWS_ACCESS_KEY_ID and
-    /// AWS_SECRET_ACCESS_KEY. If it also has a `ca.crt`, that authority is trusted too.
+    /// AWS_SECRET_ACCESS_KEY. If it also has a `ca.crt`, that CA is trusted too.
     pub secret: Option<String>,
     /// ServiceAccount of the pods that use the bucket, if the cloud gives it access (workload identity).
     pub service_account: Option<String>,
@@ -450,7 +450,7 @@ pub(super) struct InheritedSection {
     pub peer_service: Option<String>,
     /// Service for clients. Defaults to the stack's name.
     pub client_service: Option<String>,
-    /// Name of the claim template, which the name of every claim begins with.
+    /// Name of the claim template, which the name of every PVC begins with.
     /// Defaults to `data`.
     #[schemars(extend("default" = "data"))]
     pub claim: Option<String>,

@@ -11,8 +11,7 @@ use crate::read;
 const HEAD: &str = "\
 # Stack file
 
-One file describes one cluster. `etcdctl-stack init` writes a commented one to start from, [stacks/production.toml](../stacks/production.toml) uses nearly every key, and `etcdctl-stack check` reports every mistake
-with its line. A new default in a later version never restarts a running cluster.
+One file describes one cluster. `etcdctl-stack init` writes a commented one to start from, [stacks/production.toml](../stacks/production.toml) uses nearly every key, and `etcdctl-stack check` reports every mistake with its line.
 
 Editors that support Taplo or Tombi complete and check the file if its first line is `#:schema ./stack.schema.json`; `etcdctl-stack schema` prints that schema. This page is generated from it.
 ";
@@ -41,8 +40,8 @@ fn section(root: &Value, place: &str, part: &Value, text: &mut String) {
     let Some(keys) = keys(part) else { return };
     let brackets = if part["is_item"] == true { ("[[", "]]") } else { ("[", "]") };
     let description = part["description"].as_str().unwrap_or_default().replace('\n', " ");
-    write!(text, "\n## `{}{place}{}`\n\n{description}\n\n", brackets.0, brackets.1).expect("a string");
-    text.push_str("| Key | Type | |\n|---|---|---|\n");
+    write!(text, "\n## `{}{place}{}`\n\n{description}\n", brackets.0, brackets.1).expect("a string");
+    let mut rows = String::new();
     let needed = part["required"].as_array().cloned().unwrap_or_default();
     let mut tables = Vec::new();
     for (key, value) in keys {
@@ -58,12 +57,16 @@ fn section(root: &Value, place: &str, part: &Value, text: &mut String) {
             let required = if needed.contains(&json!(key)) { ", required" } else { "" };
             let what =
                 value["description"].as_str().unwrap_or_default().replace('\n', " ").replace('|', "\\|");
-            let line = format!("| `{key}` | {}{required} | {what} |", kind(&value));
-            writeln!(text, "{line}").expect("a string");
+            writeln!(rows, "| `{key}` | {}{required} | {what} |", kind(&value)).expect("a string");
         }
     }
-    if text.ends_with("|---|---|---|\n") {
-        text.truncate(text.len() - "| Key | Type | |\n|---|---|---|\n\n".len());
+    let table = format!("\n| Key | Type | |\n|---|---|---|\n{rows}");
+    if let Some(at) = text.find(&table).filter(|_| !rows.is_empty()) {
+        let earlier = text[..at].lines().rev().find_map(|line| line.strip_prefix("## ")).expect("a heading");
+        let same = format!("\nThe keys are those of {earlier}.\n");
+        text.push_str(&same);
+    } else if !rows.is_empty() {
+        text.push_str(&table);
     }
     for (key, table) in tables {
         section(root, &format!("{place}.{key}"), &table, text);

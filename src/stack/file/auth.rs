@@ -18,7 +18,7 @@ pub struct AuthSection {
     /// Roles, and what each of them can do.
     pub roles: Option<Vec<RoleSection>>,
     /// Users, and the roles that each of them has. The user `root` always exists
-    /// while `enabled` is `true`: it is the operator, and can do everything.
+    /// while `enabled` is `true`: this tool connects as `root`, which can do everything.
     pub users: Option<Vec<AuthUserSection>>,
 }
 

@@ -26,7 +26,7 @@ pub(in crate::stack) struct GuardSection {
     /// starts with the smallest. Any other number of replicas is undone.
     #[schemars(inner(range(min = 3, max = 7)), extend("examples" = [[3, 5]]))]
     pub sizes: Option<Vec<u8>>,
-    /// How many claims the guard may give up within 24 hours, for `lost-volume`, `lost-node` and
+    /// How many PVCs the guard may give up within 24 hours, for `lost-volume`, `lost-node` and
     /// `sizes` together. Defaults to twice the number of members.
     #[schemars(range(min = 1, max = 100))]
     pub max_replacements: Option<u32>,
@@ -34,7 +34,7 @@ pub(in crate::stack) struct GuardSection {
     /// waits for at most `1m` of it, and `replicas` for at most `30s`. Defaults to `5m`.
     #[schemars(extend("default" = "5m"))]
     pub wait: Option<String>,
-    /// Whether the guard deletes claims and history without saving a snapshot in `backup.bucket`
+    /// Whether the guard deletes PVCs and history without saving a snapshot in `backup.bucket`
     /// first. Defaults to `false`.
     #[schemars(extend("default" = false))]
     pub skip_snapshot: Option<bool>,

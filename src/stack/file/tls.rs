@@ -19,10 +19,10 @@ pub struct TlsSection {
     /// certificates keep their expiry dates.
     pub validity: Option<ValiditySection>,
     /// Client certificates to issue, each in its own Secret. `root` is reserved
-    /// for the operator, whose certificate is always issued.
+    /// for the admin certificate, which is always issued.
     pub users: Option<Vec<UserSection>>,
-    /// The authority for clients and servers. By default, one is generated. If you
-    /// remove this table, the authority stays in use until `--rotate-ca client`
+    /// The CA for clients and servers. By default, one is generated. If you
+    /// remove this table, the CA stays in use until `--rotate-ca client`
     /// replaces it.
     pub ca: Option<AuthoritySection>,
     /// Certificates that another program issues and renews, such as cert-manager.
@@ -30,11 +30,11 @@ pub struct TlsSection {
     pub existing: Option<ExistingSection>,
 }
 
-/// The authority for clients and servers.
+/// The CA for clients and servers.
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct AuthoritySection {
-    /// Secret with the certificate of the authority under `tls.crt` and its private
+    /// Secret with the certificate of the CA under `tls.crt` and its private
     /// key under `tls.key`. If it changes, clients and members get new certificates.
     #[schemars(required)]
     pub secret: Option<String>,
@@ -45,10 +45,10 @@ pub struct AuthoritySection {
 #[serde(deny_unknown_fields)]
 pub struct ExistingSection {
     /// Secret with the certificate that members present to clients, and the
-    /// authorities that sign client certificates. By default, both are generated.
+    /// CAs that sign client certificates. By default, both are generated.
     pub client_secret: Option<String>,
     /// Secret with the certificate that members present to each other, and its
-    /// authorities. By default, both are generated.
+    /// CAs. By default, both are generated.
     pub peer_secret: Option<String>,
     /// Secret with the client certificate that this tool uses. Defaults to
     /// `client_secret`.
@@ -57,16 +57,16 @@ pub struct ExistingSection {
     pub keys: Option<KeysSection>,
     /// The same for `peer_secret`, if they differ. Both can then be one Secret.
     pub peer_keys: Option<KeysSection>,
-    /// The same for `operator_secret`. Without `ca`, the authorities are those in `ca.crt` of `client_secret`.
+    /// The same for `operator_secret`. Without `ca`, the CAs are those in `ca.crt` of `client_secret`.
     pub operator_keys: Option<KeysSection>,
     /// Whether the certificate in `client_secret` names the pods only with the cluster's domain, as in
     /// `POD.SERVICE.NAMESPACE.svc.cluster.local`. Members then advertise those names. Defaults to `false`.
     #[schemars(extend("default" = false))]
     pub names_with_domain: Option<bool>,
-    /// Where the authorities of clients are, if not in `client_secret`: a
+    /// Where the CAs of clients are, if not in `client_secret`: a
     /// `ConfigMap/NAME` or `Secret/NAME` with the key `ca.crt`.
     pub client_trust: Option<String>,
-    /// Where the authorities of members are, if not in `peer_secret`, in the same
+    /// Where the CAs of members are, if not in `peer_secret`, in the same
     /// way.
     pub peer_trust: Option<String>,
 }
@@ -75,7 +75,7 @@ pub struct ExistingSection {
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct KeysSection {
-    /// The authorities. Defaults to `ca.crt`.
+    /// The CAs. Defaults to `ca.crt`.
     #[schemars(extend("default" = "ca.crt"))]
     pub ca: Option<String>,
     /// The certificate. Defaults to `tls.crt`.
@@ -96,7 +96,7 @@ pub struct PeerSection {
     pub mode: Option<PeerTls>,
     /// Whether members also check in DNS that a peer connects from an address that its own
     /// certificate names. That keeps out a stolen key, but not another certificate of the
-    /// same authority. A new member is then turned away, and restarts, until its name is
+    /// same CA. A new member is then turned away, and restarts, until its name is
     /// in DNS. Defaults to `true` with `tls.existing.peer_secret`, and otherwise to
     /// `false`. Before etcd 3.5, they always check.
     pub check_addresses: Option<bool>,
@@ -140,7 +140,7 @@ pub struct NamesSection {
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ValiditySection {
-    /// Days that a certificate authority is valid. It is renewed with the same
+    /// Days that a CA is valid. It is renewed with the same
     /// key before it would shorten the validity of another certificate. Defaults
     /// to `3650`.
     #[schemars(range(min = 2, max = 36500), extend("default" = 3650))]
