@@ -225,7 +225,7 @@ fn stride_start(name: &str, stride: usize) -> usize {
     name.bytes().map(usize::from).sum::<usize>() % stride
 }
 
-/// The stride from the environment. The usual one is for `make test`.
+/// The stride from the environment. The usual one is for all but `make soak`.
 pub fn stride(variable: &str, usual: usize) -> usize {
     std::env::var(variable).ok().and_then(|text| text.parse().ok()).unwrap_or(usual)
 }
