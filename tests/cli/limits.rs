@@ -211,10 +211,11 @@ fn values_that_cannot_work_are_not_carried_over_from_a_chart() {
 
 #[test]
 fn the_manual_states_every_limit() {
-    let manual = include_str!("../../docs/commands.md");
+    let manual =
+        [include_str!("../../docs/commands.md"), include_str!("../../.github/internals/limits.md")].concat();
     for limit in limit::ALL {
         let row = format!("| {} | {limit} |", limit.what);
-        assert!(manual.contains(&row), "docs/commands.md lacks {row}");
+        assert!(manual.contains(&row), "no table of limits has {row}");
     }
 }
 

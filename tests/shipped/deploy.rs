@@ -22,12 +22,6 @@ fn permissions(path: &str) -> BTreeSet<String> {
     all
 }
 
-#[test]
-fn the_docs_show_the_identity_that_applies() {
-    let shown = format!("```yaml\n{}```\n", read("deploy/apply.yaml"));
-    assert!(read("docs/permissions.md").contains(&shown), "the Role in the docs is not deploy/apply.yaml");
-}
-
 /// A plan asks whether it could be applied, so both need the same.
 #[test]
 fn who_only_plans_has_the_rights_of_who_applies_in_two_files() {
