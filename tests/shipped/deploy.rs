@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::{documents, read, strings};
+use crate::{documents, strings};
 
 /// Every permission of a file, as `verb resource.group`, each in one rule only.
 fn permissions(path: &str) -> BTreeSet<String> {
