@@ -2,6 +2,7 @@
 //! part by part below its path.
 
 use serde_json::Value;
+use similar::{Algorithm, capture_diff_slices};
 
 use super::{
     detail::Detail,
@@ -136,8 +137,9 @@ pub fn parts(path: &str, before: &Value, after: &Value) -> Vec<FieldChange> {
             let names = before.keys().chain(new);
             names.map(|name| (format!("{path}{dot}{name}"), before.get(name), after.get(name))).collect()
         }
-        (Value::Array(before), Value::Array(after)) => (0..before.len().max(after.len()))
-            .map(|index| (format!("{path}[{index}]"), before.get(index), after.get(index)))
+        (Value::Array(before), Value::Array(after)) => aligned(before, after)
+            .into_iter()
+            .map(|(index, before, after)| (format!("{path}[{index}]"), before, after))
             .collect(),
         _ => vec![(path.to_owned(), Some(before), None), (path.to_owned(), None, Some(after))],
     };
@@ -149,6 +151,24 @@ pub fn parts(path: &str, before: &Value, after: &Value) -> Vec<FieldChange> {
         }
     };
     differing.flat_map(part).collect()
+}
+
+/// The items of two lists in pairs, so that an inserted item does not make all later ones differ. The index
+/// is that in the new list, or in the old one for an item that is removed.
+fn aligned<'a>(
+    before: &'a [Value],
+    after: &'a [Value],
+) -> Vec<(usize, Option<&'a Value>, Option<&'a Value>)> {
+    let [old, new] = [before, after].map(|items| items.iter().map(Value::to_string).collect::<Vec<_>>());
+    let mut pairs = Vec::new();
+    for operation in capture_diff_slices(Algorithm::Myers, &old, &new) {
+        let (was, is) = (operation.old_range(), operation.new_range());
+        for at in 0..was.len().max(is.len()) {
+            let (before, after) = (before[was.clone()].get(at), after[is.clone()].get(at));
+            pairs.push((at + if after.is_some() { is.start } else { was.start }, before, after));
+        }
+    }
+    pairs
 }
 
 /// A line of a value, and how far it is indented.
@@ -238,6 +258,15 @@ mod tests {
       - "In"
       + "NotIn""#;
         assert_eq!(shown(Some(affinity("In")), Some(affinity("NotIn"))), expected);
+    }
+
+    #[test]
+    fn an_item_that_is_inserted_or_removed_leaves_the_later_ones_alone() {
+        let rules = |kinds: &[&str]| Some(kinds.iter().map(|kind| json!({ "resource": kind })).collect());
+        let (few, more) = (["pods", "secrets", "leases"], ["pods", "cronjobs", "secrets", "leases"]);
+        let expected = "~ spec.affinity:\n    + [1]: {\"resource\":\"cronjobs\"}";
+        assert_eq!(shown(rules(&few), rules(&more)), expected);
+        assert_eq!(shown(rules(&more), rules(&few)), expected.replace('+', "-"));
     }
 
     #[test]
