@@ -178,7 +178,10 @@ impl Guard<'_> {
             Task::Repair(proofs, _) => proofs.clone(),
             Task::OpenBreaker(..) => Default::default(),
         };
-        for (repair, proof) in &proofs {
+        // A repair that was planned without a quorum stays open until a plan finds nothing left. That is no news.
+        let only_closes =
+            matches!(&task, Task::Repair(_, plan) if plan.steps.is_empty() && proofs == self.told.completed);
+        for (repair, proof) in proofs.iter().filter(|_| !only_closes) {
             let words = format!("{proof}. `etcdctl-stack guard pause FILE` stops the repair");
             self.tell(&Notice::about(Reason::RepairStarted, *repair, &words)).await;
         }
@@ -188,6 +191,11 @@ impl Guard<'_> {
             ended = Box::pin(carry_out(&task, &self.names, world, &self.who, &stop, &mut log)) => ended,
             never = self.listen(&stop) => match never {},
         };
+        let is_completed = ended == Ended::Completed;
+        self.told.completed = if is_completed { proofs.clone() } else { Default::default() };
+        if only_closes && is_completed {
+            return Ok(Next::AtOnce);
+        }
         for notice in ended.notices(&proofs) {
             self.tell(&notice).await;
         }

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use jiff::{SignedDuration, Timestamp};
 
 use super::Guard;
-use crate::plan::guard::Notice;
+use crate::{plan::guard::Notice, world::observed::guard::Proofs};
 
 /// More than any one incident has. Reasons that quote a server may differ every time.
 const MOST: usize = 64;
@@ -19,6 +19,8 @@ const AGAIN: SignedDuration = SignedDuration::from_mins(30);
 pub struct Told {
     /// With the last time of each.
     notices: BTreeMap<Notice, Timestamp>,
+    /// The repairs that the last task has completed.
+    pub completed: Proofs,
     /// The UID of the StatefulSet, as it was last read.
     pub about: Option<String>,
 }
