@@ -14,6 +14,7 @@ use crate::{
         certificate::{Handshake, Side},
         member::{Alarm, Id, Role, quorum},
         object::{Kind, Named, ObjectKey},
+        repair::{self, Repair},
         vitals::Performance,
     },
     world::{
@@ -74,6 +75,9 @@ pub struct ClusterStatus {
     /// Whether the bucket has every write that is older than 30 s; left out without `backup.continuous`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub continuous_backup: Option<bool>,
+    /// The repairs that the applied stack file allows its guard; left out without a guard.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub guard_repairs: Option<Vec<Repair>>,
     /// Whether etcd checks permissions; `None` if the stack has nothing to do with that, or if
     /// it could not be read.
     pub auth: Option<bool>,
@@ -282,6 +286,9 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
         certificates: certificates(live, now),
         last_backup: last_backup(desired, live),
         continuous_backup,
+        guard_repairs: live
+            .object(&desired.names.guard(Kind::ConfigMap))
+            .map(|one| repair::mandated(&one.body)),
         auth: reading.and_then(|reading| reading.auth.found()).map(|auth| auth.enabled),
         pending: pending(plan, &unread),
         changed_by_others: if unread.is_empty() { changed_by_others } else { None },

@@ -83,6 +83,12 @@ impl fmt::Display for Repair {
 /// What the keys of a mandate begin with that say in words what is allowed, so that a plan shows it.
 pub(crate) const MAY: &str = "may.";
 
+/// The repairs that a mandate allows.
+pub(crate) fn mandated(mandate: &serde_json::Value) -> Vec<Repair> {
+    let is_allowed = |repair: &Repair| mandate["data"][format!("{MAY}{repair}")].is_string();
+    Repair::ALL.iter().copied().filter(is_allowed).collect()
+}
+
 /// The sentences of a mandate; none for another ConfigMap.
 pub(crate) fn what_it_may(body: &serde_json::Value) -> Vec<&str> {
     let data = body["data"].as_object().into_iter().flatten();

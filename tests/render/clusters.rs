@@ -42,6 +42,7 @@ pub fn healthy() -> ClusterStatus {
     };
     ClusterStatus {
         continuous_backup: None,
+        guard_repairs: None,
         stack: "orders".into(),
         namespace: "etcd-orders".into(),
         cluster_id: Some(Id(0x9f1e)),

@@ -17,7 +17,7 @@ pub fn performance(status: &ClusterStatus, style: Style) -> String {
         let latencies = disk.chain(status.members.iter().filter_map(peer));
         let mut parts: Vec<String> =
             latencies.map(|(what, latency)| format!("{what} {}", p99(latency))).collect();
-        parts.push(count(usize::try_from(figures.leader_changes).unwrap_or(usize::MAX), "leader"));
+        parts.push(count(usize::try_from(figures.leader_changes).unwrap_or(usize::MAX), "leader") + " seen");
         parts.push(format!("memory {}", bytes(figures.memory_bytes)));
         Some(style.line(&format!("  {}  ", member.name), 4, &parts.join(" · ")))
     };

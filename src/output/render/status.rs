@@ -13,7 +13,7 @@ use crate::{
     report::status::{
         CertificateStatus, Clue, ClusterStatus, MemberStatus, Next, Pending, PendingState, SOON, State,
     },
-    value::member::Role,
+    value::{member::Role, repair::Repair},
 };
 
 /// The status as text; `target` is how the stack was named.
@@ -230,12 +230,18 @@ pub(super) fn facts(status: &ClusterStatus, style: Style) -> Vec<Fact> {
         status.last_backup.map(|at| plain("last backup", when(at))),
         status
             .continuous_backup
-            .map(|is| plain("change log", if is { "up to date" } else { "behind" }.to_owned())),
+            .map(|is| plain("change log", if is { "up to date" } else { "not up to date" }.to_owned())),
+        status.guard_repairs.as_deref().map(|repairs| plain("guard", guard(repairs))),
         status.auth.map(|enabled| plain("auth", if enabled { "on" } else { "off" }.to_owned())),
         Some(pending(&status.pending, style)),
         drift(status.changed_by_others, style),
     ];
     all.into_iter().flatten().collect()
+}
+
+fn guard(repairs: &[Repair]) -> String {
+    let names: Vec<String> = repairs.iter().map(ToString::to_string).collect();
+    if names.is_empty() { "only reports".to_owned() } else { format!("may repair: {}", names.join(", ")) }
 }
 
 fn certificates(all: &[CertificateStatus], style: Style) -> Option<Fact> {

@@ -9,7 +9,7 @@ use crate::{
     },
     value::{
         object::{Kind, items},
-        repair::{MAY, Repair},
+        repair::mandated,
     },
     world::observed::{Live, guard::ClusterView},
 };
@@ -61,14 +61,13 @@ fn without_view(desired: &Desired, live: &Live) -> Option<String> {
 /// Whether the live mandate lacks one of those repairs, which the stack file allows.
 fn is_newly_allowed(desired: &Desired, live: &Live) -> bool {
     let mandate = live.object(&desired.names.guard(Kind::ConfigMap));
-    let has =
-        |repair: Repair| mandate.is_some_and(|one| one.body["data"][format!("{MAY}{repair}")].is_string());
+    let before = mandate.map(|one| mandated(&one.body)).unwrap_or_default();
     desired
         .stack
         .guard
         .iter()
         .flat_map(|guard| guard.allowed())
-        .any(|repair| repair.replaces() && !has(repair))
+        .any(|repair| repair.replaces() && !before.contains(&repair))
 }
 
 /// A guard that cannot use its mandate fails its readiness probe.

@@ -105,6 +105,15 @@ fn kubectl_scales_from_three_to_five_and_back() {
     assert!(verdict.longest_gap < Duration::from_secs(10), "the quorum was lost: {verdict}");
 
     place.mends("replicas", 3, || scale(0));
+    let log = place.kubectl(&["logs", "deployment/orders-guard"]).expect(0).stdout;
+    let kinds: Vec<&str> = log.lines().filter_map(|line| line.split(' ').nth(1)).collect();
+    let without_a_step = ["RepairCompleted:", "RepairStarted:", "RepairCompleted:"];
+    assert!(
+        kinds.contains(&"RepairCompleted:") && !kinds.windows(3).any(|three| three == without_a_step),
+        "{log}"
+    );
+    assert_eq!(place.status()["guard_repairs"], json!(["replicas", "sizes"]));
+    says(&place.tool("status", &[]).expect(0), &["may repair: replicas, sizes"]);
 }
 
 /// Replaces every leaf by one that has expired, and returns the certificates of the authorities.
