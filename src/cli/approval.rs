@@ -90,7 +90,7 @@ impl Approving<'_> {
             ),
             Some(expected) if !can_ask() && digits(expected).len() < 32 => (
                 format!("--expect {expected} is too short: without a terminal, 32 digits are needed"),
-                "copy the whole digest from `plan --json`; the short form only works at a terminal",
+                "`plan --json` has the whole digest, and so does the `Apply it:` line of a plan made without a terminal",
             ),
             None if !can_ask() && !arguments.how.auto_approve && saved.is_none() => (
                 format!(

@@ -179,7 +179,7 @@ impl Recipe {
         let (sender, mut receiver) = mpsc::channel(2);
         let working = tokio::task::spawn_blocking(move || work(&mut || receiver.blocking_recv().flatten()));
         let meter = Meter::begin(
-            "reading the change log twice",
+            "reading the change log (two passes)",
             2 * self.segments.iter().map(|one| one.bytes).sum::<u64>(),
         );
         'both: for _ in 0..2 {
