@@ -11,7 +11,7 @@
 //! It follows the quota and not the size, so that a volume can grow without a restart.
 //!
 //! No option bounds the rest: etcd only looks for files to delete every 30 s (`purgeFileInterval` in
-//! `server/etcdserver/server.go`). `docs/measured.md` has the figures.
+//! `server/etcdserver/server.go`). `.github/internals/figures.md` has the figures.
 
 use super::{Etcd, Stack, Storage, StorageKind, memory::in_gibibytes};
 use crate::value::quantity::Quantity;

@@ -8,7 +8,7 @@
 //! etcd maps its database into memory, but the kernel can drop those pages. What it cannot drop is
 //! the heap, which has the recent writes and an index of all keys. The writes can be about as large as
 //! the quota. The index takes the same for every key, so with tiny values it is several times as
-//! large. `docs/measured.md` has the figures.
+//! large. `.github/internals/figures.md` has the figures.
 
 use super::{Stack, Storage, StorageKind};
 use crate::value::quantity::Quantity;

@@ -2,7 +2,7 @@
 //!
 //! Every limit is far above the real sizes: it is there so that a wrong file or a broken server
 //! gives an error instead of using up the memory. `input` does the reading, and
-//! `docs/commands.md` has the same table.
+//! `docs/commands.md` and `.github/internals/limits.md` list the limits.
 
 use std::{fmt, io};
 
