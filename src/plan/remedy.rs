@@ -223,7 +223,7 @@ fn repair(given: Given<'_>, plain: &Plan) -> Option<Remedy> {
     // Members may have to come back before any can be replaced.
     let first = Tried::with(given, Intent::default());
     if let Some(reason) = first.plan.blocked.iter().find(|reason| reason.is(Code::ClaimLost)) {
-        return Some(Remedy::ByHand { what: describe(reason) });
+        return Some(unexplained::or_recover(given, Remedy::ByHand { what: describe(reason) }));
     }
     (first.intent != Intent::default() && first.plan.is_applicable())
         .then(|| first.advise("brings the members back"))

@@ -37,7 +37,7 @@ enum End {
     /// Healthy. Every claim was being deleted under members that could not be replaced, so it took a
     /// backup, deleting the pods, and a restore.
     SavedByHand,
-    /// The same, but no member answers. Only their own pods can read those claims, and the runbook says
+    /// Some claims are being deleted, and no member answers. Only their own pods can read those claims, and the runbook says
     /// how. It is not followed here.
     CopyByHand,
 }
@@ -131,10 +131,7 @@ impl OnCall {
                 // The command line adds the allowances to a command in a sentence.
                 _ if let Some((_, flags)) = line.split_once("at fault, run `apply orders.toml ") => {
                     let flags: Vec<&str> = flags.trim_end_matches('`').split(' ').collect();
-                    let replace = flags.iter().skip(1).step_by(2).map(|name| (*name).to_owned()).collect();
-                    let allowances = needed(&self.world.plan_with(&Intent { replace, ..Intent::default() }))
-                        .flags()
-                        .join(" ");
+                    let allowances = needed(&self.world.plan_with(&intent(&flags)?)).flags().join(" ");
                     self.apply(&flags.into_iter().chain(allowances.split_whitespace()).collect::<Vec<_>>())?;
                 }
                 _ if line.contains("`etcdctl-stack connect orders.toml -- etcdctl alarm disarm`") => {
@@ -166,25 +163,7 @@ impl OnCall {
     }
 
     fn apply(&self, flags: &[&str]) -> Result<(), String> {
-        let (mut intent, mut words) = (Intent::default(), flags.iter().map(|word| word.trim_matches('\'')));
-        while let Some(flag) = words.next() {
-            let mut value = || words.next().expect("a value").to_owned();
-            match flag {
-                "--replace" => intent.replace.extend([value()]),
-                "--take" => intent.take.extend([value().parse().expect("a field")]),
-                "--restore" => {
-                    let (sha256, contents) = ("5a".to_owned(), Default::default());
-                    intent.restore = Some(Restore::Snapshot { path: value(), sha256, bytes: 9, contents });
-                }
-                "--recover" => intent.restore = Some(Restore::Survivors),
-                "--maintain" => intent.maintain = true,
-                "--allow-new-certificates" => intent.allow_new_certificates = true,
-                "--allow-data-loss" => drop(value()),
-                "--allow-downtime" | "--allow-rollback" => {}
-                other => return Err(format!("unknown flag {other}")),
-            }
-        }
-        let plan = self.world.plan_with(&intent);
+        let plan = self.world.plan_with(&intent(flags)?);
         let lacks = |flag: &&String| !flags.join(" ").contains(flag.as_str());
         if !plan.is_applicable() || needed(&plan).flags().iter().any(|flag| lacks(&flag)) {
             return Err(format!("it does not work when typed: {:?}", render::reasons(&plan)));
@@ -201,6 +180,28 @@ impl OnCall {
         }
         Ok(())
     }
+}
+
+fn intent(flags: &[&str]) -> Result<Intent, String> {
+    let (mut intent, mut words) = (Intent::default(), flags.iter().map(|word| word.trim_matches('\'')));
+    while let Some(flag) = words.next() {
+        let mut value = || words.next().expect("a value").to_owned();
+        match flag {
+            "--replace" => intent.replace.extend([value()]),
+            "--take" => intent.take.extend([value().parse().expect("a field")]),
+            "--restore" => {
+                let (sha256, contents) = ("5a".to_owned(), Default::default());
+                intent.restore = Some(Restore::Snapshot { path: value(), sha256, bytes: 9, contents });
+            }
+            "--recover" => intent.restore = Some(Restore::Survivors),
+            "--maintain" => intent.maintain = true,
+            "--allow-new-certificates" => intent.allow_new_certificates = true,
+            "--allow-data-loss" => drop(value()),
+            "--allow-downtime" | "--allow-rollback" => {}
+            other => return Err(format!("unknown flag {other}")),
+        }
+    }
+    Ok(intent)
 }
 
 fn ordinal(name: &str) -> usize {
@@ -300,6 +301,7 @@ fn the_advice_after_one_or_two_faults_works() {
         }
     }
     println!("{} of {} worlds: {ends:?}", ends.values().sum::<usize>() + wrong.len(), worlds.len());
+    wrong.iter().for_each(|why| println!("{why}"));
     nothing_wrong(&wrong);
 }
 
@@ -322,12 +324,16 @@ fn well_known_incidents_take_few_commands() {
         (vec![Incident::AllHung], 1),
         (vec![Incident::Hung(0), Incident::Hung(1)], 1),
         (vec![Incident::Hung(1)], 2),
+        (vec![Incident::Bloated, Incident::Hung(0)], 2),
         (vec![Incident::Cut(0), Incident::Cut(1), Incident::Cut(2)], 0),
         (vec![Incident::NodeLost(1)], 2),
         (vec![Incident::NodeLost(0), Incident::NodeLost(1)], 3),
     ] {
         assert_eq!(paged(&world, &faults), Ok(End::Healthy(commands)), "{faults:?}");
     }
+    let removed_and_hung = [Incident::Removed(0), Incident::Hung(1)];
+    assert_eq!(paged(&in_use(5, true), &removed_and_hung), Ok(End::Healthy(1)));
+    assert_eq!(paged(&world, &[Incident::AllHung, Incident::ClaimDeleted(0)]), Ok(End::CopyByHand));
     let every_database = [0, 1, 2].map(|ordinal| Incident::Damaged(ordinal, Damage::Database));
     assert_eq!(paged(&world, &every_database), Ok(End::Healthy(2)));
     assert_eq!(paged(&in_use(3, false), &every_database), Ok(End::NoCopy));

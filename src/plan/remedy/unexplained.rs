@@ -1,9 +1,9 @@
 //! The way out of a fault that no other remedy knows: fix what the evidence shows, or else do what needs no
 //! diagnosis. With a quorum, that is a new pod or a new member. Without one, it is a recovery.
 
-use super::{Remedy, Tried, causes};
+use super::{Remedy, Tried, causes, describe};
 use crate::{
-    plan::{Action, Intent, Plan, Restore, data::restore::stalled, model::given::Given},
+    plan::{Action, Code, Intent, Plan, Restore, data::restore::stalled, model::given::Given},
     value::object::Kind,
     world::{observed::Pod, roster::Known},
 };
@@ -28,7 +28,10 @@ pub fn way_out(given: Given<'_>, plain: &Plan) -> Option<Remedy> {
         return None;
     }
     if given.roster.has_quorum() {
-        Some(of_a_member(given, explained.or(stuck.first())?, &stuck, cure))
+        // A member that has to be replaced anyway is not what holds that up.
+        let lost = causes::to_replace(given);
+        let first = stuck.iter().min_by_key(|known| lost.contains(&known.name));
+        Some(of_a_member(given, explained.or(first)?, &stuck, cure))
     } else {
         of_the_cluster(given, cure)
     }
@@ -73,7 +76,8 @@ fn of_a_member(given: Given<'_>, known: &Known<'_>, stuck: &[&Known<'_>], cure: 
     let mut what = cure.unwrap_or_else(|| format!("{SHOWN} for {}", known.name));
     what += &new_pods(given);
     let replace = down().map(|known| known.name.clone()).chain(lost).collect();
-    let Tried { intent, plan } = Tried::with(given, Intent { replace, ..Intent::default() });
+    let Tried { intent, plan } =
+        Tried::with(given, Intent { replace, maintain: causes::has_free_space(given), ..Intent::default() });
     if may_help && plan.is_applicable() {
         let flags = intent.operation_flags().join(" ");
         what += &format!(". Only if the volume or the data is at fault, run `apply FILE {flags}`");
@@ -129,17 +133,20 @@ fn new_pods(Given { desired, roster, .. }: Given<'_>) -> String {
 fn otherwise(given: Given<'_>, from: jiff::Timestamp, recover: &Tried) -> String {
     let flags = recover.intent.operation_flags().join(" ");
     if recover.plan.is_applicable() {
-        format!(
+        return format!(
             ". If that cannot be done, `apply FILE {flags}` continues with the newest data that the members have"
-        )
-    } else if from > given.now && recovery(Given { now: from, ..given }).plan.is_applicable() {
-        format!(
-            ". If it has not by {}, `status` offers a recovery from the members' data",
-            stalled::time(from)
-        )
-    } else {
-        String::new()
+        );
     }
+    let later = (from > given.now).then(|| recovery(Given { now: from, ..given }));
+    let plan = &later.as_ref().unwrap_or(recover).plan;
+    if plan.is_applicable() {
+        return format!(
+            ". If there is still no quorum at {}, `status` offers a recovery from the members' data",
+            stalled::time(from)
+        );
+    }
+    let kept = plan.blocked.iter().find(|reason| reason.is(Code::ClaimLost));
+    kept.map(|reason| format!(". If that cannot be done: {}", describe(reason))).unwrap_or_default()
 }
 
 /// Advice for the fault of a cluster, followed by that offer if it has no quorum.

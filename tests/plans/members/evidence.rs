@@ -84,7 +84,7 @@ fn members_that_never_serve_are_recovered_after_a_while_unless_one_may_be_servin
     let mut world = all_silent(60, &log);
     says(
         &world,
-        &["UNHEALTHY", "no member answers", "same as above", "by 08:01:00 UTC"],
+        &["UNHEALTHY", "no member answers", "same as above", "no quorum at 08:01:00 UTC"],
         &["no member is running"],
     );
     world.intent.restore = Some(Restore::Survivors);

@@ -78,6 +78,14 @@ fn remains_of(given: Given<'_>, is_given_up: bool) -> Result<Remains, Blocked> {
         let reason = format!("the volume of {} is out of reach", names(&stranded));
         return Err(Blocked::because(Code::CannotRecover, reason, help));
     }
+    // Stopping the members would delete that data before any was saved.
+    if stops_first
+        && answering.is_empty()
+        && !volumes.is_empty()
+        && let Some(reason) = kept_by_pods(given, &all, true)
+    {
+        return Err(reason);
+    }
     let ordinals = |all: &[&Known<'_>]| all.iter().map(|known| known.ordinal).collect();
     let remains = Remains { answering: ordinals(&answering), volumes: ordinals(&volumes), stops_first };
     if volumes.iter().any(|known| !intended.read.contains_key(&known.name)) {
@@ -168,21 +176,33 @@ fn too_early(given: Given<'_>, all: &[&Known<'_>], is_given_up: bool) -> Option<
     not_yet(reason, format!("{first}, the cluster recovers by itself, and nothing is lost{stranded}"))
 }
 
-fn data_gone(given: Given<'_>, all: &[&Known<'_>]) -> Blocked {
-    let Given { desired, observed: Observed { live, .. }, .. } = given;
+/// Data that only the pods of silent members can still read.
+fn kept_by_pods(given: Given<'_>, all: &[&Known<'_>], has_other_volumes: bool) -> Option<Blocked> {
     let is_kept_by_its_pod = |known: &&Known<'_>| {
         known.pod.is_some_and(|pod| !pod.terminating) && known.may_hold_data() && known.claim_is_terminating()
     };
     let going: Vec<&Known<'_>> = all.iter().copied().filter(is_kept_by_its_pod).collect();
-    if !going.is_empty() {
-        return Blocked::because(
-            Code::ClaimLost,
-            format!(
-                "no member answers, and the claim of {} is being deleted, so no other pod can read it",
-                names(&going)
-            ),
-            "keep its pod, because the data is deleted with it. Follow \"Copying a member's database\" in docs/runbooks.md",
+    going.first()?;
+    let mut help = "keep its pod, because the data is deleted with it. Follow \"Copying a member's database\" in docs/runbooks.md".to_owned();
+    if has_other_volumes {
+        let pods: Vec<&str> = going.iter().map(|known| known.name.as_str()).collect();
+        help += &format!(
+            ". Or give that data up with `kubectl -n {} delete pod {}`, and recover from the other volumes",
+            given.desired.names.namespace,
+            pods.join(" ")
         );
+    }
+    let reason = format!(
+        "no member answers, and the claim of {} is being deleted, so no other pod can read it",
+        names(&going)
+    );
+    Some(Blocked::because(Code::ClaimLost, reason, help))
+}
+
+fn data_gone(given: Given<'_>, all: &[&Known<'_>]) -> Blocked {
+    let Given { desired, observed: Observed { live, .. }, .. } = given;
+    if let Some(reason) = kept_by_pods(given, all, false) {
+        return reason;
     }
     let reason = match all {
         [only] => format!("{}, the only member, has lost its data", only.name),
