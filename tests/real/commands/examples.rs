@@ -29,13 +29,8 @@ fn the_plan_in_the_docs_is_what_the_tool_prints() {
         let lines = text.lines().skip(1).take_while(|line| !line.starts_with("Checked"));
         lines.map(str::to_owned).collect::<Vec<_>>()
     };
-    let (shown, printed) = (common(shown).join("\n"), common(&printed).join("\n"));
-    // The page leaves lines out.
-    let mut rest = printed.as_str();
-    for part in shown.split("…\n") {
-        rest = rest.split_once(part).unwrap_or_else(|| panic!("{part}\nis not next in\n{rest}")).1;
-    }
-    assert!(rest.is_empty() && shown.lines().count() > 35, "{shown}\n{rest}");
+    assert_eq!(common(shown), common(&printed));
+    assert!(common(shown).len() > 40, "{shown}");
 }
 
 #[test]
