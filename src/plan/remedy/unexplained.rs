@@ -28,10 +28,7 @@ pub fn way_out(given: Given<'_>, plain: &Plan) -> Option<Remedy> {
         return None;
     }
     if given.roster.has_quorum() {
-        // A member that has to be replaced anyway is not what holds that up.
-        let lost = causes::to_replace(given);
-        let first = stuck.iter().min_by_key(|known| lost.contains(&known.name));
-        Some(of_a_member(given, explained.or(first)?, &stuck, cure))
+        of_a_member(given, explained.copied(), &stuck, cure)
     } else {
         of_the_cluster(given, cure)
     }
@@ -49,7 +46,15 @@ fn only_resumes(given: Given<'_>, plain: &Plan) -> bool {
             .any(|action| matches!(action, Action::StopMembers { .. }))
 }
 
-fn of_a_member(given: Given<'_>, known: &Known<'_>, stuck: &[&Known<'_>], cure: Option<String>) -> Remedy {
+fn of_a_member(
+    given: Given<'_>,
+    explained: Option<&Known<'_>>,
+    stuck: &[&Known<'_>],
+    cure: Option<String>,
+) -> Option<Remedy> {
+    let lost = causes::to_replace(given);
+    // A member that has to be replaced anyway is not what holds that up.
+    let known = explained.or(stuck.iter().copied().min_by_key(|known| lost.contains(&known.name)))?;
     let names = &given.desired.names;
     let is_down = |known: &Known<'_>| {
         given.roster.complaint(known).is_some() && known.pod.is_some_and(|pod| !pod.ready)
@@ -57,9 +62,8 @@ fn of_a_member(given: Given<'_>, known: &Known<'_>, stuck: &[&Known<'_>], cure: 
     let down = || stuck.iter().filter(|known| is_down(known));
     let may_restart = down().filter(|known| known.pod.is_some_and(|pod| pod.runs() && has_served(pod)));
     let pods: Vec<&str> = may_restart.map(|known| known.name.as_str()).collect();
-    let lost = causes::to_replace(given);
     if cure.is_none() && !pods.is_empty() && !names.data_in_pods && lost.is_empty() {
-        return Remedy::Kubectl {
+        return Some(Remedy::Kubectl {
             arguments: ["-n", &names.namespace, "delete", "pod"]
                 .iter()
                 .chain(&pods)
@@ -69,7 +73,7 @@ fn of_a_member(given: Given<'_>, known: &Known<'_>, stuck: &[&Known<'_>], cure: 
                 "starts {} again, with the data. If that does not help, {SHOWN}",
                 pods.join(" and ")
             ),
-        };
+        });
     }
     // A member that runs has its data, and a new one would meet the same cause.
     let may_help = is_down(known) && !(known.pod.is_some_and(Pod::runs) && cure.is_some());
@@ -82,7 +86,7 @@ fn of_a_member(given: Given<'_>, known: &Known<'_>, stuck: &[&Known<'_>], cure: 
         let flags = intent.operation_flags().join(" ");
         what += &format!(". Only if the volume or the data is at fault, run `apply FILE {flags}`");
     }
-    Remedy::ByHand { what }
+    Some(Remedy::ByHand { what })
 }
 
 /// Whether a pod has been Ready. If not, a new one would be like it. The kubelet reports a new pod within seconds.
