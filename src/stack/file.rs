@@ -202,10 +202,10 @@ pub(super) struct StorageSection {
     /// also be allowed when the plan is applied. Defaults to `retain`.
     #[schemars(extend("default" = "retain"))]
     pub on_destroy: Option<OnScaleDown>,
-    /// Labels for every PVC, for example for a backup tool. Existing PVCs get
+    /// Labels for every PVC, such as those that a backup tool selects by. Existing PVCs get
     /// them too, and no member restarts.
     pub labels: Option<Texts>,
-    /// Annotations for every PVC, for example for a volume autoscaler. Existing
+    /// Annotations for every PVC, such as those that a volume autoscaler reads. Existing
     /// PVCs get them too, and no member restarts.
     pub annotations: Option<Texts>,
 }
