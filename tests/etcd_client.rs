@@ -10,7 +10,7 @@
 use std::{
     fs,
     io::Write,
-    net::TcpListener,
+    net::Ipv4Addr,
     path::{Path, PathBuf},
     process::{Child, Command, Stdio},
     sync::Arc,
@@ -40,6 +40,8 @@ mod hello;
 mod lagging;
 #[path = "etcd_client/metrics.rs"]
 mod metrics;
+#[path = "bucket/port.rs"]
+mod port;
 #[path = "etcd_client/receiver.rs"]
 mod receiver;
 #[path = "etcd_client/sidecar.rs"]
@@ -351,7 +353,8 @@ impl Drop for Process {
 
 impl Etcd {
     fn new(name: &'static str, directory: &Path) -> Etcd {
-        let [client_port, peer_port, metrics_port] = free_ports();
+        let [client_port, peer_port, metrics_port] =
+            [(); 3].map(|()| port::reserved(Ipv4Addr::LOCALHOST).port());
         let directory = directory.to_owned();
         Etcd {
             name,
@@ -430,13 +433,6 @@ impl Etcd {
             .boxed()
         })
     }
-}
-
-/// Bound at the same time, so that they are different, and released just before
-/// etcd uses them.
-fn free_ports() -> [u16; 3] {
-    let listeners = [(); 3].map(|()| TcpListener::bind("127.0.0.1:0").expect("a free port"));
-    listeners.map(|listener| listener.local_addr().expect("a bound port").port())
 }
 
 fn request(subject: &str, usage: Usage) -> Request {

@@ -9,13 +9,14 @@
 //! separated by colons.
 
 mod clouds;
+mod port;
 mod rig;
 mod s3;
 mod streaming;
 
 use std::{
     fs,
-    net::TcpListener,
+    net::Ipv4Addr,
     path::Path,
     process::{Child, Command, Stdio},
     time::Duration,
@@ -47,7 +48,16 @@ impl Drop for Server {
 }
 
 fn free_port() -> u16 {
-    TcpListener::bind("127.0.0.1:0").and_then(|it| it.local_addr()).expect("a free port").port()
+    port::reserved(Ipv4Addr::LOCALHOST).port()
+}
+
+#[test]
+fn the_port_of_a_server_that_has_not_started_is_given_to_nobody_else() {
+    let ours = [(); 50].map(|()| free_port());
+    for _ in 0..5000 {
+        let other = std::net::TcpListener::bind("127.0.0.1:0").and_then(|it| it.local_addr());
+        assert!(!ours.contains(&other.expect("a free port").port()));
+    }
 }
 
 async fn server() -> Server {

@@ -18,6 +18,8 @@ mod members;
 mod objects;
 mod ownership;
 mod permissions;
+#[path = "../bucket/port.rs"]
+mod port;
 #[path = "../forge/server.rs"]
 #[expect(dead_code, reason = "the tests of comments use the rest")]
 mod server;

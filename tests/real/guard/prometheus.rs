@@ -3,7 +3,7 @@
 use std::{
     collections::BTreeSet,
     fs,
-    net::TcpListener,
+    net::Ipv4Addr,
     path::{Path, PathBuf},
     process::{Child, Command, Stdio},
 };
@@ -15,6 +15,7 @@ use super::file;
 use crate::{
     harness::kubernetes::{Place, may_break, run, wait_until},
     objects::monitoring::kinds,
+    port,
 };
 
 pub const MONITORING: &str = "[monitoring]\npod_monitor = true\nrules = true\n";
@@ -47,8 +48,7 @@ impl Prometheus {
         let jobs: Vec<Value> = monitors.iter().map(|name| job(place, name)).collect();
         let every = json!({ "scrape_interval": "1s", "evaluation_interval": "1s" });
         let config = json!({ "global": every, "rule_files": [rules], "scrape_configs": jobs });
-        let address =
-            TcpListener::bind("127.0.0.1:0").and_then(|free| free.local_addr()).expect("a port").to_string();
+        let address = port::reserved(Ipv4Addr::LOCALHOST).to_string();
         let mut server = program("prometheus");
         server.arg("--config.file").arg(write(folder, "prometheus.json", &config));
         server.arg("--storage.tsdb.path").arg(folder.join("series")).args(["--web.listen-address", &address]);

@@ -2,12 +2,15 @@
 
 use std::{
     fs,
-    net::TcpStream,
+    net::{Ipv4Addr, TcpStream},
     path::Path,
     process::{Child, Command, Stdio},
 };
 
-use crate::harness::kubernetes::{Ended, Place, run, wait_until};
+use crate::{
+    harness::kubernetes::{Ended, Place, run, wait_until},
+    port,
+};
 
 pub const SECRET: &str = "a-secret-of-the-test";
 pub const KEYS: [(&str, &str); 2] = [("AWS_ACCESS_KEY_ID", "test"), ("AWS_SECRET_ACCESS_KEY", SECRET)];
@@ -31,10 +34,8 @@ pub fn server() -> Server {
     let folder = tempfile::tempdir().expect("a folder");
     fs::create_dir(folder.path().join("backups")).expect("a bucket");
     let host = std::env::var("CLUSTER_SERVER").expect("tests/cluster/enter sets CLUSTER_SERVER");
-    let host = host.trim_start_matches("https://").split(':').next().unwrap_or_default().to_owned();
-    let listener = std::net::TcpListener::bind((host.as_str(), 0)).expect("a free port");
-    let address = listener.local_addr().expect("an address").to_string();
-    drop(listener);
+    let host = host.trim_start_matches("https://").split(':').next().unwrap_or_default();
+    let address = port::reserved(host.parse::<Ipv4Addr>().expect("an address")).to_string();
     let server = Server { process: started(&address, folder.path(), SECRET), address, folder };
     server.listens();
     server
