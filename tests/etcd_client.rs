@@ -315,6 +315,22 @@ impl World {
     }
 }
 
+/// A failed test shows how the log of each member ends, before the directory is deleted.
+impl Drop for World {
+    #[expect(clippy::print_stderr, reason = "part of the report of a failed test")]
+    fn drop(&mut self) {
+        if !std::thread::panicking() {
+            return;
+        }
+        let paths = fs::read_dir(self.directory.path()).into_iter().flatten().flatten().map(|one| one.path());
+        for path in paths.filter(|path| path.extension().is_some_and(|ending| ending == "log")) {
+            let log = fs::read_to_string(&path).unwrap_or_default();
+            let lines: Vec<&str> = log.lines().collect();
+            eprintln!("{} ends:\n{}", path.display(), lines[lines.len().saturating_sub(4)..].join("\n"));
+        }
+    }
+}
+
 /// One etcd process; killed when dropped.
 struct Etcd {
     name: &'static str,
