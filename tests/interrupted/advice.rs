@@ -130,7 +130,10 @@ impl OnCall {
                 }
                 // The command line adds the allowances to a command in a sentence.
                 _ if let Some((_, flags)) = line.split_once("at fault, run `apply orders.toml ") => {
-                    let flags: Vec<&str> = flags.trim_end_matches('`').split(' ').collect();
+                    let flags: Vec<&str> = flags.split('`').next().unwrap_or_default().split(' ').collect();
+                    if flags.contains(&"--maintain") != line.contains("deletes the old values of keys") {
+                        return Err("it is wrong about what the command deletes".to_owned());
+                    }
                     let allowances = needed(&self.world.plan_with(&intent(&flags)?)).flags().join(" ");
                     self.apply(&flags.into_iter().chain(allowances.split_whitespace()).collect::<Vec<_>>())?;
                 }

@@ -85,6 +85,9 @@ fn of_a_member(
     if may_help && plan.is_applicable() {
         let flags = intent.operation_flags().join(" ");
         what += &format!(". Only if the volume or the data is at fault, run `apply FILE {flags}`");
+        if intent.maintain {
+            what += ". That also deletes the old values of keys (current ones stay)";
+        }
     }
     Some(Remedy::ByHand { what })
 }
