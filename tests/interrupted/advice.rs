@@ -324,6 +324,7 @@ fn well_known_incidents_take_few_commands() {
         (vec![Incident::NamespaceDeleted], 1),
         (pruned.into_iter().collect(), 1),
         (vec![Incident::Deleted(vec![Part::Authority(etcdctl_stack::value::certificate::Side::Client)])], 1),
+        (vec![Incident::Scaled(1), Incident::Deleted(vec![Part::Claims])], 3),
         (vec![Incident::AllHung], 1),
         (vec![Incident::Hung(0), Incident::Hung(1)], 1),
         (vec![Incident::Hung(1)], 2),

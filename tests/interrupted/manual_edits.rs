@@ -91,7 +91,13 @@ impl Simulator {
             let generation = set.body["metadata"]["generation"].as_u64().unwrap_or(0);
             set.body["metadata"]["generation"] = json!(generation + 1);
             set.body["metadata"]["resourceVersion"] = json!(version);
-            set.body["metadata"]["managedFields"] = json!([{
+            // The other fields stay ours. Without any, this would look like a backup tool's copy.
+            let ours = json!({
+                "manager": etcdctl_stack::value::field::OURS,
+                "operation": "Apply",
+                "fieldsV1": { "f:spec": { "f:serviceName": {} } },
+            });
+            set.body["metadata"]["managedFields"] = json!([ours, {
                 "manager": "kubectl",
                 "operation": "Update",
                 "subresource": "scale",
