@@ -8,7 +8,7 @@ use super::{
 };
 use crate::harness::{
     changing::{members, steady},
-    kubernetes::{Place, may_break, run, try_fault},
+    kubernetes::{Place, may_break, run, try_fault, wait_until},
     nodes::{Cut, Registered},
 };
 
@@ -41,7 +41,12 @@ fn soak_members_that_run_out_of_memory_restart_before_one_that_was_killed() {
     };
     let place = Place::new("oom", &file("160Mi"));
     let mut person = OnCall::of(&place);
-    run(&mut place.filler(&["-keys", "300", "-size", "1000000"]));
+    let mut filler = place.filler(&["-keys", "300", "-size", "1000000"]);
+    // Members that were killed sometimes come back for good once the filler has given up.
+    wait_until("a member stays down", 400, || {
+        run(&mut filler);
+        place.tool("status", &["--json"]).json()["healthy"] == false
+    });
     let limit = person.is_told_to_set("resources.limits.memory");
     let running = (0..3).map(|ordinal| place.member(ordinal));
     running.into_iter().find(|member| try_fault(&["kill", &place.namespace, member]).code == 0);
