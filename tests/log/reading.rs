@@ -47,7 +47,11 @@ struct Stored {
 
 impl Stored {
     fn new() -> Self {
-        let [base, log] = files(Path::new("tests/log/1")).try_into().expect("a snapshot and its log");
+        Stored::at(Path::new("tests/log/1"))
+    }
+
+    fn at(folder: &Path) -> Self {
+        let [base, log] = files(folder).try_into().expect("a snapshot and its log");
         let timeline = files(&log).remove(0);
         let read = |path: PathBuf| {
             (SegmentName::parse(name(&path)).expect("a segment"), fs::read(&path).expect("a file"))
@@ -97,6 +101,22 @@ fn a_log_of_format_1_gives_what_etcd_had() {
     build::snapshot(&stored.base, &mut stored.log(), LAST, &built).expect("it is built");
     snapshot::sha256(&built).expect("a whole snapshot");
     assert_eq!(build::hash(&built, &mut || None, LAST, LAST).expect("a hash").hash, HASHES.1);
+}
+
+#[test]
+fn the_log_of_each_release_gives_what_etcd_had() {
+    let mut releases = files(Path::new("tests/releases"));
+    releases.retain(|release| release.join("log").exists());
+    assert!(!releases.is_empty());
+    for release in releases {
+        let said = fs::read(release.join("log.json")).expect("what etcd said");
+        let said: serde_json::Value = serde_json::from_slice(&said).expect("JSON");
+        let [revision, compacted, hash] =
+            ["revision", "compact_revision", "hash"].map(|field| said[field].as_i64().expect("a number"));
+        let stored = Stored::at(&release.join("log"));
+        let built = build::hash(&stored.base, &mut stored.log(), revision, compacted).expect("a hash");
+        assert_eq!(i64::from(built.hash), hash, "{release:?}");
+    }
 }
 
 #[test]

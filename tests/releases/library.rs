@@ -57,6 +57,11 @@ mod of_69531b2 {
     include!("69531b2/library.rs");
 }
 
+mod of_f8bd728 {
+    use super::*;
+    include!("f8bd728/library.rs");
+}
+
 /// A struct may gain fields, but a private one would end this way to build it.
 fn structs_are_built_from_others() {
     use lib::world::roster::Known;

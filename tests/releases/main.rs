@@ -24,6 +24,14 @@ fn releases() -> Vec<PathBuf> {
     all
 }
 
+/// The folders with this name, which the first releases do not have.
+fn in_later_releases(name: &str) -> Vec<PathBuf> {
+    let all: Vec<PathBuf> =
+        releases().iter().map(|release| release.join(name)).filter(|path| path.exists()).collect();
+    assert!(!all.is_empty(), "no release has `{name}`");
+    all
+}
+
 /// What is in a folder, which must not be empty.
 fn entries(folder: &Path) -> Vec<PathBuf> {
     let found = fs::read_dir(folder).unwrap_or_else(|error| panic!("{}: {error}", folder.display()));
@@ -121,7 +129,7 @@ fn no_fixture_has_a_key_or_names_a_machine() {
             left.extend(entries(&path));
             continue;
         }
-        let text = text(&path);
+        let text = String::from_utf8_lossy(&fs::read(&path).expect("a file")).into_owned();
         let words = ["PRIVATE KEY", "\"/root/", "\"/home/", "/tmp/etcdctl", "root@", "-pid4"];
         none(&path, words.into_iter().filter(|word| text.contains(word)).map(str::to_owned));
     }

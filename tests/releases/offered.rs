@@ -1,6 +1,6 @@
 //! What scripts and workflows call: commands, flags, variables, and the action.
 
-use std::path::Path;
+use std::{collections::BTreeSet, path::Path};
 
 use serde_json::Value;
 
@@ -12,7 +12,8 @@ fn is_known(line: &str) -> bool {
     let help = |words: &[&str]| run(Path::new("/"), &[words, &["--help"]].concat());
     match line.split(' ').collect::<Vec<_>>().as_slice() {
         [command, flag, "VALUE"] => {
-            String::from_utf8_lossy(&help(&[command, flag]).stderr).contains("a value is required")
+            let tried = help(&[command, &format!("{flag}=1")]);
+            tried.status.success() || tried.stderr.starts_with(b"error: invalid value")
         }
         [command, variable] if variable.starts_with('$') => {
             String::from_utf8_lossy(&help(&[command]).stdout).contains(&variable[1..])
@@ -26,10 +27,17 @@ fn every_command_flag_and_variable_is_still_known() {
     for unknown in ["plot", "plan --jason", "plan --json VALUE", "plan --format=xml", "plan $ESTACK_NONE"] {
         assert!(!is_known(unknown), "{unknown}");
     }
+    let mut seen = BTreeSet::new();
     for file in releases().iter().map(|release| release.join("commands.txt")) {
         let lines = text(&file);
         assert!(lines.contains("plan --json\n"), "{file:?}");
-        none(&file, lines.lines().filter(|line| !is_known(line)).map(str::to_owned));
+        none(
+            &file,
+            lines
+                .lines()
+                .filter(|line| seen.insert((*line).to_owned()) && !is_known(line))
+                .map(str::to_owned),
+        );
     }
 }
 

@@ -5,7 +5,7 @@ use std::{collections::BTreeSet, fs, path::Path};
 use etcdctl_stack::{observed::Journal, report};
 use serde_json::{Value, json};
 
-use crate::{answer, entries, items, json, lost, none, offline, releases, text};
+use crate::{answer, entries, in_later_releases, items, json, lost, none, offline, releases, text};
 
 /// Every field in a document, with its type unless it is null.
 fn fields(value: &Value, place: &str, found: &mut BTreeSet<String>) {
@@ -65,6 +65,19 @@ fn the_schemas_still_have_every_field_type_and_value() {
             gone.retain(|one| of != "stack" || !one.contains(" required "));
             none(&file, gone);
         }
+    }
+}
+
+#[test]
+fn the_chart_still_takes_every_value_and_has_its_defaults() {
+    let today = Path::new(env!("CARGO_MANIFEST_DIR")).join("deploy/chart");
+    for chart in in_later_releases("chart") {
+        let [old, new] = [&chart, &today].map(|chart| json(&chart.join("values.schema.json")));
+        let gone = gone(&old, &new, |schema, found| allowed(schema, schema, "", found));
+        none(&chart, gone.into_iter().filter(|one| !one.contains(" required ")));
+        let [old, new]: [Value; 2] = [&chart, &today]
+            .map(|chart| serde_saphyr::from_str(&text(&chart.join("values.yaml"))).expect("YAML"));
+        none(&chart, lost(&old, &new));
     }
 }
 

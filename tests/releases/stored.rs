@@ -14,11 +14,18 @@ use etcdctl_stack::{
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 
-use crate::{answer, entries, items, json, lost, none, offline, offline_with, prolong, releases, text};
+use crate::{
+    answer, entries, in_later_releases, items, json, lost, none, offline, offline_with, prolong, releases,
+    text,
+};
 
-/// The folders with a healthy stack: the release's own example, and one that it created.
+/// The folders with a healthy stack: the release's own example, and those that it created.
 fn healthy() -> Vec<PathBuf> {
-    releases().iter().flat_map(|release| [release.join("example"), release.join("healthy")]).collect()
+    releases().iter().map(|release| release.join("example")).chain(created()).collect()
+}
+
+fn created() -> Vec<PathBuf> {
+    releases().iter().map(|release| release.join("healthy")).chain(in_later_releases("streamed")).collect()
 }
 
 /// The folders with a run that was killed.
@@ -75,12 +82,12 @@ fn recordings_open_whole() {
 
 #[test]
 fn journals_open_whole() {
-    for state in releases().iter().map(|release| release.join("healthy")).chain(unfinished()) {
+    for state in created().into_iter().chain(unfinished()) {
         let file = state.join("journal.json");
         let stored = &json(&file)["journal"];
         let read: Journal =
             serde_json::from_value(stored.clone()).unwrap_or_else(|error| panic!("{file:?}: {error}"));
-        assert_eq!(read.unfinished().is_none(), state.ends_with("healthy"), "{file:?}");
+        assert_eq!(read.unfinished().is_none(), created().contains(&state), "{file:?}");
         none(&file, lost(stored, &json!(read)));
     }
 }
