@@ -1,6 +1,6 @@
 //! Folders of stacks: shared files on disk, subfolders, contexts, and what a branch changes.
 
-use std::{fs, net::TcpListener, path::Path, process::Command};
+use std::{fs, net::Ipv4Addr, path::Path, process::Command};
 
 use serde_json::{Value, json};
 use tempfile::TempDir;
@@ -21,8 +21,7 @@ impl Fleet {
             );
             fleet.stack(&format!("{context}/orders"), "");
         }
-        // Nothing listens there once this is dropped.
-        let closed = TcpListener::bind("127.0.0.1:0").and_then(|port| port.local_addr()).expect("a port");
+        let closed = crate::port::reserved(Ipv4Addr::LOCALHOST);
         let context = |name: &str| json!({ "name": name, "context": { "cluster": "none" } });
         let clusters = json!([{ "name": "none", "cluster": { "server": format!("http://{closed}") } }]);
         let kubeconfig = json!({ "current-context": "eu", "contexts": [context("eu"), context("us")], "clusters": clusters });

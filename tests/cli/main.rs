@@ -16,6 +16,8 @@ mod advice;
 mod creating;
 mod fleets;
 mod limits;
+#[path = "../bucket/port.rs"]
+mod port;
 mod saved;
 #[path = "../schema/valid.rs"]
 mod valid;

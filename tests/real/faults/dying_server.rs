@@ -58,8 +58,8 @@ impl Shared {
 impl Passage {
     /// Opens one that dies after this many bytes from the server.
     fn to(server: SocketAddr, bytes: usize) -> Self {
-        let listener = TcpListener::bind("127.0.0.1:0").expect("a free port");
-        let address = listener.local_addr().expect("bound");
+        let address = crate::port::reserved([127, 0, 0, 1]);
+        let listener = TcpListener::bind(address).expect("our own port");
         let shared = Arc::new(Shared {
             dead: AtomicBool::new(false),
             left: AtomicUsize::new(bytes),
