@@ -1,10 +1,7 @@
 //! Questions: a dry-run stores nothing, and each kind of refusal is
 //! distinguished.
 
-use std::sync::{
-    Arc,
-    atomic::{AtomicBool, Ordering},
-};
+use std::cell::Cell;
 
 use etcdctl_stack::{
     clients::kubernetes::Expect,
@@ -86,31 +83,22 @@ async fn a_question_about_a_secret_is_repeated_if_another_run_fills_it_meanwhile
     let space = Space::new("ask-filled");
     let secret = space.object(Kind::Secret, "keys", json!({ "type": "Opaque" }));
     let made = cluster().await.writer().apply(&secret, &Expect::Absent).await.unwrap();
-    let reader = cluster().await.reader();
-    let question = secret.clone();
-    let is_over = Arc::new(AtomicBool::new(false));
-    let over = Arc::clone(&is_over);
-    let asking = tokio::spawn(async move {
-        let mut answers = Vec::new();
-        while !over.load(Ordering::Relaxed) {
-            answers.extend(reader.ask(std::slice::from_ref(&question)).await.into_values());
-        }
-        answers
-    });
-    let writer = cluster().await.writer();
-    for write in 0..10 {
+    let (reader, writer) = (cluster().await.reader(), cluster().await.writer());
+    // One write at a time: a question is only repeated a few times, however slow the machine is.
+    for write in 0..20 {
         let mut filled = secret.clone();
         filled.body["metadata"]["annotations"] = json!({ "write": write.to_string() });
-        let began = std::time::Instant::now();
-        writer.apply(&filled, &same(&made)).await.unwrap();
-        // Another run also does other things between its writes.
-        tokio::time::sleep(began.elapsed() * 3).await;
-    }
-    is_over.store(true, Ordering::Relaxed);
-    let answers = asking.await.unwrap();
-    assert!(answers.len() > 3, "{} answers", answers.len());
-    for answer in answers {
-        accepted(answer);
+        let is_written = Cell::new(false);
+        let writing = async {
+            writer.apply(&filled, &same(&made)).await.unwrap();
+            is_written.set(true);
+        };
+        let asking = async {
+            while !is_written.get() {
+                accepted(reader.ask(std::slice::from_ref(&secret)).await.remove(&secret.key).unwrap());
+            }
+        };
+        tokio::join!(writing, asking);
     }
 }
 

@@ -6,7 +6,10 @@ use std::time::Duration;
 use etcdctl_stack::{clients::kubernetes::Expect, world::observed::Lookup};
 use serde_json::json;
 
-use crate::space::{Space, cluster, eventually, kubectl, stale};
+use crate::{
+    cleaning::Finally,
+    space::{Space, cluster, eventually, kubectl, stale},
+};
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test"]
@@ -32,18 +35,38 @@ async fn deleting_a_pod_twice_changes_nothing() {
     let space = Space::new("delete-pod");
     let writer = cluster().await.writer();
     let mut pod = space.pod("probe");
-    // Without a finalizer, it would be deleted before the second read.
-    pod.body["metadata"]["finalizers"] = json!(["example.test/keep"]);
-    let made = eventually("the service account", async || writer.create(&pod).await.ok()).await;
-    let ends = || space.get(&made.key)["metadata"]["deletionTimestamp"].clone();
-    for _ in 0..2 {
+    // The kubelet deletes a pod again, without grace, as soon as no container of it runs.
+    pod.body["spec"]["containers"][0]["image"] =
+        space.stack().stateful_set.body["spec"]["template"]["spec"]["containers"][0]["image"].clone();
+    pod.body["spec"]["containers"][0]["command"] = json!(["etcd", "--data-dir=/tmp/idle"]);
+    pod.body["spec"]["terminationGracePeriodSeconds"] = json!(120);
+    pod.body["spec"]["containers"][0]["lifecycle"] = json!({ "preStop": { "sleep": { "seconds": 120 } } });
+    let made = writer.create(&pod).await.unwrap();
+    let _gone = Finally(|| drop(space.kubectl(&["delete", "pod", "probe", "--force", "--ignore-not-found"])));
+    space.kubectl(&["wait", "pod/probe", "--for=condition=Ready", "--timeout=120s"]);
+    let deleted = async || {
         writer.delete(&made.key, made.uid().unwrap()).await.unwrap();
-    }
-    let first = ends();
-    assert!(first.is_string());
-    writer.delete(&made.key, made.uid().unwrap()).await.unwrap();
-    assert_eq!(ends(), first);
-    space.kubectl(&["patch", "pod", "probe", "--type=merge", "-p", r#"{"metadata":{"finalizers":[]}}"#]);
+        let pod = space.get(&made.key);
+        ["deletionTimestamp", "deletionGracePeriodSeconds"].map(|field| pod["metadata"][field].clone())
+    };
+    let first = deleted().await;
+    assert!(first[0].is_string() && first[1] == 120, "{first:?}");
+    assert_eq!(deleted().await, first);
+}
+
+#[tokio::test]
+#[ignore = "needs a real Kubernetes: make test"]
+async fn a_test_that_fails_while_its_finalizer_is_set_leaves_no_namespace() {
+    let space = Space::new("failing");
+    let namespace = space.namespace.clone();
+    space.hang();
+    let failing = std::thread::spawn(move || {
+        let _space = space;
+        std::panic::resume_unwind(Box::new("a failure that prints nothing"));
+    });
+    assert!(failing.join().is_err());
+    let is_gone = || kubectl(&["get", "namespace", &namespace, "--ignore-not-found"]).is_empty();
+    eventually("its end", async || is_gone().then_some(())).await;
 }
 
 /// <https://kubernetes.io/docs/concepts/storage/persistent-volumes/#storage-object-in-use-protection>

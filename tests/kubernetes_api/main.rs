@@ -9,6 +9,8 @@ mod adopting;
 mod asking;
 mod authority;
 mod checking;
+#[path = "../real/harness/cleaning.rs"]
+mod cleaning;
 mod connecting;
 mod defaults;
 mod deleting;

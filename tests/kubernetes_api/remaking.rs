@@ -194,14 +194,17 @@ async fn a_stateful_set_is_only_deleted_without_its_pods_if_it_has_not_changed()
 async fn a_claim_is_only_expanded_if_it_has_not_changed() {
     let space = Space::new("grow");
     let writer = cluster().await.writer();
-    let spec = json!({ "accessModes": ["ReadWriteOnce"], "resources": { "requests": { "storage": "1Gi" } } });
+    let mut spec =
+        json!({ "accessModes": ["ReadWriteOnce"], "resources": { "requests": { "storage": "1Gi" } } });
+    // Without a class, no provisioner writes to it.
+    spec["storageClassName"] = json!("");
     let claim = space.object(Kind::PersistentVolumeClaim, "data", json!({ "spec": spec }));
     let made = writer.create(&claim).await.unwrap();
     let (uid, version) = (made.uid().unwrap(), made.resource_version().unwrap());
     let size = "2Gi".parse().unwrap();
     stale(writer.grow(&made.key, "another", version, size).await);
     stale(writer.grow(&made.key, uid, "1", size).await);
-    // It is not bound, and its class does not allow expansion.
+    // It is not bound, and has no class that allows expansion.
     let error = refused(writer.grow(&made.key, uid, version, size).await);
     assert!(matches!(error, Error::Forbidden { .. } | Error::Invalid { .. }), "{error:?}");
     assert_eq!(space.get(&made.key)["spec"]["resources"]["requests"]["storage"], "1Gi");

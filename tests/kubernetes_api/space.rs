@@ -174,7 +174,7 @@ impl Space {
 impl Drop for Space {
     fn drop(&mut self) {
         if self.is_in_cluster {
-            run(&["delete", "namespace", &self.namespace, "--ignore-not-found", "--wait=false"]);
+            crate::cleaning::delete_namespace(&self.namespace);
         }
     }
 }

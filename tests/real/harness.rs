@@ -4,6 +4,7 @@ pub mod amid;
 pub mod argo_cd;
 pub mod audit;
 pub mod changing;
+pub mod cleaning;
 pub mod identities;
 pub mod killing;
 pub mod kubernetes;

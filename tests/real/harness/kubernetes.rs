@@ -199,7 +199,7 @@ impl Place {
 impl Drop for Place {
     fn drop(&mut self) {
         // Volumes are made anew by the cluster once their claims are gone.
-        kubectl(&["delete", "namespace", &self.namespace, "--ignore-not-found", "--wait=false"]);
+        super::cleaning::delete_namespace(&self.namespace);
     }
 }
 

@@ -6,18 +6,10 @@ use std::{fs, path::PathBuf, process::Command, thread};
 use super::{damage::files, on_call::OnCall};
 use crate::harness::{
     changing::{members, steady},
+    cleaning::Finally,
     kubernetes::{Place, fault, may_break, run, says, try_fault, wait_until},
     typing::{after, quoted},
 };
-
-/// Does something when it is dropped, so that a test that fails leaves nothing behind.
-struct Finally<F: FnMut()>(F);
-
-impl<F: FnMut()> Drop for Finally<F> {
-    fn drop(&mut self) {
-        (self.0)();
-    }
-}
 
 /// Kills a member, and holds the lock on its database from then on.
 fn locked(place: &Place, member: &str) -> fs::File {
@@ -82,7 +74,7 @@ fn soak_members_that_stay_locked_are_recovered_with_every_write() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_dead_dns_is_named_by_a_timeout_and_by_status() {
+fn soak_alone_a_dead_dns_is_named_by_a_timeout_and_by_status() {
     if !may_break("the cluster's DNS") {
         return;
     }

@@ -3,7 +3,10 @@
 
 use std::{fs, path::Path, process::Command};
 
-use crate::harness::kubernetes::{Place, kubectl, run, wait_until};
+use crate::harness::{
+    cleaning::Finally,
+    kubernetes::{Place, kubectl, run, wait_until},
+};
 
 /// An authority, and a certificate for all members and for `root` in each Secret, under the names
 /// that the charts have.
@@ -68,6 +71,8 @@ fn applied(chart: &str, file: &str) -> Place {
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
 fn every_option_of_the_older_charts_runs() {
+    let _labels =
+        Finally(|| drop(kubectl(&["label", "nodes", "--all", "disk-", "node_type-", "example.com/rack-"])));
     label("disk=ssd");
     label("node_type=etcd");
     for node in kubectl(&["get", "nodes", "-o", "name"]).expect(0).stdout.lines() {
@@ -88,7 +93,4 @@ fn every_option_of_the_older_charts_runs() {
     });
     let logs = place.kubectl(&["logs", "job/now", "--all-containers"]).expect(0).stdout;
     assert_eq!(logs.matches("Finished defragmenting").count(), 3, "{logs}");
-    for label in ["disk-", "node_type-", "example.com/rack-"] {
-        kubectl(&["label", "nodes", "--all", label]).expect(0);
-    }
 }
