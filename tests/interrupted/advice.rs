@@ -295,14 +295,25 @@ fn the_advice_after_one_or_two_faults_works() {
     // A stride without a common factor with the number of faults meets every one of them.
     let step = if wanted >= worlds.len() { 1 } else { (worlds.len() / wanted) | 1 };
     let sample = worlds.iter().skip(stride("SEEDS", 0) % step).step_by(step);
-    let starts = clusters.map(|(members, has_snapshot)| in_use(members, has_snapshot));
+    let threads = std::thread::available_parallelism().map_or(1, usize::from);
+    let share = |thread: usize| -> Vec<Result<End, String>> {
+        let starts = clusters.map(|(members, has_snapshot)| in_use(members, has_snapshot));
+        let own = sample.clone().skip(thread).step_by(threads);
+        own.map(|(index, faults)| {
+            paged(&starts[*index], faults).map_err(|why| format!("{:?}, {why}", clusters[*index]))
+        })
+        .collect()
+    };
     let (mut ends, mut wrong) = (BTreeMap::<End, usize>::new(), Vec::new());
-    for (index, faults) in sample {
-        match paged(&starts[*index], faults) {
-            Ok(end) => *ends.entry(end).or_default() += 1,
-            Err(why) => wrong.push(format!("{:?}, {why}", clusters[*index])),
+    std::thread::scope(|scope| {
+        let running: Vec<_> = (0..threads).map(|thread| scope.spawn(move || share(thread))).collect();
+        for ended in running.into_iter().flat_map(|thread| thread.join().expect("no panic")) {
+            match ended {
+                Ok(end) => *ends.entry(end).or_default() += 1,
+                Err(why) => wrong.push(why),
+            }
         }
-    }
+    });
     println!("{} of {} worlds: {ends:?}", ends.values().sum::<usize>() + wrong.len(), worlds.len());
     wrong.iter().for_each(|why| println!("{why}"));
     nothing_wrong(&wrong);
