@@ -12,6 +12,7 @@ mod dashboard;
 mod deploy;
 mod from_charts;
 mod kept_values;
+mod parts;
 mod promises;
 mod reference;
 mod release;

@@ -69,7 +69,7 @@ fn alone_every_node_is_drained_and_members_without_volumes_come_back() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_every_node_is_drained_twice_with_five_members_and_without_a_spare() {
+fn soak_alone_every_node_is_drained_twice_with_five_members_and_without_a_spare() {
     if !may_break("drained nodes") {
         return;
     }
@@ -86,7 +86,7 @@ fn soak_every_node_is_drained_twice_with_five_members_and_without_a_spare() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_member_is_replaced_once_its_node_is_deleted_and_not_before() {
+fn soak_alone_a_member_is_replaced_once_its_node_is_deleted_and_not_before() {
     if !may_break("a node that is deleted") {
         return;
     }

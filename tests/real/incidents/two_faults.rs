@@ -89,7 +89,7 @@ fn soak_a_corrupt_and_a_dead_member_are_replaced_in_one_run() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_cluster_that_lost_a_node_shrinks() {
+fn soak_alone_a_cluster_that_lost_a_node_shrinks() {
     if !may_break("a node that is deleted") {
         return;
     }

@@ -1,7 +1,7 @@
-//! Stacks that the binary of an earlier release created. `tests/run soak` builds those, and names
-//! them in `EARLIER_RELEASES`.
+//! Stacks that the binary of an earlier release created. `tests/run soak-releases` builds those, in the
+//! folder `EARLIER_RELEASES`.
 
-use std::path::PathBuf;
+use std::{env, fs, path::PathBuf};
 
 use crate::harness::{
     changing::members,
@@ -9,17 +9,30 @@ use crate::harness::{
     kubernetes::{Place, says},
 };
 
-/// The binaries, oldest first.
-pub fn releases() -> Vec<PathBuf> {
-    std::env::split_paths(&std::env::var_os("EARLIER_RELEASES").expect("tests/run soak sets it")).collect()
+/// The releases whose pods Argo CD may prune, and those whose pod template is not today's.
+const UNPROTECTED: [&str; 2] = ["4fbea02", "834a619"];
+const EARLIER_TEMPLATE: [&str; 3] = ["4fbea02", "834a619", "69531b2"];
+
+pub fn binary(release: &str) -> PathBuf {
+    PathBuf::from(env::var_os("EARLIER_RELEASES").expect("tests/run sets it")).join(release)
+}
+
+/// Every release that has fixtures.
+fn releases() -> Vec<String> {
+    let folders =
+        fs::read_dir("tests/releases").expect("a folder").flatten().filter(|one| one.path().is_dir());
+    let all: Vec<String> = folders.map(|one| one.file_name().to_string_lossy().into_owned()).collect();
+    assert!(all.len() > EARLIER_TEMPLATE.len(), "{all:?}");
+    all
 }
 
 #[test]
 #[ignore = "needs a real Kubernetes and earlier releases: make soak"]
 fn soak_a_half_scaled_stack_of_an_earlier_release_is_resumed_without_a_restart() {
     for release in releases() {
+        println!("release {release}");
         let mut place = Place::new("earlier", &members(3));
-        let current = std::mem::replace(&mut place.program, release);
+        let current = std::mem::replace(&mut place.program, binary(&release));
         place.apply(&[]);
         place.etcdctl(&["put", "key", "value"]).expect(0);
         place.write(&members(5));
@@ -28,15 +41,26 @@ fn soak_a_half_scaled_stack_of_an_earlier_release_is_resumed_without_a_restart()
         assert_eq!(pods.len(), 4);
 
         place.program = current;
-        says(&place.tool("plan", &[]).expect(0), &["No restart.", "wait until all members restart"]);
+        let names_new_defaults = |command: &str| {
+            let said =
+                place.tool(command, &[]).expect(0).stdout.split_whitespace().collect::<Vec<_>>().join(" ");
+            assert_eq!(
+                said.contains("wait until all members restart"),
+                EARLIER_TEMPLATE.contains(&&*release),
+                "{said}"
+            );
+        };
+        says(&place.tool("plan", &[]).expect(0), &["No restart."]);
+        names_new_defaults("plan");
         place.apply(&[]);
         place.is_settled(5);
         assert_eq!(place.pods()[..4], pods);
+        let exposed = place.pods().into_iter().filter(|_| UNPROTECTED.contains(&&*release));
         assert_eq!(
             place.unprotected("all,secret,configmap,pvc,pdb"),
-            place.pods().iter().map(|pod| format!("Pod/{}", pod.0)).collect::<Vec<_>>()
+            exposed.map(|pod| format!("Pod/{}", pod.0)).collect::<Vec<_>>()
         );
-        says(&place.tool("status", &[]).expect(0), &["wait until all members restart"]);
+        names_new_defaults("status");
         place.tool("plan", &["--drift"]).expect(0);
 
         place.kubectl(&["delete", "statefulset", &place.name, "--cascade=orphan"]).expect(0);

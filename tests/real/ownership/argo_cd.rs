@@ -9,7 +9,7 @@ use crate::{
         kubernetes::{Place, kubectl, says},
         snapshots::{ALLOWED, saved},
     },
-    members::earlier::releases,
+    members::earlier::binary,
 };
 
 const KINDS: &str = "service,statefulset,secret,configmap,pvc,pdb,pod";
@@ -59,7 +59,7 @@ fn created_grown_and_restored() {
 
 fn protected_later() {
     let mut place = Place::new("shop", &members(1));
-    let current = std::mem::replace(&mut place.program, releases().pop().expect("a release"));
+    let current = std::mem::replace(&mut place.program, binary("834a619"));
     place.apply(&[]);
     let pods = place.pods();
     place.program = current;

@@ -13,7 +13,7 @@ use crate::harness::{
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_node_is_cut_for_half_a_minute_amid_a_restart_and_a_growth() {
+fn soak_alone_a_node_is_cut_for_half_a_minute_amid_a_restart_and_a_growth() {
     if !may_break("a node that is cut off") {
         return;
     }
@@ -47,7 +47,7 @@ fn soak_a_node_is_cut_for_half_a_minute_amid_a_restart_and_a_growth() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_a_node_is_cut_for_longer_than_the_eviction() {
+fn soak_alone_a_node_is_cut_for_longer_than_the_eviction() {
     if !may_break("a node that is cut off") {
         return;
     }
