@@ -4,6 +4,7 @@ pub mod admission_help;
 pub mod blocked;
 pub mod change;
 pub mod code;
+pub mod command;
 pub mod defaults;
 pub mod facts;
 pub mod given;

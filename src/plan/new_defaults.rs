@@ -11,6 +11,7 @@ use super::{
 };
 use crate::{
     desired::{DISK, Desired, NewDefault},
+    plan::Command,
     world::observed::Live,
 };
 
@@ -53,8 +54,9 @@ pub fn waiting(desired: &Desired) -> Option<String> {
     let subjects: Vec<&str> = desired.waiting.iter().map(|one| one.subject()).collect();
     (!subjects.is_empty()).then(|| {
         format!(
-            "new defaults ({}) wait until all members restart, as with `apply --restart`",
-            subjects.join(", ")
+            "new defaults ({}) wait until all members restart, as with {}",
+            subjects.join(", "),
+            Command::restart()
         )
     })
 }
@@ -65,7 +67,8 @@ pub fn waiting(desired: &Desired) -> Option<String> {
 /// then, because giving them more takes new pods, and those need a quorum to get the data from.
 pub(crate) fn dangers(desired: &Desired) -> Vec<String> {
     let stack = &desired.stack;
-    let (size, restart) = (stack.storage.size, "`apply --restart`, which replaces one member at a time");
+    let (size, restart) =
+        (stack.storage.size, format!("{}, which replaces one member at a time", Command::restart()));
     let cause = |one: &NewDefault| match one {
         NewDefault::NodeDisk => Some(format!("the kubelet evicts them all once their log outgrows {size}")),
         NewDefault::LogSize if stack.storage.is_in_memory() && stack.log_can_fill_the_disk() => {
@@ -106,7 +109,7 @@ pub fn needed_for_restore(desired: &Desired) -> Option<Blocked> {
         Blocked::because(
             Code::CannotRestore,
             "the members' pod template is from an earlier release, and cannot use restored data",
-            "first run `apply --restart`",
+            format!("first run {}", Command::restart()),
         )
     })
 }

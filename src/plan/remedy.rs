@@ -19,6 +19,7 @@ use super::{
 };
 use crate::{
     desired::Desired,
+    plan::Command,
     value::{field::Owned, member::Contents},
     world::{
         observed::{KnownSnapshot, Observed},
@@ -267,15 +268,13 @@ impl Tried {
 
     fn advise(self, purpose: &str) -> Remedy {
         let Tried { intent, plan } = self;
-        let mut flags = intent.operation_flags();
         if !plan.is_applicable() {
             let why = plan.blocked.first().map_or("not everything could be read".to_owned(), describe);
-            flags.insert(0, "apply".to_owned());
             return Remedy::ByHand {
-                what: format!("`{}` would help, but is blocked: {why}", flags.join(" ")),
+                what: format!("{} would help, but is blocked: {why}", Command::apply(intent)),
             };
         }
-        flags.extend(needed(&plan).flags());
+        let flags = [intent.flags(), needed(&plan).flags()].concat();
         let (others, authority) = (caveats::other_losses(&intent, &plan), caveats::authority(&intent));
         Remedy::Apply { flags, purpose: format!("{purpose}{others}{authority}") }
     }

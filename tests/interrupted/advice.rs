@@ -129,7 +129,9 @@ impl OnCall {
                     (self.commands, self.most) = (self.commands + 1, BY_HAND);
                 }
                 // The command line adds the allowances to a command in a sentence.
-                _ if let Some((_, flags)) = line.split_once("at fault, run `apply orders.toml ") => {
+                _ if let Some((_, flags)) =
+                    line.split_once("at fault, run `etcdctl-stack apply orders.toml ") =>
+                {
                     let flags: Vec<&str> = flags.split('`').next().unwrap_or_default().split(' ').collect();
                     if flags.contains(&"--maintain") != line.contains("deletes the old values of keys") {
                         return Err("it is wrong about what the command deletes".to_owned());

@@ -13,7 +13,8 @@ use crate::{
 pub async fn probe(file: &Path, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let loaded = applied::load(file, global, output).await?;
     let failed = |why: &str| {
-        output.error(&format!("the probe failed: {why}"), Some("`status FILE` shows the members"))
+        output
+            .error(&format!("the probe failed: {why}"), Some("`etcdctl-stack status FILE` shows the members"))
     };
     let member = healthy_member(&loaded, global).await.map_err(|why| failed(&why))?;
     let (key, began) = (format!("/etcdctl-stack/probe/{}", output.now().as_nanosecond()), Instant::now());

@@ -7,7 +7,10 @@
 use std::collections::BTreeSet;
 
 use super::{Halt, Run, World, until::SECOND};
-use crate::value::member::Id;
+use crate::{
+    plan::{Command, Intent},
+    value::member::Id,
+};
 
 impl<W: World> Run<'_, W> {
     pub(super) async fn nobody_marked_removed(&mut self) -> Result<(), Halt> {
@@ -29,7 +32,10 @@ impl<W: World> Run<'_, W> {
         }
         let next = match membership.members.len() {
             1 => "restore a fresh snapshot".to_owned(),
-            _ => format!("run `apply --replace {}`", names.join(" --replace ")),
+            _ => {
+                let replace = names.iter().map(ToString::to_string).collect();
+                format!("run {}", Command::apply(Intent { replace, ..Intent::default() }))
+            }
         };
         Err(Halt::Stopped {
             reason: format!(
@@ -60,6 +66,6 @@ mod tests {
         assert!(check(vec![id(5)]).is_ok());
         let stopped = format!("{:?}", check(vec![id(5), id(1)]));
         assert!(stopped.contains("would reject orders-1, which"), "{stopped}");
-        assert!(stopped.contains("`apply --replace orders-1`"), "{stopped}");
+        assert!(stopped.contains("`etcdctl-stack apply FILE --replace orders-1`"), "{stopped}");
     }
 }

@@ -5,7 +5,7 @@ use futures::future::join_all;
 use super::{Halt, Run, World};
 use crate::{
     desired::{CLUSTER_ID, ORDINALS},
-    plan::Precondition,
+    plan::{Command, Precondition},
     value::{member::Role, object::Object, quantity::count},
     world::{
         observed::Claim,
@@ -85,7 +85,10 @@ impl<W: World> Run<'_, W> {
             })
         };
         if self.may_serve().await {
-            return stopped("the cluster seems to serve again", "`apply FILE --abandon` drops the recovery");
+            return stopped(
+                "the cluster seems to serve again",
+                &format!("{} drops the recovery", Command::abandon()),
+            );
         }
         // Volumes are read again after the stop, but what is in a pod goes with it.
         let saved = self.journal.run.as_ref().and_then(|run| Some(run.snapshot.as_ref()?.revision));
@@ -94,7 +97,7 @@ impl<W: World> Run<'_, W> {
         if self.names.data_in_pods && newest > saved {
             return stopped(
                 "clients have written since the snapshot was saved",
-                "`status FILE` says what to do now",
+                "`etcdctl-stack status FILE` says what to do now",
             );
         }
         Ok(())

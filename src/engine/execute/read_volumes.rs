@@ -71,7 +71,10 @@ impl<W: World> Run<'_, W> {
             Some(Wanting::Older(best)) => format!("the best database has revision {best}, but {snapshot}"),
         };
         let help = newest.map(|newest| {
-            format!("`status FILE` prints the command that goes back to {}", quoted(&newest.path))
+            format!(
+                "`etcdctl-stack status FILE` prints the command that goes back to {}",
+                quoted(&newest.path)
+            )
         });
         Err(Halt::Stopped { reason, details: help.into_iter().collect() })
     }

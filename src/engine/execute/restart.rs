@@ -9,7 +9,7 @@ use super::{
     until::{Probe, SECOND},
 };
 use crate::{
-    plan::{Precondition, RestartReason},
+    plan::{Command, Precondition, RestartReason},
     value::member::Role,
     world::{observed::Pod, rules::claims::Doubt},
 };
@@ -124,9 +124,10 @@ impl<W: World> Run<'_, W> {
         match self.doubt_about_claim(ordinal).await? {
             None | Some(Doubt::Unrecorded) => Ok(()),
             Some(doubt) => Err(Halt::because(format!(
-                "claim `{claim}` {doubt}: restarting `{name}` could lose its data; `--replace {name}` \
+                "claim `{claim}` {doubt}: restarting `{name}` could lose its data; {replace} \
                  rebuilds it from the other members",
                 claim = self.names.claim(ordinal).name,
+                replace = Command::replace(&name),
             ))),
         }
     }

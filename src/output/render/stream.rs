@@ -360,7 +360,7 @@ pub fn event_json(event: &Event, elapsed: Duration, now: Timestamp) -> Value {
         Event::ClusterDown { way_back } => {
             let ways: Vec<String> = ways_out(way_back, " ALLOWANCES")
                 .into_iter()
-                .map(|(purpose, flags)| format!("{purpose}: `apply FILE{flags}`"))
+                .map(|(purpose, flags)| format!("{purpose}: `etcdctl-stack apply FILE{flags}`"))
                 .collect();
             return stopped_json("apply::cluster_down", "the cluster is down", Some(&ways.join(". ")), now);
         }

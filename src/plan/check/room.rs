@@ -5,7 +5,7 @@
 
 use super::{Checked, passed, placement, unchecked, without_nodes};
 use crate::{
-    plan::{Blocked, Check, Code, Outcome, model::given::Given},
+    plan::{Blocked, Check, Code, Command, Outcome, model::given::Given},
     world::{
         observed::{Lookup, Observed},
         roster::Known,
@@ -75,8 +75,9 @@ pub fn volume_out_of_place(given: Given<'_>, ordinal: usize) -> Option<Checked> 
     let on = &node.name;
     let reason = format!("{member} would not start again: its volume is on {on}, which is {why}");
     let help = format!(
-        "make {on} accept pods again, or first use `--replace {member}`, which deletes the \
-         member's data and lets it rejoin on another node"
+        "make {on} accept pods again, or first use {}, which deletes the \
+         member's data and lets it rejoin on another node",
+        Command::replace(member)
     );
     Some(blocked(member, reason, &help, can_follow))
 }

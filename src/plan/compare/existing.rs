@@ -7,7 +7,7 @@ use super::Comparison;
 use crate::{
     desired::{Desired, NewDefault, ORDINALS},
     plan::{
-        Blocked, Code,
+        Blocked, Code, Command,
         model::given::Given,
         trust::certificates::{days_left, days_until, end},
     },
@@ -143,7 +143,7 @@ fn check_names(given: Given<'_>, facts: &Facts, sides: &[Side]) -> Result<(), Un
 pub fn open_peer_port(desired: &Desired) -> Option<String> {
     let provided = desired.stack.tls.existing.peer.as_ref()?;
     let advice = match desired.waiting.contains(&NewDefault::PeerNames) {
-        true => "run `apply --restart`".to_owned(),
+        true => format!("run {}", Command::restart()),
         false if desired.stack.version.is_before_3_5() => "add a `[network]` section".to_owned(),
         false => format!(
             "set `peer-cert-allowed-hostname = \"{}\"` under `[etcd.extra_args]` once all members use that Secret",

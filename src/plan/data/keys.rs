@@ -2,9 +2,9 @@
 //! members have no volumes to restore a snapshot onto.
 
 use crate::{
-    desired::Desired,
+    desired::{Desired, Names},
     plan::{
-        Action, Blocked, Code, Cost, Intent, Restore, Step,
+        Action, Blocked, Code, Command, Cost, Intent, Restore, Step,
         model::{
             facts::{recorded_cluster, running_quota},
             given::Given,
@@ -17,7 +17,6 @@ use crate::{
         point::WATCHES_FROM,
         put_back::{Fate, KeyChanges, NotCompared, Origin, PutBack, REQUEST, size_in_a_request},
         quantity::{Quantity, count},
-        shell::quoted,
     },
     world::{
         observed::{EMPTY_REVISION, Intended, Members, Observed, journal::Run},
@@ -28,10 +27,15 @@ use crate::{
 /// What a database needs for a key besides its bytes.
 const IN_DATABASE: u64 = 64;
 
-/// Whether `--restore` means keys, and not the members' data.
+/// Whether `--restore` with a snapshot or a point means keys, and not the members' data.
+pub fn means_keys(names: &Names, prefix: Option<&Key>) -> bool {
+    prefix.is_some() || names.data_in_pods
+}
+
+/// Whether keys are to be put back.
 pub fn is_asked(desired: &Desired, intent: &Intent) -> bool {
     intent.restore.as_ref().and_then(Restore::origin).is_some()
-        && (intent.prefix.is_some() || desired.names.data_in_pods)
+        && means_keys(&desired.names, intent.prefix.as_ref())
 }
 
 /// The keys that are put back, as they were requested now or by an unfinished run, and whether that is done.
@@ -234,8 +238,14 @@ fn not_compared(given: Given<'_>, asked: &PutBack, why: &NotCompared) -> Blocked
     let run = given.observed.live.journal.found().and_then(|journal| journal.unfinished());
     let run = run.filter(|run| run.intended.put_back.as_ref() == Some(asked));
     let again = |from: &str| {
-        let abandon = if run.is_some() { " --abandon" } else { "" };
-        format!("`etcdctl-stack plan FILE --restore {}{}{abandon}`", quoted(from), flags(prefix, *overwrite))
+        let prefix = Some(prefix.clone()).filter(|prefix| !prefix.0.is_empty());
+        Command::plan(Intent {
+            restore: Some(Restore::unread(from.to_owned())),
+            overwrite: *overwrite && prefix.is_some(),
+            prefix,
+            abandon: run.is_some(),
+            ..Intent::default()
+        })
     };
     // A snapshot has etcd's history too.
     let saved = run.and_then(|run: &Run| run.snapshot.as_ref());
@@ -270,15 +280,6 @@ fn not_compared(given: Given<'_>, asked: &PutBack, why: &NotCompared) -> Blocked
             cannot(format!("the old keys cannot be read: {why}"), help)
         }
         NotCompared::NoAnswer(why) => cannot(format!("the keys cannot be read now: {why}"), "plan again"),
-    }
-}
-
-fn flags(prefix: &Key, overwrite: bool) -> String {
-    let overwrite = if overwrite { " --overwrite" } else { "" };
-    if prefix.0.is_empty() {
-        String::new()
-    } else {
-        format!(" --prefix {}{overwrite}", quoted(&prefix.to_string()))
     }
 }
 

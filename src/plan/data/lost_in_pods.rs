@@ -4,8 +4,8 @@
 //! quorum has lost its data, there is no way back but the snapshot of a survivor, or an older one.
 
 use crate::{
-    plan::{Blocked, Code, model::given::Given},
-    value::{member::quorum, repair::Repair, shell::quoted},
+    plan::{Blocked, Code, Command, Ending, Intent, model::given::Given},
+    value::{member::quorum, repair::Repair},
     world::{
         observed::journal::Replaced,
         roster::{Known, Roster},
@@ -44,9 +44,9 @@ pub fn warning(given: Given<'_>) -> Option<String> {
 /// How such a cluster gets the keys of a snapshot.
 pub fn starting_over(snapshot: &str) -> String {
     format!(
-        "start over with `destroy --skip-snapshot`, and `apply --restore {}`; without `--restore`, the new cluster \
-         is empty",
-        quoted(snapshot)
+        "start over with {}, and {}; without `--restore`, the new cluster is empty",
+        Command::apply(Intent { end: Some(Ending::Destroy), skip_snapshot: true, ..Intent::default() }),
+        Command::restore(snapshot)
     )
 }
 
@@ -67,8 +67,9 @@ pub fn beyond_repair(given: Given<'_>) -> Option<Blocked> {
     let names: Vec<&str> = lost.iter().map(|known| known.name.as_str()).collect();
     let help = match roster.newest_voter() {
         Some(known) => format!(
-            "keep the pod of {}: `apply FILE --recover` saves its data, and starts a new cluster with the keys",
-            known.name
+            "keep the pod of {}: {} saves its data, and starts a new cluster with the keys",
+            known.name,
+            Command::recover()
         ),
         None => {
             let newest = given.observed.live.snapshots.to_restore(given.recorded);

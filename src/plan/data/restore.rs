@@ -12,7 +12,7 @@
 use crate::{
     desired::Desired,
     plan::{
-        Blocked, Code, Intent, OPERATIONS, Restore,
+        Blocked, Code, Command, Intent, OPERATIONS, Restore,
         model::{
             blocked,
             facts::{can_log_in, data_folder, recorded_cluster},
@@ -206,7 +206,8 @@ pub fn stays_full(desired: &Desired, roster: &Roster<'_>, intent: &Intent) -> Op
     let Blocked { reason, .. } = over_quota(desired, bytes)?;
     Some(format!(
         "{reason}. No member can join until there is room, so `apply` may stop at one member. Raise the quota now if \
-         `storage.size` allows it; otherwise run `apply --maintain` afterwards"
+         `storage.size` allows it; otherwise run {} afterwards",
+        Command::maintain()
     ))
 }
 
@@ -353,8 +354,7 @@ pub fn warning(given: Given<'_>, saves: bool, deletes_claims: bool) -> Option<St
         }
         Source::Snapshot { .. } if remains_on_request(given).is_ok() => format!(
             "members or their volumes may still have newer data{}. To keep that data instead of \
-             restoring the snapshot, use `--recover`. `--restore previous` cannot undo this restore",
-            describe_remains(given)
+             restoring the snapshot, use {}. `--restore previous` cannot undo this restore", describe_remains(given), Command::recover()
         ),
         Source::Snapshot { .. }
             if roster.members().any(|known| known.record.is_some() && known.cannot_start_again()) =>
@@ -446,7 +446,7 @@ fn unplaced(given: Given<'_>) -> Option<Blocked> {
     let mut members = roster.members().take(needed).filter(keeps_volume);
     let name = &members.find_map(|known| known.pod.filter(|pod| pod.node.is_none()))?.name;
     let help = if roster.has_quorum() {
-        format!("first get its pod running again, or use `--replace {name}`")
+        format!("first get its pod running again, or use {}", Command::replace(name))
     } else {
         "first get its pod running again, or delete its claim if the volume is gone for good".to_owned()
     };

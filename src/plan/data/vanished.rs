@@ -2,8 +2,10 @@
 
 use crate::{
     desired::Desired,
-    plan::model::{facts::recorded_cluster, given::Given},
-    value::shell::quoted,
+    plan::{
+        Command,
+        model::{facts::recorded_cluster, given::Given},
+    },
     world::observed::{KnownSnapshot, Live, Lookup},
 };
 
@@ -29,8 +31,8 @@ pub fn warning(given: Given<'_>) -> Option<String> {
     let found = snapshot(desired, live).map(|newest| {
         format!(
             "this plan creates an EMPTY cluster, but there are snapshots of an earlier one; the newest has \
-             {newest}. To get that data back, use `--restore {}`",
-            quoted(&newest.path)
+             {newest}. To get that data back, use {}",
+            Command::restore(&newest.path)
         )
     });
     let unread =

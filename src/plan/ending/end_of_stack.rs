@@ -10,7 +10,7 @@ use super::{destroy, release};
 use crate::{
     desired::Desired,
     plan::{
-        Action, Blocked, Code, Intent, Plan, check, compare,
+        Action, Blocked, Code, Command, Intent, Plan, check, compare,
         empty::empty,
         model::facts::{reported_version, running_version},
         ownership::inventory::{self, known, still_existing},
@@ -71,9 +71,10 @@ fn idle(desired: &Desired, observed: &Observed) -> Plan {
 
 /// What an earlier run began, and the two ways forward.
 fn unfinished(plan: &Plan, run: &Run, begun: Ending) -> Blocked {
-    let (code, command, what) = match begun {
-        Ending::Destroy => (Code::UnfinishedDestroy, "destroy", "is being destroyed"),
-        Ending::Release => (Code::UnfinishedRelease, "release", "is being released"),
+    let command = Command::apply(Intent { end: Some(begun), ..Intent::default() });
+    let (code, what) = match begun {
+        Ending::Destroy => (Code::UnfinishedDestroy, "is being destroyed"),
+        Ending::Release => (Code::UnfinishedRelease, "is being released"),
     };
     Blocked::because(
         code,
@@ -81,10 +82,7 @@ fn unfinished(plan: &Plan, run: &Run, begun: Ending) -> Blocked {
             "stack `{}` {what}: the run started by {} stopped after {} of {} steps",
             plan.stack, run.who, run.steps.done, run.steps.all
         ),
-        format!(
-            "`etcdctl-stack {command}` resumes it; `--abandon` drops it and makes a new plan from the \
-             current state"
-        ),
+        format!("{command} resumes it; `--abandon` drops it and makes a new plan from the current state"),
     )
 }
 

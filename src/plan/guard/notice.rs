@@ -90,7 +90,7 @@ impl Notice {
         };
         let reason =
             if may && need.repair == Repair::Replicas { Reason::ScaleRefused } else { Reason::RepairNeeded };
-        Notice::about(reason, need.repair, &format!("{}. {who}. By hand: `{}`", need.proof, need.command))
+        Notice::about(reason, need.repair, &format!("{}. {who}. By hand: {}", need.proof, need.command))
     }
 
     pub(super) fn blocked(repair: Repair, why: &str, needs: &[&Need]) -> Self {

@@ -6,6 +6,7 @@ use jiff::SignedDuration;
 use super::{Scene, Waits};
 use crate::{
     plan::{
+        Command, Intent,
         data::lost_in_pods,
         trust::{
             certificates::{days_left, end},
@@ -39,7 +40,7 @@ pub struct Need {
     pub pod: Option<String>,
     pub proof: String,
     /// What a person would run.
-    pub command: String,
+    pub command: Command,
     /// How long the proof must hold.
     pub wait: SignedDuration,
     /// Why the repair cannot be made now, whatever its plan says.
@@ -62,15 +63,15 @@ pub struct Concern {
 }
 
 impl Need {
-    /// A need of the whole cluster, which `apply` with these flags would repair.
-    fn new(scene: Scene<'_>, repair: Repair, proof: String, flags: &str) -> Self {
+    /// A need of the whole cluster, which a plain `apply` would repair.
+    fn new(scene: Scene<'_>, repair: Repair, proof: String) -> Self {
         Need {
             repair,
             subject: String::new(),
             identity: String::new(),
             pod: None,
             proof,
-            command: format!("etcdctl-stack apply FILE {flags}").trim_end().to_owned(),
+            command: Command::apply(Intent::default()),
             wait: wait_of(scene, repair),
             obstacle: None,
             recreate: None,
@@ -132,7 +133,7 @@ fn certificates(scene: Scene<'_>) -> Vec<Need> {
     let due = due_leaves(scene.desired, &scene.observed.live, scene.now).into_iter();
     due.map(|(key, leaf)| {
         let proof = format!("the certificate in `{}` {}", key.name, end(days_left(leaf, scene.now)));
-        let need = Need::new(scene, Repair::Certificates, proof, "");
+        let need = Need::new(scene, Repair::Certificates, proof);
         Need { subject: key.name.clone(), identity: leaf.sha256.clone(), ..need }
     })
     .collect()
@@ -149,7 +150,11 @@ fn full_database(scene: Scene<'_>) -> Option<Need> {
     let (repair, than) =
         if is_mostly_free { (Repair::Space, "less than") } else { (Repair::History, "at least") };
     let proof = format!("etcd has raised NOSPACE, and {than} {MOSTLY_FREE}% of the quota is in use");
-    Some(Need { obstacle: too_frail(scene, None), ..Need::new(scene, repair, proof, "--maintain") })
+    Some(Need {
+        obstacle: too_frail(scene, None),
+        command: Command::maintain(),
+        ..Need::new(scene, repair, proof)
+    })
 }
 
 /// Why the cluster could not bear a pause or a deleted claim: that needs three or more members, and all

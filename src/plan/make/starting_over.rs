@@ -146,7 +146,7 @@ fn loses_more(Given { desired, observed, roster, .. }: Given<'_>, saved: Option<
         let reason =
             format!("{} does not answer, and its pod may have newer data than the others", known.name);
         let help = format!(
-            "bring it back: `status FILE` shows why it is down. To give its data up, run `kubectl -n {} delete pod {}`",
+            "bring it back: `etcdctl-stack status FILE` shows why it is down. To give its data up, run `kubectl -n {} delete pod {}`",
             desired.names.namespace, known.name
         );
         return Some(Blocked::because(Code::CannotRecover, reason, help));

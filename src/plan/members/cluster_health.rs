@@ -6,7 +6,7 @@ use super::procedures::{Listed, Moved, Space, State};
 use crate::{
     desired::Desired,
     plan::{
-        Action, Blocked, Code, Etcd, Precondition,
+        Action, Blocked, Code, Command, Etcd, Precondition,
         model::{
             facts::{live_quota, running_quota},
             given::Given,
@@ -99,12 +99,13 @@ fn no_room(desired: &Desired, reading: &EtcdReading) -> (String, String) {
         )
     };
     let more = Quantity::in_mebibytes(takes.bytes() + request.bytes()).max(Quantity::from_bytes(quota));
+    let maintain = Command::maintain();
     let help = if used.bytes() < quota {
         format!(
-            "run `apply --maintain`, because only {used} of the database is in use; or set `etcd.quota` above {more}"
+            "run {maintain}, because only {used} of the database is in use; or set `etcd.quota` above {more}"
         )
     } else {
-        format!("set `etcd.quota` above {more}, or delete keys and run `apply --maintain`")
+        format!("set `etcd.quota` above {more}, or delete keys and run {maintain}")
     };
     (reason, help)
 }
@@ -147,7 +148,7 @@ pub fn unhealthy(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
     let full = (is_full || hopes).then(|| {
         let (reason, help) = no_room(given.desired, reading);
         let help = if hopes {
-            "first run `apply --maintain` with the old quota, then lower it".to_owned()
+            format!("first run {} with the old quota, then lower it", Command::maintain())
         } else {
             help
         };
@@ -179,7 +180,7 @@ fn full_learner(roster: &Roster<'_>, moves: &[Moved]) -> Option<Blocked> {
     Some(Blocked::because(
         Code::Alarm,
         format!("the database became full while {name} was joining"),
-        format!("use `--replace {name}`{room}: it then joins again once there is room"),
+        format!("use {}{room}: it then joins again once there is room", Command::replace(name)),
     ))
 }
 
@@ -294,7 +295,7 @@ pub fn warnings(given: Given<'_>, state: &State) -> Vec<String> {
         Some(match known.trouble() {
             Some(trouble) => format!("{name} {what}: its pod is not running ({})", trouble.describe()),
             None if what == CORRUPT => {
-                format!("{name} {what}; `--replace {name}` rebuilds it from the other members")
+                format!("{name} {what}; {} rebuilds it from the other members", Command::replace(name))
             }
             // Its data is most likely intact, and a new member would meet the same fault.
             None if known.evidence().is_some() && known.pod.is_some_and(Pod::runs) => {
@@ -302,7 +303,8 @@ pub fn warnings(given: Given<'_>, state: &State) -> Vec<String> {
             }
             None => {
                 format!(
-                    "{name} {what}; if its volume is lost, `--replace {name}` rebuilds it from the other members"
+                    "{name} {what}; if its volume is lost, {} rebuilds it from the other members",
+                    Command::replace(name)
                 )
             }
         })
@@ -347,7 +349,7 @@ fn remedy(alarm: &Alarm, whose: Option<&Known<'_>>) -> String {
     } else if alarm.is_of_corruption()
         && let Some(Known { name, .. }) = whose
     {
-        format!("`--replace {name}` rebuilds it from the other members")
+        format!("{} rebuilds it from the other members", Command::replace(name))
     } else {
         "fix the cause, then clear the alarm with `etcdctl alarm disarm`".to_owned()
     }

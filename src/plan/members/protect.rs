@@ -5,7 +5,7 @@
 
 use crate::{
     desired::{STACK_LABEL, is_protection, missing_protection},
-    plan::{Action, Change, Step, Verb, actions::Inputs},
+    plan::{Action, Change, Command, Step, Verb, actions::Inputs},
     value::quantity::count,
 };
 
@@ -31,8 +31,7 @@ pub fn exposed_pods(inputs: &Inputs<'_>) -> Option<String> {
     is_exposed.then(|| {
         format!(
             "while the StatefulSet is recreated, an Argo CD application named `{}` could prune its pods, unless \
-             you may `patch` pods. If there is one, run `apply --restart` before you make this change",
-            names.stack
+             you may `patch` pods. If there is one, run {} before you make this change", names.stack, Command::restart()
         )
     })
 }

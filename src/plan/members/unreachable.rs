@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use super::procedures::{Listed, State};
 use crate::{
-    plan::model::given::Given,
+    plan::{Command, model::given::Given},
     world::{
         observed::{Journal, Pod, journal::Run},
         roster::Known,
@@ -58,6 +58,7 @@ pub fn learner(given: Given<'_>, state: &State) -> Option<String> {
     let name = &given.roster.members().find(is_it)?.name;
     Some(format!(
         "{name} is a learner that does not answer, so it cannot be promoted. If its pod template is the cause, \
-         `--replace {name}` lets it join again with the current one"
+         {} lets it join again with the current one",
+        Command::replace(name)
     ))
 }

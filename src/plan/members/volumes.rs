@@ -13,7 +13,8 @@ use super::procedures::{Moved, State};
 use crate::{
     desired::Desired,
     plan::{
-        Action, Blocked, Change, Code, FieldChange, Source, Verb, model::given::Given, objects::immutable,
+        Action, Blocked, Change, Code, Command, FieldChange, Source, Verb, model::given::Given,
+        objects::immutable,
     },
     value::quantity::Quantity,
     world::{
@@ -137,8 +138,8 @@ pub fn lasting_differences(given: Given<'_>, state: &State) -> Vec<String> {
     let storage = &desired.stack.storage;
     let replace = |ordinal: usize| {
         format!(
-            "`--replace {}` deletes the claim and its data, and lets the member rejoin on a new one",
-            desired.names.member(ordinal)
+            "{} deletes the claim and its data, and lets the member rejoin on a new one",
+            Command::replace(&desired.names.member(ordinal))
         )
     };
     let mut all = Vec::new();

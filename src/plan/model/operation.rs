@@ -196,8 +196,23 @@ impl Operation {
 }
 
 impl Intent {
-    /// The flags that request its operations, ready to copy.
-    pub(crate) fn operation_flags(&self) -> Vec<String> {
+    /// The flags that request it, ready to copy. Ending the stack is not among them: that is a command of its own.
+    pub(crate) fn flags(&self) -> Vec<String> {
+        let Intent { delete, skip_snapshot, stop_first, abandon, verify, .. } = self;
+        let mut flags = self.operation_flags();
+        // The plan says that it needs `--allow-delete` for users and roles of etcd.
+        let delete: Vec<String> =
+            delete.iter().filter(|named| !named.is_of_etcd()).map(ToString::to_string).collect();
+        flags.extend((!delete.is_empty()).then(|| format!("--delete {}", quoted(&delete.join(",")))));
+        let flag = |name: &str, given: bool| given.then(|| name.to_owned());
+        flags.extend(flag("--skip-snapshot", *skip_snapshot));
+        flags.extend(flag("--stop-first", *stop_first));
+        flags.extend(flag("--abandon", *abandon));
+        flags.extend(flag("--verify", *verify));
+        flags
+    }
+
+    fn operation_flags(&self) -> Vec<String> {
         let flags = |operation: &Operation| {
             let flag = |typed: Typed| match typed.value {
                 Some(value) => format!("{} {}", operation.flag(), quoted(&value)),

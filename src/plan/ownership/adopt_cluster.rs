@@ -46,7 +46,7 @@ mod running_options;
 pub use refusals::refused;
 
 /// The way out if a cluster cannot be adopted.
-const INTO_A_NEW_STACK: &str = "stop the clients, save a snapshot with `backup FILE --no-drill`, and restore it into a new stack with `--restore SNAPSHOT`";
+const INTO_A_NEW_STACK: &str = "stop the clients, save a snapshot with `etcdctl-stack backup FILE --no-drill`, and restore it into a new stack with `--restore SNAPSHOT`";
 
 /// The StatefulSet of another tool that is to be adopted.
 pub fn theirs<'a>(desired: &Desired, live: &'a Live, adopt: &BTreeSet<Adopted>) -> Option<&'a Object> {

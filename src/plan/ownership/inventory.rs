@@ -2,7 +2,7 @@
 
 use crate::{
     desired::Desired,
-    plan::{Blocked, Code, model::object_owner::others},
+    plan::{Blocked, Code, Command, model::object_owner::others},
     value::object::{Kind, Object, ObjectKey},
     world::observed::{Inventory, Journal, Live, Lookup},
 };
@@ -68,8 +68,9 @@ pub fn foreign(desired: &Desired, live: &Live) -> Option<Blocked> {
         format!("`{}` was copied from namespace `{from}`: it lists `{first}`{more}", names.journal()),
         format!(
             "to change what is in `{from}`, use its stack file. If this namespace is a copy with the \
-             members' volumes, `apply FILE --recover` starts a cluster here with their data. Otherwise delete this \
-             journal with kubectl: the objects here are then recognized by their labels"
+             members' volumes, {} starts a cluster here with their data. Otherwise delete this \
+             journal with kubectl: the objects here are then recognized by their labels",
+            Command::recover()
         ),
     ))
 }

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::Remedy;
 use crate::{
     plan::{
-        Blocked, Plan, Step,
+        Blocked, Command, Plan, Step,
         members::{cluster_health, member_state::current_revision, procedures::Space},
         model::given::Given,
         ownership::field_owner::REPLICAS,
@@ -36,13 +36,13 @@ pub fn closed_nodes(given: Given<'_>) -> Option<Remedy> {
         let trouble = known.trouble().filter(|trouble| known.is_stranded() && trouble.may_pass())?;
         let (name, said) = (&known.name, trouble.message.split(". ").next().unwrap_or_default());
         let otherwise = if given.roster.has_quorum() {
-            format!("etcdctl-stack apply FILE --replace {name}")
+            Command::replace(name).to_string()
         } else {
-            format!("kubectl -n {} delete pvc {}", given.desired.names.namespace, known.claim?.name)
+            format!("`kubectl -n {} delete pvc {}`", given.desired.names.namespace, known.claim?.name)
         };
         Some(format!(
             "let the node with the volume of {name} accept its pod, for example with `kubectl uncordon`: {said}. \
-             Only if that node is gone for good, run `{otherwise}`"
+             Only if that node is gone for good, run {otherwise}"
         ))
     };
     given.roster.members().find_map(waits).map(|what| Remedy::ByHand { what })

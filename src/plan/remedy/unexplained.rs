@@ -3,7 +3,7 @@
 
 use super::{Remedy, Tried, causes, describe};
 use crate::{
-    plan::{Action, Code, Intent, Plan, Restore, data::restore::stalled, model::given::Given},
+    plan::{Action, Code, Command, Intent, Plan, Restore, data::restore::stalled, model::given::Given},
     value::object::Kind,
     world::{observed::Pod, roster::Known},
 };
@@ -83,8 +83,8 @@ fn of_a_member(
     let Tried { intent, plan } =
         Tried::with(given, Intent { replace, maintain: causes::has_free_space(given), ..Intent::default() });
     if may_help && plan.is_applicable() {
-        let flags = intent.operation_flags().join(" ");
-        what += &format!(". Only if the volume or the data is at fault, run `apply FILE {flags}`");
+        let replace = Command::apply(intent.clone());
+        what += &format!(". Only if the volume or the data is at fault, run {replace}");
         if intent.maintain {
             what += ". That also deletes the old values of keys (current ones stay)";
         }
@@ -138,10 +138,10 @@ fn new_pods(Given { desired, roster, .. }: Given<'_>) -> String {
 
 /// The sentence that offers a recovery after advice that may not work.
 fn otherwise(given: Given<'_>, from: jiff::Timestamp, recover: &Tried) -> String {
-    let flags = recover.intent.operation_flags().join(" ");
+    let command = Command::apply(recover.intent.clone());
     if recover.plan.is_applicable() {
         return format!(
-            ". If that cannot be done, `apply FILE {flags}` continues with the newest data that the members have"
+            ". If that cannot be done, {command} continues with the newest data that the members have"
         );
     }
     let later = (from > given.now).then(|| recovery(Given { now: from, ..given }));

@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     desired::{Desired, enables_auth},
-    plan::{Action, Blocked, Code, Cost, Intent, Step, Verb, model::facts::certificate_in},
+    plan::{Action, Blocked, Code, Command, Cost, Intent, Step, Verb, model::facts::certificate_in},
     value::{
         access::{Access, Auth, Change, Keys, ROOT, SecretVersion, User},
         certificate::Side,
@@ -121,9 +121,10 @@ pub fn changes(desired: &Desired, observed: &Observed, intent: &Intent, bootstra
             let enable = changes.switch(&wanted, &there, &made, journal, serves);
             let revokes = parts.iter().any(|(_, parts)| parts.revokes());
             if revokes && there.enabled && (enables || !made.enabled) {
-                let warning = "watches that are already open keep their access: to end them, run \
-                               `apply --restart` afterwards";
-                changes.warnings.push(warning.to_owned());
+                changes.warnings.push(format!(
+                    "watches that are already open keep their access: to end them, run {} afterwards",
+                    Command::restart()
+                ));
             }
             if enable.is_some() && serves {
                 changes.warnings.extend(tampering_warning(&wanted, &there, &made));

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use super::{ClusterStatus, MemberStatus};
 use crate::{
+    plan::Command,
     value::{member::Role, version::Version},
     world::rules::memory,
 };
@@ -15,8 +16,8 @@ const WORTH_IT: i64 = 100 << 20;
 /// A certificate with fewer days left should have been renewed.
 pub const SOON: i64 = 30;
 
-const FREE: &str = "`apply --maintain` reclaims it, and deletes the old values of keys (current ones stay)";
-const ROOM: &str = "`apply --maintain` deletes the old values of keys (current ones stay); if that frees too \
+const FREE: &str = "reclaims it, and deletes the old values of keys (current ones stay)";
+const ROOM: &str = "deletes the old values of keys (current ones stay); if that frees too \
                     little, raise `etcd.quota` or delete keys";
 const RENEW: &str = "run `apply`, or renew it with the program that issued it";
 
@@ -64,14 +65,15 @@ fn space(members: &[MemberStatus]) -> Option<String> {
     let fullest = members.iter().filter_map(share).max().unwrap_or(0);
     let free = members.iter().filter_map(|member| Some((member.db_size?, member.db_size_in_use?)));
     let is_loose = free.into_iter().any(|(size, used)| size - used > WORTH_IT && used * 2 < size);
+    let maintain = Command::maintain();
     if fullest < NEARLY_FULL {
-        return is_loose.then(|| format!("more than half of the database is free space: {FREE}"));
+        return is_loose.then(|| format!("more than half of the database is free space: {maintain} {FREE}"));
     }
     let full = format!("the database takes up {fullest}% of its quota");
     Some(if is_loose {
-        format!("{full}, and most of that is free space: {FREE}")
+        format!("{full}, and most of that is free space: {maintain} {FREE}")
     } else {
-        format!("{full}: {ROOM}")
+        format!("{full}: {maintain} {ROOM}")
     })
 }
 

@@ -92,7 +92,7 @@ pub(super) fn backup(
         if image.is_none() {
             f.contradiction(key, format!("`{key}` needs `backup.image`"))
                 .label("the CronJob runs etcdctl-stack")
-                .help("write an image with `etcdctl-stack image FILE`, push it to your registry and name it here");
+                .help("write an image with `etcdctl-stack image image.tar`, push it to your registry and name it here");
         }
         ScheduledBackup { at, image: image.unwrap_or_default(), keep, secret, service_account, disk, continuous }
     });

@@ -13,7 +13,7 @@ use super::{
 use crate::{
     desired::Desired,
     plan::{
-        Blocked, Code,
+        Blocked, Code, Command,
         model::{
             blocked::saves,
             facts::{is_scaled_to_zero, recorded_cluster},
@@ -21,7 +21,7 @@ use crate::{
         },
         trust::lost_authority,
     },
-    value::{member::quorum, shell::quoted},
+    value::member::quorum,
     world::{
         observed::{
             Journal, KnownSnapshot, Live, Observed,
@@ -102,8 +102,8 @@ fn remains_of(given: Given<'_>, is_given_up: bool) -> Result<Remains, Blocked> {
                 if newest.is_log() { "the change log" } else { "a snapshot" }
             ),
             format!(
-                "go back to it with `apply FILE --restore {}`. If it is damaged, move it away and plan again",
-                quoted(&newest.path)
+                "go back to it with {}. If it is damaged, move it away and plan again",
+                Command::restore(&newest.path)
             ),
         )),
         _ if answering.is_empty() && volumes.is_empty() => Err(data_gone(given, &all)),
@@ -143,8 +143,9 @@ fn too_early(given: Given<'_>, all: &[&Known<'_>], is_given_up: bool) -> Option<
         let member =
             roster.members().find(|known| known.answer().is_some()).map_or("NAME", |known| &known.name);
         let help = format!(
-            "save a snapshot from a member that still answers: run {}, then use `--restore SNAPSHOT`",
-            saves(member)
+            "save a snapshot from a member that still answers: run {}, then use {}",
+            saves(member),
+            Command::restore_any()
         );
         return not_yet("the journal does not record enough of the members".to_owned(), help);
     }
@@ -209,14 +210,13 @@ fn data_gone(given: Given<'_>, all: &[&Known<'_>]) -> Blocked {
         _ => format!("all {} members have lost their data ({})", all.len(), names(all)),
     };
     let help = where_saved(given).unwrap_or_else(|| match snapshot_to_restore(desired, live) {
-        Some(one) => format!(
-            "go back to {} ({one}) with `apply FILE --restore {}`",
-            one.as_the_newest(),
-            quoted(&one.path)
-        ),
+        Some(one) => {
+            format!("go back to {} ({one}) with {}", one.as_the_newest(), Command::restore(&one.path))
+        }
         None => format!(
-            "{}. If you have one elsewhere, go back to it with `apply FILE --restore SNAPSHOT`",
-            live.snapshots.describe_none()
+            "{}. If you have one elsewhere, go back to it with {}",
+            live.snapshots.describe_none(),
+            Command::restore_any()
         ),
     });
     Blocked::because(Code::DataGone, reason, help)
@@ -323,6 +323,6 @@ pub fn recovery_advice(given: Given<'_>) -> Option<Blocked> {
     Some(Blocked::because(
         Code::NoQuorum,
         format!("the cluster has no quorum, because {} {what}", names(&lost)),
-        format!("{}. `apply FILE --recover` saves what is left, and restores it", first.join("; ")),
+        format!("{}. {} saves what is left, and restores it", first.join("; "), Command::recover()),
     ))
 }

@@ -12,6 +12,7 @@ use crate::{
     value::{
         object::{Object, ObjectKey},
         quantity::Quantity,
+        shell::quoted,
     },
     world::{
         observed::{Journal, Live, Observed, Proposal, journal::Source},
@@ -57,7 +58,7 @@ impl Delivery {
     pub fn unverified(&self, given: Given<'_>) -> Option<String> {
         let Source::Snapshot { path, .. } = &given.restore?.source else { return None };
         (self.staged.is_none() && path.contains("://") && given.roster.has_answers()).then(|| {
-            format!("the snapshot is only read and verified after the members have stopped: to be sure of it, first run `drill FILE {path}`")
+            format!("the snapshot is only read and verified after the members have stopped: to be sure of it, first run `etcdctl-stack drill FILE {}`", quoted(path))
         })
     }
 

@@ -6,7 +6,7 @@ use super::{
     recorded_cluster,
 };
 use crate::{
-    plan::{Blocked, Code, model::blocked::saves},
+    plan::{Blocked, Code, Command, model::blocked::saves},
     value::member::quorum,
     world::{
         observed::{
@@ -95,7 +95,7 @@ fn to_disconnecting(
     } else if has_clients && let Some((name, doubt)) = lost {
         cannot_restart(
             &format!("the claim of {name} {doubt}"),
-            &format!("first run `apply --replace {name}`"),
+            &format!("first run {}", Command::replace(name)),
         )
     } else if is_untried(desired, observed) {
         cannot_restart(
@@ -171,10 +171,10 @@ fn last(live: &Live) -> Option<(&Run, &Snapshot)> {
 fn saved(desired: &Desired, live: &Live) -> Result<String, String> {
     let back = match live.journal.found().and_then(Journal::unfinished) {
         _ if desired.stack.hibernate => {
-            "remove `cluster.hibernate` and wake the members with `apply --abandon`"
+            format!("remove `cluster.hibernate` and wake the members with {}", Command::abandon())
         }
-        Some(_) => "bring the members back with `apply --abandon`",
-        None => "bring the members back with `apply`",
+        Some(_) => format!("bring the members back with {}", Command::abandon()),
+        None => "bring the members back with `apply`".to_owned(),
     };
     let Some((run, snapshot)) = last(live) else {
         return Err(format!("{back} first, or delete the data without a copy: `--skip-snapshot`"));

@@ -2,7 +2,7 @@
 
 use super::{Need, Scene, Waits, no_quorum, too_frail};
 use crate::{
-    plan::data::lost_in_pods,
+    plan::{Command, data::lost_in_pods},
     value::repair::Repair,
     world::{
         observed::Lookup,
@@ -18,14 +18,15 @@ pub fn lost(scene: Scene<'_>, waits: &mut Waits) -> Vec<Need> {
 fn need(scene: Scene<'_>, waits: &mut Waits, known: &Known<'_>) -> Option<Need> {
     let ((repair, proof), subject) = (proof(scene, known)?, known.name.clone());
     if repair == Repair::LostPod {
-        let need = Need::new(scene, repair, proof, "");
+        let need = Need::new(scene, repair, proof);
         return Some(Need { subject, obstacle: no_quorum(scene), is_free: true, ..need });
     }
     let claim = known.claim.filter(|claim| !claim.terminating && !scene.desired.names.data_in_pods);
-    let allowance = claim.map(|claim| format!(" --allow-data-loss {}", claim.name)).unwrap_or_default();
-    let (id, need) =
-        (known.id()?, Need::new(scene, repair, proof, &format!("--replace {subject}{allowance}")));
-    let need = Need { subject, identity: id.to_string(), obstacle: too_frail(scene, Some(known)), ..need };
+    let (id, command) =
+        (known.id()?, Command::replace(&subject).losing(claim.map(|claim| claim.name.clone())));
+    let obstacle = too_frail(scene, Some(known));
+    let need =
+        Need { subject, identity: id.to_string(), command, obstacle, ..Need::new(scene, repair, proof) };
     if repair == Repair::LostNode {
         return Some(need);
     }

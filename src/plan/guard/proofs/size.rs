@@ -3,11 +3,11 @@
 use super::{Need, Scene, no_quorum, too_frail};
 use crate::{
     plan::{
-        Plan, Precondition,
+        Command, Intent, Plan, Precondition,
         data::unused::is_unused,
         model::facts::{replicas, scalers, was_scaled_to_zero},
     },
-    value::{object::Object, repair::Repair, shell::quoted},
+    value::{field::Owned, object::Object, repair::Repair},
     world::roster::Known,
 };
 
@@ -16,32 +16,30 @@ pub fn scaled(scene: Scene<'_>) -> Vec<Need> {
     let Some(set) = observed.live.object(&desired.names.stateful_set()) else { return Vec::new() };
     let Some(scaled) = who_has_scaled(set) else { return Vec::new() };
     // Each change waits and counts by itself, even if it has interrupted the repair of the one before.
-    let set_back = |proof: String, flags: &str| {
+    let set_back = |proof: String, take: Option<Owned>| {
         let need = Need {
             identity: generation(set).to_string(),
-            ..Need::new(scene, Repair::Replicas, proof, flags)
+            command: Command::apply(Intent { take: take.into_iter().collect(), ..Intent::default() }),
+            ..Need::new(scene, Repair::Replicas, proof)
         };
         let undoes_a_shrink = journal.guard.size.is_some_and(|size| size < desired.stack.members);
         let claims = if undoes_a_shrink { old_claims(scene, &need) } else { Vec::new() };
         [need].into_iter().chain(claims).collect()
     };
-    let Some(scaler) = scalers(set).into_iter().next() else { return set_back(scaled, "") };
+    let Some(scaler) = scalers(set).into_iter().next() else { return set_back(scaled, None) };
     let (now, wanted) = (replicas(set), desired.stack.members);
     if now != usize::from(wanted) {
-        let (why, flags) = match desired.stack.sizes() {
-            None => (
-                format!("but the cluster has {wanted} members"),
-                format!("--take {}", quoted(&scaler.to_string())),
-            ),
+        let (why, take) = match desired.stack.sizes() {
+            None => (format!("but the cluster has {wanted} members"), Some(scaler)),
             Some(sizes) if sizes.iter().any(|size| usize::from(*size) == now) => {
-                (format!("which leaves no quorum of {wanted} members"), String::new())
+                (format!("which leaves no quorum of {wanted} members"), None)
             }
-            Some(_) => ("which is not one of `guard.sizes`".to_owned(), String::new()),
+            Some(_) => ("which is not one of `guard.sizes`".to_owned(), None),
         };
-        return set_back(format!("{scaled}, {why}"), &flags);
+        return set_back(format!("{scaled}, {why}"), take);
     }
     let Some(size) = journal.guard.size.filter(|size| *size != wanted) else { return Vec::new() };
-    let need = Need::new(scene, Repair::Sizes, format!("{scaled}, and the cluster has {size} members"), "");
+    let need = Need::new(scene, Repair::Sizes, format!("{scaled}, and the cluster has {size} members"));
     if wanted < size {
         return vec![Need { obstacle: no_quorum(scene), is_free: true, ..need }];
     }

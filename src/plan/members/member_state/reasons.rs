@@ -6,7 +6,7 @@ use super::{Listed, Replacing, State};
 use crate::{
     desired::{CLUSTER_ID, Desired, Window},
     plan::{
-        Blocked, Code,
+        Blocked, Code, Command, Intent,
         members::procedures::due_for_restart,
         model::{blocked::saves, given::Given},
         ownership::adopt_cluster,
@@ -42,7 +42,7 @@ pub fn unknown_member_count(given: Given<'_>, id: Id, state: &State) -> Option<B
     let journal = desired.names.journal();
     let help = match others.iter().map(|claim| claim.name.as_str()).collect::<Vec<_>>().as_slice() {
         [] if names.is_empty() => {
-            "there is no claim to start from: go back to a snapshot with `--restore SNAPSHOT`".to_owned()
+            format!("there is no claim to start from: go back to a snapshot with {}", Command::restore_any())
         }
         [] => format!("keep the claims, and restore `{journal}` from a backup: it records the members"),
         // The journal may never have existed, or be lost for good.
@@ -95,7 +95,7 @@ pub fn foreign_members(given: Given<'_>) -> Vec<Blocked> {
             if let Some(known) = roster.members().find(|known| roster.moved(known) == Some(member)) {
                 let url = desired.names.peer_url(known.ordinal);
                 let help = format!(
-                    "`connect FILE -- etcdctl member update {} --peer-urls={url}` puts it back",
+                    "`etcdctl-stack connect FILE -- etcdctl member update {} --peer-urls={url}` puts it back",
                     member.id
                 );
                 return Blocked::because(
@@ -116,7 +116,10 @@ pub fn foreign_members(given: Given<'_>) -> Vec<Blocked> {
                         member.id
                     )
                 } else if roster.has_quorum() {
-                    format!("`--remove {}` removes it", member.id)
+                    format!(
+                        "{} removes it",
+                        Command::apply(Intent { remove: [member.id].into(), ..Intent::default() })
+                    )
                 } else {
                     format!("it cannot be removed without a quorum: start the process at {urls}")
                 },
@@ -154,7 +157,8 @@ pub fn to_replace(given: Given<'_>, state: &State) -> Vec<String> {
     let one = |ordinal: &usize| {
         let member = given.desired.names.member(*ordinal);
         format!(
-            "{member} cannot go on with its data: once the other members are running, `--replace {member}` rebuilds it from them"
+            "{member} cannot go on with its data: once the other members are running, {} rebuilds it from them",
+            Command::replace(&member)
         )
     };
     state.lost.iter().map(one).collect()
@@ -183,7 +187,8 @@ pub fn lost_claims(given: Given<'_>, state: &State) -> Vec<Blocked> {
             format!("{} {what}, so {member} {effect}", names.holder(known.ordinal)),
             match what {
                 Doubt::Recreated if are_all_recreated => {
-                    "if a backup tool has restored the claims, `apply FILE --adopt-restored` accepts them".to_owned()
+                    let adopt = Command::apply(Intent { adopt_restored: true, ..Intent::default() });
+                format!("if a backup tool has restored the claims, {adopt} accepts them")
                 }
                 Doubt::Recreated if !state.has_pods => format!(
                     "if every claim holds the data that its member had when it stopped, delete `{}` and apply. \
@@ -207,18 +212,21 @@ fn what_replaces(roster: &Roster<'_>, state: &State, member: &str) -> String {
     match state.voters() {
         1 => format!(
             "there is no copy of its data: if it is still running, save its data with {}; otherwise go \
-             back to a snapshot with `--restore SNAPSHOT`",
-            saves(member)
+             back to a snapshot with {}",
+            saves(member),
+            Command::restore_any()
         ),
         _ if !state.quorum && may_revive => format!(
             "this member cannot be replaced without a quorum. If your changes to the stack file will let the other \
-             members start, apply with `--replace {member}` to restart them, then apply again to replace {member}"
+             members start, run {} to restart them, then apply again to replace {member}",
+            Command::replace(member)
         ),
         _ if !state.quorum => {
             "bring the other members back first; this member cannot be replaced without a quorum".to_owned()
         }
         _ => format!(
-            "`--replace {member}` removes the member and lets it rejoin with a copy of the others' data"
+            "{} removes the member and lets it rejoin with a copy of the others' data",
+            Command::replace(member)
         ),
     }
 }
@@ -294,7 +302,7 @@ fn gaps(desired: &Desired, roster: &Roster<'_>, state: &State) -> Vec<Blocked> {
             format!(
                 "someone removed {member} from etcd's member list, and it cannot rejoin with its old data"
             ),
-            format!("`--replace {member}` lets it rejoin on an empty volume"),
+            format!("{} lets it rejoin on an empty volume", Command::replace(&member)),
         )
     };
     let is_removed = |ordinal: &usize| roster.at(*ordinal).is_none_or(|known| roster.moved(known).is_none());
@@ -309,11 +317,11 @@ fn unstarted_voters(desired: &Desired, state: &State) -> Vec<Blocked> {
     let voter = |(ordinal, _): (&usize, &Listed)| {
         let (member, url) = (desired.names.member(*ordinal), desired.names.peer_url(*ordinal));
         let help = if state.quorum {
-            format!("`--replace {member}` removes it and lets it join as a learner")
+            format!("{} removes it and lets it join as a learner", Command::replace(&member))
         } else {
             format!(
-                "adding it cost the cluster its quorum, and only starting it restores the quorum: `--replace \
-                 {member}` starts its pod"
+                "adding it cost the cluster its quorum, and only starting it restores the quorum: {} starts its pod",
+                Command::replace(&member)
             )
         };
         let reason = format!("etcd lists voter {member} at {url}, which has never started: someone added it");
@@ -327,7 +335,10 @@ fn only_member(desired: &Desired, state: &State) -> Option<Blocked> {
     Some(Blocked::because(
         Code::OnlyMember,
         format!("{} is the only member: there is no copy of its data", desired.names.member(*ordinal)),
-        "add members first, then replace it; if its volume is lost, go back to a snapshot with `--restore SNAPSHOT`",
+        format!(
+            "add members first, then replace it; if its volume is lost, go back to a snapshot with {}",
+            Command::restore_any()
+        ),
     ))
 }
 
@@ -376,8 +387,8 @@ pub fn against_bootstrap(given: Given<'_>, is_dormant: impl Fn(&Claim) -> bool) 
     let help = match adoption.and_then(|run| run.snapshot.as_ref()) {
         Some(saved) => format!(
             "keep it: the cluster was deleted during its adoption. Bring it back with its old tool, or go back \
-             to the snapshot that was saved: `--restore {}`",
-            saved.path
+             to the snapshot that was saved: {}",
+            Command::restore(&saved.path)
         ),
         None => "delete the claim if its data is not needed, or choose another stack name".to_owned(),
     };
