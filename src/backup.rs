@@ -5,6 +5,7 @@
 //! route.rs        where a snapshot goes, and who takes it there
 //! on_request.rs   `backup` and `drill`: by_pod.rs, or else this file, drill.rs and store.rs
 //! in_pod.rs       this tool in the pods of desired/jobs/backup.rs: scheduled.rs, then store.rs
+//! asked.rs        what `--restore` and `drill` name, and where that is
 //! follow.rs       runs such a pod
 //! keys.rs         what differs under a prefix, and changes.rs what has happened there
 //! stream.rs       copies every change to the bucket, where log.rs finds it
@@ -12,6 +13,7 @@
 //!
 //! Nothing here changes the cluster.
 
+pub(crate) mod asked;
 pub mod bucket;
 mod by_pod;
 mod changes;

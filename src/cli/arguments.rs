@@ -21,7 +21,6 @@ mod inspecting;
 mod intents;
 mod planning;
 mod recording;
-mod restoring;
 pub mod snapshot_folder;
 
 pub use applying::{Applies, Apply, Destroy, Release, Unlock};
@@ -34,7 +33,6 @@ pub use inspecting::{Check, Document, History, Schema, Status, StatusFormat};
 pub use intents::{End, Intents};
 pub use planning::{Format, Plan, Show};
 pub use recording::{Against, Record};
-pub use restoring::{LATEST, restored, with_point};
 
 const EXIT_CODES: &str = "\
 Exit codes:

@@ -5,6 +5,5 @@ pub mod disk;
 pub mod folders;
 pub mod plan_file;
 pub mod recording;
-pub mod restored;
 pub mod snapshots;
 pub mod stacks;

@@ -110,8 +110,13 @@ impl Applies {
         flags.extend(allow_downtime.then(|| "--allow-downtime".to_owned()));
         flags.extend(allow_rollback.then(|| "--allow-rollback".to_owned()));
         flags.extend(json.then(|| "--json".to_owned()));
-        // A flag and its value come as one text.
-        flags.extend(intents.flags().into_iter().map(|flag| flag.replacen(' ', "=", 1)));
+        // A flag and its value come as one text, quoted for a shell.
+        flags.extend(
+            intents
+                .flags()
+                .iter()
+                .map(|flag| shlex::split(flag).expect("`quoted` closes its quotes").join("=")),
+        );
         let folder = snapshot_dir.iter().flat_map(|folder| ["--snapshot-dir".into(), folder.into()]);
         flags.into_iter().map(OsString::from).chain(folder).collect()
     }

@@ -5,8 +5,9 @@ use std::{path::PathBuf, time::Duration};
 use clap::{Args, Parser};
 use http::Uri;
 
-use super::{applying::duration, restoring::prefix};
+use super::{applying::duration, intents::prefix};
 use crate::{
+    backup::asked::Data,
     desired::{SHARED, guard::PORT},
     stack::Address,
     value::{key::Key, point::Point},
@@ -34,7 +35,7 @@ pub struct Drill {
     /// The snapshot: a file, an s3://, gs:// or az:// address, or a point as for --restore; defaults to the
     /// newest snapshot
     #[arg(value_name = "SNAPSHOT|@POINT")]
-    pub snapshot: Option<String>,
+    pub snapshot: Option<Data>,
     #[command(flatten)]
     pub folder: Folder,
     #[command(flatten)]

@@ -7,9 +7,8 @@ use clap::{
     builder::{PossibleValuesParser, TypedValueParser},
 };
 
-use super::restoring;
 use crate::{
-    output::render,
+    backup::asked::Asked,
     plan::{Intent, OPERATIONS, Restore},
     report::{Allowances, Which},
     value::{certificate::Side, field::Owned, key::Key, member::Id, object::Named},
@@ -85,13 +84,13 @@ pub struct Intents {
     /// If there is no cluster yet, it is created with that data. Otherwise the snapshot is sent to
     /// Kubernetes, all members stop, and etcd is unavailable until the first member has started again.
     /// The old data stays on the volumes, and `--restore previous` returns to it.
-    #[arg(long, value_name = "SNAPSHOT|@POINT|latest|previous", value_parser = restoring::restored)]
-    pub restore: Option<Restore>,
+    #[arg(long, value_name = "SNAPSHOT|@POINT|latest|previous")]
+    pub restore: Option<Asked>,
     /// With --restore: only put back the missing keys with this prefix, while the cluster serves
     ///
     /// A revision that etcd still has needs no backup: `changes` finds it. Keys with a lease are left
     /// alone. Write \xNN for any byte, and \\ for a backslash.
-    #[arg(long, requires = "restore", value_name = "PREFIX", allow_hyphen_values = true, value_parser = restoring::prefix)]
+    #[arg(long, requires = "restore", value_name = "PREFIX", allow_hyphen_values = true, value_parser = prefix)]
     pub prefix: Option<Key>,
     /// With --prefix: also reset keys that have changed, and delete newer ones
     #[arg(long, requires = "prefix")]
@@ -194,8 +193,13 @@ impl End {
 }
 
 impl Intents {
-    /// The operations that were requested.
-    pub fn intent(&self) -> Intent {
+    /// The operations that were requested, before anyone has looked for what `--restore` names.
+    pub fn assumed(&self) -> Intent {
+        self.intent(self.restore.as_ref().map(Asked::assumed))
+    }
+
+    /// The same with the data that was found.
+    pub fn intent(&self, found: Option<Restore>) -> Intent {
         Intent {
             replace: self.replace.iter().cloned().collect(),
             restart: self.restart,
@@ -209,7 +213,7 @@ impl Intents {
             end: self.end,
             delete: self.delete.iter().chain(self.users_and_roles()).cloned().collect(),
             maintain: self.maintain,
-            restore: self.recover.then_some(Restore::Survivors).or(self.restore.clone()),
+            restore: self.recover.then_some(Restore::Survivors).or(found),
             prefix: self.prefix.clone(),
             overwrite: self.overwrite,
             planned_at: self.planned_at,
@@ -248,7 +252,7 @@ impl Intents {
             ("--destroy", self.end == Some(Ending::Destroy)),
             ("--release", self.end == Some(Ending::Release)),
         ];
-        let intent = self.intent();
+        let intent = self.assumed();
         let operation = OPERATIONS.iter().find(|one| one.is_for_one_stack && one.is_in(&intent));
         let other = || table.iter().find(|(_, given)| *given).map(|(flag, _)| (*flag).to_owned());
         operation.map(|one| one.flag()).or_else(other)
@@ -257,7 +261,16 @@ impl Intents {
     /// The flags that request the same again, to be copied. Without allowances:
     /// the plan says which it needs.
     pub fn flags(&self) -> Vec<String> {
-        render::asked(&self.intent())
+        self.assumed().flags()
+    }
+}
+
+/// The value of `--prefix`. An unset variable of a script must not mean all keys.
+pub fn prefix(typed: &str) -> Result<Key, String> {
+    if typed.is_empty() {
+        Err("it is empty; for all keys, leave out --prefix".to_owned())
+    } else {
+        typed.parse()
     }
 }
 

@@ -11,7 +11,7 @@ use crate::{
         approval::Approving,
         arguments::{Applies, Apply as Arguments, Destroy, Global, snapshot_folder},
         exit::Exit,
-        files::{applied, plan_file, recording, restored::Finder, snapshots, stacks},
+        files::{applied, plan_file, recording, snapshots, stacks},
         process,
         terminal::{
             commands::{Commands, Found},
@@ -108,8 +108,10 @@ async fn apply_loaded(
     let events = Events::of(arguments, output);
     events.line(&render::version_json(output.now()));
     let (how, folder) = (&arguments.how, arguments.how.snapshot_dir.as_deref());
-    let mut intent = saved.as_ref().map_or_else(|| arguments.intents.intent(), |made| made.intent.clone());
-    let notes = Finder::new(&loaded.checked.stack, folder, output).resolve(&mut intent).await?;
+    let (intent, notes) = match &saved {
+        Some(made) => (made.intent.clone(), Vec::new()),
+        None => snapshots::resolved(&arguments.intents, &loaded.checked.stack, folder, output).await?,
+    };
     let cluster = global.cluster_for(&loaded).await.map_err(|error| events.failed(&error))?;
     let cluster = &cluster.with_snapshots_in(snapshot_folder::folder(folder));
     let began = Instant::now();
@@ -195,7 +197,7 @@ fn show(
     }
     let mut text = render::plan(plan, view(about, global.verbose), style);
     if (!plan.is_applicable() || plan.is_empty())
-        && let Some(remedy) = planned.remedy(&arguments.intents.intent(), now)
+        && let Some(remedy) = planned.remedy(&arguments.intents.assumed(), now)
     {
         let remedy = Commands::of(loaded, global).in_remedy(remedy, Found(planned, now));
         text.push_str(&render::remedy(&remedy, &stacks::target(loaded, global), style));

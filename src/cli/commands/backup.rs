@@ -17,7 +17,7 @@ use crate::{
             snapshot_folder::{folder, folder_from},
         },
         exit::Exit,
-        files::{applied, restored::Finder, snapshots},
+        files::{applied, snapshots},
         terminal::{output::Output, signal::Signals, transfers::shown},
     },
     desired::{Desired, desired},
@@ -60,13 +60,14 @@ fn announce(taken: &Taken, observed: &Observed, output: &Output) {
 /// Proves an older snapshot.
 pub async fn drill(arguments: &Drill, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let loaded = applied::load(&arguments.file, global, output).await?;
-    let named = match &arguments.snapshot {
-        Some(named) => named.clone(),
-        None => newest(&loaded, &arguments.folder, output).await?,
+    let mut finder =
+        snapshots::finder(&loaded.checked.stack, arguments.folder.snapshot_dir.as_deref(), output);
+    let location = match &arguments.snapshot {
+        Some(data) => finder.locate(data).await.map_err(|error| snapshots::not_found(&error, output))?,
+        None => Location::named(&newest(&loaded, &arguments.folder, output).await?)
+            .map_err(|error| snapshots::failed(&error, output))?,
     };
-    let mut finder = Finder::new(&loaded.checked.stack, arguments.folder.snapshot_dir.as_deref(), output);
-    let location = finder.locate(&named).await?;
-    let named = if matches!(location, Location::Point(..)) { location.to_string() } else { named };
+    let named = location.to_string();
     // A damaged file is reported without a cluster.
     let known = if let Location::Local(path) = &location { Some(snapshot::sha256(path)) } else { None };
     let known = known.transpose().map_err(|error| failed(&Failure::Damaged(error), output))?;

@@ -1,23 +1,24 @@
 //! Where snapshots are saved, and what a reviewer should know about that folder.
 
-use std::{
-    env,
-    path::{Path, PathBuf},
-};
+use std::{env, path::Path};
 
 use crate::{
     backup::{
+        asked::{self, Finder},
         log::timeline::Timeline,
         route::{Fallback, FolderFrom, Risk, Route, Saver},
         snapshot::Kept,
-        store::{self, Store},
+        store,
     },
     cli::{
-        arguments::snapshot_folder::{VARIABLE, folder, folder_from},
+        arguments::{
+            Intents,
+            snapshot_folder::{VARIABLE, folder, folder_from},
+        },
         exit::Exit,
-        terminal::output::Output,
+        terminal::{output::Output, transfers::shown},
     },
-    plan::{Plan, Step},
+    plan::{Intent, Plan, Step},
     stack::Stack,
 };
 
@@ -74,10 +75,7 @@ pub async fn all(
     given: Option<&Path>,
     output: &Output,
 ) -> Result<(Vec<Kept>, Vec<Timeline>, String), Exit> {
-    let store = match Store::in_bucket(stack) {
-        Some(store) if Route::of(stack, Saver::Backup(folder_from(given))) != Route::Folder => store,
-        _ => Store::in_folder(stack, required_folder(given, output)?),
-    };
+    let store = finder(stack, given, output).store().map_err(|error| failed(&error, output))?;
     let (snapshots, timelines) = store.list_all().await.map_err(|error| failed(&error, output))?;
     Ok((snapshots, timelines, store.place().to_string()))
 }
@@ -87,8 +85,26 @@ pub fn failed(error: &store::Error, output: &Output) -> Exit {
     output.error(&error.to_string(), error.help().as_deref())
 }
 
-pub fn required_folder(given: Option<&Path>, output: &Output) -> Result<PathBuf, Exit> {
-    folder(given).ok_or_else(|| failed(&store::Error::NoFolder, output))
+pub fn finder<'a>(stack: &'a Stack, given: Option<&Path>, output: &Output) -> Finder<'a> {
+    Finder { stack, folder: folder(given), from: folder_from(given), now: output.now(), notes: Vec::new() }
+}
+
+/// The requested operations with the data that `--restore` names, and what a reviewer should know about it.
+pub async fn resolved(
+    intents: &Intents,
+    stack: &Stack,
+    given: Option<&Path>,
+    output: &Output,
+) -> Result<(Intent, Vec<String>), Exit> {
+    let Some(asked) = &intents.restore else { return Ok((intents.intent(None), Vec::new())) };
+    let mut finder = finder(stack, given, output);
+    let found = shown(finder.resolve(asked, intents.prefix.as_ref()), output).await;
+    Ok((intents.intent(Some(found.map_err(|error| not_found(&error, output))?)), finder.notes))
+}
+
+/// Says why there is nothing to restore.
+pub fn not_found(error: &asked::Error, output: &Output) -> Exit {
+    output.error(&error.to_string(), error.help().as_deref())
 }
 
 #[cfg(test)]

@@ -180,8 +180,8 @@ fn allowances(command: &str, flags: &str, Found(planned, now): Found<'_>) -> Opt
         Command::Destroy(arguments) => arguments.into(),
         _ => return None,
     };
-    let restore = snapshot.map(Restore::unread).or(intents.intent().restore);
-    let plan = plan::plan(&planned.desired, &planned.observed, &Intent { restore, ..intents.intent() }, now);
+    let restore = snapshot.map(Restore::unread).or(intents.assumed().restore);
+    let plan = plan::plan(&planned.desired, &planned.observed, &Intent { restore, ..intents.assumed() }, now);
     let missing = intents.allowances().missing(&plan).flags();
     plan.is_applicable().then(|| missing.iter().map(|flag| format!(" {flag}")).collect())
 }

@@ -17,9 +17,7 @@ use crate::{
         files::{
             folders::Found,
             plan_file::{self, Out},
-            recording,
-            restored::Finder,
-            snapshots, stacks,
+            recording, snapshots, stacks,
         },
         fleet::{Entry, contexts::Look},
         terminal::{
@@ -45,7 +43,7 @@ pub struct Asked<'a> {
     pub format: Format,
     pub parallelism: u16,
     pub detailed: bool,
-    pub intent: Intent,
+    pub intents: Intents,
     pub allowances: Allowances,
     /// Where plans are saved.
     pub out: Option<Out>,
@@ -143,7 +141,7 @@ impl<'a> Asked<'a> {
             format: Format::Text,
             parallelism,
             detailed: false,
-            intent: intents.intent(),
+            intents: intents.clone(),
             allowances: intents.allowances(),
             out: None,
             hints: false,
@@ -158,10 +156,9 @@ impl<'a> Asked<'a> {
         output: &Output,
     ) -> Result<PlanOfFile<'e>, Failed> {
         let loaded = entry.loaded.as_ref().map_err(|findings| Failed::File(findings.clone()))?;
-        let mut intent = self.intent.clone();
-        let notes = Finder::new(&loaded.checked.stack, None, output).resolve(&mut intent).await;
-        let notes =
-            notes.map_err(|_| Failed::File(vec![no_plan("there is no snapshot to restore; see above")]))?;
+        let resolved = snapshots::resolved(&self.intents, &loaded.checked.stack, None, output).await;
+        let (mut intent, notes) = resolved
+            .map_err(|_| Failed::File(vec![no_plan("there is no snapshot to restore; see above")]))?;
         let (mut planned, now) = match self.against {
             Some(path) => {
                 let planned = recording::plan(loaded, &entry.found.below, path, &intent, output);

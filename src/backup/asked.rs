@@ -1,0 +1,155 @@
+//! What was typed after `--restore`. It only means certain data once a [`Finder`] has looked for it.
+
+use std::{
+    fmt,
+    path::{Path, PathBuf},
+    str::FromStr,
+};
+
+use crate::{
+    plan::Restore,
+    stack::{Address, Cloud},
+    value::{point::Point, recipient::ENCRYPTED, shell::quoted},
+};
+
+mod finder;
+
+pub use finder::{Error, Finder};
+
+/// The value of `--restore`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Asked {
+    /// What the members had before the last restore.
+    Previous,
+    Data(Data),
+}
+
+/// Data outside of the members, as `drill` takes it too.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Data {
+    Snapshot(Snapshot),
+    /// On the timeline of a snapshot, or else in the stack's own history.
+    Point(Option<Snapshot>, Point),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Snapshot {
+    /// The newest proven one.
+    Latest,
+    File(PathBuf),
+    Address(Address),
+}
+
+impl Asked {
+    /// Enough to print its flag, and to plan which allowances it needs. Not for a plan that is applied.
+    pub fn assumed(&self) -> Restore {
+        match self {
+            Asked::Previous => Restore::Previous,
+            Asked::Data(data) => Restore::unread(data.to_string()),
+        }
+    }
+}
+
+impl FromStr for Asked {
+    type Err = String;
+
+    fn from_str(typed: &str) -> Result<Self, String> {
+        if typed == "previous" { Ok(Asked::Previous) } else { typed.parse().map(Asked::Data) }
+    }
+}
+
+impl FromStr for Data {
+    type Err = String;
+
+    /// Splits `SNAPSHOT@POINT`, where the snapshot may be left out. A file with that whole name wins, and so
+    /// does a folder with an `@` in its name.
+    fn from_str(typed: &str) -> Result<Self, String> {
+        let split = typed.rsplit_once('@').filter(|_| !Path::new(typed).exists());
+        match split.filter(|(_, point)| !point.contains('/') || point.parse::<Point>().is_ok()) {
+            None => typed.parse().map(Data::Snapshot),
+            Some(("", point)) => Ok(Data::Point(None, point.parse()?)),
+            Some((snapshot, point)) => Ok(Data::Point(Some(snapshot.parse()?), point.parse()?)),
+        }
+    }
+}
+
+impl FromStr for Snapshot {
+    type Err = String;
+
+    fn from_str(typed: &str) -> Result<Self, String> {
+        match typed {
+            "" => Err("it is empty; name a snapshot or a point".to_owned()),
+            "latest" => Ok(Snapshot::Latest),
+            _ if Cloud::of(typed).is_some() => {
+                typed.parse().map(Snapshot::Address).map_err(|why| format!("`{typed}` {why}"))
+            }
+            _ if typed.ends_with(ENCRYPTED) => {
+                let (file, plain) = (quoted(typed), quoted(typed.trim_end_matches(ENCRYPTED)));
+                Err(format!("a file has to be decrypted first: `age -d -i KEY_FILE -o {plain} {file}`"))
+            }
+            _ => Ok(Snapshot::File(typed.into())),
+        }
+    }
+}
+
+impl fmt::Display for Data {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Data::Snapshot(snapshot) => snapshot.fmt(f),
+            Data::Point(None, point) => write!(f, "@{point}"),
+            Data::Point(Some(snapshot), point) => write!(f, "{snapshot}@{point}"),
+        }
+    }
+}
+
+impl fmt::Display for Snapshot {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Snapshot::Latest => f.write_str("latest"),
+            Snapshot::File(path) => path.display().fmt(f),
+            Snapshot::Address(address) => address.fmt(f),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_form_is_read_and_printed_as_it_was_typed() {
+        let folder = tempfile::tempdir().unwrap();
+        let existing = folder.path().join("a.db@7");
+        std::fs::write(&existing, "").unwrap();
+        let file = |path: &str| Snapshot::File(path.into());
+        let address = || Snapshot::Address("s3://backups/a.db.age".parse().unwrap());
+        for (typed, data) in [
+            ("latest", Data::Snapshot(Snapshot::Latest)),
+            ("./latest", Data::Snapshot(file("./latest"))),
+            ("ann@home/a.db", Data::Snapshot(file("ann@home/a.db"))),
+            (existing.to_str().unwrap(), Data::Snapshot(Snapshot::File(existing.clone()))),
+            ("s3://backups/a.db.age", Data::Snapshot(address())),
+            ("@end", Data::Point(None, Point::End)),
+            ("a.db@7", Data::Point(Some(file("a.db")), Point::Revision(7))),
+            ("latest@end", Data::Point(Some(Snapshot::Latest), Point::End)),
+            ("s3://backups/a.db.age@7", Data::Point(Some(address()), Point::Revision(7))),
+        ] {
+            assert_eq!((typed, typed.parse()), (&*data.to_string(), Ok(Asked::Data(data))));
+        }
+        assert_eq!("previous".parse(), Ok(Asked::Previous));
+    }
+
+    #[test]
+    fn what_can_mean_nothing_is_refused() {
+        for (typed, why) in [
+            ("", "it is empty"),
+            ("@", "is not a point"),
+            ("latest@yesterday", "is not a point"),
+            ("a.db.age", "decrypted first"),
+            ("a.db.age@7", "decrypted first"),
+            ("s3://", "`s3://` "),
+        ] {
+            assert!(typed.parse::<Asked>().unwrap_err().contains(why), "{typed}");
+        }
+    }
+}

@@ -1,0 +1,175 @@
+//! Finds the data that was asked for, once the stack is known.
+
+use std::{
+    fs, io,
+    path::{self, Path, PathBuf},
+};
+
+use jiff::Timestamp;
+use thiserror::Error;
+
+use super::{Asked, Data, Snapshot};
+use crate::{
+    backup::{
+        bucket::Described,
+        log::{build, recipe, timeline::choose},
+        route::{FolderFrom, Route, Saver},
+        snapshot,
+        store::{self, Location, Store},
+    },
+    desired::Names,
+    plan::{Restore, means_keys},
+    stack::Stack,
+    value::{key::Key, point::Point},
+};
+
+/// Looks for snapshots and points of a stack.
+pub struct Finder<'a> {
+    pub stack: &'a Stack,
+    /// The folder for snapshots on this machine, and who has chosen it.
+    pub folder: Option<PathBuf>,
+    pub from: FolderFrom,
+    pub now: Timestamp,
+    /// What a reviewer should know about what was found.
+    pub notes: Vec<String>,
+}
+
+/// Why the data was not found.
+#[derive(Debug, Error)]
+pub enum Error {
+    #[error(transparent)]
+    Store(#[from] store::Error),
+    #[error(transparent)]
+    Snapshot(#[from] snapshot::Error),
+    #[error("cannot read `{}`: {error}", path.display())]
+    File { path: PathBuf, error: io::Error },
+    #[error("{0}")]
+    NoLatest(String),
+    #[error("a file has neither times nor a change log")]
+    NoLogInFile,
+    #[error("{0}")]
+    NotInFile(String),
+}
+
+impl Error {
+    /// What to do about it.
+    pub fn help(&self) -> Option<String> {
+        let help = match self {
+            Error::Store(error) => return error.help(),
+            Error::Snapshot(_) | Error::File { .. } => {
+                "`etcdctl-stack backups FILE` lists the stack's snapshots"
+            }
+            Error::NoLatest(_) => "`etcdctl-stack backups FILE` lists them all: name the one to restore",
+            Error::NoLogInFile | Error::NotInFile(_) => {
+                "for a later revision or a time, name the snapshot in its bucket, beside the change log"
+            }
+        };
+        Some(help.to_owned())
+    }
+}
+
+impl<'a> Finder<'a> {
+    /// What was asked for means now. A snapshot in a bucket stays there if a pod can read it; otherwise it is
+    /// copied to the folder for snapshots, where a later run finds it.
+    pub async fn resolve(&mut self, asked: &Asked, prefix: Option<&Key>) -> Result<Restore, Error> {
+        let stack = self.stack;
+        let location = match asked {
+            Asked::Previous => return Ok(Restore::Previous),
+            // Whether etcd still has a revision only shows once it is asked.
+            Asked::Data(Data::Point(None, Point::Revision(revision)))
+                if means_keys(&Names::of(stack), prefix) =>
+            {
+                return Ok(Restore::Revision(*revision));
+            }
+            Asked::Data(data) => self.locate(data).await?,
+        };
+        // What stands for a point in an approval must not depend on the folder.
+        let stays = matches!(location, Location::Point(..)) || self.from == FolderFrom::Default;
+        match &location {
+            Location::Local(file) => verified(file),
+            _ if stays && location.for_pods(stack).is_some() => {
+                let Described { sha256, bytes, contents } = location.describe(stack).await?;
+                Ok(Restore::Snapshot { path: location.to_string(), sha256, bytes, contents })
+            }
+            _ => verified(&location.fetch(stack, self.folder()?).await?),
+        }
+    }
+
+    /// Where a snapshot is, or what that of a point is built from.
+    pub async fn locate(&mut self, data: &Data) -> Result<Location, Error> {
+        let (base, point) = match data {
+            Data::Snapshot(snapshot) => return self.snapshot(snapshot, None).await,
+            Data::Point(None, point) => (None, *point),
+            Data::Point(Some(snapshot), point) => match self.snapshot(snapshot, Some(*point)).await? {
+                Location::Bucket(base) | Location::Point(base, _) => (Some(base), *point),
+                Location::Local(file) => return self.earlier_in(&file, *point),
+            },
+        };
+        let found = store::find(base.as_ref(), point, self.stack, self.now).await?;
+        self.notes.extend(found.notes);
+        Ok(Location::Point(found.base, found.revision))
+    }
+
+    /// Where `backup` puts the stack's snapshots.
+    pub fn store(&self) -> Result<Store<'a>, store::Error> {
+        match Store::in_bucket(self.stack) {
+            Some(store) if Route::of(self.stack, Saver::Backup(self.from)) != Route::Folder => Ok(store),
+            _ => Ok(Store::in_folder(self.stack, self.folder()?.to_owned())),
+        }
+    }
+
+    fn folder(&self) -> Result<&Path, store::Error> {
+        self.folder.as_deref().ok_or(store::Error::NoFolder)
+    }
+
+    async fn snapshot(&mut self, snapshot: &Snapshot, point: Option<Point>) -> Result<Location, Error> {
+        match snapshot {
+            Snapshot::Latest => self.latest(point).await,
+            Snapshot::File(file) => Ok(Location::Local(file.clone())),
+            Snapshot::Address(address) => Ok(Location::Bucket(address.clone())),
+        }
+    }
+
+    /// The newest proven snapshot.
+    async fn latest(&mut self, point: Option<Point>) -> Result<Location, Error> {
+        // With a bucket, the folder is only where the copy goes.
+        let store = Store::in_bucket(self.stack).map_or_else(|| self.store(), Ok)?;
+        let (all, timelines) = store.list_all().await?;
+        let name = store::latest(&all, &store.place().to_string()).map_err(Error::NoLatest)?;
+        let latest = all.iter().find(|one| point.is_none() && one.path == Path::new(&name));
+        let ends = choose(&timelines, Point::End, self.now).ok().map(|one| one.end());
+        if let Some((revision, _)) = ends.filter(|end| latest.is_some_and(|latest| end.0 > latest.revision)) {
+            self.notes.push(format!(
+                "the change log has more, up to revision {revision}: `--restore @end` restores that"
+            ));
+        }
+        Ok(Location::named(&name)?)
+    }
+
+    /// Builds a revision that a file still has, from before its own.
+    fn earlier_in(&self, file: &Path, point: Point) -> Result<Location, Error> {
+        let Point::Revision(revision) = point else { return Err(Error::NoLogInFile) };
+        let sha256 = snapshot::sha256(file)?;
+        let built = recipe::file_in(self.folder()?, &sha256[..16], revision);
+        let built = path::absolute(&built).map_err(|error| Error::File { path: built, error })?;
+        if snapshot::sha256(&built).is_err() {
+            build::snapshot(file, &mut || None, revision, &built)
+                .map_err(|error| Error::NotInFile(error.with_base(&file.display()).to_string()))?;
+        }
+        Ok(Location::Local(built))
+    }
+}
+
+/// Reads all of a file, so that nothing begins with a damaged one.
+fn verified(file: &Path) -> Result<Restore, Error> {
+    let failed = |error: io::Error| Error::File { path: file.to_owned(), error };
+    let path = path::absolute(file).map_err(failed)?;
+    let sha256 = snapshot::sha256(&path)?;
+    let bytes = fs::metadata(&path).map_err(failed)?.len();
+    Ok(Restore::Snapshot {
+        path: path.display().to_string(),
+        sha256,
+        bytes,
+        contents: snapshot::contents(&path),
+    })
+}
