@@ -11,6 +11,7 @@ use crate::{
         certificate::Side,
         member::{DataPlace, Member, same_address},
         object::{Kind, ObjectKey, Scope},
+        shell::with_stack,
     },
 };
 
@@ -293,7 +294,12 @@ impl Names {
 
     /// A text whose commands name this stack in the place of its file.
     pub(crate) fn in_commands(&self, text: &str) -> String {
-        text.replace(" FILE", &format!(" -n {} {}", self.namespace, self.stack))
+        with_stack(text, &self.as_arguments())
+    }
+
+    /// How a command names this stack without its file.
+    pub(crate) fn as_arguments(&self) -> String {
+        format!("-n {} {}", self.namespace, self.stack)
     }
 
     /// The lock.

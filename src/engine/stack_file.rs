@@ -10,7 +10,10 @@ use crate::{
     desired::Names,
     plan::{Against, Fact, Intent, Plan, renamed},
     stack::{Checked, Extended, Findings, is_shared, parse_extended},
-    value::{limit, shell::quoted},
+    value::{
+        limit,
+        shell::{quoted, with_stack},
+    },
     world::observed::Observed,
 };
 
@@ -81,7 +84,7 @@ impl StackFile {
 
     /// A text whose commands name this file.
     fn named_in(&self, text: &str) -> String {
-        text.replace(" FILE", &format!(" {}", quoted(&self.file)))
+        with_stack(text, &quoted(&self.file))
     }
 
     /// Adds where the stack file sets the key that blocks the plan, and its name to commands.

@@ -110,12 +110,12 @@ fn in_command(command: &str, typed: &str) -> Option<&'static str> {
         ("plan" | "apply", _) => alternative(typed),
         ("unlock", "--force" | "--yes" | "-y") => Some("`--force-unlock-of HOLDER` does not ask"),
         ("destroy" | "release", "--force" | "--yes" | "-y") => Some("`--auto-approve` does not ask"),
-        ("destroy", "--dry-run") => Some("`plan FILE --destroy` shows what it would do"),
-        ("release", "--dry-run") => Some("`plan FILE --release` shows what it would do"),
+        ("destroy", "--dry-run") => Some("`etcdctl-stack plan FILE --destroy` shows what it would do"),
+        ("release", "--dry-run") => Some("`etcdctl-stack plan FILE --release` shows what it would do"),
         ("backup", "--out" | "--output" | "-o") => Some("`--snapshot-dir` says where the snapshot is saved"),
         ("status" | "history" | "backups" | "check" | "show", "--output" | "-o") => alternative("--output"),
         ("init", "--values" | "-f") => {
-            Some("`init FILE --from VALUES --chart CHART` reads the values of a chart")
+            Some("`etcdctl-stack init FILE --from VALUES --chart CHART` reads the values of a chart")
         }
         (
             _,
@@ -130,8 +130,10 @@ const NO_STATE: &str =
 
 fn alternative(typed: &str) -> Option<&'static str> {
     Some(match typed {
-        "--out" | "-o" => "`plan FILE --out PLAN` saves a plan, and `apply PLAN` carries it out",
-        "--yes" | "-y" => "`apply FILE --auto-approve` does not ask",
+        "--out" | "-o" => {
+            "`etcdctl-stack plan FILE --out PLAN` saves a plan, and `apply PLAN` carries it out"
+        }
+        "--yes" | "-y" => "`etcdctl-stack apply FILE --auto-approve` does not ask",
         "-f" | "--file" | "--filename" => "name the file without a flag: `etcdctl-stack plan orders.toml`",
         "--force" | "--force-conflicts" | "--take-ownership" => {
             "fields are never forced: the plan names each field and who owns it; take it with `--take`, or put its value into the stack file"
@@ -139,10 +141,12 @@ fn alternative(typed: &str) -> Option<&'static str> {
         "--server-side" => "every apply is server-side, with field manager `etcdctl-stack`",
         "--dry-run" | "--check" => "use `plan`: it asks the API server by dry-run and changes nothing",
         "--no-dry-run" | "--offline" => {
-            "`plan FILE --against state/` plans from a recording, without a cluster"
+            "`etcdctl-stack plan FILE --against state/` plans from a recording, without a cluster"
         }
         "--against" => "only `plan` and `status` accept it: apply always plans from the live cluster",
-        "--refresh-only" | "--drift" => "`plan FILE --drift` shows what others changed since the last apply",
+        "--refresh-only" | "--drift" => {
+            "`etcdctl-stack plan FILE --drift` shows what others changed since the last apply"
+        }
         "--target" | "--only" | "--exclude" | "--resource" => {
             "a plan always covers the whole stack, because members and objects depend on each other"
         }
@@ -157,7 +161,7 @@ fn alternative(typed: &str) -> Option<&'static str> {
         "--abandon" => "only `plan`, `apply`, `destroy` and `release` accept it",
         "--all-namespaces" | "-A" => "only `status` accepts it",
         "--lock-timeout" | "--lock" => {
-            "only `apply`, `destroy` and `release` wait for the lock: `apply FILE --lock-timeout 5m`"
+            "only `apply`, `destroy` and `release` wait for the lock: `etcdctl-stack apply FILE --lock-timeout 5m`"
         }
         "--auto-approve" => "only `apply`, `destroy` and `release` ask for approval",
         "--detailed-exitcode" => {
@@ -178,10 +182,16 @@ fn alternative(typed: &str) -> Option<&'static str> {
         "--generate-config-out" => "`etcdctl-stack init orders.toml` creates a file to start from",
         "--show-sensitive" => "a plan holds no secret values, so none can be shown",
         "--output" => "use `--json` for output that programs can read",
-        "import" => "`apply FILE --adopt KIND/NAME` adopts an object that another tool created",
-        "taint" => "`apply FILE --replace NAME` removes a member, deletes its data and lets it join again",
-        "refresh" | "drift" => "`plan FILE --drift` shows what others changed since the last apply",
-        "output" | "describe" => "use `status FILE`, or `status FILE --json` for programs",
+        "import" => "`etcdctl-stack apply FILE --adopt KIND/NAME` adopts an object that another tool created",
+        "taint" => {
+            "`etcdctl-stack apply FILE --replace NAME` removes a member, deletes its data and lets it join again"
+        }
+        "refresh" | "drift" => {
+            "`etcdctl-stack plan FILE --drift` shows what others changed since the last apply"
+        }
+        "output" | "describe" => {
+            "use `etcdctl-stack status FILE`, or `etcdctl-stack status FILE --json` for programs"
+        }
         "state" | "workspace" => NO_STATE,
         "--wait" | "--timeout" => "apply always waits; `--step-timeout 10m` limits each wait",
         "--resume" | "--continue" | "resume" | "continue" => {
@@ -189,18 +199,20 @@ fn alternative(typed: &str) -> Option<&'static str> {
         }
         "--no-snapshot" | "--skip-backup" | "--no-backup" => "use `--skip-snapshot`",
         "--abort" | "--cancel" | "abort" | "cancel" => {
-            "`apply FILE --abandon` drops the one-time operations of an unfinished run instead of resuming \
+            "`etcdctl-stack apply FILE --abandon` drops the one-time operations of an unfinished run instead of resuming \
              it"
         }
         "--prune" => {
             "apply already deletes what the stack file no longer names; a Secret also needs `--allow-delete`"
         }
-        "delete" | "down" | "uninstall" | "teardown" => "use `destroy FILE`",
-        "orphan" | "disown" | "unmanage" => "use `release FILE`",
+        "delete" | "down" | "uninstall" | "teardown" => "use `etcdctl-stack destroy FILE`",
+        "orphan" | "disown" | "unmanage" => "use `etcdctl-stack release FILE`",
         "--destroy" | "--release" | "--forget" => {
-            "only `plan` accepts it; to do it, use `destroy FILE` or `release FILE`"
+            "only `plan` accepts it; to do it, use `etcdctl-stack destroy FILE` or `etcdctl-stack release FILE`"
         }
-        "--delete" => "`destroy FILE --delete KIND/NAME` also deletes what would otherwise be kept",
+        "--delete" => {
+            "`etcdctl-stack destroy FILE --delete KIND/NAME` also deletes what would otherwise be kept"
+        }
         "scale" | "add" | "grow" | "shrink" => "change `members` in the stack file, then `plan` and `apply`",
         "restart" | "rollout" => {
             "`etcdctl-stack apply orders.toml --restart` restarts all members, one by one"
@@ -209,26 +221,28 @@ fn alternative(typed: &str) -> Option<&'static str> {
             "`etcdctl-stack apply orders.toml --replace NAME` removes a member, deletes its data and lets it join again"
         }
         "remove" | "rm" => {
-            "lower `members` in the stack file; `apply FILE --remove ID` removes an unknown member"
+            "lower `members` in the stack file; `etcdctl-stack apply FILE --remove ID` removes an unknown member"
         }
         "compact" | "defrag" | "defragment" | "maintain" => {
-            "`apply FILE --maintain` compacts and defragments the databases"
+            "`etcdctl-stack apply FILE --maintain` compacts and defragments the databases"
         }
         "pause" | "stop" | "suspend" | "hibernate" => {
             "set `hibernate = true` under `[cluster]`, then `apply`"
         }
         "recover" | "--force-new-cluster" => {
-            "`apply FILE --recover` brings back a cluster that has lost most of its members"
+            "`etcdctl-stack apply FILE --recover` brings back a cluster that has lost most of its members"
         }
-        "restore" => "`apply FILE --restore SNAPSHOT` restores a snapshot; `--restore previous` undoes it",
+        "restore" => {
+            "`etcdctl-stack apply FILE --restore SNAPSHOT` restores a snapshot; `--restore previous` undoes it"
+        }
         "rollback" | "undo" => {
-            "revert the stack file, then `plan` and `apply`; to roll back data, use `apply FILE --restore SNAPSHOT`"
+            "revert the stack file, then `plan` and `apply`; to roll back data, use `etcdctl-stack apply FILE --restore SNAPSHOT`"
         }
-        "log" | "logs" | "audit" | "runs" => "use `history FILE`",
-        "up" | "deploy" | "install" | "upgrade" => "use `apply FILE`",
-        "preview" => "use `plan FILE`, or `plan FILE --json` for programs",
-        "validate" | "lint" => "use `check FILE`",
-        "force-unlock" => "use `unlock FILE`",
+        "log" | "logs" | "audit" | "runs" => "use `etcdctl-stack history FILE`",
+        "up" | "deploy" | "install" | "upgrade" => "use `etcdctl-stack apply FILE`",
+        "preview" => "use `etcdctl-stack plan FILE`, or `etcdctl-stack plan FILE --json` for programs",
+        "validate" | "lint" => "use `etcdctl-stack check FILE`",
+        "force-unlock" => "use `etcdctl-stack unlock FILE`",
         "get" | "put" | "del" | "member" | "endpoint" => {
             "run etcdctl itself: `etcdctl-stack connect orders.toml -- etcdctl ...`"
         }

@@ -1,12 +1,12 @@
 //! Makes the commands in a text work when they are typed.
 //!
-//! Whoever writes advice names only the operation, in backquotes. Here it gets the program, the stack as it was
-//! named, and the allowances that the plan for exactly that command needs:
+//! A command has one spelling, which [`plan::Command`] prints. Here it gets the stack as it was named, and the
+//! allowances that the plan for exactly that command needs. Anything else in backquotes is only mentioned.
 //!
 //! ```text
-//! `apply FILE --recover`   `etcdctl-stack apply orders.toml --context eu --recover --allow-rollback`
-//! `--replace orders-1`     `etcdctl-stack apply orders.toml --context eu --replace orders-1 --allow-data-loss …`
-//! `kubectl delete node a`  `kubectl --context eu delete node a`
+//! `etcdctl-stack apply FILE --recover`   `etcdctl-stack apply orders.toml --context eu --recover --allow-rollback`
+//! `kubectl delete node a`                `kubectl --context eu delete node a`
+//! `--recover`                            `--recover`
 //! ```
 
 use std::mem::take;
@@ -15,37 +15,12 @@ use clap::Parser as _;
 use jiff::Timestamp;
 
 use crate::{
-    cli::arguments::{Apply, Arguments, Command, Global},
+    cli::arguments::{Apply, Arguments, Command, Global, Intents},
     engine::{observe::Planned, stack_file::StackFile},
-    plan::{self, Fact, Intent, Remedy, Restore},
+    plan::{self, Fact, Remedy},
     report::status::ClusterStatus,
-    value::shell::quoted,
+    value::shell::{FILE, PROGRAM, quoted, verb_and_flags, with_commands},
 };
-
-const PROGRAM: &str = "etcdctl-stack";
-
-/// The commands whose first argument is a stack file.
-const OF_A_STACK: &[&str] = &[
-    "apply",
-    "backup",
-    "backups",
-    "changes",
-    "connect",
-    "destroy",
-    "drill",
-    "guard pause",
-    "guard resume",
-    "history",
-    "plan",
-    "probe",
-    "record",
-    "release",
-    "status",
-    "unlock",
-];
-
-/// The flags of `apply` that advice names by themselves, and that need no other.
-const OPERATIONS: [&str; 4] = ["--replace ", "--remove ", "--restore ", "--recover"];
 
 /// How one stack is named in commands.
 #[derive(Clone, Debug)]
@@ -74,13 +49,9 @@ impl Commands {
         Commands { stack: typed_stack(loaded, global), file: quoted(&loaded.file), connection }
     }
 
-    /// The text with whole commands. Without a stack that was `found`, only those that name a file are completed.
+    /// The text with whole commands. Without a stack that was `found`, they get no allowances.
     pub fn in_text(&self, text: &str, found: Option<Found<'_>>) -> String {
-        let part = |(index, part): (usize, &str)| {
-            let whole = if index % 2 == 1 { self.whole(part, found) } else { None };
-            whole.unwrap_or_else(|| part.to_owned())
-        };
-        text.split('`').enumerate().map(part).collect::<Vec<_>>().join("`")
+        with_commands(text, |words| self.whole(words, found))
     }
 
     /// Completes what a plan advises.
@@ -131,65 +102,48 @@ impl Commands {
                 rest.contains(' ') && !rest.starts_with("--context") && !rest.starts_with("--kubeconfig");
             return is_command.then(|| format!("kubectl{of_kubectl} {rest}"));
         }
-        let words = words.strip_prefix(PROGRAM).map_or(words, str::trim_start);
-        // There, `--restore` stands for one flag of the typed command. Without `--prefix`, all keys would go back.
-        let is_about_keys = found.is_some_and(|Found(planned, _)| planned.observed.live.keys.is_some());
-        let is_operation = OPERATIONS.iter().any(|flag| words.starts_with(flag))
-            && !words.ends_with(" previous")
-            && !is_about_keys;
-        let named = OF_A_STACK
-            .iter()
-            .find_map(|command| Some((*command, words.strip_prefix(command)?.strip_prefix(' ')?)));
-        let (command, rest) = named.or(is_operation.then_some(("apply", words)))?;
-        let after_file =
-            ["FILE", &self.stack, &self.file].into_iter().find_map(|file| rest.strip_prefix(file));
-        let flags = match after_file.filter(|flags| flags.is_empty() || flags.starts_with(' ')) {
-            Some(flags) => flags.strip_prefix(connection.as_str()).unwrap_or(flags).to_owned(),
-            None if rest.starts_with("--") && found.is_some() => format!(" {rest}"),
-            None => return None,
-        };
-        let allowances = found.and_then(|found| allowances(command, &flags, found));
-        if named.is_none() && allowances.is_none() {
-            return None;
-        }
-        Some(format!(
-            "{PROGRAM} {command} {}{connection}{flags}{}",
-            self.stack,
-            allowances.unwrap_or_default()
-        ))
+        // The engine has already put the file into the advice of plans.
+        let (verb, flags) =
+            [FILE, &self.stack, &self.file].into_iter().find_map(|stack| verb_and_flags(words, stack))?;
+        let flags = flags.strip_prefix(connection.as_str()).unwrap_or(flags);
+        let allowances = found.and_then(|found| allowances(verb, flags, found)).unwrap_or_default();
+        Some(format!("{PROGRAM} {verb} {}{connection}{flags}{allowances}", self.stack))
     }
 }
 
 /// The stack as it was named: by its file, or by its namespace and its name.
 pub fn typed_stack(loaded: &StackFile, global: &Global) -> String {
     match global.namespace {
-        Some(_) => loaded.names().in_commands(" FILE").trim_start().to_owned(),
+        Some(_) => loaded.names().as_arguments(),
         None => quoted(&loaded.file),
     }
 }
 
 /// The allowances that a command lacks, each after a space; `None` unless it applies a plan that is not blocked.
-fn allowances(command: &str, flags: &str, Found(planned, now): Found<'_>) -> Option<String> {
-    let mut words = shlex::split(flags).filter(|_| ["apply", "destroy"].contains(&command))?;
-    // The parser would read the whole snapshot, which has no bearing on the allowances.
-    let at = words.windows(2).position(|pair| pair[0] == "--restore" && pair[1] != "previous");
-    let snapshot = at.and_then(|at| words.drain(at..at + 2).next_back());
-    let line = [PROGRAM, command, "FILE"].map(str::to_owned).into_iter().chain(words);
-    let Apply { intents, .. } = match Arguments::try_parse_from(line).ok()?.command {
-        Command::Apply(arguments) => arguments.of("FILE".into()),
-        Command::Destroy(arguments) => arguments.into(),
-        _ => return None,
-    };
-    let restore = snapshot.map(Restore::unread).or(intents.assumed().restore);
-    let plan = plan::plan(&planned.desired, &planned.observed, &Intent { restore, ..intents.assumed() }, now);
+fn allowances(verb: &str, flags: &str, Found(planned, now): Found<'_>) -> Option<String> {
+    let intents = requested(verb, flags)?;
+    let plan = plan::plan(&planned.desired, &planned.observed, &intents.assumed(), now);
     let missing = intents.allowances().missing(&plan).flags();
     plan.is_applicable().then(|| missing.iter().map(|flag| format!(" {flag}")).collect())
+}
+
+/// What `apply` or `destroy` would make of these flags.
+fn requested(verb: &str, flags: &str) -> Option<Intents> {
+    let line = [PROGRAM, verb, FILE].map(str::to_owned).into_iter().chain(shlex::split(flags)?);
+    match Arguments::try_parse_from(line).ok()?.command {
+        Command::Apply(arguments) => Some(arguments.intents),
+        Command::Destroy(arguments) => Some(Apply::from(arguments).intents),
+        _ => None,
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{plan::Against, world::recording::Recording};
+    use crate::{
+        plan::{Against, Ending, Intent, Restore},
+        world::recording::Recording,
+    };
 
     #[test]
     fn a_command_gets_the_stack_the_connection_and_its_allowances() {
@@ -204,20 +158,59 @@ mod tests {
         let apply = "etcdctl-stack apply 'my stack.toml' --context eu";
         let replace =
             format!("`{apply} --replace quickstart-1 --allow-data-loss data-quickstart-1` rebuilds it");
-        for advice in
-            ["--replace quickstart-1", "apply FILE --replace quickstart-1", "apply --replace quickstart-1"]
-        {
-            assert_eq!(whole(&format!("`{advice}` rebuilds it")), replace);
-        }
+        assert_eq!(whole(&format!("{} rebuilds it", plan::Command::replace("quickstart-1"))), replace);
         assert_eq!(whole(&replace), replace);
         assert_eq!(
-            whole("`--restore a.db`"),
+            whole(&plan::Command::restore("a.db").to_string()),
             format!("`{apply} --restore a.db --allow-downtime --allow-rollback`")
         );
         assert_eq!(whole("`kubectl delete node a`"), "`kubectl --context eu delete node a`");
-        assert_eq!(whole("`backups FILE`"), "`etcdctl-stack backups 'my stack.toml' --context eu`");
+        assert_eq!(
+            whole("`etcdctl-stack backups FILE`"),
+            "`etcdctl-stack backups 'my stack.toml' --context eu`"
+        );
         let mentions =
             "`apply`, `--replace`, `--replace NAME`, `--restore previous`, `kubectl uncordon`, `plan FILES`";
         assert_eq!(whole(mentions), mentions);
+        let operations = "`--restore a.db`, `--replace quickstart-1`, `--recover`, `apply --restart`";
+        assert_eq!(whole(operations), operations);
+    }
+
+    #[test]
+    fn a_command_that_is_typed_requests_what_it_was_built_from() {
+        let (none, restore) = (Intent::default, |typed: &str| Some(Restore::unread(typed.to_owned())));
+        let take = ["StatefulSet/orders:spec.replicas@my tool".parse().unwrap()].into();
+        for intent in [
+            Intent {
+                replace: ["a-1".into(), "a-2".into()].into(),
+                maintain: true,
+                restart: true,
+                take,
+                ..none()
+            },
+            Intent {
+                restore: Some(Restore::Survivors),
+                allow_new_certificates: true,
+                adopt_restored: true,
+                ..none()
+            },
+            Intent {
+                restore: restore("/it's mine/a.db"),
+                remove: ["b31c".parse().unwrap()].into(),
+                ..none()
+            },
+            Intent {
+                restore: restore("@7"),
+                prefix: "-a b".parse().ok(),
+                overwrite: true,
+                abandon: true,
+                ..none()
+            },
+            Intent { end: Some(Ending::Destroy), skip_snapshot: true, ..none() },
+        ] {
+            let printed = plan::Command::apply(intent.clone()).to_string();
+            let (verb, flags) = verb_and_flags(printed.trim_matches('`'), FILE).unwrap();
+            assert_eq!(requested(verb, flags).map(|typed| typed.assumed()), Some(intent), "{printed}");
+        }
     }
 }

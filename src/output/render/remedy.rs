@@ -1,7 +1,10 @@
 //! What to do next about a cluster that is not well.
 
 use super::style::{Style, plain};
-use crate::{plan::Remedy, value::shell::quoted};
+use crate::{
+    plan::Remedy,
+    value::shell::{quoted, with_stack},
+};
 
 /// As whole lines. A command has one to itself, however long: it is meant to be copied.
 pub fn remedy(remedy: &Remedy, target: &str, style: Style) -> String {
@@ -11,7 +14,7 @@ pub fn remedy(remedy: &Remedy, target: &str, style: Style) -> String {
     let command = |command: String, purpose: &str| {
         format!("Next: {}\n{}\n", plain(&command), style.wrap("      ", 6, purpose))
     };
-    let words = |first: &str, text: &str| style.line(first, 6, &text.replace(" FILE", &format!(" {target}")));
+    let words = |first: &str, text: &str| style.line(first, 6, &with_stack(text, target));
     match remedy {
         Remedy::Apply { flags, purpose } => {
             let flags: String = flags.iter().map(|flag| format!(" {flag}")).collect();
