@@ -3,7 +3,7 @@
 //! `make texts` prints the page, so that it can be reviewed from top to bottom. The
 //! texts themselves stand where their numbers are.
 
-use std::{fs, io::Write as _, path::Path};
+use std::{fs, io::Write as _, path::Path, process::Command};
 
 use proc_macro2::{Delimiter, TokenStream, TokenTree};
 
@@ -32,10 +32,13 @@ const COMMENTS: &[&str] =
 
 /// Each text of a file, in its order.
 fn texts(path: &str, source: &str) -> Vec<String> {
+    literals(path, source).into_iter().filter(|text| is_for_people(text)).collect()
+}
+
+fn literals(path: &str, source: &str) -> Vec<String> {
     let tokens: TokenStream = source.parse().expect("Rust");
     let mut found = Vec::new();
     collect(tokens, COMMENTS.iter().any(|file| path.starts_with(file)), &mut found);
-    found.retain(|text| is_for_people(text));
     found
 }
 
@@ -125,6 +128,64 @@ fn one_word_stands_for_one_idea() {
         })
         .collect();
     assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
+}
+
+/// Everything in backquotes, with its file.
+fn quoted() -> Vec<(String, String)> {
+    let mut files = Vec::new();
+    sources(Path::new("src"), &mut files);
+    let mut all = Vec::new();
+    for (path, source) in files {
+        for text in literals(&path, &source) {
+            all.extend(text.split('`').skip(1).step_by(2).map(|words| (path.clone(), words.to_owned())));
+        }
+    }
+    all
+}
+
+#[test]
+fn a_command_has_one_spelling() {
+    let mut wrong = quoted();
+    wrong.retain(|(path, words)| {
+        let lacks_program =
+            words.split(' ').any(|word| word == "FILE") && !words.starts_with("etcdctl-stack ");
+        // These can build a `Command`.
+        let is_spelt_out =
+            ["src/plan", "src/report", "src/engine"].iter().any(|group| path.starts_with(group))
+                && ["plan", "apply", "destroy"].iter().any(|verb| words.contains(&format!("{verb} FILE -")));
+        lacks_program || is_spelt_out
+    });
+    assert!(wrong.is_empty(), "{wrong:#?}");
+}
+
+/// What someone would type for a word of a command. No file can be below `/dev/null`.
+fn typed(word: &str) -> &str {
+    match word {
+        "KIND/NAME" => "Secret/orders",
+        "ID" | "{revision}" => "7",
+        "CHART" => "bitnami/etcd",
+        "{next}" => "history",
+        _ if word.contains(['{', '.']) || word == "FILE" => "/dev/null/orders",
+        _ => word,
+    }
+}
+
+#[test]
+fn every_command_is_accepted_as_it_is_printed() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let is_refused = |line: &str| {
+        let mut tool = Command::new(env!("CARGO_BIN_EXE_etcdctl-stack"));
+        // A single word only names a command.
+        tool.args(line.split(' ').map(typed)).args((!line.contains(' ')).then_some("--help"));
+        tool.current_dir(&folder).env_clear().env("ESTACK_KUBECONFIG", "/dev/null/kubeconfig");
+        String::from_utf8_lossy(&tool.output().expect("the tool starts").stderr).contains("try '--help'")
+    };
+    assert!(["plot", "status FILE --recover", "apply FILE --prefix a"].into_iter().all(is_refused));
+    let mut commands = quoted();
+    commands.retain(|(_, words)| words.starts_with("etcdctl-stack "));
+    assert!(commands.len() > 80, "{commands:?}");
+    commands.retain(|(_, words)| is_refused(&words["etcdctl-stack ".len()..]));
+    assert!(commands.is_empty(), "{commands:#?}");
 }
 
 #[test]

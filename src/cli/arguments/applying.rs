@@ -259,3 +259,17 @@ pub struct Unlock {
     #[arg(long, value_name = "HOLDER")]
     pub force_unlock_of: Option<String>,
 }
+
+#[cfg(test)]
+mod tests {
+    use clap::Parser as _;
+
+    use crate::cli::arguments::{Arguments, Command};
+
+    #[test]
+    fn a_run_gets_values_without_the_quotes_of_a_shell() {
+        let typed = ["etcdctl-stack", "apply", "--restore", "my file.db", "--prefix", "it's"];
+        let Command::Apply(arguments) = Arguments::parse_from(typed).command else { panic!("it is `apply`") };
+        assert_eq!(arguments.for_each_run()[2..], ["--restore=my file.db", "--prefix=it's"]);
+    }
+}
