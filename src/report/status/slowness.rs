@@ -28,9 +28,14 @@ const SHORT: u64 = 90;
 pub fn add(status: &mut ClusterStatus, roster: &Roster<'_>, stack: &Stack) {
     let measured = status.members.iter().filter_map(|member| Some((member, member.performance.as_ref()?)));
     let measured: Vec<(&MemberStatus, &Performance)> = measured.collect();
-    let (disk, link) = (disk(&measured), link(&measured, &status.members));
-    let urgent: Vec<String> =
-        elections(&measured).into_iter().chain(memory(&measured, roster, stack)).collect();
+    let short = memory(&measured, roster, stack);
+    // A member without memory waits for its own pages, which its figures and the others' cannot tell from a
+    // slow disk or link. All members have the same limit, and the same data.
+    let is_starved =
+        short.is_some() || status.members.iter().any(|member| member.killed_for_memory.is_some());
+    let (disk, link) =
+        if is_starved { (None, None) } else { (disk(&measured), link(&measured, &status.members)) };
+    let urgent: Vec<String> = elections(&measured).filter(|_| !is_starved).into_iter().chain(short).collect();
     match disk {
         Some((true, line)) => status.attention.push(line),
         Some((false, line)) => status.notes.push(line),
@@ -75,7 +80,12 @@ fn disk(measured: &Measured<'_>) -> Option<(bool, String)> {
 }
 
 fn link(measured: &Measured<'_>, all: &[MemberStatus]) -> Option<String> {
-    let name = |id| all.iter().find(|member| member.id == Some(id)).map(|member| &member.name);
+    // While a member is down, etcd records the last round trip to it again and again.
+    let name = |id| {
+        all.iter()
+            .find(|member| member.id == Some(id) && member.healthy == Some(true))
+            .map(|member| &member.name)
+    };
     let links = measured.iter().flat_map(|(member, figures)| {
         let trips = figures.round_trip.iter();
         trips.filter_map(|(id, latency)| Some((above(latency, ROUND_TRIP)?, &member.name, name(*id)?)))

@@ -20,7 +20,11 @@ fn histogram(name: &str, fast: u32, slow: u32, over: f64) -> String {
 }
 
 fn status(page: &str, recent: Option<Recent>) -> ClusterStatus {
-    let (mut world, mut vitals) = (World::founded(), Vitals::of_metrics(page));
+    status_in(World::founded(), page, recent)
+}
+
+fn status_in(mut world: World, page: &str, recent: Option<Recent>) -> ClusterStatus {
+    let mut vitals = Vitals::of_metrics(page);
     vitals.performance.recent = recent;
     world.reading().vitals.insert("orders-1".into(), Ok(vitals));
     world.pods()[1].counted.insert("limits.memory".into(), Quantity::mebi(100));
@@ -61,4 +65,22 @@ fn elections_only_count_if_the_log_shows_that_they_are_recent() {
     };
     assert_eq!(after(3), "");
     assert!(after(4).starts_with("the leader has changed 4 times in the last 15 minutes"));
+}
+
+#[test]
+fn neither_disk_nor_network_is_blamed_for_a_member_that_lacks_memory_or_is_down() {
+    let slow = histogram(TRIP, 10, 50, 0.2048) + &histogram(FSYNC, 900, 100, 0.016);
+    let blamed = |world: World, more: &str| {
+        let said = status_in(world, &format!("{slow}{more}"), None).notes.concat();
+        ["the disk of", "the link from"].map(|words| said.contains(words))
+    };
+    assert_eq!(blamed(World::founded(), ""), [true, true]);
+    let full = "go_memstats_sys_bytes 1e8\ngo_memstats_heap_released_bytes 0\n";
+    assert_eq!(blamed(World::founded(), full), [false, false]);
+    let mut killed = World::founded();
+    killed.pods()[2].killed_for_memory = Some(NOW);
+    assert_eq!(blamed(killed, ""), [false, false]);
+    let mut down = World::founded();
+    down.reading().statuses.insert("orders-2".into(), Err("connection refused".into()));
+    assert_eq!(blamed(down, ""), [true, false]);
 }
