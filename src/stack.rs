@@ -27,6 +27,7 @@ mod shared;
 mod source;
 mod syntax;
 mod walk;
+mod yaml;
 
 use serde_json::Value;
 

@@ -84,7 +84,7 @@ impl Broken<'_> {
                     .help(format!("write `[{name}]`"));
             }
             message if message.starts_with("key with no value") => {
-                let key = shown.split_whitespace().next().unwrap_or_default();
+                let key = shown.split_whitespace().next().unwrap_or_default().trim_end_matches(':');
                 f.syntax(span.clone(), message).label("`=` is missing").help(format!("write `{key} = ...`"));
             }
             message => match self.bare_value(line).filter(|_| is_about_values(message)) {

@@ -39,6 +39,9 @@ pub(super) fn walk(name: &str, text: &str) -> (Value, Finder) {
     let lone_return = invisible::lone_returns(text).next();
     let text = &*with_line_feeds(text);
     let (tree, syntax_errors) = DeTable::parse_recoverable(text);
+    if let Some(finder) = syntax_errors.first().and_then(|_| super::yaml::mistaken(name, text)) {
+        return (walk(name, "").0, finder);
+    }
     let mut recorder = Recorder { text, lines: Lines::of(text), keys: BTreeMap::new() };
     recorder.table("", tree.get_ref());
     let Recorder { lines, keys, .. } = recorder;
