@@ -2,7 +2,7 @@
 
 use std::{future::Future, io, process::ExitCode};
 
-use clap::{CommandFactory, Parser};
+use clap::{CommandFactory, FromArgMatches, Parser};
 
 mod approval;
 mod arguments;
@@ -48,10 +48,11 @@ pub fn main() -> ExitCode {
     if let Some(error) = with_one_dash(std::env::args_os(), &Arguments::command()) {
         return printed(&error);
     }
-    let arguments = match Arguments::try_parse() {
-        Ok(arguments) => arguments,
-        Err(error) => return usage(error),
-    };
+    let arguments =
+        match arguments::grouped().try_get_matches().and_then(|typed| Arguments::from_arg_matches(&typed)) {
+            Ok(arguments) => arguments,
+            Err(error) => return usage(error),
+        };
     let output = Output::new(&arguments.global);
     let exit = run(arguments, &output).unwrap_or_else(|exit| exit);
     ExitCode::from(exit.code())
@@ -60,7 +61,7 @@ pub fn main() -> ExitCode {
 /// Help and version are answers; anything else is an error with code 1, not
 /// clap's 2, which would read as "there are changes".
 fn usage(mut error: clap::Error) -> ExitCode {
-    advise(&mut error);
+    advise(&mut error, Arguments::command());
     printed(&error)
 }
 

@@ -16,6 +16,7 @@ mod backing_up;
 mod commenting;
 mod connecting;
 mod creating;
+mod groups;
 mod guarding;
 mod inspecting;
 mod intents;
@@ -28,6 +29,7 @@ pub use backing_up::{Backup, Backups, Changes, Drill, Folder, Image, OfMembers, 
 pub use commenting::{Approved, Comment, On, PullRequest, When};
 pub use connecting::{Attached, Connect};
 pub use creating::Init;
+pub use groups::grouped;
 pub use guarding::Guard;
 pub use inspecting::{Check, Document, History, Schema, Status, StatusFormat};
 pub use intents::{End, Intents};
@@ -58,9 +60,8 @@ Start with:
 /// It shows what would change, in what order, and how many members the cluster can
 /// lose at every step. `apply` does exactly that, or stops and tells you why.
 ///
-/// A stack is one etcd cluster with its Kubernetes objects, and a stack file describes it. In the
-/// output, a claim is a PVC and an authority is a CA. An allowance is an --allow flag: your consent
-/// to a step that deletes data or causes downtime.
+/// A stack is one etcd cluster with its Kubernetes objects, and a stack file describes it. An
+/// allowance is an --allow flag: your consent to a step that deletes data or causes downtime.
 ///
 /// Some flags can also be set in the environment: ESTACK_CONTEXT, ESTACK_KUBECONFIG,
 /// ESTACK_PARALLELISM, ESTACK_STEP_TIMEOUT, ESTACK_LOCK_TIMEOUT and ESTACK_SNAPSHOT_DIR.
@@ -413,11 +414,14 @@ Exits with 0 if all of it could be read, and with 1 if not.")]
     ///
     /// Shows when each snapshot was saved, its revision and size, and when it last passed a trial
     /// restore. With a continuous backup, also shows which times can be restored. Needs no cluster.
-    #[command(after_help = "\
+    #[command(
+        visible_alias = "snapshots",
+        after_help = "\
 Examples:
   etcdctl-stack backups orders.toml
   etcdctl-stack backups orders.toml --max-age 26h    for a cron job: exit with 2 if backups stopped
-  etcdctl-stack backups orders.toml --json | jq -r '.[0].path'")]
+  etcdctl-stack backups orders.toml --json | jq -r '.[0].path'"
+    )]
     Backups(Backups),
     /// Show which keys were written or deleted, and how to put them back
     ///
@@ -434,7 +438,7 @@ Examples:
     ///
     /// Scheduled backups and the guard run this image. Push it to your registry, and name it in
     /// `backup.image` or `guard.image`. It holds this program, its libraries if it is dynamically
-    /// linked, and the certificate authorities that this machine trusts. Needs Linux, and the nodes
+    /// linked, and the CAs that this machine trusts. Needs Linux, and the nodes
     /// need the same architecture as this machine.
     #[command(after_help = "\
 Examples:

@@ -1,6 +1,6 @@
 //! Flags and commands that people know from other tools.
 
-use crate::{err, folder, run};
+use crate::{err, folder, out, run};
 
 #[test]
 fn flags_of_other_tools_are_answered_with_advice() {
@@ -19,18 +19,27 @@ fn flags_of_other_tools_are_answered_with_advice() {
         (&["release", "good.toml", "--skip-snapshot"], "only `plan`, `apply` and `destroy` accept it"),
         (&["unlock", "good.toml", "--force"], "`--force-unlock-of HOLDER`"),
         (&["unlock", "-force", "good.toml"], "`--force-unlock-of HOLDER`"),
-        (&["destroy", "good.toml", "--dry-run"], "`plan FILE --destroy`"),
+        (&["destroy", "good.toml", "--dry-run"], "`etcdctl-stack plan FILE --destroy`"),
         (&["destroy", "good.toml", "--yes"], "tip: `--auto-approve`"),
         (&["backup", "good.toml", "-o", "a.db"], "`--snapshot-dir`"),
         (&["status", "good.toml", "-o", "json"], "use `--json`"),
         (&["init", "new.toml", "--values", "a.yaml"], "--from VALUES --chart CHART"),
-        (&["down", "good.toml"], "use `destroy FILE`"),
-        (&["apply", "good.toml", "--destroy"], "`destroy FILE`"),
+        (&["down", "good.toml"], "use `etcdctl-stack destroy FILE`"),
+        (&["apply", "good.toml", "--destroy"], "`etcdctl-stack destroy FILE`"),
         (&["restart", "good.toml"], "apply orders.toml --restart"),
+        (&["undo"], "tip: `etcdctl-stack changes FILE`"),
+        (&["pause"], "tip: `etcdctl-stack guard pause FILE`"),
+        (&["suspend"], "tip: `etcdctl-stack guard pause FILE`"),
+        (&["resume"], "tip: `etcdctl-stack guard resume FILE`"),
+        (&["guard", "stop"], "`guard pause`"),
+        (&["restore"], "without `--prefix`, the whole cluster"),
+        (&["list"], "`etcdctl-stack status -A`"),
+        (&["version"], "`etcdctl-stack --version`"),
+        (&["snapshot", "save"], "`etcdctl-stack backup FILE`"),
         (&["scale", "good.toml"], "change `members`"),
-        (&["force-unlock", "good.toml"], "use `unlock FILE`"),
-        (&["logs", "good.toml"], "use `history FILE`"),
-        (&["plan", "good.toml", "--lock-timeout", "5m"], "`apply FILE --lock-timeout 5m`"),
+        (&["force-unlock", "good.toml"], "use `etcdctl-stack unlock FILE`"),
+        (&["logs", "good.toml"], "use `etcdctl-stack history FILE`"),
+        (&["plan", "good.toml", "--lock-timeout", "5m"], "`etcdctl-stack apply FILE --lock-timeout 5m`"),
         (&["connect", "good.toml", "etcdctl", "get", "a"], "put `--` before the command"),
         (&["plan", "good.toml", "--target", "Service/orders"], "a plan always covers the whole stack"),
         (&["plan", "good.toml", "--only", "Service/orders"], "a plan always covers the whole stack"),
@@ -62,6 +71,40 @@ fn flags_of_other_tools_are_answered_with_advice() {
 }
 
 #[test]
+fn only_a_misspelt_word_gets_a_suggestion_and_the_usage_stays_the_same() {
+    for (arguments, suggested, usage) in [
+        (&["apply", "--recovr"][..], Some("'--recover'"), "apply [OPTIONS] [FILE]..."),
+        (&["apply", "--restart", "--recreate"], None, "apply [OPTIONS] [FILE]..."),
+        (&["guard", "pause", "--long"], None, "guard pause [OPTIONS] [FILE]"),
+        (&["aplpy"], Some("'apply'"), "[OPTIONS] <COMMAND>"),
+        (&["desktop"], None, "[OPTIONS] <COMMAND>"),
+    ] {
+        let said = err(&run(folder().path(), arguments));
+        assert!(suggested.map_or(!said.contains("similar"), |word| said.contains(word)), "{said}");
+        assert!(said.contains(&format!("Usage: etcdctl-stack {usage}")), "{said}");
+    }
+}
+
+#[test]
+fn help_has_the_commands_in_groups_and_the_flags_of_a_restore_together() {
+    let help = out(&run(folder().path(), &["-h"]));
+    let listed = help.lines().skip_while(|line| !line.starts_with("Usage:")).skip(1);
+    let listed =
+        listed.take_while(|line| *line != "Options:").filter_map(|line| line.trim().split("  ").next());
+    assert_eq!(
+        listed.filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" "),
+        "Start: init check Change: plan apply show destroy release unlock Look: status history probe connect Back up: \
+         backup backups drill changes Automate: guard comment approved record image Other: schema man completions help"
+    );
+    let help = out(&run(folder().path(), &["apply", "-h"]));
+    let heading = |flag: &str| {
+        help.split("\n\n").find(|part| part.contains(&format!("\n      --{flag}")))?.lines().next()
+    };
+    assert_eq!(["restore", "prefix", "recover", "stop-first"].map(heading), [Some("Restoring:"); 4]);
+    assert_eq!(["verify", "abandon", "skip-snapshot"].map(heading), [Some("Planning:"); 3]);
+}
+
+#[test]
 fn a_wrong_value_gets_no_advice_about_the_flag() {
     let said = err(&run(folder().path(), &["plan", "good.toml", "--remove", "orders-1"]));
     assert!(said.contains("not a member ID") && !said.contains("tip:"), "{said}");
@@ -78,6 +121,8 @@ fn flags_of_other_tools_that_mean_the_same_are_accepted() {
     let table = [
         &["plan", "good.toml", "--refresh-only"][..],
         &["diff", "good.toml"],
+        &["plan", "good.toml", "--replace-lost-ca"],
+        &["snapshots", "-n", "good"],
         &["plan", "good.toml", "--no-color", "--detailed-exitcode", "--parallelism", "3"],
         &["apply", "good.toml", "--auto-approve", "--lock-timeout", "1s"],
         &["unlock", "good.toml"],

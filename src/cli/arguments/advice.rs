@@ -13,20 +13,43 @@ use crate::plan::OPERATIONS;
 
 /// Puts advice into the error where there is any, instead of flags that are merely
 /// spelled alike.
-pub fn advise(error: &mut Error) {
+pub fn advise(error: &mut Error, mut command: Command) {
+    command.build();
+    // clap's usage has the flags that were typed and the one that it suggests, as if they were required.
+    let usage = error.get(ContextKind::Usage).map(ToString::to_string).unwrap_or_default();
+    for word in usage.split_whitespace().skip(2) {
+        command = command.find_subcommand(word).cloned().unwrap_or(command);
+    }
     // Any other error is about a flag that this command does accept.
-    if !matches!(error.kind(), ErrorKind::UnknownArgument | ErrorKind::InvalidSubcommand) {
-        return;
+    let unknown = match error.kind() {
+        ErrorKind::UnknownArgument => ContextKind::InvalidArg,
+        ErrorKind::InvalidSubcommand => ContextKind::InvalidSubcommand,
+        _ => return,
+    };
+    error.insert(ContextKind::Usage, ContextValue::StyledStr(command.render_usage()));
+    let typed = error.get(unknown).map(ToString::to_string).unwrap_or_default();
+    let typed = typed.split([' ', '=']).next().unwrap_or_default();
+    let advice = in_command(command.get_name(), typed);
+    for kind in [ContextKind::SuggestedArg, ContextKind::SuggestedSubcommand] {
+        let mut alike = match error.remove(kind) {
+            Some(ContextValue::String(one)) => vec![one],
+            Some(ContextValue::Strings(all)) => all,
+            _ => continue,
+        };
+        alike.retain(|known| advice.is_none() && is_misspelt(typed, known));
+        if !alike.is_empty() {
+            error.insert(kind, ContextValue::Strings(alike));
+        }
     }
-    let typed = [ContextKind::InvalidArg, ContextKind::InvalidSubcommand].into_iter().find_map(|kind| {
-        let Some(ContextValue::String(typed)) = error.get(kind) else { return None };
-        in_command(&command(error), typed.split([' ', '=']).next()?)
-    });
-    let Some(text) = typed.or_else(|| without_dashes(error)) else { return };
-    for spelled_alike in [ContextKind::SuggestedArg, ContextKind::SuggestedSubcommand] {
-        error.remove(spelled_alike);
+    if let Some(text) = advice {
+        error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![StyledStr::from(text)]));
     }
-    error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![StyledStr::from(text)]));
+}
+
+/// clap also suggests other words that share a few letters: `history` for `list`.
+fn is_misspelt(typed: &str, known: &str) -> bool {
+    let [typed, known] = [typed, known].map(|word| word.trim_start_matches('-'));
+    known.contains(typed) || strsim::damerau_levenshtein(typed, known) <= 1 + typed.len() / 8
 }
 
 /// Terraform's flags, which begin with one dash: `-out=plan` would be read as
@@ -91,23 +114,16 @@ fn is_flag(command: &Command, name: &str) -> bool {
     name == "help" || own() || command.get_subcommands().any(|inner| is_flag(inner, name))
 }
 
-/// A command for `connect` whose `--` was forgotten.
-fn without_dashes(error: &Error) -> Option<&'static str> {
-    let Some(ContextValue::String(typed)) = error.get(ContextKind::InvalidArg) else { return None };
-    (command(error) == "connect" && !typed.starts_with('-'))
-        .then_some("put `--` before the command: `etcdctl-stack connect orders.toml -- etcdctl get a`")
-}
-
-/// The command that an error is about, as its usage shows it.
-fn command(error: &Error) -> String {
-    let usage = error.get(ContextKind::Usage).map(ToString::to_string).unwrap_or_default();
-    usage.split_whitespace().nth(2).unwrap_or_default().to_owned()
-}
-
 /// The same flag means something else to each command.
 fn in_command(command: &str, typed: &str) -> Option<&'static str> {
     match (command, typed) {
         ("plan" | "apply", _) => alternative(typed),
+        ("connect", word) if !word.starts_with('-') => {
+            Some("put `--` before the command: `etcdctl-stack connect orders.toml -- etcdctl get a`")
+        }
+        ("guard", word) if !word.starts_with('-') => {
+            Some("use `guard pause` or `guard resume`; `etcdctl-stack status FILE` shows the guard")
+        }
         ("unlock", "--force" | "--yes" | "-y") => Some("`--force-unlock-of HOLDER` does not ask"),
         ("destroy" | "release", "--force" | "--yes" | "-y") => Some("`--auto-approve` does not ask"),
         ("destroy", "--dry-run") => Some("`etcdctl-stack plan FILE --destroy` shows what it would do"),
@@ -194,7 +210,11 @@ fn alternative(typed: &str) -> Option<&'static str> {
         }
         "state" | "workspace" => NO_STATE,
         "--wait" | "--timeout" => "apply always waits; `--step-timeout 10m` limits each wait",
-        "--resume" | "--continue" | "resume" | "continue" => {
+        "resume" | "unpause" | "wake" => {
+            "`etcdctl-stack guard resume FILE` lets a paused guard repair again; `etcdctl-stack apply FILE` resumes an \
+             interrupted run, and wakes the members once `hibernate` is removed from the stack file"
+        }
+        "--resume" | "--continue" | "continue" => {
             "apply resumes by itself: `etcdctl-stack apply orders.toml`"
         }
         "--no-snapshot" | "--skip-backup" | "--no-backup" => "use `--skip-snapshot`",
@@ -226,18 +246,35 @@ fn alternative(typed: &str) -> Option<&'static str> {
         "compact" | "defrag" | "defragment" | "maintain" => {
             "`etcdctl-stack apply FILE --maintain` compacts and defragments the databases"
         }
-        "pause" | "stop" | "suspend" | "hibernate" => {
-            "set `hibernate = true` under `[cluster]`, then `apply`"
+        "pause" | "suspend" => {
+            "`etcdctl-stack guard pause FILE` pauses the guard's repairs. To stop etcd itself and keep its data, set \
+             `hibernate = true` under `[cluster]`, then `apply`"
+        }
+        "stop" | "hibernate" => {
+            "to stop etcd and keep its data, set `hibernate = true` under `[cluster]`, then `apply`"
         }
         "recover" | "--force-new-cluster" => {
             "`etcdctl-stack apply FILE --recover` brings back a cluster that has lost most of its members"
         }
         "restore" => {
-            "`etcdctl-stack apply FILE --restore SNAPSHOT` restores a snapshot; `--restore previous` undoes it"
+            "`etcdctl-stack plan FILE --restore SNAPSHOT --prefix PREFIX` plans putting some keys back while the cluster \
+             serves; without `--prefix`, the whole cluster stops and goes back to the snapshot"
         }
-        "rollback" | "undo" => {
-            "revert the stack file, then `plan` and `apply`; to roll back data, use `etcdctl-stack apply FILE --restore SNAPSHOT`"
+        "rollback" | "undo" | "revert" | "--rollback" | "--undo" | "--revert" => {
+            "`etcdctl-stack changes FILE` shows which keys were written or deleted, and how to put them back. To undo \
+             an apply, revert the stack file and apply again; to undo a restore, use `--restore previous`"
         }
+        "list" | "ls" | "stacks" => {
+            "`etcdctl-stack status -A` lists the stacks, `etcdctl-stack status FILE` the members of one, and \
+             `etcdctl-stack backups FILE` its snapshots"
+        }
+        "snapshot" | "save" => {
+            "`etcdctl-stack backup FILE` saves a snapshot, and `etcdctl-stack backups FILE` lists them"
+        }
+        "version" => {
+            "`etcdctl-stack --version` prints this tool's version, and `etcdctl-stack status FILE` etcd's"
+        }
+        "create" | "new" => "`etcdctl-stack init orders.toml` creates a file to start from",
         "log" | "logs" | "audit" | "runs" => "use `etcdctl-stack history FILE`",
         "up" | "deploy" | "install" | "upgrade" => "use `etcdctl-stack apply FILE`",
         "preview" => "use `etcdctl-stack plan FILE`, or `etcdctl-stack plan FILE --json` for programs",

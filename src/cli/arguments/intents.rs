@@ -15,6 +15,9 @@ use crate::{
     world::observed::journal::Ending,
 };
 
+const RESTORING: &str = "Restoring";
+const ANY_PLAN: &str = "Planning";
+
 /// What cannot be combined with `--destroy`, `--release` or `--drift`.
 pub fn operations() -> impl Iterator<Item = &'static str> {
     OPERATIONS.iter().map(|one| one.name)
@@ -43,7 +46,7 @@ pub struct Intents {
     ///
     /// For a stack whose CA's Secret was deleted, if no backup has it. Every certificate is
     /// issued again, and running members restart together. Does nothing if no CA is lost.
-    #[arg(long)]
+    #[arg(long, visible_alias = "replace-lost-ca")]
     pub allow_new_certificates: bool,
     /// Remove an unknown member, which does not belong to the stack, by its ID; can be repeated
     ///
@@ -84,22 +87,22 @@ pub struct Intents {
     /// If there is no cluster yet, it is created with that data. Otherwise the snapshot is sent to
     /// Kubernetes, all members stop, and etcd is unavailable until the first member has started again.
     /// The old data stays on the volumes, and `--restore previous` returns to it.
-    #[arg(long, value_name = "SNAPSHOT|@POINT|latest|previous")]
+    #[arg(long, help_heading = RESTORING, value_name = "SNAPSHOT|@POINT|latest|previous")]
     pub restore: Option<Asked>,
     /// With --restore: only put back the missing keys with this prefix, while the cluster serves
     ///
     /// A revision that etcd still has needs no backup: `changes` finds it. Keys with a lease are left
     /// alone. Write \xNN for any byte, and \\ for a backslash.
-    #[arg(long, requires = "restore", value_name = "PREFIX", allow_hyphen_values = true, value_parser = prefix)]
+    #[arg(long, help_heading = RESTORING, requires = "restore", value_name = "PREFIX", allow_hyphen_values = true, value_parser = prefix)]
     pub prefix: Option<Key>,
     /// With --prefix: also reset keys that have changed, and delete newer ones
-    #[arg(long, requires = "prefix")]
+    #[arg(long, help_heading = RESTORING, requires = "prefix")]
     pub overwrite: bool,
     /// With --prefix: leave keys alone that have changed after this revision; a plan prints it
-    #[arg(long, requires = "restore", value_name = "REVISION", value_parser = clap::value_parser!(i64).range(1..i64::MAX))]
+    #[arg(long, help_heading = RESTORING, requires = "restore", value_name = "REVISION", value_parser = clap::value_parser!(i64).range(1..i64::MAX))]
     pub planned_at: Option<i64>,
     /// With --restore: show which keys it changes; this downloads the snapshot
-    #[arg(long, requires = "restore")]
+    #[arg(long, help_heading = RESTORING, requires = "restore")]
     pub keys: bool,
     /// Recover a cluster without a quorum from what its members and their volumes still have
     ///
@@ -107,24 +110,24 @@ pub struct Intents {
     /// volumes, and restores the newest data, unless an existing snapshot is newer. Writes that none of them
     /// has are gone. Allowed once too many members are lost, or none has served for two minutes. Refused
     /// while the cluster may be serving.
-    #[arg(long, conflicts_with_all = ["restore", "skip_snapshot"])]
+    #[arg(long, help_heading = RESTORING, conflicts_with_all = ["restore", "skip_snapshot"])]
     pub recover: bool,
     /// Do not save a snapshot before a restore, or before members or data are deleted
-    #[arg(long)]
+    #[arg(long, help_heading = ANY_PLAN)]
     pub skip_snapshot: bool,
     /// In a restore, stop the members before the snapshot is sent
     ///
     /// For a namespace or node that has no room for another pod beside the members. The cluster is
     /// then also unavailable while the snapshot is on its way.
-    #[arg(long)]
+    #[arg(long, help_heading = RESTORING)]
     pub stop_first: bool,
     /// Do not resume an unfinished run; drop its one-time operations
-    #[arg(long)]
+    #[arg(long, help_heading = ANY_PLAN)]
     pub abandon: bool,
     /// Check every object with the API server, and TLS on every member's peer port, even if nothing has changed since the last apply
     ///
     /// Shows what newer policies and webhooks would change.
-    #[arg(long)]
+    #[arg(long, help_heading = ANY_PLAN)]
     pub verify: bool,
     #[command(flatten)]
     pub allowed: Allowed,
@@ -155,7 +158,7 @@ pub struct Allowed {
 #[command(next_help_heading = "Allowances")]
 pub struct Deletion {
     /// Allow the data of these PVCs to be deleted or put at risk: the names from the plan, or `all`
-    #[arg(long, value_name = "CLAIM,...|all", value_delimiter = ',')]
+    #[arg(long, value_name = "PVC,...|all", value_delimiter = ',')]
     pub allow_data_loss: Vec<String>,
     /// Allow these objects to be deleted, although they cannot be recreated as they are
     ///
@@ -247,7 +250,7 @@ impl Intents {
     pub fn single_stack_flag(&self) -> Option<String> {
         let Deletion { allow_data_loss: claims, allow_delete } = &self.allowed.deletion;
         let table = [
-            ("--allow-data-loss CLAIM", claims.iter().any(|claim| claim != "all")),
+            ("--allow-data-loss PVC", claims.iter().any(|claim| claim != "all")),
             ("--allow-delete", !allow_delete.is_empty()),
             ("--destroy", self.end == Some(Ending::Destroy)),
             ("--release", self.end == Some(Ending::Release)),
