@@ -39,9 +39,9 @@ const DEADLINE: Duration = Duration::from_millis(500);
 /// Between two writes of one writer. As fast as they can, a few loads at a time
 /// take most of the machine, and prove no more.
 const PAUSE: Duration = Duration::from_millis(120);
-/// After so many calls a client turns to the next member, so that all are
-/// used, also those that came later.
-const CALLS_PER_MEMBER: usize = 16;
+/// After this time a client turns to the next member, so that all are used, also those that came
+/// later. Each turn costs a TLS handshake.
+const PER_MEMBER: Duration = Duration::from_secs(4);
 /// How long a key may stay unreadable at the end.
 const PATIENCE: Duration = Duration::from_secs(60);
 
@@ -227,7 +227,8 @@ impl Load {
         let share = written.len().div_ceil(8).max(1);
         let checks: Vec<_> = written
             .chunks(share)
-            .map(|chunk| runtime.spawn(missing(Arc::clone(&self.shared), chunk.to_vec())))
+            .enumerate()
+            .map(|(caller, chunk)| runtime.spawn(missing(Arc::clone(&self.shared), caller, chunk.to_vec())))
             .collect();
         let refreshed = Arc::clone(&self.shared);
         let looking = runtime.spawn(async move { refreshed.members.keep_looking(|| true).await });
@@ -327,19 +328,20 @@ async fn read(shared: Arc<Shared>, reader: usize) {
             Ok(Ok(entry)) => shared.record().read(writer, &known, entry, caller.name()),
             Ok(Err(_)) | Err(_) => caller.turn(),
         }
-        tokio::time::sleep(PAUSE / 2).await;
+        tokio::time::sleep(PAUSE).await;
     }
 }
 
 /// Those of the keys that are not as they were acknowledged.
-async fn missing(shared: Arc<Shared>, written: Vec<Written>) -> Vec<String> {
-    let mut caller = Caller::new(shared.members.clone(), 0);
+async fn missing(shared: Arc<Shared>, caller: usize, written: Vec<Written>) -> Vec<String> {
+    let mut caller = Caller::new(shared.members.clone(), caller);
     let mut lost = Vec::new();
     for Written { key, value, revision } in written {
         let until = Instant::now() + PATIENCE;
         let entry = loop {
             if let Some(client) = caller.client().await {
-                match tokio::time::timeout(DEADLINE * 10, client.get(key.as_str(), true)).await {
+                // After one linearizable read, the member has every write that is looked for here.
+                match tokio::time::timeout(DEADLINE * 10, client.get(key.as_str(), caller.is_new())).await {
                     Ok(Ok(entry)) => break Some(entry),
                     Ok(Err(_)) | Err(_) => caller.turn(),
                 }

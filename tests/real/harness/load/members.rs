@@ -3,8 +3,9 @@
 
 use std::{
     net::SocketAddr,
+    pin::pin,
     sync::{Arc, Mutex},
-    time::Duration,
+    time::{Duration, Instant},
 };
 
 use etcdctl_stack::{
@@ -21,14 +22,14 @@ use etcdctl_stack::{
     },
     world::observed::Lookup,
 };
-use futures::FutureExt;
+use futures::{AsyncReadExt as _, FutureExt};
 use serde_json::Value;
 use tokio::net::TcpStream;
 
-use super::{CALLS_PER_MEMBER, DEADLINE};
+use super::{DEADLINE, PER_MEMBER};
 use crate::harness::kubernetes::Place;
 
-/// How often the pods are listed.
+/// How often the pods are listed at most.
 const LOOK: Duration = Duration::from_millis(300);
 
 /// The members that are Ready now. Clones share the list.
@@ -87,20 +88,29 @@ impl Members {
         *self.credentials.lock().expect("no panic while held") = Some(now);
     }
 
-    /// Lists the pods again and again.
+    /// Lists the pods whenever one has changed.
     pub async fn keep_looking(&self, resumes: impl Fn() -> bool) {
         while resumes() {
-            self.look().await;
+            let version = self.look().await;
             tokio::time::sleep(LOOK).await;
+            let mut changed = pin!(tokio::time::timeout(LOOK * 20, self.changed(version)));
+            while resumes() && tokio::time::timeout(LOOK, &mut changed).await.is_err() {}
         }
     }
 
-    /// What is known stays when the API server does not answer.
-    async fn look(&self) {
+    /// Returns at the first change after this version of the list, or if there is no way to know.
+    async fn changed(&self, version: Option<String>) -> Option<()> {
+        let path = format!("/api/v1/namespaces/{}/pods?watch=1&resourceVersion={}", self.namespace, version?);
+        let request = http::Request::get(path).body(Vec::new()).expect("a fixed shape");
+        pin!(self.server.request_stream(request).await.ok()?).read_exact(&mut [0]).await.ok()
+    }
+
+    /// Returns the version of the list. What is known stays when the API server does not answer.
+    async fn look(&self) -> Option<String> {
         let path = format!("/api/v1/namespaces/{}/pods?resourceVersion=0", self.namespace);
         let request = http::Request::get(path).body(Vec::new()).expect("a fixed shape");
         let asked = tokio::time::timeout(LOOK * 10, self.server.request::<Value>(request)).await;
-        let Ok(Ok(list)) = asked else { return };
+        let list = asked.ok()?.ok()?;
         let is_member = |member: &Member| {
             let ordinal = member.name.strip_prefix(&format!("{}-", self.names.stack));
             ordinal.is_some_and(|ordinal| ordinal.parse::<usize>().is_ok())
@@ -110,6 +120,7 @@ impl Members {
         let mut ready: Vec<Member> = all.filter(is_member).collect();
         ready.sort();
         *self.ready.lock().expect("no panic while held") = ready;
+        list["metadata"]["resourceVersion"].as_str().map(str::to_owned)
     }
 
     /// The first for this caller, or the one after the named.
@@ -188,24 +199,23 @@ pub struct Caller {
     number: usize,
     /// The member last spoken to.
     last: Option<String>,
-    open: Option<Client>,
-    calls: usize,
+    /// Its connection, and since when it has that.
+    open: Option<(Client, Instant)>,
+    is_new: bool,
 }
 
 impl Caller {
     /// Callers of different numbers begin with different members.
     pub fn new(members: Members, number: usize) -> Caller {
-        Caller { members, number, last: None, open: None, calls: 0 }
+        Caller { members, number, last: None, open: None, is_new: true }
     }
 
     /// A client whose member has just answered, or answered the last call;
     /// nothing, after a moment, when there is none.
     pub async fn client(&mut self) -> Option<Client> {
-        self.calls += 1;
-        if self.calls.is_multiple_of(CALLS_PER_MEMBER) {
-            self.turn();
-        }
-        if let Some(client) = &self.open {
+        self.open.take_if(|(_, since)| since.elapsed() > PER_MEMBER);
+        self.is_new = self.open.is_none();
+        if let Some((client, _)) = &self.open {
             return Some(client.clone());
         }
         let Some(member) = self.members.choose(self.last.as_deref(), self.number) else {
@@ -216,11 +226,16 @@ impl Caller {
         self.last = Some(member.name);
         // So that a connection that does not come about is no ambiguous write.
         if let Ok(Ok(_)) = tokio::time::timeout(DEADLINE, client.status()).await {
-            self.open = Some(client.clone());
+            self.open = Some((client.clone(), Instant::now()));
             return Some(client);
         }
         tokio::time::sleep(LOOK / 10).await;
         None
+    }
+
+    /// Whether the last client has only just connected.
+    pub fn is_new(&self) -> bool {
+        self.is_new
     }
 
     /// Leaves this member; its connection is not used again.
