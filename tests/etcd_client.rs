@@ -199,7 +199,7 @@ async fn an_untrusted_certificate_is_refused_with_the_reason() {
 
     let wrong_ca = Credentials { ca_pem: stranger.credentials().ca_pem, ..world.credentials() };
     let reason = refusal(Client::new(SERVER_NAME, dial(), &wrong_ca)).await;
-    assert!(reason.starts_with("the member's certificate was signed by another authority"), "{reason}");
+    assert!(reason.starts_with("the member's certificate was signed by another CA"), "{reason}");
 
     let reason = refusal(Client::new("payments-0.elsewhere", dial(), &world.credentials())).await;
     assert!(reason.starts_with("the member's certificate is for different names"), "{reason}");

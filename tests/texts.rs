@@ -3,7 +3,7 @@
 //! `make texts` prints the page, so that it can be reviewed from top to bottom. The
 //! texts themselves stand where their numbers are.
 
-use std::{fs, io::Write as _, path::Path, process::Command};
+use std::{fs, io::Write as _, path::Path, process::Command, sync::LazyLock};
 
 use proc_macro2::{Delimiter, TokenStream, TokenTree};
 
@@ -31,10 +31,6 @@ const COMMENTS: &[&str] =
     &["src/cli/arguments", "src/cli.rs", "src/stack/file.rs", "src/output/render/json", "src/world/step"];
 
 /// Each text of a file, in its order.
-fn texts(path: &str, source: &str) -> Vec<String> {
-    literals(path, source).into_iter().filter(|text| is_for_people(text)).collect()
-}
-
 fn literals(path: &str, source: &str) -> Vec<String> {
     let tokens: TokenStream = source.parse().expect("Rust");
     let mut found = Vec::new();
@@ -111,10 +107,17 @@ fn sources(path: &Path, found: &mut Vec<(String, String)>) {
     }
 }
 
-fn pages() -> Vec<(String, Vec<String>)> {
+/// Each file with its literals. Reading them takes seconds.
+static LITERALS: LazyLock<Vec<(String, Vec<String>)>> = LazyLock::new(|| {
     let mut files = Vec::new();
     sources(Path::new("src"), &mut files);
-    files.into_iter().map(|(path, source)| (path.clone(), texts(&path, &source))).collect()
+    files.into_iter().map(|(path, source)| (path.clone(), literals(&path, &source))).collect()
+});
+
+fn pages() -> Vec<(String, Vec<String>)> {
+    let mut pages = LITERALS.clone();
+    pages.iter_mut().for_each(|(_, texts)| texts.retain(|text| is_for_people(text)));
+    pages
 }
 
 #[test]
@@ -132,15 +135,41 @@ fn one_word_stands_for_one_idea() {
 
 /// Everything in backquotes, with its file.
 fn quoted() -> Vec<(String, String)> {
-    let mut files = Vec::new();
-    sources(Path::new("src"), &mut files);
     let mut all = Vec::new();
-    for (path, source) in files {
-        for text in literals(&path, &source) {
+    for (path, texts) in &*LITERALS {
+        for text in texts {
             all.extend(text.split('`').skip(1).step_by(2).map(|words| (path.clone(), words.to_owned())));
         }
     }
     all
+}
+
+#[test]
+fn messages_say_pvc_and_ca() {
+    // Their texts are stored in objects or recordings, and so are part of digests.
+    let stored =
+        ["src/desired/certificates.rs", "src/desired/guard/mandate.rs", "src/world/recording/earlier.rs"];
+    let others = [
+        "claim template",
+        "certificate authority (CA)",
+        "is not for an authority",
+        "{claim}",
+        "{claims}",
+        "{authority}",
+        "{AUTHORITY}",
+        "`certificate-authority`",
+        ".claim`",
+    ];
+    // The descriptions in schemas use the names of their fields.
+    let schemas = ["src/output/render/json/", "src/world/step"];
+    let mut pages = pages();
+    pages.retain(|(path, _)| !stored.iter().chain(&schemas).any(|start| path.starts_with(start)));
+    let mut wrong: Vec<String> = pages.into_iter().flat_map(|(_, texts)| texts).collect();
+    wrong.retain(|text| {
+        let text = others.iter().fold(text.clone(), |text, other| text.replace(other, ""));
+        ["claim", "claims", "authority", "authorities"].iter().any(|word| says(&text, word))
+    });
+    assert!(wrong.is_empty(), "{wrong:#?}");
 }
 
 #[test]

@@ -15,12 +15,12 @@ tool:
   image: ""
   # What this upgrade may do. Without these, a plan that needs one fails the upgrade.
   allow:
-    # The claims whose data may be deleted.
+    # The PVCs whose data may be deleted.
     data_loss: []
     # The objects that may be deleted, as KIND/NAME.
     delete: []
     downtime: false
-  # The claim for the snapshots that plans save, unless `backup.bucket` is set. Neither key can change later.
+  # The PVC for the snapshots that plans save, unless `backup.bucket` is set. Neither key can change later.
   snapshots:
     # Defaults to 8Gi, and to `none` if the members have no volumes.
     size: ""
@@ -29,5 +29,5 @@ tool:
   resources:
     requests: { cpu: 50m, memory: 64Mi }
     limits: { memory: 512Mi }
-  # The group that can write to that claim. On OpenShift, set it to null.
+  # The group that can write to that PVC. On OpenShift, set it to null.
   fs_group: 65532

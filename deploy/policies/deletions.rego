@@ -20,10 +20,10 @@ deny contains msg if {
 
 deny contains msg if {
 	some claim in input.summary.needs.data_loss
-	msg := sprintf("the data of claim %s is deleted", [claim])
+	msg := sprintf("the data of PVC %s is deleted", [claim])
 }
 
 deny contains msg if {
 	some claim in input.summary.needs.at_risk
-	msg := sprintf("an autoscaler may delete the data of claim %s", [claim])
+	msg := sprintf("an autoscaler may delete the data of PVC %s", [claim])
 }

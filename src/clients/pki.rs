@@ -53,16 +53,16 @@ pub enum Error {
     #[error("the certificate is not for an authority, a TLS server or a TLS client")]
     NoUsage,
     /// The signing certificate must not sign others.
-    #[error("the authority's certificate is not a CA certificate (basic constraints: CA is false)")]
+    #[error("the CA's certificate is not a CA certificate (basic constraints: CA is false)")]
     NotAuthority,
     /// The authority's key belongs to another certificate.
-    #[error("the authority's private key does not belong to its certificate")]
+    #[error("the CA's private key does not belong to its certificate")]
     KeyMismatch,
     /// The authority is not self-signed, so the one above it must renew it.
-    #[error("its certificate was signed by another authority, which has to renew it")]
+    #[error("its certificate was signed by another CA, which has to renew it")]
     OfAnother,
     /// Nothing that it signs would be accepted.
-    #[error("the authority's certificate expired at {0}; renew it first")]
+    #[error("the CA's certificate expired at {0}; renew it first")]
     AuthorityEnded(Timestamp),
     /// Called for the wrong kind of certificate.
     #[error("{0:?} cannot be issued in this way")]

@@ -339,7 +339,7 @@ impl Names {
 
     /// The same in words.
     pub fn holder(&self, ordinal: usize) -> String {
-        let kind = if self.data_in_pods { "pod" } else { "claim" };
+        let kind = if self.data_in_pods { "pod" } else { "PVC" };
         format!("{kind} `{}`", self.claim(ordinal).name)
     }
 

@@ -150,7 +150,7 @@ fn cuts_off(desired: &Desired, key: &ObjectKey, reason: &IssueReason) -> bool {
 /// such as nodes that may not be listed, are not included.
 pub fn unread(observed: &Observed) -> impl Iterator<Item = Unread> {
     let Live { journal, claims, pods, .. } = &observed.live;
-    let failed = [Unread::of("the journal", journal), Unread::of("claims", claims), Unread::of("pods", pods)];
+    let failed = [Unread::of("the journal", journal), Unread::of("PVCs", claims), Unread::of("pods", pods)];
     failed.into_iter().flatten()
 }
 
@@ -336,7 +336,7 @@ impl Comparison {
         let Some(facts) = facts::certificate_in(&observed.live, key) else { return };
         let left = certificates::days_left(facts, now);
         if facts.usage == Usage::Authority && left < i64::from(before) {
-            self.warnings.push(format!("the authority in `{key}` {}", certificates::end(left)));
+            self.warnings.push(format!("the CA in `{key}` {}", certificates::end(left)));
         }
     }
 

@@ -171,7 +171,7 @@ fn title_of_certificates(inputs: &Inputs<'_>) -> String {
     let created: Vec<String> = created.collect();
     if !created.is_empty() {
         let too = if created.len() == 1 { "it" } else { "them" };
-        return format!("create {}, and add {too} to the trusted authorities", created.join(" and "));
+        return format!("create {}, and add {too} to the trusted CAs", created.join(" and "));
     }
     let renewal = issues.values().all(|reason| *reason != IssueReason::Missing);
     let verb = if renewal { "renew" } else { "issue" };

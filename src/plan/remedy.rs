@@ -160,10 +160,7 @@ fn without_quorum(given: Given<'_>, plain: &Plan) -> Option<Remedy> {
     if is(Code::DataGone) || is(Code::SnapshotIsNewer) {
         let none = live.snapshots.describe_none();
         let what = || {
-            format!(
-                "no member or claim of this cluster has any, and {none}{}",
-                caveats::unread_volumes(given)
-            )
+            format!("no member or PVC of this cluster has any, and {none}{}", caveats::unread_volumes(given))
         };
         return Some(match restore::snapshot_to_restore(desired, live) {
             Some(snapshot) => going_back(given, snapshot),

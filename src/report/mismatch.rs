@@ -139,7 +139,7 @@ fn object(key: &ObjectKey, approved: &Plan, now: &Plan) -> Vec<Differing> {
 }
 
 fn claims(approved: &Plan, now: &Plan) -> Vec<Differing> {
-    lines("claim ", &approved.basis.claims, &now.basis.claims, "missing")
+    lines("PVC ", &approved.basis.claims, &now.basis.claims, "missing")
 }
 
 /// What a plan does with an object.
@@ -208,7 +208,9 @@ fn checks(approved: &Plan, now: &Plan) -> Vec<Differing> {
     };
     Check::DRY_RUNS
         .into_iter()
-        .filter_map(|name| line(format!("dry run of a {name}"), shown(approved, name), shown(now, name)))
+        .filter_map(|name| {
+            line(format!("dry run of a {}", Check::in_words(name)), shown(approved, name), shown(now, name))
+        })
         .collect()
 }
 

@@ -384,7 +384,7 @@ fn problems(
                 last.filter(|run| run.finished_at.is_some() && run.intended.end == Some(Ending::Destroy));
             let problem = destroyed.map_or("it has no pods".to_owned(), |run| {
                 format!(
-                    "it was destroyed by {}; if all claims were kept, `apply` brings it back",
+                    "it was destroyed by {}; if all PVCs were kept, `apply` brings it back",
                     short_name(&run.who)
                 )
             });

@@ -204,7 +204,7 @@ impl Recording {
         })?;
         match found.claims.iter().all(|claim| read_claim(claim).is_some()) {
             true => Ok(found),
-            false => Err(Unreadable::Damaged("it contains an invalid claim".to_owned())),
+            false => Err(Unreadable::Damaged("it contains an invalid PVC".to_owned())),
         }
     }
 
@@ -285,7 +285,7 @@ fn unread(live: &Live, members: &Members) -> Vec<String> {
     };
     let others = [
         Unread::of("pods", &live.pods),
-        Unread::of("claims", &live.claims),
+        Unread::of("PVCs", &live.claims),
         Unread::of("the journal", &live.journal),
         Unread::of("the other tool's objects", &live.former),
         members,

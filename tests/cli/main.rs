@@ -178,10 +178,7 @@ fn flags_are_checked_before_connecting_to_a_cluster() {
             &["plan", ".", "--take", "StatefulSet/orders:spec.replicas@kubectl"],
             "--take is for a single stack",
         ),
-        (
-            &["plan", ".", "--allow-data-loss", "data-orders-4"],
-            "--allow-data-loss CLAIM is for a single stack",
-        ),
+        (&["plan", ".", "--allow-data-loss", "data-orders-4"], "--allow-data-loss PVC is for a single stack"),
     ];
     for (arguments, says) in table {
         let output = run(folder.path(), &[arguments, &["--kubeconfig", "no-such-file"]].concat());

@@ -163,7 +163,7 @@ fn destroy() -> Plan {
     let goes = Change { verb: Verb::Delete, ..made(key(Kind::StatefulSet, "orders"), json!(null)) };
     let steps = vec![
         Step { actions: vec![Action::Snapshot], ..step("save a snapshot and verify it", None) },
-        Step { costs, ..step("delete StatefulSet/etcd-orders/orders, the claim and the authority", None) },
+        Step { costs, ..step("delete StatefulSet/etcd-orders/orders, the PVC and the CA", None) },
     ];
     Plan { changes: vec![goes], steps, unchanged: Vec::new(), ..plan }
 }

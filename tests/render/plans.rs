@@ -61,7 +61,7 @@ Steps                                                                     voters
 
 Checked      31 permissions ok · StorageClass fast-ssd (expandable, WaitForFirstConsumer) ok
 Not checked  nodes: not allowed to list nodes
-Not checked  pod, claim: the namespace does not exist yet; this is checked again once it has been
+Not checked  pod, PVC: the namespace does not exist yet; this is checked again once it has been
              created
 
 Plan: 6 to create, 0 to change, 0 to delete, 4 steps, voters 0 -> 3
@@ -138,7 +138,7 @@ Checked      31 permissions ok ·
              WaitForFirstConsumer) ok
 Not checked  nodes: not allowed to list
              nodes
-Not checked  pod, claim: the namespace
+Not checked  pod, PVC: the namespace
              does not exist yet; this is
              checked again once it has
              been created

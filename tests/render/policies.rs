@@ -81,8 +81,8 @@ fn what_goes_for_good_is_denied_and_nothing_else() {
             &[
                 "PersistentVolumeClaim/etcd-orders/data-orders-3 is deleted",
                 "PersistentVolumeClaim/etcd-orders/data-orders-4 is deleted",
-                "the data of claim data-orders-3 is deleted",
-                "the data of claim data-orders-4 is deleted",
+                "the data of PVC data-orders-3 is deleted",
+                "the data of PVC data-orders-4 is deleted",
             ],
         ),
         says("larger", &["StatefulSet/etcd-orders/orders is recreated"]),
@@ -90,11 +90,11 @@ fn what_goes_for_good_is_denied_and_nothing_else() {
             "replace",
             &[
                 "PersistentVolumeClaim/etcd-orders/data-orders-1 is recreated",
-                "the data of claim data-orders-1 is deleted",
+                "the data of PVC data-orders-1 is deleted",
             ],
         ),
         says("pruned", &["StatefulSet/etcd-orders/orders is deleted"]),
-        says("emptied", &["an autoscaler may delete the data of claim data-orders-0"]),
+        says("emptied", &["an autoscaler may delete the data of PVC data-orders-0"]),
     ];
     assert_eq!(all(DELETIONS), Ok(expected.to_vec()));
 }

@@ -113,7 +113,7 @@ fn an_interrupted_step_says_what_was_done() {
         ],
         waiting_for: Some("every voter to be healthy: orders-1 does not answer".into()),
     };
-    let report = Report { outcome, done: 3, left: vec!["remove orders-3".into(), "delete its claim".into()] };
+    let report = Report { outcome, done: 3, left: vec!["remove orders-3".into(), "delete its PVC".into()] };
     shows(
         &render::report(&report, None, "orders.toml", WIDE),
         r#" …  4 remove orders-3, replicas 4 -> 3, then wait until its pod is gone
@@ -122,7 +122,7 @@ fn an_interrupted_step_says_what_was_done() {
       was waiting for every voter to be healthy: orders-1 does not answer
 Interrupted in the middle of a step: 3 steps done, 2 left.
   left: remove orders-3
-  left: delete its claim
+  left: delete its PVC
 Next: etcdctl-stack apply orders.toml  to resume
 "#,
     );
@@ -211,8 +211,8 @@ info  version        etcdctl-stack 0.1.0
 info  planned_change StatefulSet/etcd-orders/orders: plan to update
 info  planned_change PersistentVolumeClaim/etcd-orders/data-orders-4: plan to delete
 info  planned_change PersistentVolumeClaim/etcd-orders/data-orders-3: plan to delete
-error diagnostic     error: the plan deletes the data of claim `data-orders-4`
-error diagnostic     error: the plan deletes the data of claim `data-orders-3`
+error diagnostic     error: the plan deletes the data of PVC `data-orders-4`
+error diagnostic     error: the plan deletes the data of PVC `data-orders-3`
 info  change_summary plan: 0 to create, 1 to change, 2 to delete, 5 steps, voters 5 -> 3
 info  lock           waiting for the lock: it is held by ci@run/8841
 info  lock           lock held as ann@laptop/4711

@@ -422,7 +422,7 @@ orders-2  voter  NOT OK  -        -                -       -     a2
 ✗ orders-2 has no pod; the StatefulSet has not created one yet
 ✗ there is no quorum: 0 of 3 voters healthy, 2 needed
 
-✗ claims cannot be read: not asked
+✗ PVCs cannot be read: not asked
 Next: etcdctl-stack plan orders.toml  to see what is wrong
 "#,
     );

@@ -255,9 +255,9 @@ fn broken(text: &str) -> String {
 /// What a TLS error means, followed by the library's own wording.
 fn describe(text: &str) -> String {
     let meaning = [
-        ("UnknownIssuer", "the member's certificate was signed by another authority"),
+        ("UnknownIssuer", "the member's certificate was signed by another CA"),
         // Another authority with the same name.
-        ("BadSignature", "the member's certificate was signed by another authority"),
+        ("BadSignature", "the member's certificate was signed by another CA"),
         ("not valid for name", "the member's certificate is for different names"),
         ("invalid peer certificate", "the member's certificate is not valid"),
         ("InvalidContentType", "the member does not use TLS on this port"),

@@ -203,7 +203,7 @@ fn certified(credentials: &Credentials) -> Result<CertifiedKey, Error> {
 
 fn verifier(ca_pem: &str, provider: &Arc<CryptoProvider>) -> Result<Arc<WebPkiServerVerifier>, Error> {
     let mut roots = RootCertStore::empty();
-    for certificate in certificates("authority", ca_pem)? {
+    for certificate in certificates("CA", ca_pem)? {
         roots.add(certificate).map_err(unusable)?;
     }
     WebPkiServerVerifier::builder_with_provider(Arc::new(roots), provider.clone()).build().map_err(unusable)
@@ -306,7 +306,7 @@ mod tests {
         let text = "hello".to_owned();
         let other_key = include_str!("../pki/fixtures/rsa-pkcs1.key").to_owned();
         for (credentials, wanted) in [
-            (Credentials { ca_pem: text.clone(), ..good.clone() }, "PEM text of the authority"),
+            (Credentials { ca_pem: text.clone(), ..good.clone() }, "PEM text of the CA"),
             (Credentials { certificate_pem: text.clone(), ..good.clone() }, "PEM text of the client"),
             (Credentials { key_pem: text, ..good.clone() }, "private key"),
             (Credentials { key_pem: other_key, ..good.clone() }, "KeyMismatch"),

@@ -145,7 +145,7 @@ impl Error {
                 "pass --context, or change the current one with `kubectl config use-context`; `kubectl config get-contexts` lists them"
             }
             Error::Unreachable { reason, .. } if reason.contains("UnknownIssuer") => {
-                "the server's certificate was signed by an authority that the kubeconfig does not trust: check `certificate-authority` of this cluster in the kubeconfig"
+                "the server's certificate was signed by a CA that the kubeconfig does not trust: check `certificate-authority` of this cluster in the kubeconfig"
             }
             Error::Invalid { message, .. } if message.contains("HTTP request to an HTTPS server") => {
                 "use `https://` in the `server` URL of this cluster in the kubeconfig"

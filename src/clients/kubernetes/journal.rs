@@ -90,7 +90,7 @@ impl Reader {
             Ok(Some(body)) => match secret::credentials(&body) {
                 Some(found) => Lookup::Found(found),
                 None => Lookup::Failed(format!(
-                    "`{key}` does not hold authorities, a certificate and its private key{}",
+                    "`{key}` does not hold CAs, a certificate and its private key{}",
                     self.other_keys(names, key).await.unwrap_or_default()
                 )),
             },

@@ -17,7 +17,7 @@ impl<W: World> Run<'_, W> {
         match self.first_that_lacks(side, has_loaded).await? {
             Some(ordinal) => {
                 let name = self.names.member(ordinal);
-                Err(Halt::because(format!("{name} has not loaded the authority `{authority}`")))
+                Err(Halt::because(format!("{name} has not loaded the CA `{authority}`")))
             }
             None => Ok(()),
         }

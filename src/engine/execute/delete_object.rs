@@ -20,7 +20,7 @@ impl<W: World> Run<'_, W> {
             }
             if key.kind == Kind::StatefulSet && takes_claims_along(&found) {
                 return Err(Halt::because(format!(
-                    "deleting `{key}` would now delete its claims and their \
+                    "deleting `{key}` would now delete its PVCs and their \
                                                   data"
                 )));
             }

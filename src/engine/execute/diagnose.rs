@@ -190,9 +190,9 @@ fn described(pod: &Pod) -> Vec<String> {
 /// What is wrong with a claim. A pending one has events that say so.
 fn describe_claim(claim: &Claim) -> Option<String> {
     if claim.terminating {
-        return Some(format!("claim {} is being deleted", claim.name));
+        return Some(format!("PVC {} is being deleted", claim.name));
     }
-    (claim.phase == "Lost").then(|| format!("claim {} is Lost: its volume is gone", claim.name))
+    (claim.phase == "Lost").then(|| format!("PVC {} is Lost: its volume is gone", claim.name))
 }
 
 fn is_unbound(trouble: &Trouble) -> bool {
@@ -294,11 +294,11 @@ mod tests {
         assert_eq!(describe_claim(&claim("Bound", false)), None);
         assert_eq!(
             describe_claim(&claim("Lost", false)).as_deref(),
-            Some("claim data-orders-0 is Lost: its volume is gone")
+            Some("PVC data-orders-0 is Lost: its volume is gone")
         );
         assert_eq!(
             describe_claim(&claim("Bound", true)).as_deref(),
-            Some("claim data-orders-0 is being deleted")
+            Some("PVC data-orders-0 is being deleted")
         );
     }
 }

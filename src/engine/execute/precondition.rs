@@ -168,11 +168,11 @@ impl<W: World> Run<'_, W> {
             if !owners.is_empty() {
                 let owners = owners.join(", ");
                 return Err(Halt::because(format!(
-                    "claim `{name}` belongs to {owners} and would be deleted with it"
+                    "PVC `{name}` belongs to {owners} and would be deleted with it"
                 )));
             }
             if terminating {
-                return Err(Halt::because(format!("claim `{name}` {}", Doubt::Terminating)));
+                return Err(Halt::because(format!("PVC `{name}` {}", Doubt::Terminating)));
             }
         }
         Ok(())
@@ -205,10 +205,10 @@ mod tests {
         };
         assert_eq!(stays(&fake), None);
         fake.state().claims.get_mut(&1).expect("one").owners = vec!["StatefulSet/orders".to_owned()];
-        let why = "claim `data-orders-1` belongs to StatefulSet/orders and would be deleted with it";
+        let why = "PVC `data-orders-1` belongs to StatefulSet/orders and would be deleted with it";
         assert_eq!(stays(&fake).as_deref(), Some(why));
         fake.state().claims.get_mut(&0).expect("one").terminating = true;
-        let why = "claim `data-orders-0` is being deleted";
+        let why = "PVC `data-orders-0` is being deleted";
         assert_eq!(stays(&fake).as_deref(), Some(why));
     }
 }

@@ -87,7 +87,7 @@ impl<W: World> Run<'_, W> {
         Halt::Stopped {
             reason: format!("the volume of {name} could not be read: {reason}"),
             details: vec![format!(
-                "nothing is known of its data; only if that volume is gone for good, delete claim {claim} and pod {name}, and apply again"
+                "nothing is known of its data; only if that volume is gone for good, delete PVC {claim} and pod {name}, and apply again"
             )],
         }
     }

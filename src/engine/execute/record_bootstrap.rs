@@ -31,10 +31,10 @@ impl<W: World> Run<'_, W> {
         match (self.claim(0).await?, seen) {
             (Some(claim), Some(uid)) if claim.uid == uid => Ok(()),
             (Some(_), Some(_)) => {
-                Err(Halt::because(format!("claim `{name}` was recreated during the bootstrap: {may}")))
+                Err(Halt::because(format!("PVC `{name}` was recreated during the bootstrap: {may}")))
             }
             (None, Some(_)) => {
-                Err(Halt::because(format!("claim `{name}` was deleted during the bootstrap: {may}")))
+                Err(Halt::because(format!("PVC `{name}` was deleted during the bootstrap: {may}")))
             }
             (None, None) => Ok(()),
             (Some(claim), None) => {

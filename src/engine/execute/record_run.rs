@@ -104,13 +104,13 @@ impl<W: World> Run<'_, W> {
             return Err(Halt::because(reason));
         }
         let Some(found) = self.claim(ordinal).await? else {
-            return Err(Halt::because(format!("the claim of {name} is gone")));
+            return Err(Halt::because(format!("the PVC of {name} is gone")));
         };
         // Once any member is recorded, 0 may have been replaced, or restored by a backup tool.
         let alone = self.journal.members.is_empty();
         let bootstrapped_on = self.journal.founding.as_ref().and_then(|founding| founding.claim_uid.as_ref());
         if ordinal == 0 && alone && bootstrapped_on.is_some_and(|uid| *uid != found.uid) {
-            return Err(Halt::because(format!("claim `{}` was recreated after the bootstrap", found.name)));
+            return Err(Halt::because(format!("PVC `{}` was recreated after the bootstrap", found.name)));
         }
         let recorded =
             RecordedMember { peer_url: peer_url.to_owned(), id: listed.id, claim_uid: found.uid.clone() };

@@ -62,7 +62,7 @@ impl<W: World> Run<'_, W> {
             let claim = run.claim(ordinal).await?;
             let Some(claim) = claim.filter(|claim| claim.uid == uid && !claim.terminating) else {
                 return Err(Halt::because(format!(
-                    "claim `{}` was recreated after the plan was made",
+                    "PVC `{}` was recreated after the plan was made",
                     key.name
                 )));
             };
@@ -152,7 +152,7 @@ impl<W: World> Run<'_, W> {
     pub(super) async fn not_grown(&mut self, ordinal: usize, size: Quantity) -> Result<Option<String>, Halt> {
         let name = self.names.claim(ordinal).name;
         let Some(claim) = self.claim(ordinal).await? else {
-            return Err(Halt::because(format!("claim `{name}` is gone")));
+            return Err(Halt::because(format!("PVC `{name}` is gone")));
         };
         if claim.capacity.is_some_and(|capacity| capacity >= size) {
             return Ok(None);
@@ -160,10 +160,10 @@ impl<W: World> Run<'_, W> {
         let has = claim.capacity.map_or("unknown".to_owned(), |capacity| capacity.to_string());
         Ok(Some(match claim.waits_for_restart() {
             true => format!(
-                "the file system of claim {name} to grow from {has} to {size}: some drivers do that only \
+                "the file system of PVC {name} to grow from {has} to {size}: some drivers do that only \
                  when the pod restarts, so the next plan includes a restart"
             ),
-            false => format!("the volume of claim {name} to grow from {has} to {size}"),
+            false => format!("the volume of PVC {name} to grow from {has} to {size}"),
         }))
     }
 }

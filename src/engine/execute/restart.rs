@@ -124,7 +124,7 @@ impl<W: World> Run<'_, W> {
         match self.doubt_about_claim(ordinal).await? {
             None | Some(Doubt::Unrecorded) => Ok(()),
             Some(doubt) => Err(Halt::because(format!(
-                "claim `{claim}` {doubt}: restarting `{name}` could lose its data; {replace} \
+                "PVC `{claim}` {doubt}: restarting `{name}` could lose its data; {replace} \
                  rebuilds it from the other members",
                 claim = self.names.claim(ordinal).name,
                 replace = Command::replace(&name),

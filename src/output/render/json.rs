@@ -190,11 +190,11 @@ pub(super) fn diagnostics(plan: &Plan, missing: &Consent) -> Vec<Diagnostic> {
         all.push(Diagnostic::error(code, what, Some(format!("{flag} allows it"))))
     };
     for claim in &missing.data_loss {
-        let what = format!("the plan deletes the data of claim `{claim}`");
+        let what = format!("the plan deletes the data of PVC `{claim}`");
         needs("plan::needs_data_loss", &format!("--allow-data-loss {claim}"), what);
     }
     for claim in &missing.at_risk {
-        let what = format!("the autoscaler may delete the data of claim `{claim}` with its empty node");
+        let what = format!("the autoscaler may delete the data of PVC `{claim}` with its empty node");
         needs("plan::needs_data_loss", &format!("--allow-data-loss {claim}"), what);
     }
     for object in &missing.delete {

@@ -253,12 +253,7 @@ pub fn open(checks: &[Check]) -> Vec<(&str, Vec<&str>)> {
         if *outcome != Outcome::Unchecked {
             continue;
         }
-        let name = match name.as_str() {
-            // Programs know them by these names.
-            "rights" => "permissions",
-            "storage_class" => "StorageClass",
-            other => other,
-        };
+        let name = Check::in_words(name);
         match reasons.iter_mut().find(|(reason, _)| reason == detail) {
             Some((_, names)) => names.push(name),
             None => reasons.push((detail, vec![name])),

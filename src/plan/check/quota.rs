@@ -256,12 +256,12 @@ fn describe(name: &str) -> String {
         "requests.cpu" => "cpu".to_owned(),
         "requests.memory" => "memory".to_owned(),
         "requests.storage" => "storage".to_owned(),
-        "persistentvolumeclaims" | "count/persistentvolumeclaims" => "claims".to_owned(),
+        "persistentvolumeclaims" | "count/persistentvolumeclaims" => "PVCs".to_owned(),
         "pods" | "count/pods" => "pods".to_owned(),
         "cpu" | "memory" => name.to_owned(),
         other => match other.split_once(".storageclass.storage.k8s.io/") {
             Some((class, "requests.storage")) => format!("storage of class {class}"),
-            Some((class, _)) => format!("claims of class {class}"),
+            Some((class, _)) => format!("PVCs of class {class}"),
             None => format!("of `{other}`"),
         },
     }

@@ -98,7 +98,7 @@ fn loses_authorities(Given { desired, observed, .. }: Given<'_>, loaded: &[Strin
         Blocked::because(
             Code::ClientsCutOff,
             format!("the members accept client certificates from `{lost}`, but would not after the adoption"),
-            "set `tls.existing.client_trust` to a ConfigMap or Secret whose `ca.crt` has that authority, and \
+            "set `tls.existing.client_trust` to a ConfigMap or Secret whose `ca.crt` has that CA, and \
              the one that signed the members' certificate",
         )
         .about("tls.existing")

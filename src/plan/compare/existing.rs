@@ -36,7 +36,7 @@ impl Comparison {
                 Err(Unusable { reason, help }) => {
                     let trust = provided.trust.as_ref().map_or(ca.clone(), ToString::to_string);
                     let help = help.unwrap_or_else(|| {
-                        format!("it needs the keys `{certificate}` and `{private}`, and the authorities in `{trust}`")
+                        format!("it needs the keys `{certificate}` and `{private}`, and the CAs in `{trust}`")
                     });
                     let reason = format!("`{key}` cannot be used: {reason}");
                     self.blocked.push(
@@ -75,8 +75,8 @@ fn usable(given: Given<'_>, key: &ObjectKey, sides: &[Side]) -> Result<Vec<Strin
         return unusable(format!("the certificate {}", end(left)), "renew it");
     }
     if signer_left < 0 {
-        let help = "add the renewed authority to the trusted ones; with cert-manager, renew the authority first, then this certificate";
-        return unusable(format!("its authority {}", end(signer_left)), help);
+        let help = "add the renewed CA to the trusted ones; with cert-manager, renew the CA first, then this certificate";
+        return unusable(format!("its CA {}", end(signer_left)), help);
     }
     check_usage(given, key, facts, sides)?;
     check_names(given, facts, sides)?;
@@ -90,7 +90,7 @@ fn usable(given: Given<'_>, key: &ObjectKey, sides: &[Side]) -> Result<Vec<Strin
         ));
     }
     if signer_left < left.min(FORGOTTEN) {
-        warnings.push(format!("the authority of `{key}` {}, before the certificate does", end(signer_left)));
+        warnings.push(format!("the CA of `{key}` {}, before the certificate does", end(signer_left)));
     }
     if left < FORGOTTEN
         && facts.not_after.duration_since(given.now) * 3 < given.now.duration_since(facts.not_before)
@@ -152,7 +152,7 @@ pub fn open_peer_port(desired: &Desired) -> Option<String> {
     };
     (desired.accepts_other_peers() && desired.stack.network.is_none()).then(|| {
         format!(
-            "the peer port accepts every certificate from the authority of `Secret/{}`. If that also signs for \
+            "the peer port accepts every certificate from the CA of `Secret/{}`. If that also signs for \
              others, they can pose as members: to keep them out, {advice}",
             provided.secret
         )
@@ -167,7 +167,7 @@ fn clients_pass_for_members(given: Given<'_>) -> Option<String> {
     let is_shared = client.iter().any(|one| peer.iter().any(|other| other.key_sha256 == one.key_sha256));
     let is_open = desired.accepts_other_peers() && desired.stack.network.is_none();
     (is_shared && is_open && checks_permissions(given)).then(|| {
-        "clients and members share an authority, so a client can pose as a member and bypass auth".to_owned()
+        "clients and members share a CA, so a client can pose as a member and bypass auth".to_owned()
     })
 }
 

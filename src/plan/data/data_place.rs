@@ -19,7 +19,7 @@ pub fn moved(desired: &Desired, live: &Live) -> Option<Blocked> {
         (Some(_), None) => ("storage.kind", "on volumes".to_owned(), "\"volume\"".to_owned()),
         (Some(claim), Some(other)) if claim != other => (
             "inherited.claim",
-            format!("on the claims `{claim}-{}-*`", desired.names.stack),
+            format!("on the PVCs `{claim}-{}-*`", desired.names.stack),
             format!("\"{claim}\""),
         ),
         _ if is.folder != wanted.folder => {

@@ -218,7 +218,7 @@ pub fn unmeasured(given: Given<'_>) -> Option<String> {
     let is_on_it = |one: &DormantCluster| one.members.values().any(|member| member.claim_uid == claim.uid);
     given.observed.live.journal.found()?.set_aside.values().any(is_on_it).then(|| {
         format!(
-            "claim `{}` still holds data from before an earlier restore, whose size is not known: check that \
+            "PVC `{}` still holds data from before an earlier restore, whose size is not known: check that \
              the volume has room for another copy",
             claim.name
         )
@@ -291,7 +291,7 @@ pub fn cannot_return(desired: &Desired, live: &Live, previous: &DormantCluster) 
     let mut going = live.claims.found().into_iter().flatten().filter(|claim| claim.terminating);
     if let Some(claim) = going.find(|claim| previous.members.values().any(|one| one.claim_uid == claim.uid)) {
         return Some(format!(
-            "claim `{}`, which has data from before the last restore, is being deleted",
+            "PVC `{}`, which has data from before the last restore, is being deleted",
             claim.name
         ));
     }
@@ -330,7 +330,7 @@ pub fn warning(given: Given<'_>, saves: bool, deletes_claims: bool) -> Option<St
             format!("This plan saves no snapshot, so first run {}. Then", blocked::saves(name))
         };
         return Some(format!(
-            "the claim of {name} is being deleted, so `apply` will refuse to stop the members. {first}, \
+            "the PVC of {name} is being deleted, so `apply` will refuse to stop the members. {first}, \
              delete pod {name}, which deletes its data, and apply again. Writes that are not in the restored \
              snapshot are lost"
         ));
@@ -354,7 +354,9 @@ pub fn warning(given: Given<'_>, saves: bool, deletes_claims: bool) -> Option<St
         }
         Source::Snapshot { .. } if remains_on_request(given).is_ok() => format!(
             "members or their volumes may still have newer data{}. To keep that data instead of \
-             restoring the snapshot, use {}. `--restore previous` cannot undo this restore", describe_remains(given), Command::recover()
+             restoring the snapshot, use {}. `--restore previous` cannot undo this restore",
+            describe_remains(given),
+            Command::recover()
         ),
         Source::Snapshot { .. }
             if roster.members().any(|known| known.record.is_some() && known.cannot_start_again()) =>
@@ -448,7 +450,7 @@ fn unplaced(given: Given<'_>) -> Option<Blocked> {
     let help = if roster.has_quorum() {
         format!("first get its pod running again, or use {}", Command::replace(name))
     } else {
-        "first get its pod running again, or delete its claim if the volume is gone for good".to_owned()
+        "first get its pod running again, or delete its PVC if the volume is gone for good".to_owned()
     };
     Some(cannot(format!("{name} has no node, and the restore would wait for it"), help))
 }

@@ -144,7 +144,7 @@ fn intended(plan: &mut Plan, desired: &Desired, live: &Live, intent: &Intent) ->
             None => plan.blocked.push(Blocked::because(
                 Code::NoSuchObject,
                 format!("there is no `{named}` to delete"),
-                "`--delete` takes the names of claims, authority Secrets and the namespace as the plan shows \
+                "`--delete` takes the names of PVCs, CA Secrets and the namespace as the plan shows \
                  them",
             )),
         }
@@ -261,7 +261,7 @@ fn warn_of_what_stays(
         } else if goes.claims.is_empty() {
             "`apply` with the same stack file brings the cluster back with them"
         } else {
-            "Without the deleted claims, `apply` cannot bring the cluster back"
+            "Without the deleted PVCs, `apply` cannot bring the cluster back"
         };
         plan.warnings.push(format!(
             "kept: {}. {apply}; to delete them as well, name them with `--delete`",

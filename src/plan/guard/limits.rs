@@ -95,7 +95,7 @@ fn used_up(
     {
         Some(format!("{subject} has lost its volume twice within a day"))
     } else if exceeds(DAY, usize::try_from(most).unwrap_or(usize::MAX), &gives_up_a_claim) {
-        Some(format!("it would give up more claims within a day than `guard.max_replacements`, {most}"))
+        Some(format!("it would give up more PVCs within a day than `guard.max_replacements`, {most}"))
     } else if exceeds(DAY, OFTEN, &|one| one.repair.defragments()) {
         Some(format!("the database is full again, after {OFTEN} repairs within a day"))
     } else if exceeds(HOUR, OFTEN, &|one| one.repair == Repair::Replicas) {

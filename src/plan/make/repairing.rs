@@ -253,7 +253,7 @@ fn unless_scaled(Given { desired, observed, .. }: Given<'_>, steps: &mut [Step])
 /// Nothing is waited for: whether the member starts is what the guard wants to know.
 fn recreate(inputs: &Inputs<'_>, ordinal: usize) -> Step {
     let name = inputs.desired.names.member(ordinal);
-    let title = format!("recreate the pod of {name} and keep its claim: a failed mount looks empty too");
+    let title = format!("recreate the pod of {name} and keep its PVC: a failed mount looks empty too");
     let restart = restart_pod(inputs, ordinal, RestartReason::Asked, Vec::new());
     Step::new(title, vec![restart]).requires([Precondition::StillDown { ordinal }])
 }

@@ -29,7 +29,7 @@ pub fn refused(given: Given<'_>, state: &State, access: &access::Changes) -> Opt
         () if !access.takes.is_empty() => "while access is being revoked",
         () if state.maintain.is_some() => "during `--maintain`",
         () if state.rollout.rotations.iter().any(|one| one != (&Side::Client, &Rotation::Given)) => {
-            "while an authority is being replaced"
+            "while a CA is being replaced"
         }
         () if state.rollout.clients_moved => "during `--retire-ca`",
         () => return None,

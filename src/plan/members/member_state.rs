@@ -310,7 +310,7 @@ pub fn known_by_claims_warning(given: Given<'_>) -> Option<String> {
     let names: Vec<&str> = known.map(|known| known.name.as_str()).collect();
     (observed.members == Members::NotRunning && !names.is_empty()).then(|| {
         format!(
-            "the journal, which records the members, was deleted: each member whose claim is marked as \
+            "the journal, which records the members, was deleted: each member whose PVC is marked as \
              holding this cluster's data will come back ({})",
             names.join(", ")
         )

@@ -171,7 +171,7 @@ fn prevented(given: Given<'_>, can_be_set: bool, begins_sick: bool, moves: &[Mov
              `--replace` rebuilds a member that has lost its data",
         ),
         () if moves.iter().any(|one| one.before.rollout.rotations.contains_key(&Side::Peer)) => {
-            ("the peer authority is being replaced", "first apply the stack with the old mode")
+            ("the peer CA is being replaced", "first apply the stack with the old mode")
         }
         () => return None,
     };

@@ -17,7 +17,7 @@ pub fn claims(inputs: &Inputs<'_>) -> Option<Step> {
         Some(Action::ProtectClaim { ordinal: known.ordinal, claim: claim.name.clone() })
     });
     let actions: Vec<Action> = exposed.collect();
-    let title = format!("annotate {}, so that Argo CD never prunes the data", count(actions.len(), "claim"));
+    let title = format!("annotate {}, so that Argo CD never prunes the data", count(actions.len(), "PVC"));
     (!actions.is_empty()).then(|| Step::new(title, actions))
 }
 
@@ -31,7 +31,9 @@ pub fn exposed_pods(inputs: &Inputs<'_>) -> Option<String> {
     is_exposed.then(|| {
         format!(
             "while the StatefulSet is recreated, an Argo CD application named `{}` could prune its pods, unless \
-             you may `patch` pods. If there is one, run {} before you make this change", names.stack, Command::restart()
+             you may `patch` pods. If there is one, run {} before you make this change",
+            names.stack,
+            Command::restart()
         )
     })
 }

@@ -13,7 +13,7 @@ use super::procedures::{Moved, State};
 use crate::{
     desired::Desired,
     plan::{
-        Action, Blocked, Change, Code, Command, FieldChange, Source, Verb, model::given::Given,
+        Action, Blocked, Change, Code, Command, FieldChange, Intent, Source, Verb, model::given::Given,
         objects::immutable,
     },
     value::quantity::Quantity,
@@ -88,7 +88,7 @@ pub fn refused(given: Given<'_>, state: &State) -> Vec<Blocked> {
 fn cannot_grow(given: Given<'_>, size: Quantity, stuck: &[&(usize, &Claim)]) -> Blocked {
     let why = |(_, claim): &&(usize, &Claim)| match &claim.class {
         Some(class) if !class.is_empty() => format!("StorageClass `{class}` does not allow volumes to grow"),
-        _ => "claims without a StorageClass cannot grow".to_owned(),
+        _ => "PVCs without a StorageClass cannot grow".to_owned(),
     };
     let classes = Vec::from_iter(stuck.iter().map(why).collect::<BTreeSet<String>>());
     let reason = format!(
@@ -115,7 +115,7 @@ fn cannot_shrink(given: Given<'_>, size: Quantity, large: &[&(usize, &Claim)]) -
 fn listed(claims: &[&(usize, &Claim)], size: impl Fn(&Claim) -> Option<Quantity>) -> String {
     let one = |(_, claim): &&(usize, &Claim)| {
         let size = size(claim).map_or("an unknown size".to_owned(), |size| size.to_string());
-        format!("claim `{}` has {size}", claim.name)
+        format!("PVC `{}` has {size}", claim.name)
     };
     claims.iter().map(one).collect::<Vec<_>>().join(", ")
 }
@@ -126,9 +126,9 @@ fn with_replace(Given { desired, roster, .. }: Given<'_>, help: &str, claims: &[
     if desired.stack.members < 2 || !roster.has_quorum() {
         return help.to_owned();
     }
-    let flags: Vec<String> =
-        claims.iter().map(|(ordinal, _)| format!("--replace {}", desired.names.member(*ordinal))).collect();
-    format!("{help}; or let each of these members rejoin on a new volume: `{}`", flags.join(" "))
+    let replace = claims.iter().map(|(ordinal, _)| desired.names.member(*ordinal)).collect();
+    let command = Command::apply(Intent { replace, ..Intent::default() });
+    format!("{help}; or let each of these members rejoin on a new volume: {command}")
 }
 
 /// What stays as it is although the file says otherwise. Every plan says so, for as long
@@ -138,7 +138,7 @@ pub fn lasting_differences(given: Given<'_>, state: &State) -> Vec<String> {
     let storage = &desired.stack.storage;
     let replace = |ordinal: usize| {
         format!(
-            "{} deletes the claim and its data, and lets the member rejoin on a new one",
+            "{} deletes the PVC and its data, and lets the member rejoin on a new one",
             Command::replace(&desired.names.member(ordinal))
         )
     };
@@ -148,14 +148,14 @@ pub fn lasting_differences(given: Given<'_>, state: &State) -> Vec<String> {
             && wanted != has
         {
             all.push(format!(
-                "claim `{}` keeps its StorageClass `{has}`, but the stack file says `{wanted}`: {}",
+                "PVC `{}` keeps its StorageClass `{has}`, but the stack file says `{wanted}`: {}",
                 claim.name,
                 replace(ordinal)
             ));
         }
         if is_small(claim, storage.size) && !may_grow(live, claim) && !is_resized(given) {
             all.push(format!(
-                "claim `{}` has {}, less than `storage.size`, and cannot grow: {}",
+                "PVC `{}` has {}, less than `storage.size`, and cannot grow: {}",
                 claim.name,
                 claim.capacity.or(claim.requested).unwrap_or(Quantity::ZERO),
                 replace(ordinal)

@@ -78,7 +78,7 @@ fn help(message: &str) -> &'static str {
                 them, so every pod has to specify them";
     }
     if says("per PersistentVolumeClaim") {
-        return "a LimitRange in the namespace limits the size of claims: set `storage.size` within its \
+        return "a LimitRange in the namespace limits the size of PVCs: set `storage.size` within its \
                 limits";
     }
     if is_out_of_range(message) {

@@ -134,6 +134,16 @@ impl Check {
     /// The names of the checks of admission: for the next pod, and for the next claim.
     pub(crate) const DRY_RUNS: [&str; 2] = ["pod", "claim"];
 
+    /// A name for people. Programs and digests know the checks by their own names.
+    pub(crate) fn in_words(name: &str) -> &str {
+        match name {
+            "rights" => "permissions",
+            "storage_class" => "StorageClass",
+            "claim" => "PVC",
+            other => other,
+        }
+    }
+
     pub(crate) fn new(name: &str, outcome: Outcome, detail: impl Into<String>) -> Self {
         Check { name: name.to_owned(), outcome, detail: detail.into() }
     }

@@ -61,7 +61,7 @@ pub const OPERATIONS: &[Operation] = &[
         waits_for_restore: false,
         typed: |intent| values(&intent.rotate),
         recorded: |run| texts(run.rotate.keys()),
-        describe: |run| run.rotate.keys().map(|side| format!("replace the {side} authority")).collect(),
+        describe: |run| run.rotate.keys().map(|side| format!("replace the {side} CA")).collect(),
     },
     Operation {
         name: "retire_ca",
@@ -69,7 +69,7 @@ pub const OPERATIONS: &[Operation] = &[
         waits_for_restore: true,
         typed: |intent| values(when(intent.retire, "client")),
         recorded: |run| when(run.retire.is_some(), "client"),
-        describe: |run| when(run.retire.is_some(), "retire the old client authority"),
+        describe: |run| when(run.retire.is_some(), "retire the old client CA"),
     },
     Operation {
         name: "allow_new_certificates",
@@ -77,7 +77,7 @@ pub const OPERATIONS: &[Operation] = &[
         waits_for_restore: false,
         typed: |intent| switch(intent.allow_new_certificates),
         recorded: |run| when(!run.reissue.is_empty(), ""),
-        describe: |run| run.reissue.iter().map(|side| format!("give up the lost {side} authority")).collect(),
+        describe: |run| run.reissue.iter().map(|side| format!("give up the lost {side} CA")).collect(),
     },
     Operation {
         name: "remove",

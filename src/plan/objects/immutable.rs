@@ -145,7 +145,7 @@ const CLASS: &str = ".spec.storageClassName";
 
 /// Pods find their claims by the name of the template.
 const OTHER_CLAIMS: WayOut =
-    WayOut::Refuse("its pods use the claims with these names, and could not be adopted with other names");
+    WayOut::Refuse("its pods use the PVCs with these names, and could not be adopted with other names");
 
 /// Volumes on one side, and pods that hold their data themselves on the other.
 const OTHER_STORAGE: WayOut = WayOut::Refuse("the members would start without their data");
@@ -307,7 +307,7 @@ fn named(path: &str) -> String {
     match claim.map(|(_, rest)| rest) {
         Some("spec.resources.requests.storage") => "storage size".to_owned(),
         Some("spec.storageClassName") => "storage class".to_owned(),
-        Some(rest) => format!("{rest} of claims"),
+        Some(rest) => format!("{rest} of PVCs"),
         None => path.trim_start_matches("spec.").to_owned(),
     }
 }

@@ -88,7 +88,7 @@ pub fn certificate(secret: &SecretRequest, unchangeable: &[Unchangeable]) -> Ver
     Verdict::Stop(Blocked::because(
         Code::Immutable,
         format!(
-            "`{}` would have to be recreated, but it holds the private key of an authority: {what}",
+            "`{}` would have to be recreated, but it holds the private key of a CA: {what}",
             secret.object.key
         ),
         "save its values, delete it, and create it again as `Opaque` with the same labels and values",

@@ -24,6 +24,6 @@ pub fn claims(inputs: &Inputs<'_>) -> Option<Step> {
         })
     };
     let actions: Vec<Action> = inputs.roster.members().filter_map(label).collect();
-    let title = format!("set the labels and annotations of {}", count(actions.len(), "claim"));
+    let title = format!("set the labels and annotations of {}", count(actions.len(), "PVC"));
     (!actions.is_empty()).then(|| Step::new(title, actions))
 }

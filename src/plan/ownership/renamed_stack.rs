@@ -28,5 +28,5 @@ pub fn renamed(desired: &Desired, live: &Live, is_described: impl Fn(&str) -> bo
 }
 
 fn describe(stack: &str, claims: usize) -> String {
-    format!("stack `{stack}` ({})", count(claims, "claim"))
+    format!("stack `{stack}` ({})", count(claims, "PVC"))
 }

@@ -60,7 +60,7 @@ pub fn doubtful_claims(given: Given<'_>) -> Option<Remedy> {
     given.roster.members().find(|known| known.may_hold_data())?;
     let doubtful = given.roster.members().filter(|known| known.pod.is_none() && !known.may_hold_data());
     let purpose =
-        "only if that claim is empty, as one is that was recreated: it is not the one that its member had";
+        "only if that PVC is empty, as one is that was recreated: it is not the one that its member had";
     delete(given, "pvc", &claims_of(doubtful), purpose)
 }
 
@@ -86,7 +86,7 @@ pub fn only_kept_by_pods(given: Given<'_>) -> Option<Remedy> {
     let pods = keeping_their_claims(given);
     (pods.len() >= given.roster.voters()).then(|| Remedy::ByHand {
         what: format!(
-            "every claim is being deleted, so the data is lost with the pods. Stop the clients, and run `etcdctl-stack \
+            "every PVC is being deleted, so the data is lost with the pods. Stop the clients, and run `etcdctl-stack \
              backup FILE --no-drill`. Only then run `kubectl -n {} delete pod {}`, and `status` offers that snapshot",
             given.desired.names.namespace,
             pods.join(" ")
@@ -98,7 +98,7 @@ pub fn only_kept_by_pods(given: Given<'_>) -> Option<Remedy> {
 /// The restore does not stop these pods by itself.
 pub fn holding_up_a_restore(given: Given<'_>, plain: &Plan) -> Option<Remedy> {
     let is_saved = given.observed.live.has_snapshot || !plain.steps.iter().any(Step::saves_snapshot);
-    let purpose = "lets the restore go on, and deletes the data on a claim that someone has deleted";
+    let purpose = "lets the restore go on, and deletes the data on a PVC that someone has deleted";
     if is_saved { delete(given, "pod", &keeping_their_claims(given), purpose) } else { None }
 }
 

@@ -27,7 +27,7 @@ pub fn unread_volumes(Given { roster, .. }: Given<'_>) -> String {
     }
     let is_any_gone = roster.members().any(|known| !known.may_hold_data());
     let released =
-        ". A volume that `kubectl get pv` lists as Released may still have the data of a deleted claim";
+        ". A volume that `kubectl get pv` lists as Released may still have the data of a deleted PVC";
     if is_any_gone { released.to_owned() } else { String::new() }
 }
 
@@ -71,6 +71,6 @@ pub fn authority(intent: &Intent) -> &'static str {
     if !intent.allow_new_certificates {
         return "";
     }
-    ". Clients keep their certificates if you can restore the Secret of the lost authority first, or if the stack \
+    ". Clients keep their certificates if you can restore the Secret of the lost CA first, or if the stack \
      file only lacks its `[tls.existing]`"
 }

@@ -32,7 +32,7 @@ fn on_held_claims(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
         arguments: ["patch", "pv"].into_iter().chain(volumes).chain(keep).map(str::to_owned).collect(),
         purpose: format!(
             "keeps the volumes of {}. They still have the data, but are being deleted, and only the finalizer `{}` holds \
-             that up. Do not remove it before this; afterwards, see \"A finalizer holds a pod or a claim\" in \
+             that up. Do not remove it before this; afterwards, see \"A finalizer holds a pod or a PVC\" in \
              docs/runbooks.md",
             held.iter().map(|claim| claim.name.as_str()).collect::<Vec<_>>().join(", "),
             held[0].finalizers.join("`, `"),

@@ -84,7 +84,7 @@ impl Judge<'_> {
         let refused = |why: &str| {
             Verdict::Stop(Blocked::because(
                     Code::ImportedAuthority,
-                    format!("`{source}` cannot be the authority for clients: {why}"),
+                    format!("`{source}` cannot be the CA for clients: {why}"),
                     "`tls.crt` must hold a valid CA certificate, and `tls.key` its private key without a password",
                 ).about("tls.ca"))
         };
@@ -116,9 +116,9 @@ impl Judge<'_> {
             }
             Some(ours) if ours.key_sha256 == facts.key_sha256 => Verdict::Issue(IssueReason::Authority),
             Some(_) if next.is_some_and(|next| next.key_sha256 == facts.key_sha256) => Verdict::Good,
-            Some(_) if next.is_some() => refused("the current authority is already being replaced"),
+            Some(_) if next.is_some() => refused("the current CA is already being replaced"),
             Some(ours) if ours.subject == facts.subject => refused(
-                "it has the same name as the current authority, but a different key. Members report their authorities \
+                "it has the same name as the current CA, but a different key. Members report their CAs \
                  only by name, so the two could not be told apart: issue it under another name",
             ),
             Some(_) => Verdict::Issue(IssueReason::Rotation(name.clone())),
@@ -147,7 +147,7 @@ impl Judge<'_> {
         let signer = self.judge(authority);
         // Signed by the previous authority, it would not match the other leaves.
         if signer == Verdict::Issue(IssueReason::Missing) {
-            return Verdict::Issue(IssueReason::Broken("its authority is recreated".to_owned()));
+            return Verdict::Issue(IssueReason::Broken("its CA is recreated".to_owned()));
         }
         let trusts = live.secrets.get(&secret.object.key).map_or(&[][..], |facts| &facts.trusts);
         let signs = certificate(authority, live).ok();
@@ -177,9 +177,7 @@ impl Judge<'_> {
             .rotation(authority, &signer, signs, trusts)
             .or_else(|| is_renewed.then_some(IssueReason::Authority));
         let reason = match (names, changed) {
-            _ if is_another && !is_known => {
-                IssueReason::Broken("`ca.crt` is not this stack's authority".to_owned())
-            }
+            _ if is_another && !is_known => IssueReason::Broken("`ca.crt` is not this stack's CA".to_owned()),
             _ if certificate.not_before > now => IssueReason::NotYet(certificate.not_before),
             // If it has expired, say that instead: members cannot be asked with it.
             (Some(text), _) if left >= 0 => IssueReason::Names(text),
@@ -236,9 +234,7 @@ fn certificate<'a>(secret: &SecretRequest, live: &'a Live) -> Result<&'a Facts, 
         Some(Ok(facts)) if facts.usage == Usage::Server => Err("it is for servers only".to_owned()),
         // An authority can sign without the root above it.
         Some(Ok(facts)) if secret.authority.is_none() && facts.issuer != facts.subject => Ok(facts),
-        Some(Ok(facts)) if facts.signed_by.is_none() => {
-            Err("the authority in `ca.crt` did not sign it".to_owned())
-        }
+        Some(Ok(facts)) if facts.signed_by.is_none() => Err("the CA in `ca.crt` did not sign it".to_owned()),
         Some(Ok(facts)) => Ok(facts),
     }
 }
@@ -303,7 +299,7 @@ fn lost_authority(secret: &SecretRequest) -> Blocked {
     Blocked::because(
         Code::AuthorityLost,
         format!("`{}` is gone, but the cluster was bootstrapped with it", secret.object.key),
-        "restore the Secret from a backup. Without one, `--allow-new-certificates` creates another authority: \
+        "restore the Secret from a backup. Without one, `--allow-new-certificates` creates another CA: \
          running members restart together, and clients need new certificates. If another program issued the \
          certificates, put `[tls.existing]` back",
     )
@@ -313,10 +309,10 @@ fn replaced_authority(leaf: &SecretRequest, authority: &SecretRequest) -> Blocke
     let (leaf, authority) = (&leaf.object.key, &authority.object.key);
     Blocked::because(
         Code::AuthorityReplaced,
-        format!("`{authority}` holds a different authority from the one that issued `{leaf}`"),
+        format!("`{authority}` holds a different CA from the one that issued `{leaf}`"),
         format!(
-            "restore the previous authority in `{authority}`: running members trust only that one, and \
-             would reject certificates signed by another. If you are sure that the authority is correct and \
+            "restore the previous CA in `{authority}`: running members trust only that one, and \
+             would reject certificates signed by another. If you are sure that the CA is correct and \
              that `{leaf}` was replaced instead, delete `{leaf}` and plan again. If the previous one is lost, use \
              `--allow-new-certificates`"
         ),
@@ -345,7 +341,7 @@ pub fn note(secret: &SecretRequest, reason: &IssueReason) -> String {
     let request = &secret.request;
     let names = request.dns_names.len() + request.ip_addresses.len();
     let names = match (request.usage, names) {
-        (Usage::Authority, _) => "authority".to_owned(),
+        (Usage::Authority, _) => "CA".to_owned(),
         (_, 0) => "client".to_owned(),
         (_, 1) => "1 name".to_owned(),
         (_, names) => format!("{names} names"),
@@ -357,8 +353,8 @@ pub fn note(secret: &SecretRequest, reason: &IssueReason) -> String {
             format!(", because it is not valid before {}", begins.strftime("%Y-%m-%d %H:%M UTC"))
         }
         IssueReason::Names(text) => format!(", because its names change: {text}"),
-        IssueReason::Authority => ", because its authority is renewed".to_owned(),
-        IssueReason::Rotation(name) => format!(", because `{name}` replaces its authority"),
+        IssueReason::Authority => ", because its CA is renewed".to_owned(),
+        IssueReason::Rotation(name) => format!(", because `{name}` replaces its CA"),
         IssueReason::Broken(text) => format!(", because {text}"),
     };
     let (subject, days) = (&request.subject, request.days);
@@ -369,14 +365,14 @@ pub fn note(secret: &SecretRequest, reason: &IssueReason) -> String {
             IssueReason::Rotation(name) => format!(", so that `{name}` can replace the current one"),
             _ => why,
         };
-        return format!("copy the authority from `{source}`{why}");
+        return format!("copy the CA from `{source}`{why}");
     }
     match (request.usage, reason) {
         (Usage::Authority, IssueReason::Expiring(_) | IssueReason::NotYet(_)) => {
-            format!("renew authority `{subject}` for {days} days, with the same key{why}")
+            format!("renew CA `{subject}` for {days} days, with the same key{why}")
         }
         (Usage::Authority, IssueReason::Rotation(name)) => {
-            format!("create authority `{name}` for {days} days, to replace the current one")
+            format!("create CA `{name}` for {days} days, to replace the current one")
         }
         _ if subject.is_empty() => {
             format!("issue a certificate without a common name, {names}, for {days} days{why}")

@@ -78,7 +78,7 @@ pub fn locks_clients_out(intended: &Intended, issues: &BTreeMap<ObjectKey, Issue
 /// What clients have to do if data that they know is served under a new authority.
 pub fn what_clients_need(desired: &Desired) -> String {
     format!(
-        "clients need new certificates, because the authority in `{}` is new. Afterwards, give the new \
+        "clients need new certificates, because the CA in `{}` is new. Afterwards, give the new \
          `ca.crt` and certificate to {}, and restart it: until then it cannot connect",
         desired.names.client_authority(),
         rotation::every_client(desired)

@@ -121,13 +121,13 @@ pub fn resolve(desired: &Desired, live: &Live, intent: &Intent, intended: &mut I
         match certificate_in(live, &key) {
             Some(_) if *side == Side::Client && names.imported().is_some() => blocked.push(Blocked::because(
                 Code::NoAuthority,
-                format!("`{key}` is a copy of the authority that `[tls.ca]` names"),
-                "replace the authority there, and apply without `--rotate-ca client`",
+                format!("`{key}` is a copy of the CA that `[tls.ca]` names"),
+                "replace the CA there, and apply without `--rotate-ca client`",
             )),
             Some(facts) => drop(intended.rotate.entry(*side).or_insert_with(|| facts.key_sha256.clone())),
             None => blocked.push(Blocked::because(
                 Code::NoAuthority,
-                format!("`{key}` holds no authority that could be replaced"),
+                format!("`{key}` holds no CA that could be replaced"),
                 "leave out `--rotate-ca`: before the first apply there is none, and with `[tls.existing]` another \
                  program keeps it",
             )),
@@ -144,13 +144,13 @@ pub fn resolve(desired: &Desired, live: &Live, intent: &Intent, intended: &mut I
             _ if next.is_some() => blocked.push(Blocked::because(
                 Code::ClientsHaveNotMoved,
                 "`--retire-ca client` would cut off clients: not all of them have a certificate \
-                 from the new authority yet",
-                "apply the stack without it, restart the clients, and then retire the old authority",
+                 from the new CA yet",
+                "apply the stack without it, restart the clients, and then retire the old CA",
             )),
             _ => blocked.push(Blocked::because(
                 Code::NothingToRetire,
-                "`--retire-ca client` has nothing to retire: there is only one client authority",
-                "leave it out; `--rotate-ca client` replaces the authority",
+                "`--retire-ca client` has nothing to retire: there is only one client CA",
+                "leave it out; `--rotate-ca client` replaces the CA",
             )),
         }
     }
@@ -162,7 +162,7 @@ pub fn already_begun(desired: &Desired, live: &Live, intended: &Intended) -> Opt
     let next = next(live, &desired.names.client_authority())?;
     intended.rotate.contains_key(&Side::Client).then(|| {
         format!(
-            "a rotation to `{0}` is already in progress, so no other authority is created. To replace `{0}` \
+            "a rotation to `{0}` is already in progress, so no other CA is created. To replace `{0}` \
              too, finish with `--retire-ca client`, then rotate again",
             next.name
         )
@@ -174,7 +174,7 @@ pub fn clients_to_move(desired: &Desired, live: &Live) -> Option<String> {
     let key = desired.names.client_authority();
     let old = certificate_in(live, &key)?;
     Some(format!(
-        "clients may still need the authority `{}`: restart {}, and then run `apply` with `--retire-ca client`",
+        "clients may still need the CA `{}`: restart {}, and then run `apply` with `--retire-ca client`",
         old.subject,
         every_client(desired)
     ))

@@ -97,7 +97,7 @@ pub fn handshakes(
     let soon: Vec<&str> =
         members.iter().map(|member| member.name.as_str()).filter(|name| is_one(&soon, name)).collect();
     (!soon.is_empty()).then(|| {
-        format!("{} must restart soon: the loaded authority is expiring or being replaced", soon.join(", "))
+        format!("{} must restart soon: the loaded CA is expiring or being replaced", soon.join(", "))
     })
 }
 
@@ -114,7 +114,7 @@ pub fn unready<'a>(roster: &'a Roster<'_>, now: Timestamp) -> impl Iterator<Item
     roster.members().filter(is_it).map(line)
 }
 
-const REFUSES: &str = "refuses new connections: the authority that it has loaded is not valid, or did not issue \
+const REFUSES: &str = "refuses new connections: the CA that it has loaded is not valid, or did not issue \
                        the certificates in use; only a restart helps";
 
 /// What is wrong with a member, in words that follow its name. What its pod says is

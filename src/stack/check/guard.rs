@@ -104,7 +104,7 @@ fn snapshots(f: &mut Finder, stack: &Stack, guard: &Guard, named: &[Repair]) {
 fn without_effect(f: &mut Finder, stack: &Stack, guard: &Guard) {
     let any = |is: fn(Repair, bool) -> bool| guard.repairs.iter().any(|repair| is(*repair, in_pods(stack)));
     let keys = [
-        ("guard.max_replacements", any(Repair::deletes_claims), "no repair deletes claims"),
+        ("guard.max_replacements", any(Repair::deletes_claims), "no repair deletes PVCs"),
         ("guard.skip_snapshot", any(Repair::needs_snapshot), "no repair saves a snapshot"),
     ];
     for (key, is_used, why) in keys {

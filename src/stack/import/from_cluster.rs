@@ -164,7 +164,7 @@ fn storage(theirs: &Theirs) -> Vec<Row> {
     let class = template.and_then(|claim| claim["storageClassName"].as_str());
     let class = class.map(|class| row("class", quoted(class), "as before"));
     let size =
-        theirs.volumes.map(|size| row("size", quoted(&size.to_string()), "as the existing claims request"));
+        theirs.volumes.map(|size| row("size", quoted(&size.to_string()), "as the existing PVCs request"));
     size.into_iter().chain(class).collect()
 }
 
@@ -340,9 +340,11 @@ fn inherited(theirs: &Theirs, etcd: &Value) -> Vec<Row> {
         row("peer_service", quoted(service), "part of the members' addresses"),
         row("client_service", quoted(&client), is_new),
     ];
-    rows.extend(claim.map(|claim| {
-        row("claim", quoted(claim), format!("claims are named {claim}-{}-0, ...", set.key.name))
-    }));
+    rows.extend(
+        claim.map(|claim| {
+            row("claim", quoted(claim), format!("PVCs are named {claim}-{}-0, ...", set.key.name))
+        }),
+    );
     rows.extend(folder.map(|folder| row("data_dir", quoted(&folder), "on each volume")));
     let log = claim.and_then(|claim| log_folder(etcd, claim));
     rows.extend(log.map(|folder| row("wal_dir", quoted(&folder), "--wal-dir, on the same volume")));

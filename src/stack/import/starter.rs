@@ -20,8 +20,8 @@ members = 3                   # 3 tolerate 1 failure, 5 tolerate 2
 # [storage]
 # size = "8Gi"                # can be raised later, but not lowered
 # class = "fast-ssd"          # omit it for the cluster's default class
-# on_scale_down = "retain"    # or "delete": claims of removed members
-# on_destroy = "retain"       # or "delete": all claims when the stack is destroyed
+# on_scale_down = "retain"    # or "delete": PVCs of removed members
+# on_destroy = "retain"       # or "delete": all PVCs when the stack is destroyed
 
 # [resources]
 # requests = { cpu = "250m", memory = "512Mi" }

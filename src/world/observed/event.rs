@@ -38,7 +38,7 @@ impl Event {
 impl fmt::Display for Event {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if let Some(claim) = &self.claim {
-            write!(f, "claim {claim}: ")?;
+            write!(f, "PVC {claim}: ")?;
         }
         write!(f, "{}: {}", self.reason, self.message)
     }

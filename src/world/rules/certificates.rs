@@ -30,10 +30,8 @@ pub fn whole(held: &SecretFacts) -> Result<&Facts, Flaw> {
         None => unusable("it holds no certificate"),
         Some(Err(reason)) => unusable(reason),
         Some(Ok(facts)) if !facts.key_matches => unusable("the private key does not match the certificate"),
-        Some(Ok(_)) if held.trusts.is_empty() => unusable("it has no authorities"),
-        Some(Ok(facts)) if facts.signed_by.is_none() => {
-            unusable("none of its authorities signed the certificate")
-        }
+        Some(Ok(_)) if held.trusts.is_empty() => unusable("it has no CAs"),
+        Some(Ok(facts)) if facts.signed_by.is_none() => unusable("none of its CAs signed the certificate"),
         Some(Ok(facts)) => Ok(facts),
     }
 }
@@ -90,13 +88,13 @@ fn is_signed_directly(held: &SecretFacts) -> bool {
 
 impl Misfit {
     /// What to do about it.
-    pub const HELP: &str = "give both Secrets certificates from one authority, or add each authority to the \
+    pub const HELP: &str = "give both Secrets certificates from one CA, or add each CA to the \
                             trusted ones of the other Secret. A restart does not help";
 }
 
 impl fmt::Display for Misfit {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Misfit { presented, trusting, .. } = self;
-        write!(f, "no authority in `{trusting}` signed the certificate in `{presented}`")
+        write!(f, "no CA in `{trusting}` signed the certificate in `{presented}`")
     }
 }

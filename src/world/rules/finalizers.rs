@@ -58,7 +58,7 @@ impl Hold {
 
 impl fmt::Display for Hold {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let what = if self.kind == "pod" { "pod" } else { "claim" };
+        let what = if self.kind == "pod" { "pod" } else { "PVC" };
         let all: Vec<String> = self.finalizers.iter().map(|one| format!("`{one}`")).collect();
         let plural = if all.len() == 1 { "" } else { "s" };
         write!(f, "{what} `{}` is held by the finalizer{plural} {}", self.name, all.join(", "))

@@ -133,7 +133,7 @@ fn the_file_may_say_that_claims_go_and_then_only_those_with_this_clusters_data()
     let delete = |title: &&str| title.contains("`storage.on_destroy` is `delete`");
     assert_eq!(titles(&plan).into_iter().filter(delete).count(), 3);
     assert!(plan.warnings[0].starts_with("kept: PersistentVolumeClaim/data-orders-7, Secret/"));
-    assert!(!titles(&plan).iter().any(|title| title.contains("journal")), "a claim is left");
+    assert!(!titles(&plan).iter().any(|title| title.contains("journal")), "a PVC is left");
 }
 
 #[test]
@@ -141,7 +141,7 @@ fn nothing_that_does_not_exist_can_be_named() {
     let plan = destroyed(World::founded(), &["Secret/payments-ca"]).plan();
     assert_eq!(reasons(&plan), [("plan::no_such_object", "there is no `Secret/payments-ca` to delete")]);
     let plan = destroyed(World::founded(), &["PersistentVolumeClaim/data-orders-1"]).plan();
-    assert!(plan.warnings[0].contains("Without the deleted claims, `apply` cannot bring the cluster back"));
+    assert!(plan.warnings[0].contains("Without the deleted PVCs, `apply` cannot bring the cluster back"));
     let plan = destroyed(World::founded(), &["PersistentVolumeClaim/data-orders-5"]).plan();
     assert!(plan.is_applicable(), "the stack may have had it");
 }

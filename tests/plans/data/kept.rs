@@ -33,7 +33,7 @@ fn a_stateful_set_that_takes_its_volumes_along_is_not_deleted() {
         reasons(&world.plan()),
         [(
             "plan::claims_not_kept",
-            "deleting `StatefulSet/etcd-orders/orders` would delete its claims and their data \
+            "deleting `StatefulSet/etcd-orders/orders` would delete its PVCs and their data \
              (`spec.persistentVolumeClaimRetentionPolicy`)"
         )]
     );
@@ -50,7 +50,7 @@ fn a_stateful_set_that_takes_its_volumes_along_is_not_deleted() {
 fn a_claim_that_belongs_to_something_or_is_being_deleted_does_not_stay() {
     let mut world = destroyed(World::founded(), &[]);
     world.claims()[1].owners = vec!["StatefulSet/orders".to_owned()];
-    let told = "deleting the owners of claims would delete the claims and their data: PersistentVolumeClaim/data-orders-1 belongs to \
+    let told = "deleting the owners of PVCs would delete the PVCs and their data: PersistentVolumeClaim/data-orders-1 belongs to \
                 StatefulSet/orders";
     assert_eq!(reasons(&world.plan()), [("plan::claims_not_kept", told)]);
     world.intent.delete = ["PersistentVolumeClaim/data-orders-1".parse().expect("a claim")].into();

@@ -57,7 +57,7 @@ fn a_restore_without_a_quorum_first_saves_the_members_that_answer() {
         let plan = world.plan();
         assert_eq!(titles(&plan)[0], saves);
         assert!(titles(&plan)[2].starts_with("restore monday.db "), "{:?}", titles(&plan));
-        assert_eq!(plan.warnings.concat().contains("`--recover`"), can_recover, "{:?}", plan.warnings);
+        assert_eq!(plan.warnings.concat().contains("FILE --recover`"), can_recover, "{:?}", plan.warnings);
         world.intent.skip_snapshot = true;
         assert_eq!(titles(&world.plan()), titles(&plan)[1..]);
     }
@@ -183,7 +183,7 @@ fn the_volume_of_a_survivor_that_cannot_check_the_password_is_read() {
     world.pods()[2].plain = [Side::Client].into();
     world.members = Members::Failed("no answer within the deadline".into());
     let help: String = world.plan().blocked.into_iter().filter_map(|stop| stop.help).collect();
-    assert!(help.contains("keep the claim of orders-2") && help.contains("--recover"), "{help}");
+    assert!(help.contains("keep the PVC of orders-2") && help.contains("--recover"), "{help}");
 }
 
 #[test]

@@ -99,7 +99,7 @@ fn a_stack_with_snapshots_is_not_created_empty_without_a_word() {
 fn a_lost_authority_is_only_given_up_with_permission() {
     let mut world = World::founded();
     world.intent.allow_new_certificates = true;
-    assert!(world.plan().is_empty(), "it means nothing while the authorities are there");
+    assert!(world.plan().is_empty(), "it means nothing while the CAs are there");
 
     let key = world.desired.names.client_authority();
     world.delete(&key);

@@ -16,7 +16,7 @@ use crate::{
     members::in_pods::founded_with,
 };
 
-const RECREATE: &str = "recreate the pod of orders-1 and keep its claim: a failed mount looks empty too";
+const RECREATE: &str = "recreate the pod of orders-1 and keep its PVC: a failed mount looks empty too";
 pub const REMOVE: &str = "remove orders-1";
 
 /// orders-1 has exited on a claim that is not the recorded one, so no second pod is needed.

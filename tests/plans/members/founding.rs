@@ -72,7 +72,7 @@ fn founding(claim_uid: Option<&str>) -> World {
 #[test]
 fn a_claim_that_nobody_recorded_blocks_the_founding() {
     let reason = |claim: &str| {
-        format!("claim `{claim}` exists, but no cluster is recorded, so it is unclear whose data it holds")
+        format!("PVC `{claim}` exists, but no cluster is recorded, so it is unclear whose data it holds")
     };
     let mut world = World::with_namespace();
     world.claims().push(unmarked(0));
@@ -87,7 +87,7 @@ fn a_claim_that_nobody_recorded_blocks_the_founding() {
 
 #[test]
 fn a_founding_goes_on_only_with_the_claim_that_it_began_with() {
-    let reason = "claim `data-orders-0` is not the one that the bootstrap began with, and the original \
+    let reason = "PVC `data-orders-0` is not the one that the bootstrap began with, and the original \
                   volume may have held the cluster's data";
     // Authorities that a running first member trusts are not recreated either.
     let lost = ["plan::authority_lost", "plan::authority_lost"];

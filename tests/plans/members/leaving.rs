@@ -347,7 +347,7 @@ fn a_corrupt_member_may_leave_and_another_alarm_says_what_clears_it() {
     assert!(world.plan().is_applicable(), "{:?}", reasons(&world.plan()));
     assert_eq!(world.plan().etcd.map(|etcd| etcd.healthy.len()), Some(4));
     for (alarm, reason, help) in [
-        (alarm(0xa1, "CORRUPT"), "CORRUPT on orders-1", "`--replace orders-1`"),
+        (alarm(0xa1, "CORRUPT"), "CORRUPT on orders-1", "`etcdctl-stack apply FILE --replace orders-1`"),
         (alarm(0xa1, "9"), "9 on orders-1", "fix the cause"),
     ] {
         world.reading().alarms = vec![alarm];

@@ -20,7 +20,7 @@ fn a_wiped_volume_is_named_with_the_flag_that_repairs_it() {
         "orders-1 is lost: its volume is empty or has no write-ahead log, and the cluster is sealed: members without data cannot start",
     );
     let help = world.plan().blocked[0].help.clone().unwrap_or_default();
-    assert!(help.starts_with("`--replace orders-1`"), "{help}");
+    assert!(help.starts_with("`etcdctl-stack apply FILE --replace orders-1`"), "{help}");
     world.intent.replace.insert("orders-1".into());
     let plan = world.plan();
     assert!(plan.is_applicable(), "{:?}", plan.blocked);
@@ -52,7 +52,7 @@ fn a_member_that_was_scaled_away_helps_one_that_is_lost() {
     let plan = world.plan();
     assert_eq!(titles(&plan), ["replicas 2 -> 3: bring orders-2 back with its data"]);
     assert!(
-        plan.warnings.iter().any(|warning| warning.contains("`--replace orders-1`")),
+        plan.warnings.iter().any(|warning| warning.contains("`etcdctl-stack apply FILE --replace orders-1`")),
         "{:?}",
         plan.warnings
     );
@@ -107,7 +107,9 @@ fn a_lost_member_and_a_move_for_another_do_not_hide_the_missing_quorum() {
     world.intent.restart = true;
     let plan = world.plan();
     assert_eq!(titles(&plan), ["restart orders-0, which currently serves no requests"]);
-    assert!(!plan.complete && plan.warnings.concat().contains("`--replace orders-1`"));
+    assert!(
+        !plan.complete && plan.warnings.concat().contains("`etcdctl-stack apply FILE --replace orders-1`")
+    );
 }
 
 #[test]

@@ -128,7 +128,7 @@ fn a_stranger_is_removed_when_it_is_named() {
     world.listed().push(stranger);
     let plan = world.plan();
     assert_eq!(codes(&plan), ["plan::foreign_member"]);
-    assert_eq!(plan.blocked[0].help.as_deref(), Some("`--remove bad` removes it"));
+    assert_eq!(plan.blocked[0].help.as_deref(), Some("`etcdctl-stack apply FILE --remove bad` removes it"));
     world.intent.remove.insert(Id(0xbad));
     let title = "remove member bad at https://10.0.0.9:2380, which does not belong to this stack";
     // Until then, four voters need three pods.

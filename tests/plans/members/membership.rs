@@ -143,7 +143,7 @@ fn a_claim_of_nobody_who_is_to_join_is_left_alone() {
 
 #[test]
 fn a_member_whose_claim_is_another_one_lost_its_data() {
-    let lost = |what: &str| format!("claim `data-orders-1` {what}, so orders-1 cannot restart with its data");
+    let lost = |what: &str| format!("PVC `data-orders-1` {what}, so orders-1 cannot restart with its data");
     let mut world = World::founded();
     world.claims()[1].terminating = true;
     stops(&world, "plan::claim_lost", &lost("is being deleted"));
@@ -201,7 +201,7 @@ fn membership_does_not_change_while_a_voter_is_unhealthy() {
         change(&mut world);
         let plan = world.plan();
         let warning = format!(
-            "orders-2 {words}; if its volume is lost, `--replace orders-2` rebuilds it from the other members"
+            "orders-2 {words}; if its volume is lost, `etcdctl-stack apply FILE --replace orders-2` rebuilds it from the other members"
         );
         assert!(plan.is_empty(), "{words}");
         assert_eq!(plan.warnings, [warning]);

@@ -245,7 +245,10 @@ fn a_learner_that_refuses_this_tool_is_pointed_out() {
     lock_out(&mut world, &[2]);
     world.pods()[2].ready = false;
     let warnings = world.plan().warnings;
-    assert!(warnings.iter().any(|one| one.contains("`--replace orders-2` lets it join")), "{warnings:?}");
+    assert!(
+        warnings.iter().any(|one| one.contains("`etcdctl-stack apply FILE --replace orders-2` lets it join")),
+        "{warnings:?}"
+    );
 }
 
 #[test]
@@ -338,8 +341,7 @@ fn a_quota_that_the_database_has_reached_is_refused_with_both_numbers() {
     let plan = grown(World::wanting("[etcd]\nquota = \"32Mi\"\n")).plan();
     let reason = "the database takes up 50Mi, but `etcd.quota` is 32Mi: etcd would refuse every write";
     assert_eq!(reasons(&plan), [("plan::quota_reached", reason)]);
-    let help =
-        "run `apply --maintain`, because only 12Mi of the database is in use; or set `etcd.quota` above 50Mi";
+    let help = "run `etcdctl-stack apply FILE --maintain`, because only 12Mi of the database is in use; or set `etcd.quota` above 50Mi";
     assert_eq!(
         (plan.blocked[0].help.as_deref(), plan.blocked[0].key.as_deref()),
         (Some(help), Some("etcd.quota"))
@@ -379,7 +381,7 @@ fn a_larger_quota_ends_with_writes_accepted() {
     world.desired.stack.etcd.quota = 51 << 20;
     let warning = &world.plan().warnings[0];
     let told = "etcd refuses every write: the database takes up 50Mi, and `etcd.quota`, 51Mi, leaves no room for another \
-                request; run `apply --maintain`, because only 12Mi of the database is in use";
+                request; run `etcdctl-stack apply FILE --maintain`, because only 12Mi of the database is in use";
     assert!(world.plan().is_empty() && warning.starts_with(told), "{warning}");
     // What is left if a run ended before that, or if someone freed space by hand.
     let plan = full(grown(World::founded())).plan();
@@ -492,7 +494,10 @@ fn a_learner_joins_again_once_a_full_database_has_room() {
         world.intent.maintain = maintain;
         (world.listed()[2].role, world.status("orders-2").role) = (Learner, Learner);
         assert!(
-            world.plan().blocked[0].help.as_ref().is_some_and(|help| help.contains("`--replace orders-2`"))
+            world.plan().blocked[0]
+                .help
+                .as_ref()
+                .is_some_and(|help| help.contains("`etcdctl-stack apply FILE --replace orders-2`"))
         );
         world.intent.replace.insert("orders-2".into());
         let plan = world.plan();

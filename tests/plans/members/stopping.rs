@@ -161,7 +161,7 @@ fn a_finalizer_blocks_what_would_delete_its_object_unless_the_file_trusts_it() {
         world
     };
     let plan = replacing(held(""), "orders-1").plan();
-    let reason = "orders-1 would stop, but not be deleted: claim `data-orders-1` is held by the finalizer `example.com/hold`";
+    let reason = "orders-1 would stop, but not be deleted: PVC `data-orders-1` is held by the finalizer `example.com/hold`";
     assert_eq!(reasons(&plan), [("plan::finalizer", reason)]);
     let command = r#"kubectl -n etcd-orders patch pvc data-orders-1 -p '{"metadata":{"$deleteFromPrimitiveList/finalizers":["example.com/hold"]}}'"#;
     assert_eq!(plan.blocked[0].facts[0].text, command);
@@ -251,7 +251,7 @@ fn with_renewed_operator() -> World {
 #[test]
 fn secrets_that_do_not_fit_together_restart_nobody() {
     let misfit =
-        "no authority in `Secret/etcd-orders/server` signed the certificate in `Secret/etcd-orders/operator`";
+        "no CA in `Secret/etcd-orders/server` signed the certificate in `Secret/etcd-orders/operator`";
     let mut world = with_renewed_operator();
     world.intent.restart = true;
     let reason = format!("this tool could not connect to orders-2 again: {misfit}");

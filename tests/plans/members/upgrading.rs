@@ -311,7 +311,11 @@ fn replace_is_suggested_when_a_claim_is_lost_during_a_stalled_upgrade() {
     world.reading().statuses.insert("orders-2".to_owned(), Err("connection refused".to_owned()));
     world.pods().iter_mut().for_each(|pod| pod.ready = false);
     let plan = world.plan();
-    assert!(plan.warnings.concat().contains("`--replace orders-1`"), "{:?}", plan.warnings);
+    assert!(
+        plan.warnings.concat().contains("`etcdctl-stack apply FILE --replace orders-1`"),
+        "{:?}",
+        plan.warnings
+    );
     world.intent.replace.insert("orders-1".to_owned());
     let plan = world.plan();
     assert_eq!(reasons(&plan), []);

@@ -118,7 +118,7 @@ fn what_could_not_be_read_leaves_no_plan_to_approve() {
     let pod = names.pod(3);
     let unread: [(&str, Change<'_>); 7] = [
         ("the journal cannot be read", &|world| world.live.journal = Lookup::Failed(failed.into())),
-        ("claims cannot be read", &|world| world.live.claims = Lookup::Failed(failed.into())),
+        ("PVCs cannot be read", &|world| world.live.claims = Lookup::Failed(failed.into())),
         ("pods cannot be read", &|world| world.live.pods = Lookup::Failed(failed.into())),
         ("`Namespace/etcd-orders` cannot be read", &|world| fail(world, &names.namespace_key())),
         ("`Secret/etcd-orders/orders-server` cannot be read", &|world| fail(world, &names.server_secret())),

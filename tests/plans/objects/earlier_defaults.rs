@@ -19,8 +19,7 @@ use crate::{
     stored::recorded::owned,
 };
 
-const WAITS: &str =
-    "new defaults (memory, pod annotations) wait until all members restart, as with `apply --restart`";
+const WAITS: &str = "new defaults (memory, pod annotations) wait until all members restart, as with `etcdctl-stack apply FILE --restart`";
 
 fn without(object: &mut Value, field: &str) {
     object.as_object_mut().expect("an object").remove(field);
@@ -153,7 +152,7 @@ fn new_defaults_that_would_block_a_restart_are_left_out() {
 fn it_is_protected_without_a_restart_and_without_recreating_anything() {
     let world = unprotected();
     let plan = planned(&world, "").plan;
-    assert_eq!(titles(&plan)[0], "annotate 3 claims, so that Argo CD never prunes the data");
+    assert_eq!(titles(&plan)[0], "annotate 3 PVCs, so that Argo CD never prunes the data");
     let counts = plan.counts();
     assert_eq!((plan.steps.len(), counts.change, counts.recreate), (2, stack("").objects().len() - 1, 0));
     assert_eq!(plan.restarts(), Vec::<&str>::new());

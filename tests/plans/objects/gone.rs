@@ -62,7 +62,7 @@ fn members_whose_journal_is_gone_are_known_by_their_claims() {
     let back = "create StatefulSet/etcd-orders/orders with 3 replicas: bring orders-0, orders-1, orders-2 back with \
                 their data";
     assert_eq!((titles(&plan), plan.complete), (vec![back], false));
-    let told = "the journal, which records the members, was deleted: each member whose claim is marked as holding this \
+    let told = "the journal, which records the members, was deleted: each member whose PVC is marked as holding this \
              cluster's data will come back (orders-0, orders-1, orders-2)";
     assert_eq!(plan.warnings, [told]);
     assert!(plan.needs().data_loss.is_empty());

@@ -41,7 +41,7 @@ fn members_that_do_not_fit_are_refused_with_the_numbers() {
         (("pods", "10", "8"), "3 members need 3 pods, but quota `team` has only 2 of 10 left"),
         (
             ("count/persistentvolumeclaims", "2", "3"),
-            "3 members need 3 claims, but quota `team` has only 0 \
+            "3 members need 3 PVCs, but quota `team` has only 0 \
                                                       of 2 left",
         ),
         (

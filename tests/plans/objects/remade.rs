@@ -143,8 +143,8 @@ fn another_class_is_for_new_volumes_and_the_plan_says_so() {
     assert_eq!(titles(&plan), [anew]);
     assert_eq!(
         plan.warnings[0],
-        "claim `data-orders-0` keeps its StorageClass `slow`, but the stack file says `local`: \
-         `--replace orders-0` deletes the claim and its data, and lets the member rejoin on a new one"
+        "PVC `data-orders-0` keeps its StorageClass `slow`, but the stack file says `local`: \
+         `etcdctl-stack apply FILE --replace orders-0` deletes the PVC and its data, and lets the member rejoin on a new one"
     );
 }
 
@@ -158,7 +158,7 @@ fn a_class_that_does_not_exist_is_found_out_before() {
 fn volumes_that_cannot_grow_are_named_with_the_ways_out() {
     let world = World::wanting(LARGER);
     let plan = world.plan();
-    let has = |i| format!("claim `data-orders-{i}` has 8Gi");
+    let has = |i| format!("PVC `data-orders-{i}` has 8Gi");
     let reason = format!(
         "`storage.size` is 16Gi, but {}, {}, {}: StorageClass `local` does not allow volumes to grow",
         has(0),
@@ -168,7 +168,10 @@ fn volumes_that_cannot_grow_are_named_with_the_ways_out() {
     assert_eq!(reasons(&plan), [("plan::volume_cannot_grow", reason.as_str())]);
     assert_eq!(plan.blocked[0].key.as_deref(), Some("storage.size"));
     let help = plan.blocked[0].help.clone().unwrap_or_default();
-    assert!(help.contains("`--replace orders-0 --replace orders-1 --replace orders-2`"), "{help}");
+    assert!(
+        help.contains("`etcdctl-stack apply FILE --replace orders-0 --replace orders-1 --replace orders-2`"),
+        "{help}"
+    );
 }
 
 #[test]
@@ -194,7 +197,7 @@ fn a_volume_never_becomes_smaller() {
     stops(
         &world,
         "plan::volume_cannot_shrink",
-        "`storage.size` is 4Gi, but claim `data-orders-0` has 8Gi, claim `data-orders-1` has 8Gi: a volume \
+        "`storage.size` is 4Gi, but PVC `data-orders-0` has 8Gi, PVC `data-orders-1` has 8Gi: a volume \
          can never shrink",
     );
     let help = world.plan().blocked.remove(0).help.unwrap_or_default();
@@ -343,7 +346,7 @@ fn where_record_and_claims_disagree_nothing_is_made() {
         [(
             "plan::stateful_set_gone",
             "`StatefulSet/etcd-orders/orders` is gone, none of its pods exist, and the journal records no \
-             members of cluster c1; 3 of 3 claims are marked as holding its data: data-orders-0, \
+             members of cluster c1; 3 of 3 PVCs are marked as holding its data: data-orders-0, \
              data-orders-1, data-orders-2"
         )]
     );

@@ -197,7 +197,7 @@ fn what_stands_in_the_way_is_named_and_nothing_is_planned() {
                 spec["template"]["spec"]["volumes"] =
                     json!([{ "name": "datadir", "persistentVolumeClaim": { "claimName": "old" } }]);
             },
-            "its data is on claim `old`, which does not come from a claim template",
+            "its data is on PVC `old`, which does not come from a claim template",
         ),
         (
             &|world| {
@@ -322,7 +322,7 @@ fn members_without_volumes_must_be_able_to_join_again() {
     let mut world = theirs();
     let key = world.desired.names.stateful_set();
     world.body(&key)["spec"]["volumeClaimTemplates"] = json!([]);
-    assert!(reasons(&world.plan())[0].1.contains("claim `datadir-orders-0` already exists"));
+    assert!(reasons(&world.plan())[0].1.contains("PVC `datadir-orders-0` already exists"));
     world.status("orders-1").version = "3.3.27".into();
     assert!(reasons(&world.plan())[0].1.contains("as learners, which etcd 3.3.27 does not"));
 }
@@ -380,7 +380,7 @@ fn a_cluster_that_is_uninstalled_before_it_is_recorded_has_its_snapshot() {
     world.pods().clear();
     (world.members, world.intent.adopt) = (Members::NotRunning, Default::default());
     let blocked = format!("{:?}", world.plan().blocked);
-    assert!(blocked.contains("--restore ") && !blocked.contains("delete the claim"), "{blocked}");
+    assert!(blocked.contains("--restore ") && !blocked.contains("delete the PVC"), "{blocked}");
 }
 
 #[test]

@@ -16,7 +16,7 @@ fn old_and_new_members_must_be_able_to_reach_each_other() {
     for member in world.listed() {
         member.peer_urls = vec![format!("https://{}.orders:2380", member.name)];
     }
-    assert!(reasons(&world.plan())[0].1.contains("would reject a new certificate authority"));
+    assert!(reasons(&world.plan())[0].1.contains("would reject a new CA"));
 }
 
 #[test]

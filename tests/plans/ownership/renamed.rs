@@ -19,7 +19,7 @@ fn a_new_stack_beside_one_that_no_file_describes_may_have_been_renamed() {
         told.as_deref(),
         Some(
             "`orders` is a new stack, but namespace `etcd-orders` holds the data of stack `payments` (3 \
-             claims), which no stack file in this folder describes. If you renamed the stack, restore its \
+             PVCs), which no stack file in this folder describes. If you renamed the stack, restore its \
              old name: this plan creates a second, empty cluster and does not move any data"
         )
     );

@@ -95,7 +95,7 @@ fn each_thing_that_a_reviewer_sees_changes_the_digest() {
         ("a certificate", &[Objects], &|world| {
             world.certificate(&names.server_secret()).not_after = days(200)
         }),
-        ("an authority", &[Objects, Steps], &|world| {
+        ("a CA", &[Objects, Steps], &|world| {
             world.trusts(&names.server_secret())[0].sha256 = "another".into();
         }),
         ("a member", &[Members, Steps], &|world| {
@@ -104,7 +104,7 @@ fn each_thing_that_a_reviewer_sees_changes_the_digest() {
         }),
         ("a member's id", &[Members], &|world| world.listed()[2].id = Id(0xbad)),
         ("a member's role", &[Members, Steps], &|world| world.listed()[2].role = Role::Learner),
-        ("a claim in another's place", &[Objects, Steps], &|world| world.claims()[1].uid = "another".into()),
+        ("a PVC in another's place", &[Objects, Steps], &|world| world.claims()[1].uid = "another".into()),
         ("what others set", &[Objects, Foreign], &|world| {
             let body = world.body(&names.budget());
             body["metadata"]["annotations"]["note"] = json!("theirs");

@@ -62,7 +62,7 @@ fn a_leaf_is_renewed_for_each_reason_and_nothing_else_happens() {
         (IssueReason::Authority, &|world| {
             world.trusts(&server)[0].sha256 = "older".into();
         }),
-        (broken("the authority in `ca.crt` did not sign it"), &|world| {
+        (broken("the CA in `ca.crt` did not sign it"), &|world| {
             world.certificate(&server).signed_by = None;
         }),
         (broken("the private key does not match the certificate"), &|world| {
@@ -153,7 +153,7 @@ fn an_authority_is_renewed_with_its_own_key_before_it_cuts_a_leaf_short() {
         ]
     );
     let why = "because it expires in 484 days";
-    let note = format!("renew authority `orders client authority` for 3650 days, with the same key, {why}");
+    let note = format!("renew CA `orders client authority` for 3650 days, with the same key, {why}");
     assert_eq!(notes(&plan)[0], note);
     let title = "renew 3 certificates: members load them at the next TLS handshake, without a restart";
     assert_eq!((titles(&plan), plan.is_applicable()), (vec![title], true));
@@ -186,13 +186,13 @@ fn an_authority_that_another_one_signed_is_renewed_there() {
     world.certificate(&names.client_authority()).issuer = "Example Root".into();
     let plan = world.plan();
     assert!(plan.is_empty());
-    assert_eq!(plan.warnings, ["the authority in `Secret/etcd-orders/orders-client-ca` expires in 5 days"]);
+    assert_eq!(plan.warnings, ["the CA in `Secret/etcd-orders/orders-client-ca` expires in 5 days"]);
     // One that expires earlier.
     world.certificate(&names.server_secret()).not_after = days(4);
     assert_eq!(issues(&world.plan()), [("orders-server", IssueReason::Expiring(4))]);
 }
 
-const TAIL: &str = ", because it loads certificate authorities only when it starts";
+const TAIL: &str = ", because it loads CAs only when it starts";
 
 /// The client authority was renewed, and its former certificate expires in this many days.
 fn renewed(world: &mut World, left: i64) {
@@ -233,7 +233,7 @@ fn members_read_a_renewed_authority_in_the_last_months_of_the_one_that_they_have
     world.trusts(&key)[1].not_after = days(119);
     assert_eq!(titles(&world.plan()), [rolling[0].as_str(), &rolling[2]]);
     let told = status(&world);
-    let note = "orders-0, orders-2 must restart soon: the loaded authority is expiring or being replaced";
+    let note = "orders-0, orders-2 must restart soon: the loaded CA is expiring or being replaced";
     assert_eq!((told.healthy, told.notes), (Some(true), vec![note.to_owned()]));
 }
 
@@ -250,7 +250,7 @@ fn members_that_refuse_the_certificates_in_use_restart_together_and_status_says_
         said.get_mut(&Side::Peer).expect("it runs").refused = Some(Refused::Authority);
     }
     let told = status(&world);
-    let problem = "refuses new connections: the authority that it has loaded is not valid, or did not issue \
+    let problem = "refuses new connections: the CA that it has loaded is not valid, or did not issue \
                    the certificates in use; only a restart helps";
     assert_eq!((told.healthy, told.members[2].problem.as_deref()), (Some(false), Some(problem)));
     let plan = world.plan();
@@ -264,7 +264,7 @@ fn members_that_refuse_the_certificates_in_use_restart_together_and_status_says_
 
 #[test]
 fn an_authority_that_has_ended_is_renewed_and_members_restart_together() {
-    let together = "restart orders-0, orders-1, orders-2 together: they have not loaded the authorities in \
+    let together = "restart orders-0, orders-1, orders-2 together: they have not loaded the CAs in \
                     use, and refuse new connections";
     let mut world = World::founded();
     world.members = Members::Failed("certificate has expired".into());
@@ -301,7 +301,7 @@ fn another_authority_in_the_place_of_the_founding_one_stops_the_plan() {
         let other = world.certificate(&authority);
         (other.sha256, other.key_sha256) = ("other".into(), "other key".into());
         let plan = world.plan();
-        let reason = format!("`{authority}` holds a different authority from the one that issued `{leaf}`");
+        let reason = format!("`{authority}` holds a different CA from the one that issued `{leaf}`");
         assert_eq!(reasons(&plan)[0], ("plan::authority_replaced", reason.as_str()));
         assert!(codes(&plan).iter().all(|code| *code == "plan::authority_replaced"));
         assert_eq!(issues(&plan), []);
@@ -365,7 +365,7 @@ fn an_authority_that_cannot_sign_is_for_a_person_to_restore() {
         ("the private key does not match the certificate", &|world| {
             world.certificate(&key).key_matches = false
         }),
-        ("the authority in `ca.crt` did not sign it", &|world| {
+        ("the CA in `ca.crt` did not sign it", &|world| {
             world.certificate(&key).signed_by = None;
         }),
     ];
@@ -424,7 +424,7 @@ fn before_the_founding_an_authority_with_values_that_cannot_sign_stays() {
 
 #[test]
 fn leaves_of_an_authority_that_is_made_anew_are_made_anew_with_it() {
-    let why = "its authority is recreated";
+    let why = "its CA is recreated";
     let expected = [
         ("orders-client-ca", IssueReason::Missing),
         ("orders-server", broken(why)),
@@ -554,7 +554,7 @@ fn before_the_founding_an_authority_that_begins_in_the_future_is_renewed() {
         titles[..3],
         [
             "renew 5 certificates: members load them at the next TLS handshake, without a restart",
-            "restart orders-0: it has not loaded the authorities in use, and refuses new connections",
+            "restart orders-0: it has not loaded the CAs in use, and refuses new connections",
             "record the cluster ID; from now on it can never be bootstrapped again",
         ]
     );

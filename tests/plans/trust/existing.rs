@@ -70,7 +70,7 @@ fn a_certificate_that_would_not_work_blocks_the_plan_and_says_what_is_missing() 
     assert!(running().plan().is_empty(), "{:?}", running().plan().blocked);
     let table: [(&str, &Change); 6] = [
         ("the private key does not match", &|facts| facts.key_matches = false),
-        ("none of its authorities signed", &|facts| facts.signed_by = None),
+        ("none of its CAs signed", &|facts| facts.signed_by = None),
         ("the certificate expired 3 days ago", &|facts| facts.not_after = days(-3)),
         ("servers and as clients", &|facts| facts.usage = Usage::Server),
         ("lacks 1 of the members' names", &|facts| drop(facts.dns_names.pop_last())),
@@ -101,7 +101,7 @@ fn a_certificate_that_would_not_work_blocks_the_plan_and_says_what_is_missing() 
     world.trusts(&key("peer-cert"))[0].not_after = days(5);
     assert!(world.plan().warnings[0].contains("expires in 5 days, before the certificate does"));
     world.trusts(&key("peer-cert"))[0].not_after = days(-2);
-    assert!(world.plan().blocked[0].reason.contains("its authority expired 2 days ago"));
+    assert!(world.plan().blocked[0].reason.contains("its CA expired 2 days ago"));
 
     // Clients accept a wildcard. A certificate may be meant to be short-lived.
     let mut world = running();
@@ -144,7 +144,8 @@ fn other_holders_of_the_peer_authority_are_kept_out_by_a_name_or_warned_of() {
     world.desired = etcdctl_stack::plan::settle(&world.desired, &world.live);
     let plan = world.plan();
     assert!(
-        plan.is_empty() && plan.warnings[0].ends_with("to keep them out, run `apply --restart`"),
+        plan.is_empty()
+            && plan.warnings[0].ends_with("to keep them out, run `etcdctl-stack apply FILE --restart`"),
         "{plan:?}"
     );
 }
@@ -199,7 +200,7 @@ fn members_load_an_authority_that_was_reissued_under_its_name() {
 /// certificates of another program.
 #[test]
 fn members_that_refuse_the_certificates_in_use_restart_together() {
-    let together = "restart orders-0, orders-1, orders-2 together: they have not loaded the authorities in \
+    let together = "restart orders-0, orders-1, orders-2 together: they have not loaded the CAs in \
                     use, and refuse new connections";
     let mut changed = running();
     let mut switched = World::founded();
@@ -236,8 +237,8 @@ fn importing(change: &Change) -> World {
 fn an_imported_authority_replaces_the_generated_one_without_cutting_off_anyone() {
     let plan = importing(&|_| {}).plan();
     assert!(codes(&plan).is_empty(), "{:?}", plan.blocked);
-    assert_eq!(titles(&plan)[0], "create `Company Issuing`, and add it to the trusted authorities");
-    let copied = "copy the authority from `Secret/etcd-orders/company-ca`, so that `Company Issuing` can replace \
+    assert_eq!(titles(&plan)[0], "create `Company Issuing`, and add it to the trusted CAs");
+    let copied = "copy the CA from `Secret/etcd-orders/company-ca`, so that `Company Issuing` can replace \
                   the current one";
     let notes: Vec<&String> = plan.changes.iter().flat_map(|change| &change.notes).collect();
     assert!(notes.iter().any(|note| *note == copied), "{notes:?}");

@@ -91,7 +91,7 @@ fn the_authority_of_peers_is_replaced_in_one_plan() {
     assert_eq!(order(&plan), wanted.concat());
     assert_eq!(plan.restarts(), ["orders-2", "orders-1", "orders-0"]);
     let titles = titles(&plan);
-    assert_eq!(titles[0], "create `orders peer authority 2`, and add it to the trusted authorities");
+    assert_eq!(titles[0], "create `orders peer authority 2`, and add it to the trusted CAs");
     assert!(titles.contains(&"trust only `orders peer authority 2`"), "{titles:?}");
 }
 
@@ -115,7 +115,7 @@ fn clients_restart_before_their_old_authority_is_retired() {
     let mut given = begun(Side::Client, &[names.operator_secret()], &["old", "next"]);
     assert!(given.plan().steps.is_empty());
     given.intent = asked(&[Side::Client]);
-    assert!(given.plan().warnings.iter().any(|one| one.contains("no other authority is created")));
+    assert!(given.plan().warnings.iter().any(|one| one.contains("no other CA is created")));
     given.intent = retire.clone();
     let wanted = [
         &["ByNext orders-server"][..],

@@ -162,7 +162,7 @@ fn what_was_approved_is_what_happens_or_nothing_does_and_both_are_shown() {
     // A claim that somebody deletes.
     let approved = place.approved("f");
     place.kubectl(&["delete", "pvc", "data-approved-0", "--wait=false"]).expect(0);
-    let beside = ["claim data-approved-0 approved uid", ", being deleted"];
+    let beside = ["PVC data-approved-0 approved uid", ", being deleted"];
     place.is_refused(&approved, &beside, "the objects");
 }
 

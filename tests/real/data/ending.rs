@@ -250,7 +250,7 @@ fn volumes_that_somebody_ties_to_the_stateful_set_stop_a_destroy() {
         &refused,
         &[
             "plan::claims_not_kept",
-            "would delete its claims and their data",
+            "would delete its PVCs and their data",
             "PersistentVolumeClaim/data-tied-0 belongs to StatefulSet/tied",
         ],
     );

@@ -102,7 +102,7 @@ fn members_run_with_the_certificates_of_another_program() {
     wait_until("the plan sees that members refuse each other", 30, || {
         place.tool("plan", &[]).stdout.contains("together")
     });
-    says(&place.tool("plan", &[]).expect(3), &["--allow-downtime", "have not loaded the authorities in use"]);
+    says(&place.tool("plan", &[]).expect(3), &["--allow-downtime", "have not loaded the CAs in use"]);
     assert_eq!(place.pods(), pods, "a member restarted by itself");
     place.apply(&["--allow-downtime"]);
     place.is_settled(3);

@@ -117,7 +117,7 @@ fn too_early(given: Given<'_>, all: &[&Known<'_>], is_given_up: bool) -> Option<
     let not_yet = |reason: String, help: String| Some(Blocked::because(Code::CannotRecover, reason, help));
     let run = live.journal.found().and_then(Journal::unfinished);
     if !live.shows_what_is_left() {
-        let reason = "its claims, pods or journal could not be read, so nothing is known to be lost";
+        let reason = "its PVCs, pods or journal could not be read, so nothing is known to be lost";
         return not_yet(reason.to_owned(), "plan again once they can be read".to_owned());
     }
     if roster.has_quorum() {
@@ -194,7 +194,7 @@ fn kept_by_pods(given: Given<'_>, all: &[&Known<'_>], has_other_volumes: bool) -
         );
     }
     let reason = format!(
-        "no member answers, and the claim of {} is being deleted, so no other pod can read it",
+        "no member answers, and the PVC of {} is being deleted, so no other pod can read it",
         names(&going)
     );
     Some(Blocked::because(Code::ClaimLost, reason, help))
@@ -248,7 +248,7 @@ fn unreachable(among: &[&Known<'_>]) -> Option<String> {
     let claims = claims_of(among.iter().copied().filter(|known| known.is_stranded()));
     (!claims.is_empty()).then(|| {
         format!(
-            "No node can use the volume of {}. Delete the claim only if the volume is gone for \
+            "No node can use the volume of {}. Delete the PVC only if the volume is gone for \
              good, then plan again",
             claims.join(", ")
         )
@@ -317,7 +317,7 @@ pub fn recovery_advice(given: Given<'_>) -> Option<Blocked> {
     let stay =
         list(&answering, " or ").map(|names| format!("do not restart {names}, which would stop answering"));
     let keep = list(&volumes, ", ").map(|names| {
-        format!("keep the claim of {names}: the database there may be intact, and newer than any snapshot")
+        format!("keep the PVC of {names}: the database there may be intact, and newer than any snapshot")
     });
     let first: Vec<String> = stay.into_iter().chain(keep).collect();
     Some(Blocked::because(

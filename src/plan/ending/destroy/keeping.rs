@@ -42,7 +42,7 @@ fn policy(desired: &Desired, live: &Live, goes: &Deletions) -> Option<Blocked> {
     (goes.has(&set) && takes_claims_along(live.object(&set)?)).then(|| {
         Blocked::because(
             Code::ClaimsNotKept,
-            format!("deleting `{set}` would delete its claims and their data (`spec.{POLICY}`)"),
+            format!("deleting `{set}` would delete its PVCs and their data (`spec.{POLICY}`)"),
             "run `apply`, which sets the policy back to `Retain` or says how to, then plan again",
         )
     })
@@ -56,12 +56,9 @@ fn owned(desired: &Desired, goes: &Deletions, kept: &[&Claim]) -> Option<Blocked
     (stops(desired, goes) && !owned.is_empty()).then(|| {
         Blocked::because(
             Code::ClaimsNotKept,
-            format!(
-                "deleting the owners of claims would delete the claims and their data: {}",
-                owned.join("; ")
-            ),
-            "a StatefulSet stops owning its claims soon after its policy is set back to `Retain`; remove any \
-             other owner, or delete the claims and their data as well by naming them with `--delete`",
+            format!("deleting the owners of PVCs would delete the PVCs and their data: {}", owned.join("; ")),
+            "a StatefulSet stops owning its PVCs soon after its policy is set back to `Retain`; remove any \
+             other owner, or delete the PVCs and their data as well by naming them with `--delete`",
         )
     })
 }
@@ -108,7 +105,7 @@ fn authority(
         Blocked::because(
             Code::AuthorityNeeded,
             format!("{} would be unusable without {}", claims.join(", "), keys.join(", ")),
-            "name the claims with `--delete` as well, or leave the authority out of `--delete`",
+            "name the PVCs with `--delete` as well, or leave the CA out of `--delete`",
         )
     })
 }

@@ -94,7 +94,7 @@ fn to_disconnecting(
         cannot_restart(&but, "make nodes schedulable first (`kubectl uncordon`)")
     } else if has_clients && let Some((name, doubt)) = lost {
         cannot_restart(
-            &format!("the claim of {name} {doubt}"),
+            &format!("the PVC of {name} {doubt}"),
             &format!("first run {}", Command::replace(name)),
         )
     } else if is_untried(desired, observed) {

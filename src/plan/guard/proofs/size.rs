@@ -59,7 +59,7 @@ fn joining<'a>(scene: Scene<'a>) -> impl Iterator<Item = &'a Known<'a>> {
 fn old_claims(scene: Scene<'_>, like: &Need) -> Vec<Need> {
     let one = |known: &Known<'_>| {
         let (subject, claim) = (known.name.clone(), known.claim?);
-        let proof = format!("claim `{}` has the data of a former member", claim.name);
+        let proof = format!("PVC `{}` has the data of a former member", claim.name);
         Some(Need { repair: Repair::Sizes, subject, identity: claim.uid.clone(), proof, ..like.clone() })
     };
     joining(scene).filter(|known| has_old_claim(scene, known)).filter_map(one).collect()

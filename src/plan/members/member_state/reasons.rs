@@ -42,13 +42,13 @@ pub fn unknown_member_count(given: Given<'_>, id: Id, state: &State) -> Option<B
     let journal = desired.names.journal();
     let help = match others.iter().map(|claim| claim.name.as_str()).collect::<Vec<_>>().as_slice() {
         [] if names.is_empty() => {
-            format!("there is no claim to start from: go back to a snapshot with {}", Command::restore_any())
+            format!("there is no PVC to start from: go back to a snapshot with {}", Command::restore_any())
         }
-        [] => format!("keep the claims, and restore `{journal}` from a backup: it records the members"),
+        [] => format!("keep the PVCs, and restore `{journal}` from a backup: it records the members"),
         // The journal may never have existed, or be lost for good.
         others => format!(
-            "keep the claims, and restore `{journal}` from a backup: it records the members. Without a \
-             backup, mark the claims that hold this cluster's data, and leave any others out of \
+            "keep the PVCs, and restore `{journal}` from a backup: it records the members. Without a \
+             backup, mark the PVCs that hold this cluster's data, and leave any others out of \
              this command: `kubectl annotate pvc -n {} {} \
              {CLUSTER_ID}={id}`",
             desired.names.namespace,
@@ -59,7 +59,7 @@ pub fn unknown_member_count(given: Given<'_>, id: Id, state: &State) -> Option<B
         Code::StatefulSetGone,
         format!(
             "`{}` is gone, none of its pods exist, and the journal records no members of cluster {id}; {} of {} \
-             claims are marked as holding its data: {}",
+             PVCs are marked as holding its data: {}",
             desired.names.stateful_set(),
             of_it.len(),
             of_it.len() + others.len(),
@@ -73,7 +73,7 @@ pub fn not_running(desired: &Desired, state: &State, id: Id) -> Blocked {
     let help = if !state.members.is_empty() {
         "check the events of the StatefulSet: it has replicas but creates no pods"
     } else {
-        "the journal does not say how many members there were: scale the StatefulSet to the number of claims \
+        "the journal does not say how many members there were: scale the StatefulSet to the number of PVCs \
          with data"
     };
     let name = &desired.names.stateful_set().name;
@@ -188,15 +188,15 @@ pub fn lost_claims(given: Given<'_>, state: &State) -> Vec<Blocked> {
             match what {
                 Doubt::Recreated if are_all_recreated => {
                     let adopt = Command::apply(Intent { adopt_restored: true, ..Intent::default() });
-                format!("if a backup tool has restored the claims, {adopt} accepts them")
+                format!("if a backup tool has restored the PVCs, {adopt} accepts them")
                 }
                 Doubt::Recreated if !state.has_pods => format!(
-                    "if every claim holds the data that its member had when it stopped, delete `{}` and apply. \
+                    "if every PVC holds the data that its member had when it stopped, delete `{}` and apply. \
                      That also deletes the history of past runs, and `--restore previous` will no longer work",
                     names.journal()
                 ),
                 Doubt::Another if !state.has_pods => {
-                    "if the claim is empty, delete it: the others then start without this member".to_owned()
+                    "if the PVC is empty, delete it: the others then start without this member".to_owned()
                 }
                 _ => what_replaces(given.roster, state, member),
             },
@@ -242,7 +242,7 @@ pub fn cannot_restart(Given { desired, roster, .. }: Given<'_>, state: &State) -
         return Some(Blocked::because(
             Code::ClaimLost,
             format!(
-                "{} must restart to load the authorities in use, but would lose the data on a claim that is being deleted",
+                "{} must restart to load the CAs in use, but would lose the data on a PVC that is being deleted",
                 names.join(", ")
             ),
             format!(
@@ -255,7 +255,7 @@ pub fn cannot_restart(Given { desired, roster, .. }: Given<'_>, state: &State) -
     Some(Blocked::because(
         Code::Refusing,
         format!(
-            "{} must restart to load the authorities in use, but members keep their data in their pods, and would lose it",
+            "{} must restart to load the CAs in use, but members keep their data in their pods, and would lose it",
             names.join(", ")
         ),
         "kill the etcd processes on their nodes: Kubernetes starts the containers again, and they keep the data",
@@ -374,11 +374,11 @@ pub fn against_bootstrap(given: Given<'_>, is_dormant: impl Fn(&Claim) -> bool) 
         blocked.push(Blocked::because(
             Code::BootstrapClaim,
             format!(
-                "claim `{first}` is not the one that the bootstrap began with, and the original volume may \
+                "PVC `{first}` is not the one that the bootstrap began with, and the original volume may \
                  have held the cluster's data"
             ),
             format!(
-                "if you do not need that data, delete the StatefulSet, the claim and `{}`, then plan again",
+                "if you do not need that data, delete the StatefulSet, the PVC and `{}`, then plan again",
                 names.journal()
             ),
         ));
@@ -390,13 +390,12 @@ pub fn against_bootstrap(given: Given<'_>, is_dormant: impl Fn(&Claim) -> bool) 
              to the snapshot that was saved: {}",
             Command::restore(&saved.path)
         ),
-        None => "delete the claim if its data is not needed, or choose another stack name".to_owned(),
+        None => "delete the PVC if its data is not needed, or choose another stack name".to_owned(),
     };
     let is_expected = |claim: &Claim| founding.is_some() && claim.name == first || is_dormant(claim);
     blocked.extend(claims.iter().filter(|claim| !is_expected(claim)).map(|Claim { name, .. }| {
-        let reason = format!(
-            "claim `{name}` exists, but no cluster is recorded, so it is unclear whose data it holds"
-        );
+        let reason =
+            format!("PVC `{name}` exists, but no cluster is recorded, so it is unclear whose data it holds");
         Blocked::because(Code::ClaimExists, reason, help.as_str())
     }));
     let listed = roster.reading.map_or(0, |reading| reading.membership.members.len());
@@ -427,7 +426,7 @@ pub fn no_quorum(Given { desired, roster, .. }: Given<'_>, reading: &EtcdReading
     }
     let voters = answer.len() + silent.len();
     let (with, holder) =
-        if desired.names.data_in_pods { ("in their pods", "pod") } else { ("with their volumes", "claim") };
+        if desired.names.data_in_pods { ("in their pods", "pod") } else { ("with their volumes", "PVC") };
     let meanwhile = format!(
         "Until then, do not delete any {holder}, and do not restart {}, which would stop answering: save its data with {}",
         answer.join(" or "),

@@ -113,9 +113,7 @@ fn restart_step(inputs: &Inputs<'_>, before: &State, after: &State, ordinal: usi
         () if before.behind.contains(&ordinal) => {
             ", which is not keeping up with the leader, and wait until it has caught up"
         }
-        () if before.rollout.reloading.contains(&ordinal) => {
-            ", because it loads certificate authorities only when it starts"
-        }
+        () if before.rollout.reloading.contains(&ordinal) => ", because it loads CAs only when it starts",
         () => "",
     };
     let step = Step::new(format!("restart {member}{leads}{reason}"), vec![restart(inputs, before, ordinal)])
@@ -159,8 +157,8 @@ fn unreachable(inputs: &Inputs<'_>, before: &State, ordinals: &BTreeSet<usize>) 
 fn refusing(inputs: &Inputs<'_>, before: &State, ordinals: &BTreeSet<usize>) -> Step {
     let members = members(inputs, ordinals);
     let (how, they) = match members.len() {
-        1 => ("", "it has not loaded the authorities in use, and refuses"),
-        _ => (" together", "they have not loaded the authorities in use, and refuse"),
+        1 => ("", "it has not loaded the CAs in use, and refuses"),
+        _ => (" together", "they have not loaded the CAs in use, and refuse"),
     };
     let restart = |ordinal: &usize| restart_pod(inputs, *ordinal, RestartReason::Refusing, Vec::new());
     let title = format!("restart {}{how}: {they} new connections", members.join(", "));

@@ -119,7 +119,7 @@ fn of_parent(
     let hooks = (!part.other_hooks.is_empty()).then(|| {
         format!(
             "Helm release `{name}` keeps hooks that `helm uninstall` or `helm rollback` runs: {}. If one of them \
-             deletes or changes something of etcd, such as a Secret or a claim, add `--no-hooks` to those commands",
+             deletes or changes something of etcd, such as a Secret or a PVC, add `--no-hooks` to those commands",
             listed(&part.other_hooks)
         )
     });

@@ -162,7 +162,7 @@ fn against_members(
     let (replicas, members) = (found.replicas().unwrap_or(1), usize::from(desired.stack.members));
     if let Some(claim) = named_claim(found) {
         why.push(refusal(
-            format!("its data is on claim `{claim}`, which does not come from a claim template"),
+            format!("its data is on PVC `{claim}`, which does not come from a claim template"),
             INTO_A_NEW_STACK,
         ));
     } else if found.claim_template().is_none() {
@@ -310,8 +310,8 @@ fn against_new_volumes(
     }
     let claim = roster.members().find_map(|known| live.claim(&desired.names.claim(known.ordinal).name))?;
     Some(refusal(
-        format!("{they} and need empty volumes, but claim `{}` already exists", claim.name),
-        "delete that claim, or set `inherited.claim` to another name",
+        format!("{they} and need empty volumes, but PVC `{}` already exists", claim.name),
+        "delete that PVC, or set `inherited.claim` to another name",
     ))
 }
 
@@ -329,7 +329,7 @@ fn against_peers(desired: &Desired, live: &Live, roster: &Roster<'_>) -> Option<
     let has_authority = names.existing.peer.is_some() || live.object(&names.peer_secret()).is_some();
     (names.peer_tls && !has_authority).then(|| {
         refusal(
-            "its members use TLS among themselves, and would reject a new certificate authority",
+            "its members use TLS among themselves, and would reject a new CA",
             "set `tls.existing.peer_secret` to a Secret with a certificate that they accept",
         )
     })
