@@ -178,9 +178,7 @@ fn a_broken_certificate_in_a_recording_of_the_first_release_is_still_broken() {
         offline_with(&state, &recording, "plan", &[]).to_string()
     };
     let unsigned = "/certificate/Ok/signed_by_authority";
-    assert!(
-        plan("server", unsigned, json!(false)).contains("because the authority in `ca.crt` did not sign it")
-    );
+    assert!(plan("server", unsigned, json!(false)).contains("because the CA in `ca.crt` did not sign it"));
     assert!(plan("peer-ca", unsigned, json!(false)).contains("plan::authority_broken"));
     assert!(plan("server", "/authority_sha256", json!("0123")).contains("plan::authority_replaced"));
 }
