@@ -312,7 +312,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     status.attention.extend(attention::attention(&status));
     status.attention.extend(member::unready(&roster, now));
     status.attention.extend(disks::attention(desired, &roster));
-    slowness::add(&mut status, &roster, &desired.stack);
+    slowness::add(&mut status, &roster, &desired.stack, now);
     status.attention.extend(streamer_trouble);
     status.attention.extend(plan::guard_notices(desired, live, now));
     if !desired.stack.hibernate {

@@ -4,12 +4,14 @@
 //! <https://etcd.io/docs/v3.6/faq/#performance>
 //! <https://github.com/etcd-io/etcd/blob/main/contrib/mixin/alerts/alerts.libsonnet>
 
+use jiff::Timestamp;
+
 use super::{ClusterStatus, MemberStatus};
 use crate::{
     stack::{Stack, StorageKind},
     value::{
         quantity::Quantity,
-        vitals::{Latency, MANY_ELECTIONS, Performance},
+        vitals::{Latency, MANY_ELECTIONS, Performance, WINDOW_SECONDS},
     },
     world::roster::Roster,
 };
@@ -25,17 +27,18 @@ const ENOUGH: u64 = 10;
 const SHORT: u64 = 90;
 
 /// Adds the lines.
-pub fn add(status: &mut ClusterStatus, roster: &Roster<'_>, stack: &Stack) {
+pub fn add(status: &mut ClusterStatus, roster: &Roster<'_>, stack: &Stack, now: Timestamp) {
     let measured = status.members.iter().filter_map(|member| Some((member, member.performance.as_ref()?)));
     let measured: Vec<(&MemberStatus, &Performance)> = measured.collect();
     let short = memory(&measured, roster, stack);
     // A member without memory waits for its own pages, which its figures and the others' cannot tell from a
     // slow disk or link. All members have the same limit, and the same data.
-    let is_starved =
-        short.is_some() || status.members.iter().any(|member| member.killed_for_memory.is_some());
-    let (disk, link) =
-        if is_starved { (None, None) } else { (disk(&measured), link(&measured, &status.members)) };
-    let urgent: Vec<String> = elections(&measured).filter(|_| !is_starved).into_iter().chain(short).collect();
+    let killed = status.members.iter().filter_map(|member| member.killed_for_memory).max();
+    let is_recent = |at: Timestamp| now.duration_since(at).as_secs() < i64::from(WINDOW_SECONDS);
+    let unless = |is_starved: bool| if is_starved || short.is_some() { &[] } else { &measured[..] };
+    let (recent, since_start) = (unless(killed.is_some_and(is_recent)), unless(killed.is_some()));
+    let (disk, link) = (disk(recent, since_start), link(since_start, &status.members));
+    let urgent: Vec<String> = elections(recent).into_iter().chain(short).collect();
     match disk {
         Some((true, line)) => status.attention.push(line),
         Some((false, line)) => status.notes.push(line),
@@ -53,17 +56,17 @@ fn above(latency: &Latency, threshold: u64) -> Option<u64> {
 }
 
 /// Whether the line needs attention, and the line.
-fn disk(measured: &Measured<'_>) -> Option<(bool, String)> {
+fn disk(recent: &Measured<'_>, since_start: &Measured<'_>) -> Option<(bool, String)> {
     const SO: &str = "so writes wait and leaders can be lost: give it a faster disk, or one of its own";
     let stalls =
-        measured.iter().filter_map(|(member, figures)| Some((figures.recent?.stalled_writes, &member.name)));
+        recent.iter().filter_map(|(member, figures)| Some((figures.recent?.stalled_writes, &member.name)));
     if let Some((stalls @ 3.., name)) = stalls.max() {
         return Some((
             true,
             format!("the disk of {name} is slow: {stalls} writes took over 1 s in the last 15 minutes, {SO}"),
         ));
     }
-    let kinds = measured.iter().flat_map(|(member, figures)| {
+    let kinds = since_start.iter().flat_map(|(member, figures)| {
         let kinds =
             [("log", figures.wal_fsync, WAL_FSYNC), ("database", figures.backend_commit, BACKEND_COMMIT)];
         kinds.into_iter().filter_map(|(what, latency, [advised, alert])| {

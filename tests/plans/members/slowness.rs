@@ -84,3 +84,18 @@ fn neither_disk_nor_network_is_blamed_for_a_member_that_lacks_memory_or_is_down(
     down.reading().statuses.insert("orders-2".into(), Err("connection refused".into()));
     assert_eq!(blamed(down, ""), [true, false]);
 }
+
+#[test]
+fn a_kill_for_memory_explains_only_the_elections_and_stalls_of_its_time() {
+    for (minutes, is_named) in [(14, false), (16, true)] {
+        let (mut world, mut recent) = (World::founded(), Recent::default());
+        (recent.elections, recent.stalled_writes) = (4, 3);
+        world.pods()[2].killed_for_memory = Some(NOW - jiff::SignedDuration::from_mins(minutes));
+        let said = status_in(world, "", Some(recent)).attention.concat();
+        assert_eq!(
+            ["the leader has changed", "is slow"].map(|words| said.contains(words)),
+            [is_named; 2],
+            "{said}"
+        );
+    }
+}
