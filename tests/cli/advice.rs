@@ -77,6 +77,7 @@ fn only_a_misspelt_word_gets_a_suggestion_and_the_usage_stays_the_same() {
         (&["apply", "--restart", "--recreate"], None, "apply [OPTIONS] [FILE]..."),
         (&["guard", "pause", "--long"], None, "guard pause [OPTIONS] [FILE]"),
         (&["aplpy"], Some("'apply'"), "[OPTIONS] <COMMAND>"),
+        (&["initialize"], Some("'init'"), "[OPTIONS] <COMMAND>"),
         (&["desktop"], None, "[OPTIONS] <COMMAND>"),
     ] {
         let said = err(&run(folder().path(), arguments));
@@ -153,4 +154,12 @@ fn warnings_about_the_file_are_for_commands_that_check_or_apply_it() {
     assert!(["plan", "apply"].iter().all(|command| warns(&[command, "one.toml"])));
     assert!(!["status", "connect", "history", "backup"].iter().any(|command| warns(&[command, "one.toml"])));
     assert!(!warns(&["status", "one.toml", "good.toml"]));
+}
+
+#[test]
+fn a_page_says_why_a_snapshot_cannot_be_restored() {
+    let planned =
+        run(folder().path(), &["plan", "good.toml", "--restore", "gone.db", "--format", "markdown"]);
+    assert_eq!(planned.status.code(), Some(1));
+    assert!([out(&planned), err(&planned)].iter().all(|said| said.contains("gone.db")), "{planned:?}");
 }

@@ -49,7 +49,9 @@ pub fn advise(error: &mut Error, mut command: Command) {
 /// clap also suggests other words that share a few letters: `history` for `list`.
 fn is_misspelt(typed: &str, known: &str) -> bool {
     let [typed, known] = [typed, known].map(|word| word.trim_start_matches('-'));
-    known.contains(typed) || strsim::damerau_levenshtein(typed, known) <= 1 + typed.len() / 8
+    known.contains(typed)
+        || typed.starts_with(known)
+        || strsim::damerau_levenshtein(typed, known) <= 1 + typed.len() / 8
 }
 
 /// Terraform's flags, which begin with one dash: `-out=plan` would be read as

@@ -110,7 +110,9 @@ async fn apply_loaded(
     let (how, folder) = (&arguments.how, arguments.how.snapshot_dir.as_deref());
     let (intent, notes) = match &saved {
         Some(made) => (made.intent.clone(), Vec::new()),
-        None => snapshots::resolved(&arguments.intents, &loaded.checked.stack, folder, output).await?,
+        None => snapshots::resolved(&arguments.intents, &loaded.checked.stack, folder, output)
+            .await
+            .map_err(|error| snapshots::not_found(&error, output))?,
     };
     let cluster = global.cluster_for(&loaded).await.map_err(|error| events.failed(&error))?;
     let cluster = &cluster.with_snapshots_in(snapshot_folder::folder(folder));

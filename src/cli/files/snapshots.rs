@@ -95,11 +95,11 @@ pub async fn resolved(
     stack: &Stack,
     given: Option<&Path>,
     output: &Output,
-) -> Result<(Intent, Vec<String>), Exit> {
+) -> Result<(Intent, Vec<String>), asked::Error> {
     let Some(asked) = &intents.restore else { return Ok((intents.intent(None), Vec::new())) };
     let mut finder = finder(stack, given, output);
     let found = shown(finder.resolve(asked, intents.prefix.as_ref()), output).await;
-    Ok((intents.intent(Some(found.map_err(|error| not_found(&error, output))?)), finder.notes))
+    Ok((intents.intent(Some(found?)), finder.notes))
 }
 
 /// Says why there is nothing to restore.

@@ -157,8 +157,10 @@ impl<'a> Asked<'a> {
     ) -> Result<PlanOfFile<'e>, Failed> {
         let loaded = entry.loaded.as_ref().map_err(|findings| Failed::File(findings.clone()))?;
         let resolved = snapshots::resolved(&self.intents, &loaded.checked.stack, None, output).await;
-        let (mut intent, notes) = resolved
-            .map_err(|_| Failed::File(vec![no_plan("there is no snapshot to restore; see above")]))?;
+        let (mut intent, notes) = resolved.map_err(|error| {
+            snapshots::not_found(&error, output);
+            Failed::File(vec![no_plan(&error.to_string())])
+        })?;
         let (mut planned, now) = match self.against {
             Some(path) => {
                 let planned = recording::plan(loaded, &entry.found.below, path, &intent, output);
