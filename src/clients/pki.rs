@@ -50,6 +50,7 @@ pub enum Error {
     #[error("the certificate is for servers only")]
     ServesOnly,
     /// For neither servers nor clients.
+    // These words are among the facts of a Secret, which digests cover.
     #[error("the certificate is not for an authority, a TLS server or a TLS client")]
     NoUsage,
     /// The signing certificate must not sign others.

@@ -20,7 +20,7 @@ use std::collections::BTreeMap;
 use crate::{
     desired::{Desired, SecretRequest},
     plan::{
-        Blocked, Code, Intent, IssueReason,
+        Blocked, Code, Command, Intent, IssueReason,
         model::{facts::certificate_in, given::Given},
     },
     value::{
@@ -174,9 +174,10 @@ pub fn clients_to_move(desired: &Desired, live: &Live) -> Option<String> {
     let key = desired.names.client_authority();
     let old = certificate_in(live, &key)?;
     Some(format!(
-        "clients may still need the CA `{}`: restart {}, and then run `apply` with `--retire-ca client`",
+        "clients may still need the CA `{}`: restart {}, and then run {}",
         old.subject,
-        every_client(desired)
+        every_client(desired),
+        Command::apply(Intent { retire: true, ..Intent::default() })
     ))
 }
 

@@ -130,7 +130,7 @@ mod tests {
     #[test]
     fn the_summary_contains_only_what_helps() {
         let unbound = "0/3 nodes are available: pod has unbound immediate PersistentVolumeClaims. not found";
-        let nowhere = "0/3 nodes are available: 3 node(s) didn't match Pod's node affinity/selector. no new PVCs to deallocate, preemption: 0/3 nodes are available: 3 Preemption is not helpful for scheduling.";
+        let nowhere = "0/3 nodes are available: 3 node(s) didn't match Pod's node affinity/selector. no new claims to deallocate, preemption: 0/3 nodes are available: 3 Preemption is not helpful for scheduling.";
         let pull = r#"failed to pull and unpack image "registry.k8s.io/etcd:v3.6.99": failed to resolve reference "registry.k8s.io/etcd:v3.6.99": registry.k8s.io/etcd:v3.6.99: not found"#;
         let again = format!(r#"Back-off pulling image "registry.k8s.io/etcd:v3.6.99": ErrImagePull: {pull}"#);
         let missing = "registry.k8s.io/etcd:v3.6.99 cannot be pulled: not found; the other official \

@@ -334,10 +334,9 @@ fn data_is_deleted_only_where_its_snapshot_is() {
                           file."
     ));
     world.journal().run = None;
-    assert!(
-        help(&world)
-            .starts_with("bring the members back with `apply` first, or delete the data without a copy")
-    );
+    assert!(help(&world).starts_with(
+        "bring the members back with `etcdctl-stack apply FILE` first, or delete the data without a copy"
+    ));
     world.intent.skip_snapshot = true;
     assert!(world.plan().is_applicable());
 }

@@ -177,7 +177,14 @@ fn a_destroy_that_was_killed_goes_on_and_no_apply_comes_between() {
         child.wait().expect("our own child");
         let plan = place.tool("plan", &[]);
         if plan.code == 3 {
-            says(&plan, &["plan::unfinished_destroy", "`etcdctl-stack destroy` resumes it"]);
+            says(
+                &plan,
+                &[
+                    "plan::unfinished_destroy",
+                    &format!("`etcdctl-stack destroy {}", place.file.display()),
+                    "` resumes it",
+                ],
+            );
         }
     }
     place.tool("destroy", &["--auto-approve", "--lock-timeout", "60s"]).expect(0);

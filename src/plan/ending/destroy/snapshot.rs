@@ -174,7 +174,7 @@ fn saved(desired: &Desired, live: &Live) -> Result<String, String> {
             format!("remove `cluster.hibernate` and wake the members with {}", Command::abandon())
         }
         Some(_) => format!("bring the members back with {}", Command::abandon()),
-        None => "bring the members back with `apply`".to_owned(),
+        None => format!("bring the members back with {}", Command::apply(Intent::default())),
     };
     let Some((run, snapshot)) = last(live) else {
         return Err(format!("{back} first, or delete the data without a copy: `--skip-snapshot`"));
