@@ -57,6 +57,6 @@ fn a_test_runs_where_its_name_says() {
     for (part, test) in run(&["which"], &ignored()) {
         assert!(!test.contains("::soak_") || of_soak.contains(&part), "{part} runs {test}");
         let is_alone = test.contains("::alone_") || test.contains("::soak_alone_");
-        assert_eq!(is_alone, ["alone", "soak-nodes", "soak-random"].contains(&&*part), "{part} runs {test}");
+        assert_eq!(is_alone, ["alone", "soak-alone", "soak-random"].contains(&&*part), "{part} runs {test}");
     }
 }

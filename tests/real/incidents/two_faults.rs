@@ -29,9 +29,10 @@ fn soak_a_full_database_with_a_dead_member_gets_a_larger_quota() {
     assert_eq!(person.ends("a full database and a dead member", 3), 0);
 }
 
+/// Members at their limit read their pages again and again, which takes the processors from any other test.
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_members_that_run_out_of_memory_restart_before_one_that_was_killed() {
+fn soak_alone_members_that_run_out_of_memory_restart_before_one_that_was_killed() {
     if !may_break("a killed process") {
         return;
     }
