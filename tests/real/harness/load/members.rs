@@ -225,7 +225,10 @@ impl Caller {
         let client = self.members.client(&member);
         self.last = Some(member.name);
         // So that a connection that does not come about is no ambiguous write.
-        if let Ok(Ok(_)) = tokio::time::timeout(DEADLINE, client.status()).await {
+        // etcd goes through with the slow hash of a password even if the client has given up, so a short
+        // deadline would pile up logins until none ends in time.
+        let deadline = if self.members.password.is_some() { DEADLINE * 20 } else { DEADLINE };
+        if let Ok(Ok(_)) = tokio::time::timeout(deadline, client.status()).await {
             self.open = Some((client.clone(), Instant::now()));
             return Some(client);
         }
