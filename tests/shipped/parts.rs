@@ -60,3 +60,18 @@ fn a_test_runs_where_its_name_says() {
         assert_eq!(is_alone, ["alone", "soak-alone", "soak-random"].contains(&&*part), "{part} runs {test}");
     }
 }
+
+#[test]
+fn the_weekly_list_names_tests_and_files_that_exist() {
+    let tests = ignored();
+    for line in
+        read("tests/real/weekly.txt").lines().filter(|line| !line.is_empty() && !line.starts_with('#'))
+    {
+        match line.strip_prefix("  ") {
+            Some(name) => assert!(tests.iter().any(|test| test.ends_with(&format!("::{name}"))), "{name}"),
+            None => {
+                assert!(read(line).contains("test]") || read(line).contains("::test("), "{line} has no tests")
+            }
+        }
+    }
+}

@@ -210,7 +210,7 @@ fn a_policy_that_changes_objects_since_the_approval_stops_it() {
 /// What was asked for is meant of the members that were there: the one that
 /// has joined since is not replaced again.
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn a_saved_plan_goes_on_after_it_broke_off_and_replaces_nobody_twice() {
     let place = founded("goeson", 3);
     let path = place.file.with_file_name("replace.json").to_string_lossy().into_owned();

@@ -85,7 +85,7 @@ impl Fleet {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn one_name_in_two_clusters_is_two_stacks_and_a_cluster_that_is_gone_fails_only_its_own() {
     if crate::harness::own_cluster::own("CLUSTER_SECOND", "a second API server").is_none() {
         return;
@@ -172,7 +172,7 @@ fn two_names_for_one_cluster_do_not_make_two_stacks() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn a_bad_image_in_a_shared_file_stops_at_the_canary_also_on_the_second_run() {
     let fleet = Fleet::new("waves");
     fleet.stack("eu", "canary", "wave = 1\n[cluster]\nmembers = 3\n");

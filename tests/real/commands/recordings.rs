@@ -69,7 +69,7 @@ fn codes(plan: &Value) -> Vec<&str> {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn a_plan_against_a_recording_is_the_plan_from_the_cluster() {
     let place = Place::new("offline", &steady(3));
     place.apply(&[]);
@@ -160,7 +160,7 @@ fn a_plan_against_a_recording_is_the_plan_from_the_cluster() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn while_nothing_happens_a_recording_stays_the_same_to_the_byte() {
     let place = Place::new("recorded", &steady(3));
     place.apply(&[]);

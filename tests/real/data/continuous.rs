@@ -176,7 +176,7 @@ fn disaster_after(disturbances: &[Disturbance]) {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn at_most_five_seconds_are_lost_with_a_namespace() {
     if may_break("frozen pods") {
         disaster_after(&[KILLED, RESTART, TWO]);

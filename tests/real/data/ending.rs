@@ -67,7 +67,7 @@ fn beside(place: &Place, name: &str) -> Place {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn a_stack_goes_and_what_others_have_beside_it_is_untouched() {
     let user = "[[tls.users]]\nname = \"app\"\nsecret = \"ends-app\"\n";
     let place = Place::new("ends", &format!("[cluster]\nmembers = 3\n{user}"));
@@ -161,7 +161,7 @@ fn saved_revision(ran: &Ended) -> i64 {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn a_destroy_that_was_killed_goes_on_and_no_apply_comes_between() {
     let place = Place::new("killed", "[cluster]\nmembers = 1\n");
     place.tool("apply", &["--auto-approve"]).expect(0);
@@ -196,7 +196,7 @@ fn a_destroy_that_was_killed_goes_on_and_no_apply_comes_between() {
 /// The same file brings it back: the members start with their own volumes, and
 /// clients that trust the old authority trust the new certificates.
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn a_destroyed_stack_comes_back_with_its_data() {
     let place = Place::new("back", "[cluster]\nmembers = 3\n");
     place.tool("apply", &["--auto-approve"]).expect(0);

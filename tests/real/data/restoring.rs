@@ -129,7 +129,7 @@ fn a_cluster_goes_back_to_a_snapshot_and_returns() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn every_version_of_etcd_takes_a_snapshot_and_founds_a_cluster_from_it() {
     for version in ["3.5.35", "3.7.3"] {
         let cluster = format!("[cluster]\nmembers = 1\nversion = \"{version}\"\n");
@@ -164,7 +164,7 @@ fn every_version_of_etcd_takes_a_snapshot_and_founds_a_cluster_from_it() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn the_last_members_bring_the_cluster_back() {
     let place = founded("survivor", 5);
     place.etcdctl(&["put", "key", "kept"]).expect(0);
@@ -179,7 +179,7 @@ fn the_last_members_bring_the_cluster_back() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn a_restore_without_a_quorum_first_saves_the_last_member() {
     let place = founded("last", 3);
     place.etcdctl(&["put", "key", "old"]).expect(0);
@@ -212,7 +212,7 @@ fn fill(place: &Place, keys: std::ops::Range<usize>) -> usize {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn a_full_database_takes_writes_again() {
     let place = Place::new("full", &format!("{}[etcd]\nquota = \"16Mi\"\n", members(3)));
     place.apply(&[]);

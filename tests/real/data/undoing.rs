@@ -110,7 +110,7 @@ fn an_api_server_lists_its_config_maps_again_without_a_restart() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn a_stack_without_volumes_goes_back_to_a_snapshot_and_begins_from_one() {
     let file = format!("{}[storage]\nkind = \"node\"\nsize = \"1Gi\"\n", members(3));
     let place = Place::new("unsaved", &file);

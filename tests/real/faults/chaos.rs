@@ -63,7 +63,7 @@ fn soak_a_follower_is_deleted_amid_each_operation() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn the_leader_is_killed_amid_each_operation() {
     if !may_break("a killed process") {
         return;

@@ -62,7 +62,7 @@ fn campaign(place: &Place, moments: impl Iterator<Item = When>) -> usize {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn apply_killed_after_each_step_goes_on_from_there_and_founds_once() {
     let place = Place::new("steps", "[cluster]\nmembers = 3\n");
     let kills = campaign(&place, iter::repeat_n(When::AfterSteps(1), 40));
@@ -113,7 +113,7 @@ fn an_approval_holds_for_the_run_that_finishes_it_and_for_no_other() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn a_volume_wiped_while_a_window_is_open_stays_out() {
     if !may_break("a wiped volume") {
         return;

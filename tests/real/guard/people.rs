@@ -17,7 +17,7 @@ fn lose(place: &Place, member: &str) {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn a_guard_reports_until_it_may_repair_and_gives_way_to_a_person() {
     if !may_break("a guard") {
         return;

@@ -77,7 +77,7 @@ fn soak_no_claim_is_deleted_without_a_snapshot_or_a_view_of_the_nodes() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn kubectl_scales_from_three_to_five_and_back() {
     if !may_break("a guard") {
         return;

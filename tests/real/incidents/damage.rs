@@ -38,7 +38,7 @@ fn damage_log(place: &Place, member: &str) {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn after_a_power_cut_has_damaged_every_log_the_newest_database_is_used() {
     if !may_break("damaged volumes") {
         return;

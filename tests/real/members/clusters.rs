@@ -155,7 +155,7 @@ fn end_in_handshake(place: &Place, pod: &str) -> String {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn leaves_near_their_end_are_renewed_without_a_restart_and_seen_in_a_handshake() {
     let short = "[cluster]\nmembers = 1\n[tls.validity]\nleaf_days = 10\nrenew_before_days = 5\n";
     let place = Place::new("renew", short);

@@ -106,7 +106,7 @@ fn restarts(place: &Place, load: &Load, what: &str, flags: &[&str]) {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn a_restart_a_quota_and_an_annotation_reach_every_pod_one_by_one() {
     let place = Place::new("restart", &steady(3));
     place.apply(&[]);
@@ -171,7 +171,7 @@ fn loses_its_volume(place: &Place, member: &str) {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn a_follower_and_a_leader_that_lost_their_volumes_are_replaced() {
     if !may_break("a wiped volume") {
         return;
@@ -188,7 +188,7 @@ fn a_follower_and_a_leader_that_lost_their_volumes_are_replaced() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn a_healthy_leader_is_replaced_and_hands_leadership_over_before() {
     let place = founded("move", 3);
     let load = Load::start(&place);

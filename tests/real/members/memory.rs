@@ -62,7 +62,7 @@ fn acknowledged(filled: &Ended) -> u64 {
 
 /// The smallest default stack whose quota a fixed limit of 2Gi could not hold.
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn a_member_with_default_memory_is_filled_to_its_quota() {
     if !may_break("2 GB of data") {
         return;
@@ -75,7 +75,7 @@ fn a_member_with_default_memory_is_filled_to_its_quota() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn a_member_that_was_killed_for_memory_is_reported_once_it_is_back() {
     if !may_break("a member that runs out of memory") {
         return;

@@ -21,7 +21,7 @@ fn to(place: &Place, version: &str) {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn a_quiet_cluster_goes_through_all_minor_versions_and_back() {
     let place = Place::new("versions", "[cluster]\nversion = \"3.5.35\"\n");
     place.apply(&[]);

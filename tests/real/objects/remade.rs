@@ -45,7 +45,7 @@ impl Place {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn volumes_grow_under_load_and_apply_killed_before_the_creation_goes_on_from_there() {
     if !has_classes() {
         return;
@@ -87,7 +87,7 @@ fn volumes_grow_under_load_and_apply_killed_before_the_creation_goes_on_from_the
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn a_stateful_set_that_somebody_deleted_comes_back_with_its_members() {
     let place = Place::new("gone", "[cluster]\nmembers = 3\n");
     place.apply(&[]);
@@ -135,7 +135,7 @@ fn what_a_volume_cannot_do_is_refused_with_the_line_of_the_file() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn services_made_by_hand_with_the_wrong_kind_of_address_are_made_anew() {
     let place = Place::new("headless", "[cluster]\nmembers = 1\n");
     place.apply(&[]);

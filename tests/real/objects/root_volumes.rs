@@ -50,7 +50,7 @@ fn file(count: usize, pod: &str) -> String {
 const ROOT: &str = "run_as_user = 0";
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn a_first_member_that_cannot_write_is_cured_by_running_as_root() {
     if !may_break("hostPath volumes") {
         return;

@@ -69,7 +69,7 @@ fn applied(chart: &str, file: &str) -> Place {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn every_option_of_the_older_charts_runs() {
     let _labels =
         Finally(|| drop(kubectl(&["label", "nodes", "--all", "disk-", "node_type-", "example.com/rack-"])));

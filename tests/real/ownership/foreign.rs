@@ -8,7 +8,7 @@ use crate::harness::{changing::founded, kubernetes::says};
 const FIELD: &str = "spec.template.spec.containers[name=\"etcd\"].env[name=\"ETCD_FORCE_NEW_CLUSTER\"]";
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn what_would_break_the_cluster_at_its_next_restart_is_removed_by_name() {
     let place = founded("foreign", 1);
     let variable = json!({ "name": "ETCD_FORCE_NEW_CLUSTER", "value": "true" });

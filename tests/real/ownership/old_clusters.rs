@@ -172,7 +172,7 @@ fn is_adopted_by(place: &Place, apply: impl FnOnce(&[&str]) -> Ended) {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn a_cluster_of_incubator_0_4_is_adopted_although_its_members_leave_when_they_stop() {
     let place = made_by("incubator-0.4", "orders-etcd");
     is_adopted(&place);
@@ -189,7 +189,7 @@ fn a_cluster_of_incubator_0_4_is_adopted_although_its_members_leave_when_they_st
 
 /// The commands of docs/migrating.md.
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn until_a_member_restarts_a_cluster_can_go_back_to_helm() {
     let place = made_by("incubator-0.4", "orders-etcd");
     wait_until("three members serve", 30, || members(&place).len() == 3);
@@ -208,14 +208,14 @@ fn until_a_member_restarts_a_cluster_can_go_back_to_helm() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn a_cluster_of_incubator_0_7_is_adopted() {
     is_adopted(&made_by("incubator-0.7", "orders-etcd"));
 }
 
 /// The default of both charts of `incubator/etcd`: a member lives as long as its pod.
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn members_without_volumes_get_one_after_another_and_then_tls() {
     let place = made_by("incubator-0.7-without-volumes", "orders-etcd");
     described(&place);
@@ -258,7 +258,7 @@ fn members_without_volumes_get_one_after_another_and_then_tls() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn a_cluster_of_kubernetes_etcd_cluster_is_adopted_by_who_has_the_permissions_for_it() {
     let place = made_by("kubernetes-etcd-cluster", "etcd");
     refused_without_a_write(&place);
@@ -292,7 +292,7 @@ fn a_cluster_of_bitnami_is_adopted_with_its_two_services_and_its_passwords() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn members_that_join_anew_at_each_start_keep_their_certificates_and_get_volumes() {
     let place = made_by("etcd-cluster", "etcd-cluster");
     let load = adopted(&place, |rest| place.tool("apply", rest));
@@ -302,7 +302,7 @@ fn members_that_join_anew_at_each_start_keep_their_certificates_and_get_volumes(
 
 /// etcd is upgraded by one minor version at a time, past the two traps in docs/migrating.md.
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn a_cluster_on_etcd_3_3_reaches_3_6_in_three_steps() {
     let place = made_by("kubernetes-etcd-cluster-with-3.3", "etcd");
     described(&place);

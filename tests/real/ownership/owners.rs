@@ -115,7 +115,7 @@ fn what_others_set_is_named_and_taken_back_field_by_field() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn what_the_stack_file_leaves_to_others_stays_as_they_want_it() {
     let place = founded("left", 1);
     edits(&place, "pdb", "left", &json!({ "spec": { "minAvailable": 0 } }));

@@ -192,7 +192,7 @@ fn fresh(place: &Place, kind: &str, like: &str) -> Value {
 
 /// The life of a stack, from its founding to its end.
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn who_applies_has_rights_for_the_whole_life_of_a_stack() {
     let place = Place::new("life", "");
     let deployer = Identity::new(&place, "deployer", &["apply.yaml"]);

@@ -101,7 +101,7 @@ fn a_user_reads_its_prefix_and_nothing_else_until_auth_is_disabled_again() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn auth_is_enabled_once_members_ask_for_certificates_and_members_can_still_join() {
     let file = |rest: &str| [members(1).as_str(), READER, rest].concat();
     let place = Place::new("asking", &file("[tls.client]\nmode = \"server\"\n"));

@@ -45,7 +45,7 @@ cat root.crt
 "#;
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn an_authority_of_a_company_takes_over_and_clients_need_only_its_root() {
     let place = Place::new("company", "[cluster]\nmembers = 1\n");
     place.apply(&[]);
@@ -71,7 +71,7 @@ fn script(place: &Place, script: &str) -> String {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn members_run_with_the_certificates_of_another_program() {
     let existing = "[tls.existing]\nclient_secret = \"server-cert\"\npeer_secret = \"peer-cert\"\n\
                     operator_secret = \"root-cert\"\n[etcd.extra_args]\npeer-cert-allowed-cn = \"peer\"\n\

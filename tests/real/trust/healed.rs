@@ -72,7 +72,7 @@ pub fn apply(place: &Place, object: &Value) {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn a_cluster_whose_authorities_have_expired_is_back_after_one_apply() {
     let place = founded("expired", 3);
     let until = |ends: Timestamp| {

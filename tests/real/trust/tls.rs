@@ -8,7 +8,7 @@ use crate::harness::{
 };
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn members_stop_using_tls_and_use_it_again_while_clients_write() {
     let place = founded("peers", 3);
     let load = Load::start(&place);
@@ -38,7 +38,7 @@ fn resumes(place: &Place) {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn both_authorities_are_replaced_while_clients_write() {
     let place = founded("rotate", 3);
     let load = Load::start(&place);
@@ -92,7 +92,7 @@ etcd3.client(host, int(port), timeout=5, **tls).get("a")' "$address" "$1"
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn clients_move_from_plain_connections_to_certificates() {
     let with = |client: &str| format!("[cluster]\nmembers = 1\n[tls.client]\n{client}\n");
     let place = Place::new("clients", &with("mode = \"off\""));

@@ -22,7 +22,7 @@ fn follows_the_advice(place: &Place, flag: &str, causes: &[&str]) -> Ended {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn the_bootstrap_list_is_edited() {
     let place = founded("edited", 3);
     let load = Load::start(&place);
@@ -88,7 +88,7 @@ fn a_stranger_is_removed(place: &Place, load: &Load, count: usize, kind: &[&str]
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn a_member_is_added_to_three() {
     let place = founded("added", 3);
     let (load, before) = (Load::start(&place), place.pods());
@@ -109,7 +109,7 @@ fn a_learner_is_added_to_one() {
 
 /// The one member waits for the other forever: only a start helps.
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn a_voter_at_the_address_of_the_next_pod_is_added_to_one() {
     let place = founded("frozen", 1);
     let load = Load::start(&place);
@@ -122,7 +122,7 @@ fn a_voter_at_the_address_of_the_next_pod_is_added_to_one() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn a_voter_at_an_address_of_nobody_is_added_to_one() {
     let place = founded("stuck", 1);
     place.etcdctl(&["put", "key", "kept"]).expect(0);

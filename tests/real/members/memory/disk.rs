@@ -58,7 +58,7 @@ fn soak_members_that_outgrow_their_size_on_the_node_keep_their_data() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn a_limit_range_that_would_evict_members_blocks_the_plan() {
     let file = |more: &str| format!("[storage]\nkind = \"node\"\nsize = \"1Gi\"\n{SMALL}{more}");
     let place = Place::new("ranged", "");

@@ -41,7 +41,7 @@ fn keeps_the_log_folder(place: &Place) {
 
 /// Its ConfigMap no longer has the folder, but the member still uses it.
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn a_log_folder_from_a_config_map_is_found_even_after_an_edit() {
     let place = running(&[("  MAX_TXN_OPS:", "  WAL_DIR: /volume/log\n  MAX_TXN_OPS:")]);
     let remove = r#"--patch=[{ "op": "remove", "path": "/data/WAL_DIR" }]"#;
@@ -56,7 +56,7 @@ fn a_log_folder_from_a_config_map_is_found_even_after_an_edit() {
 
 /// The script and the file that it writes could as well be inside the image.
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn a_log_folder_from_a_file_that_a_script_writes_is_found() {
     let script = r#"[sh, -c, 'printf "%s\n" "name: locks-0" "data-dir: /volume/data" "wal-dir: /volume/log"
             "listen-client-urls: http://0.0.0.0:2379" "advertise-client-urls: http://locks-0.locks:2379"
@@ -74,7 +74,7 @@ fn a_log_folder_from_a_file_that_a_script_writes_is_found() {
 
 /// At this level, the log does not show the start: as if it had been rotated.
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn a_member_that_cannot_be_asked_is_adopted_once_it_has_a_debug_container() {
     let place = running(&[("  MAX_TXN_OPS:", "  LOG_LEVEL: warn\n  MAX_TXN_OPS:")]);
     fs::remove_file(&place.file).expect("a file of this test");

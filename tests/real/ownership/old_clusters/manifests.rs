@@ -22,7 +22,7 @@ fn running(manifest: &str, count: usize) -> Place {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn a_member_with_another_name_its_own_address_and_a_log_folder_is_adopted() {
     let peers = "            - --initial-advertise-peer-urls=http://$(POD).kv:2380\n            \
                  - --initial-cluster=kv-0=http://kv-0.kv:2380\n";

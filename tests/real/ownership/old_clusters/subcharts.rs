@@ -114,7 +114,7 @@ fn adopted_out_of_a_parent(driver: &str, etcd: &[(&str, &str)], members: usize) 
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn a_subchart_is_adopted_and_its_parent_is_upgraded_rolled_back_and_uninstalled() {
     adopted_out_of_a_parent("secret", &[], 3);
 }
