@@ -86,7 +86,8 @@ async fn started(variable: &str, folder: TempDir, arguments: impl Fn(u16) -> Str
         .spawn()
         .expect("the server starts");
     let server = Server { process, port, folder };
-    for _ in 0..1200 {
+    // Azurite takes over a minute on a busy machine.
+    for _ in 0..3600 {
         if TcpStream::connect(("127.0.0.1", port)).await.is_ok() {
             return server;
         }

@@ -227,7 +227,8 @@ fn etcdctl(world: &World, etcd: &Etcd, user: &str, arguments: &[&str]) -> Result
     let ran = Command::new(Path::new(&server).with_file_name("etcdctl"))
         .current_dir(world.directory.path())
         .args(["--cacert=ca.crt", "--cert=client.crt", "--key=client.key", "--user", user])
-        .args(["--endpoints", &etcd.client_url()])
+        // By default a login has 2 s, in which a busy machine does not hash a password.
+        .args(["--dial-timeout=30s", "--command-timeout=30s", "--endpoints", &etcd.client_url()])
         .args(arguments)
         .output()
         .expect("it starts");
