@@ -44,10 +44,10 @@ fn planned() -> Server<GitHub> {
 fn the_comment_follows_the_steps_and_ends_with_the_last_state() {
     let (server, here) = (planned(), folder(&[saved("orders.toml", 100)]));
     let arguments = ["comment", "plans", "--events", "-", "--every", "10m"];
-    let mut pieces = vec![(0, "{\"type\":\"version\"}\n".to_owned())];
-    pieces.extend((1..=9).map(|number| (50, start(number))));
-    pieces.push((10, summary(Outcome::Completed)));
-    let outcome = fed(github(&server, here.path(), "writer", &arguments), &pieces);
+    let first = format!("{{\"type\":\"version\"}}\n{}", start(1));
+    let rest: Vec<String> = (2..=9).map(start).chain([summary(Outcome::Completed)]).collect();
+    let outcome =
+        fed(github(&server, here.path(), "writer", &arguments), &first, || server.count(EDIT) > 0, &rest);
     assert_eq!(outcome.0, 0, "{}", outcome.2);
     let edits = server.count(EDIT);
     let board = server.board();
@@ -63,10 +63,10 @@ fn a_stream_is_read_to_its_end_when_the_forge_fails() {
     let (server, here) = (planned(), folder(&[saved("orders.toml", 100)]));
     let arguments = ["comment", "plans", "--events", "-", "--patience", "0s", "--every", "10ms"];
     server.fault(Fault::Instead(EDIT, crate::github::refusal(502, "Server Error")));
-    let mut pieces: Vec<(u64, String)> = (1..=9).map(|number| (20, start(number))).collect();
-    pieces.push((20, "x".repeat(200_000) + "\n"));
-    pieces.push((0, summary(Outcome::Completed)));
-    let outcome = fed(github(&server, here.path(), "writer", &arguments), &pieces);
+    let (first, long) = (start(1), "x".repeat(200_000) + "\n");
+    let rest: Vec<String> = (2..=9).map(start).chain([long, summary(Outcome::Completed)]).collect();
+    let outcome =
+        fed(github(&server, here.path(), "writer", &arguments), &first, || server.count(EDIT) > 0, &rest);
     assert_eq!(outcome.0, 0, "{}", outcome.2);
     assert!(outcome.2.contains("cannot update the comment"), "{}", outcome.2);
     assert!(server.board().rules.comments[0].body.contains("applied"));

@@ -5,6 +5,7 @@ use std::{
     io::Write,
     path::Path,
     process::{Command, Output, Stdio},
+    time::{Duration, Instant},
 };
 
 use etcdctl_stack::{
@@ -174,15 +175,27 @@ pub fn ran(mut command: Command) -> (i32, String, String) {
     told(command.output().expect("the tool starts"))
 }
 
-/// The same with something on standard input, in pieces, each after a pause.
-pub fn fed(mut command: Command, pieces: &[(u64, String)]) -> (i32, String, String) {
+/// The same with something on standard input. The rest only follows once the tool has acted on the first
+/// piece: one that starts late would read all of it at once.
+pub fn fed(
+    mut command: Command,
+    first: &str,
+    has_acted: impl Fn() -> bool,
+    rest: &[String],
+) -> (i32, String, String) {
     command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
     let mut child = command.spawn().expect("the tool starts");
     let mut stdin = child.stdin.take().expect("a pipe");
-    for (pause, piece) in pieces {
-        std::thread::sleep(std::time::Duration::from_millis(*pause));
+    stdin.write_all(first.as_bytes()).expect("it reads");
+    let began = Instant::now();
+    while !has_acted() {
+        assert!(began.elapsed() < Duration::from_secs(60), "it does nothing about {first}");
+        std::thread::sleep(Duration::from_millis(10));
+    }
+    for piece in rest {
+        // Time for an edit that must not come.
+        std::thread::sleep(Duration::from_millis(20));
         stdin.write_all(piece.as_bytes()).expect("it reads");
-        stdin.flush().expect("it reads");
     }
     drop(stdin);
     told(child.wait_with_output().expect("it ends"))
