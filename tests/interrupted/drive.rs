@@ -230,6 +230,12 @@ pub fn stride(variable: &str, usual: usize) -> usize {
     std::env::var(variable).ok().and_then(|text| text.parse().ok()).unwrap_or(usual)
 }
 
+/// The stride among all faults at all calls, which `THINNER` multiplies. It is odd, because an even one would
+/// never meet two of the four faults.
+pub fn fault_stride(usual: usize) -> usize {
+    stride("FAULTS", (usual * stride("THINNER", 1)) | 1)
+}
+
 /// Panics with the first few things that went wrong, if any.
 #[track_caller]
 pub fn nothing_wrong(wrong: &[String]) {

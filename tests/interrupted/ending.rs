@@ -71,7 +71,10 @@ fn interrupted(name: &str, world: &Simulator, intent: &Intent, is: &dyn Fn(&Simu
     ended(&whole, intent).unwrap_or_else(|why| panic!("{name}: {why}; calls {:?}", whole.history()));
     is(&whole);
     let (mut count, mut wrong) = (1, Vec::new());
-    for (call, fault) in (0..whole.calls()).flat_map(|call| Fault::ALL.map(|fault| (call, fault))) {
+    for (call, fault) in (0..whole.calls())
+        .flat_map(|call| Fault::ALL.map(|fault| (call, fault)))
+        .step_by(crate::drive::fault_stride(1))
+    {
         let copy = world.clone();
         copy.fault(call, fault);
         match ended(&copy, intent) {

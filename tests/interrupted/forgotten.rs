@@ -8,7 +8,7 @@ use etcdctl_stack::{
 };
 
 use crate::{
-    drive::{Goal, founded, nothing_wrong, stride},
+    drive::{Goal, fault_stride, founded, nothing_wrong},
     operations::wanting,
     simulator::{Ended, Fault, Simulator},
 };
@@ -40,7 +40,7 @@ fn comes_back(world: &Simulator, members: usize) {
     assert_eq!(whole.read().journal.as_ref().map(|journal| journal.members.len()), Some(members));
     let all = (0..whole.calls()).flat_map(|call| Fault::ALL.map(|fault| (call, fault)));
     let mut wrong = Vec::new();
-    for (call, fault) in all.step_by(stride("FAULTS", 5)) {
+    for (call, fault) in all.step_by(fault_stride(5)) {
         let copy = world.clone();
         copy.fault(call, fault);
         wrong.extend(goal.reached_from(&copy).err().map(|why| format!("{fault:?} at call {call}: {why}")));

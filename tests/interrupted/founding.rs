@@ -1,7 +1,7 @@
 //! Bootstraps a cluster from nothing, with one or two faults at any calls.
 
 use crate::{
-    drive::{Goal, interrupted, nothing_wrong, stack, stride},
+    drive::{Goal, fault_stride, interrupted, nothing_wrong, stack, stride},
     simulator::{Ended, Fault, Simulator},
 };
 
@@ -25,7 +25,7 @@ fn every_call_may_lose_its_effect_or_its_answer_or_be_the_last() {
     let (mut count, mut wrong) = (0, Vec::new());
     for members in [1, 3] {
         let name = format!("founding {members}");
-        let (more, went_wrong) = interrupted(&name, &simulator(members), &goal(members), stride("FAULTS", 3));
+        let (more, went_wrong) = interrupted(&name, &simulator(members), &goal(members), fault_stride(3));
         count += more;
         wrong.extend(went_wrong);
     }

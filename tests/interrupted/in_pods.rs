@@ -4,7 +4,7 @@
 use etcdctl_stack::plan::{DATA_GONE, Intent};
 
 use crate::{
-    drive::{Goal, interrupted, nothing_wrong, stack, stride, titles},
+    drive::{Goal, fault_stride, interrupted, nothing_wrong, stack, titles},
     simulator::{Fault, Simulator},
 };
 
@@ -40,7 +40,7 @@ pub fn is_over(world: &Simulator) -> Result<(), String> {
 }
 
 fn all(name: &str, world: &Simulator, goal: &Goal) {
-    let (count, wrong) = interrupted(name, world, goal, stride("FAULTS", 2));
+    let (count, wrong) = interrupted(name, world, goal, fault_stride(2));
     println!("{name}: {count} interleavings");
     nothing_wrong(&wrong);
 }

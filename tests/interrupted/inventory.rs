@@ -27,7 +27,7 @@ fn what_the_stack_file_no_longer_names_is_deleted() {
     let goal = Goal { members: 3, deletes: true, ..Goal::default() };
     goal.reached_from(&world).expect("founded");
     let world = Simulator { desired: stack(3, "[disruption]\nbudget = \"off\"\n"), ..world };
-    let (count, wrong) = interrupted("prune", &world, &goal, 1);
+    let (count, wrong) = interrupted("prune", &world, &goal, crate::drive::fault_stride(1));
     println!("prune: {count} interleavings");
     nothing_wrong(&wrong);
     goal.reached_from(&world).expect("pruned");

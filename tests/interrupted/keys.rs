@@ -147,7 +147,7 @@ fn all(name: &str, world: Simulator, intent: Intent) {
     let world = after_a_mistake(world);
     let goal =
         Goal { members: 3, rollback: intent.overwrite || intent.prefix.is_none(), intent, ..Goal::default() };
-    let (count, wrong) = interrupted(name, &world, &goal, 1);
+    let (count, wrong) = interrupted(name, &world, &goal, crate::drive::fault_stride(1));
     println!("{name}: {count} interleavings");
     nothing_wrong(&wrong);
     goal.reached_from(&world).expect("without faults");
@@ -178,8 +178,7 @@ fn the_survivor_of_a_stack_without_volumes_gives_its_keys_to_a_new_cluster() {
     world.let_time_pass(40);
     let world = after_a_mistake(world);
     let goal = Goal { data_loss: true, ..crate::restoring::restoring(Restore::Survivors, 3) };
-    let (count, wrong) =
-        interrupted("a survivor in memory", &world, &goal, crate::drive::stride("FAULTS", 2));
+    let (count, wrong) = interrupted("a survivor in memory", &world, &goal, crate::drive::fault_stride(2));
     println!("a survivor in memory: {count} interleavings");
     nothing_wrong(&wrong);
 }

@@ -8,7 +8,7 @@ use etcdctl_stack::{
 };
 
 use crate::{
-    drive::{Goal, founded, interrupted, nothing_wrong, stack, stride},
+    drive::{Goal, fault_stride, founded, interrupted, nothing_wrong, stack},
     simulator::Simulator,
 };
 
@@ -18,7 +18,7 @@ const USUAL: usize = 7;
 /// Runs operations, and prints how many interleavings there were.
 #[track_caller]
 pub fn all(what: &str, operations: impl IntoIterator<Item = (String, Simulator, Goal)>) {
-    let (mut count, mut wrong, stride) = (0, Vec::new(), stride("FAULTS", USUAL));
+    let (mut count, mut wrong, stride) = (0, Vec::new(), fault_stride(USUAL));
     for (name, world, goal) in operations {
         let (more, went_wrong) = interrupted(&name, &world, &goal, stride);
         count += more;

@@ -8,7 +8,7 @@ use etcdctl_stack::{
 
 use crate::{
     ailments::Damage,
-    drive::{Goal, founded, interrupted, nothing_wrong, stack, stride},
+    drive::{Goal, fault_stride, founded, interrupted, nothing_wrong, stack},
     ending::{destroy, ended},
     incidents::{Incident, Part},
     simulator::Simulator,
@@ -32,7 +32,7 @@ pub fn save(world: &Simulator) -> usize {
 }
 
 fn all(name: &str, world: &Simulator, goal: &Goal) -> Simulator {
-    let (count, wrong) = interrupted(name, world, goal, stride("FAULTS", 2));
+    let (count, wrong) = interrupted(name, world, goal, fault_stride(2));
     println!("{name}: {count} interleavings");
     nothing_wrong(&wrong);
     let done = world.clone();

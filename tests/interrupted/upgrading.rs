@@ -2,7 +2,7 @@
 //! data that it cannot read.
 
 use crate::{
-    drive::{Goal, interrupted, nothing_wrong, stack, stride},
+    drive::{Goal, fault_stride, interrupted, nothing_wrong, stack},
     simulator::Simulator,
 };
 
@@ -23,7 +23,7 @@ fn to(world: &Simulator, wanted: &str) -> Simulator {
     let mut world = world.clone();
     world.desired = stack(3, &version(wanted));
     let goal = Goal { members: 3, ..Goal::default() };
-    let (count, wrong) = interrupted(&format!("to {wanted}"), &world, &goal, stride("FAULTS", 2));
+    let (count, wrong) = interrupted(&format!("to {wanted}"), &world, &goal, fault_stride(2));
     println!("to etcd {wanted}: {count} interleavings");
     nothing_wrong(&wrong);
     goal.reached_from(&world).expect("without faults");
@@ -41,7 +41,7 @@ fn members_that_keep_their_data_in_their_pods_are_upgraded_too() {
     let goal = Goal { members: 3, ..Goal::default() };
     goal.reached_from(&world).expect("a founding");
     world.desired = stack(3, &format!("{}{memory}", version("3.7.3")));
-    let (_, wrong) = interrupted("in memory, to 3.7.3", &world, &goal, stride("FAULTS", 2));
+    let (_, wrong) = interrupted("in memory, to 3.7.3", &world, &goal, fault_stride(2));
     nothing_wrong(&wrong);
 }
 

@@ -8,7 +8,7 @@ use etcdctl_stack::{
 
 use super::{FIVE, Guard, MEMORY, delete_node, goal, guarded, journal, later, proofs};
 use crate::{
-    drive::{Goal, nothing_wrong, stride},
+    drive::{Goal, fault_stride, nothing_wrong},
     incidents::Incident,
     simulator::{Fault, Simulator},
 };
@@ -129,7 +129,7 @@ impl Case {
             let outcome = mended.and_then(|()| self.is_repaired_once(&world, whole));
             outcome.map_err(|why| format!("{fault:?} at call {call}: {why}"))
         };
-        all.step_by(stride("FAULTS", 23)).map(one).collect()
+        all.step_by(fault_stride(23)).map(one).collect()
     }
 
     /// The world after a guard was asked for the lock in this step of its longest run.
