@@ -293,7 +293,9 @@ async fn put(shared: &Shared, caller: &mut Caller, writer: usize, number: u64, i
     let key = if is_hot { shared.hot_key(writer) } else { format!("{}/{writer}/{number:08}", shared.prefix) };
     let value = number.to_string();
     let known = shared.record().revision;
-    let answer = tokio::time::timeout(DEADLINE, client.put(key.as_str(), value.as_str())).await;
+    let answer =
+        tokio::time::timeout(shared.members.with_logins(DEADLINE), client.put(key.as_str(), value.as_str()))
+            .await;
     let mut record = shared.record();
     match answer {
         Ok(Ok(revision)) => {
@@ -324,7 +326,12 @@ async fn read(shared: Arc<Shared>, reader: usize) {
         let writer = turn % WRITERS;
         let Some(client) = caller.client().await else { continue };
         let known = shared.record().hot[writer].clone();
-        match tokio::time::timeout(DEADLINE, client.get(shared.hot_key(writer), true)).await {
+        match tokio::time::timeout(
+            shared.members.with_logins(DEADLINE),
+            client.get(shared.hot_key(writer), true),
+        )
+        .await
+        {
             Ok(Ok(entry)) => shared.record().read(writer, &known, entry, caller.name()),
             Ok(Err(_)) | Err(_) => caller.turn(),
         }

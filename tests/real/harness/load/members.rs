@@ -123,6 +123,12 @@ impl Members {
         list["metadata"]["resourceVersion"].as_str().map(str::to_owned)
     }
 
+    /// A time after which a client connects again, which is longer if it then has to log in. The slow hash of
+    /// one password would make other calls time out, whose clients would log in too, and nobody would write.
+    pub fn with_logins(&self, time: Duration) -> Duration {
+        if self.password.is_some() { time * 10 } else { time }
+    }
+
     /// The first for this caller, or the one after the named.
     fn choose(&self, after: Option<&str>, caller: usize) -> Option<Member> {
         let ready = self.ready.lock().expect("no panic while held");
@@ -213,7 +219,7 @@ impl Caller {
     /// A client whose member has just answered, or answered the last call;
     /// nothing, after a moment, when there is none.
     pub async fn client(&mut self) -> Option<Client> {
-        self.open.take_if(|(_, since)| since.elapsed() > PER_MEMBER);
+        self.open.take_if(|(_, since)| since.elapsed() > self.members.with_logins(PER_MEMBER));
         self.is_new = self.open.is_none();
         if let Some((client, _)) = &self.open {
             return Some(client.clone());
@@ -225,10 +231,7 @@ impl Caller {
         let client = self.members.client(&member);
         self.last = Some(member.name);
         // So that a connection that does not come about is no ambiguous write.
-        // etcd goes through with the slow hash of a password even if the client has given up, so a short
-        // deadline would pile up logins until none ends in time.
-        let deadline = if self.members.password.is_some() { DEADLINE * 20 } else { DEADLINE };
-        if let Ok(Ok(_)) = tokio::time::timeout(deadline, client.status()).await {
+        if let Ok(Ok(_)) = tokio::time::timeout(self.members.with_logins(DEADLINE), client.status()).await {
             self.open = Some((client.clone(), Instant::now()));
             return Some(client);
         }
