@@ -20,7 +20,7 @@ help:
 	@echo 'make demo-undo     delete the keys of a prefix, find the moment, and put them back'
 	@echo 'make demo-clean    remove what the demos made'
 	@echo 'make test          the tests that prove what the README promises'
-	@echo 'make test-rest     the other tests: most of the simulator, upgrades, backups, older charts, the guard'
+	@echo 'make test-rest     the other tests: most of the simulator, backups, adoption, the guard'
 	@echo 'make test-all      both'
 	@echo 'make soak          long tests: kills at every step, broken nodes, a full database, Argo CD, earlier releases;'
 	@echo '                   they take hours, so run single parts: tests/run list'
