@@ -8,6 +8,7 @@ use serde_json::json;
 use super::on_call::OnCall;
 use crate::harness::{
     changing::{members, steady},
+    cleaning::Finally,
     kubernetes::{Place, fault, kubectl, may_break, run, says, wait_until},
 };
 
@@ -15,27 +16,19 @@ const HOLD: &str = r#"{"metadata":{"finalizers":["example.com/hold"]}}"#;
 const LET_GO: &str = r#"{"metadata":{"$deleteFromPrimitiveList/finalizers":["example.com/hold"]}}"#;
 
 /// Runs kubectl when it is dropped, so that a test that fails leaves nothing behind.
-struct Afterwards(Vec<String>);
-
-impl Afterwards {
-    fn kubectl(arguments: &[&str]) -> Self {
-        Afterwards(arguments.iter().map(|word| (*word).to_owned()).collect())
-    }
+fn kubectl_afterwards(arguments: &[&str]) -> Finally<impl FnMut() + use<>> {
+    let mut command = Command::new("kubectl");
+    command.args(arguments);
+    Finally(move || drop(run(&mut command)))
 }
 
-impl Drop for Afterwards {
-    fn drop(&mut self) {
-        run(Command::new("kubectl").args(&self.0));
-    }
-}
-
-fn hold(place: &Place, object: &str) -> Afterwards {
+fn hold(place: &Place, object: &str) -> Finally<impl FnMut() + use<>> {
     place.kubectl(&["patch", object, "-p", HOLD]).expect(0);
-    Afterwards::kubectl(&["-n", &place.namespace, "patch", object, "-p", LET_GO])
+    kubectl_afterwards(&["-n", &place.namespace, "patch", object, "-p", LET_GO])
 }
 
 /// A webhook for the pods of this namespace whose Service does not exist.
-fn webhook_that_is_down(place: &Place) -> Afterwards {
+fn webhook_that_is_down(place: &Place) -> Finally<impl FnMut() + use<>> {
     let name = &place.namespace;
     let webhook = json!({
         "apiVersion": "admissionregistration.k8s.io/v1", "kind": "ValidatingWebhookConfiguration",
@@ -50,7 +43,7 @@ fn webhook_that_is_down(place: &Place) -> Afterwards {
     let file = place.file.with_file_name("webhook.json");
     fs::write(&file, webhook.to_string()).expect("a writable folder");
     kubectl(&["create", "-f", &file.to_string_lossy()]).expect(0);
-    let afterwards = Afterwards::kubectl(&["delete", "validatingwebhookconfiguration", name]);
+    let afterwards = kubectl_afterwards(&["delete", "validatingwebhookconfiguration", name]);
     let probe = ["run", "probe", "--image=none", "--dry-run=server"];
     wait_until("the webhook is in force", 30, || place.kubectl(&probe).code != 0);
     afterwards
@@ -144,7 +137,7 @@ fn soak_claims_that_outlive_their_namespace_are_said_to_have_the_data() {
         || kubectl(&["get", "pv", &volume, "-o", "jsonpath={.spec.persistentVolumeReclaimPolicy}"]).stdout;
     let as_before = json!({ "spec": { "persistentVolumeReclaimPolicy": policy() } }).to_string();
     let _held =
-        (Afterwards::kubectl(&["patch", "pv", &volume, "-p", &as_before]), hold(&place, "pvc/data-last-0"));
+        (kubectl_afterwards(&["patch", "pv", &volume, "-p", &as_before]), hold(&place, "pvc/data-last-0"));
     kubectl(&["patch", "pv", &volume, "-p", r#"{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}"#])
         .expect(0);
     person.load.stop();
