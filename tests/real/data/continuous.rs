@@ -103,7 +103,8 @@ impl Streamed {
     /// Freezes every pod, deletes the namespace, and does what the tool then advises.
     fn survives_a_disaster(&self, after: &str, mut load: Load) {
         let place = &self.place;
-        sleep(Duration::from_secs(3));
+        wait_until("the load has written", 60, || load.acknowledged() > 50);
+        sleep(Duration::from_secs(5));
         fault(&["freeze", &place.namespace]);
         load.stop();
         kubectl(&["delete", "namespace", &place.namespace, "--wait=false"]).expect(0);

@@ -15,6 +15,7 @@
 
 mod check;
 mod members;
+mod pace;
 mod record;
 
 use std::{
@@ -31,14 +32,12 @@ use tokio::{runtime::Runtime, task::JoinHandle};
 
 use crate::harness::kubernetes::Place;
 use members::{Caller, Members};
+use pace::Pace;
 use record::{Record, Written};
 
 const WRITERS: usize = 4;
 const READERS: usize = 2;
 const DEADLINE: Duration = Duration::from_millis(500);
-/// Between two writes of one writer. As fast as they can, a few loads at a time
-/// take most of the machine, and prove no more.
-const PAUSE: Duration = Duration::from_millis(120);
 /// After this time a client turns to the next member, so that all are used, also those that came
 /// later. Each turn costs a TLS handshake.
 const PER_MEMBER: Duration = Duration::from_secs(4);
@@ -265,7 +264,7 @@ async fn look_for_members(shared: Arc<Shared>) {
 
 async fn write(shared: Arc<Shared>, writer: usize) {
     let mut caller = Caller::new(shared.members.clone(), writer);
-    let mut number = 0;
+    let (mut number, mut pace) = (0, Pace::default());
     while shared.resumes() {
         let began = Instant::now();
         let is_hot = number % 4 == 0;
@@ -280,10 +279,9 @@ async fn write(shared: Arc<Shared>, writer: usize) {
             if !shared.resumes() {
                 break;
             }
-            // A full database refuses at once, for minutes.
-            tokio::time::sleep(PAUSE / 10).await;
+            tokio::time::sleep(pace::before_retry(began.elapsed())).await;
         }
-        tokio::time::sleep(PAUSE).await;
+        tokio::time::sleep(pace.pause_after(began.elapsed())).await;
     }
 }
 
@@ -320,8 +318,9 @@ fn surely_not_done(error: &Error) -> bool {
 
 async fn read(shared: Arc<Shared>, reader: usize) {
     let mut caller = Caller::new(shared.members.clone(), WRITERS + reader);
-    let mut turn = reader;
+    let (mut turn, mut pace) = (reader, Pace::default());
     while shared.resumes() {
+        let began = Instant::now();
         turn += 1;
         let writer = turn % WRITERS;
         let Some(client) = caller.client().await else { continue };
@@ -335,7 +334,7 @@ async fn read(shared: Arc<Shared>, reader: usize) {
             Ok(Ok(entry)) => shared.record().read(writer, &known, entry, caller.name()),
             Ok(Err(_)) | Err(_) => caller.turn(),
         }
-        tokio::time::sleep(PAUSE).await;
+        tokio::time::sleep(pace.pause_after(began.elapsed())).await;
     }
 }
 
