@@ -40,7 +40,7 @@ jobs:
           # Earlier releases are built from their commits.
           fetch-depth: 0
       - name: Make room for full databases
-        if: matrix.part == 'soak-members'
+        if: matrix.part == 'soak-quota'
         run: sudo rm -rf /usr/local/lib/android /usr/local/.ghcup /usr/share/dotnet /usr/share/swift /opt/hostedtoolcache/CodeQL
       # The tests start a Kubernetes of their own, as root.
       - name: Test
