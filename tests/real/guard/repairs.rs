@@ -154,7 +154,7 @@ fn soak_expired_leaves_are_renewed_without_a_restart() {
     let before = authorities();
     place.mends("certificates", 3, || place.restart_guard());
     assert_eq!(place.proofs("certificates").concat().matches("expired").count(), 3);
-    place.until("members answer", 180, || place.status()["healthy"] == true);
+    place.until("members answer", 180, || place.health() == true);
     place.ends_well(3);
     assert_eq!((members(), authorities()), (pods, before));
 }

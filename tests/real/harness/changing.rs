@@ -72,6 +72,12 @@ impl Place {
         self.tool("status", &["--json"]).expect(0).json()
     }
 
+    /// Whether `status` calls the cluster healthy, or null if it cannot tell yet. For tests that wait.
+    pub fn health(&self) -> Value {
+        let status = self.tool("status", &["--json"]);
+        if status.code == 1 { Value::Null } else { status.expect(0).json()["healthy"].take() }
+    }
+
     /// The name of a member, which is its pod's.
     pub fn member(&self, ordinal: usize) -> String {
         format!("{}-{ordinal}", self.name)

@@ -46,7 +46,7 @@ fn soak_alone_members_that_run_out_of_memory_restart_before_one_that_was_killed(
     // Members that were killed sometimes come back for good once the filler has given up.
     wait_until("a member stays down", 400, || {
         run(&mut filler);
-        place.status()["healthy"] == false
+        place.health() == false
     });
     let limit = person.is_told_to_set("resources.limits.memory");
     let running = (0..3).map(|ordinal| place.member(ordinal));
