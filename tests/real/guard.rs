@@ -156,9 +156,10 @@ impl Place {
         events.filter_map(request).collect()
     }
 
-    /// The kinds of writes that the guard has tried.
+    /// The kinds of writes that the guard has tried. Asking what it may do is a `create` that stores nothing.
     fn writes_of_guard(&self) -> Vec<String> {
-        let is_read = |what: &String| ["get ", "list ", "watch "].iter().any(|verb| what.starts_with(verb));
+        let reads = ["get ", "list ", "watch ", "create selfsubjectaccessreviews"];
+        let is_read = |what: &String| reads.iter().any(|start| what.starts_with(start));
         let all = self.requests_of_guard().into_iter().map(|(what, _)| what).filter(|what| !is_read(what));
         all.collect::<std::collections::BTreeSet<_>>().into_iter().collect()
     }

@@ -90,7 +90,7 @@ fn soak_a_guard_without_its_mandate_or_a_permission_writes_only_events() {
     patch("role", "orders-guard", json!({ "rules": fewer }));
     patch("configmap", "orders-journal", journal);
     place.tells("GuardStoodDown", "the guard may not delete pods");
-    assert_eq!(place.writes_of_guard(), ["create events", "create selfsubjectaccessreviews"]);
+    assert_eq!(place.writes_of_guard(), ["create events"]);
 
     // Two guards.
     place.kubectl(&["scale", "deployment", "orders-guard", "--replicas=2"]).expect(0);
