@@ -40,7 +40,7 @@ fn memory(place: &Place) -> u64 {
 fn at_rest(place: &Place) {
     place.until("all is well again", 300, || {
         let is_ready = (0..3).all(|one| place.is_ready(&place.member(one)));
-        is_ready && !place.journal()["run"]["finished_at"].is_null() && place.health() == true
+        is_ready && !place.journal()["run"]["finished_at"].is_null() && place.status()["healthy"] == true
     });
 }
 

@@ -50,7 +50,7 @@ fn soak_no_empty_cluster_forms_when_all_pods_are_deleted() {
         place.etcdctl(&["put", "key", "value"]).expect(0);
         if is_repairing {
             place.kubectl(&["delete", "pod", "cache-0"]).expect(0);
-            wait_until("it is missed", 60, || place.health() == false);
+            wait_until("it is missed", 60, || place.status()["healthy"] == false);
             thread::scope(|scope| {
                 let apply = scope.spawn(|| run(&mut place.apply_command()));
                 wait_until("the bootstrap list is open", 90, || !place.has_a_sealed_list());
@@ -83,7 +83,7 @@ fn a_cluster_in_memory_survives_lost_pods_and_new_templates() {
     // Nobody asks for it, and nobody has to allow it.
     let lost = place.follower();
     place.kubectl(&["delete", "pod", &lost]).expect(0);
-    wait_until("it is missed", 60, || place.health() == false);
+    wait_until("it is missed", 60, || place.status()["healthy"] == false);
     let plan = place.tool("plan", &[]).expect(0).stdout;
     assert!(plan.contains(&format!("remove {lost}, so that a new member can take its place")), "{plan}");
     assert!(plan.contains("No data is deleted."), "{plan}");
