@@ -17,6 +17,7 @@ mod http;
 mod keys;
 mod login;
 mod metrics;
+mod pages;
 mod receiver;
 mod snapshot;
 mod tls;

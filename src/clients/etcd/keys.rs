@@ -5,6 +5,7 @@ use bytes::Bytes;
 use super::{
     CHANGE_DEADLINE, Client, Error, READ_DEADLINE, answer,
     deadlines::PAGE_DEADLINE,
+    pages::Pages,
     proto::{self, kv_client::KvClient, lease_client::LeaseClient, request_op::Request},
 };
 use crate::value::{
@@ -12,11 +13,6 @@ use crate::value::{
     limit::{self, Limit},
     member::Id,
 };
-
-/// How many keys a page has at least and at most, and from which size on the next one has fewer. A member
-/// keeps a whole page in memory, and nothing says how large values are until they are read.
-const PAGE: (i64, i64) = (8, 2048);
-const LARGE_PAGE: usize = 2 << 20;
 
 /// The target of a comparison that is a key's last revision.
 const MOD_REVISION: i32 = 2;
@@ -87,28 +83,18 @@ impl Client {
         revision: i64,
         mut each: impl FnMut(Record) -> Result<(), E>,
     ) -> Result<(), E> {
-        let ((mut key, range_end), mut limit) = (prefix.range(), PAGE.0);
-        loop {
-            let message = proto::RangeRequest {
-                key,
-                range_end: range_end.clone(),
-                limit,
-                revision,
-                serializable: false,
-            };
+        let mut pages = Pages::of(prefix, revision);
+        while let Some(message) = pages.request() {
             let call = async |channel, request| {
                 KvClient::new(channel).max_decoding_message_size(most(limit::ETCD_KEYS)).range(request).await
             };
-            let proto::RangeResponse { kvs, more, .. } = self.ask(PAGE_DEADLINE, message, call).await?;
-            let bytes: usize = kvs.iter().map(|one| one.value.len()).sum();
-            limit = if bytes > LARGE_PAGE { limit / 2 } else { limit * 2 }.clamp(PAGE.0, PAGE.1);
-            let next = kvs.last().filter(|_| more).map(|last| [&last.key[..], &[0]].concat());
-            for proto::KeyValue { key, mod_revision, value, lease } in kvs {
+            let page = self.ask(PAGE_DEADLINE, message, call).await?;
+            pages.advance(&page);
+            for proto::KeyValue { key, mod_revision, value, lease } in page.kvs {
                 each(Record { key: key.into(), revision: mod_revision, value: value.into(), lease })?;
             }
-            let Some(next) = next else { return Ok(()) };
-            key = next;
         }
+        Ok(())
     }
 
     /// Sends these writes in one request, and says of each whether it happened. Each is a transaction of

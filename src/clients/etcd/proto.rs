@@ -31,6 +31,8 @@ pub struct RangeResponse {
     pub kvs: ::prost::alloc::vec::Vec<KeyValue>,
     #[prost(bool, tag = "3")]
     pub more: bool,
+    #[prost(int64, tag = "4")]
+    pub count: i64,
 }
 /// In the package mvccpb upstream; packages of messages are not on the wire.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

@@ -1,0 +1,123 @@
+//! The requests that read a prefix, page by page.
+//!
+//! etcd counts every key in a range, however few it sends. Asking up to the end of the prefix each time would
+//! cost the square of the number of keys. So a request covers only a window: the keys that share their first
+//! bits with the next one. The window narrows where keys are dense, and widens where they are not.
+
+use super::proto::{RangeRequest, RangeResponse};
+use crate::value::key::Key;
+
+/// How many keys a page has at least and at most, and from which size on the next one has fewer. A member
+/// keeps a whole page in memory, and nothing says how large values are until they are read.
+const PAGE: (i64, i64) = (8, 2048);
+const LARGE_PAGE: usize = 2 << 20;
+/// How many pages a window may have.
+const WINDOW: i64 = 8;
+/// Counting this many keys costs less than the requests for empty windows.
+const FEW: i64 = 10_000;
+
+pub struct Pages<'a> {
+    prefix: &'a Key,
+    revision: i64,
+    /// Where the next page begins; `None` after the last.
+    next: Option<Vec<u8>>,
+    limit: i64,
+    /// How many bits the keys of the window share.
+    bits: usize,
+    /// How many windows in a row have fitted into one page.
+    sparse: usize,
+    /// How many keys are still to come, once the first answer has counted them.
+    left: Option<i64>,
+}
+
+impl<'a> Pages<'a> {
+    pub fn of(prefix: &'a Key, revision: i64) -> Self {
+        Pages {
+            prefix,
+            revision,
+            next: Some(prefix.range().0),
+            limit: PAGE.0,
+            bits: 0,
+            sparse: 0,
+            left: None,
+        }
+    }
+
+    pub fn request(&self) -> Option<RangeRequest> {
+        let Pages { limit, revision, .. } = *self;
+        let key = self.next.clone()?;
+        Some(RangeRequest { range_end: self.end(&key), key, limit, revision, serializable: false })
+    }
+
+    /// Takes the answer to that request.
+    pub fn advance(&mut self, RangeResponse { kvs, more, count, .. }: &RangeResponse) {
+        if let (Some(first), Some(last), true) = (kvs.first(), kvs.last(), more) {
+            (self.next, self.sparse) = (Some([&last.key[..], &[0]].concat()), 0);
+            if *count > WINDOW * self.limit {
+                self.bits = self.bits.max(shared_bits(&first.key, &last.key).saturating_sub(1));
+            }
+            let bytes: usize = kvs.iter().map(|one| one.value.len()).sum();
+            self.limit =
+                if bytes > LARGE_PAGE { self.limit / 2 } else { self.limit * 2 }.clamp(PAGE.0, PAGE.1);
+        } else {
+            self.next =
+                self.next.as_ref().map(|key| self.end(key)).filter(|end| *end != self.prefix.range().1);
+            self.sparse += 1;
+            self.bits = self.bits.saturating_sub(1 << (self.sparse / 2));
+        }
+        self.left = Some(self.left.unwrap_or(*count) - i64::try_from(kvs.len()).unwrap_or_default());
+    }
+
+    /// The first key after the window of this one.
+    fn end(&self, key: &[u8]) -> Vec<u8> {
+        if self.left <= Some(FEW) || self.bits <= 8 * self.prefix.0.len() {
+            return self.prefix.range().1;
+        }
+        let (mut last, length) = (key.to_vec(), self.bits.div_ceil(8));
+        last.resize(length, 0);
+        last[length - 1] |= (1 << (8 * length - self.bits)) - 1;
+        Key(last).range().1
+    }
+}
+
+fn shared_bits(one: &[u8], other: &[u8]) -> usize {
+    let bytes = one.iter().zip(other).take_while(|(one, other)| one == other).count();
+    8 * bytes + one.get(bytes).zip(other.get(bytes)).map_or(0, |(a, b)| (a ^ b).leading_zeros() as usize)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{super::proto::KeyValue, *};
+
+    #[test]
+    fn each_key_is_read_once_and_counted_only_a_few_times() {
+        let scattered = |number: u32| number.wrapping_mul(2_654_435_761).to_be_bytes().to_vec();
+        type Shape<'a> = &'a dyn Fn(u32) -> Vec<u8>;
+        let shapes: [(&[u8], Shape<'_>); 4] = [
+            (b"/p/", &|number| number.to_string().into()),
+            (b"/p/", &|number| format!("{}/{}/{number}", number % 7, "x".repeat(100)).into()),
+            (b"a\xff", &scattered),
+            (b"", &scattered),
+        ];
+        for (prefix, shape) in shapes {
+            let mut keys: Vec<_> = (0..100_000).map(|number| [prefix, &shape(number)].concat()).collect();
+            keys.extend([b"/".to_vec(), b"/p0".to_vec(), b"b".to_vec()]);
+            keys.sort();
+            let prefix = Key(prefix.to_vec());
+            let (mut pages, mut read, mut counted, mut requests) = (Pages::of(&prefix, 1), vec![], 0, 0);
+            while let Some(RangeRequest { key, range_end, limit, .. }) = pages.request() {
+                let end = keys.partition_point(|one| range_end == [0] || *one < range_end);
+                let window = &keys[keys.partition_point(|one| *one < key)..end];
+                let sent = &window[..window.len().min(usize::try_from(limit).unwrap())];
+                let kvs =
+                    sent.iter().map(|key| KeyValue { key: key.clone(), ..Default::default() }).collect();
+                let count = i64::try_from(window.len()).unwrap();
+                pages.advance(&RangeResponse { header: None, kvs, more: count > limit, count });
+                read.extend(sent);
+                (counted, requests) = (counted + window.len(), requests + 1);
+            }
+            assert!(keys.iter().filter(|key| key.starts_with(&prefix.0)).eq(read), "{prefix}");
+            assert!(counted < 8 * keys.len() && requests < 250, "{prefix}: {counted}, {requests}");
+        }
+    }
+}
