@@ -6,6 +6,7 @@ mod download;
 mod encryption;
 mod replies;
 mod snapshots;
+mod stored;
 mod upload;
 
 use std::{
@@ -31,6 +32,7 @@ use connect::{Purpose, Server, Settings};
 use encryption::{Keys, is_encrypted};
 pub use snapshots::Described;
 pub(crate) use snapshots::plain_name;
+pub(crate) use stored::may_get_database;
 
 /// Why something in a bucket cannot be read or written.
 #[derive(Debug, Error)]
@@ -45,6 +47,20 @@ pub enum Error {
         what: String,
         /// The server's words.
         reason: String,
+    },
+    /// Only a stack file from the cluster names the server.
+    #[error(
+        "{what} is not sent to `{value}`, which only the stack file in the cluster names. If you trust that \
+         server, set {variable}={}",
+        crate::value::shell::quoted(value)
+    )]
+    Unconfirmed {
+        /// What it would get.
+        what: &'static str,
+        /// The variable that has to name it too.
+        variable: &'static str,
+        /// The server, or a region that would lead to one.
+        value: String,
     },
     /// It is damaged, or cannot be saved.
     #[error("{0}")]
@@ -85,10 +101,10 @@ impl Bucket {
         let of = of.filter(|backup| backup.bucket.shares_bucket(address));
         let given = of.into_iter().flat_map(Backup::variables);
         let given = given.map(|(name, value)| (name.to_owned(), value.to_owned()));
-        let set = std::env::vars_os()
-            .filter_map(|(name, value)| Some((name.into_string().ok()?, value.into_string().ok()?)));
+        let set = connect::environment();
+        of.map(|backup| stored::may_get_credentials(backup, &set)).transpose()?;
         let keys = of.map(|backup| backup.encrypt_to.as_slice()).unwrap_or_default();
-        Ok(Bucket::with(address, set.chain(given), ca)?.encrypting_to(keys))
+        Ok(Bucket::with(address, set.into_iter().chain(given), ca)?.encrypting_to(keys))
     }
 
     /// Uses these variables, and trusts this authority besides those of the machine.

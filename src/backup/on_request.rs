@@ -9,7 +9,7 @@ use jiff::Timestamp;
 
 use super::{
     Backup, Copy, Drill, Error, Failure, Source,
-    bucket::Described,
+    bucket::{Described, may_get_database},
     failure,
     log::build,
     route::Route,
@@ -59,6 +59,8 @@ impl<'a> Work<'a> {
         folder: Option<&Path>,
         is_proven: bool,
     ) -> Result<Taken, Failure> {
+        let backup = self.source.desired.stack.backup.as_ref().filter(|_| route != Route::Folder);
+        backup.map(may_get_database).transpose()?;
         if let Route::ByPod(_) = route {
             let (names, saving) = (&self.source.desired.names, self.source.saving(observed, is_proven)?);
             let key = ObjectKey { name: format!("{}-backup-{}", names.stack, self.run_id()), ..names.pod(0) };

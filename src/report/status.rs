@@ -525,7 +525,9 @@ pub(super) fn changed_by_others(desired: &Desired, observed: &Observed) -> Optio
 /// Whether a run applied the stack file as it is now.
 fn is_applied(wanted: &Desired, live: &Live, run: &Run) -> bool {
     let applied = parse_and_check("applied", &run.stack);
-    applied.is_ok_and(|one| plan::settle(&desired(&one.stack), live).stack == wanted.stack)
+    // As JSON, a stack does not say where its file was read.
+    let wanted = serde_json::json!(wanted.stack);
+    applied.is_ok_and(|one| serde_json::json!(plan::settle(&desired(&one.stack), live).stack) == wanted)
 }
 
 fn pending(plan: &Plan, unread: &[String]) -> Pending {

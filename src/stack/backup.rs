@@ -30,6 +30,9 @@ pub struct Backup {
     /// The public keys that everything in the bucket is encrypted to.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub encrypt_to: Vec<String>,
+    /// Whether this was read from the cluster, where someone other than the user may have written it.
+    #[serde(skip)]
+    pub is_stored: bool,
 }
 
 /// What a pod needs to move snapshots to and from the bucket.

@@ -31,11 +31,17 @@ const ALIASES: [(&str, &str); 2] = [
     ("AZURE_STORAGE_KEY", "AZURE_STORAGE_ACCOUNT_KEY"),
 ];
 
+/// The variables of this process.
+pub fn environment() -> Vec<(String, String)> {
+    let all = std::env::vars_os();
+    all.filter_map(|(name, value)| Some((name.into_string().ok()?, value.into_string().ok()?))).collect()
+}
+
 /// Whether a variable says who asks.
 pub(crate) fn has_credentials(cloud: Cloud) -> bool {
     let names: &[&str] = match cloud {
         Cloud::S3 => &["AWS_ACCESS_KEY_ID", "AWS_WEB_IDENTITY_TOKEN_FILE", "AWS_CONTAINER_CREDENTIALS_"],
-        Cloud::Google => &["GOOGLE_APPLICATION_CREDENTIALS", "GOOGLE_SERVICE_ACCOUNT"],
+        Cloud::Google => &["GOOGLE_APPLICATION_CREDENTIALS", "GOOGLE_SERVICE_ACCOUNT", "GOOGLE_BEARER_TOKEN"],
         Cloud::Azure => &[
             "AZURE_STORAGE_KEY",
             "AZURE_STORAGE_ACCOUNT_KEY",
@@ -45,7 +51,7 @@ pub(crate) fn has_credentials(cloud: Cloud) -> bool {
         ],
     };
     let is_one = |name: &str| names.iter().any(|start| name.starts_with(start));
-    std::env::vars_os().any(|(name, value)| !value.is_empty() && name.to_str().is_some_and(is_one))
+    environment().iter().any(|(name, value)| !value.is_empty() && is_one(name))
 }
 
 /// A connection to a bucket.

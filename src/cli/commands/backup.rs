@@ -99,6 +99,10 @@ async fn looked(
 ) -> Result<(Handle, Desired, Observed), Exit> {
     let cluster = global.cluster_for(loaded).await.map_err(|error| output.cluster_error(&error))?;
     let stack = &loaded.checked.stack;
+    if let Some(pods) = stack.backup.as_ref().filter(|backup| backup.is_stored).and_then(|it| it.pods()) {
+        let account = pods.service_account.map(|name| format!(" as ServiceAccount `{name}`"));
+        output.say(&format!("Its pods for snapshots run `{}`{}", pods.image, account.unwrap_or_default()));
+    }
     let observed = look(&cluster.reader(), stack).await.map_err(|error| output.cluster_error(&error))?;
     let desired = settle(&desired(stack), &observed.live);
     Ok((cluster, desired, observed))

@@ -135,5 +135,6 @@ pub async fn read(reader: &Reader, namespace: &str, name: &str) -> Result<Option
     }
     // Whoever applied it may have another name for this cluster.
     checked.stack.context = None;
+    checked.stack.backup.iter_mut().for_each(|backup| backup.is_stored = true);
     Ok(Some((StackFile { file, text: run.stack.clone(), checked }, run)))
 }

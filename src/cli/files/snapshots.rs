@@ -38,6 +38,8 @@ pub fn announce(plan: &mut Plan, stack: &Stack, given: Option<&Path>) {
         (folder.display().to_string(), why_not_kept(&folder, &env::temp_dir(), of_a_runner))
     });
     let bucket = stack.bucket_for_pods().map(ToString::to_string).unwrap_or_default();
+    let server = stack.backup.as_ref().filter(|backup| backup.is_stored).and_then(|it| it.endpoint.as_ref());
+    let bucket = server.map_or(bucket.clone(), |server| format!("{bucket}` at `{server}"));
     let to = match (route, in_folder) {
         (Route::ByPod(Fallback::Folder), Some((folder, fate))) => {
             let fate =

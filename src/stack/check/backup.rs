@@ -109,6 +109,7 @@ pub(super) fn backup(
         schedule,
         unscheduled,
         encrypt_to,
+        is_stored: false,
     })
 }
 

@@ -1,0 +1,87 @@
+//! What a server may get that only a stack file from the cluster names. Whoever can apply a stack in any
+//! namespace can write such a file, and `status -A` reads them all.
+
+use super::{Error, connect::environment};
+use crate::stack::{Backup, Cloud};
+
+/// Fails unless the user has named the server, or it is the cloud's own.
+pub fn may_get_database(backup: &Backup) -> Result<(), Error> {
+    confirmed("the database", backup, &environment())
+}
+
+/// The same, unless requests are signed with a plain key, which gives nothing away.
+pub fn may_get_credentials(backup: &Backup, set: &[(String, String)]) -> Result<(), Error> {
+    let has = |names: &[&str]| {
+        set.iter().any(|(name, value)| names.contains(&&*name.to_ascii_uppercase()) && !value.is_empty())
+    };
+    let only_signs = match backup.bucket.cloud {
+        Cloud::S3 => {
+            set.iter().any(|(name, _)| name == "AWS_ACCESS_KEY_ID")
+                && !has(&["AWS_SESSION_TOKEN", "AWS_TOKEN", "AWS_SSE_CUSTOMER_KEY_BASE64"])
+        }
+        Cloud::Google => false,
+        Cloud::Azure => {
+            set.iter().any(|(name, _)| name == "AZURE_STORAGE_ACCOUNT_KEY" || name == "AZURE_STORAGE_KEY")
+                && !has(&[
+                    "AZURE_STORAGE_TOKEN",
+                    "AZURE_FABRIC_SESSION_TOKEN",
+                    "AZURE_CREDENTIAL_TYPE",
+                    "AZURE_STORAGE_ENCRYPTION_KEY",
+                ])
+        }
+    };
+    if only_signs { Ok(()) } else { confirmed("this machine's token", backup, set) }
+}
+
+fn confirmed(what: &'static str, backup: &Backup, set: &[(String, String)]) -> Result<(), Error> {
+    // A region becomes part of a host name, so anything but a plain word can name a server.
+    let is_word = |value: &str| value.chars().all(|c| c.is_ascii_alphanumeric() || c == '-');
+    let is_named = |value: &str| {
+        let means_it = |name: &str| backup.variables().any(|one| one == (name, value));
+        set.iter()
+            .any(|(name, own)| means_it(name) && own.trim_end_matches('/') == value.trim_end_matches('/'))
+    };
+    let mut servers = backup.variables().filter(|(_, value)| !is_word(value));
+    match servers.find(|(_, value)| backup.is_stored && !is_named(value)) {
+        Some((variable, value)) => Err(Error::Unconfirmed { what, variable, value: value.to_owned() }),
+        None => Ok(()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_token_only_goes_to_a_server_that_the_user_has_named() {
+        let (key, server) = ("AWS_ACCESS_KEY_ID=a", "endpoint = 'http://a.invalid'");
+        let token = "AWS_ACCESS_KEY_ID=a AWS_SESSION_TOKEN=t";
+        for (bucket, setting, variables, refusal) in [
+            ("s3", server, key, None),
+            ("s3", server, token, Some("AWS_ENDPOINT_URL")),
+            ("s3", server, "", Some("AWS_ENDPOINT_URL")),
+            ("s3", server, "AWS_ENDPOINT_URL=http://b.invalid", Some("AWS_ENDPOINT_URL")),
+            ("s3", server, "AWS_ENDPOINT_URL=http://a.invalid/", None),
+            ("s3", server, "AWS_ENDPOINT_URL_S3=http://a.invalid", None),
+            ("s3", "region = 'eu-west-1'", token, None),
+            ("s3", "region = 'a.invalid/'", token, Some("AWS_REGION")),
+            ("gs", "", "", None),
+            ("gs", server, "AWS_ENDPOINT_URL=http://a.invalid", Some("GOOGLE_BASE_URL")),
+            ("az", server, "AZURE_STORAGE_KEY=k", None),
+            ("az", server, "AZURE_STORAGE_KEY=k AZURE_STORAGE_TOKEN=t", Some("AZURE_STORAGE_ENDPOINT")),
+            ("az", server, "AZURE_STORAGE_SAS_TOKEN=t", Some("AZURE_STORAGE_ENDPOINT")),
+        ] {
+            let text =
+                format!("[stack]\nname = 'a'\nnamespace = 'b'\n[backup]\nbucket = '{bucket}://c'\n{setting}");
+            let own = crate::stack::parse_and_check("a.toml", &text).unwrap().stack.backup.unwrap();
+            let set = variables.split(' ').filter_map(|one| one.split_once('='));
+            let set: Vec<_> = set.map(|(name, value)| (name.to_owned(), value.to_owned())).collect();
+            assert!(may_get_credentials(&own, &set).is_ok());
+            let needs = match may_get_credentials(&Backup { is_stored: true, ..own }, &set) {
+                Err(Error::Unconfirmed { variable, .. }) => Some(variable),
+                _ => None,
+            };
+            assert_eq!(needs, refusal, "{bucket} {setting} {variables}");
+        }
+    }
+}
