@@ -4,6 +4,7 @@
 mod connect;
 mod download;
 mod encryption;
+mod help;
 mod replies;
 mod snapshots;
 mod stored;

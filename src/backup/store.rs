@@ -27,7 +27,6 @@ use crate::{
         canonical::hex,
         point::{self, Point},
         quantity::count,
-        recipient::VARIABLE,
     },
     world::observed::journal::Snapshot,
 };
@@ -122,17 +121,7 @@ impl Error {
     /// What to do about it.
     pub fn help(&self) -> Option<String> {
         match self {
-            Error::Bucket(cloud, bucket::Error::Settings(_) | bucket::Error::Refused { .. }) => {
-                let (usual, others) = match cloud {
-                    Cloud::S3 => ("AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY", "AWS"),
-                    Cloud::Google => ("GOOGLE_APPLICATION_CREDENTIALS", "GOOGLE"),
-                    Cloud::Azure => ("`backup.account` and AZURE_STORAGE_ACCOUNT_KEY", "AZURE"),
-                };
-                Some(format!("set {usual}, or the other {others} variables for credentials"))
-            }
-            Error::Bucket(_, bucket::Error::Key(_)) => Some(format!(
-                "set {VARIABLE} to the private key for `backup.encrypt_to`, and to any earlier ones"
-            )),
+            Error::Bucket(cloud, error) => error.help(*cloud),
             Error::NotStored { file, .. } => Some(format!("the snapshot is still in `{}`", file.display())),
             Error::Log(log::Error::NoSuchPoint { help, .. }) => Some(help.clone()),
             Error::NoBucket => Some(

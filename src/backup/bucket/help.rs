@@ -1,0 +1,71 @@
+//! What to do about an error of a bucket, by its cause.
+
+use super::{Error, has_credentials};
+use crate::{stack::Cloud, value::recipient::VARIABLE};
+
+impl Error {
+    /// `None` if the cause is not known.
+    pub(crate) fn help(&self, cloud: Cloud) -> Option<String> {
+        match self {
+            Error::Settings(_) => Some(credentials(cloud)),
+            Error::Refused { reason, .. } => of_refusal(reason, cloud, has_credentials(cloud)),
+            Error::Key(_) => Some(format!(
+                "set {VARIABLE} to the private key for `backup.encrypt_to`, and to any earlier ones"
+            )),
+            _ => None,
+        }
+    }
+}
+
+fn of_refusal(reason: &str, cloud: Cloud, has_credentials: bool) -> Option<String> {
+    let says = |words: &[&str]| words.iter().any(|word| reason.contains(word));
+    let help = if says(&["NoSuchBucket", "InvalidBucketName", "ContainerNotFound", "InvalidResourceName"]) {
+        "create the bucket, or correct its name in `backup.bucket`"
+    } else if says(&["PermanentRedirect", "AuthorizationHeaderMalformed", "configured region"]) {
+        "set `backup.region` to the region of the bucket"
+    } else if says(&["AccessDenied", "AuthorizationPermissionMismatch"]) {
+        "give these credentials the permissions that docs/buckets.md lists, or use others"
+    } else if says(&["certificate"]) {
+        "trust the server's CA, as docs/buckets.md describes"
+    } else if says(&["NoSuchKey", "BlobNotFound"]) {
+        "`etcdctl-stack backups FILE` lists what the bucket has"
+    } else if !has_credentials
+        || says(&["AccessKey", "Signature", "Token", "Authentication", "Authorization"])
+    {
+        // Without variables, it may be the service for the machine's own identity that does not answer.
+        return Some(credentials(cloud));
+    } else if says(&["onnection", "timed out", "lookup address", "unreachable", "No route"]) {
+        "this machine has to reach the bucket's server: check the network, and `backup.endpoint`"
+    } else {
+        return None;
+    };
+    Some(help.to_owned())
+}
+
+fn credentials(cloud: Cloud) -> String {
+    let (usual, others) = match cloud {
+        Cloud::S3 => ("AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY", "AWS"),
+        Cloud::Google => ("GOOGLE_APPLICATION_CREDENTIALS", "GOOGLE"),
+        Cloud::Azure => ("`backup.account` and AZURE_STORAGE_ACCOUNT_KEY", "AZURE"),
+    };
+    format!("set {usual}, or the other {others} variables for credentials")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_an_error_about_credentials_gets_the_help_about_them() {
+        for (reason, help) in [
+            ("InvalidBucketName: The specified bucket is not valid.", "`backup.bucket`"),
+            ("connection closed before message completed", "has to reach"),
+            ("AuthorizationHeaderMalformed: the region is wrong", "`backup.region`"),
+            ("ExpiredToken: The provided token has expired.", "AWS_ACCESS_KEY_ID"),
+            ("SignatureDoesNotMatch", "AWS_ACCESS_KEY_ID"),
+        ] {
+            assert!(of_refusal(reason, Cloud::S3, true).unwrap().contains(help), "{reason}");
+        }
+        assert_eq!(of_refusal("SlowDown", Cloud::S3, true), None);
+    }
+}
