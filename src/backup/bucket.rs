@@ -149,13 +149,6 @@ impl Bucket {
         if is_encrypted(&address) { self.keys.decrypt(&address, &bytes, 1).map(drop) } else { Ok(()) }
     }
 
-    /// Whether the server answers, and does not accept who is asking.
-    pub(crate) async fn refuses_access(&self, below: &Address) -> bool {
-        use object_store::Error::{PermissionDenied, Unauthenticated};
-        let asked = self.store.head(&key(&below.below("anything"))).await;
-        matches!(asked, Err(PermissionDenied { .. } | Unauthenticated { .. }))
-    }
-
     /// Reads a small object; `None` if there is none.
     ///
     /// # Errors

@@ -44,8 +44,8 @@ pub use finder::Finder;
 use spool::Spool;
 
 const SECOND: Duration = Duration::from_secs(1);
-/// How long the bucket may refuse the credentials. A new container gets the Secret's new values.
-const REFUSED: Duration = Duration::from_secs(300);
+/// How long requests to the bucket may fail, for whatever reason. A new container gets the Secret's new values.
+const FAILING: Duration = Duration::from_secs(300);
 /// How often at most one cluster is asked for a snapshot, and how soon again if that has failed.
 const SNAPSHOTS_EVERY: Duration = Duration::from_secs(600);
 const AFTER_A_FAILURE: Duration = Duration::from_secs(10);
@@ -69,7 +69,7 @@ pub struct Streamer<'a> {
     based: Cell<Option<TimelineName>>,
     /// How many timelines it has begun.
     timelines: Cell<u64>,
-    refused_since: Cell<Option<Instant>>,
+    failing_since: Cell<Option<Instant>>,
 }
 
 impl<'a> Streamer<'a> {
@@ -88,7 +88,7 @@ impl<'a> Streamer<'a> {
         let spool =
             Spool::open(&place.folder.join("segments")).map_err(|error| on_disk(place.folder, &error))?;
         let log = Log::of(bucket, below, place.namespace, place.stack);
-        let (has_closed, leases, based, timelines, refused_since) = Default::default();
+        let (has_closed, leases, based, timelines, failing_since) = Default::default();
         Ok(Streamer {
             finder,
             log,
@@ -101,14 +101,14 @@ impl<'a> Streamer<'a> {
             leases,
             based,
             timelines,
-            refused_since,
+            failing_since,
         })
     }
 
     /// Works until it cannot continue, and returns why. Keeps `health` up to date.
     pub async fn run(&self, health: &Arc<Mutex<Health>>) -> String {
         let report = async {
-            while self.refused_since.get().is_none_or(|since| since.elapsed() < REFUSED) {
+            while self.failing_since.get().is_none_or(|since| since.elapsed() < FAILING) {
                 *health.lock().unwrap_or_else(PoisonError::into_inner) = self.health();
                 sleep(SECOND / 4).await;
             }
@@ -117,7 +117,7 @@ impl<'a> Streamer<'a> {
             error = self.follow() => on_disk(self.place.folder, &error),
             never = self.upload() => match never {},
             never = self.save_snapshots() => match never {},
-            () = report => format!("the bucket has refused the credentials for {} s", REFUSED.as_secs()),
+            () = report => format!("requests to the bucket have failed for {} s", FAILING.as_secs()),
         }
     }
 
@@ -166,16 +166,15 @@ impl<'a> Streamer<'a> {
         let Some(next) = self.spool.borrow().oldest() else { return Ok(false) };
         let bytes = input::file(&next.path, limit::SEGMENT);
         let bytes = bytes.map_err(|reason| bucket::Error::File { path: next.path.clone(), reason })?;
-        self.asked(self.log.bucket.write(&bytes, &self.log.address_of(&next.timeline, &next.name)).await)
-            .await?;
+        self.asked(self.log.bucket.write(&bytes, &self.log.address_of(&next.timeline, &next.name)).await)?;
         self.spool.borrow_mut().forget_oldest();
         Ok(true)
     }
 
-    /// Notes whether the bucket accepts the credentials.
-    async fn asked<T>(&self, answer: Result<T, bucket::Error>) -> Result<T, bucket::Error> {
-        let is_refused = answer.is_err() && self.log.bucket.refuses_access(self.below).await;
-        self.refused_since.set(is_refused.then(|| self.refused_since.get().unwrap_or_else(Instant::now)));
+    /// Notes whether the bucket works.
+    fn asked<T>(&self, answer: Result<T, bucket::Error>) -> Result<T, bucket::Error> {
+        self.failing_since
+            .set(answer.is_err().then(|| self.failing_since.get().unwrap_or_else(Instant::now)));
         answer
     }
 

@@ -211,7 +211,7 @@ impl Streamer<'_> {
     /// Where the newest timeline of a cluster ends, or why that is of no use.
     async fn newest_in_bucket(&self, cluster_id: Id) -> Result<Result<Position, String>, Interruption> {
         let not_now = |error: &dyn ToString| Interruption::Member(error.to_string());
-        let all = self.asked(self.log.timelines(&[]).await).await.map_err(|error| not_now(&error))?;
+        let all = self.asked(self.log.timelines(&[]).await).map_err(|error| not_now(&error))?;
         let Some(newest) = all.iter().find(|one| one.name.cluster_id == cluster_id) else {
             return Ok(Err(format!("cluster {cluster_id} has none yet")));
         };
