@@ -243,6 +243,27 @@ impl Bucket {
         Ok(found)
     }
 
+    /// The first object at any depth below an address whose name can be parsed.
+    pub(crate) async fn first_below<T>(
+        &self,
+        below: &Address,
+        parse: fn(&str) -> Option<T>,
+    ) -> Result<Option<T>, Error> {
+        let mut listing = self.store.list(Some(&key(below)));
+        for _ in 0..limit::BUCKET_LIST.most {
+            let next =
+                listing.try_next().await.map_err(|error| refused(format!("listing {below}"), &error))?;
+            let Some(one) = next else { return Ok(None) };
+            if let Some(found) = one.location.filename().and_then(parse) {
+                return Ok(Some(found));
+            }
+        }
+        Err(Error::Refused {
+            what: format!("listing {below}"),
+            reason: "it has too many other objects".to_owned(),
+        })
+    }
+
     /// The names of the folders and of the objects directly below an address, each with its size.
     pub(crate) async fn level(&self, below: &Address) -> Result<(Vec<String>, Vec<(String, u64)>), Error> {
         let prefix = (!below.path.is_empty()).then(|| format!("{}/", key(below)));

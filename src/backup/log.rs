@@ -137,20 +137,26 @@ impl<'a> Log<'a> {
         name: TimelineName,
         snapshots: &[Kept],
     ) -> Result<Option<Timeline>, bucket::Error> {
-        let (mut hours, _) = self.bucket.level(&self.folder().below(&name.to_string())).await?;
+        let folder = self.folder().below(&name.to_string());
+        let (mut hours, _) = self.bucket.level(&folder).await?;
         hours.sort();
-        // A server that keeps objects as files may keep their empty folders.
+        let Some(first) = hours.first() else { return Ok(None) };
+        let mut oldest = self.hour(&name, first).await?;
+        // A server with real folders keeps those that pruning has emptied.
+        if oldest.is_empty() {
+            let found = self.bucket.first_below(&folder, SegmentName::parse).await?;
+            let Some(first) = found.map(|segment| hour(segment.closed)) else { return Ok(None) };
+            hours.retain(|hour| *hour >= first);
+            oldest = self.hour(&name, &first).await?;
+        }
         let mut ends = Vec::new();
-        while let Some(last) = hours.last().filter(|_| ends.is_empty()) {
+        while let ([_, .., last], []) = (&hours[..], &ends[..]) {
             ends = self.hour(&name, last).await?;
             hours.pop_if(|_| ends.is_empty());
         }
-        let Some(newest) = ends.iter().max_by_key(|one| one.name).cloned() else { return Ok(None) };
-        let mut oldest = Vec::new();
-        while hours.len() > 1 && oldest.is_empty() {
-            oldest = self.hour(&name, &hours[0]).await?;
-            hours.drain(..usize::from(oldest.is_empty()));
-        }
+        let Some(newest) = oldest.iter().chain(&ends).max_by_key(|one| one.name).cloned() else {
+            return Ok(None);
+        };
         let first = oldest.iter().chain(&ends).map(|one| one.name.first).min().unwrap_or(newest.name.first);
         Ok(Some(Timeline { name, hours, newest, bases: Vec::new() }.with_bases(snapshots, first)))
     }
