@@ -23,6 +23,7 @@ use crate::value::{
     vitals::Vitals,
 };
 
+pub(crate) mod ancestry;
 mod dormant;
 mod event;
 mod evidence;
@@ -38,6 +39,7 @@ mod stop_hook;
 mod trouble;
 mod unread;
 
+pub use ancestry::Ancestry;
 pub use event::{Event, Eviction};
 pub use evidence::{Clue, Evidence};
 pub use former::{Former, GitOps, HelmRelease, PartOfRelease};
@@ -136,7 +138,7 @@ pub struct Live {
     pub journal: Lookup<Journal>,
     /// Whether this machine has the complete snapshot that the last run saved.
     pub has_snapshot: bool,
-    /// The stack's snapshots. Only looked for while there is no quorum.
+    /// The stack's snapshots. Only looked for if the cluster may have to continue with other data.
     #[serde(default)]
     pub snapshots: Snapshots,
     /// How keys differ from those that are to be restored, if that was asked. It is never stored.

@@ -16,3 +16,4 @@ pub mod restorer;
 pub(crate) mod snapshots;
 pub(crate) mod stop_hooks;
 pub(crate) mod stopping;
+pub(crate) mod way_back;

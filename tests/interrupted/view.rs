@@ -113,7 +113,7 @@ impl Simulator {
             snapshots: Snapshots {
                 found: state.ailments.known.clone(),
                 places: vec!["/snapshots".into()],
-                unread: None,
+                ..Snapshots::default()
             },
             former: Lookup::Absent,
             unknown_kinds: Default::default(),

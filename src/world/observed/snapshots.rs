@@ -3,7 +3,7 @@
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
-use super::{Live, Lookup};
+use super::{Ancestry, Live, Lookup};
 use crate::value::{member::Id, point::to_the_second};
 
 /// The revision of a database that nothing was ever written to.
@@ -18,6 +18,9 @@ pub struct Snapshots {
     pub places: Vec<String>,
     /// Why one of them was not.
     pub unread: Option<String>,
+    /// Where their data came from.
+    #[serde(default)]
+    pub ancestry: Ancestry,
 }
 
 /// A snapshot, as its name describes it.
@@ -49,6 +52,17 @@ impl Snapshots {
         let last = || self.found.iter().filter(has_data).max_by_key(|one| one.saved_at);
         let own = cluster.and_then(|cluster| self.newest_of(cluster));
         own.filter(has_data).or_else(|| self.newest_of(last()?.cluster_id)).or(own)
+    }
+
+    /// Adds what another place has.
+    pub(crate) fn add(&mut self, Snapshots { found, places, unread, ancestry }: Snapshots) {
+        self.found.extend(found);
+        self.places.extend(places);
+        self.unread =
+            self.unread.take().into_iter().chain(unread).reduce(|one, other| format!("{one}; {other}"));
+        self.ancestry.timelines.extend(ancestry.timelines);
+        let both = self.ancestry.choice.take().into_iter().chain(ancestry.choice);
+        self.ancestry.choice = both.max_by_key(|choice| (choice.at, choice.left.len()));
     }
 
     /// Says that there is none, as far as that is known.
