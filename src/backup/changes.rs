@@ -6,10 +6,11 @@ use futures::{StreamExt as _, stream};
 use jiff::{SignedDuration, Timestamp};
 use serde::Serialize;
 
-use super::log::{self, Log, recipe, timeline};
+use super::log::{self, Log, notes::Note, recipe, timeline};
 use crate::{
     clients::etcd::{Client, Ended, Written},
     value::{key::Key, member::Id, point::Point},
+    world::{observed::ancestry::Origin, rules::way_back::Judge},
 };
 
 /// How far back the log and etcd are read unless a point is named. Catching up further slows a member down.
@@ -65,6 +66,8 @@ pub struct Changes {
     pub range: Option<(i64, i64)>,
     /// The first and the last revision in between that could not be read.
     pub skipped: Option<(i64, i64)>,
+    /// The same for a gap in the log just before the range.
+    pub gap: Option<(i64, i64)>,
 }
 
 impl Changes {
@@ -76,9 +79,16 @@ impl Changes {
         since: Option<Point>,
         now: Timestamp,
     ) -> Result<(), log::Error> {
-        let mut all = log.timelines(&log.snapshots().await?).await?;
-        all.retain(|one| cluster.is_none_or(|cluster| one.name.cluster_id == cluster));
-        let timeline = match (all.first(), since) {
+        let catalog = log.outline().await?;
+        let judge = Judge::of(&catalog.known);
+        let is_ours = |id: Id| cluster.is_none_or(|cluster| id == cluster);
+        let all: Vec<_> = catalog.timelines.iter().filter(|one| is_ours(one.name.cluster_id)).collect();
+        let heads = judge
+            .lineage
+            .heads(|index, one| one.timeline.is_some() && is_ours(one.cluster_id) && !judge.abandoned[index]);
+        // With several, the point has to say which is meant.
+        let newest = heads.first().filter(|_| heads.len() == 1).map(|head| &catalog.timelines[*head]);
+        let timeline = match (newest, since) {
             (Some(newest), None) => newest,
             (Some(newest), Some(Point::Revision(revision))) if revision >= newest.name.start => newest,
             (Some(newest), Some(Point::Time(time)))
@@ -86,7 +96,7 @@ impl Changes {
             {
                 newest
             }
-            _ => timeline::choose(&all, since.unwrap_or(Point::End), now)?,
+            _ => catalog.choose(&all, since.unwrap_or(Point::End), now)?,
         };
         let (last, ended) = timeline.end();
         let (listed, after) = match since.unwrap_or(Point::Time(ended - LAST)) {
@@ -99,6 +109,10 @@ impl Changes {
         };
         let after =
             listed.iter().map(|one| one.name.first - 1).min().map_or(after, |oldest| oldest.max(after));
+        let is_branch = timeline.notes.contains(&Note::Began(Origin::Branch));
+        let before = all.iter().map(|one| one.end().0).filter(|end| *end < after).max();
+        let is_cut = after == timeline.name.start && !is_branch && since != Some(Point::Revision(after));
+        self.gap = before.filter(|_| is_cut).map(|end| (end + 1, after));
         let (_, mut read) = *self.range.insert((after, after));
         let chain = stream::iter(timeline::chain(listed, after, last)?);
         let mut segments = chain.map(async |one| recipe::read(log.bucket, &one).await).buffered(AHEAD);

@@ -8,7 +8,7 @@ use sha2::{Digest as _, Sha256};
 
 use super::{
     bucket::plain_name,
-    log::recipe::Found,
+    log::recipe::{Found, On},
     snapshot::{self, records::Records},
     store::{self, Location},
 };
@@ -221,7 +221,14 @@ async fn in_log(
     cluster: Option<Id>,
     Sources { member, stack, .. }: Sources<'_>,
 ) -> Result<Location, NotCompared> {
-    let error = match store::find(None, Point::Revision(revision), stack, Timestamp::MAX).await {
+    let error = match store::find(
+        cluster.map_or(On::Any, On::Cluster),
+        Point::Revision(revision),
+        stack,
+        Timestamp::MAX,
+    )
+    .await
+    {
         Ok(Found { base, .. }) => {
             let of =
                 snapshot::named(&stack.namespace, &stack.name, plain_name(&base)).map(|one| one.cluster_id);

@@ -3,13 +3,17 @@
 //! ```text
 //! names.rs      where things are in the bucket
 //! segment.rs    what an object has
-//! timeline.rs   which of them lead to a point
+//! notes.rs      what is recorded about a timeline, and compare.rs what its segments prove
+//! catalog.rs    which timeline has a point, and timeline.rs which segments lead there
 //! recipe.rs     reads those, and build.rs makes an ordinary snapshot of them
 //! upkeep.rs     proves the log, and deletes what is too old
 //! ```
 
 pub mod build;
+pub mod catalog;
+mod compare;
 pub mod names;
+pub mod notes;
 pub mod recipe;
 pub mod segment;
 pub mod timeline;
@@ -28,12 +32,16 @@ use super::{
     bucket::{self, Bucket, plain_name},
     snapshot::{self, Kept},
 };
-use crate::stack::Address;
+use crate::{stack::Address, world::observed::ancestry::Choice};
+use catalog::Catalog;
 use names::{SegmentName, TimelineName, hour};
+use notes::Note;
 use timeline::{Listed, Timeline};
 
 /// How many timelines are listed at once.
 const AT_ONCE: usize = 8;
+/// How the name of a recorded choice begins.
+const CHOICE: &str = "choice-";
 
 /// Why a point cannot be reached.
 #[derive(Debug, thiserror::Error)]
@@ -44,6 +52,9 @@ pub enum Error {
     Snapshot(#[from] snapshot::Error),
     #[error("{what}")]
     NoSuchPoint { what: String, help: String },
+    /// Each choice is what to type, and what that is.
+    #[error("{what}")]
+    Undecided { what: String, choices: Vec<(String, String)> },
     #[error(
         "the snapshot no longer has revision {wanted}: the oldest one that it can give is `{base}@{oldest}`"
     )]
@@ -53,7 +64,7 @@ pub enum Error {
     Segment(String),
     #[error("{why}; the last point that can be reached is `{base}@{reaches}`")]
     Broken { why: String, reaches: i64, base: String },
-    #[error("the snapshot and the change log differ at revision {0}, so they are of different histories")]
+    #[error("the snapshot and the change log are not all of one history: they differ at revision {0}")]
     OtherHistory(i64),
 }
 
@@ -119,26 +130,50 @@ impl<'a> Log<'a> {
         self.folder().below(&format!("{timeline}/{}/{name}", hour(segment.closed)))
     }
 
-    /// The stack's snapshots, the newest first.
-    pub async fn snapshots(&self) -> Result<Vec<Kept>, bucket::Error> {
-        self.bucket.kept(&self.below, &self.namespace, &self.stack).await
+    /// Records something about a timeline.
+    pub async fn note(&self, timeline: &TimelineName, note: &Note) -> Result<(), bucket::Error> {
+        self.bucket.write(b"{}", &self.address_of_note(timeline, note)).await
     }
 
-    /// Every timeline with its bases among these snapshots, sorted by their ends, the newest first.
-    pub async fn timelines(&self, snapshots: &[Kept]) -> Result<Vec<Timeline>, bucket::Error> {
-        let (folders, _) = self.bucket.level(&self.folder()).await?;
+    fn address_of_note(&self, timeline: &TimelineName, note: &Note) -> Address {
+        self.folder().below(&format!("{timeline}/{note}"))
+    }
+
+    /// Everything that the bucket has of the stack.
+    pub async fn catalog(&self) -> Result<Catalog, bucket::Error> {
+        self.catalog_with(self.bucket.kept(&self.below, &self.namespace, &self.stack).await?).await
+    }
+
+    /// The same without reading the proof of each snapshot.
+    pub async fn outline(&self) -> Result<Catalog, bucket::Error> {
+        let listed = self.bucket.listed(&self.below, &self.namespace, &self.stack).await?;
+        self.catalog_with(listed.into_iter().map(|(kept, _)| kept).collect()).await
+    }
+
+    async fn catalog_with(&self, snapshots: Vec<Kept>) -> Result<Catalog, bucket::Error> {
+        let (folders, objects) = self.bucket.level(&self.folder()).await?;
         let names: Vec<TimelineName> = folders.iter().filter_map(|name| TimelineName::parse(name)).collect();
-        let all = stream::iter(names).map(|name| self.timeline(name, snapshots)).buffered(AT_ONCE);
-        Ok(timeline::sorted(all.try_collect::<Vec<_>>().await?.into_iter().flatten().collect()))
+        let all = stream::iter(names).map(|name| self.timeline(name)).buffered(AT_ONCE);
+        let mut timelines: Vec<Timeline> = all.try_collect::<Vec<_>>().await?.into_iter().flatten().collect();
+        self.compare(&mut timelines).await;
+        let last = objects.into_iter().map(|(name, _)| name).filter(|name| name.starts_with(CHOICE)).max();
+        let choice = match last {
+            Some(name) => self.bucket.read(&self.folder().below(&name)).await?,
+            None => None,
+        };
+        // A choice that cannot be understood gives up nothing.
+        Ok(Catalog::new(snapshots, timelines, choice.and_then(|json| serde_json::from_slice(&json).ok())))
     }
 
-    async fn timeline(
-        &self,
-        name: TimelineName,
-        snapshots: &[Kept],
-    ) -> Result<Option<Timeline>, bucket::Error> {
+    /// Records a choice, which takes the place of all earlier ones.
+    pub async fn record(&self, choice: &Choice) -> Result<(), bucket::Error> {
+        let name = format!("{CHOICE}{}.v1.json", choice.at.strftime(snapshot::TIME));
+        self.bucket.write(serde_json::json!(choice).to_string().as_bytes(), &self.folder().below(&name)).await
+    }
+
+    async fn timeline(&self, name: TimelineName) -> Result<Option<Timeline>, bucket::Error> {
         let folder = self.folder().below(&name.to_string());
-        let (mut hours, _) = self.bucket.level(&folder).await?;
+        let (mut hours, notes) = self.bucket.level(&folder).await?;
         hours.sort();
         let Some(first) = hours.first() else { return Ok(None) };
         let mut oldest = self.hour(&name, first).await?;
@@ -158,7 +193,8 @@ impl<'a> Log<'a> {
             return Ok(None);
         };
         let first = oldest.iter().chain(&ends).map(|one| one.name.first).min().unwrap_or(newest.name.first);
-        Ok(Some(Timeline { name, hours, newest, bases: Vec::new() }.with_bases(snapshots, first)))
+        let notes = notes.iter().filter_map(|(name, _)| Note::parse(name)).collect();
+        Ok(Some(Timeline { name, hours, first, newest, notes, bases: Vec::new() }))
     }
 
     /// The segments of whole hours: from that of a time, or from earlier if they begin after a revision, and
@@ -184,7 +220,7 @@ impl<'a> Log<'a> {
         Ok(all)
     }
 
-    async fn hour(&self, timeline: &TimelineName, hour: &str) -> Result<Vec<Listed>, bucket::Error> {
+    pub async fn hour(&self, timeline: &TimelineName, hour: &str) -> Result<Vec<Listed>, bucket::Error> {
         let (folder, cluster_id) = (self.folder().below(&format!("{timeline}/{hour}")), timeline.cluster_id);
         let listed = |(name, bytes): (String, u64)| {
             Some(Listed { name: SegmentName::parse(&name)?, address: folder.below(&name), cluster_id, bytes })

@@ -14,21 +14,24 @@ use super::{
     bucket::{self, Bucket, Described},
     log::{
         self, Log,
-        recipe::{Found, Recipe},
-        timeline::Timeline,
+        catalog::Catalog,
+        recipe::{Found, On, Recipe},
         upkeep,
     },
-    snapshot::{self, Kept, Place, Saved},
+    snapshot::{self, Place, Saved},
 };
 use crate::{
+    clients::input,
     desired::BUCKET_SECRET,
     stack::{Address, Backup, Cloud, Stack},
     value::{
         canonical::hex,
+        limit,
         point::{self, Point},
         quantity::count,
+        shell::quoted,
     },
-    world::observed::journal::Snapshot,
+    world::observed::{Snapshots, ancestry::Choice, journal::Snapshot},
 };
 
 /// How long a bucket has to answer a question that a run can do without.
@@ -124,6 +127,10 @@ impl Error {
             Error::Bucket(cloud, error) => error.help(*cloud),
             Error::NotStored { file, .. } => Some(format!("the snapshot is still in `{}`", file.display())),
             Error::Log(log::Error::NoSuchPoint { help, .. }) => Some(help.clone()),
+            Error::Log(log::Error::Undecided { choices, .. }) => {
+                let each = choices.iter().map(|(typed, what)| format!("`{}` for {what}", quoted(typed)));
+                Some(format!("name one instead: {}", each.reduce(|one, other| format!("{one}. Or {other}"))?))
+            }
             Error::NoBucket => Some(
                 "`backup.continuous` writes one. Without it, name a snapshot; or a revision with `--prefix`, which \
                  `etcdctl-stack changes` finds"
@@ -230,15 +237,10 @@ impl Location {
 }
 
 /// Finds a point: on the timeline of a snapshot, which may be of another stack, or else in this stack's log.
-pub async fn find(
-    base: Option<&Address>,
-    point: Point,
-    stack: &Stack,
-    now: Timestamp,
-) -> Result<Found, Error> {
-    let Some(base) = base else {
+pub async fn find(on: On<'_>, point: Point, stack: &Stack, now: Timestamp) -> Result<Found, Error> {
+    let On::Snapshot(base) = on else {
         let store = Store::in_bucket(stack).ok_or(Error::NoBucket)?;
-        return store.with_log(async |log| log.find(None, point, now).await).await;
+        return store.with_log(async |log| log.find(on, point, now).await).await;
     };
     if let Point::Revision(revision) = point {
         return Ok(Found { base: base.clone(), revision, notes: Vec::new() });
@@ -251,7 +253,24 @@ pub async fn find(
         )
     };
     let (log, _) = Log::beside(&bucket, base).ok_or_else(renamed)?;
-    log.find(Some(base), point, now).await.map_err(|error| Error::of_log(base.cloud, error.with_base(base)))
+    log.find(on, point, now).await.map_err(|error| Error::of_log(base.cloud, error.with_base(base)))
+}
+
+/// The snapshots in the folder and in the stack's bucket, and the ends of its change log.
+pub async fn everywhere(stack: &Stack, folder: Option<&Path>) -> Snapshots {
+    let folder = folder.map(|folder| Store::in_folder(stack, folder.to_owned()));
+    let mut all = Snapshots::default();
+    for store in folder.into_iter().chain(Store::in_bucket(stack)) {
+        let place = store.place().to_string();
+        all.add(match Box::pin(store.list_in_passing()).await {
+            Ok(catalog) => Snapshots { places: vec![place], ..catalog.known },
+            Err(why) => Snapshots {
+                unread: Some(format!("`{place}` was not searched for snapshots: {why}")),
+                ..Snapshots::default()
+            },
+        });
+    }
+    all
 }
 
 async fn with_recipe<T>(
@@ -371,45 +390,50 @@ impl<'a> Store<'a> {
         done.map_err(|error| Error::of_log(below.cloud, error))
     }
 
-    /// The timelines of that log, with their bases among these snapshots.
-    async fn timelines(&self, snapshots: &[Kept]) -> Result<Vec<Timeline>, Error> {
-        let Location::Bucket(below) = &self.place else { return Ok(Vec::new()) };
-        let bucket = self.open(below)?;
-        let all = Log::of(&bucket, below, self.namespace, self.stack).timelines(snapshots).await;
-        all.map_err(|error| Error::Bucket(below.cloud, error))
-    }
-
     /// Where it is.
     pub fn place(&self) -> &Location {
         &self.place
     }
 
-    /// The snapshots, the newest first.
-    pub async fn list(&self) -> Result<Vec<Kept>, Error> {
+    /// All that it has.
+    pub async fn catalog(&self) -> Result<Catalog, Error> {
         let Store { namespace, stack, .. } = *self;
         match &self.place {
-            Location::Local(folder) => snapshot::kept(Place { folder, namespace, stack })
-                .map_err(|error| Error::Folder { folder: folder.clone(), error }),
+            Location::Local(folder) => {
+                let kept = snapshot::kept(Place { folder, namespace, stack });
+                let kept = kept.map_err(|error| Error::Folder { folder: folder.clone(), error })?;
+                let choice = input::file(self.choice_in(folder), limit::BUCKET_REPLY).ok();
+                Ok(Catalog::new(kept, Vec::new(), choice.and_then(|json| serde_json::from_slice(&json).ok())))
+            }
             Location::Bucket(below) | Location::Point(below, _) => {
-                self.ask(below, async |bucket| bucket.kept(below, namespace, stack).await).await
+                let bucket = self.open(below)?;
+                let catalog = Box::pin(Log::of(&bucket, below, namespace, stack).catalog()).await;
+                catalog.map_err(|error| Error::Bucket(below.cloud, error))
             }
         }
     }
 
-    /// The same, and the timelines of the change log.
-    pub async fn list_all(&self) -> Result<(Vec<Kept>, Vec<Timeline>), Error> {
-        let snapshots = self.list().await?;
-        let timelines = self.timelines(&snapshots).await?;
-        Ok((snapshots, timelines))
+    fn choice_in(&self, folder: &Path) -> PathBuf {
+        folder.join(format!("{}_{}.choice.v1.json", self.namespace, self.stack))
     }
 
-    /// The same for a caller that was not asked to: it waits only briefly, and does not ask the
+    /// Records a choice beside the backups that it is about.
+    pub async fn record(&self, choice: &Choice) -> Result<(), Error> {
+        let Location::Local(folder) = &self.place else {
+            return self.with_log(async |log| Ok(log.record(choice).await?)).await;
+        };
+        let path = self.choice_in(folder);
+        let written = fs::write(&path, serde_json::json!(choice).to_string());
+        written.map_err(|reason| Error::Log(bucket::Error::File { path, reason }.into()))
+    }
+
+    /// The catalog for a caller that was not asked for it: it waits only briefly, and does not ask the
     /// machine's metadata service for credentials.
-    pub async fn list_in_passing(&self) -> Result<(Vec<Kept>, Vec<Timeline>), String> {
+    pub async fn list_in_passing(&self) -> Result<Catalog, String> {
         if matches!(&self.place, Location::Bucket(below) if !bucket::has_credentials(below.cloud)) {
             return Err("no variable has credentials for it; `etcdctl-stack backups` also tries this machine's identity".to_owned());
         }
-        let listed = tokio::time::timeout(2 * ASIDE, self.list_all()).await;
+        let listed = tokio::time::timeout(2 * ASIDE, self.catalog()).await;
         listed.map_err(|_| "it does not answer".to_owned())?.map_err(|error| error.to_string())
     }
 
@@ -429,7 +453,7 @@ impl<'a> Store<'a> {
         Ok(Location::Bucket(stored))
     }
 
-    /// Deletes from a bucket all but this many snapshots of the cluster that the newest is of, and the change
+    /// Deletes from a bucket all but this many of the snapshots that the newest contains, and the change
     /// log before a time. What the points since then need stays. Nothing here is an error: a locked bucket may
     /// keep all.
     pub async fn prune(
@@ -440,12 +464,8 @@ impl<'a> Store<'a> {
         mut say: impl FnMut(&str),
     ) {
         let (Location::Bucket(newest), true) = (newest, keep.is_some() || since.is_some()) else { return };
-        let Some(newest) = snapshot::named(self.namespace, self.stack, bucket::plain_name(newest)) else {
-            return;
-        };
         let pruned = self.with_log(async |log| {
-            let all = log.snapshots().await?;
-            for one in upkeep::outdated(&all, &newest.cluster_id, keep.unwrap_or(0), since) {
+            for one in upkeep::outdated(&log.catalog().await?, newest.name(), keep.unwrap_or(0), since) {
                 let shown = one.path.display().to_string();
                 let Ok(address) = shown.parse::<Address>() else { continue };
                 match log.bucket.delete_snapshot(&address).await {
@@ -466,56 +486,9 @@ impl<'a> Store<'a> {
     }
 }
 
-/// The newest proven snapshot. Not if there are some of several clusters with this name: the newest
-/// may be of an empty one that took the place of the one that was lost.
-pub fn latest(all: &[Kept], place: &str) -> Result<String, String> {
-    let mut newer = all.iter().take_while(|one| one.proven_at.is_none());
-    if let Some(why) = newer.find_map(|one| one.unreadable.as_ref()) {
-        return Err(format!("cannot tell which proven snapshot is the latest: {why}"));
-    }
-    let mut newest: Vec<&Kept> = Vec::new();
-    for one in all.iter().filter(|one| one.proven_at.is_some()) {
-        // With a fixed `cluster.token` all have the same ID, but within one cluster revisions only grow.
-        if newest.iter().all(|newer| newer.cluster_id != one.cluster_id || newer.revision < one.revision) {
-            newest.push(one);
-        }
-    }
-    let names = newest.iter().map(|one| one.path.display().to_string()).collect::<Vec<_>>().join(", ");
-    match newest.len() {
-        0 => Err(format!("there is no proven snapshot of this stack in `{place}`")),
-        1 => Ok(names),
-        several => Err(format!("there are snapshots of {several} clusters; the newest of each: {names}")),
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn the_latest_snapshot_is_only_one_if_all_are_of_one_cluster() {
-        let kept = |cluster_id: &str, name: &str, is_proven: bool| Kept {
-            unreadable: None,
-            proves_log: false,
-            path: name.into(),
-            saved_at: Timestamp::UNIX_EPOCH,
-            revision: 1,
-            cluster_id: cluster_id.to_owned(),
-            bytes: 1,
-            proven_at: is_proven.then_some(Timestamp::UNIX_EPOCH),
-        };
-        let mut all = vec![kept("a", "new", false), kept("a", "proven", true), kept("a", "old", true)];
-        assert_eq!(latest(&all, "here"), Ok("proven".to_owned()));
-        let before_the_loss = Kept { revision: 9000, ..kept("a", "full", true) };
-        let same_id = latest(&[kept("a", "empty", true), before_the_loss], "here").unwrap_err();
-        assert!(same_id.ends_with("empty, full"));
-        all.push(kept("b", "another", true));
-        let several = latest(&all, "here").unwrap_err();
-        assert!(several.contains("of 2 clusters") && several.ends_with("proven, another"), "{several}");
-        assert!(latest(&all[..1], "here").unwrap_err().contains("no proven snapshot"));
-        all[0].unreadable = Some("AccessDenied".to_owned());
-        assert!(latest(&all[..2], "here").unwrap_err().ends_with("AccessDenied"));
-    }
 
     #[test]
     fn pods_of_every_release_report_the_location_as_a_path() {

@@ -2,14 +2,16 @@
 //!
 //! ```text
 //! finder.rs    chooses a member
-//! follow.rs    watches it, and decides whether a timeline continues
+//! follow.rs    watches it, on the timeline that follow/join.rs chooses
+//! base.rs      gives each timeline a snapshot
 //! spool.rs     keeps segments on disk
-//! here         uploads those in order, and gives each timeline a snapshot
+//! here         uploads those in order
 //! ```
 //!
 //! It only ever adds objects, and readers skip revisions that they already have. So two streamers do no
 //! harm, and neither needs a lock.
 
+mod base;
 mod finder;
 mod follow;
 mod spool;
@@ -33,12 +35,12 @@ use tokio::{
 use super::{
     bucket,
     log::{Log, names::TimelineName},
-    snapshot::{self, Confirmed, Place},
+    snapshot::Place,
 };
 use crate::{
     clients::{input, kubernetes::Clock},
     stack::Address,
-    value::{limit, member::Id, streamer::Health},
+    value::{limit, streamer::Health},
 };
 pub use finder::Finder;
 use spool::Spool;
@@ -46,9 +48,6 @@ use spool::Spool;
 const SECOND: Duration = Duration::from_secs(1);
 /// How long requests to the bucket may fail, for whatever reason. A new container gets the Secret's new values.
 const FAILING: Duration = Duration::from_secs(300);
-/// How often at most one cluster is asked for a snapshot, and how soon again if that has failed.
-const SNAPSHOTS_EVERY: Duration = Duration::from_secs(600);
-const AFTER_A_FAILURE: Duration = Duration::from_secs(10);
 /// How long the last segments have to arrive once the pod is to end.
 const LAST_UPLOADS: Duration = Duration::from_secs(8);
 
@@ -161,8 +160,16 @@ impl<'a> Streamer<'a> {
         }
     }
 
-    /// Stores the oldest segment; `false` if none waits.
+    /// Stores a note, or else the oldest segment; `false` if none waits.
     async fn upload_next(&self) -> Result<bool, bucket::Error> {
+        // Without its origin, a timeline would pass for one of format 1.
+        let note = self.spool.borrow().any_note();
+        if let Some((timeline, note, path)) = note {
+            self.asked(self.log.note(&timeline, &note).await)?;
+            return fs::remove_file(&path)
+                .map(|()| true)
+                .map_err(|reason| bucket::Error::File { path, reason });
+        }
         let Some(next) = self.spool.borrow().oldest() else { return Ok(false) };
         let bytes = input::file(&next.path, limit::SEGMENT);
         let bytes = bytes.map_err(|reason| bucket::Error::File { path: next.path.clone(), reason })?;
@@ -176,51 +183,6 @@ impl<'a> Streamer<'a> {
         self.failing_since
             .set(answer.is_err().then(|| self.failing_since.get().unwrap_or_else(Instant::now)));
         answer
-    }
-
-    async fn save_snapshots(&self) -> Infallible {
-        let mut last: Option<(Id, Instant)> = None;
-        loop {
-            let timeline = self.spool.borrow().timeline();
-            if let Some(timeline) = timeline.filter(|timeline| self.based.get() != Some(*timeline)) {
-                let is_too_soon = last.is_some_and(|(cluster, at)| {
-                    cluster == timeline.cluster_id && at.elapsed() < SNAPSHOTS_EVERY
-                });
-                match self.has_snapshot(timeline).await {
-                    Ok(true) => self.based.set(Some(timeline)),
-                    Ok(false) if !is_too_soon => match self.save_snapshot().await {
-                        Ok(()) => last = Some((timeline.cluster_id, Instant::now())),
-                        Err(why) => {
-                            (self.say)(&format!("The timeline has no snapshot yet: {why}"));
-                            sleep(AFTER_A_FAILURE).await;
-                        }
-                    },
-                    Ok(false) | Err(_) => sleep(AFTER_A_FAILURE).await,
-                }
-            }
-            sleep(SECOND / 4).await;
-        }
-    }
-
-    async fn has_snapshot(&self, timeline: TimelineName) -> Result<bool, bucket::Error> {
-        Ok(self.log.snapshots().await?.iter().any(|one| timeline.may_continue(one)))
-    }
-
-    /// Only an upload is tried again: a member should not have to send its database twice.
-    async fn save_snapshot(&self) -> Result<(), String> {
-        let (folder, (_, client)) = (self.place.folder.join("snapshot"), self.finder.find(None).await?);
-        let _none = fs::remove_dir_all(&folder);
-        let place = Place { folder: &folder, ..self.place };
-        let saved = snapshot::save(&client, Confirmed::ByQuorum, place, self.clock.now()).await;
-        let saved = saved.map_err(|error| error.to_string())?;
-        loop {
-            match self.log.bucket.store(&saved.path, self.below).await {
-                Ok(address) => break (self.say)(&format!("Stored {address}")),
-                Err(error) => (self.say)(&format!("A snapshot waits on disk: {error}")),
-            }
-            sleep(AFTER_A_FAILURE).await;
-        }
-        fs::remove_dir_all(&folder).map_err(|error| on_disk(&folder, &error))
     }
 }
 

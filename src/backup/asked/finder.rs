@@ -12,7 +12,10 @@ use super::{Asked, Data, Snapshot};
 use crate::{
     backup::{
         bucket::Described,
-        log::{build, recipe, timeline::choose},
+        log::{
+            build,
+            recipe::{self, On},
+        },
         route::{FolderFrom, Route, Saver},
         snapshot,
         store::{self, Location, Store},
@@ -21,6 +24,7 @@ use crate::{
     plan::{Restore, means_keys},
     stack::Stack,
     value::{key::Key, point::Point},
+    world::{observed::KnownSnapshot, rules::way_back::Judge},
 };
 
 /// Looks for snapshots and points of a stack.
@@ -105,7 +109,8 @@ impl<'a> Finder<'a> {
                 Location::Local(file) => return self.earlier_in(&file, *point),
             },
         };
-        let found = store::find(base.as_ref(), point, self.stack, self.now).await?;
+        let found =
+            store::find(base.as_ref().map_or(On::Any, On::Snapshot), point, self.stack, self.now).await?;
         self.notes.extend(found.notes);
         Ok(Location::Point(found.base, found.revision))
     }
@@ -134,16 +139,18 @@ impl<'a> Finder<'a> {
     async fn latest(&mut self, point: Option<Point>) -> Result<Location, Error> {
         // With a bucket, the folder is only where the copy goes.
         let store = Store::in_bucket(self.stack).map_or_else(|| self.store(), Ok)?;
-        let (all, timelines) = store.list_all().await?;
-        let name = store::latest(&all, &store.place().to_string()).map_err(Error::NoLatest)?;
-        let latest = all.iter().find(|one| point.is_none() && one.path == Path::new(&name));
-        let ends = choose(&timelines, Point::End, self.now).ok().map(|one| one.end());
-        if let Some((revision, _)) = ends.filter(|end| latest.is_some_and(|latest| end.0 > latest.revision)) {
+        let catalog = store.catalog().await?;
+        let none =
+            || Error::NoLatest(format!("there is no proven snapshot of this stack in `{}`", store.place()));
+        let latest = catalog.latest().map_err(store::Error::Log)?.ok_or_else(none)?;
+        let judge = Judge::of(&catalog.known);
+        let more = judge.left_out_by(&latest.path).into_iter().filter(|one| point.is_none() && one.is_log());
+        for KnownSnapshot { revision, path, .. } in more {
             self.notes.push(format!(
-                "the change log has more, up to revision {revision}: `--restore @end` restores that"
+                "the change log has more, up to revision {revision}: `--restore {path}` restores that"
             ));
         }
-        Ok(Location::named(&name)?)
+        Ok(Location::named(&latest.path)?)
     }
 
     /// Builds a revision that a file still has, from before its own.

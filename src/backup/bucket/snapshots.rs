@@ -137,33 +137,37 @@ impl Bucket {
     ///
     /// If the server refuses to list them.
     pub async fn kept(&self, below: &Address, namespace: &str, stack: &str) -> Result<Vec<Kept>, Error> {
-        let (_, objects) = self.level(below).await?;
-        let snapshot = |(name, bytes): (String, u64)| {
-            let address = below.below(&name);
-            let kept = snapshot::named(namespace, stack, plain_name(&address))?;
-            Some((Kept { path: PathBuf::from(address.to_string()), bytes, ..kept }, address))
-        };
-        let snapshots: Vec<(Kept, Address)> = objects.into_iter().filter_map(snapshot).collect();
+        let snapshots = self.listed(below, namespace, stack).await?;
         let proven = async |(kept, address): (Kept, Address)| match self.proof(&address, kept.bytes).await {
             Ok(proof) => kept.with(proof),
             // It may have moved to an archive. The others are still of use.
             Err(error) => Kept { unreadable: Some(error.to_string()), ..kept },
         };
-        let mut all: Vec<Kept> =
-            stream::iter(snapshots).map(proven).buffer_unordered(AT_ONCE).collect().await;
-        all.sort_by_key(|one| std::cmp::Reverse(one.saved_at));
+        Ok(stream::iter(snapshots).map(proven).buffered(AT_ONCE).collect().await)
+    }
+
+    /// The same by their names alone.
+    pub(crate) async fn listed(
+        &self,
+        below: &Address,
+        namespace: &str,
+        stack: &str,
+    ) -> Result<Vec<(Kept, Address)>, Error> {
+        let snapshot = |(name, bytes): (String, u64)| {
+            let address = below.below(&name);
+            let kept = snapshot::named(namespace, stack, plain_name(&address))?;
+            Some((Kept { path: PathBuf::from(address.to_string()), bytes, ..kept }, address))
+        };
+        let mut all: Vec<(Kept, Address)> =
+            self.level(below).await?.1.into_iter().filter_map(snapshot).collect();
+        all.sort_by_key(|(one, _)| std::cmp::Reverse((one.saved_at, one.revision)));
         Ok(all)
     }
 
     /// The proof of a snapshot. It does not count for another object under the same name.
-    pub(crate) async fn proof(&self, address: &Address, size: u64) -> Result<Option<Proof>, Error> {
+    async fn proof(&self, address: &Address, size: u64) -> Result<Option<Proof>, Error> {
         let Some(proof) = self.read(&beside(address, PROOF)).await? else { return Ok(None) };
         Ok(Proof::of(&proof, &self.sha256(address, size).await?))
-    }
-
-    /// Replaces the proof of a snapshot.
-    pub(crate) async fn write_proof(&self, address: &Address, proof: &Proof) -> Result<(), Error> {
-        self.write(serde_json::json!(proof).to_string().as_bytes(), &beside(address, PROOF)).await
     }
 
     /// Deletes a snapshot. Should that end half way, it counts as unproven.

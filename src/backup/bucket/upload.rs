@@ -42,7 +42,8 @@ impl Bucket {
         }
     }
 
-    /// Stores a small object, over the connection that is open.
+    /// Stores a small object, over the connection that is open. Its name is never used for other contents, so
+    /// one that exists counts: the answer to an earlier attempt may be lost, and a bucket may refuse to overwrite.
     pub(crate) async fn write(&self, bytes: &[u8], to: &Address) -> Result<(), Error> {
         let payload = PutPayload::from(self.as_stored(to, bytes)?);
         loop {
@@ -52,6 +53,7 @@ impl Bucket {
                 Err(Error::Refused { reason, .. }) if store.is_none() && asks_for_checksum(&reason) => {
                     drop(self.with_checksums.set(self.settings.connect(Purpose::Uploading(true))?));
                 }
+                Err(_) if self.store.head(&key(to)).await.is_ok() => return Ok(()),
                 done => return done.map(drop),
             }
         }

@@ -149,17 +149,17 @@ impl History<'_> {
             last.extend((place.0 == has).then(|| change.clone()));
             if place.0 <= to { each(place, change) } else { Ok(()) }
         })?;
-        let (seam, last) = (has, fingerprint(&last));
+        let mut seam = (has, fingerprint(&last));
         while let Some(segment) = (self.log)() {
-            let Segment { revisions, leases, end } = segment.map_err(|error| error.after(has))?;
+            let segment = segment.map_err(|error| error.after(has))?;
+            // The streamer of a restored copy may have added to this timeline before it noticed.
+            if segment.fingerprint_of(seam.0).is_some_and(|logged| logged != seam.1) {
+                return Err(Error::OtherHistory(seam.0));
+            }
+            let Segment { revisions, leases, end } = segment;
             self.leases.extend(leases.into_iter().map(|lease| (lease.id, lease.seconds)));
-            let at_seam = revisions.iter().find(|(stamp, _)| stamp.revision == seam);
-            let logged = at_seam.map(|(_, changes)| fingerprint(changes));
-            if logged
-                .or(Some(end.fingerprint).filter(|known| end.last == seam && !known.is_empty()))
-                .is_some_and(|logged| logged != last)
-            {
-                return Err(Error::OtherHistory(seam));
+            if end.last > seam.0 {
+                seam = (end.last, end.fingerprint);
             }
             // A second streamer stores the same revisions again.
             for (stamp, changes) in revisions {

@@ -9,7 +9,7 @@ use std::fmt;
 use jiff::{Timestamp, civil::DateTime, tz::Offset};
 
 use crate::{
-    backup::snapshot::{Kept, TIME},
+    backup::snapshot::TIME,
     value::{member::Id, recipient::ENCRYPTED},
 };
 
@@ -31,14 +31,6 @@ pub struct TimelineName {
 impl TimelineName {
     pub fn new(cluster_id: Id, start: i64, now: Timestamp) -> Self {
         TimelineName { began: Timestamp::from_second(now.as_second()).unwrap_or(now), cluster_id, start }
-    }
-
-    /// Whether a snapshot is of this cluster, and was saved once the timeline had begun.
-    pub fn may_continue(&self, snapshot: &Kept) -> bool {
-        snapshot.cluster_id == self.cluster_id.to_string()
-            && snapshot.unreadable.is_none()
-            && snapshot.revision >= self.start
-            && snapshot.saved_at >= self.began
     }
 
     pub fn parse(name: &str) -> Option<Self> {
@@ -78,6 +70,11 @@ impl SegmentName {
         let [first, last, closed] = parts(rest)?;
         let (first, last) = (revision(first)?, revision(last)?);
         Some(SegmentName { last, closed: time(closed, PRECISE)?, first, version: version.parse().ok()? })
+    }
+
+    /// Whether it has the changes of a revision, or at least their fingerprint.
+    pub fn has(&self, revision: i64) -> bool {
+        (self.first.min(self.last)..=self.last).contains(&revision)
     }
 
     pub fn is_of_a_known_format(&self) -> bool {

@@ -15,15 +15,16 @@ use super::{
 use crate::{
     backup::{
         bucket::{self, Bucket, Described, plain_name},
-        snapshot,
+        snapshot::{self, Kept},
     },
     clients::progress::Meter,
     stack::Address,
     value::{
         canonical::sha256_of_text,
-        member::DataHash,
+        member::{DataHash, Id},
         point::{Point, to_the_second},
     },
+    world::rules::way_back::Judge,
 };
 
 /// How many segments are read ahead.
@@ -40,28 +41,60 @@ pub struct Found {
     pub notes: Vec<String>,
 }
 
+/// On which timelines a point is looked for.
+#[derive(Clone, Copy)]
+pub enum On<'a> {
+    Any,
+    /// On those of this cluster first.
+    Cluster(Id),
+    /// On those that continue this snapshot, which may be of another stack.
+    Snapshot(&'a Address),
+}
+
 impl Log<'_> {
-    /// Finds a point, on the timeline of this snapshot if one is named.
-    pub async fn find(&self, base: Option<&Address>, point: Point, now: Timestamp) -> Result<Found, Error> {
-        let snapshots = self.snapshots().await?;
-        let all = self.timelines(&snapshots).await?;
-        let among = if let Some(base) = base { continuing(&all, base) } else { all };
-        let timeline = timeline::choose(&among, point, now)?;
-        let (last, ended) = timeline.end();
+    /// Finds a point.
+    pub async fn find(&self, on: On<'_>, point: Point, now: Timestamp) -> Result<Found, Error> {
+        let catalog = self.catalog().await?;
+        let address =
+            |base: &Kept| base.path.to_string_lossy().parse().map_err(|_| snapshot::Error::Unreadable);
+        let ends = |(last, at)| format!("the change log ends with revision {last}, at {}", to_the_second(at));
+        let mut among: Vec<&Timeline> = catalog.timelines.iter().collect();
+        match on {
+            On::Snapshot(base) => among = catalog.continuing(&base.to_string()),
+            _ if point == Point::End => {
+                let (base, end) = catalog.end()?;
+                let judge = Judge::of(&catalog.known);
+                let what = match end.is_log() {
+                    true => ends((end.revision, end.saved_at)),
+                    false => format!(
+                        "the change log does not have the newest data, so `@end` is {}",
+                        judge.describe(&end)
+                    ),
+                };
+                let notes = [what].into_iter().chain(judge.gaps()).collect();
+                return Ok(Found { base: address(base)?, revision: end.revision, notes });
+            }
+            On::Cluster(id) if among.iter().any(|one| one.name.cluster_id == id && one.covers(point)) => {
+                among.retain(|one| one.name.cluster_id == id);
+            }
+            On::Cluster(_) | On::Any => {}
+        }
+        let timeline = catalog.choose(&among, point, now)?;
         let (revision, mut notes) = match point {
             Point::Revision(revision) => (revision, Vec::new()),
             Point::Time(time) => self.revision_at(timeline, time).await?,
-            Point::End => {
-                (last, vec![format!("the change log ends with revision {last}, at {}", to_the_second(ended))])
-            }
+            Point::End => (timeline.end().0, vec![ends(timeline.end())]),
         };
-        let of_cluster =
-            snapshots.iter().filter(|one| one.cluster_id == timeline.name.cluster_id.to_string());
-        let newer = of_cluster.take(1).find(|one| point == Point::End && one.revision > last);
-        notes
-            .extend(newer.map(|one| format!("`{}` has more: revision {}", one.path.display(), one.revision)));
-        let chosen = || timeline.base_for(revision)?.path.to_str()?.parse().ok();
-        let base = base.cloned().or_else(chosen).ok_or(snapshot::Error::Unreadable)?;
+        let broken = timeline.broken().into_iter().filter(|(from, to)| (from + 1..*to).contains(&revision));
+        notes.extend(broken.map(|(from, to)| {
+            format!("the change log has failed its proof between revisions {from} and {to}")
+        }));
+        let base = match on {
+            On::Snapshot(base) => base.clone(),
+            _ => address(
+                catalog.base_for(timeline, Point::Revision(revision)).ok_or(snapshot::Error::Unreadable)?,
+            )?,
+        };
         Ok(Found { base, revision, notes })
     }
 
@@ -94,14 +127,6 @@ impl Log<'_> {
     }
 }
 
-/// The timelines of a snapshot, as if it were their only one.
-fn continuing(all: &[Timeline], base: &Address) -> Vec<Timeline> {
-    let (mut all, base) = (all.to_vec(), PathBuf::from(base.to_string()));
-    all.iter_mut().for_each(|one| one.bases.retain(|kept| kept.path == base));
-    all.retain(|one| !one.bases.is_empty());
-    all
-}
-
 /// What the snapshot of a revision is made of. A plan and a pod arrive at the same one.
 #[derive(Debug)]
 pub struct Recipe {
@@ -119,7 +144,8 @@ impl Recipe {
         let Some((log, kept)) = Log::beside(bucket, base).filter(|(_, kept)| kept.revision < revision) else {
             return Ok(alone);
         };
-        let all = continuing(&log.timelines(std::slice::from_ref(&kept)).await?, base);
+        let catalog = log.outline().await?;
+        let all = catalog.continuing(&base.to_string());
         // The oldest one, which stays the same while another streamer starts.
         let Some(timeline) = all.iter().filter(|one| one.end().0 >= revision).min_by_key(|one| one.name)
         else {

@@ -62,6 +62,9 @@ pub struct End {
     /// How many bytes of the database are in use.
     #[prost(uint64, tag = "6")]
     pub in_use: u64,
+    /// The fingerprint of the revision before the first; empty if that is not known, as in format 1.
+    #[prost(bytes = "vec", tag = "7")]
+    pub before: Vec<u8>,
 }
 
 /// A segment that was read.
@@ -118,6 +121,18 @@ impl<W: Write> Encoder<W> {
 }
 
 impl Segment {
+    /// `None` unless it says which changes that revision had.
+    pub fn fingerprint_of(&self, revision: i64) -> Option<Vec<u8>> {
+        let End { first, last, fingerprint: of_last, before, .. } = &self.end;
+        let ends = [(*last, of_last), (first - 1, before)];
+        match ends.into_iter().find(|(known, _)| *known == revision) {
+            Some((_, known)) => Some(known.clone()).filter(|known| !known.is_empty()),
+            None => {
+                Some(fingerprint(&self.revisions.iter().find(|(stamp, _)| stamp.revision == revision)?.1))
+            }
+        }
+    }
+
     /// Reads a segment of this cluster, or says what is wrong with it.
     pub fn decode(packed: &[u8], cluster: Id, name: &SegmentName) -> Result<Segment, String> {
         let mut rest: Bytes = input::all(GzDecoder::new(packed), limit::SEGMENT).map_err(text)?.into();

@@ -1,11 +1,18 @@
 //! What follows each scheduled snapshot: the log is proven against it, and what is too old is deleted.
 
-use std::{path::Path, time::Duration};
+use std::{collections::BTreeSet, path::Path, time::Duration};
 
 use futures::{TryStreamExt as _, stream};
 use jiff::{SignedDuration, Timestamp};
 
-use super::{Error, Log, names::hour, recipe::Recipe, timeline::Timeline};
+use super::{
+    Error, Log,
+    catalog::{Catalog, name},
+    names::hour,
+    notes::Note,
+    recipe::Recipe,
+    timeline::Timeline,
+};
 use crate::{
     backup::{
         bucket,
@@ -13,6 +20,7 @@ use crate::{
     },
     stack::Address,
     value::member::DataHash,
+    world::rules::way_back::{Lineage, name_of},
 };
 
 /// How many seconds the log has to reach a new snapshot.
@@ -34,73 +42,111 @@ pub enum Verdict {
 }
 
 impl Log<'_> {
-    /// Compares what a member has at the revision of a new snapshot with the one before it and the log. That
-    /// one is copied to the folder.
+    /// Compares what a member has at the revision of a new snapshot with the log since the last comparison,
+    /// and records the result. The snapshot from then is copied to the folder.
     pub async fn prove(&self, new: &Address, member: DataHash, folder: &Path) -> Result<Verdict, Error> {
-        let snapshots = self.snapshots().await?;
-        let Some(kept) = snapshots.iter().find(|one| one.path == Path::new(&new.to_string())) else {
-            return Ok(Verdict::Unproven("the bucket does not list the new snapshot yet"));
-        };
         for _ in 0..CATCHING_UP {
-            let all = self.timelines(&snapshots).await?;
-            let Some(timeline) = all.iter().find(|one| one.bases.contains(kept)) else {
-                tokio::time::sleep(Duration::from_secs(1)).await;
-                continue;
-            };
-            let base =
-                timeline.bases.iter().find(|one| one.path != kept.path && one.revision <= kept.revision);
-            let base = match base.map(|base| (base.revision, base.path.to_string_lossy().parse::<Address>()))
-            {
-                Some((revision, Ok(base))) if revision < kept.revision => base,
+            let (catalog, path) = (self.catalog().await?, new.to_string());
+            let kept = catalog.snapshots.iter().find(|one| one.path == Path::new(&path));
+            if let Some((kept, timeline)) = kept.zip(catalog.continuing(&path).first()) {
+                return self.prove_on(timeline, kept, member, folder).await;
+            }
+            tokio::time::sleep(Duration::from_secs(1)).await;
+        }
+        Ok(Verdict::Unproven("it does not reach this snapshot; `status` says whether the streamer runs"))
+    }
+
+    async fn prove_on(
+        &self,
+        timeline: &Timeline,
+        new: &Kept,
+        member: DataHash,
+        folder: &Path,
+    ) -> Result<Verdict, Error> {
+        let compared = timeline.proofs().iter().map(|(_, to, _)| *to).max();
+        let mut earlier =
+            timeline.bases.iter().filter(|one| one.path != new.path && one.revision <= new.revision);
+        let base = earlier.clone().find(|one| Some(one.revision) <= compared).or(earlier.next_back());
+        let (from, base) =
+            match base.map(|base| (base.revision, base.path.to_string_lossy().parse::<Address>())) {
+                Some((revision, Ok(base))) if revision < new.revision => (revision, base),
                 Some(_) => return Ok(Verdict::Unproven("nothing has changed since the last snapshot")),
                 None => return Ok(Verdict::Unproven("this is the first snapshot of its timeline")),
             };
-            let recipe = Recipe::of(self.bucket, &base, kept.revision).await?;
-            let hash =
-                recipe.hash(self.bucket, &self.bucket.fetch(&base, folder).await?, member.compacted).await?;
-            if hash != member {
-                return Ok(Verdict::Differs(base, hash));
+        let hash = async {
+            let recipe = Recipe::of(self.bucket, &base, new.revision).await?;
+            recipe.hash(self.bucket, &self.bucket.fetch(&base, folder).await?, member.compacted).await
+        };
+        let verdict = hash
+            .await
+            .map(|hash| if hash == member { Verdict::Same(base) } else { Verdict::Differs(base, hash) });
+        let note = match &verdict {
+            Ok(Verdict::Same(_)) => Note::Proven,
+            // The next Job tries the same revisions again.
+            Err(error)
+                if !error.is_damage()
+                    && !matches!(
+                        error,
+                        Error::Bucket(bucket::Error::Key(_) | bucket::Error::Unusable(..))
+                    ) =>
+            {
+                return verdict;
             }
-            if let Some(mut proof) = self.bucket.proof(new, kept.bytes).await? {
-                proof.proves_log = true;
-                self.bucket.write_proof(new, &proof).await?;
-            }
-            return Ok(Verdict::Same(base));
-        }
-        Ok(Verdict::Unproven("it does not reach this snapshot; `status` says whether the streamer runs"))
+            _ => Note::Broken,
+        };
+        self.note(&timeline.name, &note(from, new.revision)).await?;
+        verdict
     }
 
     /// Deletes the hours that no point since this time needs. Returns how many segments they had.
     pub async fn prune(&self, since: Timestamp) -> Result<usize, bucket::Error> {
         // A snapshot that cannot be read now keeps its log all the same.
-        let snapshots = self.snapshots().await?.into_iter().map(|one| Kept { unreadable: None, ..one });
-        let mut deleted = 0;
-        for timeline in self.timelines(&snapshots.collect::<Vec<_>>()).await? {
-            for hour in outdated_hours(&timeline, since) {
+        let snapshots = self.bucket.kept(&self.below, &self.namespace, &self.stack).await?;
+        let snapshots = snapshots.into_iter().map(|one| Kept { unreadable: None, ..one }).collect();
+        let (catalog, mut deleted) = (self.catalog_with(snapshots).await?, 0);
+        // What segments have proven has to outlast them.
+        for Timeline { name, notes, .. } in &catalog.timelines {
+            for note in notes.iter().filter(|note| matches!(note, Note::Same(..))) {
+                if self.bucket.size(&self.address_of_note(name, note)).await?.is_none() {
+                    self.note(name, note).await?;
+                }
+            }
+        }
+        for timeline in &catalog.timelines {
+            let hours = outdated_hours(&catalog, timeline, since);
+            for hour in hours {
                 let all = self.hour(&timeline.name, hour).await?;
                 deleted += all.len();
                 let all = stream::iter(all.into_iter().map(Ok));
                 all.try_for_each_concurrent(AT_ONCE, async |one| self.bucket.delete(&one.address).await)
                     .await?;
             }
+            let is_old = |note: &Note| matches!(note, Note::Proven(_, to) | Note::Broken(_, to) if *to < timeline.first - 1);
+            for note in timeline.notes.iter().filter(|note| hours == timeline.hours || is_old(note)) {
+                self.bucket.delete(&self.address_of_note(&timeline.name, note)).await?;
+            }
         }
         Ok(deleted)
     }
 }
 
-/// The snapshots of a cluster that are more than this many, and that no point since a time needs.
-pub fn outdated<'a>(
-    all: &'a [Kept],
-    cluster_id: &str,
-    keep: usize,
-    since: Option<Timestamp>,
-) -> Vec<&'a Kept> {
-    let mut outdated = snapshot::outdated(all, cluster_id, keep);
-    if let Some(since) = since {
-        let anchor = anchor(all.iter().filter(|one| one.cluster_id == cluster_id), since);
+/// The snapshots that a new one contains, that are more than this many, and that no point since a time needs.
+pub fn outdated(catalog: &Catalog, newest: &str, keep: usize, since: Option<Timestamp>) -> Vec<Kept> {
+    let lineage = Lineage::of(&catalog.known, None);
+    let Some(newest) = lineage.named(name_of(newest)) else { return Vec::new() };
+    let (within, newest) = (lineage.within(newest, i64::MAX), &lineage.copies[newest]);
+    // The timeline of another branch needs its snapshots, also those from before the branches parted.
+    let is_own = |timeline: &usize| within[*timeline] || newest.continued_by.contains(timeline);
+    let own = lineage.copies.iter().zip(&within).filter(|(one, is_within)| {
+        **is_within && one.cluster_id == newest.cluster_id && one.continued_by.iter().all(is_own)
+    });
+    let own: BTreeSet<&str> = own.map(|(one, _)| one.name).collect();
+    let own: Vec<Kept> = catalog.snapshots.iter().filter(|one| own.contains(name(one))).cloned().collect();
+    let mut outdated = snapshot::outdated(&own, &newest.cluster_id.to_string(), keep);
+    if let Some(anchor) = since.map(|since| anchor(&own, since)) {
         outdated.retain(|one| anchor.is_some_and(|anchor| one.saved_at < anchor.saved_at));
     }
-    outdated
+    outdated.into_iter().cloned().collect()
 }
 
 /// The snapshot that the points since this time need, besides all newer ones: the newest proven one before.
@@ -110,11 +156,15 @@ fn anchor<'a>(snapshots: impl IntoIterator<Item = &'a Kept>, since: Timestamp) -
 }
 
 /// A timeline that has ended keeps its last hours for as long as it has a snapshot.
-pub fn outdated_hours(timeline: &Timeline, since: Timestamp) -> &[String] {
+pub fn outdated_hours<'a>(catalog: &Catalog, timeline: &'a Timeline, since: Timestamp) -> &'a [String] {
     let first = anchor(&timeline.bases, since).and_then(|anchor| anchor.saved_at.checked_sub(SKEW).ok());
     match first.map(hour) {
         Some(first) => &timeline.hours[..timeline.hours.partition_point(|hour| *hour < first)],
-        None if timeline.bases.is_empty() && timeline.end().1 < since => &timeline.hours,
+        None if timeline.bases.is_empty() && timeline.end().1 < since => {
+            // Among branches, it shows where the timelines after it belong.
+            let stays = Lineage::of(&catalog.known, None).has_branches(timeline.name.cluster_id);
+            &timeline.hours[..timeline.hours.len() - usize::from(stays)]
+        }
         None => &[],
     }
 }

@@ -54,8 +54,9 @@ impl Kept {
 pub(crate) struct Proof {
     sha256: String,
     proven_at: Timestamp,
+    /// Only beside a log of format 1.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub proves_log: bool,
+    proves_log: bool,
 }
 
 impl Proof {

@@ -15,6 +15,7 @@ use tokio::time::Instant;
 use crate::{
     backup::log::{
         names::{SegmentName, TimelineName},
+        notes::Note,
         segment::{Encoder, End, Lease, Segment, Stamp, fingerprint},
     },
     clients::{etcd::Written, input},
@@ -28,6 +29,8 @@ const LARGE: usize = 8 << 20;
 const QUIET_FOR: Duration = Duration::from_secs(60);
 /// How many bytes may wait.
 const ROOM: u64 = 1 << 30;
+/// The folder for notes that wait.
+const NOTES: &str = "notes";
 
 /// How far a timeline has got.
 #[derive(Clone, Debug)]
@@ -61,7 +64,7 @@ pub struct Spool {
 impl Spool {
     /// Finds what an earlier container has left.
     pub fn open(folder: &Path) -> io::Result<Self> {
-        fs::create_dir_all(folder)?;
+        fs::create_dir_all(folder.join(NOTES))?;
         let read = |entry: fs::DirEntry| {
             let file = entry.file_name();
             let (timeline, name) = file.to_str()?.split_once('+')?;
@@ -92,7 +95,7 @@ impl Spool {
 
     /// Continues after a segment that is closed.
     pub fn resume(&mut self, mut position: Position) {
-        position.end.first = position.end.last + 1;
+        (position.end.first, position.end.before) = (position.end.last + 1, position.end.fingerprint.clone());
         self.closed.1 = position.end.complete;
         self.position = Some(position);
     }
@@ -142,6 +145,20 @@ impl Spool {
         self.closed.0 = Instant::now();
         self.resume(Position { timeline, end });
         Ok(())
+    }
+
+    /// Keeps a note until it is in the bucket.
+    pub fn note(&self, timeline: &TimelineName, note: &Note) -> io::Result<()> {
+        fs::write(self.folder.join(NOTES).join(format!("{timeline}+{note}")), "")
+    }
+
+    /// One of those, and its file.
+    pub fn any_note(&self) -> Option<(TimelineName, Note, PathBuf)> {
+        fs::read_dir(self.folder.join(NOTES)).ok()?.flatten().find_map(|entry| {
+            let file = entry.file_name();
+            let (timeline, note) = file.to_str()?.split_once('+')?;
+            Some((TimelineName::parse(timeline)?, Note::parse(note)?, entry.path()))
+        })
     }
 
     pub fn oldest(&self) -> Option<Waiting> {

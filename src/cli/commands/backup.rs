@@ -67,6 +67,7 @@ pub async fn drill(arguments: &Drill, global: &Global, output: &Output) -> Resul
         None => Location::named(&newest(&loaded, &arguments.folder, output).await?)
             .map_err(|error| snapshots::failed(&error, output))?,
     };
+    finder.notes.iter().for_each(|note| output.say(&output.progress.wrap("! ", 2, note)));
     let named = location.to_string();
     // A damaged file is reported without a cluster.
     let known = if let Location::Local(path) = &location { Some(snapshot::sha256(path)) } else { None };
@@ -83,9 +84,8 @@ pub async fn drill(arguments: &Drill, global: &Global, output: &Output) -> Resul
 }
 
 async fn newest(loaded: &StackFile, given: &Folder, output: &Output) -> Result<String, Exit> {
-    let (all, _, place) =
-        snapshots::all(&loaded.checked.stack, given.snapshot_dir.as_deref(), output).await?;
-    all.first().map(|one| one.path.display().to_string()).ok_or_else(|| {
+    let (all, place) = snapshots::all(&loaded.checked.stack, given.snapshot_dir.as_deref(), output).await?;
+    all.snapshots.first().map(|one| one.path.display().to_string()).ok_or_else(|| {
         let what = format!("there is no snapshot of this stack in `{place}`");
         output.error(&what, Some("save one with `etcdctl-stack backup FILE`, or name a file"))
     })

@@ -8,7 +8,7 @@ use serde_json::json;
 
 use crate::{
     backup::{
-        log::timeline::{Timeline, shortest},
+        log::{catalog::Catalog, timeline::Timeline},
         snapshot::Kept,
     },
     cli::{
@@ -19,19 +19,22 @@ use crate::{
     },
     output::render::{Style, count, size, when},
     stack::Cloud,
-    value::{
-        member::Id,
-        point::{Point, to_the_second},
+    value::{member::Id, point::to_the_second},
+    world::{
+        observed::ancestry::{KnownTimeline, Origin},
+        rules::way_back::Judge,
     },
 };
 
 /// Lists the snapshots of a stack.
 pub async fn backups(arguments: &Backups, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let loaded = applied::load(&arguments.file, global, output).await?;
-    let (all, timelines, place) =
+    let (Catalog { snapshots: all, timelines, known }, place) =
         snapshots::all(&loaded.checked.stack, arguments.folder.snapshot_dir.as_deref(), output).await?;
     let now = output.now();
-    let timelines: Vec<Span> = timelines.iter().map(|one| Span::of(one, &timelines)).collect();
+    let judged = timelines.iter().zip(&known.ancestry.timelines).zip(Judge::of(&known).abandoned);
+    let timelines: Vec<Span> =
+        judged.map(|((one, known), abandoned)| Span::of(one, known, abandoned)).collect();
     let of_log = || spans(&timelines, output.answer);
     let text = match (arguments.json, arguments.timelines) {
         (true, true) => format!("{:#}\n", json!(timelines)),
@@ -57,8 +60,14 @@ struct Span {
     /// `None` without a snapshot.
     from: Option<Moment>,
     to: Moment,
-    /// The newest snapshot that has proven the log before it.
+    /// How far it is proven from its beginning, without a break.
     proven: Option<Moment>,
+    /// The pairs of revisions between which a proof has failed.
+    broken: Vec<(i64, i64)>,
+    /// Why it began; `None` in a log of format 1.
+    origin: Option<&'static str>,
+    /// Whether a person has chosen other data.
+    abandoned: bool,
     /// What `--restore` takes for its end.
     end: Option<String>,
 }
@@ -70,17 +79,22 @@ struct Moment {
 }
 
 impl Span {
-    fn of(one: &Timeline, all: &[Timeline]) -> Self {
+    fn of(one: &Timeline, known: &KnownTimeline, abandoned: bool) -> Self {
         let moment = |(revision, time)| Moment { revision, time };
-        let proven =
-            one.bases.iter().find(|base| base.proves_log).map(|base| moment((base.revision, base.saved_at)));
-        let end = one.beginning().map(|_| shortest(all, one, Point::End));
+        let origin = known.origin.as_ref().map(|origin| match origin {
+            Origin::First => "first",
+            Origin::Gap(_) => "gap",
+            Origin::Branch => "branch",
+        });
         Span {
             cluster_id: one.name.cluster_id,
             from: one.beginning().map(moment),
             to: moment(one.end()),
-            proven,
-            end,
+            proven: one.proven().map(moment),
+            broken: one.broken(),
+            origin,
+            abandoned,
+            end: known.typed.clone(),
         }
     }
 }
@@ -88,9 +102,9 @@ impl Span {
 fn spans(all: &[Span], style: Style) -> String {
     let mut text =
         format!("{}\n", style.bold(&format!("{} in the change log", count(all.len(), "timeline"))));
-    for Span { cluster_id, from, to, proven, end } in all {
+    for Span { cluster_id, from, to, proven, broken, origin, abandoned, end } in all {
         let until = to_the_second(to.time);
-        let first = match from {
+        let mut first = match from {
             Some(from) => vec![
                 style.bold(&format!("{} to {until}", to_the_second(from.time))),
                 format!("revisions {} to {}", from.revision, to.revision),
@@ -100,8 +114,11 @@ fn spans(all: &[Span], style: Style) -> String {
             ],
             None => vec![style.bold(&format!("until {until}")), style.bad("no snapshot to begin from")],
         };
+        first.extend(broken.iter().map(|(from, to)| style.bad(&format!("broken between {from} and {to}"))));
         let second = [format!("  cluster {cluster_id}")]
             .into_iter()
+            .chain(origin.filter(|origin| *origin != "first").map(|origin| format!("begins with a {origin}")))
+            .chain(abandoned.then(|| "abandoned".to_owned()))
             .chain(end.iter().map(|end| format!("--restore {end}")));
         let _infallible =
             writeln!(text, "\n{}\n{}", style.join(2, &first), style.join(4, &second.collect::<Vec<_>>()));

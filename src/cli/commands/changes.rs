@@ -63,6 +63,13 @@ pub async fn changes(arguments: &Arguments, global: &Global, output: &Output) ->
         let what = format!("revisions {first} to {last} are left out: the change log ends before them");
         output.warning(&what, "`status` says whether the streamer runs");
     }
+    if let Some((first, last)) = found.gap {
+        let what = format!("the change log has a gap: it lacks revisions {first} to {last}");
+        output.warning(
+            &what,
+            &format!("a very large delete causes one; `@{}` is the last point before it", first - 1),
+        );
+    }
     let (after, up_to) = found.range.unwrap_or_default();
     if after > up_to {
         return Err(
@@ -72,7 +79,7 @@ pub async fn changes(arguments: &Arguments, global: &Global, output: &Output) ->
     Ok(output.answer(&match json {
         true => format!(
             "{:#}\n",
-            json!({ "after": after, "up_to": up_to, "skipped": found.skipped, "count": found.count, "revisions": found.rows })
+            json!({ "after": after, "up_to": up_to, "skipped": found.skipped, "gap": found.gap, "count": found.count, "revisions": found.rows })
         ),
         false => {
             table(&found, output.answer) + &undo(&found, &stacks::target(&loaded, global)).unwrap_or_default()

@@ -5,9 +5,8 @@ use std::{env, path::Path};
 use crate::{
     backup::{
         asked::{self, Finder},
-        log::timeline::Timeline,
+        log::catalog::Catalog,
         route::{Fallback, FolderFrom, Risk, Route, Saver},
-        snapshot::Kept,
         store,
     },
     cli::{
@@ -72,14 +71,10 @@ fn why_not_kept(folder: &Path, temporary: &Path, of_a_runner: bool) -> Option<&'
 
 /// The snapshots of a stack and the timelines of its change log, each the newest first, and where they are:
 /// where `backup` puts them.
-pub async fn all(
-    stack: &Stack,
-    given: Option<&Path>,
-    output: &Output,
-) -> Result<(Vec<Kept>, Vec<Timeline>, String), Exit> {
+pub async fn all(stack: &Stack, given: Option<&Path>, output: &Output) -> Result<(Catalog, String), Exit> {
     let store = finder(stack, given, output).store().map_err(|error| failed(&error, output))?;
-    let (snapshots, timelines) = store.list_all().await.map_err(|error| failed(&error, output))?;
-    Ok((snapshots, timelines, store.place().to_string()))
+    let catalog = store.catalog().await.map_err(|error| failed(&error, output))?;
+    Ok((catalog, store.place().to_string()))
 }
 
 /// Says why a store cannot be used.

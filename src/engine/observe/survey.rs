@@ -23,7 +23,7 @@ use super::{
     snapshots, vitals,
 };
 use crate::{
-    backup::keys::Sources,
+    backup::{keys::Sources, store},
     clients::kubernetes::{Error, Reader},
     desired::{Desired, ORDINALS, data_folder},
     plan::{
@@ -179,7 +179,9 @@ impl<'a> Survey<'a> {
             Read::SavedSnapshot => {
                 answer(snapshots::has_saved(live, stack).await, |to, it| to.live.has_snapshot = it)
             }
-            Read::Snapshots => answer(snapshots::find(stack, folder).await, |to, it| to.live.snapshots = it),
+            Read::Snapshots => {
+                answer(store::everywhere(stack, folder).await, |to, it| to.live.snapshots = it)
+            }
             Read::Keys => {
                 let Some(asked) = to_compare(desired, observed, intent) else { return Ok(nothing()) };
                 let member = members::follower(observed, clients);

@@ -1,0 +1,257 @@
+//! What one place has of a stack, and what a point means there. It reads nothing.
+
+use std::{cmp::Reverse, path::Path};
+
+use jiff::Timestamp;
+
+use super::{Error, notes::Note, timeline::Timeline};
+use crate::{
+    backup::snapshot::Kept,
+    value::point::{Point, to_the_second},
+    world::{
+        observed::{
+            Ancestry, KnownSnapshot, Snapshots,
+            ancestry::{Choice, KnownTimeline, Moment},
+        },
+        rules::way_back::{Judge, Lineage, name_of},
+    },
+};
+
+pub struct Catalog {
+    /// Each the newest first.
+    pub snapshots: Vec<Kept>,
+    pub timelines: Vec<Timeline>,
+    /// The same for the judge, with the timelines in that order.
+    pub known: Snapshots,
+}
+
+pub fn name(snapshot: &Kept) -> &str {
+    name_of(snapshot.path.to_str().unwrap_or_default())
+}
+
+impl Catalog {
+    /// Gives each timeline its bases, and its end the shortest name that leads there.
+    pub fn new(mut snapshots: Vec<Kept>, mut timelines: Vec<Timeline>, choice: Option<Choice>) -> Self {
+        timelines.sort_by_key(|one| Reverse((one.end().1, one.name)));
+        snapshots.retain(|one| known_snapshot(one).is_some());
+        let ancestry = Ancestry { timelines: timelines.iter().map(known_timeline).collect(), choice };
+        let found = snapshots.iter().filter_map(known_snapshot).collect();
+        let known = Snapshots { found, ancestry, ..Snapshots::default() };
+        for (kept, copy) in snapshots.iter_mut().zip(&Lineage::of(&known, None).copies[timelines.len()..]) {
+            for one in &copy.continued_by {
+                let Timeline { first, notes, bases, .. } = &mut timelines[*one];
+                bases
+                    .extend((kept.unreadable.is_none() && kept.revision >= *first - 1).then(|| kept.clone()));
+                kept.proves_log |=
+                    notes.iter().any(|note| matches!(note, Note::Proven(_, to) if *to == kept.revision));
+            }
+        }
+        let mut catalog = Catalog { snapshots, timelines, known };
+        catalog.add_ends();
+        catalog
+    }
+
+    fn add_ends(&mut self) {
+        for (index, one) in self.timelines.iter().enumerate() {
+            let Some(bytes) = one.bases.first().map(|base| base.bytes) else { continue };
+            let (path, (revision, saved_at), cluster_id) =
+                (self.typed(one, Point::End), one.end(), one.name.cluster_id);
+            self.known.ancestry.timelines[index].typed = Some(path.clone());
+            self.known.found.push(KnownSnapshot { path, cluster_id, revision, saved_at, bytes });
+        }
+        let unreadable: Vec<&Kept> = self.snapshots.iter().filter(|one| one.unreadable.is_some()).collect();
+        let why = |one: &KnownSnapshot| {
+            unreadable.iter().find(|kept| kept.path == Path::new(&one.path))?.unreadable.clone()
+        };
+        self.known.unread = Judge::of(&self.known).choices.iter().find_map(why);
+        self.known.found.retain(|one| why(one).is_none());
+        let Some(chosen) = Judge::of(&self.known).chosen().filter(|one| one.is_log()).cloned() else {
+            return;
+        };
+        let Snapshots { found, ancestry, .. } = &mut self.known;
+        let typed = ancestry.timelines.iter_mut().filter_map(|one| one.typed.as_mut());
+        let paths = found.iter_mut().map(|one| &mut one.path).chain(typed);
+        paths.filter(|path| **path == chosen.path).for_each(|path| *path = format!("@{}", Point::End));
+    }
+
+    /// The snapshot and the revision that have every write.
+    pub fn end(&self) -> Result<(&Kept, KnownSnapshot), Error> {
+        let judge = Judge::of(&self.known);
+        if self.timelines.is_empty() || judge.choices.is_empty() {
+            return Err(self.not_covered(&[], Point::End, Timestamp::MAX));
+        }
+        let base = |one: &KnownSnapshot| match self.timelines.get(judge.locate(&one.path)?.0) {
+            Some(timeline) => self.base_for(timeline, Point::Revision(one.revision)),
+            None => self.snapshots.iter().find(|kept| one.path.starts_with(&*kept.path.to_string_lossy())),
+        };
+        judge.chosen().and_then(|one| Some((base(one)?, one.clone()))).ok_or_else(|| Error::Undecided {
+            what: format!("`@end` is not clear: {}", judge.question().unwrap_or_default()),
+            choices: judge.choices.iter().map(|one| (one.path.clone(), judge.describe(one))).collect(),
+        })
+    }
+
+    /// The newest proven snapshot, if it contains the other proven ones; `None` if there is none.
+    pub fn latest(&self) -> Result<Option<KnownSnapshot>, Error> {
+        let (judge, all) = (Judge::of(&self.known), &self.snapshots);
+        let is_proven = |one: &KnownSnapshot| {
+            all.iter().any(|kept| kept.proven_at.is_some() && *kept.path.as_os_str() == *one.path)
+        };
+        let mut heads = judge.heads(|index, one| !judge.abandoned[index] && is_proven(one));
+        if heads.is_empty() {
+            heads = judge.heads(|_, one| is_proven(one));
+        }
+        let unreadable =
+            all.iter().take_while(|one| one.proven_at.is_none()).find_map(|one| one.unreadable.as_deref());
+        let Some(why) = unreadable.or((heads.len() > 1).then_some("none has the writes of all others"))
+        else {
+            return Ok(heads.pop());
+        };
+        Err(Error::Undecided {
+            what: format!("cannot tell which proven snapshot is the latest: {why}"),
+            choices: heads
+                .iter()
+                .map(|one| (one.path.clone(), format!("cluster {}: {one}", one.cluster_id)))
+                .collect(),
+        })
+    }
+
+    /// The timelines that continue a snapshot.
+    pub fn continuing(&self, base: &str) -> Vec<&Timeline> {
+        self.timelines
+            .iter()
+            .filter(|one| one.bases.iter().any(|kept| kept.path == Path::new(base)))
+            .collect()
+    }
+
+    /// The one of these timelines that has a point, unless another has other data there.
+    pub fn choose<'a>(
+        &self,
+        among: &[&'a Timeline],
+        point: Point,
+        now: Timestamp,
+    ) -> Result<&'a Timeline, Error> {
+        let rivals = self.rivals(among, point);
+        let describe = |one: &&Timeline| {
+            let ((last, ended), cluster) = (one.end(), one.name.cluster_id);
+            let what = format!(
+                "the timeline of cluster {cluster} that ends with revision {last}, at {}",
+                to_the_second(ended)
+            );
+            (self.typed(one, point), what)
+        };
+        match rivals[..] {
+            [] => Err(self.not_covered(among, point, now)),
+            [only] => Ok(only),
+            _ => Err(Error::Undecided {
+                what: format!("{} timelines have `@{point}`, and their data may differ", rivals.len()),
+                choices: rivals.iter().map(describe).collect(),
+            }),
+        }
+    }
+
+    fn rivals<'a>(&self, among: &[&'a Timeline], point: Point) -> Vec<&'a Timeline> {
+        let covering = |index: usize| {
+            let name = self.timelines.get(index)?.name;
+            among.iter().copied().find(|one| one.name == name && one.covers(point))
+        };
+        Lineage::of(&self.known, None)
+            .heads(|one, _| covering(one).is_some())
+            .into_iter()
+            .filter_map(covering)
+            .collect()
+    }
+
+    /// The newest snapshot at or before a point, preferably a proven one. The oldest one also has the revisions
+    /// just before its own.
+    pub fn base_for<'a>(&self, timeline: &'a Timeline, point: Point) -> Option<&'a Kept> {
+        let mut before = timeline.bases.iter().filter(|base| match point {
+            Point::Revision(revision) => base.revision <= revision,
+            Point::Time(time) => base.saved_at <= time,
+            Point::End => true,
+        });
+        // While its streamer was down, another cluster with this ID may have sent one of the others.
+        let is_shared = |base: &Kept| {
+            let cluster = timeline.name.cluster_id;
+            Lineage::of(&self.known, None).heads(|_, one| one.cluster_id == cluster).len() > 1
+                && timeline.broken().iter().all(|(_, to)| *to <= base.revision)
+        };
+        let own = before.clone().find(|base| timeline.notes.contains(&Note::Saved(name(base).to_owned())));
+        let proven = before.clone().find(|base| base.proven_at.is_some());
+        own.filter(|own| is_shared(own)).or(proven).or(before.next()).or(timeline.bases.last())
+    }
+
+    /// What to type for a point on a timeline, whatever others there are.
+    fn typed(&self, timeline: &Timeline, point: Point) -> String {
+        let base = self.base_for(timeline, point).map(|base| base.path.display().to_string());
+        format!("{}@{point}", base.unwrap_or_default())
+    }
+
+    fn shortest(&self, among: &[&Timeline], one: &Timeline, point: Point) -> String {
+        if self.rivals(among, point).len() == 1 { format!("@{point}") } else { self.typed(one, point) }
+    }
+
+    fn not_covered(&self, among: &[&Timeline], point: Point, now: Timestamp) -> Error {
+        let ends = among.iter().copied().flat_map(|one| {
+            one.beginning().into_iter().flat_map(move |from| [(one, from), (one, one.end())])
+        });
+        let distance = |(revision, time): Moment| match point {
+            Point::Revision(wanted) => i128::from(revision - wanted),
+            Point::Time(wanted) => time.duration_since(wanted).as_nanos(),
+            Point::End => 0,
+        };
+        let before = ends.clone().filter(|(_, end)| distance(*end) < 0).max_by_key(|(_, end)| distance(*end));
+        let after = ends.filter(|(_, end)| distance(*end) >= 0).min_by_key(|(_, end)| distance(*end));
+        let named = |(one, (revision, time)): (&Timeline, Moment)| {
+            format!(
+                "`{}`, from {}",
+                self.shortest(among, one, Point::Revision(revision)),
+                to_the_second(time)
+            )
+        };
+        let what = match point {
+            Point::Time(time) if time > now => format!("{time} is in the future"),
+            Point::Time(time) => format!("the change log does not cover {time}"),
+            Point::Revision(revision) => format!("the change log does not have revision {revision}"),
+            Point::End => "there is no change log with a snapshot to begin from".to_owned(),
+        };
+        let help = match (before.map(named), after.map(named)) {
+            (Some(before), Some(after)) => format!("the nearest points are {before}, and {after}"),
+            (Some(only), None) | (None, Some(only)) => format!("the nearest point is {only}"),
+            (None, None) => {
+                "`backup.continuous` writes one. Without it, name a snapshot, or `latest`".to_owned()
+            }
+        };
+        Error::NoSuchPoint { what, help }
+    }
+}
+
+fn known_snapshot(one: &Kept) -> Option<KnownSnapshot> {
+    let Kept { revision, saved_at, bytes, .. } = *one;
+    let (path, cluster_id) = (one.path.display().to_string(), one.cluster_id.parse().ok()?);
+    Some(KnownSnapshot { path, cluster_id, revision, saved_at, bytes })
+}
+
+fn known_timeline(one: &Timeline) -> KnownTimeline {
+    let (mut origin, mut same, mut saved) = (None, Vec::new(), Vec::new());
+    for note in one.notes.clone() {
+        match note {
+            Note::Began(why) => origin = origin.or(Some(why)),
+            Note::Same(other, revision) => same.push((other, revision)),
+            Note::Saved(snapshot) => saved.push(snapshot),
+            Note::Proven(..) | Note::Broken(..) => {}
+        }
+    }
+    let (name, cluster_id, start) =
+        (one.name.to_string(), one.name.cluster_id, (one.name.start, one.name.began));
+    KnownTimeline {
+        name,
+        cluster_id,
+        start,
+        end: one.end(),
+        first: one.first,
+        origin,
+        same,
+        saved,
+        typed: None,
+    }
+}

@@ -1,0 +1,38 @@
+//! Whether two timelines of one cluster ID are of one history, as their segments prove.
+
+use super::{Log, notes::Note, recipe::read, timeline::Timeline};
+
+impl Log<'_> {
+    /// Notes for each timeline how far others have the same changes. What cannot be read proves nothing.
+    pub(super) async fn compare(&self, all: &mut [Timeline]) {
+        for one in 0..all.len() {
+            let (name, telling) = (all[one].name, all[one].telling_revisions());
+            for (other, revision) in (0..all.len())
+                .flat_map(|other| telling.iter().map(move |it| (other, *it)))
+                .collect::<Vec<_>>()
+            {
+                let (longer, same) = (&all[other], Note::Same(all[other].name.to_string(), revision));
+                if other != one
+                    && longer.name.cluster_id == name.cluster_id
+                    && (longer.first - 1..=longer.end().0).contains(&revision)
+                    && !all[one].notes.contains(&same)
+                    && let Some(own) = self.fingerprint(&all[one], revision).await
+                    && self.fingerprint(longer, revision).await == Some(own)
+                {
+                    all[one].notes.push(same);
+                }
+            }
+        }
+    }
+
+    async fn fingerprint(&self, timeline: &Timeline, revision: i64) -> Option<Vec<u8>> {
+        let (mut hours, mut segment) = (&timeline.hours[..], timeline.newest.clone());
+        while !segment.name.has(revision) {
+            let (before, rest) = hours.split_at(hours.len() / 2);
+            let listed = self.hour(&timeline.name, rest.first()?).await.ok()?;
+            segment = listed.into_iter().max_by_key(|one| one.name.has(revision))?;
+            hours = if segment.name.last < revision { &rest[1..] } else { before };
+        }
+        read(self.bucket, &segment).await.ok()?.fingerprint_of(revision)
+    }
+}
