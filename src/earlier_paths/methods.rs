@@ -12,7 +12,10 @@ use crate::{
         member::{Alarm, Id},
         object::Kind,
     },
-    world::observed::{Journal, Live, Neighbours, Permission, Tried, Trouble, journal::Run},
+    world::observed::{
+        EMPTY_REVISION, Journal, KnownSnapshot, Live, Neighbours, Permission, Snapshots, Tried, Trouble,
+        journal::Run,
+    },
 };
 
 impl Owner {
@@ -100,5 +103,25 @@ impl Reader {
     #[deprecated(note = "use `permissions_to_adopt`")]
     pub async fn rights_to_adopt(&self, names: &Names) -> Result<Vec<Permission>, Error> {
         self.permissions_to_adopt(names).await
+    }
+}
+
+impl Snapshots {
+    /// The one of this cluster that has the most writes. Revisions of two clusters cannot be compared.
+    #[deprecated(note = "a revision does not identify data; use `plan::remedy`")]
+    pub fn newest_of(&self, cluster: Id) -> Option<&KnownSnapshot> {
+        let of_it = self.found.iter().filter(|one| one.cluster_id == cluster);
+        of_it.max_by_key(|one| (one.revision, one.saved_at))
+    }
+
+    /// The one to go back to: of this cluster, or else of the last one that had any data. An empty
+    /// cluster may have taken the place of a lost one.
+    #[deprecated(note = "a revision does not identify data; use `plan::remedy`")]
+    #[expect(deprecated, reason = "they go together")]
+    pub fn to_restore(&self, cluster: Option<Id>) -> Option<&KnownSnapshot> {
+        let has_data = |one: &&KnownSnapshot| one.revision > EMPTY_REVISION;
+        let last = || self.found.iter().filter(has_data).max_by_key(|one| one.saved_at);
+        let own = cluster.and_then(|cluster| self.newest_of(cluster));
+        own.filter(has_data).or_else(|| self.newest_of(last()?.cluster_id)).or(own)
     }
 }

@@ -144,7 +144,9 @@ fn unless_as_applied(desired: &Desired, observed: &mut Observed, intent: &Intent
 /// Only if the API server cannot be asked at all.
 pub async fn for_status(reader: &Reader, planned: &mut Planned) -> Result<(), kubernetes::Error> {
     let Planned { desired, observed, .. } = planned;
-    Survey::new(reader, &Intent::default()).read(reads::for_status(observed), desired, observed).await?;
+    Survey::new(reader, &Intent::default())
+        .read(reads::for_status(desired, observed), desired, observed)
+        .await?;
     if let Members::Read(reading) = &mut observed.members {
         vitals::add_recent(reader, &desired.names, reading).await;
     }

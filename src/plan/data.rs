@@ -8,3 +8,4 @@ pub mod restore;
 pub mod snapshot;
 pub mod unused;
 pub mod vanished;
+pub mod way_back;

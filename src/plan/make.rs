@@ -58,8 +58,8 @@ fn plan_for_intent(desired: &Desired, observed: &Observed, intent: &Intent, now:
     if let Some(plan) = end_of_stack::ending(desired, observed, intent) {
         return plan;
     }
-    match starting_over::asked(desired, observed, intent) {
-        Some(Recovery::Due) => return starting_over::plan(desired, observed, intent, now),
+    match starting_over::asked(desired, observed, intent, now) {
+        Some(Recovery::Due(source)) => return starting_over::plan(desired, observed, intent, source, now),
         Some(Recovery::Begun) => {
             return plan_for_intent(desired, observed, &Intent { restore: None, ..intent.clone() }, now);
         }

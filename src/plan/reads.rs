@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use self::Read::*;
-use super::{Ending, Intent, Plan, deletes, new_defaults, stops};
+use super::{Ending, Intent, Plan, deletes, new_defaults, ownership::restored, stops};
 use crate::{
     desired::{Desired, STACK_LABEL},
     value::{certificate::Side, object::Kind},
@@ -55,7 +55,7 @@ pub(crate) enum Read {
     Auth,
     /// What Kubernetes and the logs say about members that do not serve.
     Evidence,
-    /// The stack's snapshots, while its cluster is down or gone.
+    /// The stack's snapshots, if its cluster may have to continue with other data.
     Snapshots,
     /// How keys differ from those that are to be restored.
     Keys,
@@ -123,7 +123,12 @@ pub(crate) fn due(
             !names.inherited.is_nothing() && stateful_set.is_some_and(|set| set.label(STACK_LABEL).is_none())
         }
         Neighbours => intent.end == Some(Ending::Destroy),
-        Snapshots => is_down(desired, observed) && intent.end.is_none(),
+        Snapshots => {
+            let chooses_data = intent.restore.is_some() && intent.prefix.is_none()
+                || intent.unfinished_run(live).is_some_and(|run| run.intended.chooses_data())
+                || !restored::claims(desired, live).is_empty();
+            (chooses_data || is_down(desired, observed)) && intent.end.is_none()
+        }
         Evidence => intent.end.is_none() && !desired.stack.hibernate,
         _ => true,
     };
@@ -162,8 +167,11 @@ pub(crate) fn lacking(plan: &Plan, desired: &Desired, observed: &Observed, done:
 }
 
 /// What `status` shows, and a plan has not read.
-pub(crate) fn for_status(observed: &Observed) -> Reads {
+pub(crate) fn for_status(desired: &Desired, observed: &Observed) -> Reads {
+    let streamer = desired.streamer.as_ref().and_then(|wanted| observed.live.object(&wanted.key));
+    let is_behind = streamer.is_some_and(|found| found.body["status"]["unavailableReplicas"].is_number());
     with([
+        (Snapshots, is_behind && observed.live.snapshots == Default::default()),
         (Nodes, observed.live.nodes.found().is_none()),
         (WholeGuardView, true),
         (Peers, !observed.handshakes.values().any(|said| said.contains_key(&Side::Peer))),

@@ -20,15 +20,13 @@ use super::{
 use crate::{
     desired::Desired,
     plan::Command,
-    value::{field::Owned, member::Contents},
-    world::{
-        observed::{KnownSnapshot, Observed},
-        roster::Roster,
-    },
+    value::field::Owned,
+    world::{observed::Observed, roster::Roster},
 };
 
 mod causes;
 mod caveats;
+mod choices;
 mod edits;
 mod last_copy;
 mod surroundings;
@@ -77,6 +75,13 @@ pub enum Remedy {
         /// Where a copy was looked for.
         what: String,
     },
+    /// Choose which data to continue with: no copy is known to have every write.
+    Choose {
+        /// Why this tool does not choose.
+        what: String,
+        /// Each says what it leaves out.
+        choices: Vec<Remedy>,
+    },
 }
 
 /// `None` if nothing is wrong, nothing is known to help, or a plain `apply` is what helps.
@@ -103,8 +108,8 @@ pub fn remedy(desired: &Desired, observed: &Observed, plain: &Plan, now: Timesta
         if let Some(remedy) = last_copy::to_keep(given) {
             return Some(remedy);
         }
-        if let Some(snapshot) = vanished::snapshot(desired, live) {
-            return Some(going_back(given, snapshot));
+        if vanished::snapshot(desired, live).is_some() {
+            return choices::going_back(given);
         }
     }
     let first = surroundings::misfit(given)
@@ -133,7 +138,11 @@ fn from_a_backup(given: Given<'_>) -> Option<Remedy> {
     (is_due && given.roster.has_quorum()).then(|| {
         let replace = given.roster.members().filter(|known| known.is_voter() && known.cannot_start_again());
         let replace = replace.map(|known| known.name.clone()).collect();
-        Tried::with(given, Intent { adopt_restored: true, replace, ..Intent::default() }).advise(purpose)
+        choices::or_backups(
+            given,
+            Tried::with(given, Intent { adopt_restored: true, replace, ..Intent::default() }),
+            purpose,
+        )
     })
 }
 
@@ -162,8 +171,8 @@ fn without_quorum(given: Given<'_>, plain: &Plan) -> Option<Remedy> {
         let what = || {
             format!("no member or PVC of this cluster has any, and {none}{}", caveats::unread_volumes(given))
         };
-        return Some(match restore::snapshot_to_restore(desired, live) {
-            Some(snapshot) => going_back(given, snapshot),
+        return Some(match choices::going_back(given) {
+            Some(remedy) => remedy,
             None if live.snapshots.unread.is_some() => {
                 Remedy::ByHand { what: format!("find a snapshot: {}", what()) }
             }
@@ -171,22 +180,11 @@ fn without_quorum(given: Given<'_>, plain: &Plan) -> Option<Remedy> {
         });
     }
     let tried = Tried::with(given, Intent { restore: Some(Restore::Survivors), ..Intent::default() });
-    Some(tried.advise("continues with the newest data that a member or a volume still has"))
-}
-
-fn going_back(given: Given<'_>, snapshot: &KnownSnapshot) -> Remedy {
-    if let Some(unread) = &given.observed.live.snapshots.unread {
-        let what = format!(
-            "restore the newest snapshot that `etcdctl-stack backups FILE` lists. `{}` has {snapshot}, but {unread}",
-            snapshot.path
-        );
-        return Remedy::ByHand { what };
-    }
-    let KnownSnapshot { path, bytes, .. } = snapshot.clone();
-    let restore = Restore::Snapshot { path, sha256: String::new(), bytes, contents: Contents::default() };
-    let tried = Tried::with(given, Intent { restore: Some(restore), ..Intent::default() });
-    let (whose, volumes) = (caveats::another_cluster(given, snapshot), caveats::unread_volumes(given));
-    tried.advise(&format!("goes back to {}: {snapshot}{whose}{volumes}", snapshot.as_the_newest()))
+    Some(choices::or_backups(
+        given,
+        tried,
+        "continues with the newest data that a member or a volume still has",
+    ))
 }
 
 /// What helps if the cluster keeps its data.

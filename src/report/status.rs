@@ -294,7 +294,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
         changed_by_others: if unread.is_empty() { changed_by_others } else { None },
         next,
         remedy,
-        snapshot: plan::snapshot_of_vanished(desired, live).cloned(),
+        snapshot: plan::snapshot_of_vanished(desired, live),
         against: plan.against.clone(),
         unread,
     };
@@ -303,6 +303,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
         status.problems.push(format!("it does not exist, but snapshots of it do; the newest has {newest}"));
     }
     status.notes.extend(live.snapshots.unread.clone());
+    status.notes.extend(plan::way_back::judge(desired, live).gaps());
     if state != State::Unhealthy {
         // Members that run or sleep do not show that their claims are going.
         let lost =
@@ -467,7 +468,7 @@ fn notes(plan: &Plan, learner: bool, busy: Option<&str>, remedy: Option<&Remedy>
     };
     // Whoever was woken up needs to know what not to do now.
     let safe = plan.blocked.iter().find(|blocked| blocked.is(Code::NoQuorum) || blocked.is(Code::DataGone));
-    let safe = if let Some(Remedy::Save { .. }) = remedy { None } else { safe };
+    let safe = if let Some(Remedy::Save { .. } | Remedy::Choose { .. }) = remedy { None } else { safe };
     note.into_iter().chain(safe.and_then(|blocked| blocked.help.clone())).collect()
 }
 

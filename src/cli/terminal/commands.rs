@@ -88,6 +88,9 @@ impl Commands {
             Remedy::Apply { purpose, .. }
             | Remedy::Kubectl { purpose, .. }
             | Remedy::Save { purpose, .. } => *purpose = self.in_text(purpose, Some(found)),
+            Remedy::Choose { choices, .. } => {
+                *choices = take(choices).into_iter().map(|one| self.in_remedy(one, found)).collect();
+            }
             Remedy::Edit { .. } => {}
         }
         remedy

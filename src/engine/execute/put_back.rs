@@ -9,6 +9,7 @@ use super::{
 };
 use crate::{
     clients::etcd::KeyWrite,
+    plan::SnapshotFile,
     value::{
         key::Key,
         put_back::{Origin, PutBack, REQUEST, size_in_a_request},
@@ -32,16 +33,14 @@ struct Tally {
 }
 
 impl<W: World> Run<'_, W> {
-    /// From then on, the run is that of a new stack which gets the keys of the saved snapshot.
+    /// From then on, the run is that of a new stack which gets the keys of a snapshot.
     pub(super) async fn forget_cluster(&mut self) -> Result<(), Halt> {
-        let run = self.journal.run.as_mut();
-        let Some((saved, intended)) = run.and_then(|run| Some((run.snapshot.clone()?, &mut run.intended)))
-        else {
-            return Err(Halt::because("no snapshot was saved to take the keys from"));
-        };
-        let origin = Origin::Snapshot { sha256: saved.sha256, path: saved.path };
-        intended.put_back.iter_mut().for_each(|keys| keys.origin = origin.clone());
-        intended.restore = None;
+        let SnapshotFile { sha256, path } = self.to_restore()?;
+        let origin = Origin::Snapshot { sha256, path };
+        if let Some(run) = &mut self.journal.run {
+            run.intended.put_back.iter_mut().for_each(|keys| keys.origin = origin.clone());
+            run.intended.restore = None;
+        }
         self.journal = std::mem::take(&mut self.journal).without_cluster();
         self.write_journal().await
     }

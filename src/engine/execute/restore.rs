@@ -13,7 +13,10 @@ use crate::{
     plan::{Expects, Plan, SnapshotFile},
     value::object::{Object, ObjectKey},
     world::{
-        observed::{Conflict, DormantCluster, journal::BootstrapRecord},
+        observed::{
+            Conflict, DormantCluster,
+            journal::{BootstrapRecord, Snapshot, Source},
+        },
         rules::{
             leftovers::abandons_restore,
             restorer::{Progress, Task, is_of_use, progress},
@@ -115,6 +118,20 @@ impl<W: World> Run<'_, W> {
         })
     }
 
+    /// The snapshot that the run was asked for, or else the one that it has saved.
+    pub(super) fn to_restore(&self) -> Result<SnapshotFile, Halt> {
+        let run = self.journal.run.as_ref();
+        match (
+            run.and_then(|run| Some(run.intended.restore.clone()?.source)),
+            run.and_then(|run| run.snapshot.clone()),
+        ) {
+            (Some(Source::Snapshot { sha256, path, .. }), _) | (_, Some(Snapshot { sha256, path, .. })) => {
+                Ok(SnapshotFile { sha256, path })
+            }
+            _ => Err(Halt::because("no snapshot was saved to restore")),
+        }
+    }
+
     /// Restores the snapshot, unless that is done.
     pub(super) async fn restore(
         &mut self,
@@ -122,11 +139,7 @@ impl<W: World> Run<'_, W> {
         claim: &Object,
         pod: &Object,
     ) -> Result<(), Halt> {
-        let saved = self.journal.run.as_ref().and_then(|run| run.snapshot.clone());
-        let saved = saved.map(|saved| SnapshotFile { sha256: saved.sha256, path: saved.path });
-        let Some(file) = snapshot.cloned().or(saved) else {
-            return Err(Halt::because("no snapshot was saved to restore"));
-        };
+        let file = snapshot.cloned().map_or_else(|| self.to_restore(), Ok)?;
         if self.restored(&file.sha256).await?.is_none() {
             self.claim_exists(claim).await?;
             let mut pod = for_snapshot(pod.clone(), &file.sha256);

@@ -8,11 +8,15 @@ use crate::{
 
 /// As whole lines. A command has one to itself, however long: it is meant to be copied.
 pub fn remedy(remedy: &Remedy, target: &str, style: Style) -> String {
+    labelled("Next: ", remedy, target, style)
+}
+
+fn labelled(label: &str, remedy: &Remedy, target: &str, style: Style) -> String {
     // kubectl connects with the same flags.
     let flags = [" --context ", " --kubeconfig "].iter().find_map(|flag| target.find(flag));
     let (file, connection) = target.split_at(flags.unwrap_or(target.len()));
     let command = |command: String, purpose: &str| {
-        format!("Next: {}\n{}\n", plain(&command), style.wrap("      ", 6, purpose))
+        format!("{label}{}\n{}\n", plain(&command), style.wrap("      ", 6, purpose))
     };
     let words = |first: &str, text: &str| style.line(first, 6, &with_stack(text, target));
     match remedy {
@@ -34,9 +38,16 @@ pub fn remedy(remedy: &Remedy, target: &str, style: Style) -> String {
                 true => ("the stack file or the chart's values", "apply that"),
                 false => (file, "run `status` again"),
             };
-            words("Next: ", &format!("in {file}, set {}, because {purpose}. Then {then}", set.join(" and ")))
+            words(label, &format!("in {file}, set {}, because {purpose}. Then {then}", set.join(" and ")))
         }
-        Remedy::ByHand { what } => words("Next: ", what),
+        Remedy::ByHand { what } => words(label, what),
+        Remedy::Choose { what, choices } => {
+            let each = (1..)
+                .zip(choices)
+                .map(|(number, one)| labelled(&format!("{number:>4}. "), one, target, style));
+            words(label, &format!("choose the data to continue with, because {what}"))
+                + &each.collect::<String>()
+        }
         Remedy::NoCopy { what } => words(&style.bad("No copy of the data is left: "), what),
     }
 }

@@ -4,8 +4,11 @@
 //! quorum has lost its data, there is no way back but the snapshot of a survivor, or an older one.
 
 use crate::{
-    plan::{Blocked, Code, Command, Ending, Intent, model::given::Given},
-    value::{member::quorum, repair::Repair},
+    plan::{Blocked, Code, Command, Ending, Intent, data::way_back, model::given::Given},
+    value::{
+        member::{Role, quorum},
+        repair::Repair,
+    },
     world::{
         observed::journal::Replaced,
         roster::{Known, Roster},
@@ -41,13 +44,37 @@ pub fn warning(given: Given<'_>) -> Option<String> {
     })
 }
 
-/// How such a cluster gets the keys of a snapshot.
-pub fn starting_over(snapshot: &str) -> String {
-    format!(
-        "start over with {}, and {}; without `--restore`, the new cluster is empty",
-        Command::apply(Intent { end: Some(Ending::Destroy), skip_snapshot: true, ..Intent::default() }),
-        Command::restore(snapshot)
-    )
+/// Why no pod may be given up yet.
+pub fn unsaved(Given { desired, roster, .. }: Given<'_>) -> Option<Blocked> {
+    let answers =
+        roster.members().filter_map(Known::answer).filter(|status| status.role == Role::Voter).count();
+    let is_unread = |known: &&Known<'_>| {
+        known.has_data_in_pod() && known.answer().is_none() && known.pod.is_some_and(|pod| !pod.terminating)
+    };
+    // Every acknowledged write is on one member of any quorum.
+    let name = &roster.members().find(is_unread).filter(|_| answers < quorum(roster.voters()))?.name;
+    Some(Blocked::because(
+        Code::CannotRecover,
+        format!("{name} does not answer, and its pod may have newer data than any other copy"),
+        format!(
+            "keep the pod of {name}, and bring the member back. Only to give its data up, run `kubectl -n {} delete pod {name}`",
+            desired.names.namespace
+        ),
+    ))
+}
+
+/// How such a cluster continues if no member answers.
+pub fn starting_over(given @ Given { desired, observed, .. }: Given<'_>) -> String {
+    let help =
+        unsaved(given).and_then(|reason| reason.help).or_else(|| way_back::help(desired, &observed.live));
+    help.unwrap_or_else(|| {
+        format!(
+            "{}. If you have one elsewhere, use {}. For an empty cluster, start over with {}",
+            observed.live.snapshots.describe_none(),
+            Command::restore_any(),
+            Command::apply(Intent { end: Some(Ending::Destroy), skip_snapshot: true, ..Intent::default() })
+        )
+    })
 }
 
 /// Why a cluster without a quorum will never have one again.
@@ -66,15 +93,13 @@ pub fn beyond_repair(given: Given<'_>) -> Option<Blocked> {
     }
     let names: Vec<&str> = lost.iter().map(|known| known.name.as_str()).collect();
     let help = match roster.newest_voter() {
+        Some(known) if let Some(more) = way_back::has_more(given, known.answer()?.revision) => more.help?,
         Some(known) => format!(
             "keep the pod of {}: {} saves its data, and starts a new cluster with the keys",
             known.name,
             Command::recover()
         ),
-        None => {
-            let newest = given.observed.live.snapshots.to_restore(given.recorded);
-            starting_over(newest.map_or("SNAPSHOT", |newest| &newest.path))
-        }
+        None => starting_over(given),
     };
     Some(Blocked::because(
         Code::DataGone,

@@ -47,9 +47,7 @@ pub use larger::too_small;
 use lost::is_mostly_lost;
 
 use recover::describe_remains;
-pub use recover::{
-    Remains, newest_snapshot, recovery_advice, remains, remains_on_request, snapshot_to_restore,
-};
+pub use recover::{Remains, recovery_advice, remains, remains_on_request};
 pub use saving::{already_saved, are_exclusive, saves_again, to_rescue};
 use staging::largest_database;
 pub use staging::{Delivery, recovering_pod, restoring_pod, snapshot_pods};

@@ -3,15 +3,16 @@
 use crate::{
     desired::Desired,
     plan::{
-        Command,
+        data::way_back,
         model::{facts::recorded_cluster, given::Given},
     },
-    world::observed::{KnownSnapshot, Live, Lookup},
+    world::observed::{EMPTY_REVISION, KnownSnapshot, Live, Lookup},
 };
 
-/// The snapshot that would bring it back.
-pub fn snapshot<'a>(desired: &Desired, live: &'a Live) -> Option<&'a KnownSnapshot> {
-    live.snapshots.to_restore(None).filter(|_| is_absent(desired, live))
+/// The backup with the last write.
+pub fn snapshot(desired: &Desired, live: &Live) -> Option<KnownSnapshot> {
+    let choices = is_absent(desired, live).then(|| way_back::judge(desired, live).choices)?;
+    choices.into_iter().find(|one| one.revision > EMPTY_REVISION)
 }
 
 fn is_absent(desired: &Desired, live: &Live) -> bool {
@@ -28,18 +29,13 @@ pub fn warning(given: Given<'_>) -> Option<String> {
     if given.restore.is_some() || given.intended.put_back.is_some() || !is_absent(desired, live) {
         return None;
     }
-    let found = snapshot(desired, live).map(|newest| {
-        format!(
-            "this plan creates an EMPTY cluster, but there are snapshots of an earlier one; the newest has \
-             {newest}. To get that data back, use {}",
-            Command::restore(&newest.path)
-        )
-    });
-    let unread =
-        live.snapshots.unread.as_ref().map(|unread| format!("If this stack existed before: {unread}"));
-    match (found, unread) {
-        (Some(found), Some(unread)) => Some(format!("{found}. {unread}")),
-        (None, Some(unread)) => Some(format!("this plan creates an empty cluster. {unread}")),
-        (found, None) => found,
-    }
+    Some(match snapshot(desired, live).and_then(|_| way_back::help(desired, live)) {
+        Some(help) => format!(
+            "this plan creates an EMPTY cluster, but there are snapshots of an earlier one. To get that data back, {help}"
+        ),
+        None => format!(
+            "this plan creates an empty cluster. If this stack existed before: {}",
+            live.snapshots.unread.as_ref()?
+        ),
+    })
 }

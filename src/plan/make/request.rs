@@ -10,7 +10,7 @@ use crate::{
         approval::resolve::{self, Resolved},
         check,
         compare::{self, Comparison},
-        data::{encryption, restore},
+        data::{encryption, restore, way_back},
         empty::empty,
         members::{evidence, membership::Moves, protect},
         model::{given::Given, removal::Removal},
@@ -124,6 +124,7 @@ impl Parts<'_> {
         }
         warnings.extend(evidence::warnings(roster));
         warnings.extend(protect::exposed_pods(&inputs));
+        warnings.extend(way_back::warnings(given));
         warnings.extend(encryption::warning(given));
         warnings.extend(new_defaults::dangers(desired));
         warnings.extend(new_defaults::waiting(desired));

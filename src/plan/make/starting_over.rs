@@ -1,7 +1,7 @@
-//! The recovery of a cluster whose members keep their data in their pods.
+//! The recovery of a cluster whose members keep their data in their pods: from its survivors, or from a backup.
 //!
 //! ```text
-//! save the survivors · take the Service away · stop · forget the cluster · create one with the saved keys
+//! save the survivors · take the Service away · stop · forget the cluster · create one with the keys
 //! ```
 //!
 //! There is no volume to restore onto, so the last part is the plan for a new stack with `--restore`. It is
@@ -14,21 +14,13 @@ use crate::{
     desired::{Desired, with_replicas},
     plan::{
         Action, Blocked, Code, Cost, Expects, Intent, Plan, Precondition, Restore, Step, Wait,
-        data::{
-            lost_in_pods,
-            restore::{self, stalled},
-            snapshot::Snapshot,
-        },
+        data::{lost_in_pods, restore::stalled, snapshot::Snapshot, way_back},
         members::{cluster_health, evidence},
         model::{blocked::saves, given::Given},
         objects::between_moves::settled,
         ownership::field_owner,
     },
-    value::{
-        limit,
-        member::{Role, quorum},
-        object::ObjectKey,
-    },
+    value::{limit, member::Role, object::ObjectKey},
     world::{
         observed::{
             Intended, Journal, Lookup, Members, Observed,
@@ -41,44 +33,57 @@ use crate::{
 /// What is left of the request for such a stack.
 pub enum Recovery {
     /// All of it, or the part before the cluster is forgotten.
-    Due,
+    Due(Source),
     /// Only the new cluster, which an ordinary plan resumes.
     Begun,
 }
 
-/// `None` if the stack has volumes, or no recovery is requested.
-pub fn asked(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Recovery> {
-    let run = intent.unfinished_run(&observed.live).map(|run| &run.intended);
-    let is_resumed = intent.restore.is_none()
-        && run.is_some_and(|run| run.restore.as_ref().is_some_and(Restored::is_recovery));
-    if !desired.names.data_in_pods
-        || intent.scope.is_some()
-        || !is_resumed && intent.restore != Some(Restore::Survivors)
-    {
+/// `None` if the stack has volumes, or its cluster is not to be replaced.
+pub fn asked(desired: &Desired, observed: &Observed, intent: &Intent, now: Timestamp) -> Option<Recovery> {
+    if !desired.names.data_in_pods || intent.scope.is_some() {
         return None;
+    }
+    let (run, roster) = (
+        intent.unfinished_run(&observed.live).map(|run| &run.intended),
+        Roster::of(&desired.names, observed),
+    );
+    let is_lost = || {
+        !roster.has_quorum()
+            && may_be_given_up(Given::new(desired, observed, &roster, &Intended::default(), now))
+    };
+    match intent.restore.clone() {
+        None => return Some(Recovery::Due(run?.restore.clone()?.source)),
+        Some(Restore::Snapshot { path, sha256, contents, .. }) if intent.prefix.is_none() && is_lost() => {
+            return Some(Recovery::Due(Source::Snapshot { sha256, path, contents }));
+        }
+        Some(Restore::Survivors) => {}
+        Some(_) => return None,
     }
     // Once it has the keys, the new cluster can be lost like any other.
     let is_new = |run: &Intended| {
         run.restore.is_none()
             && run.put_back.as_ref().is_some_and(|keys| keys.cluster_id.is_none())
-            && (!run.keys_are_back || Roster::of(&desired.names, observed).has_quorum())
+            && (!run.keys_are_back || roster.has_quorum())
     };
-    Some(if run.is_some_and(is_new) { Recovery::Begun } else { Recovery::Due })
+    Some(if run.is_some_and(is_new) { Recovery::Begun } else { Recovery::Due(Source::Survivors) })
 }
 
-pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, now: Timestamp) -> Plan {
+pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, source: Source, now: Timestamp) -> Plan {
     let (live, roster) = (&observed.live, &Roster::of(&desired.names, observed));
     let emptied = emptied(desired, observed);
-    let restore = Some(Restore::unread("the saved snapshot".to_owned()));
+    let restore = Some(match source.clone() {
+        Source::Snapshot { sha256, path, contents } => Restore::Snapshot { path, sha256, bytes: 0, contents },
+        _ => Restore::unread("the saved snapshot".to_owned()),
+    });
     let of_new_stack = Intent { restore, ..intent.clone() };
     let mut plan = changing::plan(Request::resolve(desired, &emptied, &of_new_stack, now), Snapshot::Skipped);
-    plan.intended.restore = Some(Restored { source: Source::Survivors, instead_of: None, old_version: None });
+    plan.intended.restore = Some(Restored { source, instead_of: None, old_version: None });
     let run = intent.unfinished_run(live).filter(|run| run.intended.restore.is_some() && live.has_snapshot);
     plan.saved = run.and_then(|run| run.snapshot.clone());
     let given = Given::new(desired, observed, roster, &plan.intended, now);
     let saved = plan.saved.as_ref().map(|saved| saved.revision);
-    let (refusal, first) =
-        (refused(given, saved).or_else(|| loses_more(given, saved)), first_steps(given, saved));
+    let (refusal, first) = (refused(given).or_else(|| loses_more(given, saved)), first_steps(given, saved));
+    plan.warnings.extend(way_back::warnings(given));
     plan.blocked.extend(refusal);
     plan.steps.splice(..0, first);
     plan.warnings.push(WHAT_IS_LOST.to_owned());
@@ -89,7 +94,7 @@ pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, now: Timest
 }
 
 const WHAT_IS_LOST: &str = "only keys come back, at most 256 MiB of them: no leases, and no users but those of the stack \
-                            file. The saved snapshot has those too, and can also be restored into a stack with volumes";
+                            file. The snapshot has those too, and can also be restored into a stack with volumes";
 
 /// The objects that are deleted and created again. Without its Service, no client finds the new cluster empty.
 fn gone(desired: &Desired) -> [ObjectKey; 3] {
@@ -113,53 +118,35 @@ fn emptied(desired: &Desired, observed: &Observed) -> Observed {
     emptied
 }
 
-/// Why the cluster may not be given up. `saved` is the revision that an interrupted run has saved.
-fn refused(given @ Given { roster, .. }: Given<'_>, saved: Option<i64>) -> Option<Blocked> {
+/// Why the cluster may not be given up.
+fn refused(given @ Given { roster, .. }: Given<'_>) -> Option<Blocked> {
     let cannot = |reason: &str, help: String| Some(Blocked::because(Code::CannotRecover, reason, help));
     if roster.has_quorum() {
         let help = "`status` shows each member. `--abandon` drops a recovery that did not finish".to_owned();
         return cannot("the cluster has a quorum, so there is nothing to recover", help);
     }
-    let may_be_given_up = lost_in_pods::beyond_repair(given).is_some()
-        || stalled::recoverable_from(roster).is_some_and(|from| from <= given.now);
-    if !may_be_given_up {
+    if !may_be_given_up(given) {
         let help = "once they reach each other, the cluster recovers by itself".to_owned();
         return stalled::too_early(given).or_else(|| cannot("enough members still have their data", help));
     }
-    if roster.newest_voter().is_none() && saved.is_none() {
-        let reason = "no member answers, and the data in their pods cannot be read in any other way";
-        return cannot(reason, lost_in_pods::starting_over("SNAPSHOT"));
-    }
-    None
+    lost_in_pods::unsaved(given)
 }
 
-/// Why the new cluster would have less than there is now. The pods take their data with them.
-fn loses_more(Given { desired, observed, roster, .. }: Given<'_>, saved: Option<i64>) -> Option<Blocked> {
-    let answers = || roster.members().filter_map(Known::answer).filter(|status| status.role == Role::Voter);
-    let is_unread = |known: &&Known<'_>| {
-        known.has_data_in_pod() && known.answer().is_none() && known.pod.is_some_and(|pod| !pod.terminating)
+fn may_be_given_up(given: Given<'_>) -> bool {
+    lost_in_pods::beyond_repair(given).is_some()
+        || stalled::recoverable_from(given.roster).is_some_and(|from| from <= given.now)
+}
+
+/// Why the members' own data will not do. `saved` is the revision that an interrupted run has saved.
+fn loses_more(given @ Given { roster, intended, .. }: Given<'_>, saved: Option<i64>) -> Option<Blocked> {
+    intended.restore.as_ref().filter(|restored| restored.is_recovery())?;
+    let answers = roster.members().filter_map(Known::answer).filter(|status| status.role == Role::Voter);
+    let Some(best) = answers.map(|status| status.revision).chain(saved).max() else {
+        let reason = "no member answers, and the data in their pods cannot be read in any other way";
+        return Some(Blocked::because(Code::CannotRecover, reason, lost_in_pods::starting_over(given)));
     };
-    // Every acknowledged write is on one member of any quorum.
-    if let Some(known) =
-        roster.members().find(is_unread).filter(|_| answers().count() < quorum(roster.voters()))
-    {
-        let reason =
-            format!("{} does not answer, and its pod may have newer data than the others", known.name);
-        let help = format!(
-            "bring it back: `etcdctl-stack status FILE` shows why it is down. To give its data up, run `kubectl -n {} delete pod {}`",
-            desired.names.namespace, known.name
-        );
-        return Some(Blocked::because(Code::CannotRecover, reason, help));
-    }
-    let best = answers().map(|status| status.revision).chain(saved).max()?;
-    if let Some(newest) = restore::newest_snapshot(desired, &observed.live).filter(|it| it.revision > best) {
-        let reason =
-            format!("what the members have left is at revision {best}, but a backup has more: {newest}");
-        return Some(Blocked::because(
-            Code::SnapshotIsNewer,
-            reason,
-            lost_in_pods::starting_over(&newest.path),
-        ));
+    if let Some(reason) = way_back::has_more(given, best) {
+        return Some(reason);
     }
     let known = roster.newest_voter()?;
     limit::OLD_KEYS.admit(known.answer()?.db_size_in_use.unsigned_abs()).err().map(|exceeded| {
@@ -188,7 +175,8 @@ fn first_steps(
     };
     let ordinals = Vec::from_iter(given.ordinals(can_send));
     if !ordinals.is_empty() {
-        let title = format!("save a snapshot of {}, and use the newest", members(&ordinals).join(", "));
+        let then = if way_back::source(intended).is_some() { "verify it" } else { "use the newest" };
+        let title = format!("save a snapshot of {}, and {then}", members(&ordinals).join(", "));
         steps.push(Step::new(title, vec![Action::SaveSurvivors { ordinals }]));
     }
     let pods = Vec::from_iter(given.ordinals(|known| known.pod.is_some()));

@@ -12,7 +12,10 @@ use crate::{
 };
 
 /// Volumes that may have the data, although no claim of this cluster leads to them.
-pub fn unread_volumes(Given { roster, .. }: Given<'_>) -> String {
+pub fn unread_volumes(Given { desired, roster, .. }: Given<'_>) -> String {
+    if desired.names.data_in_pods || roster.has_quorum() {
+        return String::new();
+    }
     // A member that has started on a claim has shown what is there.
     let is_unread = |known: &&Known<'_>| {
         known.claim.is_some_and(|claim| claim.phase == "Bound")

@@ -1,9 +1,9 @@
 //! Clusters that will not serve again as they are, and whose data is one mistake from being lost.
 
-use super::{Remedy, Tried};
+use super::{Remedy, Tried, choices, describe};
 use crate::{
     plan::{
-        Intent, Restore,
+        Code, Intent, Restore,
         data::{lost_in_pods, restore},
         model::given::Given,
     },
@@ -44,19 +44,26 @@ fn on_held_claims(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
 fn in_pods(given: Given<'_>) -> Option<Remedy> {
     let reason = lost_in_pods::beyond_repair(given)?;
     let recover = Tried::with(given, Intent { restore: Some(Restore::Survivors), ..Intent::default() });
-    Some(match given.roster.newest_voter() {
-        Some(Known { name, .. }) if recover.plan.is_applicable() => recover.advise(&format!(
-            "saves the data of {name}, which is lost with its pod, and starts a new cluster with the keys"
-        )),
-        Some(Known { name, .. }) => Remedy::Save {
+    if let Some(unsaved) = lost_in_pods::unsaved(given) {
+        return Some(Remedy::ByHand { what: describe(&unsaved) });
+    }
+    let refusal = recover.plan.blocked.first().cloned();
+    match given.roster.newest_voter() {
+        None => choices::going_back(given).or(Some(Remedy::ByHand { what: reason.help? })),
+        Some(_) if recover.plan.blocked.iter().any(|reason| reason.is(Code::SnapshotIsNewer)) => {
+            choices::going_back(given)
+        }
+        Some(Known { name, .. }) if let Some(refusal) = refusal => Some(Remedy::Save {
             member: name.clone(),
-            purpose: format!(
-                "saves the data that is left, because this cluster cannot recover. Then {}",
-                lost_in_pods::starting_over(&format!("{name}.db"))
-            ),
-        },
-        None => Remedy::ByHand { what: reason.help? },
-    })
+            purpose: format!("saves the data that is left. `--recover` is blocked: {}", describe(&refusal)),
+        }),
+        Some(Known { name, .. }) => {
+            let purpose = format!(
+                "saves the data of {name}, which is lost with its pod, and starts a new cluster with the keys"
+            );
+            Some(choices::or_backups(given, recover, &purpose))
+        }
+    }
 }
 
 /// Too many members cannot start on their full volumes, which cannot grow. A recovery can give them larger ones.

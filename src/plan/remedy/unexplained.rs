@@ -141,7 +141,8 @@ fn otherwise(given: Given<'_>, from: jiff::Timestamp, recover: &Tried) -> String
     let command = Command::apply(recover.intent.clone());
     if recover.plan.is_applicable() {
         return format!(
-            ". If that cannot be done, {command} continues with the newest data that the members have"
+            ". If that cannot be done, {command} continues with the newest data that the members have{}",
+            super::choices::left_out(given)
         );
     }
     let later = (from > given.now).then(|| recovery(Given { now: from, ..given }));

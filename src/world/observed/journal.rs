@@ -27,7 +27,7 @@ use crate::value::{
     certificate::Side,
     field::Owned,
     member::{Contents, DataPlace, Id},
-    object::ObjectKey,
+    object::{Kind, ObjectKey},
     point,
     put_back::PutBack,
 };
@@ -339,6 +339,14 @@ pub struct Intended {
 }
 
 impl Intended {
+    /// Whether a person chooses which data the stack continues with: by a restore of all of it, by a recovery,
+    /// or by adopting volumes that a backup tool has restored.
+    pub(crate) fn chooses_data(&self) -> bool {
+        self.restore.is_some()
+            || self.put_back.as_ref().is_some_and(|keys| keys.prefix.0.is_empty())
+            || self.adopt.iter().any(|one| one.object.kind == Kind::PersistentVolumeClaim)
+    }
+
     /// Whether both request the same operations, ignoring the snapshot's path.
     pub fn is_same(&self, other: &Intended) -> bool {
         let anywhere = |mut intended: Intended| {

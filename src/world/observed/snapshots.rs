@@ -39,21 +39,6 @@ pub struct KnownSnapshot {
 }
 
 impl Snapshots {
-    /// The one of this cluster that has the most writes. Revisions of two clusters cannot be compared.
-    pub fn newest_of(&self, cluster: Id) -> Option<&KnownSnapshot> {
-        let of_it = self.found.iter().filter(|one| one.cluster_id == cluster);
-        of_it.max_by_key(|one| (one.revision, one.saved_at))
-    }
-
-    /// The one to go back to: of this cluster, or else of the last one that had any data. An empty
-    /// cluster may have taken the place of a lost one.
-    pub fn to_restore(&self, cluster: Option<Id>) -> Option<&KnownSnapshot> {
-        let has_data = |one: &&KnownSnapshot| one.revision > EMPTY_REVISION;
-        let last = || self.found.iter().filter(has_data).max_by_key(|one| one.saved_at);
-        let own = cluster.and_then(|cluster| self.newest_of(cluster));
-        own.filter(has_data).or_else(|| self.newest_of(last()?.cluster_id)).or(own)
-    }
-
     /// Adds what another place has.
     pub(crate) fn add(&mut self, Snapshots { found, places, unread, ancestry }: Snapshots) {
         self.found.extend(found);
@@ -101,25 +86,5 @@ impl std::fmt::Display for KnownSnapshot {
             return write!(f, "revision {}, streamed {}", self.revision, to_the_second(self.saved_at));
         }
         write!(f, "revision {}, saved {}", self.revision, self.saved_at.strftime("%Y-%m-%d %H:%M UTC"))
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn an_empty_successor_does_not_hide_the_data_of_a_lost_cluster() {
-        let saved = |(cluster, revision, second): (u64, i64, i64)| KnownSnapshot {
-            path: format!("{cluster}-{revision}"),
-            cluster_id: Id(cluster),
-            revision,
-            saved_at: Timestamp::constant(second, 0),
-            bytes: 0,
-        };
-        let found = [(1, 900, 1), (2, 70, 2), (2, 50, 3), (3, 1, 4)].map(saved).into();
-        let all = Snapshots { found, ..Snapshots::default() };
-        let chosen = [None, Some(1), Some(3)].map(|id| all.to_restore(id.map(Id)).unwrap().path.as_str());
-        assert_eq!(chosen, ["2-70", "1-900", "2-70"]);
     }
 }

@@ -183,7 +183,7 @@ pub enum Action {
         patch: serde_json::Value,
     },
     /// Deletes the cluster from the journal, once its members and their data are gone. The snapshot that this
-    /// run has saved becomes the origin of the keys to put back.
+    /// run restores becomes the origin of the keys to put back.
     ForgetCluster,
     /// Deletes a removed member's entry from the journal.
     ForgetMember {

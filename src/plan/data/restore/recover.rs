@@ -11,24 +11,19 @@ use super::{
     pending, stalled,
 };
 use crate::{
-    desired::Desired,
     plan::{
         Blocked, Code, Command,
-        model::{
-            blocked::saves,
-            facts::{is_scaled_to_zero, recorded_cluster},
-            given::Given,
-        },
+        data::way_back,
+        model::{blocked::saves, facts::is_scaled_to_zero, given::Given},
         trust::lost_authority,
     },
     value::member::quorum,
     world::{
         observed::{
-            Journal, KnownSnapshot, Live, Observed,
+            Journal, Observed,
             journal::{Restored, Source},
         },
         roster::{Known, claims_of},
-        rules::snapshots::{Wanting, wanting},
     },
 };
 
@@ -93,19 +88,8 @@ fn remains_of(given: Given<'_>, is_given_up: bool) -> Result<Remains, Blocked> {
     }
     let known = answering.iter().filter_map(|known| Some(known.answer()?.revision));
     let best = known.chain(intended.read.values().flatten().copied()).chain(rescued(given)).max();
-    let newest = newest_snapshot(desired, live);
-    match (wanting(best, newest.map(|one| one.revision)), newest) {
-        (Some(Wanting::Older(best)), Some(newest)) => Err(Blocked::because(
-            Code::SnapshotIsNewer,
-            format!(
-                "what the members have left is at revision {best}, but {} has more: {newest}",
-                if newest.is_log() { "the change log" } else { "a snapshot" }
-            ),
-            format!(
-                "go back to it with {}. If it is damaged, move it away and plan again",
-                Command::restore(&newest.path)
-            ),
-        )),
+    match best.and_then(|best| way_back::has_more(given, best)) {
+        Some(reason) => Err(reason),
         _ if answering.is_empty() && volumes.is_empty() => Err(data_gone(given, &all)),
         _ => Ok(remains),
     }
@@ -209,27 +193,14 @@ fn data_gone(given: Given<'_>, all: &[&Known<'_>]) -> Blocked {
         [only] => format!("{}, the only member, has lost its data", only.name),
         _ => format!("all {} members have lost their data ({})", all.len(), names(all)),
     };
-    let help = where_saved(given).unwrap_or_else(|| match snapshot_to_restore(desired, live) {
-        Some(one) => {
-            format!("go back to {} ({one}) with {}", one.as_the_newest(), Command::restore(&one.path))
-        }
-        None => format!(
+    let help = where_saved(given).or_else(|| way_back::help(desired, live)).unwrap_or_else(|| {
+        format!(
             "{}. If you have one elsewhere, go back to it with {}",
             live.snapshots.describe_none(),
             Command::restore_any()
-        ),
+        )
     });
     Blocked::because(Code::DataGone, reason, help)
-}
-
-/// The newest snapshot of the recorded cluster.
-pub fn newest_snapshot<'a>(desired: &Desired, live: &'a Live) -> Option<&'a KnownSnapshot> {
-    live.snapshots.newest_of(recorded_cluster(desired, live).ok()??)
-}
-
-/// The same, or else one of an earlier cluster.
-pub fn snapshot_to_restore<'a>(desired: &Desired, live: &'a Live) -> Option<&'a KnownSnapshot> {
-    live.snapshots.to_restore(recorded_cluster(desired, live).ok()?)
 }
 
 /// The revision that an interrupted recovery has saved.
@@ -281,14 +252,13 @@ pub(super) fn describe_remains(given: Given<'_>) -> String {
             .or(*intended.read.get(&known.name).unwrap_or(&None))?;
         Some(format!("; {} is at revision {revision}", known.name))
     };
-    let snapshot = newest_snapshot(desired, live).map(|one| format!("; {} has {one}", one.as_the_newest()));
+    let snapshot =
+        way_back::of_members(desired, live).map(|one| format!("; {} has {one}", one.as_the_newest()));
     let stranded: Vec<&Known<'_>> = roster.members().filter(|known| known.is_stranded()).collect();
     let skipped = (!stranded.is_empty()).then(|| {
         format!("; no node can reach the volume of {}, which may have newer data", names(&stranded))
     });
-    let unread =
-        live.snapshots.unread.as_ref().map(|unread| format!("; a snapshot may be newer, as {unread}"));
-    roster.members().filter_map(revision).chain(snapshot).chain(unread).chain(skipped).collect()
+    roster.members().filter_map(revision).chain(snapshot).chain(skipped).collect()
 }
 
 /// What to do about a cluster without a quorum that will never have one again.

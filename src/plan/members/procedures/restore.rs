@@ -12,7 +12,7 @@ use crate::{
     plan::{
         Action, Cost, Expects, NewestSnapshot, Precondition, SnapshotFile, Step,
         actions::{Inputs, bare_claim, claim_uid, same_managers, uid, window},
-        data::restore,
+        data::way_back,
         model::facts::data_folder,
         objects::between_moves::with_cluster_id,
     },
@@ -127,7 +127,7 @@ fn read(inputs: &Inputs<'_>, left: &Restoring, has_pods: bool) -> Step {
         )
     };
     let pods: BTreeMap<String, Object> = left.to_read.iter().map(pod).collect();
-    let newest = restore::newest_snapshot(desired, live);
+    let newest = way_back::of_members(desired, live);
     let newest = newest.map(|one| NewestSnapshot { path: one.path.clone(), revision: one.revision });
     let names = pods.keys().cloned().collect::<Vec<_>>().join(", ");
     let title = match (pods.len(), left.has_survivors) {

@@ -1,0 +1,98 @@
+//! What a plan makes of the judge's verdict on the backups.
+
+use crate::{
+    desired::Desired,
+    plan::{
+        Blocked, Code, Command,
+        model::{facts::recorded_cluster, given::Given},
+    },
+    value::{member::Id, put_back::Origin},
+    world::{
+        observed::{Intended, Journal, KnownSnapshot, Live, journal::Source},
+        roster::Known,
+        rules::way_back::{Judge, only_in},
+    },
+};
+
+fn cluster(desired: &Desired, live: &Live) -> Option<Id> {
+    recorded_cluster(desired, live).ok()?
+}
+
+pub fn judge<'a>(desired: &Desired, live: &'a Live) -> Judge<'a> {
+    let run = live.journal.found().and_then(Journal::unfinished).filter(|run| run.intended.restore.is_some());
+    // The names of snapshots have whole seconds.
+    let rescued = run.and_then(|run| jiff::Timestamp::from_second(run.changing_since().as_second()).ok());
+    Judge::knowing(&live.snapshots, cluster(desired, live), rescued)
+}
+
+/// The backup with the most of the members' own history.
+pub fn of_members(desired: &Desired, live: &Live) -> Option<KnownSnapshot> {
+    judge(desired, live).of_cluster(cluster(desired, live)?).cloned()
+}
+
+/// Refuses to continue with the members' data at this revision, if a backup has that and more.
+pub fn has_more(Given { desired, observed, .. }: Given<'_>, best: i64) -> Option<Blocked> {
+    let newest = of_members(desired, &observed.live).filter(|one| one.revision > best)?;
+    let what = if newest.is_log() { "the change log" } else { "a snapshot" };
+    Some(Blocked::because(
+        Code::SnapshotIsNewer,
+        format!("what the members have left is at revision {best}, but {what} has more: {newest}"),
+        format!("{}. If it is damaged, move it away and plan again", help(desired, &observed.live)?),
+    ))
+}
+
+/// How to go back, in a sentence; `None` without a backup.
+pub fn help(desired: &Desired, live: &Live) -> Option<String> {
+    let judge = judge(desired, live);
+    let each = judge
+        .choices
+        .iter()
+        .map(|one| format!("use {} for {}", Command::restore(&one.path), judge.describe(one)));
+    let all = each.reduce(|one, other| format!("{one}. Or {other}"))?;
+    Some(judge.question().map_or(all.clone(), |why| format!("choose, because {why}: {all}")))
+}
+
+/// The backups that may have writes which the members lack. Volumes are compared once a run has read them.
+pub fn beyond_members(Given { desired, observed, roster, .. }: Given<'_>) -> Vec<KnownSnapshot> {
+    let best = roster.members().filter_map(Known::answer).map(|status| status.revision).max();
+    let revision = best.filter(|_| roster.has_quorum()).unwrap_or(i64::MAX);
+    let cluster = cluster(desired, &observed.live).unwrap_or(Id(0));
+    judge(desired, &observed.live).beyond(cluster, revision).into_iter().cloned().collect()
+}
+
+/// The snapshot or the point that takes the place of all data.
+pub fn source(intended: &Intended) -> Option<&str> {
+    let keys = intended.put_back.as_ref().filter(|keys| keys.prefix.0.is_empty()).map(|keys| &keys.origin);
+    match (intended.restore.as_ref().map(|restored| &restored.source), keys) {
+        (Some(Source::Snapshot { path, .. }), _) | (None, Some(Origin::Snapshot { path, .. })) => Some(path),
+        _ => None,
+    }
+}
+
+/// What a plan gives up by choosing its data.
+pub fn warnings(given @ Given { desired, observed, intended, .. }: Given<'_>) -> Vec<String> {
+    if !intended.chooses_data() {
+        return Vec::new();
+    }
+    let (judge, beyond) = (judge(desired, &observed.live), beyond_members(given));
+    let left = match (source(intended), &intended.restore) {
+        (Some(path), _) => judge.left_out_by(path),
+        (_, Some(restored)) if !restored.is_recovery() => return Vec::new(),
+        _ => beyond.iter().collect(),
+    };
+    let left = only_in(&left).map(|writes| {
+        format!("this may leave out {writes}. Their backups stay, but are no longer advised: `etcdctl-stack backups FILE` lists them")
+    });
+    let accepts = if intended.restore.as_ref().is_some_and(|one| one.is_recovery()) {
+        ". `--allow-rollback` accepts that risk"
+    } else {
+        ""
+    };
+    let unread = observed
+        .live
+        .snapshots
+        .unread
+        .as_ref()
+        .map(|why| format!("a backup may have more, as {why}{accepts}"));
+    left.into_iter().chain(unread).collect()
+}

@@ -1,0 +1,55 @@
+//! Advice on which data to continue with. It is one command only if that loses no write which any copy has.
+
+use super::{Remedy, Tried, caveats};
+use crate::{
+    plan::{Intent, Restore, data::way_back, model::given::Given},
+    value::member::Contents,
+    world::{observed::KnownSnapshot, rules::way_back::only_in},
+};
+
+/// The way back if the members have nothing that the backups lack; `None` without a backup.
+pub fn going_back(given: Given<'_>) -> Option<Remedy> {
+    let judge = way_back::judge(given.desired, &given.observed.live);
+    let mut choices: Vec<Remedy> = judge.choices.iter().map(|one| restore(given, one, "")).collect();
+    match judge.question().filter(|_| !choices.is_empty()) {
+        Some(what) => Some(Remedy::Choose { what, choices }),
+        None => choices.pop(),
+    }
+}
+
+/// Advice to continue with the members' data, beside the backups that may have more.
+pub(super) fn or_backups(given: Given<'_>, tried: Tried, purpose: &str) -> Remedy {
+    let (beyond, unread) = (way_back::beyond_members(given), given.observed.live.snapshots.unread.as_ref());
+    if beyond.is_empty() && unread.is_none() {
+        return tried.advise(purpose);
+    }
+    let unread = unread.map(|why| format!(", as {why}")).unwrap_or_default();
+    let backups =
+        beyond.iter().map(|one| restore(given, one, ". Writes that only the members have are left out"));
+    Remedy::Choose {
+        what: format!("a backup may have writes that the members lack{unread}"),
+        choices: backups.chain([tried.advise(&format!("{purpose}{}", left_out(given)))]).collect(),
+    }
+}
+
+/// What the members may lack, as a sentence that follows another.
+pub fn left_out(given: Given<'_>) -> String {
+    let unread = given
+        .observed
+        .live
+        .snapshots
+        .unread
+        .as_ref()
+        .map(|_| "writes in backups that were not read".to_owned());
+    let writes = only_in(&way_back::beyond_members(given).iter().collect::<Vec<_>>()).or(unread);
+    writes.map(|writes| format!(". It may leave out {writes}")).unwrap_or_default()
+}
+
+fn restore(given: Given<'_>, one: &KnownSnapshot, caveat: &str) -> Remedy {
+    let KnownSnapshot { path, bytes, .. } = one.clone();
+    let restore = Restore::Snapshot { path, sha256: String::new(), bytes, contents: Contents::default() };
+    let tried = Tried::with(given, Intent { restore: Some(restore), ..Intent::default() });
+    let what = way_back::judge(given.desired, &given.observed.live).describe(one);
+    let (whose, volumes) = (caveats::another_cluster(given, one), caveats::unread_volumes(given));
+    tried.advise(&format!("goes back to {what}{caveat}{whose}{volumes}"))
+}
