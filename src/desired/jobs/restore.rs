@@ -39,6 +39,11 @@ const MANY: usize = 1_000_000_000;
 /// The pod that restores a snapshot for the first member. `former` is how many clusters the members
 /// have had.
 pub fn restore_pod(stack: &Stack, names: &Names, former: usize) -> Object {
+    restore_pod_past(stack, names, former, 0)
+}
+
+/// The same if clients may have seen revisions that are this far ahead of the snapshot's.
+pub fn restore_pod_past(stack: &Stack, names: &Names, former: usize, ahead: usize) -> Object {
     let (first, url) = (names.member(0), names.peer_url(0));
     let mut arguments =
         restoring(&received_file(), &format!("{DATA_MOUNT}/{}", restored_folder("$(POD_UID)")), &first, &url);
@@ -46,7 +51,8 @@ pub fn restore_pod(stack: &Stack, names: &Names, former: usize) -> Object {
     // with an error, so that clients read everything again.
     // A snapshot may be from before or after any earlier restore, so each skips more than all of them
     // have together.
-    let skipped = format!("--bump-revision={}", MANY * ((1 << former.clamp(1, 33)) - 1));
+    let billions = ((1 << former.clamp(1, 33)) - 1).max((ahead + MANY / 2).div_ceil(MANY));
+    let skipped = format!("--bump-revision={}", MANY * billions);
     let new_cluster = ["--initial-cluster-token=$(POD_UID)", &skipped, "--mark-compacted"];
     arguments.extend(new_cluster.map(str::to_owned));
     let mounts = json!([incoming(), { "name": "data", "mountPath": DATA_MOUNT }]);

@@ -144,6 +144,13 @@ fn action_hash(action: &Action) -> String {
     for place in ["/snapshot", "/keys/origin/snapshot"] {
         value.pointer_mut(place).and_then(Value::as_object_mut).map(|snapshot| snapshot.remove("path"));
     }
+    // How far a restore jumps depends on the backups that the machine can read.
+    if let Some(Value::Array(arguments)) = value.pointer_mut("/pod/body/spec/containers/0/args") {
+        let jumps = arguments
+            .iter_mut()
+            .filter(|one| one.as_str().is_some_and(|it| it.starts_with("--bump-revision=")));
+        jumps.for_each(|jump| *jump = json!("--bump-revision=1000000000"));
+    }
     for object in ["object", "claim"] {
         let Some(body) = value.get_mut(object).and_then(|object| object.get_mut("body")) else { continue };
         forget(body, "/metadata/annotations", CLUSTER_ID);

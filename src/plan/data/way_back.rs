@@ -1,12 +1,12 @@
 //! What a plan makes of the judge's verdict on the backups.
 
 use crate::{
-    desired::Desired,
+    desired::{Desired, restore_pod_past},
     plan::{
         Blocked, Code, Command,
         model::{facts::recorded_cluster, given::Given},
     },
-    value::{member::Id, put_back::Origin},
+    value::{member::Id, object::Object, put_back::Origin},
     world::{
         observed::{Intended, Journal, KnownSnapshot, Live, journal::Source},
         roster::Known,
@@ -95,4 +95,14 @@ pub fn warnings(given @ Given { desired, observed, intended, .. }: Given<'_>) ->
         .as_ref()
         .map(|why| format!("a backup may have more, as {why}{accepts}"));
     left.into_iter().chain(unread).collect()
+}
+
+/// The pod that restores this source, or else the members' data. It jumps past every revision that a backup has:
+/// a journal that is new does not know of earlier restores.
+pub fn restore_pod(desired: &Desired, live: &Live, source: Option<&str>) -> Object {
+    let judge = judge(desired, live);
+    let from = source.map_or_else(|| of_members(desired, live), |path| Some(judge.locate(path)?.1));
+    let highest = judge.lineage.copies.iter().map(|one| one.end.0).max().unwrap_or(0);
+    let ahead = usize::try_from(highest - from.map_or(0, |one| one.revision)).unwrap_or(0);
+    restore_pod_past(&desired.stack, &desired.names, live.journal.found().map_or(0, Journal::clusters), ahead)
 }

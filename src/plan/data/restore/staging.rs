@@ -5,7 +5,7 @@ use crate::{
     desired::{DISK, Desired, Staging, holder_claim, restore_pod, restorer, staged, with_disk},
     plan::{
         Blocked, Code, Intent, Restore,
-        data::keys,
+        data::{keys, way_back},
         model::{admission_help, facts::replicas, given::Given},
         objects::dry_runs::next_backup_pod,
     },
@@ -15,7 +15,7 @@ use crate::{
         shell::quoted,
     },
     world::{
-        observed::{Journal, Live, Observed, Proposal, journal::Source},
+        observed::{Live, Observed, Proposal, journal::Source},
         roster::{Known, Roster},
     },
 };
@@ -40,7 +40,11 @@ impl Delivery {
         let Given { desired, observed, roster, .. } = given;
         let serves = roster.has_quorum() || roster.serves_unseen();
         let is_snapshot = given.restore.is_some_and(|one| matches!(one.source, Source::Snapshot { .. }));
-        let staged = if serves && is_snapshot { staged_pod(desired, &observed.live, intent) } else { None };
+        let staged = if serves && is_snapshot {
+            staged_pod(desired, &observed.live, intent, way_back::source(given.intended))
+        } else {
+            None
+        };
         Delivery { staged, bytes: size(intent) }
     }
 
@@ -111,7 +115,7 @@ const STOP_FIRST: &str = "Or add `--stop-first`, which needs half the disk and t
 /// The pods for snapshots that the API server is asked about, each with the disk that it would request.
 pub fn snapshot_pods(desired: &Desired, live: &Live, intent: &Intent) -> Vec<Object> {
     let restoring = restoring_pod(desired, live, intent);
-    let staged = restoring.as_ref().and_then(|_| staged_pod(desired, live, intent));
+    let staged = restoring.as_ref().and_then(|_| staged_pod(desired, live, intent, None));
     let staged = staged.map(|pod| with_disk(pod, size(intent)));
     let claim = staged.as_ref().and_then(holder_claim);
     // The staged one either restores too, or has the snapshot on a volume that the other one reads.
@@ -151,7 +155,7 @@ fn size(intent: &Intent) -> u64 {
 }
 
 /// The pod that takes the snapshot first, if members may still be serving.
-fn staged_pod(desired: &Desired, live: &Live, intent: &Intent) -> Option<Object> {
+fn staged_pod(desired: &Desired, live: &Live, intent: &Intent, source: Option<&str>) -> Option<Object> {
     let (stack, names) = (&desired.stack, &desired.names);
     let runs = live.object(&names.stateful_set()).is_some_and(|set| replicas(set) > 0)
         && live.pods.found().is_some_and(|pods| pods.iter().any(|pod| pod.ready));
@@ -167,6 +171,6 @@ fn staged_pod(desired: &Desired, live: &Live, intent: &Intent) -> Option<Object>
         return None;
     }
     let class = claim.and_then(|claim| claim.class.clone()).or_else(|| stack.storage.class.clone());
-    let pod = restore_pod(stack, names, live.journal.found().map_or(0, Journal::clusters));
+    let pod = way_back::restore_pod(desired, live, source);
     Some(staged(pod, stack, names, &Staging { has_node, is_shared, class }))
 }

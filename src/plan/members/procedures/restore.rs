@@ -8,7 +8,7 @@ use super::{
     stop::StopAll,
 };
 use crate::{
-    desired::{FOLDER, Window, reading_pod, restore_pod},
+    desired::{FOLDER, Window, reading_pod},
     plan::{
         Action, Cost, Expects, NewestSnapshot, Precondition, SnapshotFile, Step,
         actions::{Inputs, bare_claim, claim_uid, same_managers, uid, window},
@@ -17,7 +17,7 @@ use crate::{
         objects::between_moves::with_cluster_id,
     },
     value::object::Object,
-    world::observed::{Journal, journal::Source},
+    world::observed::journal::Source,
 };
 
 /// A move of a restore, with what was left to do before it.
@@ -186,7 +186,7 @@ fn stage(left: &Restoring) -> Step {
 fn bring(inputs: &Inputs<'_>, left: &Restoring) -> Step {
     let (desired, names) = (inputs.desired, &inputs.desired.names);
     let (snapshot, file) = named(&left.restored.source);
-    let pod = restore_pod(&desired.stack, names, inputs.live.journal.found().map_or(0, Journal::clusters));
+    let pod = way_back::restore_pod(desired, inputs.live, way_back::source(inputs.intended));
     let title = format!("restore {file} into a new folder on the volume of {}", names.member(0));
     switch(inputs, left, &title, desired.claim_of(0).map(|claim| Action::Restore { snapshot, claim, pod }))
 }
