@@ -64,7 +64,7 @@ impl Source<'_> {
     }
 
     /// The same with a pod that has its disk. Without a file, the pod gets the snapshot by itself.
-    pub(super) async fn prove(
+    pub(crate) async fn prove(
         &self,
         pod: &Object,
         unsent: Option<&Path>,

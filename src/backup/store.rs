@@ -121,6 +121,12 @@ impl Error {
         }
     }
 
+    /// The error and its help, in one sentence.
+    pub fn with_help(&self) -> String {
+        self.help()
+            .map_or(self.to_string(), |help| format!("{}; {help}", self.to_string().trim_end_matches('.')))
+    }
+
     /// What to do about it.
     pub fn help(&self) -> Option<String> {
         match self {

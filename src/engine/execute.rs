@@ -76,6 +76,7 @@ mod set_peer_urls;
 mod several_restarts;
 mod until;
 mod wait;
+mod way_back;
 mod world;
 
 pub use failure::Failure;

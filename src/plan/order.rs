@@ -13,7 +13,7 @@
 use std::collections::BTreeMap;
 
 use super::{
-    Action, Expects, IssueReason, Step,
+    Action, Expects, IssueReason, Precondition, Step,
     actions::{Inputs, apply, as_between_moves, issue, same_managers},
     members::{
         budget::Schedule,
@@ -74,7 +74,7 @@ pub fn steps(inputs: &Inputs<'_>, access: &Changes, around: StepsAround, moves: 
     steps.extend(peer_urls.last);
     steps.extend(upgrade.last.clone());
     steps.extend(access.takes.iter().cloned());
-    steps.extend(streamer(inputs));
+    add_streamer(inputs, &mut steps);
     steps.extend(pruning::prune(inputs));
     upgrade.prepare(&mut steps, &inputs.desired.names.stateful_set());
     expect_what_earlier_steps_made(&mut steps);
@@ -206,10 +206,18 @@ fn objects(inputs: &Inputs<'_>, budget: &Schedule) -> Option<Step> {
     (!actions.is_empty()).then(|| Step::new(format!("apply {}", keys.join(", ")), actions))
 }
 
-/// The streamer starts once there are members, and stops once they have.
-fn streamer(inputs: &Inputs<'_>) -> Option<Step> {
-    let object = inputs.desired.streamer.as_ref().filter(|object| inputs.changed.contains(&object.key))?;
-    Some(Step::new(format!("apply {}", object.key), vec![apply(inputs, object, Vec::new())]))
+/// The streamer starts once there are members, and stops once they have. Clients of a new cluster wait for it.
+fn add_streamer(inputs: &Inputs<'_>, steps: &mut Vec<Step>) {
+    let Some(object) = &inputs.desired.streamer else { return };
+    let service = inputs.desired.names.client_service();
+    let is_new = inputs.live.object(&service).is_none() && !inputs.desired.stack.hibernate;
+    let serves =
+        steps.iter().position(|step| is_new && step.actions.iter().any(|one| applied(one) == Some(&service)));
+    serves.iter().for_each(|at| steps[*at].before.push(Precondition::StreamerStarted));
+    if inputs.changed.contains(&object.key) {
+        let step = Step::new(format!("apply {}", object.key), vec![apply(inputs, object, Vec::new())]);
+        steps.insert(serves.unwrap_or(steps.len()), step);
+    }
 }
 
 fn applied(action: &Action) -> Option<&ObjectKey> {

@@ -19,3 +19,11 @@ impl Health {
         self.stored.is_some_and(|stored| now.duration_since(stored) <= BEHIND)
     }
 }
+
+/// Whether the pods of its Deployment are all of the current template, and one is Ready.
+pub fn is_rolled_out(deployment: &serde_json::Value) -> bool {
+    let status = &deployment["status"];
+    status["observedGeneration"] == deployment["metadata"]["generation"]
+        && status["replicas"] == status["updatedReplicas"]
+        && status["readyReplicas"].as_u64() > Some(0)
+}

@@ -477,6 +477,10 @@ impl World for LiveWorld {
         self.while_moving(self.send(pod, file)).await
     }
 
+    async fn read_back(&self, file: &SnapshotFile) -> Result<(), Failure> {
+        Box::pin(self.read_snapshot(file)).await
+    }
+
     async fn mark_stopped(&self, pod: &ObjectKey) -> Result<(), Failure> {
         let dial = tunnel::dial(&self.reader, pod.clone(), RECEIVER);
         Ok(etcd::send_mark(&dial, Mark::Stopped).await?)

@@ -40,6 +40,8 @@ impl<W: World> Run<'_, W> {
             Precondition::ClaimIsNot { ordinal, uid } => self.require_other_claim(*ordinal, uid).await,
             Precondition::ClaimsStay { ordinals } => self.claims_stay(ordinals).await,
             Precondition::SnapshotStaged { pod } => self.still_staged(pod).await,
+            Precondition::SnapshotReadable => self.read_back().await,
+            Precondition::StreamerStarted => self.streamer_started().await,
             Precondition::StillDown { ordinal } => self.still_down(*ordinal).await,
             Precondition::NoQuorum => self.still_without_quorum().await,
             Precondition::SameData => self.same_data().await,

@@ -224,6 +224,10 @@ pub trait World {
     async fn read_volume(&self, pod: &Object, _cluster: Id, _above: i64) -> Result<OnVolume, Failure> {
         Err(Failure::Refused(format!("`{}` cannot be run", pod.key)))
     }
+    /// Reads all of a snapshot where a restore would. A world that keeps snapshots as they were verified need not.
+    async fn read_back(&self, _file: &SnapshotFile) -> Result<(), Failure> {
+        Ok(())
+    }
     /// Which of these members one voter's database marks as removed.
     async fn marked_removed(&self, via: usize, among: &[Id]) -> Result<Vec<Id>, Failure>;
 

@@ -193,7 +193,7 @@ fn first_steps(
         let title =
             format!("delete {service}, then stop {}, which deletes their data", members(&pods).join(", "));
         let step = Step::new(title, delete(&service).into_iter().chain([stop]).collect())
-            .requires([Precondition::NoQuorum])
+            .requires([Precondition::SnapshotReadable, Precondition::NoQuorum])
             .waits_for(pods.iter().map(|ordinal| Wait::Gone { ordinal: *ordinal }))
             .costing(with_data.map(|known| Cost::DataLoss { claim: known.name.clone() }));
         steps.push(step);

@@ -104,6 +104,10 @@ pub enum Precondition {
     NoQuorum,
     /// All voters hold the same data, so a snapshot of one is a snapshot of all.
     SameData,
+    /// The snapshot that is to be restored was read to its end, by the machine or the pod that will need it.
+    SnapshotReadable,
+    /// The streamer is Ready, or has had half a minute for that: clients wait no longer for a backup.
+    StreamerStarted,
     /// A pod still has the snapshot that is to be restored.
     SnapshotStaged {
         /// The pod.

@@ -14,10 +14,10 @@ use crate::{
         self, Source, Stored,
         route::{Fallback, FolderFrom, Risk, Route, Saver},
         snapshot::{self, Confirmed, Place},
-        store::{Location, Store},
+        store::{self, Location, Store},
     },
     clients::{etcd, progress::report, tunnel},
-    desired::{Desired, RECEIVER, Saving, is_without_clients, reserve_nothing, saver, with_disk},
+    desired::{Desired, RECEIVER, Saving, drill_pod, is_without_clients, reserve_nothing, saver, with_disk},
     engine::execute::{Failure, OnVolume, World as _},
     plan::SnapshotFile,
     value::{
@@ -216,6 +216,29 @@ impl LiveWorld {
             reserve_nothing(&mut pod.body["spec"]);
         }
         backup::as_nodes_allow(&self.reader, &pod).await
+    }
+
+    /// Keys are put back by this machine. A volume gets its data from a pod, or else from here.
+    pub(super) async fn read_snapshot(&self, file: &SnapshotFile) -> Result<(), Failure> {
+        let source = self.source()?;
+        let stack = &source.desired.stack;
+        if !self.names.data_in_pods
+            && let Some(pod) =
+                self.fetching(&self.sized(drill_pod(stack, &self.names, "run"), file).await, file)
+            && self.in_pod(&pod.key, source.prove(&pod, None, None, self.snapshots.idle)).await?.is_ok()
+        {
+            return Ok(());
+        }
+        self.while_moving(async {
+            let location = Location::named(&file.path).map_err(refused)?;
+            let fetched = location.fetch_as_planned(stack, self.snapshot_folder()?, &file.sha256).await;
+            let (path, sha256) = fetched.map_err(|error| refused(error.with_help()))?;
+            let is_whole = store::is_there(&path.to_string_lossy(), &sha256, stack).await;
+            is_whole
+                .then_some(())
+                .ok_or_else(|| refused(format!("`{}` is missing or has changed", path.display())))
+        })
+        .await
     }
 
     /// Sends a snapshot from this machine. One in a bucket is copied to the folder first.

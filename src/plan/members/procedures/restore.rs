@@ -152,6 +152,7 @@ fn vacate(inputs: &Inputs<'_>, left: &Restoring) -> Step {
         title,
         keys().map(|(ordinal, key)| Action::Delete { key, uid: claim_uid(inputs, ordinal) }).collect(),
     )
+    .requires((!left.to_delete.iter().all(is_gone)).then_some(Precondition::SnapshotReadable))
     .costing(keys().map(|(_, key)| Cost::DataLoss { claim: key.name }))
 }
 

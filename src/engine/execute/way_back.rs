@@ -1,0 +1,53 @@
+//! What a run does so that there is always a way back.
+
+use std::time::Duration;
+
+use super::{
+    Failure, Halt, Run, World,
+    until::{Deadline, Probe, SECOND},
+};
+use crate::{
+    plan::{Command, Intent, Restore},
+    value::{object::Kind, streamer::is_rolled_out},
+};
+
+const FOR_STREAMER: Duration = Duration::from_secs(30);
+
+impl<W: World> Run<'_, W> {
+    pub(super) async fn read_back(&mut self) -> Result<(), Halt> {
+        let file = self.to_restore()?;
+        self.say("the snapshot to be read back".to_owned());
+        let why = match self.moving(async |world| world.read_back(&file).await).await? {
+            Err(Failure::Refused(why)) => why,
+            other => return Ok(other?),
+        };
+        let mut details = vec!["no data was deleted".to_owned()];
+        let is_saved =
+            self.journal.run.iter().flat_map(|run| &run.snapshot).any(|saved| saved.path == file.path);
+        details.extend((is_saved && self.names.data_in_pods).then(|| {
+            let again = Command::plan(Intent {
+                restore: Some(Restore::Survivors),
+                abandon: true,
+                ..Intent::default()
+            });
+            format!("to do without the bucket, set ESTACK_SNAPSHOT_DIR to a folder, and run {again}")
+        }));
+        Err(Halt::Stopped { reason: format!("the snapshot cannot be read back: {why}"), details })
+    }
+
+    pub(super) async fn streamer_started(&mut self) -> Result<(), Halt> {
+        let key = self.names.streamer(Kind::Deployment);
+        self.say(format!("{} to be Ready", key.name));
+        let is_ready = self.until(Deadline::After(FOR_STREAMER), SECOND, async |run| {
+            let is_ready = run.look(&key).await?.is_some_and(|found| is_rolled_out(&found.body));
+            Ok(if is_ready { Probe::Done(()) } else { Probe::NotYet(()) })
+        });
+        if is_ready.await?.is_err() {
+            self.note(format!(
+                "{} is not Ready yet; until it is, what clients write has no backup",
+                key.name
+            ));
+        }
+        Ok(())
+    }
+}
