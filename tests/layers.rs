@@ -81,7 +81,22 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
         &["observed", "rules", "stack", "desired", "plan", "snapshot", "bucket", "log", "route", "store"],
     ),
     ("image", &["desired"]),
-    ("in_pod", &["backup", "bucket", "log", "snapshot", "store", "stack", "desired", "kubernetes", "input"]),
+    (
+        "in_pod",
+        &[
+            "observed",
+            "rules",
+            "backup",
+            "bucket",
+            "log",
+            "snapshot",
+            "store",
+            "stack",
+            "desired",
+            "kubernetes",
+            "input",
+        ],
+    ),
     ("route", &["stack", "plan"]),
     (
         "observe",

@@ -149,7 +149,7 @@ impl Source<'_> {
                 report(Update::Waits(what));
             }
             if since.elapsed() >= time {
-                let is_moving = stage == Some(discriminant(&Progress::Moves));
+                let is_moving = task != Task::Ask && stage == Some(discriminant(&Progress::Moves));
                 let last = if is_moving { format!("{name} to move the snapshot") } else { last };
                 return Err(Error::Late { time, last: format!("waiting for {last}") });
             }

@@ -22,6 +22,7 @@ use crate::{
     desired::{SHARED, SNAPSHOT, mark_file, received_file},
     stack::Address,
     value::{canonical::hex, limit, member::DataHash, transfer::Mark},
+    world::{observed::ancestry::Choice, rules::way_back::Judge},
 };
 
 /// How long the copy can take to start and to be read.
@@ -145,4 +146,10 @@ pub async fn forward(to: &Address, encrypt_to: &[String]) -> Result<(), Failure>
         .encrypting_to(encrypt_to)
         .store_as(&file, to)
         .await?)
+}
+
+/// Records a choice for a machine that cannot, and that may not have seen what the bucket has.
+pub async fn record(store: &Store<'_>, choice: Choice) -> Result<(), Failure> {
+    let known = store.catalog().await?.known;
+    Ok(store.record(&Judge::of(&known).settle(choice)).await?)
 }

@@ -25,7 +25,7 @@ use std::{
 
 use crate::{
     desired::Names,
-    plan::{Action, Plan, Precondition, Step, stops::stops},
+    plan::{Action, Plan, Precondition, Step, stops::stops, way_back::chosen_after},
     report::{Event, Outcome, Report, describe},
     world::{observed::Journal, rules::stopping},
 };
@@ -251,6 +251,9 @@ impl<'a, W: World> Run<'a, W> {
 
     async fn whole(&mut self, plan: &Plan, done: &mut usize) -> Result<(), Halt> {
         self.begin(plan).await?;
+        if chosen_after(plan, self.names) == Some(0) {
+            self.record_choice().await?;
+        }
         for (index, step) in plan.steps.iter().enumerate() {
             if self.stop.after_the_step() {
                 return Err(Halt::Interrupted);
@@ -266,6 +269,9 @@ impl<'a, W: World> Run<'a, W> {
                 title: step.title.clone(),
             });
             self.step(step, &stops(self.names, &plan.steps[index..])).await?;
+            if chosen_after(plan, self.names) == Some(index + 1) {
+                self.record_choice().await?;
+            }
             (*done, self.has_begun) = (index + 1, false);
             let milliseconds = self.world.now().duration_since(began).as_millis();
             (self.events)(Event::StepComplete {

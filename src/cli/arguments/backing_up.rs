@@ -11,6 +11,7 @@ use crate::{
     desired::{SHARED, guard::PORT},
     stack::Address,
     value::{key::Key, point::Point},
+    world::observed::ancestry::Choice,
 };
 
 #[derive(Debug, Args)]
@@ -155,6 +156,15 @@ pub enum Scheduled {
         /// Prove the change log, and keep this many seconds of it
         #[arg(long)]
         continuous: Option<u32>,
+    },
+    /// Record which data a person has chosen.
+    Record {
+        #[command(flatten)]
+        of: OfMembers,
+        #[arg(long)]
+        bucket: Address,
+        #[arg(long, value_parser = |json: &str| serde_json::from_str::<Choice>(json))]
+        choice: Choice,
     },
     /// Copy every change to the bucket.
     Stream(Stream),

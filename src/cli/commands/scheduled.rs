@@ -47,6 +47,7 @@ pub fn main() -> ExitCode {
     let reports = match &part {
         Scheduled::Save { of, .. } | Scheduled::Store { of, .. } => of.report,
         Scheduled::Fetch { .. } | Scheduled::Forward { .. } => true,
+        Scheduled::Record { .. } => false,
         Scheduled::Stream(arguments) => {
             let done = runtime(streaming::stream(arguments, &global.connection.clock, &output), &output);
             return ExitCode::from(done.unwrap_or_else(|exit| exit).code());
@@ -73,6 +74,10 @@ async fn play(part: &Scheduled, clock: &Clock, output: &Output) -> Result<Report
     };
     match part {
         Scheduled::Stream(_) => {}
+        Scheduled::Record { of, bucket, choice } => {
+            let store = Store::of_job(&of.namespace, &of.stack, bucket.clone(), &[]);
+            in_pod::record(&store, choice.clone()).await.map_err(failed)?;
+        }
         Scheduled::Fetch { from, sha256, revision: None } => {
             in_pod::fetch(from, sha256).await.map_err(failed)?
         }

@@ -117,6 +117,22 @@ pub fn storing_pod(stack: &Stack, names: &Names, name: &str, bytes: u64) -> Opti
     Some(disk::with_disk(pod, bytes))
 }
 
+/// A pod that does a small job in the bucket, with the credentials of the others.
+pub fn errand_pod(stack: &Stack, names: &Names, part: &str, mut arguments: Vec<String>) -> Option<Object> {
+    let backup = stack.backup.as_ref()?;
+    let (pods, mut spec) =
+        (backup.pods()?, json!({ "activeDeadlineSeconds": 600, "terminationGracePeriodSeconds": 1 }));
+    spec["volumes"] = json!([{ "name": "incoming", "emptyDir": {} }]);
+    schedule::run_once(&mut spec, stack);
+    let mut pod = schedule::pod(stack, names, saver(names), spec);
+    arguments.extend(members(stack, names, &[]).into_iter().chain([format!("--bucket={}", backup.bucket)]));
+    let mut store = tool::container(stack, &pods, part, arguments);
+    store["name"] = json!("store");
+    tool::open_bucket(&mut pod.body, &mut store, backup, &pods);
+    pod.body["spec"]["containers"] = json!([store]);
+    Some(disk::with_disk(pod, 0))
+}
+
 /// The arguments that say which members to ask, and how.
 pub fn members(stack: &Stack, names: &Names, urls: &[String]) -> Vec<String> {
     let mut arguments = vec![format!("--namespace={}", names.namespace), format!("--stack={}", names.stack)];

@@ -92,6 +92,8 @@ impl<'a, W: World> Held<'a, W> {
         fn send_snapshot(pod: &ObjectKey, file: &SnapshotFile) -> ();
         fn mark_stopped(pod: &ObjectKey) -> ();
         fn snapshot(via: usize, confirmed: Confirmed) -> Snapshot;
+        fn read_back(file: &SnapshotFile) -> ();
+        fn record_choice(via: usize, source: Option<String>) -> ();
         fn write_journal(journal: &Journal) -> ();
     }
 }

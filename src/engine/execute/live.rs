@@ -41,6 +41,7 @@ use crate::{
     },
 };
 
+mod bucket;
 mod keys;
 mod members;
 mod snapshots;
@@ -479,6 +480,10 @@ impl World for LiveWorld {
 
     async fn read_back(&self, file: &SnapshotFile) -> Result<(), Failure> {
         Box::pin(self.read_snapshot(file)).await
+    }
+
+    async fn record_choice(&self, via: usize, source: Option<String>) -> Result<(), Failure> {
+        Box::pin(self.store_choice(via, source)).await
     }
 
     async fn mark_stopped(&self, pod: &ObjectKey) -> Result<(), Failure> {

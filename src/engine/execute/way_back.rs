@@ -7,7 +7,7 @@ use super::{
     until::{Deadline, Probe, SECOND},
 };
 use crate::{
-    plan::{Command, Intent, Restore},
+    plan::{Command, Intent, Restore, way_back::source},
     value::{object::Kind, streamer::is_rolled_out},
 };
 
@@ -33,6 +33,24 @@ impl<W: World> Run<'_, W> {
             format!("to do without the bucket, set ESTACK_SNAPSHOT_DIR to a folder, and run {again}")
         }));
         Err(Halt::Stopped { reason: format!("the snapshot cannot be read back: {why}"), details })
+    }
+
+    /// Without the record, later advice only asks a question more. That is no reason to stop a restore.
+    pub(super) async fn record_choice(&mut self) -> Result<(), Halt> {
+        let source = self.journal.run.as_ref().and_then(|run| {
+            let saved = run
+                .snapshot
+                .as_ref()
+                .filter(|_| run.intended.restore.as_ref().is_some_and(|it| it.is_recovery()));
+            source(&run.intended).or(saved.map(|saved| saved.path.as_str())).map(str::to_owned)
+        });
+        let via = self.answered.unwrap_or(0);
+        match self.world.record_choice(via, source).await {
+            Err(lost @ Failure::LockLost(_)) => return Err(lost.into()),
+            Err(why) => self.note(format!("later advice may still offer the data that was given up, because the choice was not recorded: {why}")),
+            Ok(()) => {}
+        }
+        Ok(())
     }
 
     pub(super) async fn streamer_started(&mut self) -> Result<(), Halt> {

@@ -228,6 +228,10 @@ pub trait World {
     async fn read_back(&self, _file: &SnapshotFile) -> Result<(), Failure> {
         Ok(())
     }
+    /// Records beside the backups, if there are any, that a person has chosen the data which this voter has.
+    async fn record_choice(&self, _via: usize, _source: Option<String>) -> Result<(), Failure> {
+        Ok(())
+    }
     /// Which of these members one voter's database marks as removed.
     async fn marked_removed(&self, via: usize, among: &[Id]) -> Result<Vec<Id>, Failure>;
 

@@ -1,9 +1,9 @@
 //! What a plan makes of the judge's verdict on the backups.
 
 use crate::{
-    desired::{Desired, restore_pod_past},
+    desired::{Desired, Names, restore_pod_past},
     plan::{
-        Blocked, Code, Command,
+        Action, Blocked, Code, Command, Expects, Plan,
         model::{facts::recorded_cluster, given::Given},
     },
     value::{member::Id, object::Object, put_back::Origin},
@@ -105,4 +105,15 @@ pub fn restore_pod(desired: &Desired, live: &Live, source: Option<&str>) -> Obje
     let highest = judge.lineage.copies.iter().map(|one| one.end.0).max().unwrap_or(0);
     let ahead = usize::try_from(highest - from.map_or(0, |one| one.revision)).unwrap_or(0);
     restore_pod_past(&desired.stack, &desired.names, live.journal.found().map_or(0, Journal::clusters), ahead)
+}
+
+/// After how many steps the data that a person has chosen is being served, so that the choice can be recorded.
+pub fn chosen_after(plan: &Plan, names: &Names) -> Option<usize> {
+    let serves = |action: &Action| match action {
+        Action::Apply { object, expects: Expects::Absent, .. } => object.key == names.client_service(),
+        _ => matches!(action, Action::RecordCluster | Action::PutKeysBack { .. }),
+    };
+    let last = plan.steps.iter().rposition(|step| step.actions.iter().any(serves));
+    (plan.intended.chooses_data() && plan.intended.end.is_none())
+        .then(|| last.map_or(plan.steps.len(), |last| last + 1))
 }

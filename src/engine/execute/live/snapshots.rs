@@ -52,7 +52,7 @@ impl Places {
     }
 }
 
-fn refused(reason: impl ToString) -> Failure {
+pub(super) fn refused(reason: impl ToString) -> Failure {
     Failure::Refused(reason.to_string())
 }
 
@@ -187,7 +187,11 @@ impl LiveWorld {
     }
 
     /// Lets a pod do this work, once the last pod of that name is gone.
-    async fn in_pod<T>(&self, key: &ObjectKey, work: impl Future<Output = T>) -> Result<T, Failure> {
+    pub(super) async fn in_pod<T>(
+        &self,
+        key: &ObjectKey,
+        work: impl Future<Output = T>,
+    ) -> Result<T, Failure> {
         let source = self.source()?;
         let gone = async {
             while matches!(self.reader.object(key).await, Lookup::Found(_)) {

@@ -9,6 +9,8 @@ pub enum Task {
     Save { is_proven: bool },
     /// To store a snapshot from this machine in the bucket.
     Store,
+    /// To send the bucket a few requests.
+    Ask,
     /// To serve a restored copy of a snapshot.
     Prove,
     /// To serve a copy of the database on a volume.
@@ -49,6 +51,7 @@ impl Task {
             (Progress::Evicted(how), _) => Next::Evicted(how),
             (Progress::NeedsHelp(reason), _) => Next::DoWithout(reason),
             (Progress::Waits(reason), _) => Next::AwaitStart(reason),
+            (Progress::Moves, Task::Ask) => Next::Wait,
             (Progress::Moves, _) => Next::Watch,
             (Progress::Receives, _) if is_unsent => Next::Send,
             (Progress::Failed(reason), Task::ReadVolume) if !proves_no_database(&reason) => {
@@ -72,6 +75,7 @@ impl Task {
             Task::Save { is_proven: true } | Task::Prove => "restore a copy and read all of it",
             Task::Save { is_proven: false } | Task::Store => "store the snapshot",
             Task::ReadVolume => "copy the database and read all of it",
+            Task::Ask => "get an answer from the bucket",
             Task::Hold => "verify the snapshot",
             Task::Restore => "restore the snapshot",
         };
