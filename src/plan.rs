@@ -109,6 +109,7 @@ pub use ownership::renamed_stack::renamed;
 pub use remedy::{Remedy, remedy};
 pub(crate) use trust::access::had_auth;
 pub use trust::access::{AccessChange, Subject, gives_root};
+pub(crate) use trust::after_restore;
 pub use trust::certificates::days_left;
 pub use trust::loaded_authorities::{Outlived, outlived};
 

@@ -82,6 +82,13 @@ pub enum Event {
         /// How long it took.
         milliseconds: u64,
     },
+    /// The steps are done, but someone has to act.
+    Warning {
+        /// What kind of warning, for programs.
+        code: String,
+        /// What to know, and what to do.
+        text: String,
+    },
     /// The run ends early, and leaves the cluster down.
     ClusterDown {
         /// The way out besides resuming, if there is one.

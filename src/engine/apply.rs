@@ -17,10 +17,14 @@ use crate::{
     backup::route::{FolderFrom, Risk, Route, Saver},
     clients::kubernetes::{self, Cluster},
     engine::{
-        execute::{LiveWorld, Options, Stop, World as _, execute, finished},
+        execute::{LiveWorld, Options, Stop, World as _, execute, execute_after, finished},
         observe::Planned,
     },
-    plan::{Action, Intent, Plan},
+    plan::{
+        Action, Intent, Plan,
+        after_restore::{clients_to_restart, only_sets_users},
+        way_back::chosen_after,
+    },
     report::{Allowances, Event, Outcome, Report, reasons, unfinished},
 };
 
@@ -165,14 +169,33 @@ where
         let risk = Risk::of(plan, |in_folder| self.runner.permissions.missing(in_folder).is_empty());
         self.world.follow(Route::of(&planned.desired.stack, Saver::Run(self.folder_from, risk))).await;
         let mut report = Box::pin(execute(plan, names, &self.world, &options, stop, events)).await;
-        if report.outcome == Outcome::Completed {
-            let (number, title) = (report.done + 1, "check that nothing is left to do".to_owned());
-            match self.check_again(plan).await {
+        let mut last = plan.clone();
+        while report.outcome == Outcome::Completed {
+            let (done, left) = (report.done, self.left().await);
+            if let Some(users) =
+                left.as_ref().ok().filter(|left| !last.complete && left.complete && only_sets_users(left))
+            {
+                let options = Options { steps_before: 0, ..options.clone() };
+                report =
+                    Box::pin(execute_after(done, users, names, &self.world, &options, stop, events)).await;
+                last = users.clone();
+                continue;
+            }
+            let (number, title) = (done + 1, "check that nothing is left to do".to_owned());
+            match self.check_again(&last, left).await {
                 Ok(left) => report.left = left,
                 Err((reason, details)) => {
                     report.outcome = Outcome::Stopped { number, title, reason, details }
                 }
             }
+            break;
+        }
+        let is_served =
+            chosen_after(plan, names).is_some_and(|steps| self.steps_before() + steps <= report.done);
+        if let Some(text) =
+            clients_to_restart(&planned.desired, &planned.observed, &plan.intended).filter(|_| is_served)
+        {
+            events(Event::Warning { code: "apply::restart_clients".to_owned(), text });
         }
         report
     }
@@ -219,8 +242,12 @@ where
 
     /// Checks that nothing is left to do, except what the plan said another plan
     /// would follow up on. Returns the titles of those steps, or else a reason and its details.
-    async fn check_again(&self, plan: &Plan) -> Result<Vec<String>, (String, Vec<String>)> {
-        let left = self.left().await.map_err(|reason| (reason, Vec::new()))?;
+    async fn check_again(
+        &self,
+        plan: &Plan,
+        left: Result<Plan, String>,
+    ) -> Result<Vec<String>, (String, Vec<String>)> {
+        let left = left.map_err(|reason| (reason, Vec::new()))?;
         if left.is_empty() && left.unread.is_empty() {
             if !plan.complete {
                 finished(&self.world).await.map_err(|failure| (failure.to_string(), Vec::new()))?;
@@ -244,6 +271,7 @@ where
             let plan = planned.map(|planned| planned.plan).map_err(|error| error.to_string());
             let patience = match &plan {
                 Ok(plan) if plan.is_empty() && plan.unread.is_empty() => Duration::ZERO,
+                Ok(plan) if only_sets_users(plan) => Duration::ZERO,
                 Ok(plan) if plan.is_applicable() => TAKES_EFFECT,
                 _ => PASSES,
             };

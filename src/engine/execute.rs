@@ -187,8 +187,21 @@ pub async fn execute<W: World>(
     stop: &Stop,
     events: &mut dyn FnMut(Event),
 ) -> Report {
+    execute_after(options.steps_before, plan, names, world, options, stop, events).await
+}
+
+/// The same with steps that are numbered on from this many.
+pub(crate) async fn execute_after<W: World>(
+    before: usize,
+    plan: &Plan,
+    names: &Names,
+    world: &W,
+    options: &Options,
+    stop: &Stop,
+    events: &mut dyn FnMut(Event),
+) -> Report {
     let mut run = Run::new(world, names, options, stop, events);
-    let before = options.steps_before;
+    run.number = before;
     let (began, mut done) = (world.now(), 0);
     let ended = run.whole(plan, &mut done).await;
     if ended.is_err() {
@@ -250,6 +263,7 @@ impl<'a, W: World> Run<'a, W> {
     }
 
     async fn whole(&mut self, plan: &Plan, done: &mut usize) -> Result<(), Halt> {
+        let before = self.number;
         self.begin(plan).await?;
         if chosen_after(plan, self.names) == Some(0) {
             self.record_choice().await?;
@@ -259,13 +273,13 @@ impl<'a, W: World> Run<'a, W> {
                 return Err(Halt::Interrupted);
             }
             let began = self.world.now();
-            self.number = self.options.steps_before + index + 1;
+            self.number = before + index + 1;
             self.preconditions.clone_from(&step.before);
             self.acted.clear();
             self.said.clear();
             (self.events)(Event::StepStart {
                 number: self.number,
-                of: self.options.steps_before + plan.steps.len(),
+                of: before + plan.steps.len(),
                 title: step.title.clone(),
             });
             self.step(step, &stops(self.names, &plan.steps[index..])).await?;

@@ -1,6 +1,7 @@
 //! Who may connect: certificates, their authorities, and etcd's users and roles.
 
 pub mod access;
+pub mod after_restore;
 pub mod certificates;
 pub mod due_leaves;
 pub mod fit;

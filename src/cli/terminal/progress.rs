@@ -73,8 +73,11 @@ impl Progress {
 
     /// Shows one event.
     pub fn event(&self, event: &Event) {
-        let elapsed = self.follow(event);
-        match (self.form, event) {
+        let (elapsed, event) = (self.follow(event), &mut event.clone());
+        if let Event::Warning { text, .. } = event {
+            *text = self.output.with_commands(text);
+        }
+        match (self.form, &*event) {
             (Form::Json, _) => {
                 let _printed = self
                     .output

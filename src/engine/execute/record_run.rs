@@ -46,7 +46,7 @@ impl<W: World> Run<'_, W> {
             earliest_start: None,
             intended: plan.intended.clone(),
             summary: crate::report::run_summary(plan, *steps_before > 0, self.journal.version.as_deref()),
-            steps: StepCount { all: steps_before + plan.steps.len(), done: *steps_before },
+            steps: StepCount { all: self.number + plan.steps.len(), done: self.number },
             snapshot: plan.saved.clone(),
             stack: stack.clone(),
         };

@@ -233,6 +233,9 @@ fn describe(event: Event) -> Option<String> {
         Event::StepProgress { number, waiting_for } => Some(format!("step {number} waits for {waiting_for}")),
         Event::StepNote { number, text } => Some(format!("step {number}: {text}")),
         Event::StepSaved { number, path } => Some(format!("step {number} has saved {path}")),
-        Event::StepTransfer { .. } | Event::StepComplete { .. } | Event::ClusterDown { .. } => None,
+        Event::StepTransfer { .. }
+        | Event::StepComplete { .. }
+        | Event::Warning { .. }
+        | Event::ClusterDown { .. } => None,
     }
 }

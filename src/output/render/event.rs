@@ -38,6 +38,7 @@ pub fn event(event: &Event, style: Style) -> Option<String> {
         Event::StepTransfer { number, transfer } => {
             Some(style.wrap(&format!(" … {number:>2} "), 6, &super::transfer(transfer)))
         }
+        Event::Warning { text, .. } => Some(style.wrap(&format!("{} ", style.mind("warning:")), 2, text)),
         Event::StepNote { number, text } => {
             Some(style.wrap(&format!(" {} {number:>2} ", style.mind("!")), 6, text))
         }

@@ -71,10 +71,20 @@ pub enum Hint<'a> {
     },
 }
 
+/// What follows a plan that is not complete.
+fn afterwards(plan: &Plan) -> [&'static str; 2] {
+    match plan.intended.restore.is_some() && plan.intended.rotate.is_empty() {
+        true => [
+            "Afterwards: ",
+            "`apply` sets users and roles as the stack file says. Any other change needs a new plan.",
+        ],
+        false => ["Plan again afterwards: ", THEN],
+    }
+}
+
 /// The warning that another plan is needed after this one, if one is.
 pub fn plan_again(plan: &Plan) -> Option<String> {
-    (!plan.complete && plan.is_applicable() && !plan.is_empty())
-        .then(|| format!("Plan again afterwards: {THEN}"))
+    (!plan.complete && plan.is_applicable() && !plan.is_empty()).then(|| afterwards(plan).concat())
 }
 
 /// The plan as text.
@@ -307,7 +317,8 @@ fn footer(plan: &Plan, view: View<'_>, style: Style) -> String {
     let mut text = format!("{}\n", style.bold(&style.wrap("Plan: ", 0, &in_numbers(plan))));
     text += &style.line("", 0, &in_total(plan));
     if !plan.complete {
-        text += &style.line(&style.mind("Plan again afterwards: "), 0, THEN);
+        let [when, what] = afterwards(plan);
+        text += &style.line(&style.mind(when), 0, what);
     }
     for flag in view.about.permissions.missing(plan).flags() {
         text += &style.line(&style.bad("Needs: "), 2, &flag);

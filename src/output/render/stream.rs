@@ -357,6 +357,7 @@ pub fn event_json(event: &Event, elapsed: Duration, now: Timestamp) -> Value {
         Event::StepNote { number, text } => {
             return diagnostic(Diagnostic::warning("apply::note", format!("step {number}: {text}")), now);
         }
+        Event::Warning { code, text } => return diagnostic(Diagnostic::warning(&code, text), now),
         Event::ClusterDown { way_back } => {
             let ways: Vec<String> = ways_out(way_back, " ALLOWANCES")
                 .into_iter()

@@ -18,7 +18,7 @@ use crate::{
         objects::changes_by_moves,
         order::{self, StepsAround},
         ownership::{adopt, foreign, inventory},
-        trust::{access, fit},
+        trust::{access, after_restore, fit},
     },
     value::object::ObjectKey,
     world::{
@@ -125,6 +125,7 @@ impl Parts<'_> {
         warnings.extend(evidence::warnings(roster));
         warnings.extend(protect::exposed_pods(&inputs));
         warnings.extend(way_back::warnings(given));
+        warnings.extend(after_restore::clients_to_restart(desired, observed, intended));
         warnings.extend(encryption::warning(given));
         warnings.extend(new_defaults::dangers(desired));
         warnings.extend(new_defaults::waiting(desired));
