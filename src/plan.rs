@@ -81,7 +81,7 @@ pub(crate) use data::keys::means_keys;
 pub use data::keys::to_compare;
 pub use data::restore::restoring_pod;
 pub(crate) use data::restore::{recovering_pod, snapshot_pods};
-pub(crate) use data::{vanished::snapshot as snapshot_of_vanished, way_back};
+pub(crate) use data::{backup_test, vanished::snapshot as snapshot_of_vanished, way_back};
 pub use ending::destroy::takes_claims_along;
 pub use ending::end_of_stack::deletes;
 pub use make::plan;

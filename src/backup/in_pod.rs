@@ -153,3 +153,16 @@ pub async fn record(store: &Store<'_>, choice: Choice) -> Result<(), Failure> {
     let known = store.catalog().await?.known;
     Ok(store.record(&Judge::of(&known).settle(choice)).await?)
 }
+
+/// Lists, writes and reads, as a backup does.
+pub async fn test(below: &Address, name: &str, encrypt_to: &[String]) -> Result<(), Failure> {
+    let (bucket, address) =
+        (Bucket::open(below, None, Some(&authority_in_pod()))?.encrypting_to(encrypt_to), below.below(name));
+    bucket.can_read_back(below)?;
+    bucket.level(below).await?;
+    bucket.write(b"{}", &address).await?;
+    bucket.whole(&address).await?;
+    // A locked bucket keeps it.
+    drop(bucket.delete(&address).await);
+    Ok(())
+}

@@ -433,10 +433,15 @@ impl<'a> Store<'a> {
         written.map_err(|reason| Error::Log(bucket::Error::File { path, reason }.into()))
     }
 
+    /// Whether variables say who asks, or nobody has to.
+    pub fn has_credentials(&self) -> bool {
+        !matches!(&self.place, Location::Bucket(below) if !bucket::has_credentials(below.cloud))
+    }
+
     /// The catalog for a caller that was not asked for it: it waits only briefly, and does not ask the
     /// machine's metadata service for credentials.
     pub async fn list_in_passing(&self) -> Result<Catalog, String> {
-        if matches!(&self.place, Location::Bucket(below) if !bucket::has_credentials(below.cloud)) {
+        if !self.has_credentials() {
             return Err("no variable has credentials for it; `etcdctl-stack backups` also tries this machine's identity".to_owned());
         }
         let listed = tokio::time::timeout(2 * ASIDE, self.catalog()).await;

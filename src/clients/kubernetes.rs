@@ -10,6 +10,7 @@
 
 mod adopt;
 mod answers;
+mod backup_test;
 mod changes;
 mod clock;
 mod connect;

@@ -23,6 +23,7 @@ use crate::{
     plan::{
         Action, Intent, Plan,
         after_restore::{clients_to_restart, only_sets_users},
+        backup_test,
         way_back::chosen_after,
     },
     report::{Allowances, Event, Outcome, Report, reasons, unfinished},
@@ -189,6 +190,22 @@ where
                 }
             }
             break;
+        }
+        if report.outcome == Outcome::Completed
+            && backup_test::is_due(&planned.desired, &planned.observed.live, plan)
+        {
+            if planned.desired.stack.bucket_for_pods().is_some() {
+                events(Event::StepNote {
+                    number: report.done,
+                    text: "testing the backup, for up to a minute".to_owned(),
+                });
+            }
+            if let Some(failed) = Box::pin(self.world.test_backup(stop)).await {
+                events(Event::Warning {
+                    code: "apply::backup_test".to_owned(),
+                    text: backup_test::describe(&failed),
+                });
+            }
         }
         let is_served =
             chosen_after(plan, names).is_some_and(|steps| self.steps_before() + steps <= report.done);

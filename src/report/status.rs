@@ -315,6 +315,9 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     status.attention.extend(disks::attention(desired, &roster));
     slowness::add(&mut status, &roster, &desired.stack, now);
     status.attention.extend(streamer_trouble);
+    status.attention.extend(
+        plan::backup_test::failure(desired, live, status.last_backup).map(plan::backup_test::describe),
+    );
     status.attention.extend(plan::guard_notices(desired, live, now));
     if !desired.stack.hibernate {
         for (what, key) in

@@ -49,7 +49,7 @@ pub use journal::{Intended, Journal};
 pub use neighbours::Neighbours;
 pub use placing::{Node, Traits, Volume};
 pub use quota::{Quota, Scope};
-pub use snapshots::{EMPTY_REVISION, KnownSnapshot, Snapshots};
+pub use snapshots::{EMPTY_REVISION, FailedTest, KnownSnapshot, Snapshots};
 pub use stop_hook::{Needs, StopHook};
 pub use trouble::Trouble;
 pub use unread::{Tried, Unread, each_once, without_names};
@@ -152,6 +152,9 @@ pub struct Live {
     /// The last pause of the guard, which may be over.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub pause: Option<guard::Pause>,
+    /// The last test of the backup, if it has failed. It is never stored.
+    #[serde(skip)]
+    pub failed_backup_test: Option<FailedTest>,
     /// Whether the guard may list nodes and volumes. It is never stored.
     #[serde(skip)]
     pub guard_view: guard::ClusterView,
@@ -195,6 +198,7 @@ impl Live {
             evidence: BTreeMap::new(),
             lease: unread(),
             pause: None,
+            failed_backup_test: None,
             guard_view: guard::ClusterView::default(),
             former: Lookup::Absent,
             unknown_kinds: BTreeSet::new(),

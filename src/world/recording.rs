@@ -258,6 +258,7 @@ impl Recording {
             journal: self.journal.as_ref().map_or(Lookup::Absent, |past| Lookup::Found(past.journal())),
             lease: Lookup::Absent,
             pause: None,
+            failed_backup_test: None,
             guard_view: Default::default(),
             evidence: Default::default(),
             has_snapshot: true,

@@ -90,6 +90,7 @@ impl Simulator {
         };
         Live {
             pause: None,
+            failed_backup_test: None,
             keys: None,
             guard_view: Default::default(),
             evidence: (state.pods.keys().filter(|ordinal| !state.is_ready(**ordinal)))

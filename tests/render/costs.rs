@@ -309,6 +309,7 @@ fn killed(plan: &Plan, who: &str) -> Live {
     let journal = Journal { run: Some(run), ..Journal::default() };
     Live {
         pause: None,
+        failed_backup_test: None,
         keys: None,
         guard_view: Default::default(),
         evidence: Default::default(),

@@ -34,6 +34,7 @@ fn empty() -> Observed {
     let target = Target { context: "test".into(), cluster_uid: Lookup::Found("u".into()) };
     let live = Live {
         pause: None,
+        failed_backup_test: None,
         keys: None,
         guard_view: Default::default(),
         evidence: Default::default(),

@@ -157,6 +157,16 @@ pub enum Scheduled {
         #[arg(long)]
         continuous: Option<u32>,
     },
+    /// Try out the bucket.
+    Test {
+        #[command(flatten)]
+        of: OfMembers,
+        #[arg(long)]
+        bucket: Address,
+        /// Also check that what is encrypted to these can be read
+        #[arg(long)]
+        encrypt_to: Vec<String>,
+    },
     /// Record which data a person has chosen.
     Record {
         #[command(flatten)]

@@ -3,13 +3,13 @@
 use serde_json::{Value, json};
 
 use super::{
-    Error, Reader, Writer,
+    Error, Reader, Writer, backup_test,
     lease::{holder_in, is_ours},
     path,
 };
 use crate::{
     desired::Names,
-    world::observed::{LeaseHolder, Lookup, guard::Pause},
+    world::observed::{FailedTest, LeaseHolder, Lookup, guard::Pause},
 };
 
 const UNTIL: &str = "etcdctl-stack/guard-paused-until";
@@ -21,10 +21,14 @@ fn read(lease: &Value) -> Option<Pause> {
 }
 
 impl Reader {
-    /// Who holds the lock, and the last pause of the guard.
-    pub(crate) async fn lease_and_pause(&self, names: &Names) -> (Lookup<LeaseHolder>, Option<Pause>) {
+    /// Who holds the lock, the last pause of the guard, and a failed test of the backup.
+    pub(crate) async fn lease_and_pause(
+        &self,
+        names: &Names,
+    ) -> (Lookup<LeaseHolder>, Option<Pause>, Option<FailedTest>) {
         let answer = self.get(&names.lease()).await;
-        (holder_in(&answer), answer.ok().flatten().as_ref().and_then(read))
+        let lease = answer.as_ref().ok().and_then(Option::as_ref);
+        (holder_in(&answer), lease.and_then(read), lease.and_then(backup_test::read))
     }
 }
 

@@ -65,7 +65,7 @@ impl Reader {
         let names = &desired.names;
         let keys: Vec<ObjectKey> = desired.objects().into_iter().map(|object| object.key.clone()).collect();
         let objects = self.all(keys.clone());
-        let (objects, pods, claims, journal, (lease, pause)) =
+        let (objects, pods, claims, journal, (lease, pause, failed_backup_test)) =
             tokio::join!(objects, pods, self.claims(names), self.journal(names), self.lease_and_pause(names));
         let journal = journal?.map(|(journal, _)| journal);
         let left = self.all(left_over(names, &journal, &keys)).await;
@@ -95,6 +95,7 @@ impl Reader {
             journal,
             lease,
             pause,
+            failed_backup_test,
             neighbours: Neighbours { stacks, ..Neighbours::default() },
             ..Live::unread()
         })

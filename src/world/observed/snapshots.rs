@@ -38,6 +38,15 @@ pub struct KnownSnapshot {
     pub bytes: u64,
 }
 
+/// That a run has found the backup not to work.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FailedTest {
+    /// When.
+    pub at: Timestamp,
+    /// The cause.
+    pub why: String,
+}
+
 impl Snapshots {
     /// Adds what another place has.
     pub(crate) fn add(&mut self, Snapshots { found, places, unread, ancestry }: Snapshots) {

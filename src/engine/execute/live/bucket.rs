@@ -2,19 +2,27 @@
 
 use std::time::Duration;
 
+use tokio::time::{Instant, sleep};
+
 use super::{LiveWorld, snapshots::refused};
 use crate::{
     backup::{
         self,
         store::{self, Store},
     },
-    desired::saver,
-    engine::execute::{Failure, World as _},
-    world::{observed::ancestry::Choice, rules::way_back::Judge},
+    desired::{Desired, saver},
+    engine::execute::{Failure, Stop, World as _},
+    value::streamer::is_rolled_out,
+    world::{
+        observed::{FailedTest, ancestry::Choice},
+        rules::way_back::Judge,
+    },
 };
 
 /// How long a pod may do nothing.
 const IDLE: Duration = Duration::from_secs(45);
+const TEST: Duration = Duration::from_secs(60);
+const PAUSE: Duration = Duration::from_millis(500);
 
 impl LiveWorld {
     pub(super) async fn store_choice(&self, via: usize, source: Option<String>) -> Result<(), Failure> {
@@ -52,8 +60,60 @@ impl LiveWorld {
         }
     }
 
+    /// Tests the backup for at most a minute, or until `stop`, and records the result for `status`.
+    pub(crate) async fn test_backup(&self, stop: &Stop) -> Option<FailedTest> {
+        let end = Instant::now() + TEST;
+        let cut_short = async {
+            while !stop.after_the_step() && Instant::now() < end {
+                sleep(PAUSE).await;
+            }
+        };
+        let why = tokio::select! {
+            tested = self.try_backup(end - 4 * PAUSE) => tested.err().map(|why| why.to_string()),
+            () = cut_short => {
+                self.source().ok()?.end(&saver(&self.names)).await;
+                Some("the test did not finish".to_owned())
+            }
+        };
+        let failed = why.map(|why| FailedTest { at: self.now(), why });
+        drop(self.writer.record_backup_test(&self.names, failed.as_ref()).await);
+        failed
+    }
+
+    async fn try_backup(&self, end: Instant) -> Result<(), Failure> {
+        let Desired { stack, streamer, names, .. } = self.source()?.desired;
+        let Some((backup, store)) = stack.backup.as_ref().zip(Store::in_bucket(stack)) else { return Ok(()) };
+        if backup.pods().is_none() {
+            // Then `backup` may run on another machine, with other credentials.
+            let listed = async { store.list_in_passing().await.map(drop).map_err(refused) };
+            return if store.has_credentials() { self.while_moving(listed).await } else { Ok(()) };
+        }
+        // Only a streamer has to decrypt.
+        let keys =
+            backup.encrypt_to.iter().filter(|_| streamer.is_some()).map(|key| format!("--encrypt-to={key}"));
+        self.ask_pod("test", keys.collect()).await?;
+        let Some(key) = streamer.as_ref().filter(|_| !stack.hibernate).map(|it| &it.key) else {
+            return Ok(());
+        };
+        while !self.reader.object(key).await.found().is_some_and(|found| is_rolled_out(&found.body)) {
+            if Instant::now() > end {
+                return Err(refused(format!(
+                    "the bucket works, but the streamer is not Ready: `kubectl -n {} logs deployment/{} --all-pods` says why",
+                    names.namespace, key.name
+                )));
+            }
+            self.hold_lock().await?;
+            sleep(PAUSE).await;
+        }
+        Ok(())
+    }
+
     async fn ask_pod(&self, part: &str, arguments: Vec<String>) -> Result<(), Failure> {
-        match self.in_pod(&saver(&self.names), self.source()?.ask_pod(part, arguments, IDLE)).await? {
+        let pod = saver(&self.names);
+        let done = self.in_pod(&pod, self.source()?.ask_pod(part, arguments, IDLE)).await?;
+        // A script that waits for every pod after `apply` must not find this one.
+        self.in_pod(&pod, async {}).await?;
+        match done {
             Err(
                 backup::Error::Bad(why)
                 | backup::Error::NeedsHelp(why)

@@ -1,0 +1,31 @@
+//! The last test of a backup, if it has failed: an annotation on the lock. In the journal, it would shut out
+//! the guard of an earlier release.
+
+use serde_json::{Value, json};
+
+use super::{Error, Writer, path};
+use crate::{desired::Names, world::observed::FailedTest};
+
+const FAILED: &str = "etcdctl-stack/backup-test-failed";
+
+pub(super) fn read(lease: &Value) -> Option<FailedTest> {
+    serde_json::from_str(lease["metadata"]["annotations"][FAILED].as_str()?).ok()
+}
+
+impl Writer {
+    /// For the run that holds the lock.
+    pub(crate) async fn record_backup_test(
+        &self,
+        names: &Names,
+        failed: Option<&FailedTest>,
+    ) -> Result<(), Error> {
+        let mut body = self.http.get(&path::object(&names.lease())).await?.body;
+        let annotations = &mut body["metadata"]["annotations"];
+        match failed {
+            Some(failed) => annotations[FAILED] = json!(json!(failed).to_string()),
+            None if annotations.as_object_mut().and_then(|all| all.remove(FAILED)).is_none() => return Ok(()),
+            None => {}
+        }
+        self.replace(&names.lease(), &body).await.map(drop)
+    }
+}

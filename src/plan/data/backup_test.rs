@@ -1,0 +1,39 @@
+//! When a run tests the backup, and for how long a failure counts.
+
+use serde_json::json;
+
+use crate::{
+    desired::{Desired, applied_stack},
+    plan::{Command, Intent, Plan},
+    value::{object::Kind, point::to_the_second, streamer::is_rolled_out},
+    world::observed::{FailedTest, Live},
+};
+
+/// Whether a plan sets the backup up or changes it, or nothing has shown yet that it works.
+pub fn is_due(desired: &Desired, live: &Live, plan: &Plan) -> bool {
+    let last = live.journal.found().and_then(|journal| journal.run.as_ref());
+    let last = last.filter(|run| run.finished_at.is_some() && run.intended.end.is_none());
+    let applied = last.and_then(|run| applied_stack(&run.stack)?.backup);
+    plan.intended.end.is_none()
+        && (json!(applied) != json!(desired.stack.backup) || live.failed_backup_test.is_some())
+}
+
+/// The failure of the last test, unless the streamer or the CronJob has worked since.
+pub fn failure<'a>(
+    desired: &Desired,
+    live: &'a Live,
+    last_backup: Option<jiff::Timestamp>,
+) -> Option<&'a FailedTest> {
+    let streamer = live.object(&desired.names.streamer(Kind::Deployment));
+    let streams = streamer.is_some_and(|found| is_rolled_out(&found.body));
+    live.failed_backup_test.as_ref().filter(|failed| !streams && last_backup < Some(failed.at))
+}
+
+pub fn describe(FailedTest { at, why }: &FailedTest) -> String {
+    let again = Command::apply(Intent::default());
+    format!(
+        "the backup has failed its test on {}: {}. {again} tests it again",
+        to_the_second(*at),
+        why.trim_end_matches('.')
+    )
+}
