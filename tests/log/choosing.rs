@@ -5,27 +5,33 @@ use jiff::Timestamp;
 use crate::{
     backup::{
         log::{
+            catalog::Catalog,
             names::{SegmentName, TimelineName, hour},
-            timeline::{Listed, Timeline, chain, choose},
+            notes::Note,
+            timeline::{Listed, Timeline, chain},
             upkeep::{outdated, outdated_hours},
         },
         snapshot::Kept,
     },
     value::{member::Id, point::Point},
+    world::{
+        observed::ancestry::Origin,
+        rules::way_back::{JUMP, Judge},
+    },
 };
 
-fn at(hours: i64) -> Timestamp {
+pub fn at(hours: i64) -> Timestamp {
     Timestamp::from_second(1_798_761_600 + hours * 3600).expect("a time")
 }
 
-fn segment(first: i64, last: i64, closed: i64) -> Listed {
+pub fn segment(first: i64, last: i64, closed: i64) -> Listed {
     let (name, address) =
         (SegmentName::new(first, last, at(closed)), "s3://b/x".parse().expect("an address"));
     Listed { name, address, cluster_id: Id(1), bytes: 1 }
 }
 
 /// A proven one, at the revision that is a hundred times its hour.
-fn snapshot(cluster: u64, hours: i64) -> Kept {
+pub fn snapshot(cluster: u64, hours: i64) -> Kept {
     Kept {
         path: format!("{cluster}-{hours}").into(),
         saved_at: at(hours),
@@ -38,23 +44,30 @@ fn snapshot(cluster: u64, hours: i64) -> Kept {
     }
 }
 
-/// One that gets a hundred revisions an hour.
-fn timeline(cluster: u64, from: i64, to: i64, snapshots: &[Kept]) -> Timeline {
+/// One of format 1 that gets a hundred revisions an hour.
+fn timeline(cluster: u64, from: i64, to: i64) -> Timeline {
     let name = TimelineName::new(Id(cluster), 100 * from, at(from));
-    let hours = (from..=to).map(|hours| hour(at(hours))).collect();
-    Timeline { name, hours, newest: segment(100 * to, 100 * to, to), bases: Vec::new() }
-        .with_bases(snapshots, 100 * from + 1)
+    let (hours, newest) =
+        ((from..=to).map(|hours| hour(at(hours))).collect(), segment(100 * to, 100 * to, to));
+    Timeline { name, hours, first: 100 * from + 1, newest, notes: Vec::new(), bases: Vec::new() }
 }
 
-fn chosen(all: &[Timeline], point: Point) -> Result<u64, String> {
-    choose(all, point, at(100)).map(|one| one.name.cluster_id.0).map_err(|error| format!("{error:?}"))
+fn catalog(snapshots: &[Kept], timelines: &[Timeline]) -> Catalog {
+    Catalog::new(snapshots.to_vec(), timelines.to_vec(), None)
+}
+
+fn chosen(all: &Catalog, point: Point) -> Result<u64, String> {
+    let one = all.choose(&Vec::from_iter(&all.timelines), point, at(100));
+    one.map(|one| one.name.cluster_id.0).map_err(|error| format!("{error:?}"))
+}
+
+fn choices(all: &Catalog) -> Vec<(String, i64)> {
+    Judge::of(&all.known).choices.into_iter().map(|one| (one.path, one.revision)).collect()
 }
 
 #[test]
 fn a_point_is_on_one_timeline_or_the_nearest_ones_are_named() {
-    let snapshots = [snapshot(2, 8), snapshot(1, 2)];
-    let all = [timeline(2, 8, 9, &snapshots), timeline(1, 1, 5, &snapshots)];
-    assert_eq!(chosen(&all, Point::End), Ok(2));
+    let all = catalog(&[snapshot(2, 8), snapshot(1, 2)], &[timeline(2, 8, 9), timeline(1, 1, 5)]);
     assert_eq!(chosen(&all, Point::Revision(500)), Ok(1));
     assert_eq!(chosen(&all, Point::Time(at(8))), Ok(2));
     let refused = |point, words: &[&str]| {
@@ -69,21 +82,74 @@ fn a_point_is_on_one_timeline_or_the_nearest_ones_are_named() {
 }
 
 #[test]
-fn timelines_that_share_revisions_must_be_named_unless_two_streamers_wrote_them() {
-    let snapshots = [snapshot(2, 3), snapshot(1, 3), snapshot(1, 1)];
-    let why =
-        chosen(&[timeline(2, 3, 6, &snapshots), timeline(1, 1, 5, &snapshots)], Point::End).expect_err("two");
-    assert!(why.contains("`2-3@end`") && why.contains("`1-3@end`"), "{why}");
-    assert_eq!(chosen(&[timeline(1, 3, 6, &snapshots), timeline(1, 1, 5, &snapshots)], Point::End), Ok(1));
+fn timelines_that_share_revisions_must_be_named_unless_their_segments_agree() {
+    let (snapshots, mut both) = ([snapshot(1, 3), snapshot(1, 1)], [timeline(1, 3, 6), timeline(1, 1, 5)]);
+    let all = catalog(&snapshots, &both);
+    assert_eq!(choices(&all), [("1-3@end".into(), 600), ("1-1@end".into(), 500)]);
+    assert!(all.end().is_err() && chosen(&all, Point::Revision(400)).is_err());
+    both[1].notes.push(Note::Same(both[0].name.to_string(), 500));
+    let all = catalog(&snapshots, &both);
+    assert_eq!((choices(&all), chosen(&all, Point::Revision(400))), (vec![("@end".into(), 600)], Ok(1)));
+}
+
+#[test]
+fn in_format_1_a_later_timeline_wins_after_a_gap_or_a_restore_but_not_after_an_empty_start() {
+    let after = |cluster, jump| {
+        let mut later = Timeline { newest: segment(jump + 900, jump + 900, 9), ..timeline(cluster, 8, 9) };
+        later.name.start += jump;
+        let snapshots = [Kept { revision: jump + 800, ..snapshot(cluster, 8) }, snapshot(1, 2)];
+        catalog(&snapshots, &[later, timeline(1, 1, 5)]).end().ok().map(|(_, end)| end.revision)
+    };
+    assert_eq!([after(1, 0), after(2, JUMP), after(2, 0)], [Some(900), Some(JUMP + 900), None]);
+}
+
+#[test]
+fn writes_after_a_gap_without_a_snapshot_are_named() {
+    let notes = vec![Note::Began(Origin::Gap(timeline(1, 1, 5).name.to_string()))];
+    let all = catalog(&[snapshot(1, 2)], &[Timeline { notes, ..timeline(1, 6, 7) }, timeline(1, 1, 5)]);
+    assert_eq!(choices(&all), [("@end".into(), 500)]);
+    let gaps = Judge::of(&all.known).gaps().concat();
+    assert!(gaps.contains("a gap at revision 600") && gaps.contains("up to revision 700"), "{gaps}");
+}
+
+#[test]
+fn only_an_unbroken_chain_of_proofs_counts() {
+    let proven = |notes: &[Note]| {
+        let all = catalog(
+            &[4, 3, 2, 1].map(|hours| snapshot(1, hours)),
+            &[Timeline { notes: notes.to_vec(), ..timeline(1, 1, 5) }],
+        );
+        (all.timelines[0].proven().map(|(revision, _)| revision), all.timelines[0].broken())
+    };
+    assert_eq!(proven(&[Note::Proven(200, 400), Note::Proven(100, 200)]), (Some(400), vec![]));
+    assert_eq!(
+        proven(&[Note::Proven(100, 200), Note::Broken(200, 300), Note::Proven(300, 400)]),
+        (Some(200), vec![(200, 300)])
+    );
+    assert_eq!(proven(&[Note::Proven(300, 400)]), (None, vec![]));
+}
+
+#[test]
+fn the_latest_snapshot_is_the_proven_one_that_contains_the_others() {
+    let latest = |all: &[Kept]| catalog(all, &[]).latest().map(|one| one.map(|one| one.path)).map_err(drop);
+    let unproven = Kept { proven_at: None, ..snapshot(1, 3) };
+    assert_eq!(latest(&[unproven.clone(), snapshot(1, 2), snapshot(1, 1)]), Ok(Some("1-2".into())));
+    assert_eq!(latest(&[Kept { revision: 1, ..snapshot(2, 3) }, snapshot(1, 2)]), Ok(Some("1-2".into())));
+    assert_eq!(latest(std::slice::from_ref(&unproven)), Ok(None));
+    let unreadable = Kept { unreadable: Some("AccessDenied".into()), ..unproven };
+    assert!(catalog(&[unreadable.clone(), snapshot(1, 2)], &[]).known.unread.is_some());
+    for newer in [snapshot(2, 3), Kept { revision: 50, ..snapshot(1, 3) }, unreadable] {
+        assert_eq!(latest(&[newer, snapshot(1, 2)]), Err(()));
+    }
 }
 
 #[test]
 fn a_proven_base_comes_before_a_newer_one() {
     let snapshots =
         [snapshot(1, 4), Kept { proven_at: None, ..snapshot(1, 3) }, snapshot(1, 2), snapshot(2, 3)];
-    let timeline = timeline(1, 1, 5, &snapshots);
+    let all = catalog(&snapshots, &[timeline(1, 1, 5)]);
     assert_eq!(
-        [350, 400].map(|revision| timeline.base_for(revision)),
+        [350, 400].map(|revision| all.base_for(&all.timelines[0], Point::Revision(revision))),
         [Some(&snapshots[2]), Some(&snapshots[0])]
     );
 }
@@ -108,12 +174,16 @@ fn the_window_keeps_the_proven_snapshot_before_it_and_the_log_since() {
     all[2].proven_at = None;
     all.push(snapshot(2, 0));
     let gone = |keep, since: Option<i64>| -> Vec<i64> {
-        outdated(&all, &Id(1).to_string(), keep, since.map(at)).iter().map(|one| one.revision).collect()
+        outdated(&catalog(&all, &[]), "1-9", keep, since.map(at)).iter().map(|one| one.revision).collect()
     };
     assert_eq!((gone(1, Some(6)), gone(1, Some(0)), gone(9, Some(6))), (vec![100], vec![], vec![]));
     assert!(gone(1, None).contains(&700));
+    let hours = |cluster, to, since| {
+        let all = catalog(&all, &[timeline(cluster, 0, to)]);
+        outdated_hours(&all, &all.timelines[0], at(since)).to_vec()
+    };
     // The clocks may differ, so the hour before a snapshot on the hour stays.
-    assert_eq!(outdated_hours(&timeline(1, 0, 9, &all), at(6)), [hour(at(0)), hour(at(1))]);
-    assert_eq!(outdated_hours(&timeline(2, 0, 2, &all), at(6)), [""; 0]);
-    assert_eq!([2, 6].map(|since| outdated_hours(&timeline(3, 0, 2, &all), at(since)).len()), [0, 3]);
+    assert_eq!(hours(1, 9, 6), [hour(at(0)), hour(at(1))]);
+    assert_eq!(hours(2, 2, 6), [""; 0]);
+    assert_eq!([2, 6].map(|since| hours(3, 2, since).len()), [0, 3]);
 }

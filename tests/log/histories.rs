@@ -1,0 +1,382 @@
+//! Random histories of one stack. The writer records which writes each copy has, and that is the oracle.
+//!
+//! Nothing can tell a copy from its original unless a streamer sees it. So a copy has a streamer from its start,
+//! and a cluster whose ID has been copied sends no snapshot without one.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use jiff::{SignedDuration, Timestamp};
+use proptest::{
+    prelude::Rng as _,
+    test_runner::{RngAlgorithm, TestRng},
+};
+
+use super::choosing::{at, segment, snapshot};
+use crate::{
+    backup::{
+        log::{
+            catalog::{Catalog, name},
+            names::{SegmentName, TimelineName, hour},
+            notes::Note,
+            timeline::Timeline,
+            upkeep::{outdated, outdated_hours},
+        },
+        snapshot::Kept,
+    },
+    value::{member::Id, point::Point},
+    world::{
+        observed::{
+            Snapshots,
+            ancestry::{Choice, Origin},
+        },
+        rules::way_back::{JUMP, Judge},
+    },
+};
+
+/// The write of each revision after the first. The jump of a restore has a negative number.
+type Data = BTreeMap<i64, i64>;
+
+fn revision(data: &Data) -> i64 {
+    data.keys().last().copied().unwrap_or(1)
+}
+
+fn up_to(data: &Data, last: i64) -> Data {
+    data.range(..=last).map(|(revision, write)| (*revision, *write)).collect()
+}
+
+fn writes<'a>(all: impl IntoIterator<Item = &'a Data>) -> BTreeSet<i64> {
+    all.into_iter().flat_map(Data::values).copied().collect()
+}
+
+#[derive(Clone)]
+struct Cluster {
+    id: Id,
+    data: Data,
+    streamers: Vec<TimelineName>,
+}
+
+#[derive(Default)]
+struct History {
+    now: Timestamp,
+    count: i64,
+    running: Vec<Cluster>,
+    copied: BTreeSet<Id>,
+    bucket: Vec<Kept>,
+    folder: Vec<Kept>,
+    timelines: Vec<Timeline>,
+    /// The first revision in each hour of each timeline.
+    firsts: BTreeMap<(TimelineName, String), i64>,
+    choice: Option<Choice>,
+    /// What each snapshot and timeline has.
+    record: BTreeMap<String, Data>,
+    abandoned: BTreeSet<i64>,
+    chosen: BTreeSet<i64>,
+    /// Whether the bucket may lack what would show that one copy contains another.
+    is_obscure: bool,
+    story: Vec<String>,
+}
+
+impl History {
+    fn step(&mut self, below: &mut dyn FnMut(usize) -> usize) {
+        self.now += SignedDuration::from_secs([2, 40, 4000, 9000][below(4)]);
+        self.store();
+        let (event, one) = (
+            if self.running.is_empty() { 18 + below(2) } else { below(20) },
+            below(self.running.len().max(1)),
+        );
+        self.story.push(format!("{}: event {event} on cluster {one}", self.now));
+        match event {
+            0..=6 => (0..=below(4)).for_each(|_| self.write(one, 1)),
+            7..=10
+                if self.running[one].streamers.is_empty() && self.copied.contains(&self.running[one].id) => {}
+            7..=9 => self.scheduled_backup(one),
+            10 => {
+                let saved = self.save(one);
+                self.folder.insert(0, saved);
+            }
+            11 => drop(self.running[one].streamers.pop()),
+            12 | 13 => self.stream(one, below(2) == 0, below(4) > 0),
+            14 => {
+                // The streamer gets a revision that is too large.
+                let Some(before) = std::mem::take(&mut self.running[one].streamers).pop() else { return };
+                self.write(one, 1);
+                self.begin(one, Origin::Gap(before.to_string()), below(4) > 0);
+            }
+            15 => self.roll_back(one, below),
+            16 if !self.running[one].streamers.is_empty() && !self.running[one].data.is_empty() => {
+                self.choose(one, None)
+            }
+            16 | 17 => drop(self.running.remove(one)),
+            18 => self.found(Data::new()),
+            _ => self.restore(below),
+        }
+        self.store();
+    }
+
+    fn write(&mut self, one: usize, ahead: i64) {
+        self.count += 1;
+        let data = &mut self.running[one].data;
+        data.insert(revision(data) + ahead, if ahead > 1 { -self.count } else { self.count });
+    }
+
+    fn found(&mut self, data: Data) {
+        self.count += 1;
+        self.running.insert(0, Cluster { id: Id(self.count.unsigned_abs()), data, streamers: Vec::new() });
+    }
+
+    /// Each streamer stores a segment.
+    fn store(&mut self) {
+        for timeline in &mut self.timelines {
+            let Some(cluster) = self.running.iter().find(|one| one.streamers.contains(&timeline.name)) else {
+                continue;
+            };
+            let first = timeline.end().0 + 1;
+            timeline.newest.name = SegmentName::new(first, revision(&cluster.data), self.now);
+            timeline.hours.push(hour(self.now));
+            timeline.hours.dedup();
+            self.firsts.entry((timeline.name, hour(self.now))).or_insert(first);
+            self.record.insert(timeline.name.to_string(), cluster.data.clone());
+        }
+    }
+
+    fn save(&mut self, one: usize) -> Kept {
+        let Cluster { id, data, .. } = &self.running[one];
+        let path = format!("{id}-{}-{}", revision(data), self.story.len());
+        self.record.insert(path.clone(), data.clone());
+        Kept { path: path.into(), saved_at: self.now, revision: revision(data), ..snapshot(id.0, 0) }
+    }
+
+    fn begin(&mut self, one: usize, origin: Origin, saves: bool) {
+        let start = revision(&self.running[one].data);
+        let (timeline, mut notes) =
+            (TimelineName::new(self.running[one].id, start, self.now), vec![Note::Began(origin)]);
+        if saves {
+            let saved = Kept { proven_at: None, ..self.save(one) };
+            notes.push(Note::Saved(name(&saved).to_owned()));
+            self.bucket.insert(0, saved);
+        }
+        let (first, newest) = (start + 1, segment(start + 1, start, 0));
+        self.timelines.push(Timeline {
+            name: timeline,
+            hours: Vec::new(),
+            first,
+            newest,
+            notes,
+            bases: Vec::new(),
+        });
+        self.running[one].streamers.push(timeline);
+        self.store();
+    }
+
+    /// A streamer starts. A second one has not seen the timeline of the first.
+    fn stream(&mut self, one: usize, is_compacted: bool, saves: bool) {
+        let (Cluster { id, data, streamers }, catalog) = (self.running[one].clone(), self.catalog());
+        if let Some(first) = self.timelines.iter().find(|it| streamers.contains(&it.name)) {
+            let Note::Began(origin) = first.notes[0].clone() else { panic!("its origin comes first") };
+            return self.begin(one, origin, true);
+        }
+        let judge = Judge::of(&catalog.known);
+        let (open, mut parents) = (judge.lineage.open_timelines(id), Vec::new());
+        for index in &open {
+            let (timeline, last) = (catalog.timelines[*index].name, catalog.timelines[*index].end().0);
+            let is_taken = self.running.iter().any(|it| it.streamers.contains(&timeline));
+            if is_compacted && last < revision(&data) {
+                parents.extend((!judge.abandoned[*index]).then(|| timeline.to_string()));
+            } else if self.record[&timeline.to_string()] == up_to(&data, last) && !is_taken {
+                return self.running[one].streamers.push(timeline);
+            }
+        }
+        let origin = match &parents[..] {
+            _ if open.is_empty() => Origin::First,
+            [parent] => Origin::Gap(parent.clone()),
+            _ => Origin::Branch,
+        };
+        self.is_obscure |= self.copied.contains(&id);
+        self.begin(one, origin, saves);
+    }
+
+    /// A copy of an earlier state, which may be empty, runs beside a cluster or in its place.
+    fn roll_back(&mut self, one: usize, below: &mut dyn FnMut(usize) -> usize) {
+        let Cluster { id, mut data, streamers } = self.running[one].clone();
+        let own = data.values().rev().take_while(|write| **write > 0).count();
+        if streamers.is_empty() || own == 0 {
+            return;
+        }
+        data = up_to(&data, revision(&data) - 1 - i64::try_from(below(own)).expect("few"));
+        let is_logged =
+            self.timelines.iter().any(|it| it.name == streamers[0] && it.first - 1 <= revision(&data));
+        self.is_obscure |= !self.copied.insert(id) || !is_logged;
+        self.running.drain(one..one + below(2));
+        self.running.insert(0, Cluster { id, data, streamers: Vec::new() });
+        self.begin(0, Origin::Branch, true);
+    }
+
+    fn restore(&mut self, below: &mut dyn FnMut(usize) -> usize) {
+        let (catalog, all) = (self.catalog(), self.everything(&self.catalog()));
+        let Some(source) = all.found.get(below(all.found.len() + 1)) else { return };
+        let (path, data) = self.restored(&catalog, &source.path);
+        self.running.truncate(below(2));
+        self.found(data);
+        self.write(0, JUMP * i64::try_from(self.story.len()).expect("few"));
+        if below(3) > 0 {
+            self.begin(0, Origin::First, true);
+        }
+        self.choose(0, Some(path));
+    }
+
+    /// A person chooses the data of a cluster, and gives up whatever else the backups have.
+    fn choose(&mut self, one: usize, source: Option<String>) {
+        let (Cluster { id, data, .. }, all) = (&self.running[one], self.everything(&self.catalog()));
+        let choice =
+            Choice { at: self.now, cluster_id: *id, revision: revision(data), source, left: [].into() };
+        self.choice = Some(Judge::of(&all).settle(choice));
+        // A choice names its data by the revision, which two branches can share.
+        self.is_obscure |= self.copied.contains(id)
+            && self.record.values().any(|it| revision(it) == revision(data) && it != data);
+        self.chosen = writes([data]);
+        self.abandoned = &writes(self.record.values()) - &writes([data]);
+    }
+
+    fn scheduled_backup(&mut self, one: usize) {
+        let (saved, since) = (self.save(one), self.now - SignedDuration::from_hours(2));
+        self.bucket.insert(0, saved.clone());
+        let catalog = self.catalog();
+        let before = writes(&self.copies(&catalog));
+        let gone = outdated(&catalog, name(&saved), 1, Some(since));
+        self.bucket.retain(|kept| !gone.contains(kept));
+        let catalog = self.catalog();
+        self.timelines.clone_from(&catalog.timelines);
+        self.timelines.retain_mut(|timeline| {
+            timeline.hours.drain(..outdated_hours(&catalog, timeline, since).len());
+            timeline.bases.clear();
+            timeline
+                .hours
+                .first()
+                .map(|hour| timeline.first = self.firsts[&(timeline.name, hour.clone())])
+                .is_some()
+        });
+        assert_eq!(
+            writes(&self.copies(&self.catalog())),
+            before,
+            "pruning has lost writes: {:#?}",
+            self.story
+        );
+    }
+
+    /// The bucket, with what its segments prove.
+    fn catalog(&self) -> Catalog {
+        let mut timelines = self.timelines.clone();
+        for one in &mut timelines {
+            let (own, telling) = (one.name, one.telling_revisions());
+            for other in
+                self.timelines.iter().filter(|it| it.name != own && it.name.cluster_id == own.cluster_id)
+            {
+                let data = |name: TimelineName, last| up_to(&self.record[&name.to_string()], last);
+                let shared = telling.iter().filter(|last| (other.first - 1..=other.end().0).contains(last));
+                let same = shared.filter(|last| data(own, **last) == data(other.name, **last));
+                one.notes.extend(same.map(|last| Note::Same(other.name.to_string(), *last)));
+            }
+        }
+        Catalog::new(self.bucket.clone(), timelines, self.choice.clone())
+    }
+
+    fn everything(&self, bucket: &Catalog) -> Snapshots {
+        let mut all = Catalog::new(self.folder.clone(), Vec::new(), None).known;
+        all.add(bucket.known.clone());
+        all
+    }
+
+    /// What can be restored: each snapshot, and each timeline that has one.
+    fn copies(&self, catalog: &Catalog) -> Vec<Data> {
+        let has_base = |timeline: &&Timeline| {
+            let is_own = |kept: &Kept| {
+                timeline.first - 1 <= kept.revision
+                    && timeline.notes.contains(&Note::Saved(name(kept).to_owned()))
+            };
+            !timeline.bases.is_empty() || self.bucket.iter().any(is_own)
+        };
+        let logs = catalog.timelines.iter().filter(has_base).map(|it| it.name.to_string());
+        let snapshots = self.bucket.iter().chain(&self.folder).map(|kept| name(kept).to_owned());
+        logs.chain(snapshots).map(|name| self.record[&name].clone()).collect()
+    }
+
+    /// What `--restore` makes of these words, and the data that it gives.
+    fn restored(&self, catalog: &Catalog, typed: &str) -> (String, Data) {
+        let (base, last) = match typed.split_once('@') {
+            None => return (typed.to_owned(), self.record[typed].clone()),
+            Some(("", _)) => {
+                catalog.end().map(|(base, end)| (name(base), end.revision)).expect("it is clear")
+            }
+            Some((base, "end")) => (
+                base,
+                catalog.choose(&catalog.continuing(base), Point::End, self.now).expect("it is clear").end().0,
+            ),
+            Some((base, last)) => (base, last.parse().expect("a revision")),
+        };
+        let mut data = self.record[base].clone();
+        if revision(&data) < last {
+            let timeline =
+                catalog.continuing(base).into_iter().filter(|it| it.end().0 >= last).map(|it| it.name).min();
+            let logged = &self.record[&timeline.expect("a log leads there").to_string()];
+            assert_eq!(up_to(logged, revision(&data)), data, "{typed} mixes two histories");
+            data = up_to(logged, last);
+        }
+        (format!("{base}@{last}"), data)
+    }
+
+    /// Says whether a copy was chosen, or else what is wrong.
+    fn check(&self) -> Result<bool, String> {
+        let catalog = self.catalog();
+        let (all, copies) = (self.everything(&catalog), self.copies(&catalog));
+        let (judge, wanted) = (Judge::of(&all), &writes(&copies) - &self.abandoned);
+        let holds = |is_true: bool, what: &str| {
+            is_true.then_some(()).ok_or_else(|| format!("{what}: {:?}", judge.choices))
+        };
+        let has_all = |has: BTreeSet<i64>| wanted.difference(&has).all(|write| *write < 0);
+        let offered: Vec<Data> =
+            judge.choices.iter().map(|one| self.restored(&catalog, &one.path).1).collect();
+        holds(has_all(writes(&offered)), "a write is in none of the choices")?;
+        for (one, data) in judge.choices.iter().zip(&offered) {
+            holds(revision(data) == one.revision, "a choice restores another revision than it says")?;
+            holds(
+                has_all(writes([data])) || judge.describe(one).contains("leaves out"),
+                "a choice hides a loss",
+            )?;
+        }
+        let everything = &wanted | &self.chosen;
+        let is_clear = copies.iter().any(|one| writes([one]) == everything) && !self.is_obscure;
+        holds(judge.chosen().is_some() || !is_clear, "a question is needless")?;
+        holds(judge.chosen().is_none() || has_all(writes(&offered[..1])), "the chosen copy lacks a write")?;
+        for mut read in [catalog.known.clone(), Catalog::new(self.folder.clone(), Vec::new(), None).known] {
+            read.add(Snapshots { unread: Some("the other place".to_owned()), ..Snapshots::default() });
+            holds(Judge::of(&read).chosen().is_none(), "a place was not read")?;
+        }
+        Ok(judge.chosen().is_some())
+    }
+}
+
+#[test]
+fn whatever_is_chosen_without_a_question_has_every_write_that_nobody_gave_up() {
+    let (mut chosen, mut obscure, mut all) = (0, 0, 0);
+    for seed in 0..std::env::var("CASES").map_or(100_u32, |cases| cases.parse().expect("a number")) {
+        let mut random = TestRng::from_seed(RngAlgorithm::ChaCha, &seed.to_le_bytes().repeat(8));
+        let mut history = History { now: at(0), ..History::default() };
+        history.found(Data::new());
+        history.begin(0, Origin::First, true);
+        for _ in 0..30 {
+            history.step(&mut |limit| random.next_u32() as usize % limit);
+            let is_chosen = history.check().unwrap_or_else(|why| {
+                panic!(
+                    "seed {seed}: {why}\n{:#?}\n{:?}\n{:?}",
+                    history.story,
+                    history.catalog().known,
+                    history.record
+                )
+            });
+            (chosen, obscure, all) =
+                (chosen + u32::from(is_chosen), obscure + u32::from(history.is_obscure), all + 1);
+        }
+    }
+    println!("{all} moments: {chosen} without a question, {obscure} that may lack evidence");
+    assert!(chosen > all / 2 && chosen < all * 9 / 10 && obscure < all / 5);
+}
