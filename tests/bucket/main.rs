@@ -8,7 +8,9 @@
 //! Tests of the streamer also need `age`, and in `ETCD_FOLDERS` the folders of some versions of etcd,
 //! separated by colons.
 
+mod branches;
 mod clouds;
+mod failing;
 mod port;
 mod rig;
 mod s3;

@@ -170,7 +170,7 @@ impl Rig {
         self.server.folder.path().join(name)
     }
 
-    fn tool(&self) -> Command {
+    pub fn tool(&self) -> Command {
         let mut tool = Command::new(env!("CARGO_BIN_EXE_etcdctl-stack"));
         tool.envs([("AWS_ACCESS_KEY_ID", "test"), ("AWS_SECRET_ACCESS_KEY", SECRET), ("NO_COLOR", "1")]);
         tool.env("AWS_ENDPOINT_URL", self.server.url()).env("XDG_STATE_HOME", self.path("state"));
@@ -180,10 +180,16 @@ impl Rig {
 
     /// Starts a streamer. One with the same name finds its segments again.
     pub fn streamer(&self, name: &str) -> Process {
+        self.streamer_of(name, &self.members, &self.server.url())
+    }
+
+    /// The same for other members, or through a proxy.
+    pub fn streamer_of(&self, name: &str, members: &[Member], server: &str) -> Process {
         let mut tool = self.tool();
+        tool.env("AWS_ENDPOINT_URL", server);
         tool.args(["scheduled", "stream", "--namespace=etcd-quickstart", "--stack=quickstart"]);
         tool.args(["--bucket=s3://backups", "--port=0", "--folder"]).arg(self.path(name));
-        tool.args(self.members.iter().map(|member| format!("--endpoint={}", member.url)));
+        tool.args(members.iter().map(|member| format!("--endpoint={}", member.url)));
         tool.args(self.keys.iter().map(|(_, public)| format!("--encrypt-to={public}")));
         let log = File::options().create(true).append(true).open(self.path("log")).expect("room for it");
         Process(tool.stdout(log.try_clone().expect("a file")).stderr(log).spawn().expect("it starts"))
@@ -248,6 +254,16 @@ impl Rig {
         member.start();
         member.serves();
         member
+    }
+
+    /// A member on a copy of the first one's disk, as a backup tool restores it.
+    pub fn copy(&self) -> Member {
+        let folder = tempfile::tempdir_in(self.path("")).expect("a folder").keep();
+        let mut copy = Member::cluster(&self.members[0].programs, &folder, 1).remove(0);
+        succeeds(Command::new("cp").arg("-a").arg(&self.members[0].data).arg(&copy.data));
+        copy.start();
+        copy.serves();
+        copy
     }
 
     /// Both of these.

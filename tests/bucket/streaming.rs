@@ -74,12 +74,12 @@ async fn soak_the_same_for_longer_histories() {
     }
 }
 
-fn value(member: &Member, key: &str) -> Value {
+pub fn value(member: &Member, key: &str) -> Value {
     member.ask(&["get", key])["kvs"][0]["value"].clone()
 }
 
 /// What is in backquotes and has an `@`.
-fn points(text: &str) -> Vec<&str> {
+pub fn points(text: &str) -> Vec<&str> {
     text.split('`').skip(1).step_by(2).filter(|part| part.contains('@')).collect()
 }
 
@@ -154,6 +154,16 @@ async fn a_compaction_that_the_streamer_has_missed_begins_a_timeline() {
     rig.has_stored(2, after);
     let refused = rig.planned(&format!("@{lost}")).expect_err("nobody has it");
     assert_eq!(points(&refused), [format!("@{before}"), format!("@{after}")], "{refused}");
+    assert_eq!(rig.backups(&["--timelines"])[0]["origin"], "gap");
+    let file = rig.path("continuous.toml");
+    let more = "image = 'tool:1'\nsecret = 'keys'\nschedule = '@daily'\ncontinuous = '1h'\n";
+    fs::write(&file, fs::read_to_string(rig.path("stack.toml")).expect("a file") + more)
+        .expect("room for it");
+    let changes = succeeds(rig.tool().args(["changes", "--json", "--kubeconfig=/dev/null"]).arg(file));
+    assert_eq!(
+        serde_json::from_str::<Value>(&changes).expect("JSON")["gap"],
+        serde_json::json!([lost, after])
+    );
     let snapshot = rig.backups(&[])[0]["path"].as_str().expect("an address").to_owned();
     assert_eq!(rig.restore(&format!("{snapshot}@{kept}")).state(kept), state);
     assert_eq!(value(&rig.restore("@end"), "key"), value(&rig.members[0], "key"));
@@ -195,10 +205,8 @@ async fn soak_what_would_stall_a_member_or_fill_the_streamer_begins_a_timeline()
     };
     rig.has_stored(1, 1);
     drop(streamer);
-    let (last, streamer) = (fill(&["-keys", "50001"]), rig.streamer("spool"));
+    let (last, _streamer) = (fill(&["-keys", "50001"]), rig.streamer("spool"));
     rig.has_stored(2, last);
-    drop(streamer);
-    let _streamer = rig.streamer("spool");
     rig.has_stored(2, fill(&["-keys", "700", "-prefix", &"long".repeat(25_000)]));
     rig.has_stored(3, member.write(&["del", "--prefix", "long"]));
     rig.has_stored(3, member.write(&["put", "key", "2"]));

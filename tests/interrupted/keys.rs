@@ -177,8 +177,11 @@ fn the_survivor_of_a_stack_without_volumes_gives_its_keys_to_a_new_cluster() {
     [0, 1].into_iter().for_each(|ordinal| world.lose_pod(ordinal));
     world.let_time_pass(40);
     let world = after_a_mistake(world);
-    let goal = Goal { data_loss: true, ..crate::restoring::restoring(Restore::Survivors, 3) };
-    let (count, wrong) = interrupted("a survivor in memory", &world, &goal, crate::drive::fault_stride(2));
-    println!("a survivor in memory: {count} interleavings");
-    nothing_wrong(&wrong);
+    for source in [Restore::Survivors, snapshot()] {
+        let goal = Goal { data_loss: true, ..crate::restoring::restoring(source, 3) };
+        let (count, wrong) =
+            interrupted("a survivor in memory", &world, &goal, crate::drive::fault_stride(2));
+        println!("a survivor in memory: {count} interleavings");
+        nothing_wrong(&wrong);
+    }
 }

@@ -6,3 +6,4 @@ pub mod restoring;
 pub mod scheduled;
 pub mod transfers;
 pub mod undoing;
+pub mod way_back;

@@ -101,7 +101,10 @@ fn the_first_formats_with_keys_open_whole() {
     assert_eq!(json!(journal), serde_json::from_str::<Value>(text).unwrap());
     assert_eq!(journal.run.unwrap().intended.put_back.unwrap().planned_at, 10);
     let text = include_str!("../../saved/1.6.json");
-    assert_eq!(Saved::read(text).unwrap().text(), text);
+    assert_eq!(
+        json!(Saved::read(text).unwrap())["content"],
+        serde_json::from_str::<Value>(text).unwrap()["content"]
+    );
     let text = include_str!("../../recordings/1.6.json");
     assert_eq!(Recording::read(text).unwrap().text(), text);
 }

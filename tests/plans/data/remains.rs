@@ -127,7 +127,7 @@ fn a_file_is_not_called_the_newest_snapshot_while_the_bucket_is_unread() {
     world.live.snapshots.unread = Some("the bucket was not listed".into());
     assert!(world.plan().warnings.concat().contains("the bucket was not listed"));
     has_snapshot(&mut world, Id(7), 40);
-    assert!(advice(&world).contains("that `etcdctl-stack backups FILE` lists"), "{}", advice(&world));
+    assert!(advice(&world).contains("Choose { what: \"the bucket was not listed"), "{}", advice(&world));
 }
 
 #[test]
@@ -186,4 +186,26 @@ fn the_end_of_the_change_log_is_advised_unless_a_volume_has_more() {
     has_read(&mut world, [Some(89), None, Some(50)]);
     assert!(world.plan().blocked[0].reason.contains("the change log has more"));
     assert!(advice(&world).contains("--restore @end"), "{}", advice(&world));
+}
+
+#[test]
+fn the_backup_of_another_cluster_is_offered_beside_a_recovery() {
+    let mut world = after_a_power_cut();
+    has_snapshot(&mut world, Id(7), 40);
+    let advice = advice(&world);
+    for words in ["Choose", "--restore /backups/monday.db", "--recover", "may leave out writes of cluster 7"]
+    {
+        assert!(advice.contains(words), "{advice}");
+    }
+    world.intent.restore = Some(Restore::Survivors);
+    assert!(world.plan().warnings.concat().contains("may leave out writes of cluster 7"));
+}
+
+#[test]
+fn a_restore_jumps_past_the_revisions_of_every_backup() {
+    let mut world = World::with_namespace();
+    world.intent.restore = snapshot();
+    has_snapshot(&mut world, Id(7), 2_000_000_125);
+    world.live.snapshots.found[0].path = "/backups/later.db".into();
+    assert!(format!("{:?}", world.plan().steps).contains("--bump-revision=3000000000"));
 }

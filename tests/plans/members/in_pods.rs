@@ -1,7 +1,7 @@
 //! Members that keep their data in their pods, and lose it with them.
 
 use etcdctl_stack::{
-    plan::{Restore, Verb, settle},
+    plan::{Precondition, Restore, Verb, plan, remedy, settle},
     world::observed::{Claim, KnownSnapshot, Lookup, Members},
 };
 
@@ -220,7 +220,7 @@ fn a_recovery_gives_up_no_pod_or_backup_that_may_have_more() {
         world.reading().linearizable = false;
         world.intent.restore = Some(Restore::Survivors);
         change(&mut world);
-        let plan = etcdctl_stack::plan::plan(&world.desired, &world.observed(), &world.intent, NOW);
+        let plan = plan(&world.desired, &world.observed(), &world.intent, NOW);
         reasons(&plan).into_iter().map(|(_, reason)| reason).collect::<String>()
     };
     assert_eq!(survivor(&|_| {}), "");
@@ -241,7 +241,50 @@ fn a_recovery_gives_up_no_pod_or_backup_that_may_have_more() {
             bytes: 9,
         });
     });
-    assert!(is_behind.contains("a backup has more"), "{is_behind}");
+    assert!(is_behind.contains("a snapshot has more"), "{is_behind}");
     let is_large = survivor(&|world| world.status("orders-0").db_size_in_use = 300 << 20);
     assert!(is_large.contains("may not fit"), "{is_large}");
+}
+
+#[test]
+fn a_backup_with_more_replaces_the_survivor_once_both_are_safe() {
+    let mut world = founded();
+    ["orders-1", "orders-2"].into_iter().for_each(|member| lose(&mut world, member));
+    world.reading().linearizable = false;
+    let advice =
+        |world: &World| format!("{:?}", remedy(&world.desired, &world.observed(), &world.plan(), NOW));
+    world.live.snapshots.unread = Some("the bucket was not listed".into());
+    assert!(
+        advice(&world).contains("Choose") && advice(&world).contains("was not listed"),
+        "{}",
+        advice(&world)
+    );
+
+    let (path, cluster_id) = ("a.db".into(), world.journal().cluster_id.expect("one"));
+    world.live.snapshots.found.push(KnownSnapshot {
+        path,
+        cluster_id,
+        revision: 1 << 20,
+        saved_at: NOW,
+        bytes: 9,
+    });
+    world.live.snapshots.unread = None;
+    assert!(
+        advice(&world).contains(r#"Apply { flags: ["--restore a.db", "--allow-data-loss orders-0""#),
+        "{}",
+        advice(&world)
+    );
+    world.intent.restore = crate::harness::records::snapshot();
+    let restoring = |world: &World| plan(&world.desired, &world.observed(), &world.intent, NOW);
+    let steps = restoring(&world).steps;
+    assert!(steps[0].title.starts_with("save a snapshot of orders-0"));
+    assert!(
+        steps[1].title.contains("deletes their data")
+            && steps[1].before.contains(&Precondition::SnapshotReadable)
+    );
+
+    world.reading().statuses.insert("orders-0".to_owned(), Err("it hangs".to_owned()));
+    assert_eq!(codes(&restoring(&world)), ["plan::cannot_recover"]);
+    world.intent.restore = None;
+    assert!(advice(&world).contains("keep the pod of orders-0") && !advice(&world).contains("destroy"));
 }

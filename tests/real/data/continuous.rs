@@ -22,11 +22,11 @@ use crate::{
 const STREAMER: &str = "--selector=app.kubernetes.io/name=etcdctl-stack-streamer";
 
 /// A stack whose streamer is up to date.
-struct Streamed {
-    place: Place,
+pub struct Streamed {
+    pub place: Place,
     /// Between pods and the server.
     link: Link,
-    server: Server,
+    pub server: Server,
 }
 
 fn private_key() -> (String, String) {
@@ -37,7 +37,7 @@ fn private_key() -> (String, String) {
 }
 
 impl Streamed {
-    fn new(name: &str, count: usize, more: &str) -> Self {
+    pub fn new(name: &str, count: usize, more: &str) -> Self {
         let (server, (private, public)) = (server(), private_key());
         let address: SocketAddr = server.address.parse().expect("an address");
         let link = Link::to(address, address.ip(), 0);
@@ -58,7 +58,7 @@ impl Streamed {
         streamed
     }
 
-    fn namespace_with_keys(&self) {
+    pub fn namespace_with_keys(&self) {
         kubectl(&["create", "namespace", &self.place.namespace]).expect(0);
         let keys = self.place.variables.iter().map(|(name, value)| format!("--from-literal={name}={value}"));
         run(Command::new("kubectl")
@@ -67,14 +67,14 @@ impl Streamed {
         .expect(0);
     }
 
-    fn timelines(&self) -> Vec<Value> {
+    pub fn timelines(&self) -> Vec<Value> {
         let listed = self.place.tool("backups", &["--timelines", "--json"]).expect(0).json();
         listed.as_array().cloned().expect("a list")
     }
 
     /// Waits until the newest timeline has a snapshot, and everything that was written so far, and until
     /// Kubernetes knows that.
-    fn is_up_to_date(&self) {
+    pub fn is_up_to_date(&self) {
         let now =
             self.place.tool("connect", &["--", "etcdctl", "get", "none", "-w", "json"]).expect(0).json();
         wait_until("the log is up to date", 120, || {
@@ -86,7 +86,7 @@ impl Streamed {
         self.place.kubectl(&["rollout", "status", &self.deployment(), "--timeout=120s"]).expect(0);
     }
 
-    fn edit(&self, from: &str, to: &str) {
+    pub fn edit(&self, from: &str, to: &str) {
         let text = fs::read_to_string(&self.place.file).expect("a stack file");
         assert!(text.contains(from), "{text}");
         fs::write(&self.place.file, text.replace(from, to)).expect("a writable file");
@@ -100,6 +100,15 @@ impl Streamed {
         self.place.kubectl(&["get", "pods", STREAMER, "-o", "jsonpath={.items[0].metadata.name}"]).stdout
     }
 
+    pub fn loses_its_namespace(&self) {
+        let place = &self.place;
+        kubectl(&["delete", "namespace", &place.namespace, "--wait=false"]).expect(0);
+        place.kubectl(&["delete", "pods", "--all", "--force"]).expect(0);
+        wait_until("the namespace is gone", 180, || {
+            kubectl(&["get", "namespace", &place.namespace]).code != 0
+        });
+    }
+
     /// Freezes every pod, deletes the namespace, and does what the tool then advises.
     fn survives_a_disaster(&self, after: &str, mut load: Load) {
         let place = &self.place;
@@ -107,11 +116,7 @@ impl Streamed {
         sleep(Duration::from_secs(5));
         fault(&["freeze", &place.namespace]);
         load.stop();
-        kubectl(&["delete", "namespace", &place.namespace, "--wait=false"]).expect(0);
-        place.kubectl(&["delete", "pods", "--all", "--force"]).expect(0);
-        wait_until("the namespace is gone", 180, || {
-            kubectl(&["get", "namespace", &place.namespace]).code != 0
-        });
+        self.loses_its_namespace();
         let timelines = self.timelines();
         assert_eq!(timelines.len(), 1, "the log has a gap: {timelines:#?}");
         let lost = load.forget_after(timelines[0]["to"]["revision"].as_i64().expect("a revision"));
@@ -314,6 +319,9 @@ fn any_moment_is_proven_drilled_and_restored_and_a_broken_log_changes_nothing() 
     );
     let reasons = || place.get("job", "tampered")["status"]["conditions"].to_string();
     wait_until("the job fails without a retry", 30, || reasons().contains("PodFailurePolicy"));
+
+    let broken = place.tool("backups", &["--timelines"]).expect(0);
+    says(&broken, &["not proven yet", "broken between"]);
 
     for object in streamed.objects("") {
         let bytes = String::from_utf8_lossy(&fs::read(&object).expect("an object")).into_owned();

@@ -42,7 +42,8 @@ fn snapshots_are_saved_on_a_schedule_proven_and_restored() {
     place.write(&format!(
         "{backup}schedule = \"@yearly\"\nkeep = 1\nimage = \"{IMAGE}\"\nsecret = \"bucket\"\n"
     ));
-    says(&place.apply(&[]), &["copies all data to s3://"]);
+    says(&place.apply(&[]), &["copies all data to s3://", "has failed its test", "\"bucket\" not found"]);
+    says(&place.tool("status", &[]), &["has failed its test"]);
     place.etcdctl(&["put", "key", "kept"]).expect(0);
 
     store_keys(&place, "another");

@@ -63,4 +63,16 @@ fn curl_logs_in_with_a_password_over_tls_and_writes_a_key() {
     says(&curl(&place, "kv/put", "Accept: application/json", &allowed), &["user name is empty"]);
     says(&place.as_reader(None, &["put", "routes/1", "down"]).expect(1), &["permission denied"]);
     place.as_reader(Some("gateway:sesame"), &["put", "routes/1", "down"]).expect(0);
+
+    let snapshot = place.tool("backup", &["--no-drill"]).expect(0).stdout;
+    let restored = place.apply(&["--restore", snapshot.trim(), "--allow-downtime", "--allow-rollback"]);
+    println!("{}{}", restored.stdout, restored.stderr);
+    for text in [&restored.stdout, &restored.stderr] {
+        assert!(
+            text.split_whitespace().collect::<Vec<_>>().join(" ").contains("with a password as `gateway`"),
+            "{text}"
+        );
+    }
+    place.is_settled(1);
+    assert!(log_in(&place, "sesame").json()["token"].is_string());
 }

@@ -1,0 +1,60 @@
+//! Two clusters with one ID, whose streamers share a bucket.
+
+use crate::{
+    rig::{Member, Rig, eventually, versions},
+    streaming::{points, value},
+};
+
+/// Waits until two timelines can restore these revisions. `@end` then offers the data of each member.
+fn are_offered(rig: &Rig, members: [&Member; 2], revisions: [i64; 2]) {
+    let is_stored = |revision: i64| {
+        rig.backups(&["--timelines"])
+            .iter()
+            .any(|one| one["to"]["revision"] == revision && one["end"].is_string())
+    };
+    eventually(|| rig.log(), || revisions.into_iter().all(is_stored));
+    let refused = rig.planned("@end").expect_err("neither has every write");
+    let offered: Vec<_> =
+        points(&refused)[1..].iter().map(|point| value(&rig.restore(point), "key")).collect();
+    assert!(
+        offered.len() == 2 && members.iter().all(|one| offered.contains(&value(one, "key"))),
+        "{refused}"
+    );
+}
+
+#[tokio::test]
+#[ignore = "needs etcd and an S3 server: make test-all"]
+async fn a_copy_counts_only_once_it_has_writes_of_its_own() {
+    let rig = Rig::new(&versions()[1], 1).await;
+    let (production, streamer) = (&rig.members[0], rig.streamer("production"));
+    rig.has_stored(1, production.write(&["put", "key", "old"]));
+    let copy = [rig.copy()];
+    rig.has_stored(1, production.write(&["put", "key", "new"]));
+    let _of_copy = rig.streamer_of("copy", &copy, &rig.server.url());
+    rig.has_stored(2, 2);
+    assert_eq!(value(&rig.restore("@end"), "key"), value(production, "key"));
+    // A new streamer finds its own timeline, although the other one is newer.
+    drop(streamer);
+    let _streamer = rig.streamer("again");
+    are_offered(
+        &rig,
+        [production, &copy[0]],
+        [production.write(&["put", "key", "newer"]), copy[0].write(&["put", "key", "drill"])],
+    );
+    assert_eq!(rig.backups(&["--timelines"]).len(), 2);
+}
+
+#[tokio::test]
+#[ignore = "needs etcd and an S3 server: make test-all"]
+async fn the_streamers_of_an_idle_cluster_and_its_copy_part_after_a_write() {
+    let rig = Rig::new(&versions()[1], 1).await;
+    let (production, _streamer) = (&rig.members[0], rig.streamer("production"));
+    rig.has_stored(1, production.write(&["put", "key", "old"]));
+    let copy = [rig.copy()];
+    let _of_copy = rig.streamer_of("copy", &copy, &rig.server.url());
+    eventually(|| rig.log(), || rig.log().contains(&format!("Watching {}", copy[0].url)));
+    let drill = copy[0].write(&["put", "key", "drill"]);
+    eventually(|| rig.log(), || rig.log().contains("begins, because the cluster is back"));
+    production.write(&["put", "key", "new"]);
+    are_offered(&rig, [production, &copy[0]], [production.write(&["put", "key", "newer"]), drill]);
+}

@@ -1,0 +1,266 @@
+//! Disasters with more than one copy of the data, ended by typing what the tool prints.
+
+use std::{
+    env,
+    net::Ipv4Addr,
+    process::{Child, Command, Stdio},
+};
+
+use super::continuous::Streamed;
+use crate::{
+    harness::{
+        kubernetes::{Ended, Place, fault, may_break, run, says, try_fault, wait_until},
+        snapshots::has,
+        typing::quoted,
+    },
+    port,
+};
+
+/// A process that ends when it is dropped.
+struct Process(Child);
+
+impl Drop for Process {
+    fn drop(&mut self) {
+        drop(self.0.kill().and_then(|()| self.0.wait()));
+    }
+}
+
+/// What `status` prints once it says these words.
+#[track_caller]
+fn sees(place: &Place, words: &str) -> Ended {
+    let mut status = place.tool("status", &[]);
+    for _ in 0..40 {
+        if status.stdout.split_whitespace().collect::<Vec<_>>().join(" ").contains(words) {
+            break;
+        }
+        std::thread::sleep(std::time::Duration::from_secs(2));
+        status = place.tool("status", &[]);
+    }
+    println!("{}", status.stdout);
+    says(&status, &[words]);
+    status
+}
+
+/// Types the choice that `status` describes with these words.
+#[track_caller]
+fn chooses(place: &Place, status: &Ended, words: &str) -> Ended {
+    let mut choices = status.stdout.split(". etcdctl-stack ").skip(1);
+    let chosen = choices.find(|one| one.split_whitespace().collect::<Vec<_>>().join(" ").contains(words));
+    place.types(&format!(
+        "etcdctl-stack {}",
+        chosen.and_then(|one| one.lines().next()).expect("such a choice")
+    ))
+}
+
+fn volume(place: &Place) -> String {
+    try_fault(&["volume", &place.namespace, &place.claim(&place.member(0))]).stdout.trim().to_owned()
+}
+
+/// A stack whose `key` is `new`, a copy of its volume in which it is `old`, and its revision.
+fn copied(name: &str) -> (Streamed, tempfile::TempDir, i64) {
+    let (streamed, copy) = (Streamed::new(name, 1, ""), tempfile::tempdir().expect("a folder"));
+    let place = &streamed.place;
+    // With `--force-new-cluster`, etcd drops the last entry unless a later one shows it as committed.
+    for _ in 0..2 {
+        place.put(&["key", "old"]);
+    }
+    run(Command::new("cp").args(["-a", &format!("{}/data", volume(place))]).arg(copy.path())).expect(0);
+    let [.., last] = [(); 4].map(|()| place.put(&["key", "new"]));
+    streamed.is_up_to_date();
+    (streamed, copy, last)
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_copy_that_runs_beside_production_is_never_restored_unasked() {
+    if !may_break("a streamer") {
+        return;
+    }
+    let (streamed, copy, last) = copied("beside");
+    let place = &streamed.place;
+    let [url, peers] = [(); 2].map(|()| format!("http://{}", port::reserved(Ipv4Addr::LOCALHOST)));
+    let mut etcd = Command::new(env::var("CLUSTER_ETCD").expect("tests/cluster/enter sets it"));
+    etcd.args(["--force-new-cluster", "--listen-peer-urls", &peers, "--listen-client-urls", &url]);
+    etcd.args(["--advertise-client-urls", &url, "--data-dir"]).arg(copy.path().join("data"));
+    let mut streamer = Command::new(&place.program);
+    streamer.args(["scheduled", "stream", "--namespace", &place.namespace, "--stack", &place.name]);
+    streamer.args(["--endpoint", &url, "--bucket=s3://backups", "--port=0", "--folder"]).arg(copy.path());
+    streamer
+        .envs(place.variables.clone())
+        .env("AWS_ENDPOINT_URL", format!("http://{}", streamed.server.address));
+    let _running =
+        [etcd, streamer].map(|mut it| Process(it.stderr(Stdio::null()).spawn().expect("it starts")));
+    wait_until("both have a timeline", 90, || {
+        streamed.timelines().iter().filter(|it| it["end"].is_string()).count() == 2
+    });
+    streamed.loses_its_namespace();
+    streamed.namespace_with_keys();
+    // Until the copy has a write of its own, production has all.
+    says(&sees(place, "--restore @end"), &[&format!("change log: revision {last}")]);
+    says(&place.tool("plan", &["--restore", "@end"]).expect(0), &[&format!("ends with revision {last}")]);
+
+    run(Command::new("etcdctl").args(["--endpoints", &url, "put", "key", "drill"])).expect(0);
+    let status = sees(place, "Next: choose");
+    says(&place.tool("plan", &["--restore", "@end"]).expect(1), &["no backup has every write"]);
+    chooses(place, &status, &format!(": revision {last},")).expect(0);
+    assert_eq!(has(place, "key"), "new");
+    println!("{}", place.tool("backups", &["--timelines"]).stdout);
+    says(
+        &place.tool("plan", &["--restore", "@end"]).expect(3),
+        &[&format!("ends with revision {}", 1_000_000_000 + last)],
+    );
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn an_empty_replacement_hides_nothing_and_a_restored_cluster_streams_before_it_serves() {
+    if !may_break("a streamer") {
+        return;
+    }
+    let streamed = Streamed::new("replaced", 1, "");
+    let place = &streamed.place;
+    let lost = place.put(&["key", "precious"]);
+    streamed.is_up_to_date();
+    streamed.loses_its_namespace();
+    streamed.namespace_with_keys();
+    says(&place.apply(&[]), &["EMPTY cluster", "--restore @end"]);
+    for _ in 0..3 {
+        place.put(&["key", "other"]);
+    }
+    streamed.is_up_to_date();
+    let refused = place.tool("plan", &["--restore", "@end"]).expect(1);
+    println!("{}", refused.stderr);
+    let [_, precious] = quoted(&refused.stderr, "s3://").try_into().expect("two choices");
+    let plan = place.tool("plan", &["--restore", &precious]).expect(3);
+    says(&plan, &[&format!("ends with revision {lost}"), "may leave out writes of cluster"]);
+    place.follows(&plan, "Apply it:").expect(0);
+    assert_eq!(has(place, "key"), "precious");
+
+    let seen = place.put(&["key", "later"]);
+    streamed.is_up_to_date();
+    streamed.loses_its_namespace();
+    streamed.namespace_with_keys();
+    says(&sees(place, "--restore @end"), &[&format!("change log: revision {seen}")]);
+    println!("{}", place.apply(&["--restore", &precious]).stderr);
+    assert!(place.put(&["key", "again"]) > seen);
+    let ready = place.kubectl(&[
+        "get",
+        "deployment",
+        "-o",
+        "jsonpath={..conditions[?(@.type=='Available')].lastTransitionTime}",
+    ]);
+    let served = place.get("service", "replaced")["metadata"]["creationTimestamp"].take();
+    assert!(
+        !ready.stdout.is_empty() && Some(ready.stdout.as_str()) <= served.as_str(),
+        "{ready:?}, {served}"
+    );
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_the_log_is_offered_before_older_volumes_are_adopted_and_not_afterwards() {
+    if !may_break("copies of volumes") {
+        return;
+    }
+    let (streamed, copy, last) = copied("adopted");
+    let place = &streamed.place;
+    fault(&["freeze", &place.namespace]);
+    run(Command::new("cp").arg("-a").arg(copy.path().join("data")).arg(volume(place))).expect(0);
+    fault(&["restore", &place.namespace, &place.namespace]);
+    let status = sees(place, "takes the stack back");
+    says(&status, &["Next: choose", "--restore @end", &format!("revision {last}")]);
+    says(&chooses(place, &status, "takes the stack back").expect(0), &["may leave out writes"]);
+    let since = place.put(&["key", "since"]);
+    assert!(since < last);
+    streamed.is_up_to_date();
+    streamed.loses_its_namespace();
+    says(&sees(place, "--restore @end"), &[&format!("change log: revision {since}")]);
+}
+
+const MEMORY: &str = "[storage]\nkind = \"memory\"\n";
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_survivor_that_lags_is_kept_until_the_log_has_taken_its_place() {
+    if !may_break("a member that is cut off") {
+        return;
+    }
+    let streamed = Streamed::new("lag", 3, MEMORY);
+    let place = &streamed.place;
+    place.put(&["key", "old"]);
+    for peer in ["lag-0", "lag-2"] {
+        fault(&["sever", &place.namespace, "lag-1", peer]);
+    }
+    wait_until("the others serve", 60, || place.etcdctl(&["get", "key"]).code == 0);
+    let last = place.put(&["key", "new"]);
+    wait_until("the log has it", 90, || streamed.timelines()[0]["to"]["revision"] == last);
+    place.kubectl(&["delete", "pod", "lag-0", "lag-2"]).expect(0);
+    fault(&["kill", &place.namespace, "lag-1", "STOP"]);
+    assert!(!sees(place, "keep the pod of lag-1, and bring").stdout.contains("destroy"));
+    fault(&["kill", &place.namespace, "lag-1", "CONT"]);
+
+    let status = sees(place, "goes back to the end of the change log");
+    says(&place.tool("plan", &["--recover"]).expect(1), &["the change log has more"]);
+    let blind = |verb, flags: &[&str]| run(place.command(verb, flags).env("AWS_SECRET_ACCESS_KEY", "wrong"));
+    says(&blind("plan", &["--recover"]), &["a backup may have more", "was not searched"]);
+    says(&blind("status", &[]), &["Next: choose", "backups that were not read"]);
+    says(&place.follows(&status, "Next:").expect(0), &["save a snapshot of lag-1"]);
+    assert_eq!(has(place, "key"), "new");
+    says(&place.tool("plan", &["--restore", "@end"]), &["no key has to be put back"]);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_the_last_pod_stays_if_its_snapshot_cannot_be_decrypted() {
+    if !may_break("a streamer") {
+        return;
+    }
+    let mut streamed = Streamed::new("key", 3, MEMORY);
+    streamed.place.put(&["key", "kept"]);
+    streamed.is_up_to_date();
+    let place = &mut streamed.place;
+    place.variables.retain(|(name, _)| *name != "ESTACK_AGE_KEY");
+    place.kubectl(&["delete", "pod", "key-0", "key-2"]).expect(0);
+    let (survivor, status) = (place.uid("pod", "key-1"), sees(place, "--recover --allow"));
+    let stopped = place.follows(&status, "Next:").expect(5);
+    says(&stopped, &["cannot be read back", "ESTACK_AGE_KEY is not set", "no data was deleted"]);
+    assert_eq!(place.uid("pod", "key-1"), survivor);
+
+    place.variables.push(("ESTACK_SNAPSHOT_DIR", place.file.with_file_name("here").display().to_string()));
+    // A pod then has to record the choice.
+    place.variables.push(("AWS_SECRET_ACCESS_KEY", "wrong".to_owned()));
+    let plan = place.types(&quoted(&stopped.stderr, "etcdctl-stack plan")[0]);
+    place.follows(&plan, "Apply it:").expect(0);
+    assert_eq!(has(place, "key"), "kept");
+    place.variables.pop();
+    assert_eq!(streamed.timelines().last().expect("the first one")["abandoned"], true);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_bucket_that_cannot_work_is_named_and_a_stored_server_gets_no_token() {
+    if !may_break("a streamer") {
+        return;
+    }
+    let streamed = Streamed::new("tested", 1, "");
+    let place = &streamed.place;
+    streamed.edit("s3://backups", "s3://b/p");
+    says(&place.apply(&["--json"]), &["apply::backup_test", "InvalidBucketName"]);
+    says(&place.tool("status", &["--detailed-exitcode"]).expect(2), &["has failed its test"]);
+    says(&place.tool("backups", &[]).expect(1), &["correct its name"]);
+    streamed.edit("s3://b/p", "s3://backups");
+    assert!(!place.apply(&[]).stderr.contains("has failed its test"));
+    assert!(!place.tool("status", &[]).stdout.contains("has failed its test"));
+
+    let by_name = |before: &str, verb: &str| {
+        place.types(&format!("{before} etcdctl-stack {verb} -n {}", place.namespace))
+    };
+    by_name("", "backups").expect(0);
+    says(
+        &by_name("AWS_SESSION_TOKEN=dummy", "backups").expect(1),
+        &["token is not sent", "AWS_ENDPOINT_URL="],
+    );
+    let refused = by_name("", "backup --no-drill").expect(1).stderr;
+    let variable = refused.split_whitespace().find(|word| word.starts_with("AWS_ENDPOINT_URL="));
+    by_name(variable.expect("what to set"), "backup --no-drill").expect(0);
+}
