@@ -7,9 +7,10 @@ use crate::{
     backup::keys::{self, Purpose, Sources},
     clients::etcd::{self, Ended, KeyWrite},
     engine::execute::Failure,
+    plan::SnapshotFile,
     value::{
         key::Key,
-        put_back::{NotCompared, PutBack},
+        put_back::{NotCompared, Origin, PutBack},
     },
 };
 
@@ -28,6 +29,23 @@ impl LiveWorld {
             Err(NotCompared::Failed(why, _)) => Err(Failure::Refused(why)),
             Err(_) => Err(compacted()),
         }
+    }
+
+    /// Reads all keys of a snapshot as a run would, which fails if they are too many.
+    pub(super) async fn read_keys(&self, file: &SnapshotFile) -> Result<(), Failure> {
+        let origin = Origin::Snapshot { sha256: file.sha256.clone(), path: file.path.clone() };
+        let all =
+            PutBack { prefix: Key::default(), overwrite: true, origin, planned_at: 0, cluster_id: None };
+        let sources = Sources {
+            member: None,
+            stack: &self.source()?.desired.stack,
+            folder: self.snapshot_folder().ok(),
+        };
+        Box::pin(keys::compare(&all, sources, Purpose::Run)).await.map(drop).map_err(|error| match error {
+            NotCompared::Failed(why, Some(help)) => Failure::Refused(format!("{why}; {help}")),
+            NotCompared::Failed(why, None) | NotCompared::NoAnswer(why) => Failure::Refused(why),
+            _ => compacted(),
+        })
     }
 
     pub(super) async fn watch_keys(&self, via: usize, asked: &PutBack) -> Result<BTreeSet<Key>, Failure> {

@@ -226,9 +226,10 @@ impl LiveWorld {
     pub(super) async fn read_snapshot(&self, file: &SnapshotFile) -> Result<(), Failure> {
         let source = self.source()?;
         let stack = &source.desired.stack;
-        if !self.names.data_in_pods
-            && let Some(pod) =
-                self.fetching(&self.sized(drill_pod(stack, &self.names, "run"), file).await, file)
+        if self.names.data_in_pods {
+            return self.while_moving(self.read_keys(file)).await;
+        }
+        if let Some(pod) = self.fetching(&self.sized(drill_pod(stack, &self.names, "run"), file).await, file)
             && self.in_pod(&pod.key, source.prove(&pod, None, None, self.snapshots.idle)).await?.is_ok()
         {
             return Ok(());
