@@ -200,11 +200,8 @@ where
                     text: "testing the backup, for up to a minute".to_owned(),
                 });
             }
-            if let Some(failed) = Box::pin(self.world.test_backup(stop)).await {
-                events(Event::Warning {
-                    code: "apply::backup_test".to_owned(),
-                    text: backup_test::describe(&failed),
-                });
+            if let Some(text) = Box::pin(self.world.test_backup(stop)).await {
+                events(Event::Warning { code: "apply::backup_test".to_owned(), text });
             }
         }
         let is_served =

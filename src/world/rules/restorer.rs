@@ -14,6 +14,9 @@ pub(crate) use next::{Next, Task};
 
 pub use crate::value::transfer::DAMAGED;
 
+/// Why a container does not know its arguments.
+pub(crate) const OLDER_IMAGE: &str = "`backup.image` is of an earlier release";
+
 /// How far such a pod is.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Progress {
@@ -185,7 +188,7 @@ fn cannot_get(container: &Value) -> Option<Progress> {
 fn cannot_run(container: &Value) -> Option<String> {
     // An older image complains about an argument that it does not know.
     let is_older = last_words(container).is_some_and(|message| message.contains("Usage:"));
-    cannot_start(container).or_else(|| is_older.then(|| "`backup.image` is of an earlier release".to_owned()))
+    cannot_start(container).or_else(|| is_older.then(|| OLDER_IMAGE.to_owned()))
 }
 
 fn cannot_start(container: &Value) -> Option<String> {

@@ -12,10 +12,11 @@ use crate::{
     },
     desired::{Desired, saver},
     engine::execute::{Failure, Stop, World as _},
+    plan::backup_test::describe,
     value::streamer::is_rolled_out,
     world::{
         observed::{FailedTest, ancestry::Choice},
-        rules::way_back::Judge,
+        rules::{restorer::OLDER_IMAGE, way_back::Judge},
     },
 };
 
@@ -54,14 +55,23 @@ impl LiveWorld {
         match left_to_a_pod.await? {
             None => Ok(()),
             Some((_, why)) if stack.bucket_for_pods().is_none() => Err(refused(why)),
-            Some((choice, _)) => {
+            Some((mut choice, _)) => {
+                // An argument cannot be of any length. The pod adds what the bucket has.
+                choice.left = choice.left.into_iter().take(500).collect();
                 self.ask_pod("record", vec![format!("--choice={}", serde_json::json!(choice))]).await
             }
         }
     }
 
-    /// Tests the backup for at most a minute, or until `stop`, and records the result for `status`.
-    pub(crate) async fn test_backup(&self, stop: &Stop) -> Option<FailedTest> {
+    /// Tests the backup for at most a minute, or until `stop`, and records the result for `status`. Returns a warning.
+    pub(crate) async fn test_backup(&self, stop: &Stop) -> Option<String> {
+        let stack = &self.source().ok()?.desired.stack;
+        // Without pods, `backup` may run on another machine, which has credentials.
+        if stack.bucket_for_pods().is_none()
+            && Store::in_bucket(stack).is_some_and(|store| !store.has_credentials())
+        {
+            return None;
+        }
         let end = Instant::now() + TEST;
         let cut_short = async {
             while !stop.after_the_step() && Instant::now() < end {
@@ -75,18 +85,22 @@ impl LiveWorld {
                 Some("the test did not finish".to_owned())
             }
         };
+        if why.as_deref() == Some(OLDER_IMAGE) {
+            return Some(format!(
+                "the backup was not tested, because {OLDER_IMAGE}: push an image of this one"
+            ));
+        }
         let failed = why.map(|why| FailedTest { at: self.now(), why });
         drop(self.writer.record_backup_test(&self.names, failed.as_ref()).await);
-        failed
+        failed.as_ref().map(describe)
     }
 
     async fn try_backup(&self, end: Instant) -> Result<(), Failure> {
         let Desired { stack, streamer, names, .. } = self.source()?.desired;
         let Some((backup, store)) = stack.backup.as_ref().zip(Store::in_bucket(stack)) else { return Ok(()) };
         if backup.pods().is_none() {
-            // Then `backup` may run on another machine, with other credentials.
             let listed = async { store.list_in_passing().await.map(drop).map_err(refused) };
-            return if store.has_credentials() { self.while_moving(listed).await } else { Ok(()) };
+            return self.while_moving(listed).await;
         }
         // Only a streamer has to decrypt.
         let keys =
