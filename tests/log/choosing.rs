@@ -15,7 +15,7 @@ use crate::{
     },
     value::{member::Id, point::Point},
     world::{
-        observed::ancestry::Origin,
+        observed::ancestry::{Choice, Origin},
         rules::way_back::{JUMP, Judge},
     },
 };
@@ -186,4 +186,33 @@ fn the_window_keeps_the_proven_snapshot_before_it_and_the_log_since() {
     assert_eq!(hours(1, 9, 6), [hour(at(0)), hour(at(1))]);
     assert_eq!(hours(2, 2, 6), [""; 0]);
     assert_eq!([2, 6].map(|since| hours(3, 2, since).len()), [0, 3]);
+}
+
+/// Cluster 2 has continued with the first of these snapshots since hour 6.
+fn restored(snapshots: &[Kept], timelines: &[Timeline]) -> Option<Choice> {
+    let choice =
+        Choice { at: at(6), cluster_id: Id(2), revision: 600, source: Some("1-2".into()), left: [].into() };
+    Some(Judge::of(&catalog(snapshots, timelines).known).settle(choice))
+}
+
+#[test]
+fn a_choice_holds_without_the_snapshot_that_only_one_machine_had() {
+    let choice = restored(&[5, 3, 2].map(|hours| snapshot(1, hours)), &[]);
+    let before_a_backup = Catalog::new(vec![snapshot(1, 3), snapshot(1, 2)], Vec::new(), choice.clone());
+    assert_eq!(choices(&before_a_backup), [("1-2".into(), 200)]);
+    assert!(before_a_backup.latest().is_err());
+    assert_eq!(
+        choices(&Catalog::new(vec![snapshot(2, 7), snapshot(1, 3)], Vec::new(), choice)),
+        [("2-7".into(), 700)]
+    );
+}
+
+#[test]
+fn a_drill_does_not_give_up_a_cluster_that_keeps_running() {
+    let offered = |until| {
+        let idle = Timeline { newest: segment(501, 500, until), ..timeline(1, 1, 5) };
+        let choice = restored(&[snapshot(1, 2)], &[timeline(1, 1, 5)]);
+        choices(&Catalog::new(vec![snapshot(2, 7), snapshot(1, 2)], vec![idle], choice)).len()
+    };
+    assert_eq!([5, 8].map(offered), [1, 2]);
 }

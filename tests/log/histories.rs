@@ -215,7 +215,7 @@ impl History {
         let (catalog, all) = (self.catalog(), self.everything(&self.catalog()));
         let Some(source) = all.found.get(below(all.found.len() + 1)) else { return };
         let (path, data) = self.restored(&catalog, &source.path);
-        self.running.truncate(below(2));
+        self.running.truncate(usize::from(below(4) == 0));
         self.found(data);
         self.write(0, JUMP * i64::try_from(self.story.len()).expect("few"));
         if below(3) > 0 {
@@ -233,6 +233,8 @@ impl History {
         // A choice names its data by the revision, which two branches can share.
         self.is_obscure |= self.copied.contains(id)
             && self.record.values().any(|it| revision(it) == revision(data) && it != data);
+        // The judge takes a cluster that keeps running for one that nobody has given up.
+        self.is_obscure |= self.running.len() > 1;
         self.chosen = writes([data]);
         self.abandoned = &writes(self.record.values()) - &writes([data]);
     }
@@ -377,6 +379,8 @@ fn whatever_is_chosen_without_a_question_has_every_write_that_nobody_gave_up() {
                 (chosen + u32::from(is_chosen), obscure + u32::from(history.is_obscure), all + 1);
         }
     }
-    println!("{all} moments: {chosen} without a question, {obscure} that may lack evidence");
-    assert!(chosen > all / 2 && chosen < all * 9 / 10 && obscure < all / 5);
+    assert!(
+        chosen > all / 2 && chosen < all * 9 / 10 && obscure < all / 3,
+        "{all} moments: {chosen} without a question, {obscure} that may lack evidence"
+    );
 }

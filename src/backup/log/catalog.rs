@@ -10,7 +10,7 @@ use crate::{
     value::point::{Point, to_the_second},
     world::{
         observed::{
-            Ancestry, KnownSnapshot, Snapshots,
+            Ancestry, EMPTY_REVISION, KnownSnapshot, Snapshots,
             ancestry::{Choice, KnownTimeline, Moment},
         },
         rules::way_back::{Judge, Lineage, name_of},
@@ -97,13 +97,30 @@ impl Catalog {
             all.iter().any(|kept| kept.proven_at.is_some() && *kept.path.as_os_str() == *one.path)
         };
         let mut heads = judge.heads(|index, one| !judge.abandoned[index] && is_proven(one));
-        if heads.is_empty() {
+        let is_given_up = heads.is_empty();
+        if is_given_up {
             heads = judge.heads(|_, one| is_proven(one));
         }
+        // Beside a branch, nothing may say which cluster has sent the newest one.
+        let newest =
+            self.known.found.iter().find(|one| is_proven(one) && (is_given_up || !judge.is_given_up(one)));
+        heads.extend(
+            newest
+                .filter(|one| {
+                    one.revision > EMPTY_REVISION && heads.iter().all(|head| head.saved_at < one.saved_at)
+                })
+                .cloned(),
+        );
         let unreadable =
             all.iter().take_while(|one| one.proven_at.is_none()).find_map(|one| one.unreadable.as_deref());
-        let Some(why) = unreadable.or((heads.len() > 1).then_some("none has the writes of all others"))
-        else {
+        let doubt = match &heads[..] {
+            [only] if is_given_up && Some(only) != judge.source.as_ref() => {
+                Some("other data was chosen since the newest one")
+            }
+            [_, _, ..] => Some("none has the writes of all others"),
+            _ => None,
+        };
+        let Some(why) = unreadable.or(doubt) else {
             return Ok(heads.pop());
         };
         Err(Error::Undecided {
@@ -183,7 +200,11 @@ impl Catalog {
     /// What to type for a point on a timeline, whatever others there are.
     fn typed(&self, timeline: &Timeline, point: Point) -> String {
         let base = self.base_for(timeline, point).map(|base| base.path.display().to_string());
-        format!("{}@{point}", base.unwrap_or_default())
+        let (base, last) = (base.unwrap_or_default(), timeline.end().0);
+        // A second streamer may have got further from the same snapshot.
+        let is_passed =
+            point == Point::End && self.continuing(&base).iter().any(|other| other.end().0 > last);
+        format!("{base}@{}", if is_passed { Point::Revision(last) } else { point })
     }
 
     fn shortest(&self, among: &[&Timeline], one: &Timeline, point: Point) -> String {

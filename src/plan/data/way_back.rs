@@ -25,9 +25,13 @@ pub fn judge<'a>(desired: &Desired, live: &'a Live) -> Judge<'a> {
     Judge::knowing(&live.snapshots, cluster(desired, live), rescued)
 }
 
-/// The backup with the most of the members' own history.
+/// The backup with the most of the members' own history. If that may be one of several, the shortest.
 pub fn of_members(desired: &Desired, live: &Live) -> Option<KnownSnapshot> {
-    judge(desired, live).of_cluster(cluster(desired, live)?).cloned()
+    judge(desired, live)
+        .of_cluster(cluster(desired, live)?)
+        .into_iter()
+        .min_by_key(|one| one.revision)
+        .cloned()
 }
 
 /// Refuses to continue with the members' data at this revision, if a backup has that and more.

@@ -30,7 +30,7 @@ pub struct Judge<'a> {
     /// Why even a single one of them is not chosen.
     doubt: Option<String>,
     /// What the last restore began with, if its cluster has no backup yet; and that cluster.
-    source: Option<KnownSnapshot>,
+    pub source: Option<KnownSnapshot>,
     restored: Option<Id>,
 }
 
@@ -80,6 +80,7 @@ impl<'a> Judge<'a> {
         }
         self.source = choice.source.as_ref().and_then(|path| Some(self.locate(path)?.1));
         self.restored = Some(choice.cluster_id);
+        self.choices.retain(|one| Some(one) != self.source.as_ref());
         self.choices.extend(self.source.clone());
         if self.source.is_none() {
             self.choices = self.heads(|_, _| true);
@@ -108,15 +109,15 @@ impl<'a> Judge<'a> {
         several.into_iter().chain(self.doubt.clone()).reduce(|one, other| format!("{one}, and {other}"))
     }
 
-    /// The copy with the most of a cluster's own history; `None` if its members could have one of several.
-    pub fn of_cluster(&self, cluster: Id) -> Option<&KnownSnapshot> {
-        let mut own = self.choices.iter().filter(|one| one.cluster_id == cluster && !self.is_given_up(one));
-        own.next().filter(|_| own.next().is_none())
+    /// The ends of the histories that members with this ID may have.
+    pub fn of_cluster(&self, cluster: Id) -> Vec<&KnownSnapshot> {
+        self.choices.iter().filter(|one| one.cluster_id == cluster && !self.is_given_up(one)).collect()
     }
 
     /// The choices that may have writes which members at this revision lack.
     pub fn beyond(&self, cluster: Id, revision: i64) -> Vec<&KnownSnapshot> {
-        let own = self.of_cluster(cluster).filter(|one| one.revision <= revision);
+        let own = self.of_cluster(cluster);
+        let own = own.first().copied().filter(|one| own.len() == 1 && one.revision <= revision);
         let source = self.source.as_ref().filter(|_| self.restored == Some(cluster));
         self.with_writes()
             .filter(|one| ![own, source].contains(&Some(*one)) && !self.is_given_up(one))
@@ -140,7 +141,7 @@ impl<'a> Judge<'a> {
         self.choices.iter().filter(|one| one.revision > EMPTY_REVISION)
     }
 
-    fn is_given_up(&self, choice: &KnownSnapshot) -> bool {
+    pub fn is_given_up(&self, choice: &KnownSnapshot) -> bool {
         self.source.as_ref() != Some(choice)
             && self.locate(&choice.path).is_some_and(|(one, _)| self.abandoned[one])
     }
@@ -198,17 +199,18 @@ impl<'a> Judge<'a> {
     /// Adds what a choice gives up: all but the copies that are closest to the members' own data.
     pub fn settle(&self, mut choice: Choice) -> Choice {
         let copies = &self.lineage.copies;
-        let own =
-            copies.iter().filter(|one| one.cluster_id == choice.cluster_id && one.end.0 <= choice.revision);
-        let kept = own.map(|one| (one.cluster_id, one.end.0)).max();
-        // A timeline without a snapshot will be pruned, so what it contains is named too.
-        let heads =
-            [self.lineage.heads(|_, _| true), self.lineage.heads(|_, one| one.known.is_some())].concat();
-        let is_kept = |one: usize| Some((copies[one].cluster_id, copies[one].end.0)) == kept;
-        let has =
-            |one: usize| (0..copies.len()).any(|own| is_kept(own) && self.lineage.within(own, i64::MAX)[one]);
-        let left = heads.into_iter().filter(|one| !has(*one));
-        choice.left.extend(left.map(|one| (copies[one].name.to_owned(), copies[one].end.0)));
+        // Keys that are put back keep the cluster's ID, and its earlier snapshots have what they replace.
+        let own = copies.iter().enumerate().filter(|(_, one)| {
+            let may_lag = one.timeline.is_some() || choice.source.is_none();
+            one.cluster_id == choice.cluster_id
+                && (one.end.0 == choice.revision || may_lag && one.end.0 < choice.revision)
+        });
+        let closest = own.clone().map(|(_, one)| one.end.0).max();
+        let kept = own.filter(|(_, one)| Some(one.end.0) == closest);
+        let kept: Vec<Vec<bool>> = kept.map(|(one, _)| self.lineage.within(one, i64::MAX)).collect();
+        // Each is named, because the copy that contains it may be pruned, or be in the folder of one machine.
+        let left = copies.iter().enumerate().filter(|(one, _)| !kept.iter().any(|within| within[*one]));
+        choice.left.extend(left.map(|(_, one)| (one.name.to_owned(), one.end.0)));
         choice
     }
 }
@@ -220,14 +222,17 @@ pub fn only_in(all: &[&KnownSnapshot]) -> Option<String> {
 }
 
 fn abandoned(lineage: &Lineage<'_>, choice: &Choice) -> Vec<bool> {
-    let left =
-        choice.left.iter().filter_map(|(name, up_to)| Some(lineage.within(lineage.named(name)?, *up_to)));
-    let left: Vec<Vec<bool>> = left.collect();
+    let named = lineage.heads(|_, one| choice.left.get(one.name) == Some(&one.end.0));
+    let left: Vec<Vec<bool>> = named.into_iter().map(|one| lineage.within(one, i64::MAX)).collect();
     let all = lineage.copies.iter().enumerate().map(|(one, copy)| {
         // Until its first write, a cluster that was rolled back is part of what was given up.
         let is_chosen =
             copy.timeline.is_some() && (copy.cluster_id, copy.end.0) == (choice.cluster_id, choice.revision);
-        !is_chosen && left.iter().any(|within| within[one])
+        // A drill elsewhere gives up nothing of a cluster that keeps running.
+        let lives_on = copy.end.1.duration_since(choice.at) > lineage::QUIET;
+        !is_chosen
+            && !lives_on
+            && (choice.left.get(copy.name) == Some(&copy.end.0) || left.iter().any(|within| within[one]))
     });
     all.collect()
 }

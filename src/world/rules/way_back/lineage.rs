@@ -23,7 +23,7 @@ use crate::{
 };
 
 /// An idle streamer stores a segment every minute.
-const QUIET: SignedDuration = SignedDuration::from_secs(90);
+pub const QUIET: SignedDuration = SignedDuration::from_secs(90);
 
 /// A snapshot or a timeline.
 pub struct Copy<'a> {
