@@ -5,6 +5,7 @@ use std::{env, path::Path};
 use crate::{
     backup::{
         asked::{self, Finder},
+        bucket::may_get_database,
         log::catalog::Catalog,
         route::{Fallback, FolderFrom, Risk, Route, Saver},
         store,
@@ -17,7 +18,7 @@ use crate::{
         exit::Exit,
         terminal::{output::Output, transfers::shown},
     },
-    plan::{Intent, Plan, Step},
+    plan::{Blocked, Code, Intent, Plan, Step},
     stack::Stack,
 };
 
@@ -37,8 +38,6 @@ pub fn announce(plan: &mut Plan, stack: &Stack, given: Option<&Path>) {
         (folder.display().to_string(), why_not_kept(&folder, &env::temp_dir(), of_a_runner))
     });
     let bucket = stack.bucket_for_pods().map(ToString::to_string).unwrap_or_default();
-    let server = stack.backup.as_ref().filter(|backup| backup.is_stored).and_then(|it| it.endpoint.as_ref());
-    let bucket = server.map_or(bucket.clone(), |server| format!("{bucket}` at `{server}"));
     let to = match (route, in_folder) {
         (Route::ByPod(Fallback::Folder), Some((folder, fate))) => {
             let fate =
@@ -55,10 +54,15 @@ pub fn announce(plan: &mut Plan, stack: &Stack, given: Option<&Path>) {
     plan.warnings.push(format!("the snapshot will be saved to {to}"));
 }
 
-/// Blocks a plan whose snapshot this machine could not save.
+/// Blocks a plan whose snapshot this machine could not save, or may not send.
 pub fn check_folder(plan: &mut Plan, stack: &Stack, given: Option<&Path>) {
     let route = Route::of(stack, Saver::Run(folder_from(given), Risk::of(plan, |_| true)));
     plan.blocked.extend(route.refusal(plan, folder(given).as_deref()));
+    let is_sent = route != Route::Folder && plan.steps.iter().any(Step::saves_snapshot);
+    if let Some(Err(why)) = stack.backup.as_ref().filter(|_| is_sent).map(may_get_database) {
+        let help = "to keep the snapshot on this machine instead, use `--snapshot-dir`";
+        plan.blocked.push(Blocked::because(Code::NoSnapshot, why.to_string(), help));
+    }
 }
 
 /// Why a folder will not be kept.
