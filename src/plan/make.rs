@@ -1,6 +1,8 @@
 //! Turns what was observed into a plan: by the path for the end of a stack, for a restore, for a
 //! repair, or for everything else.
 
+use std::collections::BTreeSet;
+
 use jiff::Timestamp;
 
 use super::{
@@ -15,7 +17,7 @@ use super::{
 };
 use crate::{
     desired::Desired,
-    world::observed::{Observed, journal::Ending},
+    world::observed::{Observed, journal::Adopted, journal::Ending},
 };
 
 mod changing;
@@ -33,8 +35,10 @@ use starting_over::Recovery;
 /// `desired` has been through [`settle`](super::settle()), and `observed` holds an
 /// answer for each of [`questions`](super::questions()).
 pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, now: Timestamp) -> Plan {
-    let accepted = restored::accepted(desired, observed, &adopt::requested(desired, &observed.live, intent));
-    let mut plan = plan_for_intent(desired, &addresses::corrected(desired, &accepted), intent, now);
+    let claims =
+        &restored::claims(desired, &observed.live) & &adopt::requested(desired, &observed.live, intent);
+    let accepted = restored::accepted(desired, observed, &claims);
+    let mut plan = plan_for_intent(desired, &addresses::corrected(desired, &accepted), intent, &claims, now);
     emptied_nodes::add_risk(&mut plan, desired, &observed.live, intent);
     // A reviewer would have to notice that a step is missing.
     if intent.skip_snapshot && !plan.needs().data_loss.is_empty() {
@@ -45,7 +49,14 @@ pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, now: Timest
     plan
 }
 
-fn plan_for_intent(desired: &Desired, observed: &Observed, intent: &Intent, now: Timestamp) -> Plan {
+/// `claims` are the restored claims that are adopted, which `observed` no longer shows as copies.
+fn plan_for_intent(
+    desired: &Desired,
+    observed: &Observed,
+    intent: &Intent,
+    claims: &BTreeSet<Adopted>,
+    now: Timestamp,
+) -> Plan {
     let live = &observed.live;
     let mut blocked = name_taken::occupied(desired, observed, intent);
     // A release touches no data, and is the way out if the journal is wrong.
@@ -61,12 +72,19 @@ fn plan_for_intent(desired: &Desired, observed: &Observed, intent: &Intent, now:
     match starting_over::asked(desired, observed, intent, now) {
         Some(Recovery::Due(source)) => return starting_over::plan(desired, observed, intent, source, now),
         Some(Recovery::Begun) => {
-            return plan_for_intent(desired, observed, &Intent { restore: None, ..intent.clone() }, now);
+            return plan_for_intent(
+                desired,
+                observed,
+                &Intent { restore: None, ..intent.clone() },
+                claims,
+                now,
+            );
         }
         None => {}
     }
     let with = |snapshot: Snapshot| {
-        let request = Request::resolve(desired, observed, intent, now);
+        let mut request = Request::resolve(desired, observed, intent, now);
+        request.intended.adopt.extend(claims.iter().cloned());
         match (&intent.scope, restore::pending(desired, live, &request.intended).cloned()) {
             (Some(scope), _) => repairing::plan(request, scope, snapshot),
             (None, Some(restored)) => restoring::plan(&request, &restored, snapshot),

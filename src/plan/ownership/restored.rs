@@ -55,11 +55,10 @@ pub fn claims(desired: &Desired, live: &Live) -> BTreeSet<Adopted> {
 pub fn accepted<'a>(
     desired: &Desired,
     observed: &'a Observed,
-    requested: &BTreeSet<Adopted>,
+    adopted: &BTreeSet<Adopted>,
 ) -> Cow<'a, Observed> {
-    let (live, mut accepted) = (&observed.live, Cow::Borrowed(observed));
+    let mut accepted = Cow::Borrowed(observed);
     let Members::Read(reading) = &observed.members else { return accepted };
-    let adopted = &claims(desired, live) & requested;
     for ordinal in (0..ORDINALS).filter(|one| adopted.iter().any(|it| it.object == desired.names.claim(*one)))
     {
         let name = desired.names.member(ordinal);

@@ -152,6 +152,7 @@ fn a_cluster_that_came_back_from_a_backup_is_not_told_to_delete_its_volumes() {
     let help = world.plan().blocked.remove(0).help.expect("a way out");
     assert!(help.contains("--adopt-restored") && !help.contains("--replace"), "{help}");
     world.intent.adopt_restored = true;
+    assert_eq!(world.plan().intended.adopt.len(), 3, "the run has to record that this data was chosen");
     assert_eq!(
         titles(&world.plan()),
         [0, 1, 2].map(|ordinal| format!("record orders-{ordinal} in the journal"))
