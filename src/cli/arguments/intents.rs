@@ -81,8 +81,8 @@ pub struct Intents {
     ///
     /// Takes a file, an address such as s3://BUCKET/NAME, or `latest` for the newest proven
     /// snapshot that `backups` lists. With `backup.continuous`, it also takes @REVISION, @TIME (such
-    /// as @2026-12-29T14:03:10Z) or @end. If several timelines have the point,
-    /// choose one with SNAPSHOT@POINT.
+    /// as @2026-12-29T14:03:10Z) or @end, the backup that has every write. If backups
+    /// differ, the choices are printed as SNAPSHOT@POINT.
     ///
     /// If there is no cluster yet, it is created with that data. Otherwise the snapshot is sent to
     /// Kubernetes, all members stop, and etcd is unavailable until the first member has started again.

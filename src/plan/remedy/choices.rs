@@ -10,11 +10,10 @@ use crate::{
 /// The way back if the members have nothing that the backups lack; `None` without a backup.
 pub fn going_back(given: Given<'_>) -> Option<Remedy> {
     let judge = way_back::judge(given.desired, &given.observed.live);
-    let mut choices: Vec<Remedy> = judge.choices.iter().map(|one| restore(given, one, "")).collect();
-    match judge.question().filter(|_| !choices.is_empty()) {
-        Some(what) => Some(Remedy::Choose { what, choices }),
-        None => choices.pop(),
-    }
+    let (first, volumes) = (judge.choices.first()?, caveats::unread_volumes(given));
+    let Some(why) = judge.question() else { return Some(restore(given, first, &volumes)) };
+    let choices = judge.choices.iter().map(|one| restore(given, one, "")).collect();
+    Some(Remedy::Choose { what: why + &volumes, choices })
 }
 
 /// Advice to continue with the members' data, beside the backups that may have more.
@@ -27,7 +26,10 @@ pub(super) fn or_backups(given: Given<'_>, tried: Tried, purpose: &str) -> Remed
     let backups =
         beyond.iter().map(|one| restore(given, one, ". Writes that only the members have are left out"));
     Remedy::Choose {
-        what: format!("a backup may have writes that the members lack{unread}"),
+        what: format!(
+            "a backup may have writes that the members lack{unread}{}",
+            caveats::unread_volumes(given)
+        ),
         choices: backups.chain([tried.advise(&format!("{purpose}{}", left_out(given)))]).collect(),
     }
 }
@@ -50,6 +52,5 @@ fn restore(given: Given<'_>, one: &KnownSnapshot, caveat: &str) -> Remedy {
     let restore = Restore::Snapshot { path, sha256: String::new(), bytes, contents: Contents::default() };
     let tried = Tried::with(given, Intent { restore: Some(restore), ..Intent::default() });
     let what = way_back::judge(given.desired, &given.observed.live).describe(one);
-    let (whose, volumes) = (caveats::another_cluster(given, one), caveats::unread_volumes(given));
-    tried.advise(&format!("goes back to {what}{caveat}{whose}{volumes}"))
+    tried.advise(&format!("goes back to {what}{}{caveat}", caveats::another_cluster(given, one)))
 }
