@@ -1,7 +1,9 @@
-//! Two clusters with one ID, whose streamers share a bucket.
+//! Several clusters of one stack, whose streamers share a bucket.
+
+use std::{fs, process::Command};
 
 use crate::{
-    rig::{Member, Rig, eventually, versions},
+    rig::{Member, Rig, eventually, succeeds, versions},
     streaming::{points, value},
 };
 
@@ -57,4 +59,24 @@ async fn the_streamers_of_an_idle_cluster_and_its_copy_part_after_a_write() {
     eventually(|| rig.log(), || rig.log().contains("begins, because the cluster is back"));
     production.write(&["put", "key", "new"]);
     are_offered(&rig, [production, &copy[0]], [production.write(&["put", "key", "newer"]), drill]);
+}
+
+/// An empty cluster replaced a lost one, was lost too, and a person chose the first.
+#[tokio::test]
+#[ignore = "needs etcd and an S3 server: make test-all"]
+async fn a_log_of_format_1_1_keeps_its_origins_its_choice_and_its_data() {
+    let rig = Rig::new(&versions()[1], 1).await;
+    succeeds(Command::new("cp").args(["-r", "tests/log/1.1/."]).arg(rig.path("data/backups")));
+    let (file, own) = (rig.path("stack.toml"), fs::read_to_string(rig.path("stack.toml")).unwrap());
+    fs::write(&file, own.replace("etcd-quickstart", "shop").replace("quickstart", "orders")).unwrap();
+    let (all, newest) = (rig.backups(&["--timelines"]), rig.backups(&[]).remove(0));
+    fs::write(&file, own).unwrap();
+    assert!(all.len() == 3 && all[0]["end"] == "@end", "{all:#?}");
+    for (one, written) in all.iter().zip(["later", "other", "precious"]) {
+        assert!(one["origin"] == "first" && one["abandoned"] == (written != "later"), "{one}");
+        let base = if one["end"] == "@end" { newest["path"].as_str().unwrap() } else { "" };
+        rig.members[0].write(&["put", "key", written]);
+        let restored = rig.restore(&format!("{base}{}", one["end"].as_str().unwrap()));
+        assert_eq!(value(&restored, "key"), value(&rig.members[0], "key"));
+    }
 }

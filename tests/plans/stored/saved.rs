@@ -97,17 +97,17 @@ fn what_is_no_whole_plan_of_a_known_format_is_refused_by_what_it_is() {
     let newer = edited(|value| value["format_version"] = json!("2.0"));
     let odd = edited(|value| value["format_version"] = json!("one"));
     let minor = edited(|value| {
-        value["format_version"] = json!("1.7");
+        value["format_version"] = json!("1.99");
         value["approved_by"] = json!("somebody");
     });
     let unlike = edited(|value| {
-        value["format_version"] = json!("1.7");
+        value["format_version"] = json!("1.99");
         value["content"] = json!({ "another": 1 });
     });
     assert_eq!(error(&newer), Unreadable::Newer("2.0".into()));
     assert_eq!(error(&odd), Unreadable::Newer("one".into()));
     assert!(Saved::read(&minor).is_ok(), "a new minor adds keys");
-    assert_eq!(error(&unlike), Unreadable::Newer("1.7".into()));
+    assert_eq!(error(&unlike), Unreadable::Newer("1.99".into()));
     assert!(matches!(error(&good.replace("\"etcd-orders\"", "\"etcd-other\"")), Unreadable::Damaged(_)));
     // An editor can correct the hash, but the digest is what approves the plan.
     for digest in ["", "7", &"7f3a91c2".repeat(8)] {
@@ -229,4 +229,11 @@ fn a_plan_and_a_recording_of_format_1_1_open_whole() {
     assert!(plan.text().contains("protect_claim"));
     let recording = etcdctl_stack::world::recording::Recording::read(&read("recordings/1.1.json")).unwrap();
     assert!(recording.observed().live.claims.found().unwrap().iter().all(|claim| claim.prunable));
+}
+
+#[test]
+fn a_plan_of_format_1_7_opens_whole() {
+    let text = include_str!("../../saved/1.7.json");
+    let stored: serde_json::Value = serde_json::from_str(text).unwrap();
+    assert_eq!(json!(Saved::read(text).unwrap())["content"], stored["content"]);
 }
