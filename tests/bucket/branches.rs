@@ -47,8 +47,8 @@ async fn a_copy_counts_only_once_it_has_writes_of_its_own() {
 }
 
 #[tokio::test]
-#[ignore = "needs etcd and an S3 server: make test-all"]
-async fn the_streamers_of_an_idle_cluster_and_its_copy_part_after_a_write() {
+#[ignore = "needs etcd and an S3 server: make soak"]
+async fn soak_the_streamers_of_an_idle_cluster_and_its_copy_part_after_a_write() {
     let rig = Rig::new(&versions()[1], 1).await;
     let (production, _streamer) = (&rig.members[0], rig.streamer("production"));
     rig.has_stored(1, production.write(&["put", "key", "old"]));
@@ -56,7 +56,7 @@ async fn the_streamers_of_an_idle_cluster_and_its_copy_part_after_a_write() {
     let _of_copy = rig.streamer_of("copy", &copy, &rig.server.url());
     eventually(|| rig.log(), || rig.log().contains(&format!("Watching {}", copy[0].url)));
     let drill = copy[0].write(&["put", "key", "drill"]);
-    eventually(|| rig.log(), || rig.log().contains("begins, because the cluster is back"));
+    eventually(|| rig.log(), || rig.log().contains("begins, because another cluster with this ID"));
     production.write(&["put", "key", "new"]);
     are_offered(&rig, [production, &copy[0]], [production.write(&["put", "key", "newer"]), drill]);
 }

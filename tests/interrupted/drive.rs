@@ -112,7 +112,10 @@ impl Goal {
                     // That has progressed since.
                     let maintained = plan.intended.maintained.clone();
                     let Intended { read, keys_are_back, .. } = plan.intended.clone();
-                    Intended { maintained, read, keys_are_back, ..run.intended } == plan.intended
+                    // A cluster that is forgotten leaves only the keys of its restore.
+                    let forgotten = run.intended.put_back.as_ref().and(plan.intended.restore.clone());
+                    let restore = run.intended.restore.clone().or(forgotten);
+                    Intended { maintained, read, keys_are_back, restore, ..run.intended } == plan.intended
                 });
         }
         stopped.dedup();

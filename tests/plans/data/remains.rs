@@ -2,7 +2,7 @@
 
 use etcdctl_stack::{
     output::plan_file::Saved,
-    plan::{Remedy, Restore, remedy},
+    plan::{Remedy, Restore, plan, remedy},
     value::{certificate::Side, member::Id},
     world::{
         observed::{
@@ -207,5 +207,7 @@ fn a_restore_jumps_past_the_revisions_of_every_backup() {
     world.intent.restore = snapshot();
     has_snapshot(&mut world, Id(7), 2_000_000_125);
     world.live.snapshots.found[0].path = "/backups/later.db".into();
-    assert!(format!("{:?}", world.plan().steps).contains("--bump-revision=3000000000"));
+    // `World::plan` expects the same from a recording, which has no backups.
+    let steps = plan(&world.desired, &world.observed(), &world.intent, NOW).steps;
+    assert!(format!("{steps:?}").contains("--bump-revision=3000000000"));
 }

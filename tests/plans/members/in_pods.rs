@@ -113,7 +113,7 @@ fn a_quorum_that_lost_its_pods_is_gone_for_good() {
             "2 of 3 members lost their data with their pods (orders-1, orders-2)",
             "keep the pod of orders-0",
         ),
-        (lost_all, "3 of 3 members lost their data with their pods", "start over with"),
+        (lost_all, "3 of 3 members lost their data with their pods", "no snapshot is known"),
     ] {
         let mut world = founded();
         change(&mut world);

@@ -87,8 +87,9 @@ fn with_an_image_snapshots_take_the_short_way() {
         format!("[cluster]\nmembers = 1\n[backup]\n{bucket}image = \"{image}\"\nsecret = \"bucket\"\n")
     };
     let place = Place::new("short", &file(IMAGE));
-    filled(&place, 25);
+    place.kubectl(&["create", "namespace", &place.namespace]).expect(0);
     store_keys(&place, SECRET);
+    filled(&place, 25);
     let (link, config) = Link::to_api_server(&place, 0);
     let tool = |command: &str, rest: &[&str]| {
         with_keys(&place, command, &[rest, &["--kubeconfig", &config]].concat())

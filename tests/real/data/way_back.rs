@@ -200,7 +200,7 @@ fn soak_a_survivor_that_lags_is_kept_until_the_log_has_taken_its_place() {
     fault(&["kill", &place.namespace, "lag-1", "CONT"]);
 
     let status = sees(place, "goes back to the end of the change log");
-    says(&place.tool("plan", &["--recover"]).expect(1), &["the change log has more"]);
+    says(&place.tool("plan", &["--recover"]).expect(3), &["the change log has more"]);
     let blind = |verb, flags: &[&str]| run(place.command(verb, flags).env("AWS_SECRET_ACCESS_KEY", "wrong"));
     says(&blind("plan", &["--recover"]), &["a backup may have more", "was not searched"]);
     says(&blind("status", &[]), &["Next: choose", "backups that were not read"]);
@@ -259,6 +259,10 @@ fn soak_a_bucket_that_cannot_work_is_named_and_a_stored_server_gets_no_token() {
     says(
         &by_name("AWS_SESSION_TOKEN=dummy", "backups").expect(1),
         &["token is not sent", "AWS_ENDPOINT_URL="],
+    );
+    says(
+        &by_name("", "destroy tested --auto-approve").expect(3),
+        &["the database is not sent", "AWS_ENDPOINT_URL="],
     );
     let refused = by_name("", "backup --no-drill").expect(1).stderr;
     let variable = refused.split_whitespace().find(|word| word.starts_with("AWS_ENDPOINT_URL="));
