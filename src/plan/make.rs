@@ -12,12 +12,19 @@ use super::{
         snapshot::{self, Snapshot},
     },
     ending::end_of_stack,
+    members::mixups,
     ownership::{adopt, adopt_cluster::addresses, name_taken, restored},
     resumes,
 };
 use crate::{
     desired::Desired,
-    world::observed::{Observed, journal::Adopted, journal::Ending},
+    world::{
+        observed::{
+            Observed,
+            journal::{Adopted, Ending},
+        },
+        roster::Roster,
+    },
 };
 
 mod changing;
@@ -46,6 +53,7 @@ pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, now: Timest
             .insert(0, "data will be deleted without a snapshot, because of `--skip-snapshot`".to_owned());
     }
     super::stops::check(&mut plan, desired, observed, now);
+    mixups::check(&mut plan, &Roster::of(&desired.names, observed));
     plan
 }
 

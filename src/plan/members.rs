@@ -6,6 +6,7 @@ pub mod evidence;
 pub mod hibernate;
 pub mod member_state;
 pub mod membership;
+pub mod mixups;
 pub mod peer_urls;
 pub mod procedures;
 pub mod protect;

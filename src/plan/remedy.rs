@@ -28,6 +28,7 @@ mod causes;
 mod caveats;
 mod choices;
 mod edits;
+mod identity;
 mod last_copy;
 mod surroundings;
 mod unexplained;
@@ -104,6 +105,11 @@ pub fn remedy(desired: &Desired, observed: &Observed, plain: &Plan, now: Timesta
         recorded,
         ..Given::new(desired, observed, roster, intended, now)
     };
+    if plain.blocked.iter().any(|reason| reason.is(Code::OtherCluster))
+        && let Some(remedy) = identity::mixups(given)
+    {
+        return Some(remedy);
+    }
     if intended.restore.is_none() {
         if let Some(remedy) = last_copy::to_keep(given) {
             return Some(remedy);

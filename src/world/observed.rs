@@ -31,6 +31,7 @@ mod former;
 pub mod guard;
 mod inventory;
 pub mod journal;
+mod mixup;
 mod neighbours;
 mod placing;
 mod quota;
@@ -46,6 +47,7 @@ pub use former::{Former, GitOps, HelmRelease, PartOfRelease};
 pub use inventory::Inventory;
 pub use journal::DormantCluster;
 pub use journal::{Intended, Journal};
+pub use mixup::Mixup;
 pub use neighbours::Neighbours;
 pub use placing::{Node, Traits, Volume};
 pub use quota::{Quota, Scope};
@@ -152,6 +154,9 @@ pub struct Live {
     /// The last pause of the guard, which may be over.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub pause: Option<guard::Pause>,
+    /// The pods that have answered with another identity than the journal records, by name. It is never stored.
+    #[serde(skip)]
+    pub mixups: BTreeMap<String, Mixup>,
     /// The last test of the backup, if it has failed. It is never stored.
     #[serde(skip)]
     pub failed_backup_test: Option<FailedTest>,
@@ -199,6 +204,7 @@ impl Live {
             lease: unread(),
             pause: None,
             failed_backup_test: None,
+            mixups: [].into(),
             guard_view: guard::ClusterView::default(),
             former: Lookup::Absent,
             unknown_kinds: BTreeSet::new(),

@@ -259,6 +259,7 @@ impl Recording {
             lease: Lookup::Absent,
             pause: None,
             failed_backup_test: None,
+            mixups: [].into(),
             guard_view: Default::default(),
             evidence: Default::default(),
             has_snapshot: true,

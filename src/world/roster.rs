@@ -6,7 +6,7 @@
 
 use crate::{
     desired::{Names, ORDINALS},
-    value::member::{Alarm, Id, Member, Role, Status, same_address},
+    value::member::{Alarm, Id, Member, Role, Status, quorum, same_address},
     world::{
         observed::{
             Claim, EtcdReading, Members, Node, Observed, Pod, Proposal, Trouble, journal::RecordedMember,
@@ -139,6 +139,11 @@ impl<'a> Roster<'a> {
         self.reading.is_some_and(|reading| reading.linearizable)
     }
 
+    /// Whether there is a quorum, although too few voters answer for one.
+    pub(crate) fn relies_on_silent_voters(&self) -> bool {
+        self.reading.is_some_and(|it| it.linearizable && links::answering(it).count() < quorum(self.voters()))
+    }
+
     /// Whether at least one member answers, with or without a quorum.
     pub fn has_answers(&self) -> bool {
         self.members().any(|known| known.answer().is_some())
@@ -146,8 +151,9 @@ impl<'a> Roster<'a> {
 
     /// Whether a member seems to serve clients, although none can be asked from here.
     pub fn serves_unseen(&self) -> bool {
-        let mut pods = self.members().filter_map(|known| known.pod);
-        self.reading.is_none() && pods.any(|pod| pod.ready && !pod.terminating)
+        let serves =
+            |known: &Known<'_>| known.seems_to_serve() && known.pod.is_some_and(|pod| !pod.terminating);
+        self.reading.is_none() && self.members().any(serves)
     }
 
     /// The leader, if it is this stack's.
@@ -164,7 +170,8 @@ impl<'a> Roster<'a> {
 
     /// What is wrong with a listed member, in words that follow its name.
     pub fn complaint(&self, known: &Known<'_>) -> Option<String> {
-        health::complaint(self.reading?, known.listed?, &known.name)
+        let complaint = health::complaint(self.reading?, known.listed?, &known.name)?;
+        known.describe_mixup().or(Some(complaint))
     }
 }
 

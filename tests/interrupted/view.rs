@@ -91,6 +91,7 @@ impl Simulator {
         Live {
             pause: None,
             failed_backup_test: None,
+            mixups: [].into(),
             keys: None,
             guard_view: Default::default(),
             evidence: (state.pods.keys().filter(|ordinal| !state.is_ready(**ordinal)))

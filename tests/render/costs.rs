@@ -310,6 +310,7 @@ fn killed(plan: &Plan, who: &str) -> Live {
     Live {
         pause: None,
         failed_backup_test: None,
+        mixups: [].into(),
         keys: None,
         guard_view: Default::default(),
         evidence: Default::default(),

@@ -35,6 +35,7 @@ fn empty() -> Observed {
     let live = Live {
         pause: None,
         failed_backup_test: None,
+        mixups: [].into(),
         keys: None,
         guard_view: Default::default(),
         evidence: Default::default(),

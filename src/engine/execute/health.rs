@@ -11,7 +11,7 @@ use super::{
 use crate::{
     value::member::{Alarm, Membership, Role, Status, committed},
     world::{
-        observed::{EtcdReading, Lookup, Node, Pod},
+        observed::{EtcdReading, Lookup, Mixup, Node, Pod},
         rules::health::{Health, TooFew, Voter, complaint},
         step::Precondition,
     },
@@ -141,7 +141,17 @@ impl<W: World> Run<'_, W> {
     /// Each voter's status, and the entry that it must have applied by now. Voters that
     /// had not are asked again, so none is called slow because of a write a moment ago.
     pub(super) async fn reading(&self, membership: &Membership, alarms: Vec<Alarm>) -> EtcdReading {
-        let ask = async |ordinal: usize| (ordinal, self.world.status(ordinal).await);
+        let own = |ordinal: usize, status: Status| match Mixup::of(
+            &self.names.member(ordinal),
+            &status,
+            &self.journal,
+        ) {
+            Some(mixup) => Err(Failure::NotNow(format!("its pod runs on {mixup}"))),
+            None => Ok(status),
+        };
+        let ask = async |ordinal: usize| {
+            (ordinal, self.world.status(ordinal).await.and_then(|status| own(ordinal, status)))
+        };
         let first = join_all(self.voters(membership).into_iter().map(ask)).await;
         let due = committed(first.iter().filter_map(|(_, status)| status.as_ref().ok()));
         let again = first.into_iter().map(async |(ordinal, status)| match status {

@@ -52,7 +52,8 @@ impl<W: World> Run<'_, W> {
             read.insert(name.clone(), revision);
         }
         if let Some(run) = &mut self.journal.run {
-            (run.intended.read, run.snapshot) = (read, best.clone());
+            run.intended.read.extend(read);
+            run.snapshot.clone_from(&best);
         }
         self.write_journal().await?;
         self.compare(best.map(|best| best.revision), newest)

@@ -18,7 +18,7 @@ use crate::{
         member::{Alarm, Id, KEEPS_UP, Membership, Role, Status, committed, quorum},
         version::Version,
     },
-    world::observed::{EtcdReading, Handshakes, Lookup, Members, Observed, Pod, each_once},
+    world::observed::{EtcdReading, Handshakes, Journal, Lookup, Members, Mixup, Observed, Pod, each_once},
 };
 
 /// The members that could be asked, by name.
@@ -100,17 +100,32 @@ pub async fn ask_as_peer(reader: &Reader, names: &Names, pods: &Lookup<Vec<Pod>>
     join_all(asked).await.into_iter().flatten().collect()
 }
 
+/// What the pods have answered.
+pub struct Asked {
+    pub members: Members,
+    pub said: Said,
+    /// Who can be asked further questions.
+    pub clients: Clients,
+    pub mixups: BTreeMap<String, Mixup>,
+}
+
 /// Asks every pod concurrently as a client: its status, its member list, and which authorities it
-/// has loaded. Also returns who can be asked further questions.
+/// has loaded.
 pub async fn ask_as_client(
     reader: &Reader,
     desired: &Desired,
     pods: impl Future<Output = Result<Lookup<Vec<Pod>>, kubernetes::Error>>,
-) -> (Members, Said, Clients) {
+    journal: impl Future<Output = Option<Journal>>,
+) -> Asked {
     let pods = pods.shared();
     let found = pods.clone().map(|pods| pods.ok().and_then(|pods| pods.found().cloned()).unwrap_or_default());
     let operator = operator(reader, &desired.names, found).await;
-    let without = |members: Members| (members, Vec::new(), Clients::new());
+    let without = |members: Members| Asked {
+        members,
+        said: Vec::new(),
+        clients: Clients::new(),
+        mixups: BTreeMap::new(),
+    };
     let pods = match pods.await {
         Ok(Lookup::Found(pods)) if pods.is_empty() => return without(Members::NotRunning),
         Ok(Lookup::Found(pods)) => pods,
@@ -130,10 +145,12 @@ pub async fn ask_as_client(
     let clients: Vec<_> = known.iter().map(client).collect();
     let ask_all = || join_all(clients.iter().map(|(ordinal, client)| ask(*ordinal, client)));
     let began = tokio::time::Instant::now();
-    let mut answers = ask_all().await;
+    let (mut answers, journal) = tokio::join!(ask_all(), journal);
+    let mut mixups = identify(&mut answers, &desired.names, journal.as_ref());
     while began.elapsed() < ELECTION && is_electing(&answers) {
         tokio::time::sleep(Duration::from_millis(250)).await;
         answers = ask_all().await;
+        mixups = identify(&mut answers, &desired.names, journal.as_ref());
     }
     let alarms = alarms(&clients, &answers).await;
     let said =
@@ -157,7 +174,7 @@ pub async fn ask_as_client(
     if let Members::Read(reading) = &mut members {
         look_again(reading, &clients).await;
     }
-    (members, said, clients)
+    Asked { members, said, clients, mixups }
 }
 
 /// A client for each of these pods. Nothing is dialled yet.
@@ -219,6 +236,25 @@ struct Answer {
     list: Result<(Membership, bool), String>,
 }
 
+/// Drops the answers of pods that are not who the journal says, and returns who they are.
+fn identify(answers: &mut [Answer], names: &Names, journal: Option<&Journal>) -> BTreeMap<String, Mixup> {
+    // If a whole cluster has taken the place of the recorded one, the journal may be what is wrong. A plan says so.
+    let is_successor = |answer: &Answer| {
+        let (Ok(status), Ok((list, _))) = (&answer.status, &answer.list) else { return true };
+        journal.is_some_and(|journal| journal.cluster_id != Some(status.cluster_id))
+            && list.at(&names.peer_url(answer.ordinal)).is_some_and(|listed| listed.id == status.member_id)
+    };
+    let journal = journal.filter(|_| !answers.iter().all(is_successor));
+    let identified = answers.iter_mut().filter_map(|answer| {
+        let name = names.member(answer.ordinal);
+        let mixup = Mixup::of(&name, answer.status.as_ref().ok()?, journal?)?;
+        let why = format!("its pod runs on {mixup}");
+        (answer.status, answer.list) = (Err(why.clone()), Err(why));
+        Some((name, mixup))
+    });
+    identified.collect()
+}
+
 /// How long members may take to agree on a leader before that counts against them.
 const ELECTION: Duration = Duration::from_secs(3);
 
@@ -261,7 +297,8 @@ async fn alarms(
     if !statuses.any(Status::repeats_alarms) {
         return Ok(Vec::new());
     }
-    let asked = clients.iter().filter_map(|(_, client)| client.as_ref().ok()).map(etcd::Client::alarms);
+    let ours = clients.iter().zip(answers).filter(|(_, answer)| answer.status.is_ok());
+    let asked = ours.filter_map(|((_, client), _)| client.as_ref().ok()).map(etcd::Client::alarms);
     let mut told = join_all(asked).await.into_iter();
     told.find_map(Result::ok).ok_or_else(|| "alarms cannot be read".to_owned())
 }

@@ -56,6 +56,7 @@ pub async fn evidence(
     let Some(pods) = live.pods.found() else { return BTreeMap::new() };
     let replicas = live.object(&names.stateful_set()).and_then(|set| set.replicas()).unwrap_or(0);
     let is_down = |known: &&Known<'_>| match known.pod {
+        _ if known.mixup().is_some() => false,
         // If no member can be asked, a Ready one most likely serves.
         Some(pod) if roster.reading.is_none() => !pod.ready,
         Some(pod) => {

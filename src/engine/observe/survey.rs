@@ -18,7 +18,7 @@ use futures::{
 use jiff::Timestamp;
 
 use super::{
-    members::{self, Clients, note},
+    members::{self, Asked, Clients, note},
     setbacks::{evidence, setbacks},
     snapshots, vitals,
 };
@@ -91,6 +91,7 @@ impl<'a> Survey<'a> {
     ) -> Result<(Desired, Observed), Error> {
         let (reader, intent) = (self.reader, self.intent);
         let pods = reader.pods(&wanted.names).shared();
+        let (is_read, journal) = tokio::sync::oneshot::channel();
         let objects = async {
             let mut observed = Observed {
                 live: Live::unread(),
@@ -102,6 +103,7 @@ impl<'a> Survey<'a> {
             let live = reader.live(wanted, observed.live.target.clone(), pods.clone());
             let (live, answers) = try_join(live, self.answers(first, wanted, &observed)).await?;
             observed.live = in_its_folder(live, wanted);
+            drop(is_read.send(observed.live.journal.found().cloned()));
             answers.into_iter().for_each(|answer| answer(&mut observed));
             self.read(reads::due(set, Milestone::Objects, wanted, &observed, intent), wanted, &mut observed)
                 .await?;
@@ -109,10 +111,13 @@ impl<'a> Survey<'a> {
             self.read(meanwhile(&desired, &mut observed, intent), &desired, &mut observed).await?;
             Ok((desired, observed))
         };
-        let (objects, (members, said, clients)) =
-            join(objects, members::ask_as_client(reader, wanted, pods.clone())).await;
+        let (objects, Asked { members, said, clients, mixups }) = join(
+            objects,
+            members::ask_as_client(reader, wanted, pods.clone(), async { journal.await.ok()? }),
+        )
+        .await;
         let (desired, mut observed) = objects?;
-        (observed.members, self.clients) = (members, clients);
+        (observed.members, observed.live.mixups, self.clients) = (members, mixups, clients);
         note(&mut observed.handshakes, said);
         self.read(reads::due(set, Milestone::Members, &desired, &observed, intent), &desired, &mut observed)
             .await?;

@@ -54,6 +54,9 @@ pub use staging::{Delivery, recovering_pod, restoring_pod, snapshot_pods};
 pub use version::{changes_version, old_version};
 use version::{needs_etcdutl, version_for_data, wrong_version};
 
+/// The revision that this cluster has on the volume of another.
+const OF_ANOTHER_CLUSTER: Option<i64> = Some(0);
+
 /// Adds what is to be restored to the other operations, and says why it cannot be.
 pub fn resolve(
     desired: &Desired,
@@ -64,10 +67,15 @@ pub fn resolve(
 ) -> Vec<Blocked> {
     if intent.restore.is_some() {
         // A volume may have been repaired since.
-        intended.read.clear();
+        intended.read.retain(|_, revision| *revision == OF_ANOTHER_CLUSTER);
     }
     let mut blocked;
     (intended.restore, blocked) = requested(desired, live, roster, intent);
+    // Once the pods are gone, only the journal keeps a recovery from reading another cluster's volume.
+    if pending(desired, live, intended).is_some_and(|restored| restored.is_recovery()) {
+        let foreign = roster.members().filter(|known| known.is_foreign());
+        intended.read.extend(foreign.map(|known| (known.name.clone(), OF_ANOTHER_CLUSTER)));
+    }
     if pending(desired, live, intended).is_some() {
         blocked.extend(dropped(intent));
         // The rest is about members that the restored cluster does not have.

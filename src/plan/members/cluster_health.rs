@@ -288,7 +288,7 @@ pub fn warnings(given: Given<'_>, state: &State) -> Vec<String> {
     let Given { desired, roster, .. } = given;
     let Some(reading) = roster.reading.filter(|reading| reading.linearizable) else { return Vec::new() };
     let say = |known: &Known<'_>| {
-        let (name, what) = (&known.name, roster.complaint(known)?);
+        let (name, what) = (&known.name, roster.complaint(known).filter(|_| known.mixup().is_none())?);
         if let Some(cause) = known.outside_cause() {
             return Some(format!("{name} {what}: {cause}"));
         }

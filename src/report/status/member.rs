@@ -51,7 +51,7 @@ fn member(
     let leads = |member: &Member| reading.and_then(EtcdReading::leader) == Some(member.id);
     // Whether the StatefulSet recreates its pod.
     let comes_back = stateful_set.and_then(Object::replicas).is_some_and(|all| known.ordinal < all);
-    let problem = problem(reading, known, listed, comes_back);
+    let problem = known.describe_mixup().or_else(|| problem(reading, known, listed, comes_back));
     MemberStatus {
         name: known.name.clone(),
         id: listed.map(|member| member.id),

@@ -9,7 +9,7 @@ use crate::{
     desired::Names,
     value::crash_log::{self, DISK_FULL, Loss},
     world::{
-        observed::{Clue, EtcdReading, Evidence, Live, Lookup, Trouble},
+        observed::{Clue, EtcdReading, Evidence, Live, Lookup, Mixup, Trouble},
         rules::{
             causes::{self, Cause},
             claims::{Doubt, doubt},
@@ -37,6 +37,7 @@ pub struct Diagnosis<'a> {
     /// What the last words of the process say about its data.
     loss: Option<Loss>,
     is_corrupt: bool,
+    mixup: Option<Mixup>,
     /// A proven gap between the member and another voter.
     cut: Option<Gap>,
     /// What is reported about the member, if it does not serve.
@@ -62,6 +63,7 @@ impl<'a> Diagnosis<'a> {
         });
         Diagnosis {
             evidence,
+            mixup: live.mixups.get(&known.name).cloned().or_else(|| known.stopped_for()),
             cause,
             doubt: doubt(claim, record, cluster),
             are_claims_read: !matches!(live.claims, Lookup::Failed(_)),
@@ -85,6 +87,44 @@ pub enum Proof<'a> {
     Exit(&'static str),
     /// The only node of this volume does not exist.
     NodeDeleted(&'a str),
+}
+
+/// Whose data the pod has.
+impl Known<'_> {
+    pub(crate) fn mixup(&self) -> Option<&Mixup> {
+        self.diagnosis.mixup.as_ref()
+    }
+
+    /// The same once a person has stopped the pod for it.
+    pub(crate) fn stopped_for(&self) -> Option<Mixup> {
+        Mixup::stopped_by(self.pod?.image.as_deref()?)
+    }
+
+    pub(crate) fn is_foreign(&self) -> bool {
+        matches!(self.mixup(), Some(Mixup::Foreign(_)))
+    }
+
+    /// Whether the pod is Ready, and nothing shows that it does not serve this cluster's clients.
+    pub(crate) fn seems_to_serve(&self) -> bool {
+        self.pod.is_some_and(|pod| pod.ready) && self.stopped_for().is_none()
+    }
+
+    /// The mixup, in words that follow the member's name.
+    pub(crate) fn describe_mixup(&self) -> Option<String> {
+        let volume = self.claim.map(|claim| {
+            let volume = claim.volume.as_ref().map(|name| format!(" (volume {name})"));
+            format!(" on PVC {}{}", claim.name, volume.unwrap_or_default())
+        });
+        let data = format!("{}{}", self.mixup()?, volume.unwrap_or_default());
+        Some(match self.stopped_for() {
+            Some(_) if self.pod?.runs() => format!("is being stopped, because it has {data}"),
+            Some(_) => format!("was stopped, because it has {data}"),
+            None if self.is_foreign() && self.seems_to_serve() => {
+                format!("lets clients read and write {data}")
+            }
+            None => format!("runs on {data}"),
+        })
+    }
 }
 
 /// Whether the member's data is lost, from the most evidence to the least.
@@ -117,7 +157,11 @@ impl Known<'_> {
             // A claim that was bound again may have all its data: only the member's log shows that it has not.
             Some(Doubt::Recreated | Doubt::Unrecorded) | None => false,
         };
-        self.answer().is_none() && (lacks_its_claim || self.diagnosis.loss.is_some() || self.volume_is_gone())
+        self.answer().is_none()
+            && (lacks_its_claim
+                || self.diagnosis.loss.is_some()
+                || self.volume_is_gone()
+                || self.is_foreign())
     }
 
     /// The same, or the member may start but can never join the others as it is.
@@ -135,7 +179,9 @@ impl Known<'_> {
 
     /// Whether the claim is the one that the member had its data on. Only reading it shows what is left.
     pub(crate) fn may_hold_data(&self) -> bool {
-        let Some(claim) = self.claim.filter(|claim| claim.phase == "Bound") else { return false };
+        let Some(claim) = self.claim.filter(|claim| claim.phase == "Bound" && !self.is_foreign()) else {
+            return false;
+        };
         self.diagnosis.is_annotated || self.record.is_some_and(|record| record.claim_uid == claim.uid)
     }
 
@@ -198,8 +244,8 @@ impl Known<'_> {
     /// a log would also report that the pod is Ready.
     pub(crate) fn may_serve_unseen(&self) -> bool {
         let has_sent_log = self.evidence().is_some_and(|evidence| evidence.log.is_some());
-        self.pod.is_some_and(|pod| pod.ready)
-            || self.answer().is_none() && self.may_be_serving() && !has_sent_log
+        self.seems_to_serve()
+            || self.answer().is_none() && self.mixup().is_none() && self.may_be_serving() && !has_sent_log
     }
 
     /// The node of the member, if neither answers: the member may still be running there.

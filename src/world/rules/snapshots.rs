@@ -12,7 +12,7 @@ pub(crate) struct Candidate {
 }
 
 /// The ordinals of the voters that may send a snapshot, in the order in which they are asked: at least one,
-/// or else what is wrong with each. A pod does not know which ID the `cluster` has.
+/// or else what is wrong with each. A pod does not know which ID the `cluster` has, so it needs all to agree.
 pub(crate) fn senders(
     voters: &[Candidate],
     cluster: Option<Id>,
@@ -28,6 +28,12 @@ pub(crate) fn senders(
             }
             Ok(status) => serving.push((*ordinal, name, status)),
         }
+    }
+    if serving.iter().any(|(.., status)| status.cluster_id != serving[0].2.cluster_id) {
+        return Err(serving
+            .iter()
+            .map(|(_, name, it)| format!("{name} belongs to cluster {}", it.cluster_id))
+            .collect());
     }
     // The leader is asked last, because it has the most to do.
     serving.sort_by_key(|(.., status)| status.leader == status.member_id);
@@ -87,7 +93,7 @@ mod tests {
         };
         assert_eq!(asked([(1, 7); 3], Some(7), &[]), Ok(vec![1, 2, 0]));
         assert_eq!(asked([(1, 7), (0, 7), (1, 7)], Some(7), &[3]), Ok(vec![0]));
-        assert_eq!(asked([(1, 7), (1, 8), (1, 7)], None, &[]), Ok(vec![1, 2, 0]));
+        assert_eq!(asked([(1, 7), (1, 8), (1, 7)], None, &[]).unwrap_err()[1], "m1 belongs to cluster 8");
         assert_eq!(
             asked([(1, 7), (1, 8), (0, 7)], Some(7), &[1]).unwrap_err().join("; "),
             "m1 belongs to cluster 8; m2 has no leader; the data of m0 differs from that of the others"

@@ -279,6 +279,7 @@ pub fn empty(desired: &Desired) -> Observed {
     let live = Live {
         pause: None,
         failed_backup_test: None,
+        mixups: [].into(),
         keys: None,
         guard_view: Default::default(),
         evidence: Default::default(),

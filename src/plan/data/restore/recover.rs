@@ -7,6 +7,7 @@
 use std::collections::BTreeSet;
 
 use super::{
+    OF_ANOTHER_CLUSTER,
     lost::{is_mostly_lost, may_revive, voters},
     pending, stalled,
 };
@@ -62,7 +63,7 @@ fn remains_of(given: Given<'_>, is_given_up: bool) -> Result<Remains, Blocked> {
         // No new pod can use a claim that is being deleted.
         known.may_hold_data()
             && !known.claim_is_terminating()
-            && intended.read.get(&known.name) != Some(&None)
+            && intended.read.get(&known.name).is_none_or(|revision| *revision > OF_ANOTHER_CLUSTER)
     };
     let (stranded, volumes): (Vec<&Known<'_>>, Vec<&Known<'_>>) =
         to_read.filter(may_have_data).partition(|known| known.is_stranded());
@@ -250,7 +251,7 @@ pub(super) fn describe_remains(given: Given<'_>) -> String {
             .answer()
             .map(|status| status.revision)
             .or(*intended.read.get(&known.name).unwrap_or(&None))?;
-        Some(format!("; {} is at revision {revision}", known.name))
+        (Some(revision) != OF_ANOTHER_CLUSTER).then(|| format!("; {} is at revision {revision}", known.name))
     };
     let snapshot =
         way_back::of_members(desired, live).map(|one| format!("; {} has {one}", one.as_the_newest()));

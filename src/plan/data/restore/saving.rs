@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use super::{
-    pending,
+    OF_ANOTHER_CLUSTER, pending,
     recover::{Remains, remains_on_request},
 };
 use crate::{
@@ -85,7 +85,7 @@ fn unsaved(given: Given<'_>) -> Result<Remains, Blocked> {
         answering.clear();
     }
     // Members may have been stopped by others, so only the journal shows that volumes were read.
-    if !intended.read.is_empty() {
+    if intended.read.values().any(|revision| *revision != OF_ANOTHER_CLUSTER) {
         volumes.clear();
     }
     Ok(Remains { answering, volumes, stops_first })

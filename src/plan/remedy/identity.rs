@@ -1,0 +1,78 @@
+//! Pods that have data which is not their members': they stop first, and their data stays.
+
+use super::{Remedy, Tried, causes, choices, describe};
+use crate::{
+    plan::{Command, Intent, Restore, data::way_back, model::given::Given},
+    value::object::CONTAINER,
+    world::roster::Known,
+};
+
+pub fn mixups(given: Given<'_>) -> Option<Remedy> {
+    let mut all: Vec<&Known<'_>> = given.roster.members().filter(|known| known.mixup().is_some()).collect();
+    all.sort_by_key(|known| !known.is_foreign());
+    all.first()?;
+    stop(given, &all).or_else(|| {
+        let (pods, namespace) = (names(&all), &given.desired.names.namespace);
+        let whose = if all.len() == 1 { "its" } else { "each its" };
+        let what = format!(
+            "give {} {whose} own volume back, and only then run `kubectl -n {namespace} delete pod {}`. If that cannot be done: {}",
+            pods.join(" and "),
+            pods.join(" "),
+            do_without(given, &all)
+        );
+        Some(Remedy::ByHand { what })
+    })
+}
+
+fn names<'a>(all: &[&'a Known<'_>]) -> Vec<&'a str> {
+    all.iter().map(|known| known.name.as_str()).collect()
+}
+
+/// Stops the pods that have the same data as the first one that runs.
+fn stop(Given { desired, roster, .. }: Given<'_>, all: &[&Known<'_>]) -> Option<Remedy> {
+    let running = all.iter().copied().filter(|known| known.stopped_for().is_none());
+    let first = running.clone().next()?;
+    let pods = names(&running.filter(|known| known.mixup() == first.mixup()).collect::<Vec<_>>());
+    let image = format!("{CONTAINER}={}", first.mixup()?.stopping(first.pod?.image.as_deref()?));
+    let command = ["-n", &desired.names.namespace, "set", "image", "pod"];
+    let is_needed = !first.is_foreign() && roster.relies_on_silent_voters();
+    let downtime = ". The cluster needs such members for its quorum, so expect it to be unavailable until they have their own volumes back";
+    Some(Remedy::Kubectl {
+        arguments: command.iter().chain(&pods).map(|word| (*word).to_owned()).chain([image]).collect(),
+        purpose: format!(
+            "stops etcd on {}, because that image does not exist. That takes it out of the Service, and keeps the data{}. \
+             Then run `status` again",
+            pods.join(" and "),
+            if is_needed { downtime } else { "" }
+        ),
+    })
+}
+
+fn do_without(given: Given<'_>, all: &[&Known<'_>]) -> String {
+    let (intent, what) = if given.roster.has_quorum() {
+        let replace = all.iter().map(|known| known.name.clone()).chain(causes::to_replace(given)).collect();
+        let what =
+            format!("rebuilds {} from the other members, and deletes the PVC", names(all).join(" and "));
+        (Intent { replace, maintain: causes::has_free_space(given), ..Intent::default() }, what)
+    } else {
+        let what =
+            format!("continues with what is left of this cluster's own data{}", choices::left_out(given));
+        (Intent { restore: Some(Restore::Survivors), ..Intent::default() }, what)
+    };
+    let Tried { intent, plan } = Tried::with(given, intent);
+    if !plan.is_applicable() {
+        let backup = || way_back::help(given.desired, &given.observed.live);
+        return plan
+            .blocked
+            .first()
+            .map(describe)
+            .or_else(backup)
+            .unwrap_or_else(|| format!("use {}", Command::restore_any()));
+    }
+    let volumes =
+        all.iter().filter(|_| intent.restore.is_none()).filter_map(|known| known.claim?.volume.clone());
+    let keep = volumes.reduce(|one, other| format!("{one} {other}")).map(|volumes| {
+        format!(r#"keep the other data with `kubectl patch pv {volumes} -p '{{"spec":{{"persistentVolumeReclaimPolicy":"Retain"}}}}'`. Then "#)
+    });
+    format!("{}{} {what}", keep.unwrap_or_default(), Command::apply(intent))
+}
