@@ -30,6 +30,7 @@ mod choices;
 mod edits;
 mod identity;
 mod last_copy;
+mod nodes;
 mod surroundings;
 mod unexplained;
 
@@ -119,11 +120,11 @@ pub fn remedy(desired: &Desired, observed: &Observed, plain: &Plan, now: Timesta
         }
     }
     let first = surroundings::misfit(given)
-        .or_else(|| causes::silent_nodes(given))
+        .or_else(|| nodes::silent(given))
         .or_else(|| from_a_backup(given))
         .or_else(|| surroundings::hold(given))
         .or_else(|| surroundings::refused_pod(given, plain))
-        .or_else(|| causes::closed_nodes(given))
+        .or_else(|| nodes::closed(given))
         .or_else(|| causes::inherited_alarm(given))
         .or_else(|| edits::moved_member(given, plain))
         .or_else(|| causes::in_stack_file(given, plain));

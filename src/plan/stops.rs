@@ -107,6 +107,7 @@ pub(super) fn check(plan: &mut Plan, desired: &Desired, observed: &Observed, now
     let is_told = |codes: &[Code]| plan.blocked.iter().any(|one| codes.iter().any(|code| one.is(*code)));
     let (pod_is_told, secrets_are_told) =
         (is_told(&[Code::PodRefused, Code::Quota]), is_told(&[Code::ExistingCertificate]));
+    let health_is_told = is_told(&[Code::Unhealthy]);
     let issued: BTreeSet<ObjectKey> =
         plan.steps.iter().flat_map(|step| &step.actions).filter_map(issued).collect();
     let is_known = |key: &ObjectKey| {
@@ -151,6 +152,17 @@ pub(super) fn check(plan: &mut Plan, desired: &Desired, observed: &Observed, now
         } else {
             plan.warnings.push(warning(obstacle, &names.namespace));
         }
+    }
+    let unseen = roster.members().filter(|known| known.votes_unseen() && !health_is_told);
+    for known in
+        unseen.filter(|known| stops.iter().any(|stop| stop.ordinal == known.ordinal && stop.needs_a_pod()))
+    {
+        let reason = format!("{} still votes, but no kubelet would stop it or start it again", known.name);
+        plan.blocked.push(Blocked::because(
+            Code::Unhealthy,
+            reason,
+            "first bring the kubelet of its node back, or switch that machine off",
+        ));
     }
     if serving.iter().any(|stop| stop.others_serve) {
         plan.checks.extend(links_check(&roster));

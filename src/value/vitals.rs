@@ -22,6 +22,14 @@ pub struct Vitals {
     pub connected: Option<BTreeSet<Id>>,
     /// The members that its log has just called unreachable, each with the error.
     pub unreached: BTreeMap<Id, String>,
+    /// The connected members about which its log has no recent warning. That is only read if one does not answer.
+    pub heard: BTreeSet<Id>,
+    /// Whether no connection that it has opened to a peer has worked since it started. They may still dial it.
+    pub dials_nobody: bool,
+    /// How many snapshots it is sending to clients.
+    pub snapshots: u64,
+    /// How many files and connections it has open.
+    pub open_files: u64,
     /// A size in bytes that its write-ahead log has reached since it started. It may have been larger.
     pub log_bytes: u64,
     /// How fast its disk and its links are.
@@ -32,7 +40,10 @@ impl Vitals {
     /// Reads the page `/metrics`.
     pub fn of_metrics(page: &str) -> Self {
         // Most of the page is about gRPC, and the rest is searched many times.
-        let is_read = |line: &&str| line.starts_with("etcd_") || line.starts_with("go_memstats_");
+        let is_read = |line: &&str| {
+            ["etcd_", "go_memstats_", "process_"].iter().any(|start| line.starts_with(start))
+                || line.contains("\"Snapshot\"")
+        };
         let page = &page.lines().filter(is_read).collect::<Vec<_>>().join("\n");
         let peer = |(labels, count): (&str, f64)| {
             let id = labels.split_once("Remote=\"")?.1.split_once('"')?.0;
@@ -45,7 +56,14 @@ impl Vitals {
         let stretches =
             total("etcd_debugging_snap_save_total_duration_seconds_count").map(|saved| saved + 1.0);
         let average = total("etcd_disk_wal_write_bytes_total").zip(stretches).map(|(all, count)| all / count);
+        let sum = |name: &str| series(page, name).map(|(_, count)| count).sum::<f64>();
+        // The heartbeats of a stream have no sender, and only arrive at the member that has dialled.
+        let has_dialled = page.contains("etcd_network_peer_received_bytes_total{From=\"0\"}");
         Vitals {
+            heard: BTreeSet::new(),
+            dials_nobody: !peers.is_empty() && connected.clone().next().is_none() && !has_dialled,
+            snapshots: (sum("grpc_server_started_total") - sum("grpc_server_handled_total")) as u64,
+            open_files: sum("process_open_fds") as u64,
             connected: (!peers.is_empty()).then(|| connected.collect()),
             unreached: BTreeMap::new(),
             log_bytes: average.map_or(0, |bytes| bytes as u64),

@@ -1,7 +1,10 @@
 //! What Kubernetes knows about one member beyond its pod: its log, its evictions, and what admission
 //! would say about its next pod.
 
-use std::{collections::BTreeMap, time::Duration};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    time::Duration,
+};
 
 use http::Method;
 use serde_json::{Value, json};
@@ -19,6 +22,8 @@ use crate::{
 
 /// More than a member logs in a few seconds, unless something else is wrong with it.
 const LOG_BYTES: u32 = 1 << 20;
+/// About as many lines. The kubelet sends the oldest first, so only a count of lines gets the end of a log.
+const LOG_LINES: usize = 1500;
 /// How long a kubelet gets to send a log. The API server waits much longer for one that is cut off.
 const KUBELET: Duration = Duration::from_secs(4);
 
@@ -57,6 +62,21 @@ impl Reader {
         vitals::unreached(&log.unwrap_or_default())
     }
 
+    /// Those of these peers about which a member has not warned lately; none if its log cannot be read. etcd logs
+    /// a lost connection at once, and again within 30 s.
+    pub(crate) async fn heard_by(&self, pod: &ObjectKey, mut peers: BTreeSet<Id>) -> BTreeSet<Id> {
+        let log = self.log(pod, &format!("sinceSeconds=40&tailLines={LOG_LINES}")).await;
+        let is_lost = |line: &str, id: &Id| {
+            line.contains("\"warn\"")
+                && line.contains("\"error\":")
+                && line.contains(&format!("peer-id\":\"{id}"))
+        };
+        peers.retain(|id| {
+            log.as_ref().is_ok_and(|log| !is_cut_short(log) && !log.lines().any(|line| is_lost(line, id)))
+        });
+        peers
+    }
+
     /// The part of a member's log that this query selects.
     pub(crate) async fn log(&self, pod: &ObjectKey, query: &str) -> Result<String, Error> {
         let path = format!("{}/log?container={CONTAINER}&{query}&limitBytes={LOG_BYTES}", path::object(pod));
@@ -68,13 +88,14 @@ impl Reader {
         })
     }
 
-    /// The last eviction of a pod of this name. The pod itself is replaced within seconds.
+    /// The last eviction or preemption of a pod of this name. The pod itself is replaced within seconds.
     pub(crate) async fn last_eviction(&self, pod: &ObjectKey) -> Option<Eviction> {
         let (namespace, name) = (pod.namespace.as_deref()?, &pod.name);
-        let selector = format!("involvedObject.kind%3DPod%2CinvolvedObject.name%3D{name}%2Creason%3DEvicted");
+        let selector = format!("involvedObject.kind%3DPod%2CinvolvedObject.name%3D{name}");
         let answer =
             self.http.get(&format!("/api/v1/namespaces/{namespace}/events?fieldSelector={selector}")).await;
         let eviction = |event: &Value| {
+            ["Evicted", "Preempted"].contains(&event["reason"].as_str()?).then_some(())?;
             let message = quoted::without_values(event["message"].as_str()?.trim(), &Content::None);
             Some(Eviction { at: read::last_seen(event).parse().ok()?, message })
         };
@@ -85,4 +106,8 @@ impl Reader {
     pub(crate) async fn secret_facts(&self, names: &Names, key: &ObjectKey) -> Lookup<SecretFacts> {
         read::one(self.certificate(names, key).await, |body| secret::facts(&body))
     }
+}
+
+fn is_cut_short(log: &str) -> bool {
+    log.len() >= LOG_BYTES as usize || log.lines().count() >= LOG_LINES
 }

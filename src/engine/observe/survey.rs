@@ -248,7 +248,7 @@ impl<'a> Survey<'a> {
                     reading.auth = auth;
                 }
             }),
-            Read::Vitals => answer(vitals::read(reader, names, observed, clients).await, |to, vitals| {
+            Read::Vitals => answer(vitals::read(reader, desired, observed, clients).await, |to, vitals| {
                 if let Members::Read(reading) = &mut to.members {
                     reading.vitals = vitals;
                 }

@@ -1,14 +1,17 @@
 //! Reads the members' metrics, which say whom they reach.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use futures::future::join_all;
 
 use super::members::{Clients, connect};
 use crate::{
     clients::kubernetes::Reader,
-    desired::Names,
-    value::vitals::{Recent, Vitals, WINDOW_SECONDS},
+    desired::{Desired, Names},
+    value::{
+        member::{Id, Role},
+        vitals::{Recent, Vitals, WINDOW_SECONDS},
+    },
     world::{
         observed::{EtcdReading, Members, Observed},
         rules::links,
@@ -18,7 +21,7 @@ use crate::{
 /// The metrics of every voter that answers. A log is only read if a link is in doubt.
 pub async fn read(
     reader: &Reader,
-    names: &Names,
+    Desired { names, stack, .. }: &Desired,
     observed: &Observed,
     clients: &Clients,
 ) -> BTreeMap<String, Result<Vitals, String>> {
@@ -37,6 +40,19 @@ pub async fn read(
         if let (Some(ordinal), Some(Ok(vitals))) = (names.ordinal_named(&name), reading.vitals.get_mut(&name))
         {
             vitals.unreached = reader.unreached_by(&names.pod(ordinal)).await;
+        }
+    }
+    let answering: BTreeSet<Id> = links::answering(&reading).map(|(_, status)| status.member_id).collect();
+    let voters = reading.membership.members.iter().filter(|member| member.role == Role::Voter);
+    let silent = &voters.map(|member| member.id).collect::<BTreeSet<Id>>() - &answering;
+    let logs_warnings = ["debug", "info", "warn"].contains(&stack.etcd.log_level.to_string().as_str());
+    // A guard may not read logs.
+    for (name, vitals) in reading.vitals.iter_mut().filter(|_| logs_warnings && !reader.is_beside_pods()) {
+        if let (Some(ordinal), Ok(Vitals { connected: Some(connected), heard, .. })) =
+            (names.ordinal_named(name), vitals)
+            && !connected.is_disjoint(&silent)
+        {
+            *heard = reader.heard_by(&names.pod(ordinal), &*connected & &silent).await;
         }
     }
     reading.vitals

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::Remedy;
 use crate::{
     plan::{
-        Blocked, Command, Plan, Step,
+        Blocked, Plan, Step,
         members::{cluster_health, member_state::current_revision, procedures::Space},
         model::given::Given,
         ownership::field_owner::REPLICAS,
@@ -21,32 +21,6 @@ use crate::{
         roster::{Known, claims_of},
     },
 };
-
-/// Nodes that may still run a member, or may never come back.
-pub fn silent_nodes(given: Given<'_>) -> Option<Remedy> {
-    let nodes: BTreeSet<&str> = given.roster.members().filter_map(Known::unseen_on).collect();
-    let nodes = Vec::from_iter(nodes);
-    let purpose = format!("only if {} will never come back; otherwise start it again", nodes.join(" and "));
-    kubectl(&["delete", "node"], &nodes, purpose)
-}
-
-/// A volume whose node may only be cordoned or full.
-pub fn closed_nodes(given: Given<'_>) -> Option<Remedy> {
-    let waits = |known: &Known<'_>| {
-        let trouble = known.trouble().filter(|trouble| known.is_stranded() && trouble.may_pass())?;
-        let (name, said) = (&known.name, trouble.message.split(". ").next().unwrap_or_default());
-        let otherwise = if given.roster.has_quorum() {
-            Command::replace(name).to_string()
-        } else {
-            format!("`kubectl -n {} delete pvc {}`", given.desired.names.namespace, known.claim?.name)
-        };
-        Some(format!(
-            "let the node with the volume of {name} accept its pod, for example with `kubectl uncordon`: {said}. \
-             Only if that node is gone for good, run {otherwise}"
-        ))
-    };
-    given.roster.members().find_map(waits).map(|what| Remedy::ByHand { what })
-}
 
 /// Volumes that no node can reach.
 pub fn stranded_volumes(given: Given<'_>) -> Option<Remedy> {
@@ -70,7 +44,7 @@ fn delete(given: Given<'_>, kind: &str, names: &[&str], purpose: &str) -> Option
 }
 
 /// A command about these objects, if there are any.
-fn kubectl(command: &[&str], names: &[&str], purpose: String) -> Option<Remedy> {
+pub fn kubectl(command: &[&str], names: &[&str], purpose: String) -> Option<Remedy> {
     let arguments = command.iter().chain(names).map(|word| (*word).to_owned()).collect();
     (!names.is_empty()).then_some(Remedy::Kubectl { arguments, purpose })
 }

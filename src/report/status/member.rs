@@ -57,7 +57,7 @@ fn member(
         id: listed.map(|member| member.id),
         listed: reading.map(|_| listed.is_some()),
         role: listed.map(|member| member.role),
-        leader: reading.map(|_| answer.is_some() && listed.is_some_and(leads)),
+        leader: reading.map(|_| (answer.is_some() || known.votes_unseen()) && listed.is_some_and(leads)),
         // If no member answers, one whose pod is not known to be down may be up.
         healthy: if problem.is_none() && reading.is_none() { None } else { Some(problem.is_none()) },
         problem,
@@ -125,6 +125,10 @@ fn problem(
     listed: Option<&Member>,
     comes_back: bool,
 ) -> Option<String> {
+    if known.votes_unseen() {
+        let node = known.silent_node().unwrap_or("its former node");
+        return Some(format!("still votes, but cannot be asked: the kubelet of {node} does not answer"));
+    }
     if known.answer().is_none()
         && known.unseen_on().is_none()
         && let Some(cause) = known.held_up()

@@ -44,11 +44,11 @@ impl fmt::Display for Event {
     }
 }
 
-/// The kubelet has ended a pod.
+/// The kubelet or the scheduler has ended a pod.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Eviction {
     /// When.
     pub at: Timestamp,
-    /// Why, in the kubelet's words.
+    /// Why, in their words.
     pub message: String,
 }

@@ -37,6 +37,7 @@ pub struct Diagnosis<'a> {
     /// What the last words of the process say about its data.
     loss: Option<Loss>,
     is_corrupt: bool,
+    is_heard: bool,
     mixup: Option<Mixup>,
     /// A proven gap between the member and another voter.
     cut: Option<Gap>,
@@ -63,6 +64,7 @@ impl<'a> Diagnosis<'a> {
         });
         Diagnosis {
             evidence,
+            is_heard: reading.zip(known.id()).is_some_and(|(reading, id)| links::is_heard(reading, id)),
             mixup: live.mixups.get(&known.name).cloned().or_else(|| known.stopped_for()),
             cause,
             doubt: doubt(claim, record, cluster),
@@ -131,7 +133,8 @@ impl Known<'_> {
 impl Known<'_> {
     /// What lets a guard give the data up without asking. A member that may be up has no proof.
     pub(crate) fn proof_of_loss(&self) -> Option<Proof<'_>> {
-        let pod = self.pod.filter(|pod| !pod.terminating && !pod.ready && self.answer().is_none())?;
+        let is_down = self.answer().is_none() && !self.votes_unseen();
+        let pod = self.pod.filter(|pod| !pod.terminating && !pod.ready && is_down)?;
         if self.diagnosis.is_new_pod && pod.phase == "Running" {
             Some(Proof::NewPod)
         } else if self.trouble().is_some_and(Trouble::shows_loss) {
@@ -237,7 +240,9 @@ impl Known<'_> {
     /// Whether the member answers, or its pod is Ready, or on a node that is unknown or not Ready.
     pub(crate) fn may_be_serving(&self) -> bool {
         let is_cut_off = !self.node.is_some_and(|node| node.ready);
-        self.answer().is_some() || self.pod.is_some_and(|pod| pod.ready || pod.node.is_some() && is_cut_off)
+        self.answer().is_some()
+            || self.votes_unseen()
+            || self.pod.is_some_and(|pod| pod.ready || pod.node.is_some() && is_cut_off)
     }
 
     /// Whether the member may be serving clients without this tool seeing it. A kubelet that has just sent
@@ -251,6 +256,12 @@ impl Known<'_> {
     /// The node of the member, if neither answers: the member may still be running there.
     pub(crate) fn unseen_on(&self) -> Option<&str> {
         if self.answer().is_none() { self.silent_node() } else { None }
+    }
+
+    /// Whether the member votes, although Kubernetes has lost sight of it.
+    pub(crate) fn votes_unseen(&self) -> bool {
+        let is_unseen = self.silent_node().is_some() || self.is_stranded();
+        self.diagnosis.is_heard && self.answer().is_none() && self.mixup().is_none() && is_unseen
     }
 
     /// Whether no node can reach the volume. Only people know whether such a node comes back.

@@ -69,6 +69,13 @@ pub fn witnesses(reading: &EtcdReading) -> Vec<String> {
     all
 }
 
+/// Whether a voter takes part in the cluster, by what the others say.
+pub fn is_heard(reading: &EtcdReading, id: Id) -> bool {
+    let hears =
+        |name: &String| matches!(reading.vitals.get(name), Some(Ok(vitals)) if vitals.heard.contains(&id));
+    reading.linearizable && (reading.leader() == Some(id) || answering(reading).any(|(name, _)| hears(name)))
+}
+
 /// The voters that answer, by name.
 pub fn answering(reading: &EtcdReading) -> impl Iterator<Item = (&String, &Status)> {
     let answers = reading.statuses.iter().filter_map(|(name, status)| Some((name, status.as_ref().ok()?)));

@@ -1,0 +1,77 @@
+//! Members whose nodes do not answer, or do not take their pods.
+
+use std::collections::BTreeSet;
+
+use super::{Remedy, causes::kubectl};
+use crate::{
+    plan::{Command, model::given::Given},
+    world::{observed::Node, roster::Known, rules::placement},
+};
+
+/// Nodes that may still run a member, or may never come back. Deleting a node stops no process.
+pub fn silent(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
+    let voting: Vec<&Known<'_>> = roster.members().filter(|known| known.votes_unseen()).collect();
+    let nodes = Vec::from_iter(roster.members().filter_map(Known::unseen_on).collect::<BTreeSet<_>>());
+    let all = nodes.join(" and ");
+    let what = if !voting.is_empty() {
+        let node = |known: &&Known<'_>| {
+            known.silent_node().map_or(format!("the former node of {}", known.name), str::to_owned)
+        };
+        format!(
+            "restart the kubelet on {}, or reconnect it to the API server. etcd still runs there, so delete neither nodes nor pods",
+            voting.iter().map(node).collect::<Vec<_>>().join(" and ")
+        )
+    } else if nodes.is_empty() || roster.has_answers() && !roster.relies_on_silent_voters() {
+        return kubectl(
+            &["delete", "node"],
+            &nodes,
+            format!("only if {all} will never come back; otherwise start it again"),
+        );
+    } else if roster.has_quorum() {
+        format!(
+            "bring the kubelet on {all} back. Delete no node: the cluster has a quorum, so members that do not answer still vote"
+        )
+    } else {
+        format!(
+            "bring {all} back. If only a kubelet has failed, etcd may still be serving. Only for a machine that is switched off for good, run `kubectl delete node {}`",
+            nodes.join(" ")
+        )
+    };
+    Some(Remedy::ByHand { what })
+}
+
+/// A volume whose node may only be cordoned or full.
+pub fn closed(given: Given<'_>) -> Option<Remedy> {
+    let waits = |known: &Known<'_>| {
+        let said = known.trouble().filter(|trouble| known.is_stranded() && trouble.may_pass())?.essence();
+        let (name, node) = (&known.name, node_of_volume(given, known));
+        let place = node.map_or("the node".to_owned(), |node| format!("{}, the node", node.name));
+        let how = match node {
+            Some(Node { schedulable: false, name, .. }) => format!(", with `kubectl uncordon {name}`"),
+            None if said.contains("were unschedulable") => ", for example with `kubectl uncordon`".to_owned(),
+            Some(Node { ready: false, .. }) => ", by bringing it back".to_owned(),
+            _ if said.contains("Insufficient") || said.contains("Too many pods") => {
+                ", by making room there, or with a higher `placement.priority_class`".to_owned()
+            }
+            _ => String::new(),
+        };
+        let what = format!("get the pod of {name} onto {place} with its volume{how}: {said}");
+        let otherwise = match node {
+            Some(Node { ready: true, schedulable, .. }) if *schedulable || !given.roster.has_quorum() => {
+                return Some(what);
+            }
+            _ if given.roster.has_quorum() => Command::replace(name).to_string(),
+            _ => format!("`kubectl -n {} delete pvc {}`", given.desired.names.namespace, known.claim?.name),
+        };
+        Some(format!("{what}. Only if that node is gone for good, run {otherwise}"))
+    };
+    given.roster.members().find_map(waits).map(|what| Remedy::ByHand { what })
+}
+
+/// The node that is closest to taking the pod, of those that reach its volume.
+fn node_of_volume<'a>(Given { desired, observed, .. }: Given<'a>, known: &Known<'_>) -> Option<&'a Node> {
+    let volume = placement::bound(observed.live.volumes.found()?, &desired.names.claim(known.ordinal))?;
+    let nodes =
+        observed.live.nodes.found()?.iter().filter(|node| placement::selects_node(&volume.nodes, node));
+    nodes.max_by_key(|node| (node.ready, node.schedulable))
+}
