@@ -32,6 +32,7 @@ mod identity;
 mod last_copy;
 mod nodes;
 mod surroundings;
+mod template;
 mod unexplained;
 
 /// What to do next.
@@ -132,6 +133,7 @@ pub fn remedy(desired: &Desired, observed: &Observed, plain: &Plan, now: Timesta
         .or_else(|| without_quorum(given, plain))
         .or_else(|| repair(given, plain))
         .or_else(|| edits::taken_back(given, plain))
+        .or_else(|| template::changed(given, plain))
         .or_else(|| Some(unexplained::or_recover(given, surroundings::cut(given)?)))
         .or_else(|| unexplained::way_out(given, plain))
 }

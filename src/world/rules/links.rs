@@ -23,8 +23,10 @@ use crate::{
 pub struct Gap {
     /// Their names.
     pub ends: [String; 2],
-    /// Whether the second says so too, or one of them lacks a leader because of it.
+    /// Whether the second says so too, one of them lacks a leader because of it, or the first has never dialled a peer.
     pub is_cut: bool,
+    /// Whether only the second can open a connection.
+    pub is_one_way: bool,
     /// The error that one of them has logged.
     pub error: Option<String>,
 }
@@ -39,7 +41,9 @@ impl Gap {
 impl fmt::Display for Gap {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let [one, other] = &self.ends;
-        if self.is_cut {
+        if self.is_one_way {
+            write!(f, "{one} cannot open a connection to {other}")?;
+        } else if self.is_cut {
             write!(f, "{} and {} cannot reach each other", one.min(other), one.max(other))?;
         } else {
             write!(f, "{one} reports no connection to {other}, which {other} does not confirm")?;
@@ -63,7 +67,10 @@ pub fn cuts(reading: &EtcdReading) -> Vec<Gap> {
 
 /// The members whose logs could prove a gap, or give its cause.
 pub fn witnesses(reading: &EtcdReading) -> Vec<String> {
-    let mut all: Vec<String> = gaps(reading).into_iter().map(|Gap { ends: [_, other], .. }| other).collect();
+    let mut all: Vec<String> = gaps(reading)
+        .into_iter()
+        .map(|Gap { ends: [one, other], is_one_way, .. }| if is_one_way { one } else { other })
+        .collect();
     all.sort();
     all.dedup();
     all
@@ -86,10 +93,15 @@ pub fn answering(reading: &EtcdReading) -> impl Iterator<Item = (&String, &Statu
 
 fn gap(reading: &EtcdReading, [one, other]: [(&String, &Status); 2]) -> Option<Gap> {
     let follows = |follower: &Status, leader: &Status| follower.leader == leader.member_id;
-    if follows(one.1, other.1) || follows(other.1, one.1) {
+    let vitals = |name: &String| reading.vitals.get(name)?.as_ref().ok();
+    // It only has a leader because the others dial it. Two such members would not find each other.
+    let is_mute = |(name, status): (&String, &Status)| {
+        status.leader != Id(0) && vitals(name).is_some_and(|it| it.dials_nobody)
+    };
+    let [one, other] = if is_mute(other) { [other, one] } else { [one, other] };
+    if !is_mute(one) && (follows(one.1, other.1) || follows(other.1, one.1)) {
         return None;
     }
-    let vitals = |name: &String| reading.vitals.get(name)?.as_ref().ok();
     let lacks = |from: (&String, &Status), to: (&String, &Status)| {
         vitals(from.0).is_some_and(|vitals| vitals.lacks(to.1.member_id))
     };
@@ -100,7 +112,8 @@ fn gap(reading: &EtcdReading, [one, other]: [(&String, &Status); 2]) -> Option<G
     };
     lacks(one, other).then(|| Gap {
         ends: [one.0.clone(), other.0.clone()],
-        is_cut: lacks(other, one) || misses(one.1, other.1) || misses(other.1, one.1),
+        is_one_way: is_mute(one),
+        is_cut: is_mute(one) || lacks(other, one) || misses(one.1, other.1) || misses(other.1, one.1),
         error: error(one, other).or_else(|| error(other, one)),
     })
 }
@@ -130,7 +143,12 @@ mod tests {
 
     #[test]
     fn a_cut_costs_a_spare_member_only_if_some_failures_then_leave_no_leader() {
-        let cut = |ends: [&str; 2]| Gap { ends: ends.map(str::to_owned), is_cut: true, error: None };
+        let cut = |ends: [&str; 2]| Gap {
+            is_one_way: false,
+            ends: ends.map(str::to_owned),
+            is_cut: true,
+            error: None,
+        };
         assert_eq!(can_lose(&["a", "b", "c"], 3, &[]), 1);
         assert_eq!(can_lose(&["a", "b", "c"], 3, &[cut(["a", "c"])]), 0);
         let five = ["a", "b", "c", "d", "e"];

@@ -136,6 +136,9 @@ impl Obstacle {
     /// What to do about it.
     pub fn help(&self) -> &'static str {
         match self {
+            Obstacle::Cut(Gap { is_one_way: true, .. }) => {
+                "revert the last change to its pod, or check what keeps it from dialling: DNS, NetworkPolicies, a proxy"
+            }
             Obstacle::Cut(_) => "check routes, firewalls, NetworkPolicies and DNS between their pods",
             Obstacle::Refused(_) => "fix what refuses the pod",
             Obstacle::Held(_) => {
