@@ -189,10 +189,11 @@ fn without_quorum(given: Given<'_>, plain: &Plan) -> Option<Remedy> {
         });
     }
     let tried = Tried::with(given, Intent { restore: Some(Restore::Survivors), ..Intent::default() });
+    let lost = restore::only_in_logs(roster).map(|lost| format!(". {lost}")).unwrap_or_default();
     Some(choices::or_backups(
         given,
         tried,
-        "continues with the newest data that a member or a volume still has",
+        &format!("continues with the newest database that a member or a volume still has{lost}"),
     ))
 }
 

@@ -240,6 +240,9 @@ pub fn complaint(status: &Status, membership: &Membership, id: Id, leader: Id, d
     if status.leader.0 == 0 {
         return Some("has no leader".to_owned());
     }
+    if leader.0 == 0 {
+        return Some("names a leader that no quorum confirms".to_owned());
+    }
     if status.leader != leader {
         return Some("reports a different leader than the others".to_owned());
     }

@@ -85,6 +85,8 @@ pub fn lines(log: &str, shown: impl Fn(&str) -> String) -> Vec<Line> {
         let text = crash_log::said(&words);
         lines.push(Line { at: *at, message: text.len(), text, weight: Weight::Fatal, peers: Vec::new() });
     }
+    // What held up its start is over.
+    lines.drain(..lines.iter().rposition(|line| line.text == "ready to serve client requests").unwrap_or(0));
     let end = lines.last().map(|last| last.at).unwrap_or_default();
     lines.retain(|line| end.duration_since(line.at) <= CURRENT);
     lines
@@ -99,8 +101,8 @@ fn entry(at: Timestamp, json: &str, shown: impl Fn(&str) -> String) -> Option<Li
         return None;
     }
     let weight = match entry["level"].as_str()? {
-        // Every attempt at an election.
-        "debug" | "info" if entry["logger"] == "raft" => return None,
+        // Every attempt at an election, and every slow request.
+        "debug" | "info" if entry["logger"] == "raft" || message.starts_with("trace[") => return None,
         "debug" | "info" => Weight::Information,
         "fatal" | "panic" => Weight::Fatal,
         _ if error.is_some_and(|error| !VAGUE.iter().any(|vague| error.contains(vague))) => Weight::Specific,
@@ -109,6 +111,30 @@ fn entry(at: Timestamp, json: &str, shown: impl Fn(&str) -> String) -> Option<Li
     let text = shown(&error.map_or_else(|| message.to_owned(), |error| format!("{message}: {error}")));
     let peers = PEERS.iter().filter_map(|field| Some(entry[field].as_str()?.to_owned())).collect();
     Some(Line { at, text, weight, message: message.len(), peers })
+}
+
+/// When the last line was written.
+pub(crate) fn end(log: &str) -> Option<Timestamp> {
+    log.lines().next_back()?.split_once(' ')?.0.parse().ok()
+}
+
+/// Whether a member keeps failing to announce itself. It tries every few seconds, and may not log a success.
+pub(crate) fn is_unpublished(log: &str, now: Timestamp) -> bool {
+    let last = log.lines().rfind(|line| line.contains(" local member to cluster through raft"));
+    last.filter(|line| line.contains("failed to publish"))
+        .and_then(end)
+        .is_some_and(|at| now.duration_since(at).as_secs() < 30)
+}
+
+/// The last entry in the database and that of the last Raft snapshot, if a member could not start for their distance.
+pub(crate) fn database_behind(log: &str) -> Option<(u64, u64)> {
+    let number = |message: &str, field: &str| {
+        let (_, entry) = log.lines().rfind(|line| line.contains(message))?.split_once(' ')?;
+        serde_json::from_str::<Value>(entry).ok()?[field].as_u64()
+    };
+    let both = number("restore consistentIndex", "index")
+        .zip(number("failed to find [SNAPSHOT-INDEX]", "snapshot-index"));
+    both.filter(|(database, log)| database < log)
 }
 
 /// The newest warning of each kind: those that say most, and of those the newest, come first.

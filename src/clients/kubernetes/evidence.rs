@@ -5,6 +5,7 @@
 use std::collections::BTreeMap;
 
 use futures::future::{join, join_all};
+use jiff::Timestamp;
 use serde_json::Value;
 
 use super::{Error, Reader, content::Content, parse, quoted, read::last_seen, secret};
@@ -22,10 +23,10 @@ use crate::{
 /// The end of the log of a member that does not serve, however old that is.
 const OWN_LOG: &str = "timestamps=true&tailLines=600";
 /// Long enough for a peer to have repeated each complaint.
-const PEER_LOG: &str = "timestamps=true&sinceSeconds=20";
+const PEER_LOG: &str = "timestamps=true&sinceSeconds=20&tailLines=1500";
 
-/// The lines of each member's log, or why they were not read, by name.
-type Logs = BTreeMap<String, Result<Vec<Line>, Error>>;
+/// The current lines and the text of each member's log, or why they were not read, by name.
+type Logs = BTreeMap<String, Result<(Vec<Line>, String), Error>>;
 
 impl Reader {
     /// The latest problems of an object since it was created, newest first and
@@ -103,13 +104,14 @@ impl Reader {
         names: &Names,
         pods: &[Pod],
         about: &[(usize, Option<Id>)],
+        now: Timestamp,
     ) -> BTreeMap<String, Evidence> {
         let started = pods.iter().filter(|pod| pod.phase != "Pending");
         let logs = started.filter_map(|pod| Some((names.ordinal_named(&pod.name)?, pod))).map(
             async |(ordinal, pod)| {
                 let query = if about.iter().any(|(one, _)| *one == ordinal) { OWN_LOG } else { PEER_LOG };
                 let log = self.log(&names.pod(ordinal), query).await;
-                (pod.name.clone(), log.map(|log| member_log::lines(&log, shown)))
+                (pod.name.clone(), log.map(|log| (member_log::lines(&log, shown), log)))
             },
         );
         let states = about.iter().map(|(ordinal, _)| self.pod_evidence(names, *ordinal));
@@ -118,7 +120,18 @@ impl Reader {
         let whole = |((ordinal, id), mut evidence): (&(usize, Option<Id>), Evidence)| {
             let name = names.member(*ordinal);
             match logs.get(&name) {
-                Some(Ok(lines)) => evidence.log = Some(member_log::telling(lines)),
+                Some(Ok((lines, log))) => {
+                    // etcd logs each probe that fails, and it takes several until a pod is not Ready.
+                    let unready = pods
+                        .iter()
+                        .find(|pod| pod.name == name && pod.runs())
+                        .and_then(|pod| pod.unready_since);
+                    evidence.log_ends = member_log::end(log)
+                        .filter(|end| Some(*end) < unready && now.duration_since(*end).as_secs() > 20);
+                    evidence.is_unpublished = member_log::is_unpublished(log, now);
+                    evidence.database_behind = member_log::database_behind(log);
+                    evidence.log = Some(member_log::telling(lines));
+                }
                 Some(Err(error)) => {
                     evidence.unread.push(unread("its log", error, names, &format!("logs {name}")))
                 }
@@ -150,8 +163,13 @@ fn reports(name: &str, id: Option<Id>, pods: &[Pod], logs: &Logs) -> Vec<(String
         id.map(|id| id.to_string()).into_iter().chain(pod.ip.map(|ip| format!("{ip}:"))).collect();
     let mut all: Vec<(String, Line)> = Vec::new();
     for peer in running().filter(|peer| peer.name != name) {
-        let Some(Ok(lines)) = logs.get(&peer.name) else { continue };
-        let about_it = member_log::warnings(lines.iter().filter(|line| line.is_about(name, &aliases)));
+        let Some(Ok((lines, _))) = logs.get(&peer.name) else { continue };
+        // etcd repeats what still holds. The rest may be about an earlier pod, or this one's start.
+        let about_it =
+            || lines.iter().filter(|line| line.is_about(name, &aliases) && Some(line.at) >= pod.created);
+        let last = about_it().map(|line| line.at).max().unwrap_or_default();
+        let about_it =
+            member_log::warnings(about_it().filter(|line| last.duration_since(line.at).as_secs() < 6));
         for line in about_it.into_iter().filter(Line::is_specific) {
             if all.iter().all(|(_, other)| other.kind() != line.kind()) {
                 all.push((peer.name.clone(), line));
@@ -164,6 +182,9 @@ fn reports(name: &str, id: Option<Id>, pods: &[Pod], logs: &Logs) -> Vec<(String
 fn unread(what: &str, error: &Error, names: &Names, command: &str) -> String {
     let why = if matches!(error, Error::Forbidden(_)) {
         "no permission".to_owned()
+    } else if let Error::Timeout { seconds } = error {
+        // The API server may only be waiting for a kubelet.
+        format!("no answer within {seconds} s")
     } else {
         shown(&error.to_string())
     };

@@ -212,7 +212,8 @@ impl World for LiveWorld {
 
     async fn evidence(&self, ordinal: usize, id: Option<Id>) -> observed::Evidence {
         let pods = self.reader.pods(&self.names).await.ok().and_then(|pods| pods.found().cloned());
-        let all = self.reader.evidence(&self.names, &pods.unwrap_or_default(), &[(ordinal, id)]).await;
+        let all =
+            self.reader.evidence(&self.names, &pods.unwrap_or_default(), &[(ordinal, id)], self.now()).await;
         all.into_values().next().unwrap_or_default()
     }
 

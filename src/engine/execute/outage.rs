@@ -105,6 +105,7 @@ impl<W: World> Run<'_, W> {
             self.world.members(via).await.is_ok()
                 || self.world.status(via).await.is_err()
                     && self.world.pod(via).await.found().is_some_and(is_ready)
+                    && !self.world.evidence(via, None).await.is_unpublished
         };
         futures::future::join_all((0..ORDINALS).map(serves)).await.contains(&true)
     }

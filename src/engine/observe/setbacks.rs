@@ -57,8 +57,6 @@ pub async fn evidence(
     let replicas = live.object(&names.stateful_set()).and_then(|set| set.replicas()).unwrap_or(0);
     let is_down = |known: &&Known<'_>| match known.pod {
         _ if known.mixup().is_some() => false,
-        // If no member can be asked, a Ready one most likely serves.
-        Some(pod) if roster.reading.is_none() => !pod.ready,
         Some(pod) => {
             known.answer().is_none()
                 || roster.complaint(known).is_some()
@@ -68,5 +66,11 @@ pub async fn evidence(
     };
     let id = |known: &Known<'_>| known.id().or(known.record.map(|record| record.id));
     let down: Vec<_> = roster.members().filter(is_down).map(|known| (known.ordinal, id(known))).collect();
-    if down.is_empty() { BTreeMap::new() } else { reader.evidence(names, pods, &down).await }
+    let mut all =
+        if down.is_empty() { BTreeMap::new() } else { reader.evidence(names, pods, &down, now).await };
+    // If no member can be asked, a Ready one most likely serves.
+    all.retain(|name, it| {
+        roster.reading.is_some() || it.is_unpublished || live.pod(name).is_none_or(|pod| !pod.ready)
+    });
+    all
 }

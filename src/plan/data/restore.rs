@@ -47,7 +47,7 @@ pub use larger::too_small;
 use lost::is_mostly_lost;
 
 use recover::describe_remains;
-pub use recover::{Remains, recovery_advice, remains, remains_on_request};
+pub use recover::{Remains, only_in_logs, recovery_advice, remains, remains_on_request};
 pub use saving::{already_saved, are_exclusive, saves_again, to_rescue};
 use staging::largest_database;
 pub use staging::{Delivery, recovering_pod, restoring_pod, snapshot_pods};

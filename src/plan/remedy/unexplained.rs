@@ -19,7 +19,7 @@ pub fn way_out(given: Given<'_>, plain: &Plan) -> Option<Remedy> {
     // A member that answers may only be missing the one that has the fault.
     let explained = stuck
         .iter()
-        .filter(|known| known.shown_cause().is_some())
+        .filter(|known| known.shown_cause().is_some() && !known.is_only_ready())
         .min_by_key(|known| known.answer().is_some());
     let cure = explained.and_then(|known| Some(known.shown_cause()?.cure(&known.name)));
     let waits_in_vain = explained.is_some_and(|known| has_waited(known) && known.answer().is_none())
@@ -57,12 +57,16 @@ fn of_a_member(
     let known = explained.or(stuck.iter().copied().min_by_key(|known| lost.contains(&known.name)))?;
     let names = &given.desired.names;
     let is_down = |known: &Known<'_>| {
-        given.roster.complaint(known).is_some() && known.pod.is_some_and(|pod| !pod.ready)
+        given.roster.complaint(known).is_some() && known.pod.is_some() && !known.seems_to_serve()
     };
     let down = || stuck.iter().filter(|known| is_down(known));
     let may_restart = down().filter(|known| known.pod.is_some_and(|pod| pod.runs() && has_served(pod)));
     let pods: Vec<&str> = may_restart.map(|known| known.name.as_str()).collect();
     if cure.is_none() && !pods.is_empty() && !names.data_in_pods && lost.is_empty() {
+        let silent = down().filter(|known| known.evidence().is_some_and(|it| it.log_ends.is_some()));
+        let runtime = silent.filter_map(|known| known.pod?.node.as_ref()).next().map(|node| {
+            format!(". If the pod does not end, check the container runtime of {node}: etcd hangs when nobody reads its log")
+        });
         return Some(Remedy::Kubectl {
             arguments: ["-n", &names.namespace, "delete", "pod"]
                 .iter()
@@ -70,8 +74,9 @@ fn of_a_member(
                 .map(|word| (*word).to_owned())
                 .collect(),
             purpose: format!(
-                "starts {} again, with the data. If that does not help, {SHOWN}",
-                pods.join(" and ")
+                "starts {} again, with the data. If that does not help, {SHOWN}{}",
+                pods.join(" and "),
+                runtime.unwrap_or_default()
             ),
         });
     }
@@ -104,7 +109,7 @@ fn of_the_cluster(given: Given<'_>, cure: Option<String>) -> Option<Remedy> {
     let recover = recovery(given);
     if cure.is_none() && recover.plan.is_applicable() {
         return Some(recover.advise(&format!(
-            "continues with the newest data that the members have, as a new cluster. Only run it if you cannot \
+            "continues with the newest database that the members have, as a new cluster. Only run it if you cannot \
              {SHOWN}: the cluster would then recover by itself{}",
             new_pods(given)
         )));
@@ -141,7 +146,7 @@ fn otherwise(given: Given<'_>, from: jiff::Timestamp, recover: &Tried) -> String
     let command = Command::apply(recover.intent.clone());
     if recover.plan.is_applicable() {
         return format!(
-            ". If that cannot be done, {command} continues with the newest data that the members have{}",
+            ". If that cannot be done, {command} continues with the newest database that the members have{}",
             super::choices::left_out(given)
         );
     }

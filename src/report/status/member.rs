@@ -125,6 +125,9 @@ fn problem(
     listed: Option<&Member>,
     comes_back: bool,
 ) -> Option<String> {
+    if known.is_only_ready() {
+        return Some("is Ready, but does not answer".to_owned());
+    }
     if known.votes_unseen() {
         let node = known.silent_node().unwrap_or("its former node");
         return Some(format!("still votes, but cannot be asked: the kubelet of {node} does not answer"));

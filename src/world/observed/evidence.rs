@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use jiff::Timestamp;
 use serde::Serialize;
 
 use super::{Event, Pod};
@@ -20,6 +21,12 @@ pub struct Evidence {
     pub pod: Vec<String>,
     /// What its log says, the most telling line first; `None` if that was not read.
     pub log: Option<Vec<Line>>,
+    /// When its log ends, if that is well before its pod stopped being Ready.
+    pub log_ends: Option<Timestamp>,
+    /// Whether its last attempt to announce itself has failed. It opens its client port only after that.
+    pub is_unpublished: bool,
+    /// The entry at which its database ends, and a later one that its write-ahead log continues from.
+    pub database_behind: Option<(u64, u64)>,
     /// What other members have logged about it, each with the name of that member.
     pub reports: Vec<(String, Line)>,
     /// What could not be read, each with the command that reads it.
@@ -49,12 +56,21 @@ impl Evidence {
         let events = events.take(MOST[0]).map(|event| words("event", event.to_string()));
         let log =
             self.log.iter().flatten().take(MOST[1]).map(|line| clue("log", line.to_string(), line.kind()));
+        let ends = self.log_ends.map(|at| {
+            words(
+                "log",
+                format!(
+                    "nothing since {}, although its probes fail. Any lines below are from before that",
+                    at.strftime("%Y-%m-%d %H:%M:%S")
+                ),
+            )
+        });
         let reports = self.reports.iter().take(MOST[2]);
         let reports =
             reports.map(|(peer, line)| clue(&format!("log of {peer}"), line.to_string(), line.kind()));
         let unread = self.unread.iter().map(|text| clue("not read", text.clone(), text.clone()));
         let pod = self.pod.iter().map(|text| words("pod", text.clone()));
-        events.chain(pod).chain(log).chain(reports).chain(unread).collect()
+        events.chain(pod).chain(ends).chain(log).chain(reports).chain(unread).collect()
     }
 }
 

@@ -108,7 +108,12 @@ impl Known<'_> {
 
     /// Whether the pod is Ready, and nothing shows that it does not serve this cluster's clients.
     pub(crate) fn seems_to_serve(&self) -> bool {
-        self.pod.is_some_and(|pod| pod.ready) && self.stopped_for().is_none()
+        self.pod.is_some_and(|pod| pod.ready) && self.stopped_for().is_none() && !self.is_only_ready()
+    }
+
+    /// Whether the pod is Ready, although its member shows that it serves nobody.
+    pub(crate) fn is_only_ready(&self) -> bool {
+        self.answer().is_none() && self.shown_cause() == Some(&Cause::Unpublished)
     }
 
     /// The mixup, in words that follow the member's name.

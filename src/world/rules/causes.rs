@@ -31,6 +31,10 @@ pub enum Cause {
     Unreachable,
     /// TLS fails between it and a peer.
     Certificates,
+    /// Its peers connect, and their handshakes time out.
+    Stalls,
+    /// Its pod is Ready, and it has not opened its client port.
+    Unpublished,
 }
 
 impl fmt::Display for Cause {
@@ -47,6 +51,8 @@ impl fmt::Display for Cause {
             Cause::Unresolved => "its name does not resolve in DNS",
             Cause::CannotResolve => "it cannot look up the other members in DNS",
             Cause::Unreachable => "connections between its pod and another member do not get through",
+            Cause::Stalls => "other members connect to it, but their handshakes time out",
+            Cause::Unpublished => "it passes its probe, but does not serve clients: it cannot announce itself to its cluster",
             Cause::Certificates => "TLS fails between it and another member",
         })
     }
@@ -72,7 +78,12 @@ impl Cause {
             Cause::Certificates => {
                 format!("fix the certificate that the logs above reject, for {name} or its peers")
             }
-            Cause::LooksIn(_) | Cause::Logged(_) => format!("fix what keeps {name} from serving: {self}"),
+            Cause::Stalls => format!(
+                "check the path between {name} and its peers, including its MTU: large packets may be dropped"
+            ),
+            Cause::LooksIn(_) | Cause::Logged(_) | Cause::Unpublished => {
+                format!("fix what keeps {name} from serving: {self}")
+            }
         }
     }
 }
@@ -101,10 +112,16 @@ pub fn shown(name: &str, evidence: &Evidence, pods: &[&Pod], peer_url: &str) -> 
         let is_of_peer = !text.contains("client endpoint");
         is_of_peer && (text.contains("x509: ") || text.contains("tls: ") && text.contains("certificate"))
     };
+    let is_ready = pods.iter().any(|pod| pod.name == name && pod.ready);
+    let stalls =
+        |text: &str| text.starts_with("rejected connection on peer") && text.ends_with("i/o timeout");
     when(own().next().is_some_and(|last| last.starts_with("db file is flocked")), Cause::Locked)
         .or_else(|| own().find_map(|text| other_namespace(text, peer_url)).map(Cause::LooksIn))
         .or_else(logged)
         .or_else(|| when(lasting().chain(of_peers()).any(is_of_tls), Cause::Certificates))
+        .or_else(|| when(is_ready && evidence.is_unpublished, Cause::Unpublished))
+        // A peer that connects has looked the name up, whatever it has logged before.
+        .or_else(|| when(lasting().any(stalls), Cause::Stalls))
         .or_else(|| when(of_peers().chain(lasting()).any(|text| looks_up(text, name)), Cause::Unresolved))
         .or_else(|| {
             when(lasting().any(|text| running().any(|peer| looks_up(text, peer))), Cause::CannotResolve)

@@ -24,7 +24,7 @@ use crate::{
             Journal, Observed,
             journal::{Restored, Source},
         },
-        roster::{Known, claims_of},
+        roster::{Known, Roster, claims_of},
     },
 };
 
@@ -259,7 +259,29 @@ pub(super) fn describe_remains(given: Given<'_>) -> String {
     let skipped = (!stranded.is_empty()).then(|| {
         format!("; no node can reach the volume of {}, which may have newer data", names(&stranded))
     });
-    roster.members().filter_map(revision).chain(snapshot).chain(skipped).collect()
+    roster
+        .members()
+        .filter_map(revision)
+        .chain(snapshot)
+        .chain(skipped)
+        .chain(only_in_logs(roster).map(|lost| format!(". {lost}")))
+        .collect()
+}
+
+/// What a recovery loses if every database is older than its write-ahead log, as a sentence.
+pub fn only_in_logs(roster: &Roster<'_>) -> Option<String> {
+    let behind = |known: &Known<'_>| known.evidence()?.database_behind;
+    let (databases, logs): (Vec<u64>, Vec<u64>) = roster.members().filter_map(behind).unzip();
+    let (database, log) = (databases.into_iter().max()?, logs.into_iter().max()?);
+    let has_others = roster.members().any(|known| known.may_hold_data() && behind(known).is_none());
+    (!roster.has_answers()).then(|| {
+        format!(
+            "{} newest database ends at Raft entry {database}, and the write-ahead logs reach entry {log} or more. Logs are not replayed, \
+             so the writes in at least {} entries are lost. The logs stay in the old folders on the volumes",
+            if has_others { "Unless another volume has a better one, the" } else { "The" },
+            log - database
+        )
+    })
 }
 
 /// What to do about a cluster without a quorum that will never have one again.

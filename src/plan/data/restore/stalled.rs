@@ -18,7 +18,13 @@ pub fn recoverable_from(roster: &Roster<'_>) -> Option<Timestamp> {
         return None;
     }
     let pods = roster.members().filter_map(|known| known.pod);
-    Some(pods.map(|pod| pod.unready_since).collect::<Option<Vec<_>>>()?.into_iter().max()? + A_WHILE)
+    Some(
+        pods.map(|pod| if pod.ready { pod.created } else { pod.unready_since })
+            .collect::<Option<Vec<_>>>()?
+            .into_iter()
+            .max()?
+            + A_WHILE,
+    )
 }
 
 /// Why it is too early for that, if a member may be serving or did so a moment ago.
@@ -40,10 +46,11 @@ pub fn too_early(Given { roster, .. }: Given<'_>) -> Option<Blocked> {
                 true => "its pod is Ready",
                 false => "neither its node nor its log can be read",
             };
-            (
-                format!("{} may be serving clients: {why}", known.name),
-                "first fix what keeps this tool from asking the members: `status` shows it".to_owned(),
-            )
+            let help = match known.answer() {
+                Some(_) => "without a quorum, its probe soon fails: run `status` again in a minute",
+                None => "first fix what keeps this tool from asking the members: `status` shows it",
+            };
+            (format!("{} may be serving clients: {why}", known.name), help.to_owned())
         }
     };
     Some(Blocked::because(Code::CannotRecover, reason, help))

@@ -41,7 +41,9 @@ impl Move for StopAll {
             inputs.roster.members().filter(|known| known.pod.is_some() || known.ordinal < before.replicas);
         let ordinals: Vec<usize> = there.map(|known| known.ordinal).collect();
         let members: Vec<String> = ordinals.iter().map(|ordinal| names.member(*ordinal)).collect();
-        let has_quorum = inputs.roster.has_quorum() || inputs.roster.serves_unseen();
+        let has_quorum = inputs.roster.has_quorum()
+            || inputs.roster.serves_unseen()
+            || inputs.roster.members().any(|known| known.is_only_ready());
         let cost = |member| if has_quorum { Cost::Downtime { member } } else { Cost::Restart { member } };
         let how_long =
             self.downtime.as_ref().map_or("until they start again".to_owned(), |time| format!("for {time}"));
