@@ -154,14 +154,14 @@ pub(crate) fn lacking(plan: &Plan, desired: &Desired, observed: &Observed, done:
     if !is_quiet && !done.contains(&DryRuns) {
         return &for_changes(&observed.live) - done;
     }
-    let lacks_a_member = matches!(&observed.members, Members::Read(reading)
-        if reading.is_anybody_silent() || links::answering(reading).any(|(_, status)| status.leader.0 == 0));
+    let is_unwell = matches!(&observed.members, Members::Read(reading)
+        if reading.is_anybody_silent() || !reading.alarms.is_empty() || links::answering(reading).any(|(_, status)| status.leader.0 == 0));
     let mut troubles = observed.live.pods.found().into_iter().flatten().flat_map(|pod| &pod.trouble);
     let is_stranded = troubles.any(|trouble| trouble.is_of_stranded_volume());
     // The advice may be a restore, which empties the nodes of local volumes.
     let may_empty_nodes = is_down(desired, observed) && desired.stack.placement.autoscaler;
     let mut reads =
-        with([(Vitals, lacks_a_member), (Volumes, plan.binds_volumes() || may_empty_nodes || is_stranded)]);
+        with([(Vitals, is_unwell), (Volumes, plan.binds_volumes() || may_empty_nodes || is_stranded)]);
     let stops = stops::wanted(desired, observed, plan);
     reads.extend(stops.links.then_some(Vitals));
     reads.extend(stops.pod.map(Successor));

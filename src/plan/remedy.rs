@@ -127,6 +127,7 @@ pub fn remedy(desired: &Desired, observed: &Observed, plain: &Plan, now: Timesta
         .or_else(|| surroundings::refused_pod(given, plain))
         .or_else(|| nodes::closed(given))
         .or_else(|| causes::inherited_alarm(given))
+        .or_else(|| causes::stalled_snapshot(given))
         .or_else(|| edits::moved_member(given, plain))
         .or_else(|| causes::in_stack_file(given, plain));
     first

@@ -28,6 +28,7 @@ use crate::{
 };
 
 mod attention;
+mod differences;
 mod disks;
 mod member;
 mod schedule;
@@ -313,6 +314,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     status.attention.extend(attention::attention(&status));
     status.attention.extend(member::unready(&roster, now));
     status.attention.extend(disks::attention(desired, &roster));
+    differences::add(&mut status, &roster);
     slowness::add(&mut status, &roster, &desired.stack, now);
     status.attention.extend(streamer_trouble);
     status.attention.extend(

@@ -15,6 +15,7 @@ use crate::{
     },
 };
 
+mod compared;
 mod diagnosis;
 
 use diagnosis::Diagnosis;

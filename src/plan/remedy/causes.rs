@@ -76,6 +76,32 @@ pub fn holding_up_a_restore(given: Given<'_>, plain: &Plan) -> Option<Remedy> {
     if is_saved { delete(given, "pod", &keeping_their_claims(given), purpose) } else { None }
 }
 
+/// A snapshot whose open transaction has filled the database of its sender.
+pub fn stalled_snapshot(given @ Given { desired, roster, .. }: Given<'_>) -> Option<Remedy> {
+    let known = roster.members().find(|known| roster.has_space_alarm() && roster.sends_snapshot(known))?;
+    let (name, reader) = (known.name.as_str(), "end the program that reads it, such as a suspended `backup`");
+    let is_spared = roster.voters() > 2 && roster.members().all(|one| roster.complaint(one).is_none());
+    if is_spared
+        && roster.grown().contains_key(name)
+        && !desired.names.data_in_pods
+        && known.lost_claim().is_none()
+    {
+        return delete(
+            given,
+            "pod",
+            &[name],
+            &format!(
+                "restarts {name}, which ends the snapshot that it is sending. Or {reader}. Then run `status` again"
+            ),
+        );
+    }
+    Some(Remedy::ByHand {
+        what: format!(
+            "{name} cannot free space while it sends a snapshot: wait for that, or {reader}. Then run `status` again"
+        ),
+    })
+}
+
 /// An alarm about a member that is gone. The cluster may have been restored from that member's data.
 pub fn inherited_alarm(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
     let is_inherited = |alarm: &Alarm| {
@@ -135,7 +161,9 @@ fn full_database(given: Given<'_>) -> Option<(u64, u64)> {
         return None;
     }
     let largest = given.roster.reading?.statuses.values().flatten().max_by_key(|status| status.db_size)?;
-    u64::try_from(largest.db_size).ok().zip(u64::try_from(largest.db_size_in_use).ok())
+    // The same keys fit into the file of another member.
+    let elsewhere = given.roster.grown().into_values().map(|(_, usual)| usual);
+    Some((largest.db_size.unsigned_abs(), elsewhere.fold(largest.db_size_in_use.unsigned_abs(), u64::min)))
 }
 
 /// Whether maintenance is sure to free a quarter of a full database.

@@ -1,0 +1,36 @@
+//! What sets one member apart from the others. That needs no knowledge of the fault.
+
+use super::{ClusterStatus, State};
+use crate::{
+    value::quantity::Quantity,
+    world::roster::{Known, Roster},
+};
+
+/// Adds the lines. In a healthy cluster, only a snapshot is worth one.
+pub fn add(status: &mut ClusterStatus, roster: &Roster<'_>) {
+    let mut grown = roster.grown();
+    let larger = |(own, usual)| {
+        format!(
+            "{}, against {} on another member",
+            Quantity::in_mebibytes(own),
+            Quantity::in_mebibytes(usual)
+        )
+    };
+    for Known { name, .. } in roster.members().filter(|known| roster.sends_snapshot(known)) {
+        match grown.remove(name.as_str()).map(larger) {
+            Some(size) => status.attention.push(format!(
+                "{name} is sending a snapshot, and reuses no space until that ends: its database has {size}"
+            )),
+            None => status.notes.push(format!("{name} is sending a snapshot")),
+        }
+    }
+    if status.state == State::Unhealthy {
+        status.notes.extend(
+            grown.into_iter().map(|(name, sizes)| format!("the database of {name} has {}", larger(sizes))),
+        );
+        let files = roster.outliers(500, |known| Some(roster.vitals(known)?.open_files)).into_iter();
+        status.notes.extend(files.map(|(name, (own, usual))| {
+            format!("{name} has {own} open files and connections, against {usual} on another member")
+        }));
+    }
+}
