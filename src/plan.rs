@@ -106,6 +106,7 @@ pub use ownership::drift::{Drift, Drifted, SetBy, drift};
 pub use ownership::field_owner::forces;
 pub use ownership::foreign::Foreign;
 pub use ownership::renamed_stack::renamed;
+pub(crate) use remedy::last_resort;
 pub use remedy::{Remedy, remedy};
 pub(crate) use trust::access::had_auth;
 pub use trust::access::{AccessChange, Subject, gives_root};

@@ -30,10 +30,13 @@ mod choices;
 mod edits;
 mod identity;
 mod last_copy;
+mod last_resort;
 mod nodes;
 mod surroundings;
 mod template;
 mod unexplained;
+
+pub(crate) use last_resort::last_resort;
 
 /// What to do next.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

@@ -258,6 +258,8 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     let busy = live.lease.found().filter(|holder| holder.until > now).map(|holder| holder.identity.as_str());
     let next = next(plan, state, learner || recorded.is_none() || is_unfinished, busy.is_some());
     let remedy = plan::remedy(desired, observed, plan, now).or_else(|| resuming(plan, next));
+    let needs_advice = state == State::Unhealthy && next != Some(Next::ApplyAgain) && plan.against.is_none();
+    let remedy = remedy.or_else(|| needs_advice.then(|| plan::last_resort(plan, busy, now)));
     let interrupted = if busy.is_none() { interrupted(live) } else { None };
     let (continuous_backup, streamer_trouble) = streamer::state(desired, live, now);
     let mut status = ClusterStatus {

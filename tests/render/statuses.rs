@@ -425,7 +425,8 @@ orders-2  voter  NOT OK  -        -                -       -     a2
 ✗ there is no quorum: 0 of 3 voters healthy, 2 needed
 
 ✗ PVCs cannot be read: not asked
-Next: etcdctl-stack plan orders.toml  to see what is wrong
+Next: run `etcdctl-stack status orders.toml` again at 08:00:45 UTC: members may only be starting or
+      catching up. If nothing has changed by then, fix what is shown above
 "#,
     );
 }
