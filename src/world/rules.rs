@@ -13,6 +13,7 @@ pub mod memory;
 pub(crate) mod outage;
 pub(crate) mod placement;
 pub mod restorer;
+pub(crate) mod room;
 pub(crate) mod snapshots;
 pub(crate) mod stop_hooks;
 pub(crate) mod stopping;

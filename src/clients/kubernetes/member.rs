@@ -9,7 +9,7 @@ use std::{
 use http::Method;
 use serde_json::{Value, json};
 
-use super::{Error, Reader, content::Content, dry_run, path, quoted, read, secret};
+use super::{Error, Reader, content::Content, dry_run, path, permissions::may, quoted, read, secret};
 use crate::{
     desired::{Names, pod_from},
     value::{
@@ -86,6 +86,27 @@ impl Reader {
             // A single line is read as JSON.
             line => line.to_string(),
         })
+    }
+
+    /// The room on a member's volume, as its kubelet last measured it.
+    pub(crate) async fn free_bytes(&self, names: &Names, ordinal: usize) -> Result<u64, String> {
+        let pod = self.pod(names, ordinal).await;
+        let (uid, node) =
+            pod.found().and_then(|pod| Some((&pod.uid, pod.node.as_ref()?))).ok_or("the pod has no node")?;
+        if !may(&self.http, "get", "nodes/proxy", None, node).await {
+            return Err("that needs permission to get `nodes/proxy`".to_owned());
+        }
+        let summary = self
+            .http
+            .get(&format!("/api/v1/nodes/{node}/proxy/stats/summary"))
+            .await
+            .map_err(|error| error.to_string())?;
+        let own = items(&summary.body["pods"]).filter(|pod| pod["podRef"]["uid"] == *uid);
+        let volume =
+            own.flat_map(|pod| items(&pod["volume"])).find(|volume| volume["name"] == names.inherited.claim);
+        volume
+            .and_then(|volume| volume["availableBytes"].as_u64())
+            .ok_or_else(|| "the kubelet has not measured the volume".to_owned())
     }
 
     /// The last eviction or preemption of a pod of this name. The pod itself is replaced within seconds.

@@ -188,6 +188,19 @@ async fn ask(http: &Http, asked: Permission) -> Result<Permission, Error> {
     ask_about(http, asked, None).await
 }
 
+/// Whether a request that is not essential would be allowed. Trying it would leave a refusal in the audit log.
+pub(super) async fn may(
+    http: &Http,
+    verb: &str,
+    resource: &str,
+    namespace: Option<&str>,
+    name: &str,
+) -> bool {
+    ask_about(http, permission(verb, "", resource, namespace), Some(&name.to_owned()))
+        .await
+        .is_ok_and(|it| it.allowed)
+}
+
 /// The same for the object with this name.
 async fn ask_about(http: &Http, asked: Permission, name: Option<&String>) -> Result<Permission, Error> {
     let (resource, subresource) = asked.resource.split_once('/').unwrap_or((&asked.resource, ""));

@@ -395,6 +395,10 @@ impl World for LiveWorld {
         self.ask(ordinal, async |member| member.status().await).await?.map_err(Failure::from)
     }
 
+    async fn free_bytes(&self, ordinal: usize) -> Result<u64, Failure> {
+        self.reader.free_bytes(&self.names, ordinal).await.map_err(Failure::Refused)
+    }
+
     async fn vitals(&self, ordinal: usize) -> Result<Vitals, Failure> {
         self.client(ordinal).await?.vitals().await.map_err(Failure::from)
     }

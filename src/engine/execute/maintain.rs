@@ -1,18 +1,60 @@
 //! Gives free space in the databases back: first the history is forgotten, then each member writes
 //! its database again.
 
-use super::{Halt, Run, World, until::SECOND};
-use crate::clients::etcd::Change;
+use super::{
+    Halt, Run, World,
+    until::{Probe, SECOND},
+};
+use crate::{
+    clients::etcd::Change,
+    world::{observed::each_once, rules::room},
+};
 
 impl<W: World> Run<'_, W> {
     /// Forgets the history of all keys.
     pub(super) async fn compact(&mut self) -> Result<(), Halt> {
+        let (membership, mut unchecked) = (self.list().await?, Vec::new());
+        for ordinal in self.voters(&membership) {
+            unchecked.extend(self.has_room(ordinal).await?.map(|why| (self.names.member(ordinal), why)));
+        }
+        if !unchecked.is_empty() {
+            self.note(format!(
+                "room for a second copy of the database was not checked: {}",
+                each_once(unchecked)
+            ));
+        }
         self.repeated(SECOND, async |run| {
             let via = run.via().await?;
             Ok(run.world.change(via, &Change::Compact).await)
         })
         .await?;
         self.record_maintained(None).await
+    }
+
+    /// Fails if a member could not be defragmented. Returns why its volume was not measured.
+    async fn has_room(&mut self, ordinal: usize) -> Result<Option<String>, Halt> {
+        let name = self.names.member(ordinal);
+        // It would answer no client until the snapshot has ended.
+        self.until_nothing_lacks(async |run| {
+            Ok(match run.world.vitals(ordinal).await.is_ok_and(|vitals| vitals.snapshots > 0) {
+                true => {
+                    Probe::NotYet(format!("{name} to finish sending a snapshot, or for its reader to end"))
+                }
+                false => Probe::Done(()),
+            })
+        })
+        .await?;
+        let free = match self.world.free_bytes(ordinal).await {
+            Ok(free) => free,
+            Err(why) => return Ok(Some(why.to_string())),
+        };
+        let Some((why, help)) = room::against_defragmenting(&self.answer(ordinal).await?, free) else {
+            return Ok(None);
+        };
+        Err(Halt::Stopped {
+            reason: format!("{name} cannot be defragmented: it {why}"),
+            details: vec![format!("help: {help}")],
+        })
     }
 
     /// Records what the next run need not do again, should this one be interrupted.
@@ -33,14 +75,18 @@ impl<W: World> Run<'_, W> {
         let Some(pod) = self.pod(ordinal).await? else {
             return Err(Halt::because(format!("{name} has no pod")));
         };
+        self.has_room(ordinal).await?;
         if !hand_over.is_empty() {
             self.stop_leading(ordinal, name, &pod, hand_over).await?;
         }
-        self.repeated(SECOND, async |run| {
+        let done = self.repeated(SECOND, async |run| {
             run.say(format!("{name} to finish defragmenting"));
             Ok(run.world.change(ordinal, &Change::Defragment).await)
-        })
-        .await?;
-        self.record_maintained(Some(name)).await
+        });
+        match done.await {
+            Ok(()) => self.record_maintained(Some(name)).await,
+            Err(Halt::Stopped { reason, .. }) => Err(self.gave_up(ordinal, reason).await),
+            Err(other) => Err(other),
+        }
     }
 }

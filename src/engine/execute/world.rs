@@ -156,6 +156,10 @@ pub trait World {
     async fn handshake(&self, ordinal: usize, side: Side) -> Option<Handshake>;
     /// A member's own status.
     async fn status(&self, ordinal: usize) -> Result<Status, Failure>;
+    /// How many bytes are free on a member's volume.
+    async fn free_bytes(&self, _ordinal: usize) -> Result<u64, Failure> {
+        Err(Failure::Refused("nothing measures volumes".to_owned()))
+    }
     /// What a member's metrics say.
     async fn vitals(&self, _ordinal: usize) -> Result<Vitals, Failure> {
         Ok(Vitals::default())
