@@ -15,7 +15,7 @@ use crate::{
     value::{
         member::Id,
         object::{CONTAINER, Object, ObjectKey, items},
-        vitals::{self, RECENT_SECONDS},
+        vitals::{self, RECENT_SECONDS, Recent, WINDOW_SECONDS},
     },
     world::observed::{Eviction, Lookup, Proposal, SecretFacts},
 };
@@ -58,7 +58,7 @@ impl Reader {
 
     /// The members that this one has just logged as unreachable; none if its log cannot be read.
     pub(crate) async fn unreached_by(&self, pod: &ObjectKey) -> BTreeMap<Id, String> {
-        let log = self.log(pod, &format!("sinceSeconds={RECENT_SECONDS}")).await;
+        let log = self.log(pod, &format!("sinceSeconds={RECENT_SECONDS}&tailLines={LOG_LINES}")).await;
         vitals::unreached(&log.unwrap_or_default())
     }
 
@@ -75,6 +75,13 @@ impl Reader {
             log.as_ref().is_ok_and(|log| !is_cut_short(log) && !log.lines().any(|line| is_lost(line, id)))
         });
         peers
+    }
+
+    /// What a member has logged about elections and its disk lately.
+    pub(crate) async fn recent(&self, pod: &ObjectKey) -> Option<Recent> {
+        let log =
+            self.log(pod, &format!("sinceSeconds={WINDOW_SECONDS}&tailLines={LOG_LINES}")).await.ok()?;
+        Some(Recent { is_partial: is_cut_short(&log), ..Recent::of_log(&log) })
     }
 
     /// The part of a member's log that this query selects.

@@ -10,7 +10,7 @@ use crate::{
     desired::{Desired, Names},
     value::{
         member::{Id, Role},
-        vitals::{Recent, Vitals, WINDOW_SECONDS},
+        vitals::Vitals,
     },
     world::{
         observed::{EtcdReading, Members, Observed},
@@ -65,8 +65,7 @@ pub async fn add_recent(reader: &Reader, names: &Names, reading: &mut EtcdReadin
         .iter_mut()
         .filter_map(|(name, vitals)| Some((names.ordinal_named(name)?, vitals.as_mut().ok()?)));
     let asked = all.filter(|(_, vitals)| vitals.performance.needs_log()).map(async |(ordinal, vitals)| {
-        let log = reader.log(&names.pod(ordinal), &format!("sinceSeconds={WINDOW_SECONDS}")).await;
-        vitals.performance.recent = log.ok().map(|log| Recent::of_log(&log));
+        vitals.performance.recent = reader.recent(&names.pod(ordinal)).await;
     });
     join_all(asked).await;
 }

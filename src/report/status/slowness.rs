@@ -39,12 +39,13 @@ pub fn add(status: &mut ClusterStatus, roster: &Roster<'_>, stack: &Stack, now: 
     let (recent, since_start) = (unless(killed.is_some_and(is_recent)), unless(killed.is_some()));
     let (disk, link) = (disk(recent, since_start), link(since_start, &status.members));
     let urgent: Vec<String> = elections(recent).into_iter().chain(short).collect();
+    let uncounted = uncounted(recent, stack).filter(|_| urgent.is_empty());
     match disk {
         Some((true, line)) => status.attention.push(line),
         Some((false, line)) => status.notes.push(line),
         None => {}
     }
-    status.notes.extend(link);
+    status.notes.extend(link.into_iter().chain(uncounted));
     status.attention.extend(urgent);
 }
 
@@ -110,6 +111,25 @@ fn elections(measured: &Measured<'_>) -> Option<String> {
              restarted members, check their disks, processors and network, or raise `etcd.election_timeout`"
         )
     })
+}
+
+/// The count since a member's start, if its log does not show how many elections were recent.
+fn uncounted(measured: &Measured<'_>, stack: &Stack) -> Option<String> {
+    let logs_elections = ["debug", "info"].contains(&stack.etcd.log_level.to_string().as_str());
+    let counts =
+        measured.iter().filter(|(_, figures)| figures.needs_log()).filter_map(|(member, figures)| {
+            let why = match figures.recent {
+                None => "cannot be read",
+                Some(recent) if recent.is_partial => "grows too fast to read the last 15 minutes",
+                Some(_) if logs_elections || figures.leader_changes <= MANY_ELECTIONS => return None,
+                Some(_) => "has no elections at this `etcd.log_level`",
+            };
+            Some((figures.leader_changes, &member.name, why))
+        });
+    let (leaders, name, why) = counts.max()?;
+    Some(format!(
+        "recent elections and stalled writes may be missing here, because the log of {name} {why}. Leaders since it started: {leaders}"
+    ))
 }
 
 fn memory(measured: &Measured<'_>, roster: &Roster<'_>, stack: &Stack) -> Option<String> {

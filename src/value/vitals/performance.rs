@@ -58,6 +58,9 @@ pub struct Recent {
     pub elections: u64,
     /// Writes of its write-ahead log that took more than a second.
     pub stalled_writes: u64,
+    /// Whether it has logged so much that only the last part was read.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_partial: bool,
 }
 
 impl Performance {
@@ -98,6 +101,7 @@ impl Recent {
         Recent {
             elections: count(&[" elected leader ", " changed leader from "]),
             stalled_writes: count(&["slow fdatasync"]),
+            is_partial: false,
         }
     }
 }
