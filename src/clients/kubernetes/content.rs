@@ -9,6 +9,8 @@ pub enum Content<'a> {
     None,
     /// A JSON object.
     Json(&'a Value),
+    /// The same on behalf of this user.
+    JsonAs(&'a Value, &'a str),
     /// The body of a server-side apply.
     Apply(&'a Value),
     /// A list of changes, all or none.

@@ -27,8 +27,7 @@ impl Reader {
         let answer = match key.kind {
             // These are created by controllers, and never applied.
             Kind::Pod | Kind::PersistentVolumeClaim => {
-                let path = format!("{}?dryRun=All", path::collection(key.kind, key.namespace.as_deref()));
-                let answer = self.http.ask(Method::POST, &path, Content::Json(&object.body)).await;
+                let answer = self.ask_to_create(object).await;
                 // A quota is checked before the name, so one that exists would count twice.
                 let is_over_quota =
                     answer.as_ref().is_err_and(|error| error.to_string().contains("exceeded quota: "));
@@ -50,6 +49,34 @@ impl Reader {
             },
         };
         proposal(object, answer)
+    }
+
+    /// A policy may admit from an administrator what it refuses from the controller, as on OpenShift. So a member's
+    /// pod is sent in the controller's name, if the user may.
+    pub(super) async fn ask_to_create(&self, Object { key, body }: &Object) -> Result<Answer, Error> {
+        const ACCOUNT: &str = "statefulset-controller";
+        let path = format!("{}?dryRun=All", path::collection(key.kind, key.namespace.as_deref()));
+        let is_member = key.kind == Kind::Pod && body["spec"]["restartPolicy"] != "Never";
+        if is_member
+            && super::permissions::may(
+                &self.http,
+                "impersonate",
+                "serviceaccounts",
+                Some("kube-system"),
+                ACCOUNT,
+            )
+            .await
+        {
+            let user = format!("system:serviceaccount:kube-system:{ACCOUNT}");
+            // A proxy may forbid that, and the controller may have another name.
+            let is_no_verdict =
+                |why: String| why.contains("mpersonat") || why.contains("cannot create resource");
+            match self.http.ask(Method::POST, &path, Content::JsonAs(body, &user)).await {
+                Err(error) if is_no_verdict(error.to_string()) => {}
+                answer => return answer,
+            }
+        }
+        self.http.ask(Method::POST, &path, Content::Json(body)).await
     }
 
     /// Asks again if a Secret was written between the read and the question: its

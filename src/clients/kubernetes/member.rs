@@ -6,7 +6,6 @@ use std::{
     time::Duration,
 };
 
-use http::Method;
 use serde_json::{Value, json};
 
 use super::{Error, Reader, content::Content, dry_run, path, permissions::may, quoted, read, secret};
@@ -48,8 +47,7 @@ impl Reader {
         pod.body["metadata"]["ownerReferences"] = json!([{
             "apiVersion": "apps/v1", "kind": "StatefulSet", "name": set.key.name, "uid": set.uid(), "controller": true,
         }]);
-        let path = format!("{}?dryRun=All", path::collection(pod.key.kind, Some(&names.namespace)));
-        let answer = self.http.ask(Method::POST, &path, Content::Json(&pod.body)).await;
+        let answer = self.ask_to_create(&pod).await;
         let mut answers =
             [(pod.key.clone(), answer.map_or_else(dry_run::refused, |_| Proposal::Exists))].into();
         self.name_webhooks(&mut answers).await;

@@ -70,7 +70,9 @@ fn end_of_object(text: &str) -> Option<usize> {
 /// The values of a Secret in a request, both encoded and decoded.
 fn secrets(sent: &Content<'_>) -> Vec<Vec<u8>> {
     let body = match sent {
-        Content::Json(body) | Content::Apply(body) | Content::Merge(body) => Cow::Borrowed(*body),
+        Content::Json(body) | Content::JsonAs(body, _) | Content::Apply(body) | Content::Merge(body) => {
+            Cow::Borrowed(*body)
+        }
         Content::JsonPatch(patch) => Cow::Owned(patched(patch)),
         Content::None | Content::Metadata => return Vec::new(),
     };

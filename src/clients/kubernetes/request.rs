@@ -250,9 +250,14 @@ fn request(method: &Method, path: &str, content: &Content<'_>) -> Result<Request
         .uri(path)
         .header(header::USER_AGENT, concat!("etcdctl-stack/", env!("CARGO_PKG_VERSION")))
         .header(header::ACCEPT, accept);
+    let builder = if let Content::JsonAs(_, user) = content {
+        builder.header("Impersonate-User", *user)
+    } else {
+        builder
+    };
     match content {
         Content::None | Content::Metadata => builder.body(Body::empty()),
-        Content::Json(value) => builder
+        Content::Json(value) | Content::JsonAs(value, _) => builder
             .header(header::CONTENT_TYPE, "application/json")
             .body(Body::from(value.to_string().into_bytes())),
         Content::JsonPatch(value) => builder
