@@ -62,8 +62,14 @@ impl OnCall {
         let status = status::of(&plan, &world.desired, &observed, world.read().now);
         let text = render::status(&status, "orders.toml", Style { color: false, width: 10_000 });
         let last = text.lines().find(|line| line.starts_with("Next: ") || line.starts_with("No copy"));
+        if status.state == State::Unhealthy && last.is_none_or(|line| line.ends_with("to see what is wrong"))
+        {
+            return Err(format!("no next step in\n{text}"));
+        }
         let advice = match last {
-            Some(line) if status.remedy.is_some() => line.to_owned(),
+            Some(line) if status.remedy.is_some() && !line.contains("but read its plan first") => {
+                line.to_owned()
+            }
             // Without an object or a snapshot, the tool takes it for a new stack.
             _ if status.state == State::Absent => "No copy: nothing tells that it ever existed".to_owned(),
             _ if !plan.is_applicable() => {
@@ -103,10 +109,29 @@ impl OnCall {
                     self.world.by_hand(|state| state.obstacles.severed.clear());
                     continue;
                 }
+                ["Next:", "restart", "the", "kubelet", ..] => {
+                    self.world.by_hand(|state| {
+                        state.ailments.silent =
+                            state.ailments.silent.iter().copied().filter(|one| !state.runs(*one)).collect();
+                    });
+                    continue;
+                }
                 _ if self.commands >= self.most => return Err("too many commands".to_owned()),
                 ["Next:", "etcdctl-stack", "apply", "orders.toml", flags @ ..] => self.apply(flags)?,
-                ["Next:", "kubectl", "delete", "node", nodes @ ..] => {
-                    nodes.iter().for_each(|node| self.delete_node(node))
+                _ if let Some((_, nodes)) = line.split_once("kubectl delete node ")
+                    && !line.contains("is blocked") =>
+                {
+                    nodes.trim_end_matches('`').split(' ').for_each(|node| self.delete_node(node))
+                }
+                ["Next:", "kubectl", "-n", "ns", "set", "image", "pod", pods @ .., image] => {
+                    self.world.by_hand(|state| {
+                        for pod in pods {
+                            state
+                                .ailments
+                                .images
+                                .insert(state.pods[&ordinal(pod)].uid.clone(), image.replace("etcd=", ""));
+                        }
+                    })
                 }
                 ["Next:", "kubectl", "-n", "ns", "delete", "pod", pods @ ..] => {
                     pods.iter().for_each(|pod| self.world.delete_pod(ordinal(pod)));
@@ -129,8 +154,8 @@ impl OnCall {
                     (self.commands, self.most) = (self.commands + 1, BY_HAND);
                 }
                 // The command line adds the allowances to a command in a sentence.
-                _ if let Some((_, flags)) =
-                    line.split_once("at fault, run `etcdctl-stack apply orders.toml ") =>
+                _ if let Some((_, flags)) = line.split_once("`etcdctl-stack apply orders.toml ")
+                    && (line.contains("at fault, run `") || line.contains("own volume back")) =>
                 {
                     let flags: Vec<&str> = flags.split('`').next().unwrap_or_default().split(' ').collect();
                     if flags.contains(&"--maintain") != line.contains("deletes the old values of keys") {
@@ -161,6 +186,7 @@ impl OnCall {
 
     fn delete_node(&self, node: &str) {
         self.world.by_hand(|state| {
+            assert!(!state.is_ready(ordinal(node)), "the member on {node} still votes");
             state.ailments.silent.remove(&ordinal(node));
             state.pods.remove(&ordinal(node));
             state.ailments.stranded.extend(state.claims.get(&ordinal(node)).map(|claim| claim.uid.clone()));
@@ -354,4 +380,24 @@ fn well_known_incidents_take_few_commands() {
     let every_database = [0, 1, 2].map(|ordinal| Incident::Damaged(ordinal, Damage::Database));
     assert_eq!(paged(&world, &every_database), Ok(End::Healthy(2)));
     assert_eq!(paged(&in_use(3, false), &every_database), Ok(End::NoCopy));
+}
+
+#[test]
+fn so_do_members_that_are_not_what_kubernetes_says() {
+    use Incident::{Foreign, KubeletDead, NodeLost, OnlyReady, Wiped};
+    for (members, faults, commands) in [
+        (3, vec![Foreign(0)], 2),
+        (3, vec![Foreign(1), Foreign(2)], 2),
+        (3, vec![Foreign(0), Wiped(1)], 2),
+        (3, vec![Foreign(0), Incident::PowerCut], 2),
+        (5, vec![Foreign(3), Wiped(1)], 2),
+        (1, vec![Foreign(0)], 2),
+        (3, vec![KubeletDead(0), KubeletDead(1)], 0),
+        (3, vec![KubeletDead(1), NodeLost(2)], 2),
+        (1, vec![OnlyReady(0)], 1),
+        (3, vec![OnlyReady(1)], 2),
+        (3, vec![OnlyReady(0), OnlyReady(1), OnlyReady(2)], 1),
+    ] {
+        assert_eq!(paged(&in_use(members, true), &faults), Ok(End::Healthy(commands)), "{faults:?}");
+    }
 }

@@ -33,6 +33,12 @@ pub struct Ailments {
     pub damaged: BTreeMap<Id, Damage>,
     /// The members whose processes start with their data, and then do nothing.
     pub hung: BTreeSet<Id>,
+    /// Those of them whose pods are Ready all the same.
+    pub only_ready: BTreeSet<Id>,
+    /// Those of them whose volumes have the data of another cluster instead, which they serve.
+    pub foreign: BTreeSet<Id>,
+    /// The images that a person has given to the pods with these uids.
+    pub images: BTreeMap<String, String>,
     /// Whether the volumes of hung members are full, and the StorageClass lets no volume grow.
     pub are_full: bool,
     /// How much memory the members with these ordinals need.
@@ -95,6 +101,18 @@ impl State {
         self.data(ordinal).is_some_and(|data| self.ailments.hung.contains(&data.id))
     }
 
+    pub fn is_only_ready(&self, ordinal: usize) -> bool {
+        self.data(ordinal).is_some_and(|data| self.ailments.only_ready.contains(&data.id))
+    }
+
+    pub fn is_foreign(&self, ordinal: usize) -> bool {
+        self.data(ordinal).is_some_and(|data| self.ailments.foreign.contains(&data.id))
+    }
+
+    pub fn serves_foreign_data(&self, ordinal: usize) -> bool {
+        self.is_foreign(ordinal) && !self.ailments.images.contains_key(&self.pods[&ordinal].uid)
+    }
+
     pub fn is_stranded(&self, ordinal: usize) -> bool {
         self.claims.get(&ordinal).is_some_and(|claim| self.ailments.stranded.contains(&claim.uid))
     }
@@ -133,8 +151,11 @@ impl State {
         self.ailments.pruned && signer.zip(pod.loaded.get(&side)).is_some_and(is_unknown)
     }
 
-    /// Fails if the tool has no certificate that this member accepts.
+    /// Fails if the tool has no way to this member, or no certificate that it accepts.
     pub fn lets_the_tool_in(&self, ordinal: usize) -> Result<(), Failure> {
+        if self.ailments.silent.contains(&ordinal) && self.runs(ordinal) {
+            return Err(Failure::NotNow("no connection".into()));
+        }
         let has_one = !self.ailments.pruned || self.secrets.contains_key(&self.names.operator_secret());
         match has_one && !self.pods.get(&ordinal).is_some_and(|pod| self.has_other_key(pod, Side::Client)) {
             true => Ok(()),
@@ -159,7 +180,7 @@ impl State {
         let is_reached = !self.is_stranded(ordinal) && !self.ailments.silent.contains(&ordinal);
         let data =
             self.data(ordinal).filter(|data| self.ailments.damaged.get(&data.id) != Some(&Damage::Database));
-        data.filter(|_| is_reached).map(|data| &data.log.keys)
+        data.filter(|_| is_reached && !self.is_foreign(ordinal)).map(|data| &data.log.keys)
     }
 
     /// Runs the pod that reads a volume.
@@ -171,6 +192,7 @@ impl State {
         let ordinal = ordinal.filter(|one| self.claims.get(one).is_some_and(|claim| !claim.terminating));
         let ordinal =
             ordinal.filter(|one| !self.is_stranded(*one)).ok_or(Failure::Refused("it is Pending".into()))?;
+        assert!(!self.is_foreign(ordinal), "a recovery reads the volume of another cluster");
         let Some(keys) = self.on_volume(ordinal).cloned() else {
             return Ok(OnVolume::Nothing("unusable".into()));
         };

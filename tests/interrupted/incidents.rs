@@ -43,6 +43,12 @@ const PARTS: [Part; 12] = [
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Incident {
     Wiped(usize),
+    /// It serves the data of another cluster.
+    Foreign(usize),
+    /// Its pod is Ready, and it serves nothing.
+    OnlyReady(usize),
+    /// Only its peers reach it.
+    KubeletDead(usize),
     /// With its pod.
     ClaimReplaced(usize),
     /// Its pod keeps it.
@@ -183,6 +189,17 @@ impl Incident {
             Incident::Hung(ordinal) => {
                 state.ailments.hung.insert(state.data(ordinal)?.id);
                 kill(state, ordinal);
+            }
+            Incident::Foreign(ordinal) => {
+                state.ailments.foreign.insert(state.data(ordinal)?.id);
+                Incident::Hung(ordinal).changes(state, quota, limit);
+            }
+            Incident::OnlyReady(ordinal) => {
+                state.ailments.only_ready.insert(state.data(ordinal)?.id);
+                Incident::Hung(ordinal).changes(state, quota, limit);
+            }
+            Incident::KubeletDead(ordinal) => {
+                state.ailments.silent.insert(ordinal);
             }
             Incident::NodeLost(ordinal) => {
                 let pod = state.pods.get_mut(&ordinal)?;

@@ -54,7 +54,9 @@ impl State {
         let counts =
             |other: usize| self.connected(ordinal, other) || self.obstacles.overcounts && other < ordinal;
         let connected = self.peers(ordinal).filter(|(other, _)| counts(*other)).map(|(_, id)| id);
-        Vitals { connected: Some(connected.collect()), ..Vitals::default() }
+        let heard =
+            self.peers(ordinal).filter(|(other, _)| self.connected(ordinal, *other)).map(|(_, id)| id);
+        Vitals { heard: heard.collect(), connected: Some(connected.collect()), ..Vitals::default() }
     }
 
     /// Whom its log calls unreachable.
@@ -80,7 +82,8 @@ impl State {
             )
         };
         let mut evidence = Evidence::default();
-        evidence.log = (is_full || self.runs(ordinal))
+        evidence.is_unpublished = self.is_only_ready(ordinal);
+        evidence.log = (is_full || evidence.is_unpublished || self.runs(ordinal))
             .then(|| member_log::lines(&errors.map(line).collect::<String>(), str::to_owned));
         evidence
     }

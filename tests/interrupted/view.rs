@@ -12,8 +12,8 @@ use etcdctl_stack::{
         vitals::Vitals,
     },
     world::observed::{
-        Claim, EtcdReading, Handshakes, Journal, Live, Lookup, Members, Needs, Node, Observed, Permission,
-        Pod, Proposal, Revision, Snapshots, StopHook, StorageClass, Target, Traits, Trouble,
+        Claim, EtcdReading, Handshakes, Journal, Live, Lookup, Members, Mixup, Needs, Node, Observed,
+        Permission, Pod, Proposal, Revision, Snapshots, StopHook, StorageClass, Target, Traits, Trouble,
     },
 };
 
@@ -91,7 +91,9 @@ impl Simulator {
         Live {
             pause: None,
             failed_backup_test: None,
-            mixups: [].into(),
+            mixups: (state.pods.keys().filter(|ordinal| state.serves_foreign_data(**ordinal)))
+                .map(|ordinal| (state.names.member(*ordinal), Mixup::Foreign(Id(0xf0))))
+                .collect(),
             keys: None,
             guard_view: Default::default(),
             evidence: (state.pods.keys().filter(|ordinal| !state.is_ready(**ordinal)))
@@ -300,7 +302,8 @@ impl State {
 
     fn pod(&self, ordinal: usize) -> Option<Pod> {
         let pod = self.pods.get(&ordinal)?;
-        let ready = self.is_ready(ordinal);
+        let ready =
+            self.is_ready(ordinal) || self.is_only_ready(ordinal) || self.serves_foreign_data(ordinal);
         let held = self.held.contains(&ordinal) && !self.runs(ordinal) || self.is_stranded(ordinal);
         let trouble = match &pod.words {
             _ if held => Some(("Unschedulable", "no node is available", None)),
@@ -319,7 +322,12 @@ impl State {
             phase: if begun { "Running".into() } else { "Pending".into() },
             ready,
             terminating: pod.leaves.is_some(),
-            image: None,
+            image: self
+                .ailments
+                .images
+                .get(&pod.uid)
+                .cloned()
+                .or(self.is_foreign(ordinal).then(|| "etcd:own".into())),
             client_port: None,
             plain: [(Side::Peer, pod.plain), (Side::Client, pod.revision == "theirs")]
                 .into_iter()

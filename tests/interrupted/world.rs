@@ -22,7 +22,7 @@ use etcdctl_stack::{
         vitals::Vitals,
     },
     world::observed::{
-        self, Conflict, Event, Journal, Lookup, Neighbours, Node, Pod, Proposal, SecretFacts,
+        self, Conflict, Event, Evidence, Journal, Lookup, Neighbours, Node, Pod, Proposal, SecretFacts,
         journal::Snapshot,
     },
 };
@@ -125,6 +125,10 @@ impl World for Simulator {
         let held = state.held.contains(&ordinal) && state.pods.contains_key(&ordinal);
         let (reason, message) = ("FailedScheduling".to_owned(), "no node is available".to_owned());
         held.then_some(Event { claim: None, reason, message }).into_iter().collect()
+    }
+
+    async fn evidence(&self, ordinal: usize, _: Option<Id>) -> Evidence {
+        self.read().evidence(ordinal)
     }
 
     async fn secret(&self, key: &ObjectKey) -> Lookup<SecretFacts> {

@@ -374,6 +374,20 @@ mod tests {
     }
 
     #[test]
+    fn only_the_recorded_cluster_supplies_the_member_list() {
+        let stack =
+            crate::stack::parse_and_check("s.toml", "[stack]\nname = 's'\nnamespace = 'n'").unwrap().stack;
+        let desired = crate::desired::desired(&stack);
+        let mut answers = vec![answer(1, true), Answer { ordinal: 1, ..answer(0, false) }];
+        answers[0].status.as_mut().unwrap().cluster_id = Id(7);
+        let journal = Journal { cluster_id: Some(Id(9)), ..Journal::default() };
+        let mixups = identify(&mut answers, &desired.names, Some(&journal));
+        assert_eq!(mixups, [("s-0".to_owned(), Mixup::Foreign(Id(7)))].into());
+        let Members::Read(read) = reading(&desired, answers, Ok(Vec::new())) else { panic!("s-1 answers") };
+        assert!(!read.linearizable && read.statuses["s-0"].is_err());
+    }
+
+    #[test]
     fn an_election_is_waited_for_but_a_lost_quorum_is_not() {
         assert!(!is_electing(&[answer(1, true), answer(1, true)]));
         assert!(is_electing(&[answer(1, true), answer(2, true)]));

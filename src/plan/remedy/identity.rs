@@ -53,7 +53,7 @@ fn do_without(given: Given<'_>, all: &[&Known<'_>]) -> String {
         let replace = all.iter().map(|known| known.name.clone()).chain(causes::to_replace(given)).collect();
         let what =
             format!("rebuilds {} from the other members, and deletes the PVC", names(all).join(" and "));
-        (Intent { replace, maintain: causes::has_free_space(given), ..Intent::default() }, what)
+        (Intent { replace, ..Intent::default() }, what)
     } else {
         let what =
             format!("continues with what is left of this cluster's own data{}", choices::left_out(given));

@@ -99,3 +99,13 @@ fn a_kill_for_memory_explains_only_the_elections_and_stalls_of_its_time() {
         );
     }
 }
+
+#[test]
+fn a_log_that_was_not_read_whole_gives_way_to_the_count_of_leaders() {
+    let notes = |is_partial| {
+        let mut recent = Recent::default();
+        recent.is_partial = is_partial;
+        status_in(World::founded(), "etcd_server_leader_changes_seen_total 9\n", Some(recent)).notes.concat()
+    };
+    assert!(notes(true).ends_with("Leaders since it started: 9") && notes(false).is_empty());
+}
