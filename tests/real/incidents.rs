@@ -4,8 +4,11 @@
 mod damage;
 mod deletions;
 mod idle;
+mod mixups;
 mod obstacles;
 mod on_call;
+mod own_cost;
+mod peers;
 mod restored;
 mod two_faults;
 mod unforeseen;

@@ -23,7 +23,9 @@ impl Place {
     #[track_caller]
     pub fn follows(&self, ended: &Ended, words: &str) -> Ended {
         let lines = after(&ended.stdout, words);
-        let command = lines.first().and_then(|line| line.find("etcdctl-stack ").map(|at| &line[at..]));
+        let command = lines
+            .first()
+            .and_then(|line| line.find("etcdctl-stack ").or(line.find("kubectl ")).map(|at| &line[at..]));
         self.types(command.unwrap_or_else(|| panic!("no command after `{words}` in\n{}", ended.stdout)))
     }
 }

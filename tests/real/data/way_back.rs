@@ -25,22 +25,6 @@ impl Drop for Process {
     }
 }
 
-/// What `status` prints once it says these words.
-#[track_caller]
-fn sees(place: &Place, words: &str) -> Ended {
-    let mut status = place.tool("status", &[]);
-    for _ in 0..40 {
-        if status.stdout.split_whitespace().collect::<Vec<_>>().join(" ").contains(words) {
-            break;
-        }
-        std::thread::sleep(std::time::Duration::from_secs(2));
-        status = place.tool("status", &[]);
-    }
-    println!("{}", status.stdout);
-    says(&status, &[words]);
-    status
-}
-
 /// Types the choice that `status` describes with these words.
 #[track_caller]
 fn chooses(place: &Place, status: &Ended, words: &str) -> Ended {
@@ -96,11 +80,11 @@ fn soak_a_copy_that_runs_beside_production_is_never_restored_unasked() {
     streamed.loses_its_namespace();
     streamed.namespace_with_keys();
     // Until the copy has a write of its own, production has all.
-    says(&sees(place, "--restore @end"), &[&format!("change log: revision {last}")]);
+    says(&place.sees(&["--restore @end"]), &[&format!("change log: revision {last}")]);
     says(&place.tool("plan", &["--restore", "@end"]).expect(0), &[&format!("ends with revision {last}")]);
 
     run(Command::new("etcdctl").args(["--endpoints", &url, "put", "key", "drill"])).expect(0);
-    let status = sees(place, "Next: choose");
+    let status = place.sees(&["Next: choose"]);
     says(&place.tool("plan", &["--restore", "@end"]).expect(1), &["no backup has every write"]);
     chooses(place, &status, &format!(": revision {last},")).expect(0);
     assert_eq!(has(place, "key"), "new");
@@ -140,7 +124,7 @@ fn an_empty_replacement_hides_nothing_and_a_restored_cluster_streams_before_it_s
     streamed.is_up_to_date();
     streamed.loses_its_namespace();
     streamed.namespace_with_keys();
-    says(&sees(place, "--restore @end"), &[&format!("change log: revision {seen}")]);
+    says(&place.sees(&["--restore @end"]), &[&format!("change log: revision {seen}")]);
     println!("{}", place.apply(&["--restore", &precious]).stderr);
     assert!(place.put(&["key", "again"]) > seen);
     let ready = place.kubectl(&[
@@ -167,14 +151,14 @@ fn soak_the_log_is_offered_before_older_volumes_are_adopted_and_not_afterwards()
     fault(&["freeze", &place.namespace]);
     run(Command::new("cp").arg("-a").arg(copy.path().join("data")).arg(volume(place))).expect(0);
     fault(&["restore", &place.namespace, &place.namespace]);
-    let status = sees(place, "takes the stack back");
+    let status = place.sees(&["takes the stack back"]);
     says(&status, &["Next: choose", "--restore @end", &format!("revision {last}")]);
     says(&chooses(place, &status, "takes the stack back").expect(0), &["may leave out writes"]);
     let since = place.put(&["key", "since"]);
     assert!(since < last);
     streamed.is_up_to_date();
     streamed.loses_its_namespace();
-    says(&sees(place, "--restore @end"), &[&format!("change log: revision {since}")]);
+    says(&place.sees(&["--restore @end"]), &[&format!("change log: revision {since}")]);
 }
 
 const MEMORY: &str = "[storage]\nkind = \"memory\"\n";
@@ -196,10 +180,10 @@ fn soak_a_survivor_that_lags_is_kept_until_the_log_has_taken_its_place() {
     wait_until("the log has it", 90, || streamed.timelines()[0]["to"]["revision"] == last);
     place.kubectl(&["delete", "pod", "lag-0", "lag-2"]).expect(0);
     fault(&["kill", &place.namespace, "lag-1", "STOP"]);
-    assert!(!sees(place, "keep the pod of lag-1, and bring").stdout.contains("destroy"));
+    assert!(!place.sees(&["keep the pod of lag-1, and bring"]).stdout.contains("destroy"));
     fault(&["kill", &place.namespace, "lag-1", "CONT"]);
 
-    let status = sees(place, "goes back to the end of the change log");
+    let status = place.sees(&["goes back to the end of the change log"]);
     says(&place.tool("plan", &["--recover"]).expect(3), &["the change log has more"]);
     let blind = |verb, flags: &[&str]| run(place.command(verb, flags).env("AWS_SECRET_ACCESS_KEY", "wrong"));
     says(&blind("plan", &["--recover"]), &["a backup may have more", "was not searched"]);
@@ -221,7 +205,7 @@ fn soak_the_last_pod_stays_if_its_snapshot_cannot_be_decrypted() {
     let place = &mut streamed.place;
     place.variables.retain(|(name, _)| *name != "ESTACK_AGE_KEY");
     place.kubectl(&["delete", "pod", "key-0", "key-2"]).expect(0);
-    let (survivor, status) = (place.uid("pod", "key-1"), sees(place, "--recover --allow"));
+    let (survivor, status) = (place.uid("pod", "key-1"), place.sees(&["--recover --allow"]));
     let stopped = place.follows(&status, "Next:").expect(5);
     says(&stopped, &["cannot be read back", "ESTACK_AGE_KEY is not set", "no data was deleted"]);
     assert_eq!(place.uid("pod", "key-1"), survivor);

@@ -5,6 +5,22 @@ use std::{env, iter, process::Command};
 use crate::harness::kubernetes::{Ended, Place, run};
 
 impl Place {
+    /// What `status` prints once it says these words: members take a while to fail.
+    #[track_caller]
+    pub fn sees(&self, words: &[&str]) -> Ended {
+        let mut status = self.tool("status", &[]);
+        for _ in 0..120 {
+            let text = status.stdout.split_whitespace().collect::<Vec<_>>().join(" ");
+            if words.iter().all(|word| text.contains(word)) {
+                println!("{}", status.stdout);
+                return status;
+            }
+            std::thread::sleep(std::time::Duration::from_secs(1));
+            status = self.tool("status", &[]);
+        }
+        panic!("`status` never says {words:?}:\n{}{}", status.stdout, status.stderr);
+    }
+
     /// Runs a line, and says yes if `apply` asks. Prints both.
     pub fn types(&self, line: &str) -> Ended {
         let path = env::var_os("PATH").expect("a PATH");

@@ -24,17 +24,7 @@ impl<'a> OnCall<'a> {
     /// What `status` prints once it says these words: members take a while to fail.
     #[track_caller]
     pub fn sees(&self, words: &[&str]) -> Ended {
-        let mut status = self.place.tool("status", &[]);
-        for _ in 0..120 {
-            let text = status.stdout.split_whitespace().collect::<Vec<_>>().join(" ");
-            if words.iter().all(|word| text.contains(word)) {
-                println!("{}", status.stdout);
-                return status;
-            }
-            std::thread::sleep(std::time::Duration::from_secs(1));
-            status = self.place.tool("status", &[]);
-        }
-        panic!("`status` never says {words:?}:\n{}{}", status.stdout, status.stderr);
+        self.place.sees(words)
     }
 
     /// Waits for `status` to say these words, and types its `Next:` line.

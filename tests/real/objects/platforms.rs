@@ -95,3 +95,20 @@ fn autopilots_refusal_names_the_key_to_change() {
     place.write("[resources]\nrequests.cpu = \"500m\"\n");
     place.tool("plan", &[]).expect(0);
 }
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_policy_that_exempts_administrators_still_keeps_a_member_from_stopping() {
+    let place = crate::harness::changing::founded("exempt", 1);
+    let _policy = requiring(
+        &place,
+        &new_pods(),
+        "!request.userInfo.username.startsWith('system:serviceaccount:')",
+        "only people",
+    );
+    wait_until("the policy is asked", 60, || {
+        place.tool("plan", &["--restart"]).stdout.contains("only people")
+    });
+    place.write(&format!("{}[etcd]\nlog_level = \"warn\"\n", members(1)));
+    says(&place.tool("plan", &["--allow-downtime"]).expect(3), &["only people"]);
+}

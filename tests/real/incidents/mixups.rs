@@ -1,0 +1,110 @@
+//! Members on the volume of another member, or of another cluster.
+
+use std::{fs, process::Command};
+
+use super::{damage::files, on_call::OnCall};
+use crate::harness::{
+    changing::{founded, steady},
+    kubernetes::{Place, fault, may_break, run, says},
+    snapshots::has,
+    typing::quoted,
+};
+
+/// Changes the files of these members between two of their processes.
+fn meanwhile(place: &Place, members: &[&str], change: impl FnOnce()) {
+    members.iter().for_each(|member| fault(&["kill", &place.namespace, member, "STOP"]));
+    change();
+    members.iter().for_each(|member| fault(&["kill", &place.namespace, member]));
+}
+
+/// A stack in which these members have the data of another stack, whose revision is higher.
+fn with_foreign_data(name: &str, members: &[&str]) -> Place {
+    let (place, other) = (founded(name, 3), founded("other", 1));
+    place.put(&["key", "ours"]);
+    for _ in 0..3 {
+        other.put(&["key", "theirs"]);
+    }
+    meanwhile(&place, members, || {
+        for own in members.iter().map(|member| files(&place, member)) {
+            fs::remove_dir_all(&own).expect("the tests run as root");
+            run(Command::new("cp").arg("-a").arg(files(&other, "other-0")).arg(own)).expect(0);
+        }
+    });
+    place
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_members_with_swapped_volumes_are_named_and_get_them_back() {
+    if !may_break("swapped volumes") {
+        return;
+    }
+    let place = Place::new("swap", &steady(3));
+    let mut person = OnCall::of(&place);
+    let swap = || {
+        let (one, other) = (files(&place, "swap-1"), files(&place, "swap-2"));
+        let aside = one.with_extension("aside");
+        for (from, to) in [(&one, &aside), (&other, &one), (&aside, &other)] {
+            fs::rename(from, to).expect("the tests run as root");
+        }
+    };
+    meanwhile(&place, &["swap-1", "swap-2"], swap);
+    let status = person
+        .sees(&["swap-1 runs on the data of swap-2 on PVC data-swap-1", "swap-2 runs on the data of swap-1"]);
+    assert!(!status.stdout.contains("reach each other"));
+    person.follows(&["set image pod swap-1"]);
+    person.follows(&["set image pod swap-2"]);
+    let status = person.sees(&["each its own volume back"]);
+    place
+        .kubectl(&[
+            "wait",
+            "pod/swap-1",
+            "pod/swap-2",
+            "--for=jsonpath={.status.containerStatuses[0].started}=false",
+            "--timeout=90s",
+        ])
+        .expect(0);
+    swap();
+    person.types(&quoted(&status.stdout, "kubectl -n")[0]);
+    person.sees(&["· healthy"]);
+    assert_eq!(person.ends("swapped volumes", 3), 0);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_member_with_foreign_data_leaves_the_service_before_it_is_replaced() {
+    if !may_break("a foreign volume") {
+        return;
+    }
+    let place = with_foreign_data("one", &["one-0"]);
+    let status = place.sees(&["quorum 2", "one-0 lets clients read and write the data of another cluster"]);
+    says(&place.tool("plan", &["--restart"]).expect(3), &["plan::other_cluster"]);
+    place.follows(&status, "Next:").expect(0);
+    place.kubectl(&["wait", "pod/one-0", "--for=condition=Ready=false", "--timeout=60s"]).expect(0);
+    let status = place.sees(&["one-0 was stopped"]);
+    place.types(&quoted(&status.stdout, "kubectl patch")[0]).expect(0);
+    says(
+        &place.types(&quoted(&status.stdout, "etcdctl-stack apply")[0]).expect(0),
+        &["saves no snapshot of that data"],
+    );
+    place.is_settled(3);
+    assert_eq!(has(&place, "key"), "ours");
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_two_foreign_volumes_do_not_outvote_the_member_that_has_the_data() {
+    if !may_break("foreign volumes") {
+        return;
+    }
+    let place = with_foreign_data("two", &["two-1", "two-2"]);
+    place.follows(&place.sees(&["no quorum", "set image pod two-1 two-2"]), "Next:").expect(0);
+    place
+        .kubectl(&["wait", "pod/two-1", "pod/two-2", "--for=condition=Ready=false", "--timeout=60s"])
+        .expect(0);
+    let status = place.sees(&["--recover"]);
+    place.types(&quoted(&status.stdout, "etcdctl-stack apply")[0]).expect(0);
+    place.is_settled(3);
+    assert_eq!(has(&place, "key"), "ours");
+    assert!(files(&place, "two-1").exists());
+}

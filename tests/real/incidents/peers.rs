@@ -1,0 +1,168 @@
+//! Members about which Kubernetes says one thing, and their peers or their logs another.
+
+use std::{fs, net::TcpStream, os::unix::fs::FileExt as _};
+
+use serde_json::json;
+
+use super::{damage::files, on_call::OnCall};
+use crate::harness::{
+    changing::{founded, steady},
+    cleaning::Finally,
+    kubernetes::{Place, fault, kubectl, may_break, says},
+    policies::ClusterWide,
+    snapshots::has,
+};
+
+fn node_of(place: &Place, pod: &str) -> String {
+    place.get("pod", pod)["spec"]["nodeName"].as_str().expect("a node").to_owned()
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_path_that_drops_large_packets_is_not_taken_for_dns() {
+    if !may_break("a narrow path") {
+        return;
+    }
+    let place = Place::new("mtu", &steady(3));
+    let (person, member) = (OnCall::of(&place), place.follower());
+    fault(&["narrow", &place.namespace, &member]);
+    place.etcdctl(&["put", "large", &"x".repeat(10_000)]);
+    says(&person.sees(&["UNHEALTHY"]), &["Next: "]);
+    person.sees(&["their handshakes time out", "including its MTU"]);
+    fault(&["widen", &place.namespace, &member]);
+    person.sees(&["· healthy"]);
+    assert_eq!(person.ends("large packets are dropped", 3), 0);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_alone_a_log_that_nobody_reads_is_shown_as_ended() {
+    if !may_break("a frozen runtime") {
+        return;
+    }
+    let place = Place::new("shim", &format!("{}snapshot_count = 50\n", steady(3)));
+    let (person, leader) = (OnCall::of(&place), place.leader());
+    let address =
+        format!("{}:2379", place.get("pod", &leader)["status"]["podIP"].as_str().expect("an address"));
+    fault(&["shim", &place.namespace, &leader, "STOP"]);
+    let thaw = Finally(|| fault(&["shim", &place.namespace, &leader, "CONT"]));
+    for _ in 0..1500 {
+        let mut rejected = TcpStream::connect(&address).expect("its port");
+        std::io::Write::write_all(&mut rejected, b"not a handshake").expect("a connection");
+    }
+    says(&person.sees(&["UNHEALTHY"]), &["Next: "]);
+    person.sees(&["log: nothing since", &format!("delete pod {leader}"), "container runtime of"]);
+    drop(thaw);
+    person.sees(&["· healthy"]);
+    assert_eq!(person.ends("a log is not read", 3), 0);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_alone_preempted_members_keep_their_volumes() {
+    if !may_break("full nodes") {
+        return;
+    }
+    let place = Place::new("low", "[cluster]\nmembers = 3\n");
+    let person = OnCall::of(&place);
+    let class = json!({ "apiVersion": "scheduling.k8s.io/v1", "kind": "PriorityClass", "metadata": { "name": place.namespace }, "value": 1000 });
+    let _class = ClusterWide::new(&place, "class.json", &class);
+    let image = place.get("pod", "low-0")["spec"]["containers"][0]["image"].take();
+    let nodes = ["low-0", "low-1"].map(|pod| node_of(&place, pod));
+    for node in &nodes {
+        let cpu = kubectl(&["get", "node", node, "-o", "jsonpath={.status.allocatable.cpu}"]).stdout;
+        let container = json!({ "name": "large", "image": image, "command": ["/usr/local/bin/etcd", "--version"], "resources": { "requests": { "cpu": cpu } } });
+        let spec = json!({ "spec": { "priorityClassName": place.namespace, "nodeSelector": { "kubernetes.io/hostname": node }, "containers": [container] } });
+        place.kubectl(&["run", node, "--image=unused", "--overrides", &spec.to_string()]).expect(0);
+    }
+    let status =
+        person.sees(&["no quorum", "Preempted by", &format!("onto {}", nodes[0]), "making room there"]);
+    assert!(!status.stdout.contains("uncordon") && !status.stdout.contains("delete pvc"));
+    place.kubectl(&["delete", "pod", &nodes[0], &nodes[1]]).expect(0);
+    person.sees(&["· healthy"]);
+    assert_eq!(person.ends("two members are preempted", 3), 0);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_restart_stops_at_the_first_member_that_cannot_dial() {
+    if !may_break("a proxy variable") {
+        return;
+    }
+    let place = Place::new("proxy", &steady(3));
+    let mut person = OnCall::of(&place);
+    let before = place.pods();
+    place.write(&format!("{}extra_env.HTTPS_PROXY = \"http://127.0.0.1:9\"\n", steady(3)));
+    says(&place.tool("apply", &["--auto-approve"]).expect(5), &["cannot open a connection", "proxyconnect"]);
+    assert_eq!(place.pods().iter().filter(|pod| !before.contains(pod)).count(), 1);
+    person.sees(&["HTTPS_PROXY", "revert that in the stack file"]);
+    place.write(&steady(3));
+    person.follows(&["Next: etcdctl-stack apply"]);
+    assert_eq!(person.ends("a proxy variable", 3), 0);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_alone_the_nodes_of_members_that_still_vote_are_never_deleted() {
+    if !may_break("frozen kubelets") {
+        return;
+    }
+    let place = Place::new("kube", "[cluster]\nmembers = 3\n");
+    let (person, members) = (OnCall::of(&place), [place.leader(), place.follower()]);
+    let nodes = members.each_ref().map(|member| node_of(&place, member));
+    let signal = |which| nodes.iter().for_each(|node| fault(&["kubelet", node, which]));
+    let thaw = Finally(|| signal("CONT"));
+    signal("STOP");
+    let [one, other] = members.map(|member| format!("{member} still votes"));
+    assert!(!person.sees(&[&one, &other, "Next: restart the kubelet"]).stdout.contains("delete node"));
+    says(&place.tool("plan", &["--restart"]).expect(3), &["plan::unhealthy"]);
+    drop(thaw);
+    person.sees(&["· healthy"]);
+    assert_eq!(person.ends("two dead kubelets", 3), 0);
+}
+
+/// A power cut zeroes the end of every write-ahead log, and the databases stay.
+fn recovered_from_zeroed_logs(count: usize) {
+    if !may_break("damaged volumes") {
+        return;
+    }
+    let place = founded("zero", count);
+    place.put(&["from-here-on", "lost"]);
+    let script = "for i in $(seq 90); do etcdctl put key $i; done";
+    place.tool("connect", &["--", "sh", "-c", script]).expect(0);
+    fault(&["freeze", &place.namespace]);
+    for member in (0..count).map(|ordinal| place.member(ordinal)) {
+        let log = files(&place, &member).join("wal/0000000000000000-0000000000000000.wal");
+        let bytes = fs::read(&log).expect("a log");
+        let key = bytes.windows(12).position(|it| it == b"from-here-on").expect("the key");
+        // Each record follows its length, and is padded to eight bytes.
+        let next = |at: &usize| {
+            Some(at + 8 + usize::from(u16::from_le_bytes([bytes[*at], bytes[at + 1]])).next_multiple_of(8))
+        };
+        let from = std::iter::successors(Some(0), next).find(|at| *at > key).expect("a record");
+        let file = fs::OpenOptions::new().write(true).open(log).expect("the tests run as root");
+        file.write_all_at(&vec![0; 1 << 20], from as u64).expect("a writable volume");
+        fault(&["kill", &place.namespace, &member]);
+    }
+    let status = place.sees(&[
+        "is Ready, but does not answer",
+        "failed to publish",
+        "Next: etcdctl-stack apply",
+        "--allow-downtime",
+    ]);
+    place.follows(&status, "Next:").expect(0);
+    place.is_settled(count);
+    assert_eq!(has(&place, "key"), "90");
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_member_that_is_ready_and_never_serves_is_recovered() {
+    recovered_from_zeroed_logs(1);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_three_members_that_are_ready_and_never_serve_are_recovered() {
+    recovered_from_zeroed_logs(3);
+}
