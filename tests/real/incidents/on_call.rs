@@ -30,9 +30,17 @@ impl<'a> OnCall<'a> {
     /// Waits for `status` to say these words, and types its `Next:` line.
     #[track_caller]
     pub fn follows(&mut self, words: &[&str]) -> Ended {
-        let status = self.sees(words);
-        let next = status.stdout.lines().find_map(|line| line.strip_prefix("Next: "));
-        self.types(next.expect("a next step"))
+        let mut command = None;
+        // While another member is still starting, the line says what the command waits for.
+        wait_until("the next step is a command", 120, || {
+            let status = self.sees(words).stdout;
+            let next = status.lines().find_map(|line| line.strip_prefix("Next: "));
+            command = next
+                .filter(|it| it.starts_with("etcdctl-stack ") || it.starts_with("kubectl "))
+                .map(str::to_owned);
+            command.is_some()
+        });
+        self.types(&command.expect("a next step"))
     }
 
     /// Types a line, which must work.
