@@ -137,9 +137,9 @@ pub fn remedy(desired: &Desired, observed: &Observed, plain: &Plan, now: Timesta
         .or_else(|| without_quorum(given, plain))
         .or_else(|| repair(given, plain))
         .or_else(|| edits::taken_back(given, plain))
-        .or_else(|| template::changed(given, plain))
+        .or_else(|| template::of_mute_members(given, plain))
         .or_else(|| Some(unexplained::or_recover(given, surroundings::cut(given)?)))
-        .or_else(|| unexplained::way_out(given, plain))
+        .or_else(|| Some(template::mention(given, unexplained::way_out(given, plain)?)))
 }
 
 /// What takes back a stack that a backup tool has restored. Its members have their data.

@@ -367,6 +367,7 @@ fn well_known_incidents_take_few_commands() {
         (vec![Incident::AllHung], 1),
         (vec![Incident::Hung(0), Incident::Hung(1)], 1),
         (vec![Incident::Hung(1)], 2),
+        (vec![Incident::OutOfMemory(1), Incident::Hung(1)], 2),
         (vec![Incident::Bloated, Incident::Hung(0)], 2),
         (vec![Incident::Cut(0), Incident::Cut(1), Incident::Cut(2)], 0),
         (vec![Incident::NodeLost(1)], 2),

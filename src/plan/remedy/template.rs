@@ -10,16 +10,45 @@ use crate::{
     world::{observed::Revision, roster::Known, rules::links},
 };
 
-/// Takes the template back, unless a healthy member has it too.
-pub fn changed(
-    given @ Given { desired, observed, roster, now, .. }: Given<'_>,
-    plain: &Plan,
-) -> Option<Remedy> {
+/// Takes back a template with which members cannot dial their peers.
+pub fn of_mute_members(given @ Given { desired, roster, .. }: Given<'_>, plain: &Plan) -> Option<Remedy> {
     let cuts = links::cuts(roster.reading?);
     let is_mute = |known: &Known<'_>| cuts.iter().any(|cut| cut.is_one_way && cut.ends[0] == known.name);
+    let (names, fields) = set_apart(given, is_mute)?;
+    let stops: Vec<_> =
+        (0..plain.steps.len()).flat_map(|at| stops(&desired.names, &plain.steps[at..])).collect();
+    let stays = |known: &Known<'_>| is_mute(known) && stops.iter().all(|stop| stop.ordinal != known.ordinal);
+    if !roster.members().any(stays) {
+        let purpose = format!("restarts {names} with the pod template of the stack file");
+        return Some(Tried::with(given, Intent::default()).advise(&purpose));
+    }
+    Some(Remedy::ByHand {
+        what: format!(
+            "compare the pod of {names} with those that work: it differs in {fields}. Unless what is shown above has another \
+             cause, revert that in the stack file, and run `status` again"
+        ),
+    })
+}
+
+/// Adds the difference to other advice. It proves little: a member that is down already restarts first.
+pub fn mention(given: Given<'_>, remedy: Remedy) -> Remedy {
+    match (remedy, set_apart(given, |known| given.roster.complaint(known).is_some())) {
+        (Remedy::ByHand { what }, Some((names, fields))) => Remedy::ByHand {
+            what: format!(
+                "{what}. The pod of {names} differs from the others in {fields}: if the fault began with that, revert it first"
+            ),
+        },
+        (remedy, _) => remedy,
+    }
+}
+
+/// The names of these voters and the fields that differ, if they have one template and all others have another.
+fn set_apart(
+    Given { observed, roster, .. }: Given<'_>,
+    is_unwell: impl Fn(&Known<'_>) -> bool,
+) -> Option<(String, String)> {
     let voters = roster.members().filter(|known| known.is_voter());
-    let (unwell, well): (Vec<_>, Vec<_>) =
-        voters.partition(|known| is_mute(known) || roster.complaint(known).is_some());
+    let (unwell, well): (Vec<_>, Vec<_>) = voters.partition(|known| is_unwell(known));
     let template = |all: &[&Known<'_>]| -> Option<&Revision> {
         let has = |known: &Known<'_>, it: &Revision| {
             known.pod.is_some_and(|pod| pod.revision.as_ref() == Some(&it.name))
@@ -28,27 +57,7 @@ pub fn changed(
         observed.live.revisions.found()?.iter().find(|it| all.iter().all(|known| has(known, it)))
     };
     let fields = differences(&template(&well)?.template, &template(&unwell)?.template);
-    let fields = fields
-        .into_iter()
-        .take(5)
-        .map(|field| format!("`{}`", field.path))
-        .reduce(|one, other| format!("{one}, {other}"))?;
-    // A member may only be starting, and a cause in its log says more than this.
-    let is_stuck = |known: &&Known<'_>| {
-        is_mute(known) || known.shown_cause().is_none() && known.pod.is_some_and(|pod| pod.stays_unready(now))
-    };
-    unwell.iter().all(is_stuck).then_some(())?;
-    let names = unwell.iter().map(|known| known.name.as_str()).collect::<Vec<_>>().join(" and ");
-    let stops: Vec<_> =
-        (0..plain.steps.len()).flat_map(|at| stops(&desired.names, &plain.steps[at..])).collect();
-    Some(match unwell.iter().all(|known| stops.iter().any(|stop| stop.ordinal == known.ordinal)) {
-        true => Tried::with(given, Intent::default())
-            .advise(&format!("restarts {names} with the pod template of the stack file")),
-        false => Remedy::ByHand {
-            what: format!(
-                "compare the pod of {names} with those that work: it differs in {fields}. Unless what is shown above has another \
-                 cause, revert that in the stack file, and run `status` again"
-            ),
-        },
-    })
+    let fields = fields.into_iter().take(5).map(|field| format!("`{}`", field.path));
+    let names: Vec<&str> = unwell.iter().map(|known| known.name.as_str()).collect();
+    Some((names.join(" and "), fields.reduce(|one, other| format!("{one}, {other}"))?))
 }
