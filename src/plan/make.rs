@@ -52,8 +52,9 @@ pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, now: Timest
         plan.warnings
             .insert(0, "data will be deleted without a snapshot, because of `--skip-snapshot`".to_owned());
     }
-    super::stops::check(&mut plan, desired, observed, now);
-    mixups::check(&mut plan, &Roster::of(&desired.names, observed));
+    let roster = Roster::of(&desired.names, observed);
+    super::stops::check(&mut plan, desired, observed, &roster, now);
+    mixups::check(&mut plan, &roster);
     plan
 }
 

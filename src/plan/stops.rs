@@ -64,7 +64,7 @@ fn deleted_claim(names: &Names, action: &Action) -> Option<usize> {
 }
 
 /// The stops of all steps, in order.
-fn all(names: &Names, plan: &Plan) -> Vec<Stop> {
+pub(super) fn all(names: &Names, plan: &Plan) -> Vec<Stop> {
     (0..plan.steps.len()).flat_map(|index| stops(names, &plan.steps[index..])).collect()
 }
 
@@ -100,9 +100,15 @@ fn admission<'a>(desired: &Desired, observed: &'a Observed, stops: &[Stop]) -> O
 }
 
 /// Asks the question for every step, and adds the answers to the plan.
-pub(super) fn check(plan: &mut Plan, desired: &Desired, observed: &Observed, now: Timestamp) {
+pub(super) fn check(
+    plan: &mut Plan,
+    desired: &Desired,
+    observed: &Observed,
+    roster: &Roster<'_>,
+    now: Timestamp,
+) {
     let names = &desired.names;
-    let (stops, roster) = (all(names, plan), Roster::of(names, observed));
+    let stops = all(names, plan);
     let answer = admission(desired, observed, &stops);
     let is_told = |codes: &[Code]| plan.blocked.iter().any(|one| codes.iter().any(|code| one.is(*code)));
     let (pod_is_told, secrets_are_told) =
@@ -165,7 +171,7 @@ pub(super) fn check(plan: &mut Plan, desired: &Desired, observed: &Observed, now
         ));
     }
     if serving.iter().any(|stop| stop.others_serve) {
-        plan.checks.extend(links_check(&roster));
+        plan.checks.extend(links_check(roster));
     }
     let is_checked = plan.checks.iter().any(|check| check.name == Check::DRY_RUNS[0]);
     if let Some(stop) = serving.iter().find(|stop| stop.needs_a_pod() && !is_checked) {

@@ -5,7 +5,7 @@ use crate::{
     plan::{
         Intent, Plan,
         model::{change::differences, given::Given},
-        stops::stops,
+        stops,
     },
     world::{observed::Revision, roster::Known, rules::links},
 };
@@ -15,8 +15,7 @@ pub fn of_mute_members(given @ Given { desired, roster, .. }: Given<'_>, plain: 
     let cuts = links::cuts(roster.reading?);
     let is_mute = |known: &Known<'_>| cuts.iter().any(|cut| cut.is_one_way && cut.ends[0] == known.name);
     let (names, fields) = set_apart(given, is_mute)?;
-    let stops: Vec<_> =
-        (0..plain.steps.len()).flat_map(|at| stops(&desired.names, &plain.steps[at..])).collect();
+    let stops = stops::all(&desired.names, plain);
     let stays = |known: &Known<'_>| is_mute(known) && stops.iter().all(|stop| stop.ordinal != known.ordinal);
     if !roster.members().any(stays) {
         let purpose = format!("restarts {names} with the pod template of the stack file");

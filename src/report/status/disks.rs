@@ -27,9 +27,8 @@ fn large_log(desired: &Desired, roster: &Roster<'_>) -> Option<String> {
     if storage.kind == StorageKind::Node {
         return None;
     }
-    let vitals = &roster.reading?.vitals;
     let usage = |known: &Known<'_>| {
-        let log = vitals.get(&known.name)?.as_ref().ok()?.log_bytes;
+        let log = roster.vitals(known)?.log_bytes;
         let size = known.claim.and_then(|claim| claim.capacity).unwrap_or(storage.size);
         let database = u64::try_from(known.answer()?.db_size).ok()?;
         let share = ((log + RESERVED + database) * 100).checked_div(size.bytes())?;

@@ -136,7 +136,7 @@ fn memory(measured: &Measured<'_>, roster: &Roster<'_>, stack: &Stack) -> Option
     let shares = measured.iter().filter_map(|(member, figures)| {
         let known = roster.members().find(|known| known.name == member.name)?;
         let limit = *known.pod?.counted.get("limits.memory")?;
-        let log = roster.reading?.vitals.get(&member.name)?.as_ref().ok()?.log_bytes;
+        let log = roster.vitals(known)?.log_bytes;
         let files = known.answer()?.db_size.unsigned_abs() + log;
         let held = figures.memory_bytes + if stack.storage.kind == StorageKind::Memory { files } else { 0 };
         Some(((held * 100).checked_div(limit.bytes())?, &member.name, limit))

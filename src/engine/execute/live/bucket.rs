@@ -125,7 +125,7 @@ impl LiveWorld {
     async fn ask_pod(&self, part: &str, arguments: Vec<String>) -> Result<(), Failure> {
         let pod = saver(&self.names);
         let done = self.in_pod(&pod, self.source()?.ask_pod(part, arguments, IDLE)).await?;
-        // A script that waits for every pod after `apply` must not find this one.
+        // Waits until the pod is gone, so that `kubectl wait --all` works after `apply`.
         self.in_pod(&pod, async {}).await?;
         match done {
             Err(
