@@ -10,7 +10,7 @@ use crate::{
         canonical::sha256_of_text,
         certificate::Side,
         member::{DataPlace, Member, same_address},
-        object::{Kind, ObjectKey, Scope},
+        object::{DATA_MOUNT, Kind, ObjectKey, Scope},
         shell::with_stack,
     },
 };
@@ -39,6 +39,8 @@ pub struct Names {
     pub inherited: Inherited,
     /// Whether members keep their data in their pods.
     pub data_in_pods: bool,
+    /// The folder on each volume below which its member has a folder of its own.
+    pub own_folder: Option<String>,
     /// The finalizers of other programs that remove them by themselves.
     pub trusted_finalizers: BTreeSet<String>,
 }
@@ -58,6 +60,7 @@ impl Names {
             existing: tls.existing.clone(),
             inherited: inherited.clone(),
             data_in_pods: storage.kind != StorageKind::Volume,
+            own_folder: storage.folder.clone(),
             trusted_finalizers: stack.ownership.finalizers.clone(),
         }
     }
@@ -83,6 +86,7 @@ impl Names {
             existing: Existing::default(),
             inherited: Inherited::default(),
             data_in_pods: false,
+            own_folder: None,
             trusted_finalizers: BTreeSet::new(),
         }
     }
@@ -112,10 +116,23 @@ impl Names {
         self.inherited.data_dir.as_deref().unwrap_or("data")
     }
 
+    /// The path of such a folder in a pod that mounts this member's volume.
+    pub(crate) fn data_path(&self, member: &str, folder: &str) -> String {
+        format!("{DATA_MOUNT}/{}", self.on_volume(member, folder))
+    }
+
+    fn on_volume(&self, member: &str, folder: &str) -> String {
+        self.own_folder.as_ref().map_or_else(|| folder.to_owned(), |own| format!("{own}/{member}/{folder}"))
+    }
+
     /// Where members keep their data.
     pub fn data_place(&self) -> DataPlace {
         let claim = (!self.data_in_pods).then(|| self.inherited.claim.clone());
-        DataPlace { claim, folder: self.data_folder().to_owned(), log: self.inherited.wal_dir.clone() }
+        DataPlace {
+            claim,
+            folder: self.on_volume("$(POD_NAME)", self.data_folder()),
+            log: self.inherited.wal_dir.clone(),
+        }
     }
 
     /// The Secret with the password of `root`, and its key there.

@@ -52,9 +52,10 @@ pub(super) fn check(file: StackFile, f: &mut Finder) -> Stack {
     let cluster = file.cluster.unwrap_or_default();
     let (version, version_pinned, image) =
         image::image(cluster.version.as_deref(), file.image.unwrap_or_default(), f);
+    let folder = cluster.data_folder.clone();
     let mut cluster = basics::cluster(cluster, f);
     cluster.members = guard::first_size(f, file.guard.as_ref()).unwrap_or(cluster.members);
-    let storage = sizes::storage(file.storage.unwrap_or_default(), f);
+    let storage = sizes::storage(file.storage.unwrap_or_default(), folder, f);
     sizes::in_pods(f, storage.kind, cluster.members);
     sizes::hibernates(f, storage.kind, cluster.hibernate);
     let tls = tls::tls(&name, file.tls.unwrap_or_default(), f);

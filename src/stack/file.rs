@@ -148,6 +148,11 @@ pub(super) struct ClusterSection {
     /// generated when the cluster is bootstrapped.
     #[schemars(length(min = 1, max = 128))]
     pub token: Option<String>,
+    /// A name that no other stack has. Each member then keeps its data below `NAME/POD` on its
+    /// volume, so it never starts on the volume of another member or cluster. `init` sets it. Cannot
+    /// change later. Without it, the data is in the same place on every volume.
+    #[schemars(extend("examples" = ["etcd-orders"]))]
+    pub data_folder: Option<String>,
 }
 
 /// The container image that the members run.

@@ -217,6 +217,9 @@ pub struct Storage {
     pub class: Option<String>,
     /// `ReadWriteOnce` or `ReadWriteOncePod`.
     pub access_mode: String,
+    /// The folder on each volume below which its member has a folder of its own.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub folder: Option<String>,
     /// What happens to a member's claim when `members` is lowered. Only the plan
     /// uses this; it is not part of any object.
     pub on_scale_down: OnScaleDown,

@@ -100,9 +100,11 @@ fn to_stdout(path: &Path) -> bool {
 }
 
 /// What is wrong with the names. A default namespace is derived from the name, so
-/// it is only wrong if the name is.
+/// it is only wrong if the name is. The data folder is named after the namespace.
 fn why(findings: &[Finding], name: &str, namespace_given: bool) -> String {
-    let meant = |finding: &&Finding| namespace_given || finding.key != "stack.namespace";
+    let meant = |finding: &&Finding| {
+        finding.key != "cluster.data_folder" && (namespace_given || finding.key != "stack.namespace")
+    };
     let one = |finding: &Finding| match finding.key.as_str() {
         "stack.name" => format!("{name:?} is not a valid stack name: {}", finding.label),
         _ => format!("{finding}: {}", finding.label),
@@ -117,8 +119,7 @@ fn starter(arguments: &Init) -> Result<String, String> {
     let name = name.clone().unwrap_or_else(|| default_name(file));
     let mut text = stack::starter(&name);
     if let Some(namespace) = namespace {
-        let default = format!("namespace = \"etcd-{name}\"");
-        text = text.replacen(&default, &format!("namespace = {namespace:?}"), 1);
+        text = text.replace(&format!("\"etcd-{name}\""), &format!("{namespace:?}"));
     }
     match parse_and_check("the new file", &text) {
         Ok(_) => Ok(text),

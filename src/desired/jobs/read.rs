@@ -32,7 +32,7 @@ pub fn volume_reader(names: &Names) -> ObjectKey {
 /// on its node.
 pub fn reading_pod(stack: &Stack, names: &Names, ordinal: usize, folder: &str, is_mounted: bool) -> Object {
     let Copy { mut restore, mut serve, volumes } =
-        copy(stack, names, &format!("{DATA_MOUNT}/{folder}/member/snap/db"));
+        copy(stack, names, &format!("{}/member/snap/db", names.data_path(&names.member(ordinal), folder)));
     // Only a snapshot ends with a hash.
     append(&mut restore["args"], [json!("--skip-hash-check")]);
     append(

@@ -46,7 +46,7 @@ pub fn restore_pod(stack: &Stack, names: &Names, former: usize) -> Object {
 pub fn restore_pod_past(stack: &Stack, names: &Names, former: usize, ahead: usize) -> Object {
     let (first, url) = (names.member(0), names.peer_url(0));
     let mut arguments =
-        restoring(&received_file(), &format!("{DATA_MOUNT}/{}", restored_folder("$(POD_UID)")), &first, &url);
+        restoring(&received_file(), &names.data_path(&first, &restored_folder("$(POD_UID)")), &first, &url);
     // Revisions that clients have seen are never given out again, and watches from one of them end
     // with an error, so that clients read everything again.
     // A snapshot may be from before or after any earlier restore, so each skips more than all of them

@@ -7,10 +7,7 @@ use serde_json::Value;
 use crate::{
     desired::Names,
     stack::{ClientTls, Compaction, PeerTls, Stack},
-    value::{
-        object::DATA_MOUNT,
-        version::{self, Feature, Version},
-    },
+    value::version::{self, Feature, Version},
 };
 
 /// Where the server certificate is mounted. This is a whole directory without
@@ -64,7 +61,7 @@ fn listen(stack: &Stack, names: &Names) -> Vec<String> {
     let for_clients = stack.service.advertised.as_ref().map_or(own, ToString::to_string);
     vec![
         "--name=$(POD_NAME)".to_owned(),
-        format!("--data-dir={DATA_MOUNT}/$(DATA_FOLDER)"),
+        format!("--data-dir={}", names.data_path("$(POD_NAME)", "$(DATA_FOLDER)")),
         format!("--listen-peer-urls={peers}://0.0.0.0:{}", ports.peer),
         format!("--listen-client-urls={listens}"),
         format!("--listen-metrics-urls=http://0.0.0.0:{}", ports.metrics),

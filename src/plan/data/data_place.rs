@@ -7,13 +7,23 @@
 use crate::{
     desired::Desired,
     plan::{Blocked, Code},
+    value::object::{DATA_MOUNT, items},
     world::observed::Live,
 };
 
 /// Why the stack file no longer points to the data that the journal records.
 pub fn moved(desired: &Desired, live: &Live) -> Option<Blocked> {
-    let journal = live.journal.found().filter(|journal| journal.cluster_id.is_some())?;
-    let (is, wanted) = (journal.place.as_ref()?, desired.names.data_place());
+    let journal = live.journal.found().filter(|journal| journal.cluster_id.is_some());
+    let Some(is) = journal.and_then(|journal| journal.place.as_ref()) else {
+        let etcd = live.object(&desired.names.stateful_set())?.etcd()?;
+        let start = format!("--data-dir={DATA_MOUNT}/");
+        let path = items(&etcd["args"]).find_map(|argument| argument.as_str()?.strip_prefix(&start));
+        return other_own_folder(desired, path.unwrap_or_default());
+    };
+    let wanted = desired.names.data_place();
+    if let Some(reason) = other_own_folder(desired, &is.folder).filter(|_| is.claim == wanted.claim) {
+        return Some(reason);
+    }
     let (key, place, old) = match (&is.claim, &wanted.claim) {
         (None, Some(_)) => ("storage.kind", "in their pods".to_owned(), "its old value".to_owned()),
         (Some(_), None) => ("storage.kind", "on volumes".to_owned(), "\"volume\"".to_owned()),
@@ -37,12 +47,25 @@ pub fn moved(desired: &Desired, live: &Live) -> Option<Blocked> {
         },
         _ => return None,
     };
-    Some(
-        Blocked::because(
-            Code::Immutable,
-            format!("`{key}` cannot change: the members keep their data {place}"),
-            format!("set `{key}` back to {old}. To move the data, restore a snapshot into a new stack"),
-        )
-        .about(key),
+    Some(is_final(key, &place, &old))
+}
+
+/// `path` is where members look for their data on their volumes.
+fn other_own_folder(desired: &Desired, path: &str) -> Option<Blocked> {
+    let is = path.split_once("/$(POD_NAME)/").map(|(own, _)| own);
+    (is != desired.names.own_folder.as_deref()).then(|| match is {
+        Some(own) => {
+            is_final("cluster.data_folder", &format!("below the folder `{own}`"), &format!("\"{own}\""))
+        }
+        None => is_final("cluster.data_folder", "in the same place on every volume", "being left out"),
+    })
+}
+
+fn is_final(key: &str, place: &str, old: &str) -> Blocked {
+    Blocked::because(
+        Code::Immutable,
+        format!("`{key}` cannot change: the members keep their data {place}"),
+        format!("set `{key}` back to {old}. To move the data, restore a snapshot into a new stack"),
     )
+    .about(key)
 }

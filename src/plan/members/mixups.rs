@@ -22,7 +22,7 @@ pub fn check(plan: &mut Plan, roster: &Roster<'_>) {
             ));
         } else if known.claim.is_some_and(|claim| plan.needs().data_loss.contains(&claim.name)) {
             plan.warnings
-                .push(format!("{what}. This plan deletes that PVC, and saves no snapshot of that data"));
+                .push(format!("{what}. This plan deletes that PVC, and saves no snapshot of what is on it"));
         }
     }
     // The other reasons would take these members for dead ones.

@@ -27,7 +27,7 @@ use crate::{
     },
     value::{
         member::{Role, Status},
-        object::{DATA_MOUNT, ObjectKey},
+        object::ObjectKey,
         options::data_path,
         version::{Version, minor_of},
     },
@@ -278,7 +278,9 @@ const WRITE_A_KEY: &str = "if no key has been written since the last member join
 fn keys_of_v2(Given { desired, observed, intended, .. }: Given<'_>) -> String {
     let path = match theirs(desired, &observed.live, &intended.adopt) {
         Some(set) => observed.live.as_started(set).etcd().and_then(data_path),
-        None => Some(format!("{DATA_MOUNT}/{}", data_folder(desired, &observed.live))),
+        None => {
+            Some(desired.names.data_path(&desired.names.member(0), &data_folder(desired, &observed.live)))
+        }
     };
     format!(
         "etcd 3.6 does not start with data from the old v2 API. Check each member, for example with \

@@ -33,7 +33,7 @@ fn stop(Given { desired, roster, .. }: Given<'_>, all: &[&Known<'_>]) -> Option<
     let running = all.iter().copied().filter(|known| known.stopped_for().is_none());
     let first = running.clone().next()?;
     let pods = names(&running.filter(|known| known.mixup() == first.mixup()).collect::<Vec<_>>());
-    let image = format!("{CONTAINER}={}", first.mixup()?.stopping(first.pod?.image.as_deref()?));
+    let image = format!("{CONTAINER}={}", first.mixup()?.stopping(first.pod?.image.as_deref()?)?);
     let command = ["-n", &desired.names.namespace, "set", "image", "pod"];
     let is_needed = !first.is_foreign() && roster.relies_on_silent_voters();
     let downtime = ". The cluster needs such members for its quorum, so expect it to be unavailable until they have their own volumes back";
@@ -72,7 +72,7 @@ fn do_without(given: Given<'_>, all: &[&Known<'_>]) -> String {
     let volumes =
         all.iter().filter(|_| intent.restore.is_none()).filter_map(|known| known.claim?.volume.clone());
     let keep = volumes.reduce(|one, other| format!("{one} {other}")).map(|volumes| {
-        format!(r#"keep the other data with `kubectl patch pv {volumes} -p '{{"spec":{{"persistentVolumeReclaimPolicy":"Retain"}}}}'`. Then "#)
+        format!(r#"keep what is on the volume with `kubectl patch pv {volumes} -p '{{"spec":{{"persistentVolumeReclaimPolicy":"Retain"}}}}'`. Then "#)
     });
     format!("{}{} {what}", keep.unwrap_or_default(), Command::apply(intent))
 }

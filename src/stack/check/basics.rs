@@ -70,7 +70,7 @@ pub(super) struct Size {
 }
 
 pub(super) fn cluster(section: ClusterSection, f: &mut Finder) -> Size {
-    let ClusterSection { members, hibernate, version: _, domain, token } = section;
+    let ClusterSection { members, hibernate, version: _, domain, token, data_folder: _ } = section;
     let members = members.unwrap_or(3);
     survives(f, members);
     optional(f, "cluster.domain", &domain, "a valid DNS domain", syntax::dns_subdomain);

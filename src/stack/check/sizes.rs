@@ -15,7 +15,7 @@ use crate::{
     value::{claim_metadata::ClaimMetadata, object::DISK, quantity::Quantity},
 };
 
-pub(super) fn storage(section: StorageSection, f: &mut Finder) -> Storage {
+pub(super) fn storage(section: StorageSection, folder: Option<String>, f: &mut Finder) -> Storage {
     let StorageSection { kind, size, class, access_mode, on_scale_down, on_destroy, labels, annotations } =
         section;
     let metadata =
@@ -48,11 +48,23 @@ pub(super) fn storage(section: StorageSection, f: &mut Finder) -> Storage {
         kind,
         size: given.unwrap_or(default),
         class,
+        folder: own_folder(f, folder).filter(|_| kind == StorageKind::Volume),
         access_mode: access_mode.unwrap_or_else(|| "ReadWriteOnce".to_owned()),
         on_scale_down: on_scale_down.unwrap_or(OnScaleDown::Retain),
         on_destroy: on_destroy.unwrap_or(OnScaleDown::Retain),
         metadata,
     }
+}
+
+fn own_folder(f: &mut Finder, folder: Option<String>) -> Option<String> {
+    let key = "cluster.data_folder";
+    super::optional(f, key, &folder, "a valid name", |it| syntax::dns_label(it, 63));
+    if folder.is_some() && f.given("inherited") {
+        f.misplaced(key, format!("`{key}` is only for a new cluster"))
+            .label("cannot be used with `[inherited]`")
+            .help("remove it: an adopted cluster keeps its data where it is");
+    }
+    folder
 }
 
 /// What is in a pod has no claim.

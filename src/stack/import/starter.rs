@@ -15,6 +15,8 @@ namespace = "etcd-NAME"
 
 [cluster]
 members = 3                   # 3 tolerate 1 failure, 5 tolerate 2
+# Members refuse the volumes of others. This name cannot change later.
+data_folder = "etcd-NAME"
 # version = "3.6.16"          # pin it before you rely on this cluster
 
 # [storage]

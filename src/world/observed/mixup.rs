@@ -17,6 +17,8 @@ pub enum Mixup {
     Foreign(Id),
     /// That of the member with this name.
     Sibling(String),
+    /// Anyone's or none: etcd has found nothing in the member's own folder, and does not start.
+    Unseen,
 }
 
 impl Mixup {
@@ -32,11 +34,12 @@ impl Mixup {
 
     /// An image that does not exist. Given to the pod, it ends etcd and its clients' connections, keeps the
     /// StatefulSet from starting another pod, and says why to whoever looks next.
-    pub(crate) fn stopping(&self, image: &str) -> String {
+    pub(crate) fn stopping(&self, image: &str) -> Option<String> {
         let image = image.split('@').next().unwrap_or(image);
         match self {
-            Mixup::Foreign(cluster) => format!("{image}{OF_CLUSTER}{cluster}"),
-            Mixup::Sibling(member) => format!("{image}{OF_MEMBER}{member}"),
+            Mixup::Foreign(cluster) => Some(format!("{image}{OF_CLUSTER}{cluster}")),
+            Mixup::Sibling(member) => Some(format!("{image}{OF_MEMBER}{member}")),
+            Mixup::Unseen => None,
         }
     }
 
@@ -52,6 +55,7 @@ impl fmt::Display for Mixup {
         match self {
             Mixup::Foreign(cluster) => write!(f, "the data of another cluster ({cluster})"),
             Mixup::Sibling(member) => write!(f, "the data of {member}"),
+            Mixup::Unseen => write!(f, "none of its own data"),
         }
     }
 }

@@ -62,10 +62,14 @@ impl<'a> Diagnosis<'a> {
             let pods = Vec::from_iter(live.pods.found().into_iter().flatten());
             causes::shown(&known.name, evidence, &pods, &names.peer_url(known.ordinal))
         });
+        let loss = known.last_words().and_then(crash_log::loss);
+        let is_unseen =
+            names.own_folder.is_some() && loss == Some(Loss::VolumeEmpty) && known.may_have_another_volume();
+        let mixup = live.mixups.get(&known.name).cloned().or_else(|| known.stopped_for());
         Diagnosis {
             evidence,
             is_heard: reading.zip(known.id()).is_some_and(|(reading, id)| links::is_heard(reading, id)),
-            mixup: live.mixups.get(&known.name).cloned().or_else(|| known.stopped_for()),
+            mixup: mixup.or(is_unseen.then_some(Mixup::Unseen)),
             cause,
             doubt: doubt(claim, record, cluster),
             are_claims_read: !matches!(live.claims, Lookup::Failed(_)),
@@ -74,7 +78,7 @@ impl<'a> Diagnosis<'a> {
             volume_without_node: if names.data_in_pods { None } else { volume.map(|it| it.name.as_str()) },
             is_new_pod: names.data_in_pods
                 && pod.zip(record).is_some_and(|(pod, it)| it.claim_uid != pod.uid),
-            loss: known.last_words().and_then(crash_log::loss),
+            loss,
             is_corrupt: reading.zip(known.id()).is_some_and(|(reading, id)| reading.is_corrupt(id)),
             cut: reading.into_iter().flat_map(links::cuts).find(|cut| cut.touches(&known.name)),
         }
@@ -97,9 +101,20 @@ impl Known<'_> {
         self.diagnosis.mixup.as_ref()
     }
 
-    /// The same once a person has stopped the pod for it.
+    /// The same once a person has stopped the pod for it, or if etcd has stopped by itself.
     pub(crate) fn stopped_for(&self) -> Option<Mixup> {
-        Mixup::stopped_by(self.pod?.image.as_deref()?)
+        let by_itself = self.mixup().filter(|mixup| **mixup == Mixup::Unseen).cloned();
+        by_itself.or_else(|| Mixup::stopped_by(self.pod?.image.as_deref()?))
+    }
+
+    /// Whether a recorded member is down on a volume that someone else may have used. Provisioners name a volume
+    /// that they create for a new claim after that claim.
+    fn may_have_another_volume(&self) -> bool {
+        self.claim.zip(self.record).is_some_and(|(claim, record)| {
+            let is_new = claim.uid != record.claim_uid
+                && claim.volume.as_ref().is_some_and(|name| name.ends_with(&claim.uid));
+            !is_new && self.answer().is_none() && self.id().is_none_or(|id| id == record.id)
+        })
     }
 
     pub(crate) fn is_foreign(&self) -> bool {
@@ -124,6 +139,9 @@ impl Known<'_> {
         });
         let data = format!("{}{}", self.mixup()?, volume.unwrap_or_default());
         Some(match self.stopped_for() {
+            Some(Mixup::Unseen) => {
+                format!("finds {data}, which is empty or belongs to another member or cluster")
+            }
             Some(_) if self.pod?.runs() => format!("is being stopped, because it has {data}"),
             Some(_) => format!("was stopped, because it has {data}"),
             None if self.is_foreign() && self.seems_to_serve() => {
@@ -138,7 +156,7 @@ impl Known<'_> {
 impl Known<'_> {
     /// What lets a guard give the data up without asking. A member that may be up has no proof.
     pub(crate) fn proof_of_loss(&self) -> Option<Proof<'_>> {
-        let is_down = self.answer().is_none() && !self.votes_unseen();
+        let is_down = self.answer().is_none() && !self.votes_unseen() && self.mixup().is_none();
         let pod = self.pod.filter(|pod| !pod.terminating && !pod.ready && is_down)?;
         if self.diagnosis.is_new_pod && pod.phase == "Running" {
             Some(Proof::NewPod)

@@ -175,3 +175,19 @@ fn a_second_lost_volume_within_a_day_opens_the_breaker() {
     assert_eq!(reason, "orders-1 has lost its volume twice within a day");
     guard.does(24 * 3600, REMOVE);
 }
+
+#[test]
+fn with_folders_of_their_own_only_a_volume_that_was_created_for_a_new_claim_is_given_up() {
+    let on = |uid: Option<&str>, volume: &str| {
+        let mut guard = wiped(&format!("{LOST_VOLUME}\n[cluster]\ndata_folder = 'ours'"));
+        let claim = &mut guard.world.claims()[1];
+        if let Some(uid) = uid {
+            (claim.uid, claim.cluster_id) = (uid.into(), None);
+        }
+        claim.volume = Some(volume.replace("UID", &claim.uid));
+        guard.decides(0).needed
+    };
+    assert_eq!(on(None, "pvc-UID"), [].into());
+    assert_eq!(on(Some("another"), "local-7"), [].into());
+    assert_eq!(on(Some("another"), "pvc-UID"), [Repair::LostVolume].into());
+}

@@ -85,7 +85,7 @@ fn soak_a_member_with_foreign_data_leaves_the_service_before_it_is_replaced() {
     place.types(&quoted(&status.stdout, "kubectl patch")[0]).expect(0);
     says(
         &place.types(&quoted(&status.stdout, "etcdctl-stack apply")[0]).expect(0),
-        &["saves no snapshot of that data"],
+        &["saves no snapshot of what is on it"],
     );
     place.is_settled(3);
     assert_eq!(has(&place, "key"), "ours");
@@ -107,4 +107,41 @@ fn soak_two_foreign_volumes_do_not_outvote_the_member_that_has_the_data() {
     place.is_settled(3);
     assert_eq!(has(&place, "key"), "ours");
     assert!(files(&place, "two-1").exists());
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_members_with_folders_of_their_own_never_start_on_other_volumes() {
+    if !may_break("swapped and foreign volumes") {
+        return;
+    }
+    let (place, other) = (Place::new("own", "[cluster]\ndata_folder = 'ours'\n"), founded("other", 1));
+    place.apply(&[]);
+    place.put(&["key", "ours"]);
+    let volume =
+        |place: &Place, member| files(place, member).ancestors().nth(2).expect("a volume").to_owned();
+    let (one, two) = (volume(&place, "own-1"), volume(&place, "own-2"));
+    let swap = || {
+        fs::rename(one.join("ours"), two.join("aside")).expect("the tests run as root");
+        fs::rename(two.join("ours"), one.join("ours")).expect("the tests run as root");
+        fs::rename(two.join("aside"), two.join("ours")).expect("the tests run as root");
+    };
+    meanwhile(&place, &["own-1", "own-2"], swap);
+    let status =
+        place.sees(&["own-1 finds none of its own data", "own-2 finds none", "each its own volume back"]);
+    swap();
+    place.types(&quoted(&status.stdout, "kubectl -n")[0]).expect(0);
+    place.sees(&["· healthy"]);
+
+    meanwhile(&place, &["own-1", "own-2"], || {
+        for own in [&one, &two] {
+            fs::rename(own.join("ours"), own.join("gone")).expect("the tests run as root");
+            run(Command::new("cp").arg("-a").arg(volume(&other, "other-0").join("data")).arg(own)).expect(0);
+        }
+    });
+    let status = place.sees(&["own-1 finds none of its own data", "own-2 finds none", "--recover"]);
+    place.types(&quoted(&status.stdout, "etcdctl-stack apply")[0]).expect(0);
+    place.is_settled(3);
+    assert_eq!(has(&place, "key"), "ours");
+    assert!(files(&place, "own-1").join("snap/db").exists());
 }

@@ -1,0 +1,22 @@
+//! `cluster.data_folder`, which keeps members off the volumes of others.
+
+use crate::harness::worlds::{World, stack, stops};
+
+#[test]
+fn it_is_never_added_changed_or_removed_whether_or_not_the_journal_knows_it() {
+    let (ours, other) = ("[cluster]\ndata_folder = 'ours'\n", "[cluster]\ndata_folder = 'other'\n");
+    for (before, after, place) in [
+        ("", ours, "in the same place on every volume"),
+        (ours, other, "below the folder `ours`"),
+        (ours, "", "below the folder `ours`"),
+    ] {
+        for is_recorded in [true, false] {
+            let mut world = World::applied(before);
+            world.journal().place = is_recorded.then(|| world.desired.names.data_place());
+            assert!(world.plan().is_empty());
+            world.desired = stack(after);
+            let reason = format!("`cluster.data_folder` cannot change: the members keep their data {place}");
+            stops(&world, "plan::immutable", &reason);
+        }
+    }
+}
