@@ -401,3 +401,26 @@ fn a_version_survives_a_digest_and_a_wrong_mode_is_named() {
         assert!(text.contains(words), "{text}");
     }
 }
+
+#[test]
+fn what_is_not_the_charts_is_called_what_it_is_and_no_path_reads_it() {
+    let druid = object("Etcd", "store", "spec: {replicas: 3, sharedConfig: {autoCompactionMode: periodic}}");
+    let cases = [
+        ("name: a\ndata-dir: /var/lib/etcd\nmetrics: basic\n", ".", "etcd's own configuration"),
+        (&druid, "spec.sharedConfig", "the resource of an etcd operator"),
+        ("etcd: {replicaCount: 3, tls: {peer: {enabled: true}}}", "etcd", "`tls` is a table"),
+        ("nodes: 3\ndisk: 20Gi\nmetrics: basic\n", ".", "it has no `nodes` or `disk`"),
+    ];
+    for (text, path, cause) in cases {
+        for flags in [String::new(), format!("--values-path {path}")] {
+            let UnusableValues { reason, help, .. } = init(&[text], &flags).unwrap_err();
+            assert!(reason.contains(cause) && !help.contains("`--values-path"), "{text}: {reason}; {help}");
+        }
+    }
+    assert!(
+        from_values(CHARTS[3], "ETCD_NAME=a\n", names())
+            .unwrap_err()
+            .0
+            .contains("the environment of an etcd member")
+    );
+}

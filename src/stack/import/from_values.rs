@@ -12,6 +12,7 @@ mod incubator_etcd;
 mod known;
 mod kubernetes_etcd_cluster;
 mod lists;
+mod not_values;
 mod path;
 mod place;
 mod pods;
@@ -24,7 +25,7 @@ mod tls;
 mod transfer;
 mod typed;
 mod values;
-mod yaml;
+pub(in crate::stack) mod yaml;
 
 use std::borrow::Cow;
 
@@ -149,6 +150,7 @@ pub fn from_values_files(
     choice: &ValuesChoice,
     names: StackNames,
 ) -> Result<FromValues, UnusableValues> {
+    files.iter().find_map(not_values::refusal).map_or(Ok(()), Err)?;
     let source::EtcdValues { values, place, is_obvious, has_parent, mut notes } =
         source::find(chart, files, choice)?;
     let mut transfer = Transfer::new(chart, values);

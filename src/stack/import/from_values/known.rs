@@ -60,10 +60,20 @@ impl<'c> Known<'c> {
         Keys { known, unknown }
     }
 
-    /// Whether a table has keys, and the chart has none of them.
-    pub fn is_foreign(&self, table: &Value) -> bool {
+    /// Whether a table has a value that a stack can take over, or no key that the chart lacks. Otherwise nothing
+    /// shows that it is the chart's, and the result would be the chart's defaults.
+    pub fn has_evidence(&self, table: &Value) -> bool {
         let keys = self.keys(table);
-        keys.known.is_empty() && !keys.unknown.is_empty()
+        let is_dropped = |leaf: &str| {
+            self.chart.no_place.iter().flat_map(|(paths, _)| *paths).any(|path| is_within(leaf, path))
+        };
+        let is_carried = |leaf: String| {
+            self.chart.keys.iter().any(|(path, ..)| is_within(&leaf, path))
+                || !is_dropped(&leaf) && self.paths.iter().any(|path| is_within(&leaf, path))
+        };
+        keys.unknown.is_empty()
+            || self.is_marked(table)
+            || keys.known.iter().flat_map(|name| leaves(name, &table[name])).any(is_carried)
     }
 
     /// Whether the chart has a key of a table, or anything below that key.

@@ -68,7 +68,19 @@ pub fn find(known: &Known, tree: &Value, chart: &str) -> Result<ValuePath, Doubt
     let others = places.iter().map(|path| Some((path.clone(), other_chart(known, tree, path)?)));
     match others.collect::<Option<Vec<_>>>().and_then(|all| all.into_iter().next()) {
         Some((path, why)) => Err(Doubt::Nowhere { why: Why::OtherEtcd(path, why), guesses: Vec::new() }),
-        None => found,
+        None => found.map_err(|mut doubt| {
+            if let Doubt::Nowhere { guesses, .. } = &mut doubt {
+                // An offer is typed without a second look.
+                let fits = |table: &Value| {
+                    known.has_evidence(table)
+                        && (known.has_members(table) || known.keys(table).are_mostly_known())
+                };
+                guesses.retain(|path| {
+                    path.get(tree).is_some_and(fits) && other_chart(known, tree, path).is_none()
+                });
+            }
+            doubt
+        }),
     }
 }
 
@@ -79,6 +91,12 @@ pub fn other_chart(known: &Known, tree: &Value, path: &ValuePath) -> Option<Stri
         let (table, place, chart) = (path.get(tree)?, path.describe(), known.chart.name);
         if let Some(key) = known.other_count(table) {
             return Some(format!("`{key}` sets the number of members {place}, but not in {chart}"));
+        }
+        let is_essential =
+            |name: &&str| ["tls", "storage", "persistence"].contains(name) && table[*name].is_object();
+        let is_etcd = known.is_marked(table) || names_etcd(path.name()) && known.has_members(table);
+        if let Some(name) = known.keys(table).unknown.into_iter().find(is_essential).filter(|_| is_etcd) {
+            return Some(format!("`{name}` is a table {place}, but {chart} has none of its keys"));
         }
         let has_options = |name: &&str| {
             !names_etcd(name) && known.is_marked(&table[*name]) && !known.has_members(&table[*name])

@@ -85,7 +85,7 @@ fn against(known: &Known, release: &Release, why: &Why) -> String {
 }
 
 /// Says how few of the keys at a path the chart has.
-fn hardly_known(known: &Known, release: &Release, path: &ValuePath) -> String {
+pub fn hardly_known(known: &Known, release: &Release, path: &ValuePath) -> String {
     let (chart, place) = (known.chart.name, path.describe());
     let Some(keys) = path.get(&release.values).map(|table| known.keys(table)).filter(|keys| !keys.is_empty())
     else {

@@ -52,9 +52,9 @@ pub fn find(
         let doubt = Doubt::Nowhere { why: Why::OtherEtcd(path, why), guesses: Vec::new() };
         return Err(refusal::of_doubt(&known, release, &doubt, ""));
     }
-    let is_inside = |guess: &ValuePath| guess.parents().any(|parent| parent == path);
-    if known.is_foreign(&table) && guesses(&known, release).iter().any(is_inside) {
-        let reason = format!("{} has none of the keys {}", chart.name, path.describe());
+    if !known.has_evidence(&table) {
+        let reason =
+            format!("nothing would be carried over: {}", refusal::hardly_known(&known, release, &path));
         return Err(UnusableValues::new(reason, name_the_place(&known, release)));
     }
     let resource = release.resource.iter().map(|resource| format!(" of {resource}")).collect::<String>();

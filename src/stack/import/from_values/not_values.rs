@@ -1,0 +1,40 @@
+//! Files that describe an etcd, but are not the values of any chart.
+
+use serde_json::Value;
+
+use super::{UnusableValues, ValuesFile, resources, yaml};
+
+/// Options that every configuration of a member has one of.
+const OPTIONS: [&str; 5] =
+    ["data-dir", "initial-cluster", "listen-client-urls", "listen-peer-urls", "advertise-client-urls"];
+
+/// Says what such a file is.
+pub fn refusal(file: &ValuesFile) -> Option<UnusableValues> {
+    let what = match yaml::parse(&file.text) {
+        Ok(read) => {
+            let documents: Vec<Value> = read.documents.into_iter().flat_map(resources::unpacked).collect();
+            let has_release =
+                |one: &Value| resources::installations(one, &[]).is_ok_and(|all| !all.is_empty());
+            documents.iter().find_map(describe).filter(|_| !documents.iter().any(has_release))?
+        }
+        Err(_) if file.text.lines().any(is_variable) => "the environment of an etcd member",
+        Err(_) => return None,
+    };
+    let help =
+        "write a stack file with `etcdctl-stack init`, and bring the data in as docs/migrating.md describes";
+    Some(UnusableValues {
+        file: Some(file.name.clone()),
+        ..UnusableValues::new(format!("it is {what}, not the values of a chart"), help)
+    })
+}
+
+fn describe(document: &Value) -> Option<&'static str> {
+    if resources::is_object(document) {
+        return document["kind"].as_str()?.starts_with("Etcd").then_some("the resource of an etcd operator");
+    }
+    OPTIONS.iter().any(|option| document.get(option).is_some()).then_some("etcd's own configuration")
+}
+
+fn is_variable(line: &str) -> bool {
+    line.trim_start_matches("export ").split_once('=').is_some_and(|(name, _)| name.starts_with("ETCD_"))
+}
