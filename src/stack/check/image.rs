@@ -24,6 +24,7 @@ pub(super) fn image(version: Option<&str>, section: ImageSection, f: &mut Finder
         pull_secrets: pull_secrets.unwrap_or_default(),
     };
     forms(f, &image);
+    of_bitnami(f, &image);
     agreement(f, named, tagged, &image);
     (version, named.or(tagged).is_some(), image)
 }
@@ -73,6 +74,22 @@ fn forms(f: &mut Finder, image: &Image) {
     text(f, "image.tag", &image.tag, "a valid image tag", syntax::image_tag);
     optional(f, "image.digest", &image.digest, "a valid digest", syntax::image_digest);
     each(f, "image.pull_secrets", &image.pull_secrets, "a valid Secret name", syntax::dns_subdomain);
+}
+
+/// Bitnami's chart has the same two keys, so people bring their values along.
+fn of_bitnami(f: &mut Finder, image: &Image) {
+    let key = match () {
+        () if image.repository.split('/').any(|part| part.starts_with("bitnami")) => "image.repository",
+        () if image.tag.contains("-debian-") => "image.tag",
+        () => return,
+    };
+    f.warning(
+        "stack::bitnami_image",
+        key,
+        format!("`{key}` looks like that of Bitnami's image, in which members cannot start"),
+    )
+    .label("members run /usr/local/bin/etcd, as in the official image")
+    .help("remove `image.repository` and `image.tag`, and set `cluster.version`");
 }
 
 fn agreement(f: &mut Finder, named: Option<Version>, tagged: Option<Version>, image: &Image) {
