@@ -12,6 +12,7 @@ use crate::{
 mod action;
 mod consent;
 pub mod guard;
+pub(crate) mod helm;
 mod history;
 pub mod metrics;
 mod mismatch;

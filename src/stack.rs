@@ -12,6 +12,7 @@ mod draft;
 mod file;
 mod finding;
 mod guard;
+pub(crate) mod helm;
 mod import;
 mod invisible;
 mod kubernetes;

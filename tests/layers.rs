@@ -154,7 +154,7 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
             "stack",
         ],
     ),
-    ("stack_file", &["observe", "plan", "observed", "desired", "stack", "input"]),
+    ("stack_file", &["observe", "plan", "report", "observed", "desired", "stack", "input"]),
     (
         "handle",
         &[

@@ -5,5 +5,6 @@ pub mod disk;
 pub mod folders;
 pub mod plan_file;
 pub mod recording;
+pub mod release;
 pub mod snapshots;
 pub mod stacks;

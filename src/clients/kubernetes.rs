@@ -37,6 +37,7 @@ mod port_forward;
 mod quota;
 mod quoted;
 mod read;
+mod refusal;
 mod release;
 mod remove;
 mod request;

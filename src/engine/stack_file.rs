@@ -9,6 +9,7 @@ use crate::{
     clients::input,
     desired::Names,
     plan::{Against, Fact, Intent, Plan, renamed},
+    report::helm,
     stack::{Checked, Extended, Findings, is_shared, parse_extended},
     value::{
         limit,
@@ -46,6 +47,11 @@ impl StackFile {
         StackFile::of(&path.display().to_string(), &input::peek(path, limit::STACK_FILE)?).ok()
     }
 
+    /// Whether it was read from the output of `helm template`, so that no command can name it as a file.
+    pub(crate) fn is_rendered(&self) -> bool {
+        self.file.starts_with(crate::stack::helm::RENDERED)
+    }
+
     /// What the stack's objects are called.
     pub fn names(&self) -> Names {
         Names::of(&self.checked.stack)
@@ -69,6 +75,7 @@ impl StackFile {
         let Planned { plan, desired, observed } = planned;
         self.locate(plan);
         if plan.is_applicable() && intent.end.is_none() {
+            plan.warnings.extend(helm::warnings(&self.file, &self.text, &self.checked.stack, &observed.live));
             let beside = LazyCell::new(|| self.beside());
             plan.warnings.extend(renamed(desired, &observed.live, |stack| beside.contains(stack)));
         }

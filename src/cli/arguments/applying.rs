@@ -198,9 +198,10 @@ pub struct Destroy {
     /// Do not resume an unfinished run; drop its one-time operations
     #[arg(long)]
     pub abandon: bool,
-    /// What `helm uninstall` runs: do nothing unless this Helm release has applied the stack last
+    /// What `helm uninstall` runs: do nothing unless this Helm release has created the stack, and is gone
     ///
-    /// Needs --namespace. Deletes no PVC. If members keep their data in their pods, it is lost.
+    /// Needs --namespace. Deletes no PVC. Members that keep their data in their pods are only stopped
+    /// with --allow-data-loss.
     #[arg(long, value_name = "RELEASE")]
     pub of_release: Option<String>,
     #[command(flatten)]

@@ -13,7 +13,8 @@ use super::{Against, Depth, End, Intents, intents::operations};
 pub struct Plan {
     /// Stack files, or folders of stack files
     ///
-    /// Defaults to stack.toml or the folder stacks/, whichever exists.
+    /// Defaults to stack.toml or the folder stacks/, whichever exists. `-` plans the stack in the output of
+    /// `helm template`, from standard input.
     #[arg(value_name = "FILE")]
     pub files: Vec<PathBuf>,
     #[command(flatten)]

@@ -33,6 +33,7 @@ use crate::{
     report::{Outcome, unfinished},
 };
 
+mod chart;
 mod resume;
 mod running;
 mod several;
@@ -54,30 +55,21 @@ pub async fn applies(mut arguments: Applies, global: &Global, output: &Output) -
     match arguments.files.as_slice() {
         [file] if !file.is_dir() && !arguments.approved => {
             let file = file.clone();
-            apply(&arguments.of(file), global, output).await
+            match chart::release_in(&file) {
+                Some(release) => Box::pin(chart::apply(release, arguments.of(file), global, output)).await,
+                None => apply(&arguments.of(file), global, output).await,
+            }
         }
         _ => several::several(&arguments, global, output).await,
     }
 }
 
 /// Destroys one stack.
-pub async fn destroy(mut arguments: Destroy, global: &Global, output: &Output) -> Result<Exit, Exit> {
-    let Some(release) = arguments.of_release.clone() else {
-        return apply(&arguments.into(), global, output).await;
-    };
-    let Some(namespace) = &global.namespace else {
-        return Err(output.error("`--of-release` is for a stack that is named", Some("add `-n NAMESPACE`")));
-    };
-    let loaded = applied::find(std::slice::from_ref(&arguments.file), namespace, global, output).await?;
-    let mark = format!("# Applied by the Helm release {release}.");
-    let Some(loaded) = loaded.filter(|loaded| loaded.text.lines().next() == Some(&mark)) else {
-        output.say(&format!("Release {release} has not applied such a stack, so nothing was destroyed."));
-        return Ok(Exit::Success);
-    };
-    if loaded.names().data_in_pods {
-        arguments.allowed.allow_data_loss = vec!["all".to_owned()];
+pub async fn destroy(arguments: Destroy, global: &Global, output: &Output) -> Result<Exit, Exit> {
+    match arguments.of_release.clone() {
+        Some(release) => chart::uninstall(&release, arguments, global, output).await,
+        None => apply(&arguments.into(), global, output).await,
     }
-    apply_loaded(loaded, None, &arguments.into(), global, output).await
 }
 
 /// Carries out the plan of one stack.

@@ -11,11 +11,12 @@ use crate::{
             applied,
             folders::{self, Found, Kind},
             plan_file::Out,
-            stacks,
+            release, stacks,
         },
         fleet::{self, Entry, contexts::Look},
         terminal::{commands::Commands, consent, output::Output},
     },
+    engine::stack_file::StackFile,
     output::render,
     plan::Plan,
     report::{Allowances, Unfinished},
@@ -30,17 +31,22 @@ pub use several::plan_together;
 
 /// Makes a plan for each file.
 pub async fn plan(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
+    let mut intents = arguments.end.of(&arguments.intents);
+    let alone = |loaded: StackFile| {
+        let found = Found::named(Path::new(&loaded.file));
+        (vec![found.path.clone()], vec![found.clone()], Some(Entry { found, loaded: Ok(loaded) }))
+    };
     let (named, files, applied) = match &global.namespace {
+        None if arguments.files == [Path::new("-")] => alone(
+            Box::pin(release::rendered(&mut intents, arguments.against.against.is_some(), global, output))
+                .await?,
+        ),
         Some(_) if arguments.out.is_some() => {
             let help =
                 "save the stack file with `history --print-file`, and plan that; or use `apply --expect`";
             return Err(output.error("a saved plan needs a stack file", Some(help)));
         }
-        Some(namespace) => {
-            let loaded = applied::one(&arguments.files, namespace, global, output).await?;
-            let found = Found::named(Path::new(&loaded.file));
-            (vec![found.path.clone()], vec![found.clone()], Some(Entry { found, loaded: Ok(loaded) }))
-        }
+        Some(namespace) => alone(applied::one(&arguments.files, namespace, global, output).await?),
         None => {
             let named = stacks::named(arguments.files.clone(), output)?;
             let kind = if arguments.changed_since.is_some() { Kind::Remaining } else { Kind::Stacks };
@@ -60,7 +66,6 @@ pub async fn plan(arguments: &Arguments, global: &Global, output: &Output) -> Re
         };
         return super::drift::drift(entries, only.is_none(), arguments, global, output).await;
     }
-    let intents = arguments.end.of(&arguments.intents);
     let out = if only.is_some() { Out::File } else { Out::Folder };
     let asked = Asked {
         against: arguments.against.against.as_deref(),

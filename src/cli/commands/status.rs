@@ -66,12 +66,18 @@ pub async fn status(arguments: &Arguments, global: &Global, output: &Output) -> 
                 output,
             )
             .await?;
+            if let Some(namespace) = namespace {
+                applied::say_refusals(namespace, None, global, output).await;
+            }
             // Advice names each stack in its own namespace.
             let global = Global { namespace: Some(String::new()), ..global.clone() };
             return several(&entries, arguments, &global, output).await;
         }
         (Some(namespace), names) => {
-            let loaded = applied::one(names, namespace, global, output).await?;
+            let loaded = applied::one(names, namespace, global, output).await;
+            let name = names.first().and_then(|name| name.to_str());
+            applied::say_refusals(namespace, name, global, output).await;
+            let loaded = loaded?;
             output.is_about(Commands::of(&loaded, global));
             return status_of_one(loaded, arguments, global, output).await;
         }

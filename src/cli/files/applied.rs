@@ -83,6 +83,17 @@ pub async fn find(
     }))
 }
 
+/// Says why a Job of the Helm chart has failed, for one stack or all. Such a stack may not exist.
+pub async fn say_refusals(namespace: &str, stack: Option<&str>, global: &Global, output: &Output) {
+    let (true, Ok(cluster)) = (is_name(namespace) && stack.is_none_or(is_name), global.cluster().await)
+    else {
+        return;
+    };
+    for reason in cluster.reader().refusals(namespace, stack).await {
+        output.say(&output.progress.wrap(&output.progress.mind("warning: "), 2, &reason));
+    }
+}
+
 /// Reads the cluster that the options name.
 pub async fn reader(global: &Global, output: &Output) -> Result<Reader, Exit> {
     Ok(global.cluster().await.map_err(|error| output.cluster_error(&error))?.reader())
@@ -102,10 +113,13 @@ pub async fn listed(
 }
 
 /// A name goes into the path of a request.
+fn is_name(name: &str) -> bool {
+    !name.is_empty() && name.chars().all(|it| it.is_ascii_lowercase() || it.is_ascii_digit() || it == '-')
+}
+
 fn as_name(typed: &Path, output: &Output) -> Result<String, Exit> {
     let name = typed.display().to_string();
-    if !name.is_empty() && name.chars().all(|it| it.is_ascii_lowercase() || it.is_ascii_digit() || it == '-')
-    {
+    if is_name(&name) {
         return Ok(name);
     }
     let help = "`--namespace` names a running stack, as in `-n etcd-orders orders`. A file sets `stack.namespace` instead";

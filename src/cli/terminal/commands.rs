@@ -116,9 +116,10 @@ impl Commands {
 
 /// The stack as it was named: by its file, or by its namespace and its name.
 pub fn typed_stack(loaded: &StackFile, global: &Global) -> String {
-    match global.namespace {
-        Some(_) => loaded.names().as_arguments(),
-        None => quoted(&loaded.file),
+    if global.namespace.is_some() || loaded.is_rendered() {
+        loaded.names().as_arguments()
+    } else {
+        quoted(&loaded.file)
     }
 }
 

@@ -30,7 +30,7 @@ pub fn check_named_deletions(
 }
 
 /// What is wrong with an allowance, and what to do.
-fn explain_unneeded(
+pub fn explain_unneeded(
     allowances: &Allowances,
     plan: &Plan,
     names: &Names,

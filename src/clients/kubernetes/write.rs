@@ -319,7 +319,7 @@ impl Writer {
         Ok(secret::object(key, answer.body, &body))
     }
 
-    async fn find(&self, key: &ObjectKey) -> Result<Option<Value>, Error> {
+    pub(super) async fn find(&self, key: &ObjectKey) -> Result<Option<Value>, Error> {
         match self.http.get(&path::object(key)).await {
             Ok(answer) => Ok(Some(answer.body)),
             Err(Error::NotFound(_)) => Ok(None),

@@ -32,7 +32,8 @@ use crate::{
         render::{self, About, Detail, Hint, Style, View},
     },
     plan::{Intent, Plan, Remedy},
-    report::{Allowances, Unfinished, unfinished},
+    report::{Allowances, Unfinished, helm, unfinished},
+    stack::helm::Release,
 };
 
 /// What was typed apart from the files.
@@ -173,6 +174,14 @@ impl<'a> Asked<'a> {
         };
         intent.pin(&planned.plan.intended);
         planned.plan.warnings.extend(notes);
+        if loaded.is_rendered() && !self.allowances.missing(&planned.plan).is_empty() {
+            let allow = helm::to_allow(&loaded.checked.stack, &planned.plan, &planned.observed.live);
+            let values = Release::of(&loaded.text).and_then(|release| Some(release.settings?.values));
+            planned
+                .plan
+                .warnings
+                .extend(allow.zip(values).map(|(allow, values)| helm::how_to_allow(&allow, &values)));
+        }
         snapshots::announce(&mut planned.plan, &loaded.checked.stack, None);
         let commands = Commands::of(loaded, self.global);
         commands.in_planned(&mut planned, now);
@@ -237,7 +246,7 @@ impl<'a> Asked<'a> {
             Some(saved) => Hint::Saved { target: saved },
             None => Hint::File { whole_digest, target: &target, asked: &asked },
         };
-        let hint = self.hints.then_some(hint);
+        let hint = (self.hints && !made.loaded.is_rendered()).then_some(hint);
         let (about, detail) = (self.about(made), Detail::asked(self.global.verbose));
         let remedy = made.remedy.as_ref().map(|one| render::remedy(one, &target, style));
         render::plan(&made.whole(), View { about, detail, made_namespace: false, hint }, style)

@@ -11,7 +11,7 @@ use crate::{
         render::{flags::asked, plan::command, style::quoted},
     },
     plan::{Against, Confidence, Plan},
-    report::needed,
+    report::{helm::is_of_release, needed},
 };
 
 /// Characters of a commit.
@@ -70,7 +70,7 @@ fn sure(plan: &Plan) -> String {
 /// reliably.
 fn to_apply(file: &str, made: &Made) -> Option<String> {
     let Made { plan, intent, .. } = made;
-    let digest = plan.digest.as_ref().filter(|_| !plan.is_empty())?;
+    let digest = plan.digest.as_ref().filter(|_| !plan.is_empty() && !is_of_release(file))?;
     let needs = needed(plan).flags();
     let by_hand =
         if needs.is_empty() { "" } else { "An approval is not enough: this plan needs `--allow` flags. " };

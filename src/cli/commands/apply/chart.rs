@@ -1,0 +1,156 @@
+//! What the Jobs of the Helm chart run: an `apply` whose failure outlives the Job, and a `destroy` that first
+//! makes sure that it is meant.
+
+use std::path::Path;
+
+use super::apply_loaded;
+use crate::{
+    cli::{
+        arguments::{Apply, Destroy, Global},
+        exit::Exit,
+        files::{
+            applied, release,
+            stacks::{self, Reported},
+        },
+        terminal::{consent, output::Output},
+    },
+    clients::input,
+    engine::{handle::Handle, observe::Planned, stack_file::StackFile},
+    output::render::when,
+    plan::Intent,
+    report::{helm, unfinished, unread},
+    stack::helm::{IN_JOBS, Release},
+    value::{
+        limit,
+        object::{Kind, ObjectKey},
+    },
+    world::observed::Lookup,
+};
+
+/// The release, if this process is one of its Jobs.
+pub fn release_in(file: &Path) -> Option<Release> {
+    let text = (file == Path::new(IN_JOBS)).then(|| input::peek(file, limit::STACK_FILE))??;
+    Release::of(&text).filter(|release| release.settings.is_some())
+}
+
+/// Applies the file of a release, and records why that has failed.
+pub async fn apply(
+    rendered: Release,
+    mut arguments: Apply,
+    global: &Global,
+    output: &Output,
+) -> Result<Exit, Exit> {
+    let cluster = global.cluster().await.map_err(|error| output.cluster_error(&error))?;
+    let (release, last) =
+        release::completed(rendered, &cluster).await.map_err(|reason| output.error(&reason, None))?;
+    let settings = release.settings.clone().unwrap_or_default();
+    settings.granted.iter().for_each(|granted| release::allow(&mut arguments.intents, granted));
+    let (exit, reason) = match stacks::checked(IN_JOBS, &release.text(), &mut Reported::default(), output) {
+        Err(findings) => {
+            let errors = findings.iter().filter(|one| one["severity"] == "error");
+            let words =
+                errors.flat_map(|one| [&one["summary"], &one["detail"]]).filter_map(|text| text.as_str());
+            (Exit::Error, Some(Vec::from_iter(words).join("; ")))
+        }
+        Ok(loaded) => match Box::pin(apply_loaded(loaded.clone(), None, &arguments, global, output))
+            .await
+            .unwrap_or_else(|exit| exit)
+        {
+            Exit::Success => (Exit::Success, None),
+            exit @ (Exit::Signal(_) | Exit::Locked | Exit::Mismatch) => return Ok(exit),
+            exit => (exit, Some(why(&loaded, &arguments, &settings.values, &cluster).await)),
+        },
+    };
+    let Some((namespace, stack)) = release.stack() else { return Ok(exit) };
+    let (writer, hash) = (cluster.writer(), release.hash());
+    let written = match reason {
+        Some(reason) => {
+            let reason = format!(
+                "Helm release {} could not apply its values to {stack} at {}: {reason}",
+                release.name,
+                when(cluster.now())
+            );
+            output.say(&format!("\n{reason}"));
+            writer.record_refusal(&namespace, &stack, &hash, &reason).await
+        }
+        None => {
+            // A rollback after a refusal applies what is there already, before anyone has read the reason.
+            let is_news = last.as_deref().and_then(Release::of).is_none_or(|last| last.hash() != hash);
+            writer.forget_refusal(&namespace, &stack, |refused| is_news || refused == hash).await
+        }
+    };
+    if let Err(error) = written {
+        output.warning(&format!("`status` will not know how this Job has ended: {error}"), "keep this log");
+    }
+    Ok(exit)
+}
+
+/// What keeps a file from being applied now.
+async fn why(loaded: &StackFile, arguments: &Apply, values: &str, cluster: &Handle) -> String {
+    let Planned { plan, observed, desired } = match cluster.plan(loaded, &Intent::default()).await {
+        Ok(planned) => planned,
+        Err(error) => return error.to_string(),
+    };
+    let (given, live) = (arguments.intents.allowances(), &observed.live);
+    let mut all = unread(&plan);
+    all.extend(plan.blocked.iter().flat_map(|one| [Some(one.reason.clone()), one.help.clone()]).flatten());
+    if let Some((what, _)) = consent::explain_unneeded(
+        &given,
+        &plan,
+        &desired.names,
+        unfinished(&plan, live, cluster.now()).as_ref(),
+    ) {
+        all.push(format!("{what}: withdraw it with `--set-json '{values}tool.allow.data_loss=[],{values}tool.allow.delete=[]'`"));
+    }
+    if plan.is_applicable() && !given.missing(&plan).is_empty() {
+        all.extend(
+            helm::to_allow(&loaded.checked.stack, &plan, live)
+                .map(|allow| helm::how_to_allow(&allow, values)),
+        );
+    }
+    if all.is_empty() {
+        all.push(format!("its Job has failed, although the plan is not blocked. Upgrade again, or see `etcdctl-stack history {IN_JOBS}`"));
+    }
+    all.join("; ").replace(IN_JOBS, &desired.names.as_arguments())
+}
+
+/// Destroys a stack, if the release that has created it is really gone.
+pub async fn uninstall(
+    name: &str,
+    arguments: Destroy,
+    global: &Global,
+    output: &Output,
+) -> Result<Exit, Exit> {
+    let Some(namespace) = &global.namespace else {
+        return Err(output.error("`--of-release` is for a stack that is named", Some("add `-n NAMESPACE`")));
+    };
+    let spare = |why: &str| {
+        output.say(&format!("Release {name} {why}, so nothing was destroyed."));
+        Ok(Exit::Success)
+    };
+    let loaded = applied::find(std::slice::from_ref(&arguments.file), namespace, global, output).await?;
+    let release =
+        loaded.as_ref().and_then(|loaded| Release::of(&loaded.text)).filter(|release| release.name == name);
+    let Some((loaded, release)) = loaded.zip(release) else { return spare("has not applied such a stack") };
+    if release.has_found {
+        return spare("did not create this stack");
+    }
+    if loaded.names().data_in_pods && arguments.allowed.allow_data_loss.is_empty() {
+        return spare("has members without volumes, and `tool.uninstall_deletes_data` is not set");
+    }
+    // Argo CD also runs the hook when it deletes an application and keeps its objects.
+    let account =
+        ObjectKey::new(Kind::ServiceAccount, namespace, &format!("{}-chart", loaded.checked.stack.name));
+    match applied::reader(global, output).await?.object(&account).await {
+        Lookup::Failed(reason) => Err(output.error(
+            &format!("cannot tell whether release {name} is gone: {reason}"),
+            Some("nothing was destroyed"),
+        )),
+        Lookup::Found(found) if found.body.pointer("/metadata/deletionTimestamp").is_none() => {
+            spare("still has its objects")
+        }
+        Lookup::Found(_) | Lookup::Absent => {
+            apply_loaded(loaded, None, &arguments.into(), global, output).await
+        }
+    }
+}

@@ -1,0 +1,105 @@
+//! The stack file of a Helm release, as its Jobs and `plan -` complete it from the cluster.
+
+use std::io;
+
+use super::stacks::{self, Reported};
+use crate::{
+    cli::{
+        arguments::{Global, Intents},
+        exit::Exit,
+        terminal::output::Output,
+    },
+    clients::{input, kubernetes::Reader},
+    desired::Names,
+    engine::{handle::Handle, stack_file::StackFile},
+    plan::Intent,
+    report::helm,
+    stack::helm::{Allow, RENDERED, Release},
+    value::limit,
+    world::observed::Lookup,
+};
+
+/// The stack in the output of `helm template`, which is on standard input. Adds what its values allow to `intents`.
+pub async fn rendered(
+    intents: &mut Intents,
+    is_offline: bool,
+    global: &Global,
+    output: &Output,
+) -> Result<StackFile, Exit> {
+    let text = input::all(io::stdin(), limit::HELM_RELEASE).and_then(input::decode);
+    let text = text.map_err(|error| output.error(&format!("cannot read standard input: {error}"), None))?;
+    let all: Vec<Release> = Release::all_in(&text).iter().filter_map(|file| Release::of(file)).collect();
+    let name = |release: &Release| {
+        release.stack().map(|(namespace, name)| format!("{namespace}/{name}")).unwrap_or_default()
+    };
+    let release = match all.as_slice() {
+        [only] => only.clone(),
+        [] => {
+            let help =
+                "pipe the output of `helm template RELEASE CHART --namespace NAMESPACE` into this command";
+            return Err(output.error("standard input has no Job of this tool's Helm chart", Some(help)));
+        }
+        several => {
+            let what = format!(
+                "the release has several stacks: {}",
+                Vec::from_iter(several.iter().map(name)).join(", ")
+            );
+            let help =
+                "plan one at a time: add `--show-only charts/ALIAS/templates/apply.yaml` to `helm template`";
+            return Err(output.error(&what, Some(help)));
+        }
+    };
+    let file = format!("{RENDERED}{}", name(&release));
+    let release = if is_offline {
+        release.after(None, false)
+    } else {
+        let cluster = global.cluster().await.map_err(|error| output.cluster_error(&error))?;
+        completed(release, &cluster).await.map_err(|reason| output.error(&reason, None))?.0
+    };
+    if let Some(settings) = &release.settings {
+        settings.granted.iter().chain([&settings.allow]).for_each(|allowed| allow(intents, allowed));
+    }
+    stacks::checked(&file, &release.text(), &mut Reported::default(), output).map_err(|_| Exit::Error)
+}
+
+/// The release as it is to be applied now, and the text that was applied last.
+pub async fn completed(release: Release, cluster: &Handle) -> Result<(Release, Option<String>), String> {
+    let Some((namespace, name)) = release.stack() else { return Ok((release, None)) };
+    let (last, is_running) = before(&cluster.reader(), &Names::by_default(&name, &namespace)).await?;
+    let mut release = release.after(last.as_deref(), is_running);
+    let loaded = StackFile::of(RENDERED, &release.text());
+    if let (Some(settings), Ok(loaded)) =
+        (release.settings.as_mut().filter(|it| !it.allow.once.is_empty()), loaded)
+    {
+        let planned = cluster.plan(&loaded, &Intent::default()).await.map_err(|error| error.to_string())?;
+        settings.granted =
+            helm::granted(&settings.allow.once, &loaded.checked.stack, &planned.plan, &planned.observed.live);
+    }
+    Ok((release, last))
+}
+
+/// The last file of a stack, and whether it runs. The release's other Job may be creating it right now, and
+/// writes the journal before the StatefulSet, so they are read in the other order.
+async fn before(reader: &Reader, names: &Names) -> Result<(Option<String>, bool), String> {
+    let set = reader.object(&names.stateful_set()).await;
+    let journal = reader.journal(names).await.map_err(|error| error.to_string())?;
+    if let (Lookup::Failed(reason), _) | (_, Lookup::Failed(reason)) = (&set, &journal) {
+        return Err(reason.clone());
+    }
+    let run = journal.found().and_then(|(journal, _)| journal.run.as_ref());
+    Ok((
+        run.map(|run| run.stack.clone()),
+        !set.is_absent() || run.is_some_and(|run| run.intended.end.is_none()),
+    ))
+}
+
+/// Adds allowances as if they were typed.
+pub fn allow(intents: &mut Intents, allow: &Allow) {
+    let allowed = &mut intents.allowed;
+    allowed.deletion.allow_data_loss.extend(allow.data_loss.iter().cloned());
+    allowed
+        .deletion
+        .allow_delete
+        .extend(allow.delete.iter().filter_map(|object| object.parse::<crate::value::object::Named>().ok()));
+    allowed.allow_downtime |= allow.downtime;
+}

@@ -1,0 +1,82 @@
+//! Why a Job of the Helm chart has failed. A rollback deletes the Job with its log, and a stack that was refused
+//! may have neither a journal nor a lock, so this is a ConfigMap of its own.
+
+use std::collections::BTreeMap;
+
+use http::Method;
+use serde_json::{Value, json};
+
+use super::{Error, Reader, Writer, content::Content, path};
+use crate::{
+    desired::protected,
+    value::{
+        object::{Kind, ObjectKey},
+        shell,
+    },
+};
+
+/// Its value is the name of the stack.
+const LABEL: &str = "etcdctl-stack/refused";
+
+impl Reader {
+    /// The refusals in a namespace, or that of one stack. They only add to a status, so errors count as none.
+    pub(crate) async fn refusals(&self, namespace: &str, stack: Option<&str>) -> Vec<String> {
+        let reason = |body: Value| {
+            body["metadata"]["labels"].get(LABEL)?;
+            body["data"]["reason"].as_str().map(shell::plain)
+        };
+        match stack {
+            Some(stack) => {
+                Vec::from_iter(self.get(&key(namespace, stack)).await.ok().flatten().and_then(reason))
+            }
+            None => {
+                let path =
+                    format!("{}?labelSelector={LABEL}", path::collection(Kind::ConfigMap, Some(namespace)));
+                self.http.pages(&path, Content::None, reason).await.unwrap_or_default()
+            }
+        }
+    }
+}
+
+impl Writer {
+    /// Records why the file with this hash was not applied.
+    pub(crate) async fn record_refusal(
+        &self,
+        namespace: &str,
+        stack: &str,
+        hash: &str,
+        reason: &str,
+    ) -> Result<(), Error> {
+        let key = key(namespace, stack);
+        let body = json!({
+            "apiVersion": "v1",
+            "kind": "ConfigMap",
+            "metadata": { "name": key.name, "labels": { LABEL: stack }, "annotations": protected(BTreeMap::new()) },
+            "data": { "file": hash, "reason": reason },
+        });
+        self.http.send(Method::PATCH, &path::patch(&key), Content::Apply(&body)).await.map(drop)
+    }
+
+    /// Deletes the refusal, if `is_over` says so of the hash of its file.
+    pub(crate) async fn forget_refusal(
+        &self,
+        namespace: &str,
+        stack: &str,
+        is_over: impl Fn(&str) -> bool,
+    ) -> Result<(), Error> {
+        let key = key(namespace, stack);
+        let body = self
+            .find(&key)
+            .await?
+            .filter(|body| body["metadata"]["labels"][LABEL] == stack)
+            .unwrap_or_default();
+        match body["metadata"]["uid"].as_str().zip(body["data"]["file"].as_str()) {
+            Some((uid, hash)) if is_over(hash) => self.delete(&key, uid).await,
+            _ => Ok(()),
+        }
+    }
+}
+
+fn key(namespace: &str, stack: &str) -> ObjectKey {
+    ObjectKey::new(Kind::ConfigMap, namespace, &format!("{stack}-refusal"))
+}

@@ -1,0 +1,83 @@
+//! What a plan means for the Helm release whose stack it is about.
+
+use serde_json::json;
+
+use crate::{
+    plan::{Plan, needed},
+    stack::{
+        Stack,
+        helm::{Allow, IN_JOBS, RENDERED, Release},
+        parse_stored,
+    },
+    value::{canonical::sha256, object::Named},
+    world::observed::Live,
+};
+
+/// Whether a plan with this file name is carried out by `helm upgrade`.
+pub fn is_of_release(file: &str) -> bool {
+    file == IN_JOBS || file.starts_with(RENDERED)
+}
+
+/// The release whose file was applied last, unless the stack has ended since.
+pub fn last_release(live: &Live) -> Option<Release> {
+    Release::of(&live.journal.found()?.run.as_ref().filter(|run| run.intended.end.is_none())?.stack)
+}
+
+/// The allowances that a plan needs, and in `once` the word that gives them. It covers the values and the UIDs
+/// of all that the plan deletes or stops, so no other change has the same word, and neither has this one a second time.
+pub fn to_allow(stack: &Stack, plan: &Plan, live: &Live) -> Option<Allow> {
+    let needs = needed(plan);
+    let (data_loss, downtime) = (needs.claims(), !needs.downtime.is_empty());
+    let kinds = [
+        ("data-loss-", !data_loss.is_empty()),
+        ("delete-", !needs.delete.is_empty()),
+        ("downtime-", downtime),
+    ];
+    let kinds: String = kinds.into_iter().filter(|(_, is_needed)| *is_needed).map(|(kind, _)| kind).collect();
+    let claims = live.claims.found().into_iter().flatten().filter(|claim| data_loss.contains(&claim.name));
+    let pods = live.pods.found().into_iter().flatten().filter(|pod| needs.downtime.contains(&pod.name));
+    let objects = live.objects.iter().filter(|(key, _)| needs.delete.contains(&Named::from(*key)));
+    let mut uids: Vec<&str> = objects.filter_map(|(_, object)| object.found()?.uid()).collect();
+    uids.extend(claims.map(|claim| claim.uid.as_str()).chain(pods.map(|pod| pod.uid.as_str())));
+    uids.sort_unstable();
+    let once = format!("{kinds}{}", &sha256(&json!([stack, plan.needs(), uids]))[..12]);
+    let delete = needs.delete.iter().map(ToString::to_string).collect();
+    (!kinds.is_empty()).then_some(Allow { data_loss, delete, downtime, once })
+}
+
+/// What `tool.allow.once` allows now: this plan, or the rest of the run that began with it.
+pub fn granted(once: &str, stack: &Stack, plan: &Plan, live: &Live) -> Option<Allow> {
+    let resumed = || {
+        let run = live.journal.found()?.unfinished().filter(|run| is_same(stack, &run.stack))?;
+        Release::of(&run.stack)?.settings?.granted
+    };
+    to_allow(stack, plan, live).into_iter().chain(resumed()).find(|allow| allow.once == once)
+}
+
+/// Says what an upgrade would cost, and how to allow that.
+pub fn how_to_allow(Allow { data_loss, delete, downtime, once }: &Allow, values: &str) -> String {
+    let costs = [
+        (!data_loss.is_empty()).then(|| format!("deletes or risks the data of {}", data_loss.join(", "))),
+        (!delete.is_empty()).then(|| format!("deletes {}", delete.join(", "))),
+        downtime.then(|| "makes the cluster unavailable".to_owned()),
+    ];
+    let costs = Vec::from_iter(costs.into_iter().flatten()).join(", and ");
+    format!(
+        "the plan {costs}. To allow this one change, upgrade with the same values and `--set {values}tool.allow.once={once}`"
+    )
+}
+
+/// The warnings for the plan of the file with this name and text.
+pub fn warnings(file: &str, text: &str, stack: &Stack, live: &Live) -> Vec<String> {
+    if is_of_release(file) {
+        return Release::of(text).iter().flat_map(Release::warnings).collect();
+    }
+    let changed = last_release(live).filter(|release| !is_same(stack, &release.text()));
+    Vec::from_iter(changed.map(|release| {
+        format!("Helm release {} manages this stack, and its next upgrade will undo what this file changes: put the change into its values", release.name)
+    }))
+}
+
+fn is_same(stack: &Stack, file: &str) -> bool {
+    parse_stored("applied", file).is_ok_and(|applied| json!(applied.stack) == json!(stack))
+}

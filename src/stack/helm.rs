@@ -1,0 +1,209 @@
+//! What the Helm chart writes above a stack file. These are comments, so that an older tool in the chart's Jobs
+//! still applies the file, and the journal keeps them with it.
+//!
+//! ```text
+//! # Applied by the Helm release shop.
+//! # {"values":"etcd.","allow":{"once":"data-loss-7f3a91c2d04e"},"defaults":{"storage.class":"fast"}}
+//! ```
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+/// Where the chart's Jobs have their file.
+pub const IN_JOBS: &str = "/values/stack.toml";
+/// How the name of a file begins that was read from the output of `helm template`.
+pub const RENDERED: &str = "helm:";
+
+const CREATED: &str = "# Applied by the Helm release ";
+/// The uninstall hook of an earlier chart does not know this line, and so leaves such a stack alone too.
+const FOUND: &str = "# Taken over by the Helm release ";
+
+/// The stack file of a release.
+#[derive(Clone, Debug)]
+pub struct Release {
+    pub name: String,
+    /// Whether the stack was running before the release came.
+    pub has_found: bool,
+    /// `None` with the first chart.
+    pub settings: Option<Settings>,
+    body: String,
+}
+
+/// The values that are not keys of the stack file.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Settings {
+    /// What comes before the chart's values in `--set`, such as `etcd.`.
+    pub values: String,
+    pub allow: Allow,
+    /// What `allow.once` has allowed, so that an interrupted run can resume.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub granted: Option<Allow>,
+    /// What `global` says about keys that the values leave out; null if it says nothing.
+    defaults: BTreeMap<String, Value>,
+}
+
+/// `tool.allow`.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Allow {
+    pub data_loss: Vec<String>,
+    pub delete: Vec<String>,
+    pub downtime: bool,
+    pub once: String,
+}
+
+impl Release {
+    /// `None` if the chart has not written this file.
+    pub fn of(text: &str) -> Option<Self> {
+        let (first, rest) = text.split_once('\n')?;
+        let name = first.strip_prefix(CREATED).or(first.strip_prefix(FOUND))?.strip_suffix('.')?;
+        let second = rest
+            .split_once('\n')
+            .and_then(|(line, body)| Some((serde_json::from_str(line.strip_prefix("# ")?).ok()?, body)));
+        let (settings, body) = second.unzip();
+        Some(Release {
+            name: name.to_owned(),
+            has_found: first.starts_with(FOUND),
+            settings,
+            body: body.unwrap_or(rest).to_owned(),
+        })
+    }
+
+    pub fn text(&self) -> String {
+        let settings = self.settings.as_ref().map(|settings| format!("# {}\n", json!(settings)));
+        let mark = if self.has_found { FOUND } else { CREATED };
+        format!("{mark}{}.\n{}{}", self.name, settings.unwrap_or_default(), self.body)
+    }
+
+    /// The file to apply after the `last` one, if the stack has had any. Only a new stack follows `global`.
+    pub fn after(mut self, last: Option<&str>, is_running: bool) -> Self {
+        let before = last.and_then(Release::of);
+        self.has_found |= is_running && before.as_ref().is_none_or(|it| it.has_found || it.name != self.name);
+        let was_left_out =
+            |key: &str| before.iter().flat_map(Release::defaults).any(|(other, _)| other == key);
+        for (key, global) in self.defaults() {
+            let value = match last {
+                None if !is_running => global,
+                Some(last) if !global.is_null() || was_left_out(&key) => value_of(last, &key),
+                _ => Value::Null,
+            };
+            if let Some((table, name)) = key.split_once('.').filter(|_| !value.is_null()) {
+                let (head, body) = (format!("\n[{table}]\n"), format!("\n{}\n", self.body.trim()));
+                let (above, below) = body.split_once(&head).unwrap_or((&body, ""));
+                self.body = format!("{above}{head}  {name} = {value}\n{below}");
+            }
+        }
+        self
+    }
+
+    /// Tells one set of values from another, whatever they allow.
+    pub fn hash(&self) -> String {
+        crate::value::canonical::sha256(&toml::from_str(&self.body).unwrap_or_default())
+    }
+
+    fn defaults(&self) -> BTreeMap<String, Value> {
+        self.settings.as_ref().map(|settings| settings.defaults.clone()).unwrap_or_default()
+    }
+
+    /// What whoever runs the release should know about its values.
+    pub fn warnings(&self) -> Vec<String> {
+        let Some(Settings { values, allow, defaults, .. }) = &self.settings else { return Vec::new() };
+        let standing = [
+            ("data_loss", "[]", !allow.data_loss.is_empty()),
+            ("delete", "[]", !allow.delete.is_empty()),
+            ("downtime", "false", allow.downtime),
+        ];
+        let standing = standing.into_iter().filter(|(.., stands)| *stands).map(|(key, off, _)| {
+            let key = format!("{values}tool.allow.{key}");
+            format!("`{key}` of Helm release {} also approves later upgrades: withdraw it with `--set-json '{key}={off}'`", self.name)
+        });
+        let ignored = defaults
+            .iter()
+            .filter(|(key, global)| !global.is_null() && value_of(&self.body, key) != **global);
+        let ignored = ignored.map(|(key, global)| {
+            format!("the stack keeps its `{key}`, because `global` only applies to new stacks: change it with `--set-json '{values}{key}={global}'`")
+        });
+        standing.chain(ignored).collect()
+    }
+
+    /// The stack files in the output of `helm template`, each once.
+    pub fn all_in(manifests: &str) -> Vec<String> {
+        // The documents of other charts need not be valid.
+        let jobs = manifests.split("\n---").filter(|document| document.contains("etcdctl-stack/file"));
+        let file = |document: &str| {
+            let job = super::import::from_values::yaml::table(document).ok()?;
+            job["spec"]["template"]["metadata"]["annotations"]["etcdctl-stack/file"]
+                .as_str()
+                .map(str::to_owned)
+        };
+        let mut all: Vec<String> = jobs.filter_map(file).collect();
+        all.sort();
+        all.dedup();
+        all
+    }
+
+    /// The stack as `NAMESPACE` and `NAME`, even if the file has mistakes.
+    pub fn stack(&self) -> Option<(String, String)> {
+        let text = |key| {
+            value_of(&self.body, key)
+                .as_str()
+                .filter(|name| super::syntax::dns_label(name, 63).is_ok())
+                .map(str::to_owned)
+        };
+        text("stack.namespace").zip(text("stack.name"))
+    }
+}
+
+fn value_of(file: &str, key: &str) -> Value {
+    let tree: Value = toml::from_str(file).unwrap_or_default();
+    key.split('.').fold(&tree, |table, name| &table[name]).clone()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn rendered(class: Value, body: &str) -> Release {
+        Release::of(&format!(
+            "{CREATED}shop.\n# {}\n{body}",
+            json!({ "defaults": { "storage.class": class } })
+        ))
+        .unwrap()
+    }
+
+    #[test]
+    fn only_a_new_stack_follows_global_values_and_then_keeps_them() {
+        let class =
+            |release: &Release| (value_of(&release.text(), "storage.class"), release.warnings().len());
+        for body in ["[stack]\n", "[storage]\n  size = '1Gi'\n[stack]\n", "[storage]"] {
+            let new = rendered(json!("fast"), body).after(None, false);
+            assert_eq!(class(&new), (json!("fast"), 0));
+            assert_eq!(
+                class(&rendered(json!("slow"), body).after(Some(&new.text()), true)),
+                (json!("fast"), 1)
+            );
+            assert_eq!(
+                class(&rendered(Value::Null, body).after(Some(&new.text()), true)),
+                (json!("fast"), 0)
+            );
+            assert_eq!(class(&rendered(json!("fast"), body).after(Some(body), true)), (Value::Null, 1));
+            assert_eq!(class(&rendered(json!("fast"), body).after(None, true)), (Value::Null, 1));
+            assert_eq!(
+                class(&rendered(Value::Null, body).after(Some("storage.class = 'set'"), true)),
+                (Value::Null, 0)
+            );
+        }
+    }
+
+    #[test]
+    fn a_stack_that_was_found_never_becomes_one_that_the_release_has_created() {
+        let after = |last: &str, is_running| rendered(Value::Null, "").after(Some(last), is_running);
+        assert!(!after("# Applied by the Helm release shop.\n", true).has_found);
+        assert!(after("# Applied by the Helm release other.\n", true).has_found);
+        assert!(after(&after("[stack]", true).text(), true).has_found);
+        assert!(!after("[stack]", false).has_found);
+    }
+}
