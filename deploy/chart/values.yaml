@@ -13,13 +13,17 @@
 tool:
   # An image with etcdctl-stack in it. Also the default of `guard.image` and `backup.image`.
   image: ""
-  # What this upgrade may do. Without these, a plan that needs one fails the upgrade.
+  # A plan that deletes data or makes the cluster unavailable fails the upgrade, unless it is allowed here.
   allow:
-    # The PVCs whose data may be deleted.
+    # The word from the refusal or from `plan -`. It allows that one change, and may stay in the values.
+    once: ""
+    # These three stand until they are withdrawn: the PVCs whose data may be deleted, the objects that may be
+    # deleted as KIND/NAME, and downtime.
     data_loss: []
-    # The objects that may be deleted, as KIND/NAME.
     delete: []
     downtime: false
+  # Whether `helm uninstall` also stops members without volumes, which deletes their data.
+  uninstall_deletes_data: false
   # The PVC for the snapshots that plans save, unless `backup.bucket` is set. Neither key can change later.
   snapshots:
     # Defaults to 8Gi, and to `none` if the members have no volumes.
@@ -29,5 +33,5 @@ tool:
   resources:
     requests: { cpu: 50m, memory: 64Mi }
     limits: { memory: 512Mi }
-  # The group that can write to that PVC. On OpenShift, set it to null.
+  # The group that can write to that PVC. Not used with `pod.platform_ids`.
   fs_group: 65532

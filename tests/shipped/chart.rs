@@ -14,6 +14,18 @@ fn remove(table: &mut Value, key: &str) {
     table.as_object_mut().and_then(|table| table.remove(key)).expect(key);
 }
 
+/// A parent removes a value by setting it to null.
+fn allow_nulls(schema: &mut Value) {
+    for list in ["properties", "definitions"] {
+        for (_, inner) in schema.get_mut(list).and_then(Value::as_object_mut).into_iter().flatten() {
+            if inner["type"].is_string() {
+                inner["type"] = json!([inner["type"], "null"]);
+            }
+            allow_nulls(inner);
+        }
+    }
+}
+
 #[test]
 fn the_schema_of_the_values_is_that_of_stack_files() {
     let mut schema: Value = serde_json::from_str(&read("stack.schema.json")).unwrap();
@@ -28,13 +40,33 @@ fn the_schema_of_the_values_is_that_of_stack_files() {
         (json!({ "type": "string" }), json!({ "type": "array", "items": { "type": "string" } }));
     schema["properties"]["tool"] = table(json!({
         "image": text,
-        "allow": table(json!({ "data_loss": texts, "delete": texts, "downtime": { "type": "boolean" } })),
+        "allow": table(json!({ "once": text, "data_loss": texts, "delete": texts, "downtime": { "type": "boolean" } })),
         "snapshots": table(json!({ "size": text, "class": text })),
+        "uninstall_deletes_data": { "type": "boolean" },
         "resources": { "type": "object" },
         "fs_group": { "type": ["integer", "null"] },
     }));
     schema["properties"]["enabled"] = json!({ "type": "boolean" });
     schema["properties"]["global"] = json!({ "type": "object" });
+    // The templates turn these into strings.
+    for (section, key) in
+        [("Resources", "requests"), ("Resources", "limits"), ("Etcd", "extra_args"), ("Etcd", "extra_env")]
+    {
+        let place = format!("/definitions/{section}Section/properties/{key}/additionalProperties/type");
+        *schema.pointer_mut(&place).unwrap() = json!(["string", "number", "null"]);
+    }
+    allow_nulls(&mut schema);
+    // The templates refuse these, with a better message.
+    for theirs in documents("deploy/chart/bitnami.yaml")[0].as_object().unwrap().keys() {
+        let (table, key) = match theirs.split_once('.') {
+            Some((table, key)) => {
+                (format!("/definitions/{}{}Section", table[..1].to_uppercase(), &table[1..]), key)
+            }
+            None => (String::new(), theirs.as_str()),
+        };
+        let keys = schema.pointer_mut(&format!("{table}/properties")).unwrap().as_object_mut().unwrap();
+        assert_eq!(keys.insert(key.to_owned(), json!({})), None, "{theirs}");
+    }
     let (path, wanted) = ("deploy/chart/values.schema.json", format!("{schema:#}\n"));
     if std::env::var_os("UPDATE").is_some() {
         std::fs::write(format!("{}/{path}", env!("CARGO_MANIFEST_DIR")), &wanted).unwrap();

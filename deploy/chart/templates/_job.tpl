@@ -3,7 +3,6 @@ A Job that runs the tool. Takes `chart` (the top-level context), `name`, `accoun
 events that it is a hook of, if any; and `applies` if it gets the stack file and the place for snapshots.
 */}}
 {{- define "etcdctl-stack.job" -}}
-{{- $values := .chart.Values.AsMap -}}
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -14,8 +13,10 @@ metadata:
   annotations:
     helm.sh/hook: {{ . }}
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
-    # Helm's own error only says that the Job has failed.
+    {{- /* Flux's controller crashes on this annotation. Only Helm's own program knows the commit that it was built from. */}}
+    {{- if and $.chart.Capabilities.HelmVersion.GitCommit (not ($.chart.Capabilities.APIVersions.Has "helm.toolkit.fluxcd.io/v2")) }}
     helm.sh/hook-output-log-policy: hook-failed
+    {{- end }}
   {{- end }}
 spec:
   {{- if .hook }}
@@ -33,72 +34,12 @@ spec:
         onExitCodes: { operator: In, values: [1, 3] }
   template:
     metadata:
-      labels:
-        {{- include "etcdctl-stack.labels" .chart | nindent 8 }}
-        # A sidecar would keep the Job from ending.
-        sidecar.istio.io/inject: "false"
-        kuma.io/sidecar-injection: disabled
+      labels: {{- include "etcdctl-stack.pod-labels" .chart | nindent 8 }}
       annotations:
         linkerd.io/inject: disabled
         {{- if .applies }}
         # Not a ConfigMap, so that each Job has the file of its own revision.
         etcdctl-stack/file: {{ include "etcdctl-stack.file" .chart | quote }}
         {{- end }}
-    spec:
-      serviceAccountName: {{ .account }}
-      restartPolicy: Never
-      enableServiceLinks: false
-      # After SIGTERM, the current step is finished first.
-      terminationGracePeriodSeconds: 120
-      {{- with dig "image" "pull_secrets" list $values }}
-      imagePullSecrets:
-        {{- range . }}
-        - name: {{ . | quote }}
-        {{- end }}
-      {{- end }}
-      {{- with dig "placement" "tolerations" list $values }}
-      tolerations: {{ toJson . }}
-      {{- end }}
-      securityContext:
-        runAsNonRoot: true
-        seccompProfile: { type: RuntimeDefault }
-        {{- with $values.tool.fs_group }}
-        fsGroup: {{ int64 . }}
-        {{- end }}
-      containers:
-        - name: etcdctl-stack
-          image: {{ include "etcdctl-stack.image" .chart | quote }}
-          args: {{ toJson .arguments }}
-          resources: {{ toJson $values.tool.resources }}
-          terminationMessagePolicy: FallbackToLogsOnError
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: { drop: [ALL] }
-          {{- if .applies }}
-          {{- with dig "backup" "secret" "" $values }}
-          envFrom:
-            - secretRef: { name: {{ quote . }} }
-          {{- end }}
-          {{- if not $values.backup }}
-          env:
-            - { name: ESTACK_SNAPSHOT_DIR, value: /snapshots }
-          {{- end }}
-          volumeMounts:
-            - { name: stack, mountPath: /values }
-            {{- if not $values.backup }}
-            - { name: snapshots, mountPath: /snapshots }
-            {{- end }}
-      volumes:
-        - name: stack
-          downwardAPI:
-            items:
-              - { path: stack.toml, fieldRef: { fieldPath: "metadata.annotations['etcdctl-stack/file']" } }
-        - name: snapshots
-          {{- with include "etcdctl-stack.snapshots" .chart }}
-          persistentVolumeClaim: { claimName: {{ . }} }
-          {{- else }}
-          emptyDir: {}
-          {{- end }}
-          {{- end }}
+    spec: {{- include "etcdctl-stack.pod" . | nindent 6 }}
 {{- end -}}

@@ -21,14 +21,32 @@
 {{- $_ := merge (get $file .) (dict "image" (include "etcdctl-stack.image" $)) -}}
 {{- end -}}
 {{- end -}}
-{{- /* `destroy --of-release` looks for this line. */ -}}
-# Applied by the Helm release {{ .Release.Name }}.
+{{- /* The tool reads these two lines: see src/stack/helm.rs. */ -}}
+# {{ if include "etcdctl-stack.found" . }}Taken over{{ else }}Applied{{ end }} by the Helm release {{ .Release.Name }}.
+# {{ dict "values" (include "etcdctl-stack.prefix" .) "allow" (.Values.tool.allow | default dict) "defaults" (include "etcdctl-stack.defaults" . | fromJson) | toJson }}
 {{ toToml $file -}}
+{{- end -}}
+
+{{/* Not empty if this is a first install, and the stack is running already. */}}
+{{- define "etcdctl-stack.found" -}}
+{{- if and .Release.IsInstall (lookup "apps/v1" "StatefulSet" .Release.Namespace (include "etcdctl-stack.name" .)) }}yes{{ end -}}
+{{- end -}}
+
+{{/* Not empty if the members have no volumes. */}}
+{{- define "etcdctl-stack.in-pods" -}}
+{{- if has (dig "storage" "kind" "" .Values.AsMap) (list "memory" "node") }}yes{{ end -}}
+{{- end -}}
+
+{{/* Not empty if an uninstall leaves the stack running, as far as the chart can tell. The hook checks more. */}}
+{{- define "etcdctl-stack.stays" -}}
+{{- if include "etcdctl-stack.found" . }}it was there before this release
+{{- else if and (include "etcdctl-stack.in-pods" .) (not .Values.tool.uninstall_deletes_data) }}its members have no volumes, and tool.uninstall_deletes_data is not set
+{{- end -}}
 {{- end -}}
 
 {{/* The name of the claim for snapshots; empty if there is none. */}}
 {{- define "etcdctl-stack.snapshots" -}}
-{{- $inPods := has (dig "storage" "kind" "" .Values.AsMap) (list "memory" "node") -}}
+{{- $inPods := include "etcdctl-stack.in-pods" . -}}
 {{- $size := .Values.tool.snapshots.size -}}
 {{- if and (not .Values.backup) (ne $size "none") (or $size (not $inPods)) -}}
 {{- include "etcdctl-stack.name" . }}-snapshots
@@ -36,7 +54,6 @@
 {{- end -}}
 
 {{- define "etcdctl-stack.labels" -}}
-app.kubernetes.io/name: etcdctl-stack
-app.kubernetes.io/instance: {{ .Release.Name | quote }}
-app.kubernetes.io/managed-by: {{ .Release.Service }}
+{{- $ours := dict "app.kubernetes.io/name" "etcdctl-stack" "app.kubernetes.io/instance" .Release.Name "app.kubernetes.io/managed-by" .Release.Service -}}
+{{- merge $ours (dig "stack" "labels" dict .Values.AsMap) | toYaml -}}
 {{- end -}}

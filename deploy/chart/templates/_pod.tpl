@@ -1,0 +1,71 @@
+{{/* The labels of a pod that runs the tool. Policies may require those of the members, but no Service may select it. */}}
+{{- define "etcdctl-stack.pod-labels" -}}
+{{- /* A sidecar would keep the pod from ending. */ -}}
+{{- $all := dict "sidecar.istio.io/inject" "false" "kuma.io/sidecar-injection" "disabled" -}}
+{{- $all = merge $all (include "etcdctl-stack.labels" . | fromYaml) (dig "pod" "labels" dict .Values.AsMap) -}}
+{{- range $key, $value := dig "inherited" "labels" dict .Values.AsMap }}{{ if eq (get $all $key) $value }}{{ $_ := unset $all $key }}{{ end }}{{ end -}}
+{{- toYaml $all -}}
+{{- end -}}
+
+{{/* The spec of such a pod. Takes what a Job does. */}}
+{{- define "etcdctl-stack.pod" -}}
+{{- $values := .chart.Values.AsMap -}}
+serviceAccountName: {{ .account }}
+restartPolicy: Never
+enableServiceLinks: false
+# After SIGTERM, the current step is finished first.
+terminationGracePeriodSeconds: 120
+{{- with dig "image" "pull_secrets" (get (include "etcdctl-stack.defaults" .chart | fromJson) "image.pull_secrets") $values }}
+imagePullSecrets:
+  {{- range . }}
+  - name: {{ . | quote }}
+  {{- end }}
+{{- end }}
+{{- range $key, $field := dict "tolerations" "tolerations" "node_selector" "nodeSelector" "priority_class" "priorityClassName" }}
+{{- with dig "placement" $key "" $values }}
+{{ $field }}: {{ toJson . }}
+{{- end }}
+{{- end }}
+securityContext:
+  runAsNonRoot: true
+  seccompProfile: { type: RuntimeDefault }
+  {{- with and (not (dig "pod" "platform_ids" false $values)) $values.tool.fs_group }}
+  fsGroup: {{ int64 . }}
+  {{- end }}
+containers:
+  - name: etcdctl-stack
+    image: {{ include "etcdctl-stack.image" .chart | quote }}
+    args: {{ toJson .arguments }}
+    resources: {{ toJson $values.tool.resources }}
+    terminationMessagePolicy: FallbackToLogsOnError
+    securityContext:
+      allowPrivilegeEscalation: false
+      readOnlyRootFilesystem: true
+      capabilities: { drop: [ALL] }
+    {{- if .applies }}
+    {{- with dig "backup" "secret" "" $values }}
+    envFrom:
+      - secretRef: { name: {{ quote . }} }
+    {{- end }}
+    {{- if not $values.backup }}
+    env:
+      - { name: ESTACK_SNAPSHOT_DIR, value: /snapshots }
+    {{- end }}
+    volumeMounts:
+      - { name: stack, mountPath: /values }
+      {{- if not $values.backup }}
+      - { name: snapshots, mountPath: /snapshots }
+      {{- end }}
+volumes:
+  - name: stack
+    downwardAPI:
+      items:
+        - { path: stack.toml, fieldRef: { fieldPath: "metadata.annotations['etcdctl-stack/file']" } }
+  - name: snapshots
+    {{- with include "etcdctl-stack.snapshots" .chart }}
+    persistentVolumeClaim: { claimName: {{ . }} }
+    {{- else }}
+    emptyDir: {}
+    {{- end }}
+    {{- end }}
+{{- end -}}
