@@ -9,11 +9,13 @@ use std::{
 use serde_json::{Value, json};
 
 use crate::harness::{
-    argo_cd::ArgoCd,
     kubernetes::{Ended, Place, kubectl, run, says, wait_until},
     load::Load,
     typing::{after, quoted},
 };
+
+mod git_ops;
+mod safety;
 
 const CHART: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/deploy/chart");
 const IMAGE: &str = concat!("etcdctl-stack:", env!("CARGO_PKG_VERSION"));
@@ -59,7 +61,19 @@ fn place(release: &str) -> Place {
 
 impl Place {
     fn helm(&self, rest: &str) -> Ended {
-        self.types(&format!("helm --namespace {} {rest}", self.namespace))
+        let program =
+            self.variables.iter().find(|(name, _)| *name == "HELM").map_or("helm", |(_, path)| path);
+        self.types(&format!("{program} --namespace {} {rest}", self.namespace))
+    }
+
+    /// The value with which `status` says to allow the change that was refused, as `KEY=WORD`.
+    fn asks_for(&self) -> Option<String> {
+        let said = self.by_name("status", "").stderr;
+        said.split([' ', '\n', '`']).find(|word| word.contains("tool.allow.once=")).map(str::to_owned)
+    }
+
+    fn is_stopped(&self) -> bool {
+        self.uid("statefulset", &self.name).is_empty()
     }
 
     /// The tool, with the stack's name in the place of its file.
@@ -110,7 +124,7 @@ fn a_release_is_installed_named_in_commands_and_uninstalled_with_its_data_kept()
             &["Using the stack file of the last run"],
         );
     }
-    place.helm("test one").expect(0);
+    says(&place.helm("test one --logs").expect(0), &["POD LOGS: one-etcd-test"]);
     says(&place.types("etcdctl-stack status -A"), &[&format!("{}/one-etcd", place.namespace)]);
     let unnamed = place.types(&format!("etcdctl-stack plan -n {} --restart", place.namespace)).expect(3);
     says(&unnamed, &[&format!("apply -n {} one-etcd --restart", place.namespace)]);
@@ -153,10 +167,8 @@ fn soak_a_parent_chart_is_scaled_upgraded_rolled_back_and_installed_again() {
     load.during("scaling to five", || upgrade(five).expect(0));
 
     let (pods, journal) = (place.uid("pod", "shop-etcd-4"), place.get("configmap", "shop-etcd-journal"));
-    says(
-        &upgrade("etcd.cluster.members=3").expect(1),
-        &["--allow-data-loss data-shop-etcd-4,data-shop-etcd-3"],
-    );
+    upgrade("etcd.cluster.members=3").expect(1);
+    says(&place.by_name("status", ""), &["data-shop-etcd-4, data-shop-etcd-3"]);
     assert_eq!(
         (pods, journal),
         (place.uid("pod", "shop-etcd-4"), place.get("configmap", "shop-etcd-journal"))
@@ -231,30 +243,6 @@ fn soak_a_parent_moves_from_the_subchart_of_bitnami_to_ours_while_clients_write(
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_argo_cd_syncs_the_chart() {
-    let place = place("sync");
-    let commit = |members: usize| {
-        let folder =
-            place.parent("", json!({ "cluster": { "members": members }, "storage": { "size": "1Gi" } }));
-        let git = "git init -q && git add -A && git -c user.name=test -c user.email=test@example.com commit -qm values";
-        run(Command::new("sh").args(["-c", git]).current_dir(&folder)).expect(0);
-        PathBuf::from(folder)
-    };
-    let is_applied = |members: usize| {
-        let status = place.by_name("status", "--json");
-        status.code == 0 && status.json()["healthy"] == true && status.json()["voters_up"] == members
-    };
-    let argo = ArgoCd::syncing(&place, "sync", &commit(1), "label");
-    wait_until("one member serves", 180, || is_applied(1));
-    place.by_name("connect", "-- etcdctl put kept value").expect(0);
-    commit(3);
-    wait_until("three members serve", 300, || is_applied(3));
-    argo.prunes_only_a_decoy_of("sync", &place, &["jobs"]);
-    says(&place.by_name("connect", "-- etcdctl get kept"), &["value"]);
-}
-
-#[test]
-#[ignore = "needs a real Kubernetes: make soak"]
 fn soak_a_member_is_replaced_with_the_text_of_an_event() {
     let place = place("paged");
     place
@@ -283,6 +271,10 @@ fn soak_an_uninstall_stops_only_what_its_release_has_applied() {
     let in_memory = format!("{CHART} --set tool.image={IMAGE},storage.kind=memory,storage.size=256Mi");
     place.helm(&format!("install mine {in_memory} --atomic")).expect(1);
     place.helm(&format!("install other {in_memory}")).expect(0);
+    let hook =
+        format!("etcdctl-stack destroy -n {} other-etcd --of-release other --auto-approve", place.namespace);
+    says(&place.types(&hook).expect(0), &["without volumes"]);
+    place.helm(&format!("upgrade other {in_memory},tool.uninstall_deletes_data=true")).expect(0);
     place.helm("uninstall other").expect(0);
     assert_eq!(place.names_of("statefulset"), ["statefulset.apps/mine-etcd"]);
     place.by_name("probe", "").expect(0);

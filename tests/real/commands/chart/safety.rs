@@ -1,0 +1,157 @@
+//! What Helm's events must not do to etcd, with Helm 3 and Helm 4 and while clients write.
+
+use std::{fs, process::Command};
+
+use serde_json::json;
+
+use super::{CHART, IMAGE, place};
+use crate::harness::{
+    kubernetes::{Place, run, says},
+    load::Load,
+    typing::quoted,
+};
+
+/// The namespace of the release `shop`, and the flag with which this Helm undoes a failure.
+fn under(major: u8) -> (Place, &'static str) {
+    let mut place = place("shop");
+    if major == 4 {
+        place.variables.push(("HELM", std::env::var("CLUSTER_HELM_4").expect("tests/cluster/enter sets it")));
+    }
+    (place, if major == 4 { "--rollback-on-failure" } else { "--atomic" })
+}
+
+/// A hook of the parent that fails after ours has succeeded.
+const FAILS: &str = "
+apiVersion: v1
+kind: Pod
+metadata: { name: fails, annotations: { helm.sh/hook: post-install, helm.sh/hook-weight: '9' } }
+spec: { restartPolicy: Never, containers: [{ name: it, image: 'registry.k8s.io/etcd:v3.6.16', command: [etcd, --wrong] }] }
+";
+
+fn a_stack_that_was_there_or_has_no_volumes_outlives_the_release(major: u8) {
+    let (place, undoing) = under(major);
+    place.write("[cluster]\nmembers = 1\n[storage]\nsize = '1Gi'\n");
+    place.apply(&[]);
+    let (load, pod) = (Load::start(&place), place.uid("pod", "shop-etcd-0"));
+    let values = json!({ "cluster": { "members": 1 }, "storage": { "size": "1Gi" } });
+    place.helm(&format!("install shop {} {undoing}", place.parent(FAILS, values.clone()))).expect(1);
+    says(&place.by_name("history", "--print-file"), &["Taken over by the Helm release shop"]);
+    let chart = place.parent("", values);
+    for command in
+        [format!("install shop {chart}"), format!("upgrade shop {chart}"), "uninstall shop".to_owned()]
+    {
+        place.helm(&command).expect(0);
+    }
+    assert_eq!(place.uid("pod", "shop-etcd-0"), pod);
+    load.finish("a failed install over a running stack");
+
+    let in_memory =
+        format!("install cache {CHART} --set tool.image={IMAGE},storage.kind=memory,storage.size=256Mi");
+    says(&place.helm(&in_memory).expect(0), &["will leave etcd running"]);
+    place.helm("uninstall cache").expect(0);
+    place.types(&format!("etcdctl-stack probe -n {} cache-etcd", place.namespace)).expect(0);
+}
+
+fn an_allowance_approves_one_change(major: u8) {
+    let (place, undoing) = under(major);
+    let chart = place.parent(
+        "",
+        json!({ "storage": { "size": "1Gi", "on_scale_down": "delete" }, "placement": { "nodes": "off" } }),
+    );
+    let upgrade = |rest: &str| place.helm(&format!("upgrade shop {chart} --reuse-values {rest}"));
+    let (two, claim) = ("--set etcd.cluster.members=2", || place.uid("pvc", "data-shop-etcd-2"));
+    place.helm(&format!("install shop {chart} --wait")).expect(0);
+    place.gets_the_applied_file();
+    let mut load = Load::start(&place);
+
+    upgrade(&format!("{two} {undoing}")).expect(1);
+    let once = place.asks_for().expect("a reason that outlives the rollback");
+    let rendered = place.file.with_file_name("rendered.yaml");
+    fs::write(&rendered, place.helm(&format!("template shop {chart} {two}")).expect(0).stdout)
+        .expect("a writable folder");
+    let plan = run(Command::new(&place.program)
+        .args(["plan", "-"])
+        .stdin(fs::File::open(rendered).expect("a file")));
+    says(&plan.expect(3), &["remove shop-etcd-2", &once]);
+    upgrade(&format!("{two},{once}")).expect(0);
+    assert_eq!((claim(), place.asks_for()), (String::new(), None));
+
+    place.helm("rollback shop 1").expect(0);
+    let second = claim();
+    place.helm("rollback shop 4").expect(1);
+    upgrade(&format!("{two},{once}")).expect(1);
+    assert_ne!(place.asks_for().expect("another refusal"), once);
+
+    let notes = upgrade("--set 'etcd.cluster.members=3,etcd.tool.allow.data_loss={all}'").expect(0);
+    let withdraw = quoted(&place.by_name("status", "").stdout, "--set-json").remove(0);
+    says(&notes, &["also approves later upgrades"]);
+    upgrade(&withdraw).expect(0);
+    upgrade(two).expect(1);
+    assert!(!second.is_empty() && claim() == second);
+    place.helm("test shop --logs").expect(0);
+    load.stop();
+    assert_eq!(load.verify(), [""; 0]);
+    println!("Helm {major}: none of {} acknowledged writes is missing", load.acknowledged());
+}
+
+fn a_release_of_the_first_chart_upgrades_without_a_restart(major: u8) {
+    let (place, _) = under(major);
+    let folder = place.file.with_file_name("");
+    let unpack = format!("git archive f8bd728 deploy/chart | tar -xC {}", folder.display());
+    run(Command::new("sh").args(["-c", &unpack]).current_dir(env!("CARGO_MANIFEST_DIR"))).expect(0);
+    let values = format!(
+        "tool.image={IMAGE},cluster.members=1,storage.size=1Gi,global.storageClass=grows,global.imageRegistry=mirror.invalid"
+    );
+    place.helm(&format!("install shop {}deploy/chart --set {values}", folder.display())).expect(0);
+    place.gets_the_applied_file();
+    let (load, pod) = (Load::start(&place), place.uid("pod", "shop-etcd-0"));
+    place.helm(&format!("upgrade shop {CHART} --reuse-values")).expect(0);
+    assert_eq!(place.uid("pod", "shop-etcd-0"), pod);
+    says(&place.by_name("status", ""), &["keeps its `storage.class`", "keeps its `image.repository`"]);
+    load.finish("an upgrade of the chart");
+    place.write("[storage]\nsize = '1Gi'\n");
+    says(&place.tool("plan", &[]), &["its next upgrade will undo"]);
+    place.helm("uninstall shop").expect(0);
+    assert!(place.is_stopped());
+
+    place.helm(&format!("install new {CHART} --set {values},global.imageRegistry=registry.k8s.io")).expect(0);
+    for claim in ["data-new-etcd-0", "new-etcd-snapshots"] {
+        assert_eq!(place.get("pvc", claim)["spec"]["storageClassName"], "grows");
+    }
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_with_helm_3_a_stack_that_was_there_or_has_no_volumes_outlives_the_release() {
+    a_stack_that_was_there_or_has_no_volumes_outlives_the_release(3);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_with_helm_4_a_stack_that_was_there_or_has_no_volumes_outlives_the_release() {
+    a_stack_that_was_there_or_has_no_volumes_outlives_the_release(4);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_with_helm_3_an_allowance_approves_one_change() {
+    an_allowance_approves_one_change(3);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_with_helm_4_an_allowance_approves_one_change() {
+    an_allowance_approves_one_change(4);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_with_helm_3_a_release_of_the_first_chart_upgrades_without_a_restart() {
+    a_release_of_the_first_chart_upgrades_without_a_restart(3);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_with_helm_4_a_release_of_the_first_chart_upgrades_without_a_restart() {
+    a_release_of_the_first_chart_upgrades_without_a_restart(4);
+}
