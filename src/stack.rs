@@ -22,6 +22,7 @@ mod memory;
 mod merged;
 mod model;
 mod places;
+pub(crate) mod production;
 mod raising;
 mod schema;
 mod shared;

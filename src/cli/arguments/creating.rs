@@ -17,6 +17,9 @@ pub struct Init {
     /// The namespace; defaults to etcd-NAME
     #[arg(long, short, value_name = "NAMESPACE")]
     pub namespace: Option<String>,
+    /// Write a file with a pinned version, backups, alerts, a guard and a network policy
+    #[arg(long, conflicts_with_all = ["from", "chart"])]
+    pub production: bool,
     /// What to describe: the StatefulSet of a running cluster, as NAMESPACE/NAME
     ///
     /// With --chart, it is a file with the values of that chart; `-` reads standard input. The file

@@ -82,6 +82,9 @@ pub struct Check {
     pub files: Vec<PathBuf>,
     #[command(flatten)]
     pub depth: Depth,
+    /// Also list what a file lacks for production, and exit with 2 if it lacks anything
+    #[arg(long)]
+    pub production: bool,
     /// Print the findings as JSON
     #[arg(long)]
     pub json: bool,

@@ -15,7 +15,10 @@ use crate::{
     },
     engine::stack_file::{extended, is_shared_file},
     output::render,
-    stack::{self, Stack},
+    stack::{
+        self, Stack,
+        production::{self, Gap},
+    },
 };
 
 /// Reports every mistake of every file.
@@ -40,8 +43,23 @@ pub fn check(arguments: &Check, output: &Output) -> Result<Exit, Exit> {
                 merged.extend(
                     arguments.print.then(|| format!("# {}\n{}", name.escape_debug(), read.annotated())),
                 );
+                let gaps =
+                    if arguments.production { production::gaps(&read.checked.stack) } else { Vec::new() };
+                let mut verdict = if gaps.is_empty() { "ok" } else { "not ready for production" }.to_owned();
+                for Gap { key, risk, remedy } in gaps {
+                    exit = exit.worse(Exit::Changes);
+                    let what = format!("`{key}`: {risk}");
+                    verdict += &format!(
+                        "\n{}\n{}",
+                        style.wrap(&style.mind("! "), 2, &what),
+                        style.wrap("  help: ", 8, remedy)
+                    );
+                    let mut finding = stacks::unplaced("stack::not_for_production", &name, what, remedy);
+                    (finding["severity"], finding["key"]) = (json!("warning"), json!(key));
+                    all.push(finding);
+                }
                 good.push((name.clone(), read.checked.stack));
-                (read.checked.warnings, "ok".to_owned())
+                (read.checked.warnings, verdict)
             }
             Err(_) if is_shared_file(&file.path) => {
                 all.push(stacks::not_a_stack(&name, output));

@@ -115,9 +115,10 @@ fn why(findings: &[Finding], name: &str, namespace_given: bool) -> String {
 
 /// A stack file with the requested names, or what is wrong with them.
 fn starter(arguments: &Init) -> Result<String, String> {
-    let Init { file, name, namespace, from: _, chart: _, values_path: _, values_of: _ } = arguments;
+    let Init { file, name, namespace, production, from: _, chart: _, values_path: _, values_of: _ } =
+        arguments;
     let name = name.clone().unwrap_or_else(|| default_name(file));
-    let mut text = stack::starter(&name);
+    let mut text = if *production { stack::production::starter(&name) } else { stack::starter(&name) };
     if let Some(namespace) = namespace {
         text = text.replace(&format!("\"etcd-{name}\""), &format!("{namespace:?}"));
     }

@@ -12,7 +12,7 @@ use crate::{
 
 /// Creates a stack file with the values of a chart.
 pub fn init(arguments: &Init, chart: &str, output: &Output) -> Result<Exit, Exit> {
-    let Init { file, name, namespace, from, chart: _, values_path, values_of } = arguments;
+    let Init { file, name, namespace, from, chart: _, production: _, values_path, values_of } = arguments;
     let chart = CHARTS.into_iter().find(|known| known.name == chart).expect("one of the possible values");
     if from.iter().filter(|from| *from == "-").count() > 1 {
         return Err(output.error("standard input can only be read once", Some("remove one `--from -`")));

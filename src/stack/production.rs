@@ -1,0 +1,148 @@
+//! What a stack needs before anyone relies on it: the checklist of `check --production`.
+
+use super::{Budget, ClientTls, Spread, Stack, StorageKind};
+
+/// Something that a stack lacks.
+pub struct Gap {
+    pub key: &'static str,
+    /// What can happen without it.
+    pub risk: String,
+    /// What to set, and what that costs.
+    pub remedy: &'static str,
+}
+
+/// Everything that it lacks, the worst first.
+pub fn gaps(stack: &Stack) -> Vec<Gap> {
+    let (request, limit) = (stack.resources.requests.get("memory"), stack.resources.limits.get("memory"));
+    let memory = match request.zip(limit) {
+        Some((request, limit)) if limit.bytes() / 2 <= request.bytes() => String::new(),
+        Some((request, limit)) => format!(
+            "members may use {limit} of memory but request {request}, so a full node evicts them first"
+        ),
+        None => "members have no memory limit, so one can take its node down".to_owned(),
+    };
+    let text = serde_json::json!(stack).to_string();
+    let table = [
+        (text.contains(PLACEHOLDER), "stack", "the file still has placeholders", "replace each `change-me`"),
+        (
+            stack.backup.as_ref().is_none_or(|backup| backup.schedule.is_none()),
+            "backup.schedule",
+            "nothing brings the data back once the volumes are lost",
+            "set it with `backup.bucket` and `backup.image`; costs a bucket, and a pod for each backup",
+        ),
+        (
+            stack.members < 3,
+            "cluster.members",
+            "every restart is an outage",
+            "set it to 3; costs a node and a volume for each",
+        ),
+        (
+            stack.storage.kind != StorageKind::Volume,
+            "storage.kind",
+            "the data is lost if most pods go at once",
+            "use volumes; needs a new stack",
+        ),
+        (
+            stack.tls.clients != ClientTls::Mutual || stack.tls.accept_plain,
+            "tls.client.mode",
+            "clients need no certificate",
+            "use `mutual` without `accept_plain`; costs a rolling restart, and a certificate for each client",
+        ),
+        (
+            !stack.monitoring.rules,
+            "monitoring.rules",
+            "nobody is told of a lost quorum, a failing backup or an expiring certificate",
+            "set it and `monitoring.pod_monitor` to true; needs the Prometheus operator",
+        ),
+        (
+            stack.guard.as_ref().is_none_or(|guard| guard.allowed().next().is_none()),
+            "guard.repairs",
+            "certificates expire and a full database stays full until a person runs `apply`",
+            "set it with `guard.image`; costs one small pod, which can read the CAs",
+        ),
+        (
+            !memory.is_empty(),
+            "resources.requests.memory",
+            &memory,
+            "request at least half the limit, or lower `etcd.quota`, which the limit follows; costs that memory on each node, and a rolling restart",
+        ),
+        (
+            !stack.version_pinned,
+            "cluster.version",
+            "a stack that is created again gets the default of the tool at hand",
+            "set it to the version that `status` shows; costs nothing",
+        ),
+        (
+            stack.network.as_ref().is_none_or(|network| network.clients.is_none()),
+            "network.allow_clients",
+            "every pod in the cluster can reach the members",
+            "set it with `network.policy`; cuts off the clients that it does not list",
+        ),
+        (
+            stack.budget != Budget::Quorum,
+            "disruption.budget",
+            "a drain can take the quorum",
+            "remove it; drains then wait for members",
+        ),
+        (
+            stack.placement.nodes != Spread::Required && stack.placement.affinity.is_none(),
+            "placement.nodes",
+            "one node can take the quorum",
+            "remove it; costs a node for each member, and a rolling restart",
+        ),
+    ];
+    table
+        .into_iter()
+        .filter(|row| row.0)
+        .map(|(_, key, risk, remedy)| Gap { key, risk: risk.to_owned(), remedy })
+        .collect()
+}
+
+const PLACEHOLDER: &str = "change-me";
+
+/// The file of `init --production`.
+pub fn starter(name: &str) -> String {
+    let version = crate::value::version::Version::DEFAULT;
+    let image = concat!("change-me/etcdctl-stack:", env!("CARGO_PKG_VERSION"));
+    format!(
+        r#"# Replace each {PLACEHOLDER}, and then run `etcdctl-stack check --production` on this file.
+[stack]
+name = "{name}"
+namespace = "etcd-{name}"
+
+[cluster]
+members = 3
+version = "{version}"
+data_folder = "etcd-{name}"
+
+[storage]
+size = "8Gi"
+class = "change-me-ssd"
+
+[etcd]
+quota = "1Gi" # the memory limit follows it
+
+[resources]
+requests = {{ cpu = "500m", memory = "3Gi" }}
+
+[backup]
+bucket = "s3://change-me-bucket/etcd"
+secret = "change-me-secret" # has AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY
+image = "{image}" # `etcdctl-stack image` writes it
+schedule = "0 */6 * * *"
+keep = 28
+
+[monitoring]
+pod_monitor = true
+rules = true
+
+[guard]
+image = "{image}"
+repairs = ["certificates", "space"]
+
+[network]
+policy = true
+allow_clients = [{{ namespaceSelector.matchLabels."kubernetes.io/metadata.name" = "change-me-app" }}]
+"#
+    )
+}
