@@ -15,6 +15,7 @@ use crate::{
     },
 };
 
+pub(crate) mod bindings;
 mod bootstrap;
 mod certificates;
 mod disruption;
@@ -60,6 +61,7 @@ pub(crate) use jobs::stage::{Staging, from_holder, holder_claim, staged};
 pub use jobs::tool::{BUCKET_SECRET, PROGRAM, SCHEDULED};
 pub(crate) use jobs::tool::{PROGRESS_PORT, fetching};
 pub use keys::keys;
+pub(crate) use monitoring::expiry;
 pub use names::{Names, ORDINALS};
 pub use protection::{PROTECTION, is_protection, missing_protection, protected};
 pub use stateful_set::EDITION_ANNOTATION;
@@ -173,6 +175,7 @@ pub fn desired(stack: &Stack) -> Desired {
         names,
         waiting: Vec::new(),
     };
+    expiry::add_alert(&mut desired);
     desired.guard = guard::objects(&desired);
     desired
 }

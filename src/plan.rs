@@ -110,9 +110,9 @@ pub(crate) use remedy::last_resort;
 pub use remedy::{Remedy, remedy};
 pub(crate) use trust::access::had_auth;
 pub use trust::access::{AccessChange, Subject, gives_root};
-pub(crate) use trust::after_restore;
 pub use trust::certificates::days_left;
 pub use trust::loaded_authorities::{Outlived, outlived};
+pub(crate) use trust::{after_restore, bindings};
 
 /// What would change, in what order, and why it is blocked.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

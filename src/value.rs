@@ -1,6 +1,7 @@
 //! Plain values that all other modules share. They read no file, no clock and no network.
 
 pub mod access;
+pub mod binding;
 pub mod canonical;
 pub mod certificate;
 pub mod claim_metadata;

@@ -11,6 +11,7 @@ use std::{
 
 const VALUES: &[&str] = &[
     "access",
+    "binding",
     "canonical",
     "certificate",
     "claim_metadata",
@@ -230,6 +231,7 @@ const VALUES_NAMED_BY: &[(&str, &[&str])] = &[
         "stack",
         &[
             "access",
+            "binding",
             "canonical",
             "claim_metadata",
             "service_ports",

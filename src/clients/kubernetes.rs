@@ -11,6 +11,7 @@
 mod adopt;
 mod answers;
 mod backup_test;
+mod binding;
 mod changes;
 mod clock;
 mod connect;

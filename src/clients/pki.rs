@@ -281,3 +281,10 @@ fn issue(error: impl fmt::Display) -> Error {
 
 #[cfg(test)]
 mod tests;
+
+/// 160 random bits, in letters and digits that need no quotes anywhere.
+pub(crate) fn password() -> Option<Vec<u8>> {
+    let mut bytes = [0; 20];
+    rustls::crypto::ring::default_provider().secure_random.fill(&mut bytes).ok()?;
+    Some(format!("p{}", crate::value::canonical::hex(&bytes)).into_bytes())
+}

@@ -44,7 +44,9 @@ pub fn secrets(stack: &Stack, names: &Names) -> Vec<SecretRequest> {
     }
     all.extend(stack.tls.users.iter().map(|wanted| {
         let request = user(stack, wanted.common_name().unwrap_or_default());
-        secret(stack, names, names.user_secret(wanted), client.clone(), request)
+        let mut secret = secret(stack, names, names.user_secret(wanted), client.clone(), request);
+        super::bindings::mark_original(&mut secret.object, wanted);
+        secret
     }));
     all
 }

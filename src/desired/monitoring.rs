@@ -13,11 +13,13 @@ use crate::{
     },
 };
 
+pub mod expiry;
 mod guard_alerts;
+mod quiet_alerts;
 
 /// The objects that the stack file asks for.
 pub fn objects(stack: &Stack, names: &Names) -> Vec<Object> {
-    let Monitoring { pod_monitor, rules, labels: given } = &stack.monitoring;
+    let Monitoring { pod_monitor, rules, labels: given, .. } = &stack.monitoring;
     let monitor = json!({
         "selector": { "matchLabels": names.selector() },
         "podMetricsEndpoints": [{ "port": "metrics" }],
@@ -59,7 +61,7 @@ fn alerts(stack: &Stack, names: &Names) -> Vec<Value> {
         format!("histogram_quantile(0.99, sum by (pod, le) (rate({metric}_bucket{{{of}}}[5m])))")
     };
     let alert = |name, severity, lasts, expression, summary: &str| {
-        alert(names, name, severity, lasts, expression, summary)
+        alert(stack, name, severity, lasts, expression, summary)
     };
     let absent = [
         alert(
@@ -117,22 +119,23 @@ fn alerts(stack: &Stack, names: &Names) -> Vec<Value> {
         ),
     ];
     let absent = if stack.hibernate { Vec::new() } else { absent.into() };
-    let room = memory_alert(stack, names, &of)
+    let room = memory_alert(stack, &of)
         .into_iter()
-        .chain(volume_alert(names))
-        .chain(streamer_alert(stack, names));
+        .chain(volume_alert(stack, names))
+        .chain(streamer_alert(stack, names))
+        .chain(quiet_alerts::alerts(stack, names));
     absent.into_iter().chain(running).chain(room).chain(guard_alerts::alerts(stack, names)).collect()
 }
 
 /// The smallest heap of a while is what no garbage collection frees. Resident memory would also count the
 /// database, which the kernel can drop.
-fn memory_alert(stack: &Stack, names: &Names, of: &str) -> Option<Value> {
+fn memory_alert(stack: &Stack, of: &str) -> Option<Value> {
     if stack.ownership.tolerate.iter().any(|one| one.field.ends_with("limits.memory")) {
         return None;
     }
     let most = stack.heap_limit()? / 5 * 4;
     Some(alert(
-        names,
+        stack,
         "EtcdMemoryNearlyFull",
         "warning",
         "5m",
@@ -143,15 +146,15 @@ fn memory_alert(stack: &Stack, names: &Names, of: &str) -> Option<Value> {
 }
 
 /// Only the kubelet knows what the log takes beside the database.
-fn volume_alert(names: &Names) -> Option<Value> {
-    let Names { stack, namespace, inherited, .. } = names;
+fn volume_alert(stack: &Stack, names: &Names) -> Option<Value> {
+    let Names { stack: name, namespace, inherited, .. } = names;
     let of =
-        format!("namespace=\"{namespace}\",persistentvolumeclaim=~\"{}-{stack}-[0-9]+\"", inherited.claim);
+        format!("namespace=\"{namespace}\",persistentvolumeclaim=~\"{}-{name}-[0-9]+\"", inherited.claim);
     let free =
         format!("kubelet_volume_stats_available_bytes{{{of}}} / kubelet_volume_stats_capacity_bytes{{{of}}}");
     (!names.data_in_pods).then(|| {
         alert(
-            names,
+            stack,
             "EtcdVolumeNearlyFull",
             "warning",
             "2m",
@@ -167,7 +170,7 @@ fn streamer_alert(stack: &Stack, names: &Names) -> Option<Value> {
     let stored = format!("(max(etcdctl_stack_changes_stored_timestamp_seconds{{{of}}}) or vector(0))");
     (stack.continuous().is_some() && !stack.hibernate).then(|| {
         alert(
-            names,
+            stack,
             "EtcdContinuousBackupBehind",
             "warning",
             "5m",
@@ -182,21 +185,30 @@ fn streamer_alert(stack: &Stack, names: &Names) -> Option<Value> {
     })
 }
 
+/// The release workflow says which repository it runs in.
+const RUNBOOK: &str = match option_env!("ETCDCTL_STACK_RUNBOOK") {
+    Some(url) => url,
+    None => "docs/alerts.md",
+};
+
 fn alert(
-    names: &Names,
+    stack: &Stack,
     alert: &str,
     severity: &str,
     lasts: &str,
     expression: String,
     summary: &str,
 ) -> Value {
-    let Names { stack: name, namespace, .. } = names;
+    let Stack { name, namespace, monitoring, .. } = stack;
+    let mut labels = json!({ "severity": severity, "stack": name, "namespace": namespace });
+    monitoring.alert_labels.iter().for_each(|(name, value)| labels[name] = json!(value));
     json!({
         "alert": alert, "expr": expression, "for": lasts,
-        "labels": { "severity": severity, "stack": name, "namespace": namespace },
+        "labels": labels,
         "annotations": {
             "summary": format!("etcd cluster {namespace}/{name}: {summary}"),
-            "description": names.in_commands("`etcdctl-stack status FILE` shows the cause, and what to do"),
+            "description": Names::by_default(name, namespace).in_commands("`etcdctl-stack status FILE` shows the cause, and what to do"),
+            "runbook_url": format!("{}#{}", monitoring.runbook_url.as_deref().unwrap_or(RUNBOOK), alert.to_lowercase()),
         },
     })
 }

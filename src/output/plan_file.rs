@@ -22,7 +22,7 @@ mod earlier;
 
 /// The version of the format, `MAJOR.MINOR`: a new minor adds keys, which older
 /// tools do not read; a new major is another format.
-pub const FORMAT_VERSION: &str = "1.7";
+pub const FORMAT_VERSION: &str = "1.8";
 
 /// The plan for one stack file, or why there is none.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

@@ -36,6 +36,7 @@ use crate::{
 
 mod adopting;
 mod adopting_cluster;
+mod dating;
 pub mod end_of_stack;
 mod labelling;
 mod pruning;
@@ -75,6 +76,7 @@ pub fn steps(inputs: &Inputs<'_>, access: &Changes, around: StepsAround, moves: 
     steps.extend(upgrade.last.clone());
     steps.extend(access.takes.iter().cloned());
     add_streamer(inputs, &mut steps);
+    steps.extend(dating::after(inputs, &steps));
     steps.extend(pruning::prune(inputs));
     upgrade.prepare(&mut steps, &inputs.desired.names.stateful_set());
     expect_what_earlier_steps_made(&mut steps);
@@ -187,6 +189,7 @@ fn objects(inputs: &Inputs<'_>, budget: &Schedule) -> Option<Step> {
     let by_moves = |key: &ObjectKey| {
         let made_by_moves = [names.stateful_set(), names.bootstrap(), names.client_service()].contains(key);
         adopting::waits(inputs, key)
+            || dating::dated_rule(inputs).is_some_and(|rule| rule.key == *key)
             || *key == names.streamer(Kind::Deployment)
             || made_by_moves && inputs.live.objects.get(key).is_none_or(Lookup::is_absent)
     };

@@ -21,6 +21,8 @@ use crate::{
 pub(crate) enum Read {
     /// The Secrets with passwords of etcd's users.
     Passwords,
+    /// The Secrets that applications mount.
+    Bindings,
     /// Which of the stack's kinds this Kubernetes does not know.
     Kinds,
     /// Whether the guard may list nodes.
@@ -84,6 +86,7 @@ pub(crate) enum Milestone {
 /// What every plan begins with.
 pub(crate) const PLAN: &[Read] = &[
     Passwords,
+    Bindings,
     Kinds,
     GuardView,
     Revisions,
@@ -100,7 +103,7 @@ pub(crate) const PLAN: &[Read] = &[
 /// Everything but dry-runs, as a recording has it.
 pub(crate) const LOOK: &[Read] = &[Passwords, Kinds, Former, SavedSnapshot, Surroundings, Peers, Auth];
 /// What a guard always reads: no dry-run, no peer port, and no nodes or volumes.
-pub(crate) const GUARD: &[Read] = &[Passwords, Kinds, Revisions, Former, SavedSnapshot, Vitals];
+pub(crate) const GUARD: &[Read] = &[Passwords, Bindings, Kinds, Revisions, Former, SavedSnapshot, Vitals];
 
 /// Those reads of a set that can begin at this milestone, and that apply to this stack.
 pub(crate) fn due(

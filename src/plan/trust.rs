@@ -2,6 +2,7 @@
 
 pub mod access;
 pub mod after_restore;
+pub mod bindings;
 pub mod certificates;
 pub mod due_leaves;
 pub mod fit;

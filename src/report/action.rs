@@ -52,6 +52,7 @@ pub fn describe(action: &Action) -> String {
         }
         Action::ChangeAuth { change, .. } => change.to_string(),
         Action::PutKeysBack { keys, .. } => format!("put back the keys{}", keys.prefix.under()),
+        Action::Bind { binding, binds } => binding.describe(*binds),
         Action::Compact => "delete the old values of all keys".to_owned(),
         Action::Defragment { name, .. } => format!("defragment {name}"),
         Action::Disarm => "clear the NOSPACE alarm".to_owned(),

@@ -5,7 +5,7 @@ use jiff::Timestamp;
 use super::status::{ClusterStatus, State, changed_by_others, last_backup};
 use crate::{
     desired::Desired,
-    plan::running_quota,
+    plan::{bindings, running_quota},
     stack::Stack,
     value::{member::Status, streamer::Health},
     world::{
@@ -48,6 +48,7 @@ metrics! {
     QUOTA: "quota_bytes", "The smallest quota that a member runs with.";
     ALARM: "alarm", "Whether etcd has raised this alarm.";
     CERTIFICATE: "certificate_expiry_timestamp_seconds", "When the certificate in this Secret expires.";
+    BOUND: "application_secret_current", "Whether this Secret of an application is current, and can be renewed.";
     BACKUP: "backup_success_timestamp_seconds", "When a scheduled backup last succeeded.";
     CHANGES_STORED: "changes_stored_timestamp_seconds", "The time up to which the bucket can restore every write.";
     CHANGES_TIMELINES: "changes_timelines_total", "How many timelines the streamer has begun.";
@@ -150,6 +151,11 @@ pub fn of_stack(desired: &Desired, observed: &Observed) -> Vec<Sample> {
         let ends = secret.certificate.iter().flatten().map(|facts| seconds(facts.not_after));
         all.extend(ends.map(|ends| sample(CERTIFICATE, ends).with("secret", &key.name)));
     }
+    all.extend(
+        bindings::states(desired, live)
+            .into_iter()
+            .map(|(key, trouble)| flag(BOUND, trouble.is_none()).with("secret", key)),
+    );
     all.extend(last_backup(desired, live).map(|time| sample(BACKUP, seconds(time))));
     let drift = changed_by_others(desired, observed);
     all.extend(drift.map(|(drift, _)| sample(DRIFTED, drift.objects() as f64)));

@@ -71,6 +71,12 @@ pub struct ClusterStatus {
     pub alarms: Vec<Alarm>,
     /// Certificates, by Secret.
     pub certificates: Vec<CertificateStatus>,
+    /// Where clients in the Kubernetes cluster connect; left out while there is no Service.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub address: Option<String>,
+    /// The Secrets that applications mount, each `current`, `stale` or `unreadable`.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub application_secrets: BTreeMap<ObjectKey, &'static str>,
     /// When a scheduled backup last succeeded; `None` if none is scheduled, or none has yet.
     pub last_backup: Option<Timestamp>,
     /// Whether the bucket has every write that is older than 30 s; left out without `backup.continuous`.
@@ -287,6 +293,8 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
             .collect(),
         alarms,
         certificates: certificates(live, now),
+        address: live.object(&desired.names.client_service()).map(|_| desired.address()),
+        application_secrets: BTreeMap::new(),
         last_backup: last_backup(desired, live),
         continuous_backup,
         guard_repairs: live
@@ -319,6 +327,13 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     status.attention.extend(disks::attention(desired, &roster));
     differences::add(&mut status, &roster);
     slowness::add(&mut status, &roster, &desired.stack, now);
+    for (key, trouble) in plan::bindings::states(desired, live) {
+        let state = live.bound[&key]
+            .as_ref()
+            .map_or("unreadable", |bound| if bound.is_current { "current" } else { "stale" });
+        status.attention.extend(trouble.filter(|_| state != "current"));
+        status.application_secrets.insert(key, state);
+    }
     status.attention.extend(streamer_trouble);
     status.attention.extend(
         plan::backup_test::failure(desired, live, status.last_backup).map(plan::backup_test::describe),

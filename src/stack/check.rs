@@ -9,6 +9,7 @@ mod annotations;
 mod auth;
 mod backup;
 mod basics;
+mod clients;
 mod disk;
 mod etcd;
 mod existing;
@@ -17,6 +18,7 @@ mod guard;
 mod image;
 mod inherited;
 mod maintenance;
+mod monitoring;
 mod network;
 mod ownership;
 mod placement;
@@ -31,8 +33,8 @@ pub(super) use etcd::volume_for;
 use std::collections::BTreeMap;
 
 use super::{
-    Budget, Monitoring, Probes, Resources, Stack, cron,
-    file::{MonitoringSection, ProbesSection, StackFile},
+    Budget, Probes, Resources, Stack, cron,
+    file::{ProbesSection, StackFile},
     finding::{Finder, Finding},
     places::join,
     syntax::{self, Rule},
@@ -58,7 +60,8 @@ pub(super) fn check(file: StackFile, f: &mut Finder) -> Stack {
     let storage = sizes::storage(file.storage.unwrap_or_default(), folder, f);
     sizes::in_pods(f, storage.kind, cluster.members);
     sizes::hibernates(f, storage.kind, cluster.hibernate);
-    let tls = tls::tls(&name, file.tls.unwrap_or_default(), f);
+    let namespace = names.namespace.unwrap_or_default();
+    let mut tls = tls::tls(&name, &namespace, file.tls.unwrap_or_default(), f);
     inherited::jobs_without_password(f, &inherited, tls.clients);
     let etcd = etcd::etcd(version, storage.size, !inherited.is_nothing(), file.etcd.unwrap_or_default(), f);
     let ports = service::ports(file.ports.unwrap_or_default(), f);
@@ -67,7 +70,7 @@ pub(super) fn check(file: StackFile, f: &mut Finder) -> Stack {
         resources: sizes::resources(file.resources.unwrap_or_default(), &storage, etcd.quota, f),
         ports,
         service: service::service(file.service.unwrap_or_default(), ports, f),
-        auth: file.auth.map(|section| auth::auth(section, &tls, &etcd, f)),
+        auth: file.auth.map(|section| auth::auth(section, &mut tls, &etcd, f)),
         tls,
         placement: placement::placement(&name, file.placement.unwrap_or_default(), f),
         pod: pod::pod(file.pod.unwrap_or_default(), &inherited.claim, f),
@@ -75,14 +78,14 @@ pub(super) fn check(file: StackFile, f: &mut Finder) -> Stack {
         etcd,
         budget: file.disruption.and_then(|section| section.budget).unwrap_or(Budget::Quorum),
         network: file.network.and_then(|section| network::network(f, section)),
-        monitoring: monitoring_of(file.monitoring.unwrap_or_default(), f),
+        monitoring: monitoring::monitoring(file.monitoring.unwrap_or_default(), f),
         maintenance: maintenance::maintenance(f, file.maintenance.unwrap_or_default()),
         backup: file.backup.and_then(|section| backup::backup(f, cluster.token.is_some(), version, section)),
         guard: None,
         ownership: ownership::ownership(file.ownership.unwrap_or_default(), f),
         inherited,
         name,
-        namespace: names.namespace.unwrap_or_default(),
+        namespace,
         create_namespace: names.create_namespace.unwrap_or(true),
         context: names.context,
         wave: names.wave,
@@ -101,6 +104,7 @@ pub(super) fn check(file: StackFile, f: &mut Finder) -> Stack {
         guard::add(f, &mut stack, section, bucket_secret);
     }
     annotations::sizes(f, &stack);
+    clients::warnings(f, &stack);
     shapes::shapes(f, &stack);
     extended_resources(f, &stack.resources);
     disk::disk(f, &stack);
@@ -130,13 +134,6 @@ fn probes_of(section: ProbesSection) -> Probes {
         startup_threshold: startup_threshold.unwrap_or(1200),
         has_default_startup: startup_threshold.is_none(),
     }
-}
-
-fn monitoring_of(section: MonitoringSection, f: &mut Finder) -> Monitoring {
-    let MonitoringSection { pod_monitor, rules, labels: given } = section;
-    let given = given.unwrap_or_default();
-    labels(f, "monitoring.labels", &given, syntax::label_value);
-    Monitoring { pod_monitor: pod_monitor.unwrap_or(false), rules: rules.unwrap_or(false), labels: given }
 }
 
 impl Finder {

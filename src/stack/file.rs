@@ -432,6 +432,11 @@ pub(super) struct MonitoringSection {
     /// Labels for both objects, in addition to `stack.labels`. Prometheus is often
     /// configured to select objects by a label, such as `release`.
     pub labels: Option<Texts>,
+    /// Labels for every alert, by which Alertmanager routes it, such as `team`.
+    pub alert_labels: Option<Texts>,
+    /// The page that alerts link to, with the alert's name in lower case after `#`. Defaults to
+    /// `docs/alerts.md` in the repository that released the tool.
+    pub runbook_url: Option<String>,
 }
 
 /// What happens to fields that another tool or user sets.

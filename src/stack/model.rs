@@ -124,6 +124,12 @@ pub struct Monitoring {
     pub pod_monitor: bool,
     /// Whether there are alerts.
     pub rules: bool,
+    /// Further labels of every alert.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub alert_labels: BTreeMap<String, String>,
+    /// The page with a section for each alert, if it is not the manual's.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub runbook_url: Option<String>,
     /// Labels by which Prometheus finds them.
     pub labels: BTreeMap<String, String>,
 }
@@ -399,6 +405,18 @@ pub struct User {
     /// How its client tells etcd who it is.
     #[serde(skip_serializing_if = "Login::is_by_certificate")]
     pub login: Login,
+    /// The Secret that its application mounts, if that also has the address and the password.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub mounted: Option<crate::value::object::ObjectKey>,
+    /// The Secret with its password, if the tool generates that.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub generated: Option<String>,
+    /// Labels of the Secret that its application mounts.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub labels: BTreeMap<String, String>,
+    /// Annotations of that Secret.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub annotations: BTreeMap<String, String>,
 }
 
 impl User {

@@ -157,6 +157,9 @@ pub struct Live {
     /// The pods that have answered with another identity than the journal records, by name. It is never stored.
     #[serde(skip)]
     pub mixups: BTreeMap<String, Mixup>,
+    /// The Secrets that applications mount or have mounted, or why they cannot be read. It is never stored.
+    #[serde(skip)]
+    pub bound: BTreeMap<ObjectKey, Result<crate::value::binding::Bound, String>>,
     /// The last test of the backup, if it has failed. It is never stored.
     #[serde(skip)]
     pub failed_backup_test: Option<FailedTest>,
@@ -205,6 +208,7 @@ impl Live {
             pause: None,
             failed_backup_test: None,
             mixups: [].into(),
+            bound: [].into(),
             guard_view: guard::ClusterView::default(),
             former: Lookup::Absent,
             unknown_kinds: BTreeSet::new(),

@@ -260,6 +260,7 @@ impl Recording {
             pause: None,
             failed_backup_test: None,
             mixups: [].into(),
+            bound: [].into(),
             guard_view: Default::default(),
             evidence: Default::default(),
             has_snapshot: true,

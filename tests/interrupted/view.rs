@@ -91,6 +91,7 @@ impl Simulator {
         Live {
             pause: None,
             failed_backup_test: None,
+            bound: [].into(),
             mixups: (state.pods.keys().filter(|ordinal| state.serves_foreign_data(**ordinal)))
                 .map(|ordinal| (state.names.member(*ordinal), Mixup::Foreign(Id(0xf0))))
                 .collect(),

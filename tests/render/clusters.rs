@@ -57,6 +57,8 @@ pub fn healthy() -> ClusterStatus {
         notes: Vec::new(),
         alarms: Vec::new(),
         certificates: vec![certificate("orders-peer-ca", 3650), certificate("orders-server", 365)],
+        address: None,
+        application_secrets: [].into(),
         last_backup: None,
         auth: Some(true),
         pending: Pending { state: PendingState::None, summary: "the cluster matches it".into() },

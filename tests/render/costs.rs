@@ -311,6 +311,7 @@ fn killed(plan: &Plan, who: &str) -> Live {
         pause: None,
         failed_backup_test: None,
         mixups: [].into(),
+        bound: [].into(),
         keys: None,
         guard_view: Default::default(),
         evidence: Default::default(),

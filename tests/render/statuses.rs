@@ -36,6 +36,7 @@ fn empty() -> Observed {
         pause: None,
         failed_backup_test: None,
         mixups: [].into(),
+        bound: [].into(),
         keys: None,
         guard_view: Default::default(),
         evidence: Default::default(),

@@ -168,16 +168,24 @@ impl Progress {
     }
 
     /// Shows the end. `flags` are those that a command needs to resume.
-    pub fn end(self, report: &Report, plan: &Plan, target: &str, flags: &str) {
+    pub fn end(self, report: &Report, plan: &Plan, target: &str, flags: &str, address: Option<String>) {
+        let address = address.filter(|_| {
+            report.outcome == Outcome::Completed && report.left.is_empty() && plan.intended.end.is_none()
+        });
         let report = &mut report.clone();
         if let Outcome::Stopped { reason, details, .. } = &mut report.outcome {
             details.iter_mut().chain([reason]).for_each(|text| *text = self.output.with_commands(text));
         }
         if self.form == Form::Json {
-            let lines = render::report_json(report, plan, self.output.now()).into_iter();
+            let mut lines = render::report_json(report, plan, self.output.now());
+            if let Some((summary, address)) = lines.last_mut().zip(address) {
+                summary["address"] = address.into();
+            }
+            let lines = lines.into_iter();
             let _printed = self.output.answer(&lines.map(|line| format!("{line}\n")).collect::<String>());
         } else {
             let style = self.output.resized().progress;
+            address.iter().for_each(|address| self.say(&format!("Clients connect to {address}")));
             self.say(&render::report_with(report, plan.intended.end, target, flags, style));
             self.outage
                 .get()

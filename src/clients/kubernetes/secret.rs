@@ -205,7 +205,8 @@ pub fn without_passwords(command: &str) -> String {
 /// the object, like those of kubectl and kapp, or of a Secret that it uses.
 /// Annotations from the stack file need no entry: the file is meant for a
 /// repository.
-const HARMLESS: [(&str, &str); 7] = [
+const HARMLESS: [(&str, &str); 8] = [
+    (crate::value::binding::COPY, "a name"),
     (CLUSTER_ID, "a number that etcd tells every client"),
     (FOLDER, "a name"),
     ("kubectl.kubernetes.io/restartedAt", "a time"),

@@ -262,10 +262,17 @@ impl Writer {
     pub async fn put_secret(
         &self,
         object: &Object,
-        values: BTreeMap<String, Vec<u8>>,
+        mut values: BTreeMap<String, Vec<u8>>,
         claimed: &Claimed,
         take: &[Conflict],
     ) -> Result<Object, Error> {
+        if crate::value::binding::copy_of(object).as_ref() == Some(&object.key) {
+            // An application reads its address and password from this very Secret.
+            values = secret::values(&self.find(&object.key).await?.unwrap_or_default())
+                .into_iter()
+                .chain(values)
+                .collect();
+        }
         let mut body = object.body.clone();
         body["data"] = secret::encoded(values);
         if !take.is_empty() {

@@ -5,9 +5,6 @@ use serde_json::Value;
 use super::alert;
 use crate::{desired::Names, stack::Stack};
 
-/// How many days before its end a certificate is worth an alert.
-const EXPIRING: u32 = 30;
-
 pub fn alerts(stack: &Stack, names: &Names) -> Vec<Value> {
     if stack.guard.is_none() || stack.hibernate {
         return Vec::new();
@@ -15,11 +12,18 @@ pub fn alerts(stack: &Stack, names: &Names) -> Vec<Value> {
     let of = format!("namespace=\"{}\",stack=\"{}\"", names.namespace, names.stack);
     let metric = |name: &str| format!("etcdctl_stack_{name}{{{of}}}");
     let warning =
-        |name, lasts, expression, summary: &str| alert(names, name, "warning", lasts, expression, summary);
-    // Nobody is told before a renewal is due. That also suits short certificates of other programs.
-    let days = EXPIRING.min(stack.tls.renew_before_days);
+        |name, lasts, expression, summary: &str| alert(stack, name, "warning", lasts, expression, summary);
+    let days = super::expiry::days(stack);
     let ends = metric("certificate_expiry_timestamp_seconds");
-    vec![
+    let copies = stack.tls.users.iter().any(|user| user.mounted.is_some()).then(|| {
+        warning(
+            "EtcdSecretStale",
+            "15m",
+            format!("min by (secret) ({}) == 0", metric("application_secret_current")),
+            "{{ $labels.secret }} is out of date or out of the guard's reach, so its certificate will expire",
+        )
+    });
+    let always = [
         warning(
             "EtcdGuardMissing",
             "15m",
@@ -53,5 +57,6 @@ pub fn alerts(stack: &Stack, names: &Names) -> Vec<Value> {
             format!("min by (secret) ({ends}) - time() < {days} * 86400"),
             &format!("the certificate in {{{{ $labels.secret }}}} expires within {days} days"),
         ),
-    ]
+    ];
+    always.into_iter().chain(copies).collect()
 }

@@ -9,7 +9,7 @@ use super::{
     until::{Deadline, Probe, SECOND, SOON},
 };
 use crate::{
-    desired::{CLUSTER_ID, STACK_LABEL, set_folder},
+    desired::{CLUSTER_ID, STACK_LABEL, expiry, set_folder},
     plan::{Action, Expects, Fill},
     value::object::{Kind, Object, ObjectKey},
     world::observed::{Claim, Conflict, Lookup, Pod},
@@ -88,6 +88,9 @@ impl<W: World> Run<'_, W> {
             Action::FlushLogs => self.flush_logs().await,
             Action::SetPeerUrls { name, peer_urls } => self.set_peer_urls(name, peer_urls).await,
             Action::ChangeAuth { change, password } => self.change_auth(change, password.as_ref()).await,
+            Action::Bind { binding, binds } => {
+                self.repeated(SOON, async |run| Ok(run.world.bind(binding, *binds).await)).await
+            }
             Action::Compact => self.compact().await,
             Action::Defragment { ordinal, name, hand_over } => {
                 self.defragment(*ordinal, name, hand_over).await
@@ -178,7 +181,10 @@ impl<W: World> Run<'_, W> {
     ) -> Result<(), Halt> {
         self.repeated(SOON, async |run| {
             let live = run.expected(object, expects).await?;
-            let body = run.filled(object, fill, live.as_ref())?;
+            let mut body = run.filled(object, fill, live.as_ref())?;
+            if fill.contains(&Fill::Expiry) {
+                expiry::set(&mut body, run.first_expiry(&expiry::secrets(object)).await?);
+            }
             run.replicas_may_change(&body, live.as_ref()).await?;
             let uid = live.as_ref().and_then(Object::uid);
             let version =
@@ -188,6 +194,15 @@ impl<W: World> Run<'_, W> {
         .await?;
         self.expect_replicas_of(object);
         if object.key == self.names.bootstrap() { self.follow_folder().await } else { Ok(()) }
+    }
+
+    async fn first_expiry(&mut self, secrets: &[ObjectKey]) -> Result<Option<jiff::Timestamp>, Halt> {
+        let mut dates = Vec::new();
+        for key in secrets {
+            let facts = self.patiently(&format!("`{key}`"), async |world| world.secret(key).await).await?;
+            dates.extend(facts.and_then(|facts| Some(facts.certificate?.ok()?.not_after)));
+        }
+        Ok(dates.into_iter().min())
     }
 
     /// The body with its holes filled in.
@@ -206,6 +221,7 @@ impl<W: World> Run<'_, W> {
                 (Fill::LiveToken, None) => {
                     return Err(Halt::because(format!("`{}` has no cluster token", object.key)));
                 }
+                (Fill::Expiry, _) => {}
                 (Fill::DataFolder, _) => {
                     let folder =
                         self.folder(live).ok_or_else(|| Halt::because("no snapshot was restored"))?;

@@ -2,7 +2,10 @@
 
 use super::{Halt, Run, World, until::SECOND};
 use crate::{
-    value::access::{Change, SecretVersion},
+    value::{
+        access::{Change, SecretVersion},
+        object::{Kind, ObjectKey},
+    },
     world::observed::journal::Made,
 };
 
@@ -14,6 +17,15 @@ impl<W: World> Run<'_, W> {
         change: &Change,
         password: Option<&SecretVersion>,
     ) -> Result<(), Halt> {
+        // A generated password may not have existed when the plan was made.
+        let mut generated = None;
+        if let (None, Some(name)) = (password, change.password_secret()) {
+            let found = self.look(&ObjectKey::new(Kind::Secret, &self.names.namespace, name)).await?;
+            generated = found.and_then(|it| {
+                Some(SecretVersion { uid: it.uid()?.to_owned(), version: it.resource_version()?.to_owned() })
+            });
+        }
+        let password = password.or(generated.as_ref());
         let creates = matches!(change, Change::AddRole { .. } | Change::AddUser { .. } | Change::Enable);
         if creates {
             self.record_access(change, password).await?;

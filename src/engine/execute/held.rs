@@ -13,6 +13,7 @@ use crate::{
     plan::SnapshotFile,
     value::{
         access::{self, SecretVersion},
+        binding::{Binding, Binds},
         certificate::{Request, Writes},
         object::{Object, ObjectKey},
         quantity::Quantity,
@@ -86,6 +87,7 @@ impl<'a, W: World> Held<'a, W> {
             object: &Object, request: &Request, authority: Option<&ObjectKey>, uid: Option<&str>,
             writes: Writes, take: &[Conflict]
         ) -> ();
+        fn bind(binding: &Binding, binds: Binds) -> ();
         fn change(via: usize, change: &Change) -> ();
         fn change_auth(via: usize, change: &access::Change, password: Option<&SecretVersion>) -> ();
         fn write_keys(via: usize, writes: &[KeyWrite]) -> Vec<bool>;

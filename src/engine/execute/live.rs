@@ -26,6 +26,7 @@ use crate::{
     plan::SnapshotFile,
     value::{
         access::{self, SecretVersion},
+        binding::{Binding, Binds},
         certificate::{Credentials, Handshake, Request, Side, Usage, Writes},
         key::Key,
         member::{Alarm, DataHash, Id, Membership, Status},
@@ -383,6 +384,10 @@ impl World for LiveWorld {
         *self.credentials.lock().await = None;
         self.members.lock().await.clear();
         Ok(())
+    }
+
+    async fn bind(&self, binding: &Binding, binds: Binds) -> Result<(), Failure> {
+        self.writer.bind(binding, binds).await?.map_err(Failure::Refused)
     }
 
     async fn handshake(&self, ordinal: usize, side: Side) -> Option<Handshake> {

@@ -15,6 +15,7 @@ use crate::{
     plan::SnapshotFile,
     value::{
         access::{self, SecretVersion},
+        binding::{Binding, Binds},
         certificate::{Handshake, Request, Side, Writes},
         key::Key,
         member::{Alarm, DataHash, Id, Membership, Status},
@@ -139,6 +140,10 @@ pub trait World {
         _patch: &serde_json::Value,
     ) -> Result<(), Failure> {
         Err(Failure::Refused(format!("`{key}` cannot be labelled")))
+    }
+    /// Writes the Secret that an application mounts, or its password.
+    async fn bind(&self, binding: &Binding, _binds: Binds) -> Result<(), Failure> {
+        Err(Failure::Refused(format!("`{}` cannot be written", binding.object.key)))
     }
     /// Issues a certificate into a Secret, which must have this uid, or not exist if
     /// there is none. With `take`, a conflict in exactly these fields is forced.

@@ -171,6 +171,15 @@ impl<'a> Survey<'a> {
                 let Some(auth) = &stack.auth else { return Ok(nothing()) };
                 answer(reader.passwords(&stack.namespace, auth).await?, |to, it| to.live.passwords = it)
             }
+            Read::Bindings => {
+                let read = crate::plan::bindings::all(desired, live).into_iter().map(|binding| async move {
+                    match reader.bound(&binding).await {
+                        Err(error) if error.is_fatal() => Err(error),
+                        found => Ok((binding.object.key, found.map_err(|error| error.to_string()))),
+                    }
+                });
+                answer(try_join_all(read).await?, |to, it| to.live.bound = it.into_iter().collect())
+            }
             Read::Kinds => answer(reader.unknown_kinds(desired).await?, |to, it| to.live.unknown_kinds = it),
             Read::GuardView => answer(reader.view_of_guard(desired).await, |to, it| to.live.guard_view = it),
             Read::WholeGuardView => {

@@ -225,7 +225,10 @@ pub(super) struct Fact {
 /// What to know about a cluster as a whole, apart from what is wrong.
 pub(super) fn facts(status: &ClusterStatus, style: Style) -> Vec<Fact> {
     let plain = |name, words: String| Fact { name, mark: String::new(), words };
+    let secrets = status.application_secrets.iter().map(|(key, state)| format!("{key} is {state}"));
     let all = [
+        status.address.clone().map(|address| plain("address", address)),
+        secrets.reduce(|one, other| format!("{one}, {other}")).map(|all| plain("applications", all)),
         certificates(&status.certificates, style),
         status.last_backup.map(|at| plain("last backup", when(at))),
         status

@@ -153,6 +153,9 @@ pub enum Line {
     },
     /// The last line.
     ApplySummary {
+        /// Where clients in the Kubernetes cluster connect, after an `apply` that is complete.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        address: Option<String>,
         /// How it ended.
         outcome: Outcome,
         /// How many steps are done.
@@ -384,7 +387,7 @@ pub fn report_json(report: &Report, plan: &Plan, now: Timestamp) -> Vec<Value> {
     };
     let message = format!("{how}; {} done, {} left", count(done, "step"), left.len());
     let before = failed(&outcome, now).or_else(|| is_over.then(|| all_done(plan, end, now)));
-    let last = line(level, &message, now, Line::ApplySummary { outcome, done, left });
+    let last = line(level, &message, now, Line::ApplySummary { outcome, done, left, address: None });
     before.into_iter().chain([last]).collect()
 }
 

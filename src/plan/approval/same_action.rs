@@ -218,6 +218,7 @@ fn may_differ(action: &Action) -> &'static [&'static str] {
         | Action::Grow { .. }
         | Action::ProtectClaim { .. }
         | Action::LabelClaim { .. }
+        | Action::Bind { .. }
         | Action::CreatePod { .. }
         | Action::StartAgain { .. }
         | Action::SetPeerUrls { .. }

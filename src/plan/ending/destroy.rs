@@ -84,6 +84,7 @@ pub fn destroy(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: 
     let gone = goes.applied().chain(&goes.namespace).filter_map(found);
     plan.changes = gone.map(|object| delete(object, "")).collect();
     plan.steps = order::end_of_stack::destroy(desired, &goes);
+    crate::plan::trust::bindings::add_to_destroy(plan, desired, live);
     plan.voters.after = 0;
 }
 

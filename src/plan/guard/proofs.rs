@@ -9,6 +9,7 @@ use crate::{
         Command, Intent,
         data::lost_in_pods,
         trust::{
+            bindings,
             certificates::{days_left, end},
             due_leaves::{due_leaves, expiring, was_renewed},
         },
@@ -193,6 +194,11 @@ pub fn concerns(scene: Scene<'_>) -> Vec<Concern> {
     let alarms = roster.reading.into_iter().flat_map(|reading| &reading.alarms);
     let alarms = alarms.filter(|alarm| !alarm.is_of_space()).map(Alarm::describe);
     all.extend(alarms.map(|alarm| concern(alarm.clone(), format!("the {alarm} is left to a person"))));
+    all.extend(
+        bindings::states(desired, live)
+            .into_iter()
+            .filter_map(|(key, trouble)| Some(concern(key.to_string(), trouble?))),
+    );
     let renewed = due_leaves(desired, live, now);
     for (key, facts) in expiring(desired, live, now).filter(|(key, _)| !renewed.contains_key(key)) {
         // Other programs renew after two thirds of a lifetime, which may be a matter of hours.

@@ -4,7 +4,7 @@
 use super::Scene;
 use crate::{
     plan::{Action, Check, Cost, Outcome, Plan, Scope, Step},
-    value::{certificate::Writes, object::Kind, repair::Repair},
+    value::{binding::Binds, certificate::Writes, object::Kind, repair::Repair},
     world::roster::Known,
 };
 
@@ -78,6 +78,7 @@ fn is_part_of(scene: Scene<'_>, scope: &Scope, plan: &Plan, repair: Repair, acti
         }
         Action::Restart { ordinal, .. } => repair == Repair::LostVolume && scope.recreate == Some(*ordinal),
         Action::Snapshot => repair.needs_snapshot(names.data_in_pods),
+        Action::Bind { binds: Binds::Values, .. } => repair == Repair::Certificates,
         Action::Compact => repair == Repair::History,
         Action::Defragment { .. } | Action::Disarm => repair.defragments(),
         _ => false,

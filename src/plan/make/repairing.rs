@@ -23,7 +23,7 @@ use crate::{
         },
         model::{facts::replicas, given::Given},
         order, recorded_cluster,
-        trust::{certificates::days_left, due_leaves::due_leaves},
+        trust::{bindings, certificates::days_left, due_leaves::due_leaves},
     },
     value::{object::ObjectKey, repair::Repair},
     world::{observed::journal::Replaced, roster::Known},
@@ -47,6 +47,7 @@ pub fn plan(mut request: Request<'_>, scope: &Scope, snapshot: Snapshot) -> Plan
     if scope.is_about_members() {
         unless_scaled(given, &mut plan.steps);
     }
+    bindings::add_to_repair(&mut plan, desired, &observed.live);
     let journal = observed.live.journal.found();
     if !scope.has(Repair::Sizes) {
         plan.guard.size = journal.and_then(|journal| journal.guard.size);

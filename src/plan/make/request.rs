@@ -18,7 +18,7 @@ use crate::{
         objects::changes_by_moves,
         order::{self, StepsAround},
         ownership::{adopt, foreign, inventory},
-        trust::{access, after_restore, fit},
+        trust::{access, after_restore, bindings, fit},
     },
     value::object::ObjectKey,
     world::{
@@ -131,7 +131,7 @@ impl Parts<'_> {
         warnings.extend(new_defaults::waiting(desired));
         warnings.extend(check::guard::notices(desired, &observed.live, given.now));
         changes_by_moves::add_to_plan(desired, &observed.live, &steps, &mut changes, &mut unchanged);
-        Plan {
+        let mut plan = Plan {
             changes,
             unchanged,
             foreign,
@@ -148,6 +148,8 @@ impl Parts<'_> {
             can_lose,
             unread,
             ..empty(desired, observed, roster)
-        }
+        };
+        bindings::add(&mut plan, desired, &observed.live);
+        plan
     }
 }

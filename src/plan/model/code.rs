@@ -72,6 +72,7 @@ codes! {
     NothingToTake: "plan::nothing_to_take",
     OnlyMember: "plan::only_member",
     OtherCluster: "plan::other_cluster",
+    CopyRefused: "plan::copy_refused",
     OtherDataFolder: "plan::other_data_folder",
     OthersGoAlong: "plan::others_go_along",
     PeerTls: "plan::peer_tls",

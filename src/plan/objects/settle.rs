@@ -7,7 +7,7 @@ use serde_json::Value;
 use super::{quantities, size::with_live_size};
 use crate::{
     desired::{self, Desired, PROTECTION, STACK_LABEL, with_defaults_of, without_go_memory_limit},
-    plan::model::facts::running_version,
+    plan::model::facts::{certificate_in, running_version},
     value::{
         field::{self, Owned, Path},
         object::Object,
@@ -49,6 +49,13 @@ fn running_template<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Value> 
 
 fn with_live_fields(mut settled: Desired, live: &Live) -> Desired {
     settled.monitoring.retain(|object| !live.unknown_kinds.contains(&object.key.kind));
+    for rule in &mut settled.monitoring {
+        let date = desired::expiry::secrets(rule)
+            .iter()
+            .filter_map(|key| Some(certificate_in(live, key)?.not_after))
+            .min();
+        desired::expiry::set(rule, date);
+    }
     let tolerate = settled.stack.ownership.tolerate.clone();
     for object in settled.objects_mut() {
         if let Some(found) = live.object(&object.key) {

@@ -21,7 +21,7 @@ use crate::{
             change::{self, Difference, Part},
             facts::replicas,
         },
-        trust::access,
+        trust::{access, bindings},
     },
     value::{
         field::{self, Owner},
@@ -111,6 +111,7 @@ pub fn drift(applied: &Desired, observed: &Observed, since: Timestamp) -> Drift 
         drift.members(observed);
     }
     drift.access(applied, observed);
+    drift.bindings(applied, observed);
     drift.added_fields(applied, observed, since);
     drift.fields.sort_by(|a, b| (&a.object, &a.path).cmp(&(&b.object, &b.path)));
     drift
@@ -179,6 +180,26 @@ impl Drift {
             let now = Some(value.unwrap_or_else(|| json!(NOT_SHOWN)));
             Drifted { object: key, path: field, applied: None, now, by }
         }));
+    }
+
+    fn bindings(&mut self, applied: &Desired, observed: &Observed) {
+        for (key, _) in bindings::states(applied, &observed.live) {
+            match &observed.live.bound[&key] {
+                Err(reason) => self.unread.push(Unread::read(format!("`{key}`"), reason).to_string()),
+                Ok(bound) if bound.is_current => {}
+                Ok(bound) if !bound.exists => self.gone.push(key),
+                Ok(_) => {
+                    let hidden = Some(json!(NOT_SHOWN));
+                    self.fields.push(Drifted {
+                        object: key,
+                        path: "data".to_owned(),
+                        applied: hidden.clone(),
+                        now: hidden,
+                        by: None,
+                    });
+                }
+            }
+        }
     }
 
     fn access(&mut self, applied: &Desired, observed: &Observed) {

@@ -116,7 +116,7 @@ pub fn changes(desired: &Desired, observed: &Observed, intent: &Intent, bootstra
             };
             let parts =
                 Compared { wanted: &wanted, there: &there, made: &made, delete: &intent.delete, origin };
-            let parts = parts.parts(&observed.live.passwords, &mut changes);
+            let parts = parts.parts(&with_generated(desired, &observed.live, &there, &made), &mut changes);
             let serves = observed.live.object(&desired.names.client_service()).is_some();
             let enable = changes.switch(&wanted, &there, &made, journal, serves);
             let revokes = parts.iter().any(|(_, parts)| parts.revokes());
@@ -128,6 +128,7 @@ pub fn changes(desired: &Desired, observed: &Observed, intent: &Intent, bootstra
             }
             if enable.is_some() && serves {
                 changes.warnings.extend(tampering_warning(&wanted, &there, &made));
+                changes.warnings.extend(http_warning(desired));
             }
             changes.steps(parts, enable);
         }
@@ -135,6 +136,39 @@ pub fn changes(desired: &Desired, observed: &Observed, intent: &Intent, bootstra
         Err(unread) => changes.unread.push(unread),
     }
     changes
+}
+
+/// The passwords, with those that are about to be generated. A user that may have a password never gets another unasked.
+fn with_generated(
+    desired: &Desired,
+    live: &Live,
+    there: &Auth,
+    made: &Made,
+) -> BTreeMap<String, Lookup<Password>> {
+    let mut all = live.passwords.clone();
+    for user in &desired.stack.tls.users {
+        let has_none = !there.users.contains_key(&user.name) || made.users.get(&user.name) == Some(&None);
+        if let Some(name) = &user.generated
+            && super::bindings::is_in_copy(desired, live, name).is_some_and(|is_known| is_known || has_none)
+        {
+            let secret = SecretVersion { uid: "generated".to_owned(), version: String::new() };
+            all.insert(name.clone(), Lookup::Found(Password { secret, is_set: true, is_too_long: false }));
+        }
+    }
+    all
+}
+
+/// Nothing says which API a client uses.
+fn http_warning(desired: &Desired) -> Option<String> {
+    let tls = &desired.stack.tls;
+    let named = tls.users.iter().filter_map(|user| user.common_name()).map(|name| format!("`{name}`"));
+    let named = named
+        .reduce(|one, other| format!("{one}, {other}"))
+        .or_else(|| tls.existing.client.as_ref().map(|_| "any client".to_owned()))?;
+    Some(format!(
+        "with auth, etcd's HTTP API refuses every certificate that has a common name. If {named} uses that API, as Patroni \
+         and APISIX do, it is locked out: first give it a password, and a certificate with `login = \"password\"`"
+    ))
 }
 
 /// Whether the stack file names users and roles, or runs have created any.

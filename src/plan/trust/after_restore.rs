@@ -34,8 +34,10 @@ pub fn clients_to_restart(desired: &Desired, observed: &Observed, intended: &Int
 /// Whether all that is left of a restore is to set users and roles as the stack file says. Its plan has announced
 /// that, but could not know the users in the snapshot.
 pub fn only_sets_users(left: &Plan) -> bool {
-    let sets_user =
-        |action: &Action| matches!(action, Action::ChangeAuth { change, .. } if *change != Change::Disable);
+    let sets_user = |action: &Action| {
+        matches!(action, Action::ChangeAuth { change, .. } if *change != Change::Disable)
+            || matches!(action, Action::Bind { .. })
+    };
     left.intended.restore.is_some()
         && left.is_applicable()
         && !left.is_empty()

@@ -13,7 +13,7 @@ use crate::{
     value::access::{Access, Auth, Keys, ROOT, User},
 };
 
-pub(super) fn auth(section: AuthSection, tls: &Tls, etcd: &Etcd, f: &mut Finder) -> Auth {
+pub(super) fn auth(section: AuthSection, tls: &mut Tls, etcd: &Etcd, f: &mut Finder) -> Auth {
     let AuthSection { enabled, roles, users } = section;
     let roles = self::roles(f, roles.unwrap_or_default());
     let users = self::users(f, users.unwrap_or_default(), &roles, tls);
@@ -103,7 +103,7 @@ fn users(
     f: &mut Finder,
     sections: Vec<AuthUserSection>,
     roles: &BTreeMap<String, BTreeMap<Keys, Access>>,
-    tls: &Tls,
+    tls: &mut Tls,
 ) -> BTreeMap<String, User> {
     let mut users = BTreeMap::new();
     for (index, section) in sections.into_iter().enumerate() {
@@ -123,6 +123,7 @@ fn users(
         let key = format!("{table}.name");
         let reserved = "the user `root` is reserved for the operator";
         self::name(f, &key, "user", &name, reserved, users.contains_key(&name));
+        let password_secret = password_secret.or_else(|| generate_password(tls, &name));
         // Another program may have issued one.
         let may_have_certificate =
             tls.existing.client.is_some() || tls.users.iter().any(|user| user.common_name() == Some(&name));
@@ -144,6 +145,16 @@ fn users(
     users
 }
 
+/// Names the Secret for a generated password, if the user's application gets its password from the tool.
+fn generate_password(tls: &mut Tls, name: &str) -> Option<String> {
+    let user = tls
+        .users
+        .iter_mut()
+        .find(|user| user.name == name && user.mounted.is_some() && user.common_name().is_none())?;
+    user.generated = Some(format!("{}-generated", user.secret));
+    user.generated.clone()
+}
+
 /// Reports clients that show no certificate. This tool is only `root` by its own.
 fn without_certificates(f: &mut Finder, tls: &Tls) {
     if tls.clients != ClientTls::Mutual {
@@ -163,11 +174,9 @@ fn without_certificates(f: &mut Finder, tls: &Tls) {
 
 /// Warns of certificates that are issued for nobody that etcd knows.
 fn refused(f: &mut Finder, tls: &Tls, users: &BTreeMap<String, User>) {
-    let unknown = tls
-        .users
-        .iter()
-        .enumerate()
-        .filter(|(_, user)| user.common_name().is_some_and(|name| !users.contains_key(name)));
+    let unknown = tls.users.iter().enumerate().filter(|(_, user)| {
+        (user.common_name().is_some() || user.mounted.is_some()) && !users.contains_key(&user.name)
+    });
     for (index, stack::User { name, .. }) in unknown {
         if f.right(&["tls.users", "auth.users"]) {
             f.warning(

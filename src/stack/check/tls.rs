@@ -12,12 +12,14 @@ use crate::stack::{
     syntax,
 };
 
+use crate::value::object::{Kind, ObjectKey};
+
 use super::{
     existing::{self, our_secrets},
     text,
 };
 
-pub(super) fn tls(stack: &str, section: TlsSection, f: &mut Finder) -> Tls {
+pub(super) fn tls(stack: &str, namespace: &str, section: TlsSection, f: &mut Finder) -> Tls {
     let TlsSection { server, peer, client, validity, users, ca, existing } = section;
     let ValiditySection { ca_days, leaf_days, renew_before_days } = validity.unwrap_or_default();
     let PeerSection { mode: peers, check_addresses, extra_dns_names, extra_ip_addresses } =
@@ -37,7 +39,7 @@ pub(super) fn tls(stack: &str, section: TlsSection, f: &mut Finder) -> Tls {
         ca_days: ca_days.unwrap_or(3650),
         leaf_days: leaf_days.unwrap_or(365),
         renew_before_days: renew_before_days.unwrap_or(120),
-        users: self::users(f, stack, users.unwrap_or_default()),
+        users: self::users(f, stack, namespace, users.unwrap_or_default()),
         authority: existing::authority(f, stack, ca.unwrap_or_default()),
         existing: existing::existing(f, stack, existing.unwrap_or_default()),
     };
@@ -94,22 +96,53 @@ fn names(f: &mut Finder, table: &str, section: NamesSection) -> ExtraNames {
     names
 }
 
-fn users(f: &mut Finder, stack: &str, sections: Vec<UserSection>) -> Vec<User> {
+fn users(f: &mut Finder, stack: &str, own: &str, sections: Vec<UserSection>) -> Vec<User> {
     let (mut names, mut secrets) = (BTreeSet::new(), our_secrets(f, stack));
-    let mut users = Vec::new();
-    for (index, UserSection { name, secret, login }) in sections.into_iter().enumerate() {
+    let mut users: Vec<User> = Vec::new();
+    for (index, UserSection { name, secret, login, namespace, labels, annotations }) in
+        sections.into_iter().enumerate()
+    {
         let Some(name) = name else { continue };
         let table = format!("tls.users[{index}]");
         user_name(f, &format!("{table}.name"), &name, &mut names);
+        super::optional(f, &format!("{table}.namespace"), &namespace, "a valid namespace", |it| {
+            syntax::dns_label(it, 63)
+        });
+        let (labels, annotations) = (labels.unwrap_or_default(), annotations.unwrap_or_default());
+        super::labels(f, &format!("{table}.labels"), &labels, syntax::label_value);
+        super::annotations(f, &format!("{table}.annotations"), &annotations);
+        let mut secret = secret.unwrap_or_else(|| format!("{stack}-user-{name}"));
+        let mounted = namespace.map(|namespace| ObjectKey::new(Kind::Secret, &namespace, &secret));
+        if let Some(copy) = mounted.as_ref().filter(|key| key.namespace.as_deref() != Some(own)) {
+            check_copy(f, &table, copy, &users);
+            secret = format!(
+                "{stack}-user-{}",
+                name.to_lowercase().replace(|c: char| !c.is_ascii_alphanumeric() && c != '.', "-")
+            );
+        }
         let user = User {
-            secret: secret.unwrap_or_else(|| format!("{stack}-user-{name}")),
+            secret,
             name,
             login: login.unwrap_or_default(),
+            mounted,
+            generated: None,
+            labels,
+            annotations,
         };
         user_secret(f, &table, &user, &mut secrets);
         users.push(user);
     }
     users
+}
+
+fn check_copy(f: &mut Finder, table: &str, copy: &ObjectKey, others: &[User]) {
+    let key = format!("{table}.secret");
+    text(f, &key, &copy.name, "a valid Secret name", syntax::dns_subdomain);
+    if let Some(other) = others.iter().find(|other| other.mounted.as_ref() == Some(copy)) {
+        f.error("stack::duplicate", &key, format!("`{copy}` is already used by the user `{}`", other.name))
+            .label("already used")
+            .help("choose another name");
+    }
 }
 
 fn user_name(f: &mut Finder, key: &str, name: &str, names: &mut BTreeSet<String>) {
@@ -132,7 +165,7 @@ fn user_secret(f: &mut Finder, table: &str, user: &User, secrets: &mut BTreeMap<
     if !f.right(&["stack.name", &name_key]) {
         return;
     }
-    let User { name, secret, login: _ } = user;
+    let User { name, secret, .. } = user;
     if let Err(reason) = syntax::dns_subdomain(secret) {
         let given = f.given(&key);
         let finding =

@@ -170,4 +170,11 @@ pub struct UserSection {
     /// Defaults to `certificate`.
     #[schemars(extend("default" = "certificate"))]
     pub login: Option<Login>,
+    /// The application's namespace, which may be the stack's. `secret` is then kept there, and also has
+    /// etcd's address and the user's password, which is generated unless the user has a `password_secret`.
+    pub namespace: Option<String>,
+    /// Labels for `secret` alone.
+    pub labels: Option<super::Texts>,
+    /// Annotations for `secret` alone, such as those of Reloader.
+    pub annotations: Option<super::Texts>,
 }

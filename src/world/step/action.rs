@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use crate::{
     value::{
         access::{Change, SecretVersion},
+        binding::{Binding, Binds},
         certificate::{Request, Writes},
         field::takeover::Predecessor,
         member::Id,
@@ -59,6 +60,13 @@ pub enum Action {
         /// Fields to take from other managers, as requested. The apply is only forced if
         /// a dry-run just before it conflicts in these fields and no others.
         take: Vec<Conflict>,
+    },
+    /// Writes the Secret that an application mounts, unless it has data of others by then.
+    Bind {
+        /// The Secret, and where its values come from.
+        binding: Binding,
+        /// What is written.
+        binds: Binds,
     },
     /// Adopts an object that another tool made: ownership of its fields is transferred to
     /// us, and no value changes.
@@ -447,6 +455,8 @@ pub enum Fill {
     /// The folder that a snapshot was restored into; once members use it, the live object's
     /// `data.data-folder`.
     DataFolder,
+    /// When the first certificate expires, for the alert about that.
+    Expiry,
 }
 
 /// Why a pod is restarted.

@@ -280,6 +280,7 @@ pub fn empty(desired: &Desired) -> Observed {
         pause: None,
         failed_backup_test: None,
         mixups: [].into(),
+        bound: [].into(),
         keys: None,
         guard_view: Default::default(),
         evidence: Default::default(),
@@ -522,6 +523,7 @@ fn is_move(step: &Step) -> bool {
         | Action::ChangeAuth { .. }
         | Action::ProtectClaim { .. }
         | Action::LabelClaim { .. }
+        | Action::Bind { .. }
         | Action::Snapshot => false,
         Action::Apply { object, .. } => object.key.kind == Kind::ConfigMap,
         Action::AdoptCluster { .. }

@@ -110,7 +110,9 @@ impl Applying<'_> {
         };
         let folder = self.approving.arguments.how.snapshot_dir.as_deref();
         let flags = resume::flags(&plan, &report, ready.intent(), folder);
-        progress.end(&report, &plan, &stacks::target(self.loaded, self.global), &flags);
+        let desired = &ready.planned().desired;
+        let address = (!desired.stack.hibernate).then(|| desired.address());
+        progress.end(&report, &plan, &stacks::target(self.loaded, self.global), &flags, address);
         Ok(Ended { report, signal: stopped_by })
     }
 

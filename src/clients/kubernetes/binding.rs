@@ -1,0 +1,142 @@
+//! Reads and writes the Secrets that applications mount. For a copy that exists, `get` and `patch` on its name
+//! are enough.
+
+use std::collections::BTreeMap;
+
+use http::Method;
+use serde_json::{Value, json};
+
+use super::{Error, Reader, Writer, content::Content, path, request::Http, secret};
+use crate::{
+    clients::pki,
+    desired::{FIELD_MANAGER, STACK_LABEL, protected},
+    value::{
+        binding::{Binding, Binds, Bound, COPY_OF},
+        object::{Kind, ObjectKey},
+    },
+};
+
+type Values = BTreeMap<String, Vec<u8>>;
+
+const OF_CERTIFICATE: [&str; 3] = ["ca.crt", "tls.crt", "tls.key"];
+
+impl Reader {
+    /// What such a Secret has, and whether it could be written.
+    pub(crate) async fn bound(&self, binding: &Binding) -> Result<Bound, Error> {
+        let key = &binding.object.key;
+        let (found, wanted) = futures::try_join!(find(&self.http, key), values(&self.http, binding))?;
+        let mut bound = compare(binding, &found, &wanted);
+        if binding.is_copy() {
+            // Nothing is approved yet, so no secret value is sent.
+            let mut body = binding.object.body.clone();
+            body["data"] = json!({ "tls.key": "" });
+            match self
+                .http
+                .ask(Method::PATCH, &format!("{}&force=true", path::dry_run(key)), Content::Apply(&body))
+                .await
+            {
+                Err(error) if error.is_fatal() => return Err(error),
+                answer => bound.refusal = answer.err().map(|error| error.to_string()),
+            }
+        }
+        Ok(bound)
+    }
+}
+
+impl Writer {
+    /// Writes it, or says why that must not be done.
+    pub(crate) async fn bind(&self, binding: &Binding, binds: Binds) -> Result<Result<(), String>, Error> {
+        let key = &binding.object.key;
+        let (found, wanted) = futures::try_join!(find(&self.http, key), values(&self.http, binding))?;
+        let (bound, mut body) = (compare(binding, &found, &wanted), binding.object.body.clone());
+        let mut needed = OF_CERTIFICATE.into_iter().chain(binding.password.as_ref().map(|_| "password"));
+        match binds {
+            Binds::Password => {
+                return self
+                    .store_password(
+                        binding,
+                        secret::values(&found).remove("password").filter(|_| bound.has_password),
+                    )
+                    .await;
+            }
+            Binds::Nothing if !bound.is_ours => return Ok(Ok(())),
+            Binds::Nothing => body["metadata"] = json!({ "name": key.name }),
+            Binds::Values if bound.is_taken => return Ok(Err(format!("`{key}` now has data of others"))),
+            Binds::Values if !needed.all(|name| wanted.contains_key(name)) => {
+                return Ok(Err(format!("the certificate or the password for `{key}` is gone")));
+            }
+            Binds::Values => body["data"] = secret::encoded(wanted),
+        }
+        // Force undoes edits, but only in the very Secret that was judged.
+        let mut path = path::patch(key);
+        if bound.exists {
+            body["metadata"]["resourceVersion"] = found["metadata"]["resourceVersion"].clone();
+            path.push_str("&force=true");
+        }
+        self.http.send(Method::PATCH, &path, Content::Apply(&body)).await.map(|_| Ok(()))
+    }
+
+    /// It is created once and never changed, because another version of that Secret means another password.
+    async fn store_password(
+        &self,
+        binding: &Binding,
+        known: Option<Vec<u8>>,
+    ) -> Result<Result<(), String>, Error> {
+        let Some((key, password)) = binding.password.as_ref().zip(known.or_else(pki::password)) else {
+            return Ok(Err("no password could be generated".to_owned()));
+        };
+        let mut metadata = json!({ "name": key.name, "annotations": protected(BTreeMap::new()) });
+        metadata["labels"] = find(&self.http, &binding.original).await?["metadata"]["labels"].take();
+        let data = secret::encoded([("password".to_owned(), password)].into());
+        let body = json!({ "apiVersion": "v1", "kind": "Secret", "metadata": metadata, "data": data });
+        let path = format!(
+            "{}?fieldManager={FIELD_MANAGER}",
+            path::collection(Kind::Secret, key.namespace.as_deref())
+        );
+        match self.http.send(Method::POST, &path, Content::Json(&body)).await {
+            Ok(_) | Err(Error::AlreadyExists(_)) => Ok(Ok(())),
+            Err(error) => Err(error),
+        }
+    }
+}
+
+/// Null if it does not exist.
+async fn find(http: &Http, key: &ObjectKey) -> Result<Value, Error> {
+    match http.get(&path::object(key)).await {
+        Err(Error::NotFound(_)) => Ok(Value::Null),
+        answer => answer.map(|answer| answer.body),
+    }
+}
+
+/// All that belongs into it, and nothing else of the Secrets that it comes from.
+async fn values(http: &Http, binding: &Binding) -> Result<Values, Error> {
+    let mut all = secret::values(&find(http, &binding.original).await?);
+    all.retain(|name, _| OF_CERTIFICATE.contains(&name.as_str()));
+    if let Some(key) = &binding.password {
+        all.extend(secret::values(&find(http, key).await?).remove_entry("password"));
+    }
+    all.extend(binding.values.iter().map(|(name, value)| (name.clone(), value.clone().into_bytes())));
+    Ok(all)
+}
+
+fn compare(binding: &Binding, found: &Value, wanted: &Values) -> Bound {
+    let (has, metadata, ours) = (secret::values(found), &found["metadata"], &binding.object.body["metadata"]);
+    let (field, mark) = if binding.is_copy() { ("annotations", COPY_OF) } else { ("labels", STACK_LABEL) };
+    let is_ours = metadata[field][mark] == ours[field][mark];
+    let has_all = |field: &str| {
+        ours[field].as_object().into_iter().flatten().all(|(name, value)| metadata[field][name] == *value)
+    };
+    Bound {
+        exists: !found.is_null(),
+        is_ours,
+        is_taken: !is_ours && !has.is_empty(),
+        is_current: has_all("labels")
+            && has_all("annotations")
+            && wanted.iter().all(|(name, value)| has.get(name) == Some(value)),
+        has_password: is_ours
+            && has.contains_key("password")
+            && has.get("username") == wanted.get("username"),
+        signed_by: secret::facts(found).certificate.and_then(|facts| facts.ok()?.signed_by),
+        refusal: None,
+    }
+}

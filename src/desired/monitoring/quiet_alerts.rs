@@ -1,0 +1,80 @@
+//! Alerts for what fails without any client noticing. They need no guard: kube-state-metrics and cert-manager serve
+//! their series.
+
+use serde_json::Value;
+
+use super::alert;
+use crate::{desired::Names, stack::Stack};
+
+pub fn alerts(stack: &Stack, names: &Names) -> Vec<Value> {
+    let is_scheduled =
+        stack.backup.as_ref().is_some_and(|backup| backup.schedule.is_some()) && !stack.hibernate;
+    is_scheduled
+        .then(|| of_backups(stack, names))
+        .into_iter()
+        .flatten()
+        .chain(of_cert_manager(stack, names))
+        .collect()
+}
+
+fn of_backups(stack: &Stack, names: &Names) -> [Value; 2] {
+    let namespace = &names.namespace;
+    let job = |series: &str| {
+        format!("max(kube_cronjob_{series}{{namespace=\"{namespace}\",cronjob=\"{}\"}})", names.backup().name)
+    };
+    let failing = format!(
+        "{} > ({} or vector(0))",
+        job("status_last_schedule_time"),
+        job("status_last_successful_time")
+    );
+    // The StatefulSet's series shows that kube-state-metrics runs at all.
+    let is_gone = format!(
+        "max(kube_statefulset_created{{namespace=\"{namespace}\",statefulset=\"{}\"}}) unless {}",
+        names.stack,
+        job("created")
+    );
+    let stopped =
+        format!("{} < time() or {} == 1 or ({is_gone})", job("next_schedule_time"), job("spec_suspend"));
+    [
+        alert(
+            stack,
+            "EtcdBackupFailing",
+            "warning",
+            "1h",
+            failing,
+            "its last scheduled backup has not succeeded",
+        ),
+        alert(
+            stack,
+            "EtcdBackupStopped",
+            "warning",
+            "1h",
+            stopped,
+            "its CronJob for backups is overdue, suspended or deleted",
+        ),
+    ]
+}
+
+/// Prometheus renames cert-manager's label `namespace`, unless it is told to honour it.
+fn of_cert_manager(stack: &Stack, names: &Names) -> Option<Value> {
+    let secrets = names
+        .provided()
+        .values()
+        .map(|one| one.secret.clone())
+        .reduce(|one, other| format!("{one}|{other}"))?;
+    let due = ["namespace", "exported_namespace"].map(|label| {
+        format!(
+            "certmanager_certificate_renewal_timestamp_seconds{{{label}=\"{}\",name=~\"{secrets}\"}}",
+            names.namespace
+        )
+    });
+    let overdue = format!("max by (name) ({}) < time()", due.join(" or "));
+    Some(alert(
+        stack,
+        "EtcdCertificateNotRenewed",
+        "warning",
+        "1h",
+        overdue,
+        "cert-manager should have renewed {{ $labels.name }}",
+    ))
+}

@@ -1,0 +1,284 @@
+//! Keeps the Secrets that applications mount as current as the certificates and passwords in them.
+//!
+//! A copy that was never written blocks a plan if it cannot be. Later trouble only warns, so that repairs go on.
+
+use serde_json::Value;
+
+use super::rotation;
+use crate::{
+    desired::{Desired, bindings::named_by},
+    plan::{Action, Blocked, Change, Code, Cost, Plan, Step, Verb, model::facts::certificate_in},
+    value::{
+        access::ROOT,
+        binding::{Binding, Binds, Bound, COPY_OF, copy_of},
+        object::{Kind, Named, ObjectKey},
+    },
+    world::observed::{Live, Lookup},
+};
+
+/// Those that the stack file names, and those that an earlier one did.
+pub fn all(desired: &Desired, live: &Live) -> Vec<Binding> {
+    let wanted = desired.bindings().into_iter().map(|(_, binding)| binding);
+    wanted.chain(written(desired, live).filter(|old| !is_wanted(desired, old))).collect()
+}
+
+fn written(desired: &Desired, live: &Live) -> impl Iterator<Item = Binding> {
+    live.objects.values().filter_map(|found| named_by(&desired.names, found.found()?))
+}
+
+fn is_wanted(desired: &Desired, old: &Binding) -> bool {
+    desired.stack.tls.users.iter().any(|user| user.mounted.as_ref() == Some(&old.object.key))
+}
+
+fn was_written(binding: &Binding, live: &Live) -> bool {
+    live.object(&binding.original).and_then(copy_of).as_ref() == Some(&binding.object.key)
+}
+
+/// The Secret as it is, or why it cannot be written. A recording has only what its original says.
+fn writable(binding: &Binding, live: &Live) -> Result<Bound, String> {
+    let (key, is) = (&binding.object.key, was_written(binding, live));
+    match live.bound.get(key) {
+        None => Ok(Bound { exists: is, is_ours: is, is_current: is, ..Bound::default() }),
+        Some(Err(why)) => Err(format!("`{key}` cannot be read: {why}")),
+        Some(Ok(bound)) if bound.is_taken && binding.is_copy() => {
+            Err(format!("`{key}` has data that this stack has not written"))
+        }
+        Some(Ok(Bound { refusal: Some(why), .. })) => Err(format!("`{key}` cannot be written: {why}")),
+        Some(Ok(bound)) => Ok(bound.clone()),
+    }
+}
+
+/// Each Secret that has been written, with what is wrong with it, if anything is.
+pub fn states(desired: &Desired, live: &Live) -> Vec<(ObjectKey, Option<String>)> {
+    let state = |binding: Binding| {
+        let stale = |bound: Bound| {
+            (!bound.is_current).then(|| {
+                format!(
+                    "`{}` was edited, deleted or not updated: `etcdctl-stack apply FILE` writes it",
+                    binding.object.key
+                )
+            })
+        };
+        (binding.object.key.clone(), writable(&binding, live).map_or_else(Some, stale))
+    };
+    let all = desired.bindings().into_iter().map(|(_, binding)| binding);
+    all.filter(|binding| was_written(binding, live) && live.bound.contains_key(&binding.object.key))
+        .map(state)
+        .collect()
+}
+
+/// Whether the copy has the password that this Secret has lost; `None` unless that is a generated one, and absent.
+pub fn is_in_copy(desired: &Desired, live: &Live, secret: &str) -> Option<bool> {
+    let (_, binding) =
+        desired.bindings().into_iter().find(|(user, _)| user.generated.as_deref() == Some(secret))?;
+    let bound =
+        writable(&binding, live).ok().or_else(|| (!was_written(&binding, live)).then(Bound::default))?;
+    live.passwords.get(secret).is_none_or(Lookup::is_absent).then_some(bound.has_password)
+}
+
+/// Adds all of that to a plan whose other steps are known.
+pub fn add(plan: &mut Plan, desired: &Desired, live: &Live) {
+    let mut first = emptying(plan, written(desired, live).filter(|old| !is_wanted(desired, old)), live);
+    for (user, binding) in desired.bindings() {
+        let found = writable(&binding, live);
+        plan.blocked.extend(lacks_next_authority(plan, desired, live, &binding));
+        let generates = user.generated.as_ref().is_some_and(|secret| generates(plan, desired, live, secret));
+        let bound = match found {
+            Ok(bound) => bound,
+            Err(why) if was_written(&binding, live) => {
+                plan.warnings.push(format!("{why}. It stays as it is: {}", help(desired, live, &binding)));
+                continue;
+            }
+            Err(why) => {
+                plan.blocked.push(
+                    Blocked::because(Code::CopyRefused, why, help(desired, live, &binding))
+                        .about("tls.users"),
+                );
+                continue;
+            }
+        };
+        if !generates && lacks_password(&binding, live) {
+            continue;
+        }
+        let mut due: Vec<Action> = generates
+            .then_some(Binds::Password)
+            .into_iter()
+            .chain([Binds::Values])
+            .map(|binds| action(&binding, binds))
+            .collect();
+        let mut before_auth = plan
+            .steps
+            .iter()
+            .flat_map(|step| &step.actions)
+            .take_while(|one| !matches!(one, Action::ChangeAuth { .. }));
+        let is_alone = (generates || !bound.is_current)
+            && !before_auth.any(|one| issues(one, &binding))
+            && certificate_in(live, &binding.original).is_some();
+        if is_alone {
+            first.push(Step::new(
+                binding.describe(Binds::Values),
+                std::mem::replace(&mut due, vec![action(&binding, Binds::Values)]),
+            ));
+        }
+        if follow_issues(plan, &binding, due) || is_alone {
+            let password = if generates && !bound.has_password {
+                ", generated password"
+            } else {
+                binding.password.as_ref().map_or("", |_| ", password")
+            };
+            let note = format!(
+                "address, certificate{password} of user {}: whoever reads it has {}",
+                user.name,
+                access(desired, &user.name)
+            );
+            show(plan, &binding, bound.exists, note);
+        }
+    }
+    plan.steps.splice(..0, first);
+}
+
+/// A guard writes a copy only with a certificate that it renews.
+pub fn add_to_repair(plan: &mut Plan, desired: &Desired, live: &Live) {
+    for (_, binding) in desired.bindings() {
+        if writable(&binding, live).is_ok() && !lacks_password(&binding, live) {
+            follow_issues(plan, &binding, vec![action(&binding, Binds::Values)]);
+        }
+    }
+}
+
+/// Empties each copy before the original goes that names it.
+pub fn add_to_destroy(plan: &mut Plan, desired: &Desired, live: &Live) {
+    let deletes_secret =
+        |action: &Action| matches!(action, Action::Delete { key, .. } if key.kind == Kind::Secret);
+    let at = plan.steps.iter().position(|step| step.actions.iter().any(deletes_secret)).unwrap_or(0);
+    let mut steps = emptying(plan, written(desired, live), live);
+    // The approval of a `destroy` covers the originals too.
+    steps.iter_mut().for_each(|step| step.costs.clear());
+    plan.steps.splice(at..at, steps);
+}
+
+fn emptying(plan: &mut Plan, old: impl Iterator<Item = Binding>, live: &Live) -> Vec<Step> {
+    let mut steps = Vec::new();
+    for binding in old {
+        match writable(&binding, live) {
+            Ok(bound) if !bound.is_ours => {}
+            Ok(_) => {
+                show(
+                    plan,
+                    &binding,
+                    true,
+                    "is emptied: pods that mount it lose their credentials".to_owned(),
+                );
+                let cost = Cost::Deletion { object: Named::from(&binding.object.key) };
+                steps.push(
+                    Step::new(binding.describe(Binds::Nothing), vec![action(&binding, Binds::Nothing)])
+                        .costing([cost]),
+                );
+            }
+            Err(why) => {
+                plan.warnings.push(format!("{why}. It is no longer this stack's, and stays as it is"))
+            }
+        }
+    }
+    steps
+}
+
+/// Whether the plan has to store a password first. A generated one is read when it is set, whatever its version is then.
+fn generates(plan: &mut Plan, desired: &Desired, live: &Live, secret: &str) -> bool {
+    let mut is_set = false;
+    for action in plan.steps.iter_mut().flat_map(|step| &mut step.actions) {
+        if let Action::ChangeAuth { change, password } = action
+            && change.password_secret().is_some_and(|name| name == secret)
+        {
+            (*password, is_set) = (None, true);
+        }
+    }
+    is_in_copy(desired, live, secret).is_some_and(|is_known| is_known || is_set)
+}
+
+fn lacks_password(binding: &Binding, live: &Live) -> bool {
+    binding
+        .password
+        .as_ref()
+        .is_some_and(|key| !live.passwords.get(&key.name).and_then(Lookup::found).is_some_and(|it| it.is_set))
+}
+
+/// Puts `due` after the first action that writes the original, and another write after each later one.
+fn follow_issues(plan: &mut Plan, binding: &Binding, mut due: Vec<Action>) -> bool {
+    let mut follows = false;
+    for step in &mut plan.steps {
+        if let Some(at) = step.actions.iter().position(|one| issues(one, binding)) {
+            step.actions
+                .splice(at + 1..at + 1, std::mem::replace(&mut due, vec![action(binding, Binds::Values)]));
+            follows = true;
+        }
+    }
+    follows
+}
+
+fn issues(action: &Action, binding: &Binding) -> bool {
+    matches!(action, Action::Issue { object, .. } if object.key == binding.original)
+}
+
+fn action(binding: &Binding, binds: Binds) -> Action {
+    Action::Bind { binding: binding.clone(), binds }
+}
+
+fn show(plan: &mut Plan, Binding { object, .. }: &Binding, exists: bool, note: String) {
+    plan.unchanged.retain(|key| *key != object.key);
+    if let Some(change) = plan.changes.iter_mut().find(|change| change.key == object.key) {
+        return change.notes.push(note);
+    }
+    let (body, verb): (&Value, _) = (&object.body, if exists { Verb::Update } else { Verb::Create });
+    let (before, after, wanted) = (exists.then(|| body.clone()), body.clone(), body.clone());
+    plan.changes.push(Change { before, after, wanted, notes: vec![note], ..Change::new(&object.key, verb) });
+}
+
+fn access(desired: &Desired, user: &str) -> String {
+    let auth = desired.stack.auth.as_ref().filter(|auth| auth.enabled);
+    let roles = || auth.and_then(|auth| auth.users.get(user)).into_iter().flat_map(|user| &user.roles);
+    let Some(auth) = auth.filter(|_| roles().all(|role| role != ROOT)) else {
+        return "access to every key".to_owned();
+    };
+    let all = roles()
+        .filter_map(|role| auth.roles.get(role))
+        .flatten()
+        .map(|(keys, access)| format!("{access} {keys}"));
+    all.reduce(|one, other| format!("{one}, {other}")).unwrap_or_else(|| "no access".to_owned())
+}
+
+fn lacks_next_authority(plan: &Plan, desired: &Desired, live: &Live, binding: &Binding) -> Option<Blocked> {
+    let (key, next) = (&binding.object.key, rotation::next(live, &desired.names.client_authority())?);
+    let has_it =
+        live.bound.get(key)?.as_ref().is_ok_and(|bound| bound.signed_by.as_ref() == Some(&next.key_sha256));
+    (rotation::retires(desired, live, &plan.intended) && !has_it).then(|| {
+        Blocked::because(
+            Code::ClientsHaveNotMoved,
+            format!("`--retire-ca client` could cut off the clients of `{key}`, which is not known to have the new CA"),
+            "apply the stack without it until that Secret is current, restart its clients, and then retire the old CA",
+        )
+    })
+}
+
+/// What the owner of the other namespace has to type.
+fn help(desired: &Desired, live: &Live, binding: &Binding) -> String {
+    let ObjectKey { namespace, name, .. } = &binding.object.key;
+    let (namespace, stack) =
+        (namespace.as_deref().unwrap_or_default(), binding.object.annotation(COPY_OF).unwrap_or_default());
+    let (kubectl, guard) =
+        (format!("kubectl -n {namespace}"), desired.names.guard(Kind::ServiceAccount).name);
+    match live.bound.get(&binding.object.key) {
+        Some(Ok(bound)) if bound.is_taken => format!(
+            "choose another `secret`, or let this stack overwrite its keys with `{kubectl} annotate secret {name} --overwrite {COPY_OF}={stack}`"
+        ),
+        Some(Ok(Bound { refusal: Some(why), .. })) if why.contains("not found") => {
+            format!("create its namespace with `kubectl create namespace {namespace}`")
+        }
+        _ => format!(
+            "the owner of that namespace can allow just this Secret with `{kubectl} create secret generic {name}`, \
+             `{kubectl} create role {name} --verb=get,patch --resource=secrets --resource-name={name}` and \
+             `{kubectl} create rolebinding {name} --role={name} --serviceaccount={}:{guard} --user=USER`, where USER runs this tool",
+            desired.names.namespace
+        ),
+    }
+}

@@ -1,0 +1,72 @@
+//! What would lock an application out, or give it more than its own credentials.
+
+use serde_json::Value;
+
+use crate::stack::{Login, Stack, finding::Finder, places::join};
+
+/// How the annotations begin with which Reflector, kubernetes-replicator and Config Syncer copy a Secret.
+const COPIERS: [&str; 3] = [
+    "reflector.v1.k8s.emberstack.com/reflection-",
+    "replicator.v1.mittwald.de/replicat",
+    "kubed.appscode.com/sync",
+];
+
+pub(super) fn warnings(f: &mut Finder, stack: &Stack) {
+    let copies = |(name, value): &(&String, &String)| {
+        *value != "false" && COPIERS.iter().any(|start| name.starts_with(start))
+    };
+    if let Some((name, _)) = stack.annotations.iter().find(copies) {
+        f.warning(
+            "stack::copies_all_secrets",
+            &join("stack.annotations", name),
+            "this annotation offers the CAs and the admin certificate for copying",
+        )
+        .label("goes on every Secret of the stack")
+        .help("set `namespace` under `[[tls.users]]` instead, or move it to that user's `annotations`");
+    }
+    without_certificate(f, stack);
+    let Some(allowed) = stack.network.as_ref().and_then(|network| network.clients.as_ref()) else { return };
+    for (index, user) in stack.tls.users.iter().enumerate() {
+        let Some(namespace) = user.mounted.as_ref().and_then(|key| key.namespace.as_ref()) else { continue };
+        if !allowed.iter().any(|peer| may_admit(peer, namespace, &stack.namespace)) {
+            f.warning(
+                "stack::client_kept_out",
+                &format!("tls.users[{index}].namespace"),
+                format!("`network.allow_clients` keeps the namespace `{namespace}` out"),
+            )
+            .label("its pods cannot connect")
+            .help(format!(
+                "add {{ namespaceSelector.matchLabels.\"kubernetes.io/metadata.name\" = \"{namespace}\" }}"
+            ));
+        }
+    }
+}
+
+/// Only the name of a namespace is known here, not its other labels or the addresses of its pods.
+fn may_admit(peer: &Value, namespace: &str, own: &str) -> bool {
+    match peer.get("namespaceSelector") {
+        Some(selector) => {
+            selector["matchLabels"].get("kubernetes.io/metadata.name").is_none_or(|name| name == namespace)
+        }
+        None => peer.get("ipBlock").is_some() || namespace == own,
+    }
+}
+
+fn without_certificate(f: &mut Finder, Stack { auth, tls, .. }: &Stack) {
+    let has_one = |name: &str| {
+        tls.existing.client.is_some()
+            || tls.users.iter().any(|user| user.name == name || user.login == Login::Password)
+    };
+    let mut users = auth.iter().filter(|auth| auth.enabled).flat_map(|auth| &auth.users);
+    if let Some((name, _)) = users.find(|(name, user)| user.password_secret.is_some() && !has_one(name))
+        && f.right(&["tls", "auth"])
+    {
+        f.warning(
+            "stack::no_certificate",
+            "auth.enabled",
+            format!("the user `{name}` has a password, but needs a certificate too"),
+        )
+        .label("members refuse every client without one")
+        .help(format!("add `[[tls.users]]` with `name = \"{name}\"` and `login = \"password\"`"));
+    }
+}

@@ -1,0 +1,32 @@
+//! `[monitoring]`.
+
+use crate::stack::{Monitoring, file::MonitoringSection, finding::Finder, places::join, syntax};
+
+pub(super) fn monitoring(section: MonitoringSection, f: &mut Finder) -> Monitoring {
+    let MonitoringSection { pod_monitor, rules, labels, alert_labels, runbook_url } = section;
+    let (labels, alert_labels) = (labels.unwrap_or_default(), alert_labels.unwrap_or_default());
+    super::labels(f, "monitoring.labels", &labels, syntax::label_value);
+    for name in alert_labels.keys() {
+        super::text(f, &join("monitoring.alert_labels", name), name, "a label of Prometheus", |name| {
+            let is_plain = name.starts_with(|c: char| c.is_ascii_alphabetic())
+                && name.chars().all(|c| c.is_ascii_alphanumeric() || c == '_');
+            syntax::require(is_plain, "its name must be a letter, and then letters, digits or `_`")
+        });
+    }
+    if rules == Some(true) && pod_monitor.is_none() {
+        f.warning(
+            "stack::nothing_scrapes",
+            "monitoring.rules",
+            "there are alerts, but nothing collects the members' metrics",
+        )
+        .label("`EtcdNoQuorum` would fire all the time")
+        .help("set `pod_monitor = true`, or `false` if something else scrapes the members");
+    }
+    Monitoring {
+        pod_monitor: pod_monitor.unwrap_or(false),
+        rules: rules.unwrap_or(false),
+        labels,
+        alert_labels,
+        runbook_url,
+    }
+}
