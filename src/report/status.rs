@@ -28,6 +28,7 @@ use crate::{
 };
 
 mod attention;
+mod clients;
 mod differences;
 mod disks;
 mod member;
@@ -249,6 +250,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     let mut problems = problems(desired, observed, &roster, &members, up);
     problems.extend(cuts.iter().map(ToString::to_string));
     problems.extend(services.into_iter().map(deleted));
+    problems.extend(clients::problems(desired, live, drift.as_ref(), now));
     let sleeps = desired.stack.hibernate && observed.members == Members::NotRunning;
     let state = match reading {
         Some(_) if problems.is_empty() && alarms.is_empty() && Some(up) == voters => State::Healthy,
@@ -263,7 +265,9 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     let is_unfinished = live.journal.found().and_then(Journal::unfinished).is_some();
     let busy = live.lease.found().filter(|holder| holder.until > now).map(|holder| holder.identity.as_str());
     let next = next(plan, state, learner || recorded.is_none() || is_unfinished, busy.is_some());
-    let remedy = plan::remedy(desired, observed, plan, now).or_else(|| resuming(plan, next));
+    let remedy = clients::remedy(desired, live)
+        .or_else(|| plan::remedy(desired, observed, plan, now))
+        .or_else(|| resuming(plan, next));
     let needs_advice = state == State::Unhealthy && next != Some(Next::ApplyAgain) && plan.against.is_none();
     let remedy = remedy.or_else(|| needs_advice.then(|| plan::last_resort(plan, busy, now)));
     let interrupted = if busy.is_none() { interrupted(live) } else { None };
@@ -324,6 +328,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     }
     status.attention.extend(attention::attention(&status));
     status.attention.extend(member::unready(&roster, now));
+    status.attention.extend(clients::throttled(desired, live, &roster));
     status.attention.extend(disks::attention(desired, &roster));
     differences::add(&mut status, &roster);
     slowness::add(&mut status, &roster, &desired.stack, now);

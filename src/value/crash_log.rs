@@ -38,6 +38,7 @@ const NOT_READABLE: &str = "it is not allowed to read its certificates: check `[
 const NOT_LISTED: &str = "the bootstrap list does not match the member list";
 const V2_KEYS: &str = "it has data from the old v2 API, which keeps etcd 3.6 from starting: set `cluster.version` back to its 3.5 release, apply, and see \"Before etcd 3.6\" in docs/migrating.md";
 const TOO_NEW: &str = "its data has the format of a newer version of etcd: set `cluster.version` to that one";
+const NO_FILES: &str = "it has run out of file descriptors: look for a client that leaks connections, or raise the limit of the container runtime";
 const BAD_FLAGS: &str = "etcd rejected its flags: check `[etcd]`";
 
 /// What [`meaning`] says of a volume without room.
@@ -80,6 +81,8 @@ const ROWS: &[Row] = &[
     ("failed to create WAL", "its write-ahead log cannot be created: the disk is full or not writable", None),
     ("read-only file system", "its volume is read-only", None),
     ("input/output error", "the disk has errors", None),
+    ("too many open files", NO_FILES, None),
+    ("cannot allocate memory", "it cannot get more memory", None),
     ("member count is unequal", NOT_LISTED, None),
     ("no match found for existing member", NOT_LISTED, None),
     ("unmatched member while checking PeerURLs", NOT_LISTED, None),
@@ -105,7 +108,7 @@ const ROWS: &[Row] = &[
     ("too many learner member", "its volume still lists promoted members as learners", None),
     (
         "shadowed by corresponding command-line flag",
-        "an `ETCD_` variable and a flag set the same option",
+        "an `ETCD_` variable and a flag set the same option. Unless `etcd.extra_env` has that variable, a webhook or an admission policy adds it to the pod",
         None,
     ),
     ("address already in use", "another process is using its port: check `[ports]`", None),
@@ -135,10 +138,22 @@ pub(crate) fn fault(words: &str) -> Option<&'static str> {
     row(words).filter(|row| !COMMON.contains(row)).map(|row| row.1)
 }
 
-/// The fault that a process which still runs has logged, if it is one of its disk or its cluster.
+/// The fault that a process which still runs has logged, if it is one of its disk, its limits or its cluster.
+/// Errors of the network follow from those.
 pub(crate) fn lasting_fault(line: &str) -> Option<&'static str> {
-    let lasts =
-        ["no space left on device", "read-only file system", "input/output error", "cluster ID mismatch"];
+    let lasts = [
+        "no space left on device",
+        "read-only file system",
+        "input/output error",
+        "too many open files",
+        "cannot allocate memory",
+        "cluster ID mismatch",
+    ];
+    if line.starts_with("slow fdatasync") {
+        return Some(
+            "writes to its disk stall for more than a second: check the disk, or move the member to another one",
+        );
+    }
     ROWS.iter().find(|row| lasts.contains(&row.0) && line.contains(row.0)).map(|row| row.1)
 }
 

@@ -94,7 +94,8 @@ pub fn lines(log: &str, shown: impl Fn(&str) -> String) -> Vec<Line> {
 
 fn entry(at: Timestamp, json: &str, shown: impl Fn(&str) -> String) -> Option<Line> {
     let entry: Value = serde_json::from_str(json).ok().filter(|_| crash_log::is_informative(json))?;
-    let (message, error) = (entry["msg"].as_str()?.trim(), entry["error"].as_str());
+    let (message, error) =
+        (entry["msg"].as_str()?.trim(), entry["error"].as_str().or(entry["environment-variable"].as_str()));
     // This tool's own handshakes come through the loopback interface, and some are meant to be rejected.
     let from = entry["remote-addr"].as_str().unwrap_or_default();
     if from.starts_with("127.0.0.1:") || from.starts_with("[::1]:") || message == "Health check error" {
@@ -105,6 +106,8 @@ fn entry(at: Timestamp, json: &str, shown: impl Fn(&str) -> String) -> Option<Li
         "debug" | "info" if entry["logger"] == "raft" || message.starts_with("trace[") => return None,
         "debug" | "info" => Weight::Information,
         "fatal" | "panic" => Weight::Fatal,
+        _ if message == "request stats" => return None,
+        _ if crash_log::lasting_fault(message).is_some() => Weight::Specific,
         _ if error.is_some_and(|error| !VAGUE.iter().any(|vague| error.contains(vague))) => Weight::Specific,
         _ => Weight::Warning,
     };

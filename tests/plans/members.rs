@@ -2,6 +2,7 @@
 
 pub mod attention;
 pub mod budgets;
+mod clients;
 pub mod evidence;
 pub mod founding;
 pub mod growth;

@@ -21,6 +21,9 @@ pub async fn probe(file: &Path, global: &Global, output: &Output) -> Result<Exit
     if !comes_back(&member, &key).await.map_err(|error| failed(&error.to_string()))? {
         return Err(failed(&format!("another client has changed {key}")));
     }
+    output.say(
+        "This went through a port-forward, so it says nothing about the Service or the clients' network.",
+    );
     Ok(output.answer(&format!("Wrote, read and deleted {key} in {} ms.\n", began.elapsed().as_millis())))
 }
 

@@ -9,7 +9,7 @@ use jiff::Timestamp;
 use crate::{
     clients::kubernetes::Reader,
     desired::Names,
-    value::object::ObjectKey,
+    value::{crash_log, object::ObjectKey},
     world::{
         observed::{Evidence, Live, Lookup, Observed, Pod, Proposal},
         roster::{Known, Roster},
@@ -70,7 +70,11 @@ pub async fn evidence(
         if down.is_empty() { BTreeMap::new() } else { reader.evidence(names, pods, &down, now).await };
     // If no member can be asked, a Ready one most likely serves.
     all.retain(|name, it| {
-        roster.reading.is_some() || it.is_unpublished || live.pod(name).is_none_or(|pod| !pod.ready)
+        let has_fault = it.log.iter().flatten().any(|line| crash_log::lasting_fault(&line.text).is_some());
+        roster.reading.is_some()
+            || has_fault
+            || it.is_unpublished
+            || live.pod(name).is_none_or(|pod| !pod.ready)
     });
     all
 }

@@ -227,7 +227,7 @@ pub(super) fn facts(status: &ClusterStatus, style: Style) -> Vec<Fact> {
     let plain = |name, words: String| Fact { name, mark: String::new(), words };
     let secrets = status.application_secrets.iter().map(|(key, state)| format!("{key} is {state}"));
     let all = [
-        status.address.clone().map(|address| plain("address", address)),
+        status.address.as_ref().map(|address| plain("address", format!("{address} (not tried from here)"))),
         secrets.reduce(|one, other| format!("{one}, {other}")).map(|all| plain("applications", all)),
         certificates(&status.certificates, style),
         status.last_backup.map(|at| plain("last backup", when(at))),

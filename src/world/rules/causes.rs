@@ -106,7 +106,9 @@ pub fn shown(name: &str, evidence: &Evidence, pods: &[&Pod], peer_url: &str) -> 
         lines.map(|line| line.text.as_str())
     };
     let of_peers = || evidence.reports.iter().map(|(_, Line { text, .. })| text.as_str());
-    let looks_up = |text: &str, name: &str| text.contains(&format!("lookup {name}."));
+    let looks_up = |text: &str, name: &str| {
+        text.contains(&format!("lookup {name}.")) && crash_log::lasting_fault(text).is_none()
+    };
     let when = |holds: bool, cause: Cause| holds.then_some(cause);
     let is_of_tls = |text: &str| {
         let is_of_peer = !text.contains("client endpoint");
