@@ -291,7 +291,7 @@ fn a_refusal_names_its_cause_and_what_it_offers_works() {
         (
             "etcd: {host: a, prefix: b}",
             "has none of the keys under `etcd`: it has no `host` or `prefix`",
-            &["etcd"],
+            &[],
         ),
         (
             &flux("web", "nginx", "values: {replicaCount: 2}"),

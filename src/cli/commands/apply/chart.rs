@@ -66,7 +66,8 @@ pub async fn apply(
     let written = match reason {
         Some(reason) => {
             let reason = format!(
-                "Helm release {} could not apply its values to {stack} at {}: {reason}",
+                "Helm release {} could not apply its values to {stack} at {}: {reason}. If Helm then reports another operation in progress, \
+                 as it does after a refused rollback, first run `helm -n {namespace} rollback {0}`",
                 release.name,
                 when(cluster.now())
             );

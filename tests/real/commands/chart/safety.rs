@@ -79,10 +79,14 @@ fn an_allowance_approves_one_change(major: u8) {
     place.helm("rollback shop 1").expect(0);
     let second = claim();
     place.helm("rollback shop 4").expect(1);
+    says(&place.by_name("status", ""), &["another operation"]);
+    place.helm("rollback shop").expect(0);
     upgrade(&format!("{two},{once}")).expect(1);
     assert_ne!(place.asks_for().expect("another refusal"), once);
 
-    let notes = upgrade("--set 'etcd.cluster.members=3,etcd.tool.allow.data_loss={all}'").expect(0);
+    let notes =
+        upgrade("--render-subchart-notes --set 'etcd.cluster.members=3,etcd.tool.allow.data_loss={all}'")
+            .expect(0);
     let withdraw = quoted(&place.by_name("status", "").stdout, "--set-json").remove(0);
     says(&notes, &["also approves later upgrades"]);
     upgrade(&withdraw).expect(0);
