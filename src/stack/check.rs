@@ -70,7 +70,7 @@ pub(super) fn check(file: StackFile, f: &mut Finder) -> Stack {
         resources: sizes::resources(file.resources.unwrap_or_default(), &storage, etcd.quota, f),
         ports,
         service: service::service(file.service.unwrap_or_default(), ports, f),
-        auth: file.auth.map(|section| auth::auth(section, &mut tls, &etcd, f)),
+        auth: file.auth.map(|section| auth::auth(&name, section, &mut tls, &etcd, f)),
         tls,
         placement: placement::placement(&name, file.placement.unwrap_or_default(), f),
         pod: pod::pod(file.pod.unwrap_or_default(), &inherited.claim, f),

@@ -13,10 +13,10 @@ use crate::{
     value::access::{Access, Auth, Keys, ROOT, User},
 };
 
-pub(super) fn auth(section: AuthSection, tls: &mut Tls, etcd: &Etcd, f: &mut Finder) -> Auth {
+pub(super) fn auth(stack: &str, section: AuthSection, tls: &mut Tls, etcd: &Etcd, f: &mut Finder) -> Auth {
     let AuthSection { enabled, roles, users } = section;
     let roles = self::roles(f, roles.unwrap_or_default());
-    let users = self::users(f, users.unwrap_or_default(), &roles, tls);
+    let users = self::users(f, stack, users.unwrap_or_default(), &roles, tls);
     let enabled = enabled.unwrap_or(false);
     if enabled {
         without_certificates(f, tls);
@@ -101,6 +101,7 @@ fn keys(f: &mut Finder, table: &str, section: PermissionSection) -> Option<Keys>
 
 fn users(
     f: &mut Finder,
+    stack: &str,
     sections: Vec<AuthUserSection>,
     roles: &BTreeMap<String, BTreeMap<Keys, Access>>,
     tls: &mut Tls,
@@ -123,7 +124,7 @@ fn users(
         let key = format!("{table}.name");
         let reserved = "the user `root` is reserved for the operator";
         self::name(f, &key, "user", &name, reserved, users.contains_key(&name));
-        let password_secret = password_secret.or_else(|| generate_password(tls, &name));
+        let password_secret = password_secret.or_else(|| generate_password(stack, tls, &name));
         // Another program may have issued one.
         let may_have_certificate =
             tls.existing.client.is_some() || tls.users.iter().any(|user| user.common_name() == Some(&name));
@@ -146,12 +147,12 @@ fn users(
 }
 
 /// Names the Secret for a generated password, if the user's application gets its password from the tool.
-fn generate_password(tls: &mut Tls, name: &str) -> Option<String> {
+fn generate_password(stack: &str, tls: &mut Tls, name: &str) -> Option<String> {
     let user = tls
         .users
         .iter_mut()
         .find(|user| user.name == name && user.mounted.is_some() && user.common_name().is_none())?;
-    user.generated = Some(format!("{}-generated", user.secret));
+    user.generated = Some(format!("{}-generated", super::tls::kept_secret(stack, name)));
     user.generated.clone()
 }
 

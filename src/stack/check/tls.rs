@@ -115,10 +115,7 @@ fn users(f: &mut Finder, stack: &str, own: &str, sections: Vec<UserSection>) -> 
         let mounted = namespace.map(|namespace| ObjectKey::new(Kind::Secret, &namespace, &secret));
         if let Some(copy) = mounted.as_ref().filter(|key| key.namespace.as_deref() != Some(own)) {
             check_copy(f, &table, copy, &users);
-            secret = format!(
-                "{stack}-user-{}",
-                name.to_lowercase().replace(|c: char| !c.is_ascii_alphanumeric() && c != '.', "-")
-            );
+            secret = kept_secret(stack, &name);
         }
         let user = User {
             secret,
@@ -133,6 +130,14 @@ fn users(f: &mut Finder, stack: &str, own: &str, sections: Vec<UserSection>) -> 
         users.push(user);
     }
     users
+}
+
+/// A valid name for a Secret of this user that no key of the stack file names.
+pub(super) fn kept_secret(stack: &str, user: &str) -> String {
+    format!(
+        "{stack}-user-{}",
+        user.to_lowercase().replace(|c: char| !c.is_ascii_alphanumeric() && c != '.', "-")
+    )
 }
 
 fn check_copy(f: &mut Finder, table: &str, copy: &ObjectKey, others: &[User]) {
