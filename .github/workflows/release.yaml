@@ -39,6 +39,7 @@ jobs:
       - name: Build
         env:
           TARGETS: ${{ matrix.targets }}
+          ETCDCTL_STACK_RUNBOOK: ${{ github.server_url }}/${{ github.repository }}/blob/HEAD/docs/alerts.md
         run: |
           read -ra targets <<< "$TARGETS"
           tools/release/build "${targets[@]}"

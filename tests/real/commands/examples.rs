@@ -72,7 +72,10 @@ fn a_folder_gives_a_plan_for_each_file_and_a_summary() {
 #[ignore = "needs a real Kubernetes: make test-all"]
 fn the_commands_of_the_tutorial_print_what_it_says() {
     let place = Place::new("orders", "");
-    let page = include_str!("../../../docs/tutorial.md").replace("etcd-orders", &place.namespace);
+    let shop = Place::new("app", "");
+    let page = include_str!("../../../docs/tutorial.md")
+        .replace("etcd-orders", &place.namespace)
+        .replace("shop", &shop.namespace);
     let blocks = |language: &str| {
         let all = page.split("\n```").skip(1).step_by(2).filter_map(|block| block.split_once('\n'));
         all.filter(|(its, _)| *its == language).map(|(_, inner)| inner).collect::<Vec<_>>()
