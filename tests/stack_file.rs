@@ -325,3 +325,30 @@ fn no_permission_starts_at_the_empty_key_which_etcd_refuses() {
     assert!(file("k").is_ok());
     assert!(file("").is_err());
 }
+
+#[test]
+fn what_would_lock_an_application_out_or_offer_it_too_much_is_reported() {
+    let user = |name: &str| format!("[[tls.users]]\nname = '{name}'\nnamespace = 'db'\nsecret = 'etcd'\n");
+    let cases = [
+        (user("a") + &user("b"), "already used by the user `a`"),
+        (
+            user("a") + "[network]\npolicy = true\nallow_clients = [{ podSelector = {} }]",
+            "keeps the namespace `db` out",
+        ),
+        (
+            "annotations.'reflector.v1.k8s.emberstack.com/reflection-allowed' = 'true'".to_owned(),
+            "offers the CAs",
+        ),
+        (
+            "[auth]\nenabled = true\nusers = [{ name = 'a', password_secret = 'p' }]".to_owned(),
+            "needs a certificate too",
+        ),
+        ("[monitoring]\nrules = true".to_owned(), "nothing collects"),
+        ("[image]\nrepository = 'bitnamilegacy/etcd'".to_owned(), "Bitnami's image"),
+    ];
+    for (rest, words) in cases {
+        let found = parse_and_check("a.toml", &format!("[stack]\nname = 'a'\nnamespace = 'a'\n{rest}\n"));
+        let found = found.map_or_else(|findings| findings.all, |checked| checked.warnings);
+        assert!(matches!(&found[..], [only] if only.message.contains(words)), "{rest}: {}", rendered(&found));
+    }
+}

@@ -5,6 +5,7 @@
 
 #![expect(clippy::print_stdout, reason = "numbers that a reader of the log wants")]
 
+mod applications;
 mod commands;
 mod data;
 mod faults;

@@ -129,7 +129,7 @@ fn prometheus_scrapes_a_guard() {
 }
 
 /// What a healthy stack of three serves for three hours, a sample each minute.
-const HEALTHY: [(&str, &str); 19] = [
+const HEALTHY: [(&str, &str); 28] = [
     ("up{MEMBER}", "1x180"),
     ("etcd_server_has_leader{MEMBER}", "1x180"),
     ("etcd_server_is_learner{MEMBER}", "0x180"),
@@ -152,13 +152,33 @@ const HEALTHY: [(&str, &str); 19] = [
         "100x180",
     ),
     (AVAILABLE, "50x180"),
+    ("kube_cronjob_status_last_successful_time{JOB}", "70x180"),
+    ("kube_cronjob_next_schedule_time{JOB}", "86400x180"),
+    ("kube_cronjob_spec_suspend{JOB}", "0x180"),
+    ("kube_cronjob_created{JOB}", "1x180"),
+    ("etcdctl_stack_changes_stored_timestamp_seconds{STACK}", "0+60x180"),
+    ("etcdctl_stack_application_secret_current{STACK,secret=\"Secret/db/etcd\"}", "1x180"),
+    (
+        "certmanager_certificate_renewal_timestamp_seconds{exported_namespace=\"shop\",name=\"peers\"}",
+        "86400x180",
+    ),
+    ("kube_cronjob_status_last_schedule_time{JOB}", "60x180"),
+    ("kube_statefulset_created{namespace=\"shop\",statefulset=\"orders\"}", "1x180"),
 ];
 
 const AVAILABLE: &str =
     "kubelet_volume_stats_available_bytes{namespace=\"shop\",persistentvolumeclaim=\"data-orders-0\"}";
 
 /// Each alert, and the one series that makes it fire.
-const SICK: [(&str, &str, &str); 14] = [
+const SICK: [(&str, &str, &str); 22] = [
+    ("EtcdBackupFailing", HEALTHY[19].0, "50x180"),
+    ("EtcdBackupFailing", HEALTHY[19].0, "_x180"),
+    ("EtcdBackupStopped", HEALTHY[20].0, "60x180"),
+    ("EtcdBackupStopped", HEALTHY[21].0, "1x180"),
+    ("EtcdBackupStopped", HEALTHY[22].0, "1x10"),
+    ("EtcdContinuousBackupBehind", HEALTHY[23].0, "60x180"),
+    ("EtcdSecretStale", HEALTHY[24].0, "0x180"),
+    ("EtcdCertificateNotRenewed", HEALTHY[25].0, "60x180"),
     ("EtcdNoQuorum", HEALTHY[1].0, "0x180"),
     ("EtcdMemberMissing", HEALTHY[0].0, "0x180"),
     ("EtcdLearnerLeft", HEALTHY[2].0, "1x180"),
@@ -182,7 +202,10 @@ fn rule_test(sick: Option<(&str, &str, &str)>) -> Value {
         for ordinal in 0..3 {
             let member = format!("namespace=\"shop\",pod=\"orders-{ordinal}\"");
             all.insert(
-                series.replace("MEMBER", &member).replace("STACK", "namespace=\"shop\",stack=\"orders\""),
+                series
+                    .replace("MEMBER", &member)
+                    .replace("JOB", "namespace=\"shop\",cronjob=\"orders-backup\"")
+                    .replace("STACK", "namespace=\"shop\",stack=\"orders\""),
                 values,
             );
         }
@@ -201,18 +224,36 @@ fn promtool_fires_each_alert_for_its_cause_and_for_no_other() {
     if !may_break("promtool") {
         return;
     }
-    let text = format!("[stack]\nname = \"orders\"\nnamespace = \"shop\"\n{}", file(MONITORING, ""));
-    let wanted = desired(&parse_and_check("stack.toml", &text).expect("a good file").stack);
-    let rules =
-        wanted.monitoring.iter().find(|object| object.key.kind == Kind::PrometheusRule).expect("rules");
-    let alerts = rules.body["spec"]["groups"][0]["rules"].as_array().into_iter().flatten();
+    let rest = "[backup]\nbucket = 's3://b'\nimage = 'i'\nschedule = '@daily'\ncontinuous = '1h'\n\
+                [tls]\nusers = [{ name = 'a', namespace = 'db' }]\nexisting.peer_secret = 'peers'\n";
+    let rules = rules_of(&file(&format!("{MONITORING}{rest}"), ""));
+    let alerts = rules["groups"][0]["rules"].as_array().into_iter().flatten();
     let alerts: BTreeSet<&str> = alerts.filter_map(|alert| alert["alert"].as_str()).collect();
     assert_eq!(alerts, SICK.iter().map(|(alert, ..)| *alert).collect());
+    assert_eq!(
+        alerts,
+        include_str!("../../../docs/alerts.md").lines().filter_map(|line| line.strip_prefix("## ")).collect()
+    );
+    passes(&rules.to_string(), [None].into_iter().chain(SICK.map(Some)).map(rule_test).collect());
+    for (date, sick) in
+        [("2700000", None), ("2500000", Some(("EtcdCertificateExpiring", HEALTHY[0].0, HEALTHY[0].1)))]
+    {
+        passes(&rules_of(MONITORING).to_string().replace("+Inf", date), vec![rule_test(sick)]);
+    }
+}
 
+fn rules_of(sections: &str) -> Value {
+    let text = format!("[stack]\nname = \"orders\"\nnamespace = \"shop\"\n{sections}");
+    let wanted = desired(&parse_and_check("stack.toml", &text).expect("a good file").stack);
+    wanted.monitoring.into_iter().find(|object| object.key.kind == Kind::PrometheusRule).expect("rules").body
+        ["spec"]
+        .take()
+}
+
+fn passes(rules: &str, tests: Vec<Value>) {
     let folder = tempfile::tempdir().expect("a folder");
-    let rules = write(folder.path(), "rules.json", &rules.body["spec"]);
+    let rules = write(folder.path(), "rules.json", &serde_json::from_str(rules).expect("JSON"));
     run(program("promtool").args(["check", "rules"]).arg(&rules)).expect(0);
-    let tests: Vec<Value> = [None].into_iter().chain(SICK.map(Some)).map(rule_test).collect();
     let tests = write(folder.path(), "tests.json", &json!({ "rule_files": [rules], "tests": tests }));
     run(program("promtool").args(["test", "rules"]).arg(tests)).expect(0);
 }

@@ -148,13 +148,41 @@ fn soak_expired_leaves_are_renewed_without_a_restart() {
     if !may_break("a guard") {
         return;
     }
-    let place = guarded("", "repairs = [\"certificates\"]");
+    let shop = crate::applications::shop();
+    let users = ["open", "shut"].map(|name| {
+        format!("[[tls.users]]\nname = '{name}'\nsecret = '{name}'\nnamespace = '{}'\n", shop.namespace)
+    });
+    let place = guarded(&users.concat(), "repairs = [\"certificates\"]");
+    shop.kubectl(&[
+        "create",
+        "role",
+        "open",
+        "--verb=get,patch",
+        "--resource=secrets",
+        "--resource-name=open",
+    ])
+    .expect(0);
+    shop.kubectl(&[
+        "create",
+        "rolebinding",
+        "open",
+        "--role=open",
+        &format!("--serviceaccount={}:orders-guard", place.namespace),
+    ])
+    .expect(0);
     let members = || place.pods().into_iter().filter(|pod| !pod.0.contains("guard")).collect::<Vec<_>>();
     let (pods, authorities) = (members(), expire_leaves(&place));
     let before = authorities();
     place.mends("certificates", 3, || place.restart_guard());
-    assert_eq!(place.proofs("certificates").concat().matches("expired").count(), 3);
+    assert_eq!(place.proofs("certificates").concat().matches("expired").count(), 5);
     place.until("members answer", 180, || place.health() == true);
+    place.tells("", "/shut` cannot be read");
+    assert_eq!(
+        ["open", "shut"].map(|name| place.metric("application_secret_current", name)),
+        [Some(1.0), Some(0.0)]
+    );
+    says(&place.tool("status", &[]), &["/open is current", "/shut is stale"]);
+    place.apply(&[]);
     place.ends_well(3);
     assert_eq!((members(), authorities()), (pods, before));
 }

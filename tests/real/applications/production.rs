@@ -1,0 +1,63 @@
+//! The file of `init --production`, and the alert that needs no guard.
+
+use std::fs;
+
+use crate::{
+    harness::{
+        kubernetes::{Place, kubectl, says},
+        s3::{KEYS, SECRET, server, store_keys},
+    },
+    objects::monitoring::kinds,
+};
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_the_file_for_production_passes_its_check_and_runs() {
+    let (mut place, server) = (Place::new("orders", ""), server());
+    place.variables.extend(KEYS.map(|(name, value)| (name, value.to_owned())));
+    says(
+        &place.tool("check", &["--production"]).expect(2),
+        &["`backup.schedule`", "16Gi of memory but request 512Mi"],
+    );
+    let text =
+        place.types(&format!("etcdctl-stack init - --production -n {}", place.namespace)).expect(0).stdout;
+    assert!(text.lines().count() <= 40);
+    fs::write(&place.file, &text).expect("a writable file");
+    says(&place.tool("check", &["--production"]).expect(2), &["placeholders"]);
+    let filled =
+        [("-ssd", "local"), ("-bucket", "backups"), ("-secret", "bucket"), ("/", ""), ("-app", "shop")];
+    let text = filled.iter().fold(text, |text, (end, value)| text.replace(&format!("change-me{end}"), value));
+    fs::write(
+        &place.file,
+        text.replace("[backup]", &format!("[backup]\nendpoint = 'http://{}'", server.address)),
+    )
+    .expect("a writable file");
+    assert_eq!(place.tool("check", &["--production"]).expect(0).stdout.lines().count(), 1);
+    kubectl(&["create", "namespace", &place.namespace]).expect(0);
+    kinds(&place);
+    store_keys(&place, SECRET);
+    place.apply(&[]);
+    place.kubectl(&["rollout", "status", "deployment/orders-guard", "--timeout=120s"]).expect(0);
+    place.tool("status", &["--detailed-exitcode"]).expect(0);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_without_a_guard_the_alert_has_the_date_of_the_first_certificate() {
+    let place = Place::new("dated", "");
+    kinds(&place);
+    for validity in ["", "[tls.validity]\nleaf_days = 400\nrenew_before_days = 380\n"] {
+        place.write(&format!(
+            "[cluster]\nmembers = 1\n[monitoring]\npod_monitor = true\nrules = true\n{validity}"
+        ));
+        place.apply(&[]);
+        let status = place.status();
+        let ends = status["certificates"]
+            .as_array()
+            .into_iter()
+            .flatten()
+            .filter_map(|one| one["not_after"].as_str()?.parse::<jiff::Timestamp>().ok());
+        let rule = format!("vector({}) - time()", ends.min().expect("certificates").as_second());
+        assert!(place.get("prometheusrule", "dated")["spec"].to_string().contains(&rule));
+    }
+}
