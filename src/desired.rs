@@ -83,6 +83,9 @@ pub const CLUSTER_ID: &str = "etcdctl-stack/cluster-id";
 /// The annotation with the folder of a claim that has its member's data, after a restore.
 pub const FOLDER: &str = "etcdctl-stack/data-folder";
 
+/// The annotation of a claim with `cluster.data_folder`, which outlives a `destroy`.
+pub(crate) const OWN_FOLDER: &str = "etcdctl-stack/own-folder";
+
 /// A stack in Kubernetes' terms.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Desired {

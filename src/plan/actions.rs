@@ -167,11 +167,14 @@ pub fn restart_pod(inputs: &Inputs<'_>, ordinal: usize, why: RestartReason, hand
 /// A member's claim without any field, for annotations to be applied to it.
 pub fn bare_claim(inputs: &Inputs<'_>, ordinal: usize) -> Object {
     let key = inputs.desired.names.claim(ordinal);
-    let body = json!({
+    let mut body = json!({
         "apiVersion": key.kind.api_version(),
         "kind": key.kind.to_string(),
         "metadata": { "name": key.name, "namespace": key.namespace },
     });
+    if let Some(folder) = &inputs.desired.names.own_folder {
+        body["metadata"]["annotations"][desired::OWN_FOLDER] = json!(folder);
+    }
     Object { key, body }
 }
 

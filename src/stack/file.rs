@@ -148,7 +148,7 @@ pub(super) struct ClusterSection {
     /// generated when the cluster is bootstrapped.
     #[schemars(length(min = 1, max = 128))]
     pub token: Option<String>,
-    /// A name that no other stack has. Each member then keeps its data below `NAME/POD` on its
+    /// A name that no other stack has, even in another Kubernetes cluster. Each member then keeps its data below `NAME/POD` on its
     /// volume, so it never starts on the volume of another member or cluster. `init` sets it. Cannot
     /// change later. Without it, the data is in the same place on every volume.
     #[schemars(extend("examples" = ["etcd-orders"]))]

@@ -385,6 +385,9 @@ pub struct Claim {
     /// The folder with that data, as recorded on it after a restore.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub folder: Option<String>,
+    /// `cluster.data_folder`, as recorded on it with the cluster.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub own_folder: Option<String>,
     /// Whether it is being deleted.
     pub terminating: bool,
     /// Its owners, with which it is deleted: `StatefulSet/orders`.
@@ -436,6 +439,7 @@ impl Claim {
             volume: None,
             metadata: ClaimMetadata::default(),
             folder: None,
+            own_folder: None,
         }
     }
 

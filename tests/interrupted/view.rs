@@ -395,6 +395,7 @@ impl State {
             version: "1".into(),
             phase: "Bound".into(),
             cluster_id: claim.recorded,
+            own_folder: None,
             folder: claim.folder.clone(),
             terminating: claim.terminating,
             owners: self.takes_claims_along().then(|| "StatefulSet/orders".to_owned()).into_iter().collect(),

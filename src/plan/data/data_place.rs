@@ -15,13 +15,19 @@ use crate::{
 pub fn moved(desired: &Desired, live: &Live) -> Option<Blocked> {
     let journal = live.journal.found().filter(|journal| journal.cluster_id.is_some());
     let Some(is) = journal.and_then(|journal| journal.place.as_ref()) else {
-        let etcd = live.object(&desired.names.stateful_set())?.etcd()?;
+        let Some(set) = live.object(&desired.names.stateful_set()) else {
+            let kept = live.claims.found()?.iter().find(|claim| claim.cluster_id.is_some())?;
+            return other_own_folder(desired, kept.own_folder.as_deref());
+        };
+        let etcd = set.etcd()?;
         let start = format!("--data-dir={DATA_MOUNT}/");
         let path = items(&etcd["args"]).find_map(|argument| argument.as_str()?.strip_prefix(&start));
-        return other_own_folder(desired, path.unwrap_or_default());
+        return other_own_folder(desired, path.and_then(own_folder));
     };
     let wanted = desired.names.data_place();
-    if let Some(reason) = other_own_folder(desired, &is.folder).filter(|_| is.claim == wanted.claim) {
+    if let Some(reason) =
+        other_own_folder(desired, own_folder(&is.folder)).filter(|_| is.claim == wanted.claim)
+    {
         return Some(reason);
     }
     let (key, place, old) = match (&is.claim, &wanted.claim) {
@@ -51,8 +57,11 @@ pub fn moved(desired: &Desired, live: &Live) -> Option<Blocked> {
 }
 
 /// `path` is where members look for their data on their volumes.
-fn other_own_folder(desired: &Desired, path: &str) -> Option<Blocked> {
-    let is = path.split_once("/$(POD_NAME)/").map(|(own, _)| own);
+fn own_folder(path: &str) -> Option<&str> {
+    path.split_once("/$(POD_NAME)/").map(|(own, _)| own)
+}
+
+fn other_own_folder(desired: &Desired, is: Option<&str>) -> Option<Blocked> {
     (is != desired.names.own_folder.as_deref()).then(|| match is {
         Some(own) => {
             is_final("cluster.data_folder", &format!("below the folder `{own}`"), &format!("\"{own}\""))

@@ -15,7 +15,7 @@ namespace = "etcd-NAME"
 
 [cluster]
 members = 3                   # 3 tolerate 1 failure, 5 tolerate 2
-# Members refuse the volumes of others. This name cannot change later.
+# Members refuse volumes without this folder. Keep it unique; it cannot change.
 data_folder = "etcd-NAME"
 # version = "3.6.16"          # pin it before you rely on this cluster
 

@@ -17,6 +17,10 @@ fn it_is_never_added_changed_or_removed_whether_or_not_the_journal_knows_it() {
             world.desired = stack(after);
             let reason = format!("`cluster.data_folder` cannot change: the members keep their data {place}");
             stops(&world, "plan::immutable", &reason);
+            // A `destroy` leaves only the claims.
+            world.delete(&world.desired.names.stateful_set());
+            world.live.journal = etcdctl_stack::world::observed::Lookup::Absent;
+            stops(&world, "plan::immutable", &reason);
         }
     }
 }

@@ -410,6 +410,7 @@ pub fn claim(desired: &Desired, ordinal: usize) -> Claim {
         finalizers: Vec::new(),
         volume: None,
         folder: None,
+        own_folder: desired.names.own_folder.clone(),
     }
 }
 
