@@ -110,7 +110,8 @@ pub fn remedy(desired: &Desired, observed: &Observed, plain: &Plan, now: Timesta
         recorded,
         ..Given::new(desired, observed, roster, intended, now)
     };
-    if plain.blocked.iter().any(|reason| reason.is(Code::OtherCluster))
+    let is_at_rest = roster.has_quorum() && intended.replace.is_empty() && intended.restore.is_none();
+    if (is_at_rest || plain.blocked.iter().any(|reason| reason.is(Code::OtherCluster)))
         && let Some(remedy) = identity::mixups(given)
     {
         return Some(remedy);

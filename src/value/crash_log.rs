@@ -149,11 +149,6 @@ pub(crate) fn lasting_fault(line: &str) -> Option<&'static str> {
         "cannot allocate memory",
         "cluster ID mismatch",
     ];
-    if line.starts_with("slow fdatasync") {
-        return Some(
-            "writes to its disk stall for more than a second: check the disk, or move the member to another one",
-        );
-    }
     ROWS.iter().find(|row| lasts.contains(&row.0) && line.contains(row.0)).map(|row| row.1)
 }
 

@@ -244,7 +244,8 @@ fn identify(answers: &mut [Answer], names: &Names, journal: Option<&Journal>) ->
         journal.is_some_and(|journal| journal.cluster_id != Some(status.cluster_id))
             && list.at(&names.peer_url(answer.ordinal)).is_some_and(|listed| listed.id == status.member_id)
     };
-    let journal = journal.filter(|_| !answers.iter().all(is_successor));
+    let is_whole = 2 * answers.iter().filter(|answer| answer.status.is_ok()).count() > answers.len();
+    let journal = journal.filter(|_| !(is_whole && answers.iter().all(is_successor)));
     let identified = answers.iter_mut().filter_map(|answer| {
         let name = names.member(answer.ordinal);
         let mixup = Mixup::of(&name, answer.status.as_ref().ok()?, journal?)?;

@@ -2,7 +2,10 @@
 
 use crate::{
     plan::{Blocked, Code, Plan},
-    world::roster::Roster,
+    world::{
+        observed::{Mixup, journal::Restored},
+        roster::Roster,
+    },
 };
 
 /// Blocks a plan unless it deals with each such pod. A restart would let it serve again.
@@ -14,7 +17,10 @@ pub fn check(plan: &mut Plan, roster: &Roster<'_>) {
         };
         let restores =
             intended.restore.as_ref().is_some_and(|it| !it.is_recovery() || known.stopped_for().is_some());
-        if !restores && intended.end.is_none() && !intended.replace.contains_key(&known.name) {
+        // No restart lets that one serve, and the plan may be what brings the others back.
+        let is_harmless = known.mixup() == Some(&Mixup::Unseen) && plan.blocked.is_empty();
+        if !is_harmless && !restores && intended.end.is_none() && !intended.replace.contains_key(&known.name)
+        {
             reasons.push(Blocked::because(
                 Code::OtherCluster,
                 what,
@@ -23,6 +29,12 @@ pub fn check(plan: &mut Plan, roster: &Roster<'_>) {
         } else if known.claim.is_some_and(|claim| plan.needs().data_loss.contains(&claim.name)) {
             plan.warnings
                 .push(format!("{what}. This plan deletes that PVC, and saves no snapshot of what is on it"));
+        } else if intended.restore.as_ref().is_some_and(Restored::is_recovery)
+            && known.mixup() == Some(&Mixup::Unseen)
+        {
+            plan.warnings.push(format!(
+                "{what}. A recovery does not read another member's data there, which may be newer"
+            ));
         }
     }
     // The other reasons would take these members for dead ones.

@@ -55,8 +55,10 @@ fn do_without(given: Given<'_>, all: &[&Known<'_>]) -> String {
             format!("rebuilds {} from the other members, and deletes the PVC", names(all).join(" and "));
         (Intent { replace, ..Intent::default() }, what)
     } else {
-        let what =
-            format!("continues with what is left of this cluster's own data{}", choices::left_out(given));
+        let what = format!(
+            "continues with the data that members still have on their own volumes{}",
+            choices::left_out(given)
+        );
         (Intent { restore: Some(Restore::Survivors), ..Intent::default() }, what)
     };
     let Tried { intent, plan } = Tried::with(given, intent);

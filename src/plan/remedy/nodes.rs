@@ -13,6 +13,8 @@ pub fn silent(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
     let voting: Vec<&Known<'_>> = roster.members().filter(|known| known.votes_unseen()).collect();
     let nodes = Vec::from_iter(roster.members().filter_map(Known::unseen_on).collect::<BTreeSet<_>>());
     let all = nodes.join(" and ");
+    let silent = roster.members().filter(|known| known.is_voter() && known.unseen_on().is_some()).count();
+    let may_serve = roster.relies_on_silent_voters() || 2 * silent > roster.voters();
     let what = if !voting.is_empty() {
         let node = |known: &&Known<'_>| {
             known.silent_node().map_or(format!("the former node of {}", known.name), str::to_owned)
@@ -21,7 +23,7 @@ pub fn silent(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
             "restart the kubelet on {}, or reconnect it to the API server. etcd still runs there, so delete neither nodes nor pods",
             voting.iter().map(node).collect::<Vec<_>>().join(" and ")
         )
-    } else if nodes.is_empty() || roster.has_answers() && !roster.relies_on_silent_voters() {
+    } else if nodes.is_empty() || roster.has_answers() && !may_serve {
         return kubectl(
             &["delete", "node"],
             &nodes,

@@ -58,6 +58,9 @@ impl fmt::Display for Cause {
     }
 }
 
+const SLOW_DISK: &str =
+    "writes to its disk stall for more than a second: check the disk, or move the member to another one";
+
 impl Cause {
     /// What a person has to do about it for the member with this name.
     pub fn cure(&self, name: &str) -> String {
@@ -131,6 +134,7 @@ pub fn shown(name: &str, evidence: &Evidence, pods: &[&Pod], peer_url: &str) -> 
         .or_else(|| {
             when(lasting().chain(of_peers()).any(|text| is_lost_on_the_way(text, pods)), Cause::Unreachable)
         })
+        .or_else(|| when(lasting().any(|text| text.starts_with("slow fdatasync")), Cause::Logged(SLOW_DISK)))
 }
 
 /// Whether an error says that a connection to the present address of a running pod was neither accepted nor
