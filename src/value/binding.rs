@@ -13,6 +13,9 @@ pub(crate) const COPY: &str = "etcdctl-stack/copy";
 /// On a copy: the stack that may write it, as `NAMESPACE/NAME`.
 pub(crate) const COPY_OF: &str = "etcdctl-stack/copy-of";
 
+/// Its keys beside those of a certificate.
+pub(crate) const KEYS: [&str; 7] = ["type", "provider", "host", "port", "uri", "username", "password"];
+
 /// What goes into such a Secret. It only names the Secrets that have the secret values.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct Binding {
@@ -34,6 +37,8 @@ pub enum Binds {
     Password,
     /// All values.
     Values,
+    /// The same, but a password that is there stays: etcd may not have a newer one yet.
+    Renewal,
     /// Nothing of ours stays in the copy.
     Nothing,
 }

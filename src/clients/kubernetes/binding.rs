@@ -14,6 +14,7 @@ use crate::{
         binding::{Binding, Binds, Bound, COPY_OF},
         object::{Kind, ObjectKey},
     },
+    world::observed::Password,
 };
 
 type Values = BTreeMap<String, Vec<u8>>;
@@ -29,7 +30,7 @@ impl Reader {
         if binding.is_copy() {
             // Nothing is approved yet, so no secret value is sent.
             let mut body = binding.object.body.clone();
-            body["data"] = json!({ "tls.key": "" });
+            body["data"] = json!({ "tls.crt": "", "tls.key": "" });
             match self
                 .http
                 .ask(Method::PATCH, &format!("{}&force=true", path::dry_run(key)), Content::Apply(&body))
@@ -47,8 +48,11 @@ impl Writer {
     /// Writes it, or says why that must not be done.
     pub(crate) async fn bind(&self, binding: &Binding, binds: Binds) -> Result<Result<(), String>, Error> {
         let key = &binding.object.key;
-        let (found, wanted) = futures::try_join!(find(&self.http, key), values(&self.http, binding))?;
+        let (found, mut wanted) = futures::try_join!(find(&self.http, key), values(&self.http, binding))?;
         let (bound, mut body) = (compare(binding, &found, &wanted), binding.object.body.clone());
+        if bound.has_password && (binds == Binds::Renewal || !wanted.contains_key("password")) {
+            wanted.extend(secret::values(&found).remove_entry("password"));
+        }
         let mut needed = OF_CERTIFICATE.into_iter().chain(binding.password.as_ref().map(|_| "password"));
         match binds {
             Binds::Password => {
@@ -61,11 +65,11 @@ impl Writer {
             }
             Binds::Nothing if !bound.is_ours => return Ok(Ok(())),
             Binds::Nothing => body["metadata"] = json!({ "name": key.name }),
-            Binds::Values if bound.is_taken => return Ok(Err(format!("`{key}` now has data of others"))),
-            Binds::Values if !needed.all(|name| wanted.contains_key(name)) => {
+            _ if bound.is_taken => return Ok(Err(format!("`{key}` now has data of others"))),
+            _ if !needed.all(|name| wanted.contains_key(name)) => {
                 return Ok(Err(format!("the certificate or the password for `{key}` is gone")));
             }
-            Binds::Values => body["data"] = secret::encoded(wanted),
+            Binds::Values | Binds::Renewal => body["data"] = secret::encoded(wanted),
         }
         // Force undoes edits, but only in the very Secret that was judged.
         let mut path = path::patch(key);
@@ -113,7 +117,8 @@ async fn values(http: &Http, binding: &Binding) -> Result<Values, Error> {
     let mut all = secret::values(&find(http, &binding.original).await?);
     all.retain(|name, _| OF_CERTIFICATE.contains(&name.as_str()));
     if let Some(key) = &binding.password {
-        all.extend(secret::values(&find(http, key).await?).remove_entry("password"));
+        let password = secret::values(&find(http, key).await?).remove_entry("password");
+        all.extend(password.filter(|(_, value)| (1..=Password::LONGEST).contains(&value.len())));
     }
     all.extend(binding.values.iter().map(|(name, value)| (name.clone(), value.clone().into_bytes())));
     Ok(all)

@@ -138,6 +138,9 @@ pub fn changes(desired: &Desired, observed: &Observed, intent: &Intent, bootstra
     changes
 }
 
+/// Stands for the UID of a Secret that the plan has yet to store.
+const GENERATED: &str = "generated";
+
 /// The passwords, with those that are about to be generated. A user that may have a password never gets another unasked.
 fn with_generated(
     desired: &Desired,
@@ -151,7 +154,7 @@ fn with_generated(
         if let Some(name) = &user.generated
             && super::bindings::is_in_copy(desired, live, name).is_some_and(|is_known| is_known || has_none)
         {
-            let secret = SecretVersion { uid: "generated".to_owned(), version: String::new() };
+            let secret = SecretVersion { uid: GENERATED.to_owned(), version: String::new() };
             all.insert(name.clone(), Lookup::Found(Password { secret, is_set: true, is_too_long: false }));
         }
     }
@@ -418,10 +421,12 @@ fn user(
         && now != *known
     {
         let change = Change::ChangePassword { user: user(), password_secret: secret.clone() };
+        parts.words.push(if now.uid == GENERATED {
+            format!("keeps the password of the Secret that it mounts; to change it, edit Secret/{secret} afterwards")
+        } else {
+            format!("new password, because Secret/{secret} has changed: the old one is refused at once")
+        });
         parts.password = Some(Action::ChangeAuth { change, password: Some(now) });
-        parts.words.push(format!(
-            "new password, because Secret/{secret} has changed: the old one is refused at once"
-        ));
     }
     if parts.words.is_empty() && !parts.gives.is_empty() {
         parts.words.push("without any role".to_owned());

@@ -85,7 +85,7 @@ pub fn add(plan: &mut Plan, desired: &Desired, live: &Live) {
         let generates = user.generated.as_ref().is_some_and(|secret| generates(plan, desired, live, secret));
         let bound = match found {
             Ok(bound) => bound,
-            Err(why) if was_written(&binding, live) => {
+            Err(why) if was_written(&binding, live) || plan.intended.restore.is_some() => {
                 plan.warnings.push(format!("{why}. It stays as it is: {}", help(desired, live, &binding)));
                 continue;
             }
@@ -97,7 +97,7 @@ pub fn add(plan: &mut Plan, desired: &Desired, live: &Live) {
                 continue;
             }
         };
-        if !generates && lacks_password(&binding, live) {
+        if !generates && lacks_password(&binding, &bound, live) {
             continue;
         }
         let mut due: Vec<Action> = generates
@@ -115,11 +115,14 @@ pub fn add(plan: &mut Plan, desired: &Desired, live: &Live) {
             && !before_auth.any(|one| issues(one, &binding))
             && certificate_in(live, &binding.original).is_some();
         if is_alone {
-            first.push(Step::new(
-                binding.describe(Binds::Values),
-                std::mem::replace(&mut due, vec![action(&binding, Binds::Values)]),
-            ));
+            let actions = std::mem::replace(&mut due, vec![action(&binding, Binds::Values)]);
+            let adopts = |one: &Action| matches!(one, Action::Adopt { object, .. } if object.key == binding.object.key);
+            match plan.steps.iter_mut().find(|step| step.actions.iter().any(adopts)) {
+                Some(step) => step.actions.extend(actions),
+                None => first.push(Step::new(binding.describe(Binds::Values), actions)),
+            }
         }
+        plan.warnings.extend(for_guard(desired, live, &binding));
         if follow_issues(plan, &binding, due) || is_alone {
             let password = if generates && !bound.has_password {
                 ", generated password"
@@ -140,8 +143,8 @@ pub fn add(plan: &mut Plan, desired: &Desired, live: &Live) {
 /// A guard writes a copy only with a certificate that it renews.
 pub fn add_to_repair(plan: &mut Plan, desired: &Desired, live: &Live) {
     for (_, binding) in desired.bindings() {
-        if writable(&binding, live).is_ok() && !lacks_password(&binding, live) {
-            follow_issues(plan, &binding, vec![action(&binding, Binds::Values)]);
+        if writable(&binding, live).is_ok_and(|bound| !lacks_password(&binding, &bound, live)) {
+            follow_issues(plan, &binding, vec![action(&binding, Binds::Renewal)]);
         }
     }
 }
@@ -155,6 +158,14 @@ pub fn add_to_destroy(plan: &mut Plan, desired: &Desired, live: &Live) {
     // The approval of a `destroy` covers the originals too.
     steps.iter_mut().for_each(|step| step.costs.clear());
     plan.steps.splice(at..at, steps);
+    for name in desired.stack.tls.users.iter().filter_map(|user| user.generated.as_ref()) {
+        if !live.passwords.get(name).is_some_and(Lookup::is_absent) {
+            let namespace = &desired.names.namespace;
+            plan.warnings.push(format!(
+                "a generated password stays, until you run `kubectl -n {namespace} delete secret {name}`"
+            ));
+        }
+    }
 }
 
 fn emptying(plan: &mut Plan, old: impl Iterator<Item = Binding>, live: &Live) -> Vec<Step> {
@@ -196,11 +207,11 @@ fn generates(plan: &mut Plan, desired: &Desired, live: &Live, secret: &str) -> b
     is_in_copy(desired, live, secret).is_some_and(|is_known| is_known || is_set)
 }
 
-fn lacks_password(binding: &Binding, live: &Live) -> bool {
-    binding
-        .password
-        .as_ref()
-        .is_some_and(|key| !live.passwords.get(&key.name).and_then(Lookup::found).is_some_and(|it| it.is_set))
+fn lacks_password(binding: &Binding, bound: &Bound, live: &Live) -> bool {
+    let has_one = |key: &ObjectKey| {
+        live.passwords.get(&key.name).and_then(Lookup::found).is_some_and(|it| it.is_set && !it.is_too_long)
+    };
+    !bound.has_password && !binding.password.as_ref().is_none_or(has_one)
 }
 
 /// Puts `due` after the first action that writes the original, and another write after each later one.
@@ -265,8 +276,7 @@ fn help(desired: &Desired, live: &Live, binding: &Binding) -> String {
     let ObjectKey { namespace, name, .. } = &binding.object.key;
     let (namespace, stack) =
         (namespace.as_deref().unwrap_or_default(), binding.object.annotation(COPY_OF).unwrap_or_default());
-    let (kubectl, guard) =
-        (format!("kubectl -n {namespace}"), desired.names.guard(Kind::ServiceAccount).name);
+    let kubectl = format!("kubectl -n {namespace}");
     match live.bound.get(&binding.object.key) {
         Some(Ok(bound)) if bound.is_taken => format!(
             "choose another `secret`, or let this stack overwrite its keys with `{kubectl} annotate secret {name} --overwrite {COPY_OF}={stack}`"
@@ -275,10 +285,32 @@ fn help(desired: &Desired, live: &Live, binding: &Binding) -> String {
             format!("create its namespace with `kubectl create namespace {namespace}`")
         }
         _ => format!(
-            "the owner of that namespace can allow just this Secret with `{kubectl} create secret generic {name}`, \
-             `{kubectl} create role {name} --verb=get,patch --resource=secrets --resource-name={name}` and \
-             `{kubectl} create rolebinding {name} --role={name} --serviceaccount={}:{guard} --user=USER`, where USER runs this tool",
-            desired.names.namespace
+            "the owner of that namespace can allow just this Secret with `{kubectl} create secret generic {name}`, {}, where USER runs this tool",
+            grant(desired, binding, " --user=USER")
         ),
     }
+}
+
+/// Only the permissions of whoever plans are tried, so this is said once: when the copy or the guard is new.
+fn for_guard(desired: &Desired, live: &Live, binding: &Binding) -> Option<String> {
+    let is_new =
+        !was_written(binding, live) || live.object(&desired.names.guard(Kind::ServiceAccount)).is_none();
+    (desired.stack.guard.is_some() && binding.is_copy() && is_new).then(|| {
+        format!(
+            "the guard needs permission to renew `{}`: unless it has that, run {}",
+            binding.object.key,
+            grant(desired, binding, "")
+        )
+    })
+}
+
+fn grant(Desired { names, .. }: &Desired, binding: &Binding, others: &str) -> String {
+    let ObjectKey { namespace, name, .. } = &binding.object.key;
+    let create = format!("kubectl -n {} create", namespace.as_deref().unwrap_or_default());
+    format!(
+        "`{create} role {name} --verb=get,patch --resource=secrets --resource-name={name}` and \
+         `{create} rolebinding {name} --role={name} --serviceaccount={}:{}{others}`",
+        names.namespace,
+        names.guard(Kind::ServiceAccount).name
+    )
 }

@@ -20,6 +20,7 @@ use crate::{
     desired::{CERTIFICATE_KEYS, Desired, SecretRequest},
     plan::{Blocked, Code, IssueReason},
     value::{
+        binding,
         certificate::{Authority, Facts, Request, Side, Usage},
         object::ObjectKey,
     },
@@ -252,8 +253,10 @@ fn holds_nothing(key: &ObjectKey, live: &Live) -> bool {
 /// is entirely ours would delete them.
 pub fn other_keys(key: &ObjectKey, live: &Live) -> Option<String> {
     let keys = live.secrets.get(key)?.keys.iter();
+    let is_mounted = live.object(key).and_then(binding::copy_of).as_ref() == Some(key);
     let others: Vec<String> = keys
         .filter(|name| !CERTIFICATE_KEYS.contains(&name.as_str()))
+        .filter(|name| !is_mounted || !binding::KEYS.contains(&name.as_str()))
         .map(|name| format!("`{name}`"))
         .collect();
     (!others.is_empty()).then(|| others.join(", "))
