@@ -30,6 +30,8 @@ tool:
     size: ""
     # Defaults to `storage.class`.
     class: ""
+  # The Jobs use `placement.node_selector` until that PVC is bound. Argo CD cannot see that; this replaces it.
+  # node_selector: {}
   resources:
     requests: { cpu: 50m, memory: 64Mi }
     limits: { memory: 512Mi }

@@ -11,6 +11,8 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
+use crate::value::object::{Object, items};
+
 /// Where the chart's Jobs have their file.
 pub const IN_JOBS: &str = "/values/stack.toml";
 /// How the name of a file begins that was read from the output of `helm template`.
@@ -43,6 +45,9 @@ pub struct Settings {
     pub granted: Option<Allow>,
     /// What `global` says about keys that the values leave out; null if it says nothing.
     defaults: BTreeMap<String, Value>,
+    /// What those keys were when they were first left out, so that a rollback finds the same again.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    kept: BTreeMap<String, Value>,
 }
 
 /// `tool.allow`.
@@ -82,21 +87,28 @@ impl Release {
     pub fn after(mut self, last: Option<&str>, is_running: bool) -> Self {
         let before = last.and_then(Release::of);
         self.has_found |= is_running && before.as_ref().is_none_or(|it| it.has_found || it.name != self.name);
-        let was_left_out =
-            |key: &str| before.iter().flat_map(Release::defaults).any(|(other, _)| other == key);
+        let mut kept = before.and_then(|it| it.settings).unwrap_or_default().kept;
         for (key, global) in self.defaults() {
-            let value = match last {
+            let value = kept.entry(key.clone()).or_insert_with(|| match last {
                 None if !is_running => global,
-                Some(last) if !global.is_null() || was_left_out(&key) => value_of(last, &key),
+                Some(last) if !global.is_null() => value_of(last, &key),
                 _ => Value::Null,
-            };
+            });
             if let Some((table, name)) = key.split_once('.').filter(|_| !value.is_null()) {
                 let (head, body) = (format!("\n[{table}]\n"), format!("\n{}\n", self.body.trim()));
                 let (above, below) = body.split_once(&head).unwrap_or((&body, ""));
                 self.body = format!("{above}{head}  {name} = {value}\n{below}");
             }
         }
+        if let Some(settings) = &mut self.settings {
+            settings.kept = kept;
+        }
         self
+    }
+
+    /// A file without what the chart has written above it. Whoever applies that is not the release.
+    pub fn without_header(text: String) -> String {
+        Release::of(&text).map_or(text, |release| release.body)
     }
 
     /// Tells one set of values from another, whatever they allow.
@@ -157,6 +169,21 @@ impl Release {
     }
 }
 
+/// The keys that `global` can set, as a StatefulSet has them. A recording has no stack file to take them from.
+pub fn as_running(set: &Object) -> String {
+    let spec = &set.body["spec"];
+    let image =
+        set.etcd().and_then(|etcd| Some(etcd["image"].as_str()?.split('@').next()?.rsplit_once(':')?.0));
+    let secrets =
+        items(&spec["template"]["spec"]["imagePullSecrets"]).map(|one| one["name"].clone()).collect();
+    let class = spec["volumeClaimTemplates"][0]["spec"]["storageClassName"].clone();
+    let all = [("storage.class", class), ("image.repository", json!(image)), ("image.pull_secrets", secrets)];
+    all.iter()
+        .filter(|(_, value)| !value.is_null())
+        .map(|(key, value)| format!("{key} = {value}\n"))
+        .collect()
+}
+
 fn value_of(file: &str, key: &str) -> Value {
     let tree: Value = toml::from_str(file).unwrap_or_default();
     key.split('.').fold(&tree, |table, name| &table[name]).clone()
@@ -196,6 +223,14 @@ mod tests {
                 (Value::Null, 0)
             );
         }
+    }
+
+    #[test]
+    fn a_rollback_returns_to_the_global_value_that_a_later_revision_has_overridden() {
+        let first = rendered(json!("fast"), "").after(None, false);
+        let second = Release::of(&format!("{CREATED}shop.\n# {{}}\nstorage.class = 'bad'")).unwrap();
+        let second = second.after(Some(&first.text()), true);
+        assert_eq!(rendered(json!("fast"), "").after(Some(&second.text()), true).text(), first.text());
     }
 
     #[test]

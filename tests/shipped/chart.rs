@@ -21,6 +21,12 @@ fn allow_nulls(schema: &mut Value) {
             if inner["type"].is_string() {
                 inner["type"] = json!([inner["type"], "null"]);
             }
+            if let Some(choices) = inner.get_mut("enum").and_then(Value::as_array_mut) {
+                choices.push(Value::Null);
+            }
+            if let Some(choices) = inner.get_mut("oneOf").and_then(Value::as_array_mut) {
+                choices.push(json!({ "type": "null" }));
+            }
             allow_nulls(inner);
         }
     }
@@ -43,6 +49,7 @@ fn the_schema_of_the_values_is_that_of_stack_files() {
         "allow": table(json!({ "once": text, "data_loss": texts, "delete": texts, "downtime": { "type": "boolean" } })),
         "snapshots": table(json!({ "size": text, "class": text })),
         "uninstall_deletes_data": { "type": "boolean" },
+        "node_selector": { "type": "object" },
         "resources": { "type": "object" },
         "fs_group": { "type": ["integer", "null"] },
     }));

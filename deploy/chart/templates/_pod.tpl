@@ -21,8 +21,14 @@ imagePullSecrets:
   - name: {{ . | quote }}
   {{- end }}
 {{- end }}
+{{- $placement := deepCopy (dig "placement" dict $values) }}
+{{- /* A bound volume may be on a node that the members have left, or have never used. */}}
+{{- with and .applies (include "etcdctl-stack.snapshots" .chart) }}
+{{- if dig "spec" "volumeName" "" (lookup "v1" "PersistentVolumeClaim" $.chart.Release.Namespace . | default dict) }}{{ $_ := unset $placement "node_selector" }}{{ end }}
+{{- end }}
+{{- if hasKey $values.tool "node_selector" }}{{ $_ := set $placement "node_selector" $values.tool.node_selector }}{{ end }}
 {{- range $key, $field := dict "tolerations" "tolerations" "node_selector" "nodeSelector" "priority_class" "priorityClassName" }}
-{{- with dig "placement" $key "" $values }}
+{{- with get $placement $key }}
 {{ $field }}: {{ toJson . }}
 {{- end }}
 {{- end }}

@@ -47,7 +47,7 @@
 {{/* The name of the claim for snapshots; empty if there is none. */}}
 {{- define "etcdctl-stack.snapshots" -}}
 {{- $inPods := include "etcdctl-stack.in-pods" . -}}
-{{- $size := .Values.tool.snapshots.size -}}
+{{- $size := (.Values.tool.snapshots).size | default "" -}}
 {{- if and (not .Values.backup) (ne $size "none") (or $size (not $inPods)) -}}
 {{- include "etcdctl-stack.name" . }}-snapshots
 {{- end -}}

@@ -27,7 +27,7 @@
 {{- end -}}
 {{- end -}}
 {{- with $answers -}}
-{{- fail (printf "these are values of Bitnami's chart:%s\nTo convert all of them, run: etcdctl-stack init - --chart bitnami/etcd --from values.yaml" .) -}}
+{{- fail (printf "these are values of Bitnami's chart:%s\nIf that chart's etcd is running, adopt it: see \"From Bitnami's subchart\" in docs/helm.md.\nTo convert the values that you used with it, run: etcdctl-stack init - --chart bitnami/etcd --from OLD-VALUES --name %s -n %s | yq -p toml -o json" . (include "etcdctl-stack.name" $) $.Release.Namespace) -}}
 {{- end -}}
 {{- end -}}
 

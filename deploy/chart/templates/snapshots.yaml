@@ -13,7 +13,7 @@ or be removed, and Helm refuses to go back to an object that exists but is not i
 {{- if and (kindIs "invalid" $class) (not (.Capabilities.APIVersions.Has "extensions/v1beta1")) -}}
 {{- $class = get (include "etcdctl-stack.defaults" . | fromJson) "storage.class" -}}
 {{- end -}}
-{{- with .Values.tool.snapshots.class }}{{ $class = . }}{{ end -}}
+{{- with (.Values.tool.snapshots).class }}{{ $class = . }}{{ end -}}
 {{- if $there }}{{ $class = $there.spec.storageClassName }}{{ end -}}
 {{- $isDefault := or (kindIs "invalid" $class) (hasKey $marks "etcdctl-stack/default-class") -}}
 apiVersion: v1
@@ -34,5 +34,5 @@ spec:
   storageClassName: {{ quote $class }}
   {{- end }}
   resources:
-    requests: { storage: {{ if $isUsed }}{{ .Values.tool.snapshots.size | default "8Gi" | quote }}{{ else }}{{ quote $there.spec.resources.requests.storage }}{{ end }} }
+    requests: { storage: {{ if $isUsed }}{{ (.Values.tool.snapshots).size | default "8Gi" | quote }}{{ else }}{{ quote $there.spec.resources.requests.storage }}{{ end }} }
 {{- end }}

@@ -28,7 +28,10 @@ pub async fn history(arguments: &Arguments, global: &Global, output: &Output) ->
         Lookup::Failed(reason) => return Err(output.error(&reason, None)),
     };
     if arguments.print_file {
-        let text = journal.run.map(|run| run.stack).filter(|text| !text.is_empty());
+        let text = journal
+            .run
+            .map(|run| crate::stack::helm::Release::without_header(run.stack))
+            .filter(|text| !text.is_empty());
         return Ok(
             output.answer(&text.ok_or_else(|| output.error("no run has recorded its stack file", None))?)
         );

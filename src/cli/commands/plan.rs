@@ -38,7 +38,7 @@ pub async fn plan(arguments: &Arguments, global: &Global, output: &Output) -> Re
     };
     let (named, files, applied) = match &global.namespace {
         None if arguments.files == [Path::new("-")] => alone(
-            Box::pin(release::rendered(&mut intents, arguments.against.against.is_some(), global, output))
+            Box::pin(release::rendered(&mut intents, arguments.against.against.as_deref(), global, output))
                 .await?,
         ),
         Some(_) if arguments.out.is_some() => {

@@ -142,6 +142,13 @@ pub fn plan(
     Ok(loaded.plan_offline(recording.observed(), intent, output.now(), against))
 }
 
+/// The keys that Helm's `global` can set, as a recorded stack has them. [`plan`] says what is wrong with a recording.
+pub fn last_file(loaded: &StackFile, path: &Path) -> Option<String> {
+    let file = if path.is_dir() { in_folder(path, Path::new(""), loaded) } else { path.to_owned() };
+    let live = read(loaded, &file).ok()?.observed().live;
+    Some(crate::stack::helm::as_running(live.object(&loaded.names().stateful_set())?))
+}
+
 fn read(loaded: &StackFile, file: &Path) -> Result<Recording, (String, String)> {
     let shown = file.display();
     let out = (file != usual(loaded)).then(|| format!(" --out {}", quoted(&shown.to_string())));

@@ -1,8 +1,11 @@
 //! The stack file of a Helm release, as its Jobs and `plan -` complete it from the cluster.
 
-use std::io;
+use std::{io, path::Path};
 
-use super::stacks::{self, Reported};
+use super::{
+    recording,
+    stacks::{self, Reported},
+};
 use crate::{
     cli::{
         arguments::{Global, Intents},
@@ -22,7 +25,7 @@ use crate::{
 /// The stack in the output of `helm template`, which is on standard input. Adds what its values allow to `intents`.
 pub async fn rendered(
     intents: &mut Intents,
-    is_offline: bool,
+    against: Option<&Path>,
     global: &Global,
     output: &Output,
 ) -> Result<StackFile, Exit> {
@@ -50,8 +53,10 @@ pub async fn rendered(
         }
     };
     let file = format!("{RENDERED}{}", name(&release));
-    let release = if is_offline {
-        release.after(None, false)
+    let release = if let Some(path) = against {
+        let loaded = StackFile::of(&file, &release.text()).ok();
+        let last = loaded.and_then(|loaded| recording::last_file(&loaded, path));
+        release.after(last.as_deref(), last.is_some())
     } else {
         let cluster = global.cluster().await.map_err(|error| output.cluster_error(&error))?;
         completed(release, &cluster).await.map_err(|reason| output.error(&reason, None))?.0

@@ -19,6 +19,7 @@ use crate::{
     engine::{observe::Planned, stack_file::StackFile},
     plan::{self, Fact, Remedy},
     report::status::ClusterStatus,
+    stack::helm::{IN_JOBS, Release},
     value::shell::{FILE, PROGRAM, quoted, verb_and_flags, with_commands},
 };
 
@@ -31,6 +32,8 @@ pub struct Commands {
     file: String,
     /// The flags that choose the cluster, for this tool and for kubectl. Only kubectl needs the file's context.
     connection: [String; 2],
+    /// Identifies the values, if the file comes straight from Helm.
+    values: Option<String>,
 }
 
 /// What a stack was found to be, from which any command can be planned.
@@ -46,7 +49,8 @@ impl Commands {
         };
         let typed = global.context.as_deref();
         let connection = [flags(typed), flags(typed.or(loaded.checked.stack.context.as_deref()))];
-        Commands { stack: typed_stack(loaded, global), file: quoted(&loaded.file), connection }
+        let values = Release::of(&loaded.text).filter(|_| is_from_helm(loaded)).map(|release| release.hash());
+        Commands { stack: typed_stack(loaded, global), file: quoted(&loaded.file), connection, values }
     }
 
     /// The text with whole commands. Without a stack that was `found`, they get no allowances.
@@ -59,13 +63,36 @@ impl Commands {
         let (mut blocked, mut warnings) = (take(&mut planned.plan.blocked), take(&mut planned.plan.warnings));
         let found = Some(Found(planned, now));
         let helps = blocked.iter_mut().filter_map(|blocked| blocked.help.as_mut());
-        helps.chain(&mut warnings).for_each(|text| *text = self.in_text(text, found));
+        helps
+            .chain(&mut warnings)
+            .for_each(|text| *text = self.with_new_values(self.in_text(text, found), planned));
         for fact in
             blocked.iter_mut().flat_map(|one| &mut one.facts).filter(|fact| fact.label == Fact::COMMAND)
         {
             fact.text = self.whole(&fact.text, found).unwrap_or_else(|| take(&mut fact.text));
         }
         (planned.plan.blocked, planned.plan.warnings) = (blocked, warnings);
+    }
+
+    /// A stack that is named has its last values, with which a replaced member would come back as it was.
+    fn with_new_values(&self, text: String, planned: &Planned) -> String {
+        let last = planned
+            .observed
+            .live
+            .journal
+            .found()
+            .and_then(|journal| Release::of(&journal.run.as_ref()?.stack));
+        let (stack, connection) = (&self.stack, &self.connection[0]);
+        if self.values.is_none()
+            || self.values == last.map(|last| last.hash())
+            || !text.contains(" --replace ")
+        {
+            return text;
+        }
+        format!(
+            "{}. Write that file with `{PROGRAM} history {stack}{connection} --print-file > stack.toml`, and make the same change in it first",
+            text.replace(&format!("apply {stack}"), "apply stack.toml")
+        )
     }
 
     /// Completes what a status advises.
@@ -114,9 +141,13 @@ impl Commands {
     }
 }
 
+fn is_from_helm(loaded: &StackFile) -> bool {
+    loaded.is_rendered() || loaded.file == IN_JOBS
+}
+
 /// The stack as it was named: by its file, or by its namespace and its name.
 pub fn typed_stack(loaded: &StackFile, global: &Global) -> String {
-    if global.namespace.is_some() || loaded.is_rendered() {
+    if global.namespace.is_some() || is_from_helm(loaded) {
         loaded.names().as_arguments()
     } else {
         quoted(&loaded.file)

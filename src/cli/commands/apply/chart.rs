@@ -12,7 +12,7 @@ use crate::{
             applied, release,
             stacks::{self, Reported},
         },
-        terminal::{consent, output::Output},
+        terminal::{commands::Commands, consent, output::Output},
     },
     clients::input,
     engine::{handle::Handle, observe::Planned, stack_file::StackFile},
@@ -58,7 +58,7 @@ pub async fn apply(
         {
             Exit::Success => (Exit::Success, None),
             exit @ (Exit::Signal(_) | Exit::Locked | Exit::Mismatch) => return Ok(exit),
-            exit => (exit, Some(why(&loaded, &arguments, &settings.values, &cluster).await)),
+            exit => (exit, Some(why(&loaded, &arguments, &settings.values, &cluster, global).await)),
         },
     };
     let Some((namespace, stack)) = release.stack() else { return Ok(exit) };
@@ -87,11 +87,19 @@ pub async fn apply(
 }
 
 /// What keeps a file from being applied now.
-async fn why(loaded: &StackFile, arguments: &Apply, values: &str, cluster: &Handle) -> String {
-    let Planned { plan, observed, desired } = match cluster.plan(loaded, &Intent::default()).await {
+async fn why(
+    loaded: &StackFile,
+    arguments: &Apply,
+    values: &str,
+    cluster: &Handle,
+    global: &Global,
+) -> String {
+    let mut planned = match cluster.plan(loaded, &Intent::default()).await {
         Ok(planned) => planned,
         Err(error) => return error.to_string(),
     };
+    Commands::of(loaded, global).in_planned(&mut planned, cluster.now());
+    let Planned { plan, observed, desired } = planned;
     let (given, live) = (arguments.intents.allowances(), &observed.live);
     let mut all = unread(&plan);
     all.extend(plan.blocked.iter().flat_map(|one| [Some(one.reason.clone()), one.help.clone()]).flatten());

@@ -35,7 +35,7 @@ fn a_stack_that_was_there_or_has_no_volumes_outlives_the_release(major: u8) {
     let (load, pod) = (Load::start(&place), place.uid("pod", "shop-etcd-0"));
     let values = json!({ "cluster": { "members": 1 }, "storage": { "size": "1Gi" } });
     place.helm(&format!("install shop {} {undoing}", place.parent(FAILS, values.clone()))).expect(1);
-    says(&place.by_name("history", "--print-file"), &["Taken over by the Helm release shop"]);
+    says(&place.kubectl(&["get", "configmaps", "-o", "json"]), &["Taken over by the Helm release shop"]);
     let chart = place.parent("", values);
     for command in
         [format!("install shop {chart}"), format!("upgrade shop {chart}"), "uninstall shop".to_owned()]
