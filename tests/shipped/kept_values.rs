@@ -409,6 +409,17 @@ fn what_is_not_the_charts_is_called_what_it_is_and_no_path_reads_it() {
         ("name: a\ndata-dir: /var/lib/etcd\nmetrics: basic\n", ".", "etcd's own configuration"),
         (&druid, "spec.sharedConfig", "the resource of an etcd operator"),
         ("etcd: {replicaCount: 3, tls: {peer: {enabled: true}}}", "etcd", "`tls` is a table"),
+        (
+            "{replicaCount: 3, persistence: {size: 2Gi}, tls: {peer: {enabled: true}}}",
+            ".",
+            "`tls` is a table",
+        ),
+        (
+            "etcd: {replicas: 3, sharedConfig: {autoCompactionMode: periodic}}",
+            "etcd.sharedConfig",
+            "`replicas` sets",
+        ),
+        ("etcd: {size: 3, volumeSize: 20Gi, resources: {limits: {cpu: 1}}}", "etcd", "`size`"),
         ("nodes: 3\ndisk: 20Gi\nmetrics: basic\n", ".", "it has no `nodes` or `disk`"),
     ];
     for (text, path, cause) in cases {

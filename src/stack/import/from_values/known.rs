@@ -71,9 +71,14 @@ impl<'c> Known<'c> {
             self.chart.keys.iter().any(|(path, ..)| is_within(&leaf, path))
                 || !is_dropped(&leaf) && self.paths.iter().any(|path| is_within(&leaf, path))
         };
+        // Every chart has these.
+        let telling = keys
+            .known
+            .iter()
+            .filter(|name| keys.known.len() >= keys.unknown.len() || !["resources", "image"].contains(name));
         keys.unknown.is_empty()
             || self.is_marked(table)
-            || keys.known.iter().flat_map(|name| leaves(name, &table[name])).any(is_carried)
+            || telling.flat_map(|name| leaves(name, &table[name])).any(is_carried)
     }
 
     /// Whether the chart has a key of a table, or anything below that key.

@@ -86,7 +86,11 @@ pub fn find(known: &Known, tree: &Value, chart: &str) -> Result<ValuePath, Doubt
 
 /// Why the table at a path belongs to another chart for etcd. It may also be a part of such values.
 pub fn other_chart(known: &Known, tree: &Value, path: &ValuePath) -> Option<String> {
-    let around = path.parents().filter(|parent| parent.get(tree).is_some_and(|table| known.is_marked(table)));
+    let around = path.parents().filter(|parent| {
+        parent.get(tree).is_some_and(|table| {
+            known.is_marked(table) || names_etcd(parent.name()) && known.other_count(table).is_some()
+        })
+    });
     [path.clone()].into_iter().chain(around).find_map(|path| {
         let (table, place, chart) = (path.get(tree)?, path.describe(), known.chart.name);
         if let Some(key) = known.other_count(table) {
@@ -94,7 +98,8 @@ pub fn other_chart(known: &Known, tree: &Value, path: &ValuePath) -> Option<Stri
         }
         let is_essential =
             |name: &&str| ["tls", "storage", "persistence"].contains(name) && table[*name].is_object();
-        let is_etcd = known.is_marked(table) || names_etcd(path.name()) && known.has_members(table);
+        let is_etcd = known.is_marked(table)
+            || (path.depth() == 0 || names_etcd(path.name())) && known.has_members(table);
         if let Some(name) = known.keys(table).unknown.into_iter().find(is_essential).filter(|_| is_etcd) {
             return Some(format!("`{name}` is a table {place}, but {chart} has none of its keys"));
         }
