@@ -1,6 +1,7 @@
 //! Certificates, TLS modes, and the users of etcd.
 
 pub mod access;
+pub mod bindings;
 pub mod certificates;
 pub mod existing;
 pub mod modes;

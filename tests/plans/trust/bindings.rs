@@ -1,0 +1,39 @@
+//! The Secret that an application mounts.
+
+use etcdctl_stack::{
+    plan::Action,
+    value::{
+        access::Auth,
+        binding::Bound,
+        object::{Kind, ObjectKey},
+    },
+    world::observed::Lookup,
+};
+
+use crate::harness::worlds::World;
+
+const COPIED: &str = "[[tls.users]]\nname = 'app'\nlogin = 'password'\nnamespace = 'shop'\nsecret = 'etcd'\n\
+                      [auth]\nenabled = true\nusers = [{ name = 'app', roles = [], password_secret = 'gone' }]\n";
+
+#[test]
+fn a_stale_copy_is_written_without_the_secret_of_its_password_only_if_it_has_that_password() {
+    for has_password in [true, false] {
+        let mut world = World::applied(COPIED);
+        world.reading().auth = Lookup::Found(Auth::default());
+        let bound = Bound { exists: true, is_ours: true, has_password, ..Bound::default() };
+        world.live.bound.insert(ObjectKey::new(Kind::Secret, "shop", "etcd"), Ok(bound));
+        let mut actions = world.plan().steps.into_iter().flat_map(|step| step.actions);
+        assert_eq!(actions.any(|one| matches!(one, Action::Bind { .. })), has_password);
+    }
+}
+
+#[test]
+fn a_new_copy_says_once_what_the_guard_needs() {
+    let file = format!("{COPIED}[guard]\nimage = 'tool:1'\nrepairs = ['certificates']")
+        .replace(", password_secret = 'gone'", "");
+    let says = |mut world: World| {
+        world.reading().auth = Lookup::Found(Auth::default());
+        world.plan().warnings.iter().any(|one| one.contains("kubectl -n shop create rolebinding etcd"))
+    };
+    assert!(says(World::wanting(&file)) && !says(World::applied(&file)));
+}
