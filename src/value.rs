@@ -22,6 +22,7 @@ pub(crate) mod references;
 pub mod repair;
 pub(crate) mod service_ports;
 pub mod shell;
+pub mod source;
 pub(crate) mod streamer;
 pub mod transfer;
 pub mod version;

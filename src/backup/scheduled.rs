@@ -1,12 +1,11 @@
 //! A backup from inside a pod, such as the CronJob's. The pod has no permissions in Kubernetes: it
 //! reaches members by their names, and finds the copy beside it.
 
-use std::{io, path::Path, sync::Arc};
+use std::{io, path::Path};
 
-use futures::{FutureExt as _, future::join_all};
+use futures::future::join_all;
 use http::Uri;
 use jiff::Timestamp;
-use tokio::net::TcpStream;
 
 use super::{Backup, Copy, Error};
 use crate::{
@@ -82,15 +81,7 @@ impl Members<'_> {
 
     pub(super) fn client(&self, url: &Uri, address: String) -> Result<Client, etcd::Error> {
         let host = url.host().unwrap_or_default();
-        let dial: etcd::Dial = Arc::new(move || {
-            let address = address.clone();
-            async move {
-                let stream = TcpStream::connect(address).await?;
-                stream.set_nodelay(true)?;
-                Ok::<Box<dyn etcd::Stream>, io::Error>(Box::new(stream))
-            }
-            .boxed()
-        });
+        let dial = etcd::dial_tcp(address);
         match self.credentials {
             Some(credentials) => Client::new(host, dial, credentials),
             None => Client::plain(host, dial, None),

@@ -20,6 +20,7 @@ mod metrics;
 mod pages;
 mod receiver;
 mod snapshot;
+mod source;
 mod tls;
 mod watch;
 
@@ -41,6 +42,7 @@ pub use keys::KeyWrite;
 pub(crate) use keys::{Reach, Record};
 pub use receiver::{send_mark, send_snapshot};
 pub use snapshot::{SILENCE, Snapshot, TRAILER};
+pub(crate) use source::{Source, dial_tcp};
 pub use tls::{Hello, hello};
 pub(crate) use watch::{Ended, Watch, Watched, Written};
 

@@ -59,7 +59,7 @@ impl Client {
         Ok(Client::over(Route::new(server_name, dial, None)?, password.map(Login::new)))
     }
 
-    fn over(route: Route, login: Option<Login>) -> Client {
+    pub(super) fn over(route: Route, login: Option<Login>) -> Client {
         Client { channel: route.channel(), route, login }
     }
 

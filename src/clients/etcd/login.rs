@@ -1,5 +1,4 @@
-//! Logs in as `root` with a password, at a member without TLS. Members with TLS know this tool by
-//! its certificate.
+//! Logs in with a password: as `root` at a member without TLS, or at the source of a move.
 
 use std::{
     fmt,
@@ -29,6 +28,7 @@ type Token = MetadataValue<Ascii>;
 /// A password, and the token that it was exchanged for.
 #[derive(Clone)]
 pub(super) struct Login {
+    user: String,
     password: String,
     /// The other members. A learner accepts a token, but only a voter can issue one.
     pub others: Vec<Channel>,
@@ -43,7 +43,11 @@ impl fmt::Debug for Login {
 
 impl Login {
     pub fn new(password: String) -> Login {
-        Login { password, others: Vec::new(), token: Arc::default() }
+        Login::of(ROOT, password)
+    }
+
+    pub fn of(user: &str, password: String) -> Login {
+        Login { user: user.to_owned(), password, others: Vec::new(), token: Arc::default() }
     }
 
     /// The token for a request; `None` if auth is disabled.
@@ -74,7 +78,7 @@ impl Login {
     }
 
     async fn authenticate(&self, channel: Channel) -> Result<Option<Token>, Error> {
-        let message = AuthenticateRequest { name: ROOT.to_owned(), password: self.password.clone() };
+        let message = AuthenticateRequest { name: self.user.clone(), password: self.password.clone() };
         let mut request = Request::new(message);
         request.set_timeout(super::READ_DEADLINE);
         let answer = match AuthClient::new(channel).authenticate(request).await {

@@ -1,0 +1,110 @@
+//! The source of a move: an etcd that runs elsewhere, and whose data a new stack continues with.
+
+use serde::{Deserialize, Serialize};
+
+use super::member::{Alarm, DataHash, Id, Status};
+
+/// What its endpoints say.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct SourceReading {
+    /// The answer of each endpoint that was named.
+    pub endpoints: Vec<(String, Result<Status, String>)>,
+    /// Its members with their names, as a quorum confirms them.
+    pub members: Vec<(Id, String)>,
+    /// Its alarms.
+    pub alarms: Vec<Alarm>,
+    /// Whether auth is enabled.
+    pub has_auth: bool,
+    /// Whether it stores the Kubernetes that the stack is in.
+    pub stores_kubernetes: bool,
+}
+
+impl SourceReading {
+    pub(crate) fn statuses(&self) -> impl Iterator<Item = &Status> {
+        self.endpoints.iter().flat_map(|(_, status)| status)
+    }
+
+    pub(crate) fn cluster_id(&self) -> Option<Id> {
+        Some(self.statuses().next()?.cluster_id)
+    }
+
+    pub(crate) fn bytes(&self) -> u64 {
+        self.statuses().map(|status| status.db_size.unsigned_abs()).max().unwrap_or(0)
+    }
+}
+
+/// An alarm `CORRUPT` in the source. It stops writes, and leases from being granted or ending.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Fence {
+    /// The source.
+    pub cluster_id: Id,
+    /// A random number in place of a member, so that no real one is blamed.
+    pub member_id: Id,
+}
+
+impl Fence {
+    /// As etcd lists it.
+    pub fn alarm(self) -> Alarm {
+        Alarm { member_id: self.member_id, name: "CORRUPT".to_owned() }
+    }
+}
+
+/// What stays the same for as long as nothing changes in a fenced source.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Position {
+    /// The last revision.
+    pub revision: i64,
+    /// Stands for its users and roles, which no alarm protects.
+    pub auth: String,
+    /// Whether it refuses writes.
+    pub is_fenced: bool,
+}
+
+/// A move, as the journal has it until the new cluster is recorded.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Moving {
+    /// Its fence, whether or not that is raised.
+    pub fence: Fence,
+    /// How far it may have got. Each phase is recorded before its first effect.
+    pub phase: Phase,
+    /// What is on the first member's volume.
+    pub copied: Option<Copied>,
+}
+
+/// How far a move has got.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Phase {
+    /// The source accepts writes.
+    Open,
+    /// It may be fenced.
+    Fenced,
+    /// A person was asked to stop it.
+    Stopping,
+    /// That was confirmed. Only now may a member start.
+    Stopped,
+}
+
+/// A snapshot of the fenced source.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Copied {
+    /// Where the source was before it sent the snapshot.
+    pub position: Position,
+    /// The SHA-256 of the snapshot.
+    pub sha256: String,
+    /// The hash that all members of the source have.
+    pub hash: DataHash,
+}
+
+/// What only a person, or their command, can do in a move.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Question {
+    /// Agree that writes stop now.
+    MayFence,
+    /// Stop the source for good.
+    StopSource,
+}
