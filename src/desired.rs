@@ -53,7 +53,7 @@ pub use jobs::drill::{COPY_PORT, drill_pod};
 pub(crate) use jobs::read::{reading_pod, volume_reader};
 pub use jobs::receive::{RECEIVER, SNAPSHOT_LABEL, for_snapshot};
 pub(crate) use jobs::receive::{mark_file, received_file};
-pub(crate) use jobs::restore::restore_pod_past;
+pub(crate) use jobs::restore::{moving_pod, restore_pod_past};
 pub use jobs::restore::{restore_pod, restored_folder, restorer};
 pub(crate) use jobs::schedule::is_job_of;
 pub use jobs::stage::holder;

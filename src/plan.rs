@@ -66,8 +66,8 @@ mod trust;
 
 pub use crate::world::observed::journal::Ending;
 pub use crate::world::step::{
-    Action, Cost, Expects, Fill, IssueReason, NewestSnapshot, Precondition, RestartReason, SnapshotFile,
-    Step, Tally, Wait,
+    Action, Cost, Expects, Fill, IssueReason, MovePart, NewestSnapshot, Precondition, RestartReason,
+    SnapshotFile, Step, Tally, Wait,
 };
 pub(crate) use approval::approved::carried_out;
 pub use approval::approved::{Approval, NotApproved, SavedApproval};
@@ -81,7 +81,7 @@ pub(crate) use data::keys::means_keys;
 pub use data::keys::to_compare;
 pub use data::restore::restoring_pod;
 pub(crate) use data::restore::{recovering_pod, snapshot_pods};
-pub(crate) use data::{backup_test, vanished::snapshot as snapshot_of_vanished, way_back};
+pub(crate) use data::{backup_test, move_in, vanished::snapshot as snapshot_of_vanished, way_back};
 pub use ending::destroy::takes_claims_along;
 pub use ending::end_of_stack::deletes;
 pub use make::plan;

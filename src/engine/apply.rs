@@ -64,7 +64,7 @@ pub struct Runner<'a, P> {
 /// A run that holds the lock.
 pub struct Locked<'a, P> {
     runner: Runner<'a, P>,
-    world: LiveWorld,
+    pub(crate) world: LiveWorld,
     /// Who has chosen the folder for snapshots.
     pub(crate) folder_from: FolderFrom,
 }
@@ -171,6 +171,10 @@ where
         self.world.follow(Route::of(&planned.desired.stack, Saver::Run(self.folder_from, risk))).await;
         let mut report = Box::pin(execute(plan, names, &self.world, &options, stop, events)).await;
         let mut last = plan.clone();
+        // Then the stack is meant to stay without a cluster.
+        if plan.steps.iter().any(|step| step.actions.contains(&Action::GiveSourceBack)) {
+            return report;
+        }
         while report.outcome == Outcome::Completed {
             let (done, left) = (report.done, self.left().await);
             if let Some(users) =

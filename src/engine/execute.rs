@@ -54,6 +54,7 @@ mod live;
 mod maintain;
 mod marked_removed;
 mod may_stop;
+mod move_in;
 mod moving;
 mod nudge;
 mod outage;
@@ -81,6 +82,7 @@ mod world;
 
 pub use failure::Failure;
 use held::Held;
+pub(crate) use live::Person;
 pub use live::{LOCK_SECONDS, LiveWorld, UNRENEWED_SECONDS};
 pub use read_volumes::OnVolume;
 pub use record_run::finished;
@@ -176,6 +178,8 @@ struct Run<'a, W> {
     /// The pods that replaced those of the plan, in this run: the uid in the plan, and the
     /// new one.
     replaced: BTreeMap<String, String>,
+    /// The pod that this run has started ahead of its snapshot, by uid.
+    waiting_pod: Option<String>,
 }
 
 /// Carries out a plan.
@@ -206,6 +210,9 @@ pub(crate) async fn execute_after<W: World>(
     let ended = run.whole(plan, &mut done).await;
     if ended.is_err() {
         run.report_outage(plan, done).await;
+        if let Some(text) = crate::plan::move_in::outage(&run.journal) {
+            (run.events)(Event::Warning { code: "apply::source_fenced".to_owned(), text });
+        }
     }
     let left: Vec<String> = plan.steps[done..].iter().map(|step| step.title.clone()).collect();
     let title = left.first().cloned().unwrap_or_default();
@@ -259,6 +266,7 @@ impl<'a, W: World> Run<'a, W> {
             answered: None,
             left_alone: BTreeSet::new(),
             replaced: BTreeMap::new(),
+            waiting_pod: None,
         }
     }
 

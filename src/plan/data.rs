@@ -5,6 +5,7 @@ pub mod data_place;
 pub mod encryption;
 pub mod keys;
 pub mod lost_in_pods;
+pub mod move_in;
 pub mod restore;
 pub mod snapshot;
 pub mod unused;

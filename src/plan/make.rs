@@ -8,7 +8,7 @@ use jiff::Timestamp;
 use super::{
     Intent, Plan, action_hashes,
     data::{
-        data_place, restore,
+        data_place, move_in, restore,
         snapshot::{self, Snapshot},
     },
     ending::end_of_stack,
@@ -75,8 +75,17 @@ fn plan_for_intent(
     if !blocked.is_empty() {
         return end_of_stack::blocked(desired, observed, intent, blocked);
     }
-    if let Some(plan) = end_of_stack::ending(desired, observed, intent) {
+    if let Some(mut plan) = end_of_stack::ending(desired, observed, intent) {
+        plan.warnings.extend(move_in::left_fenced(live));
         return plan;
+    }
+    if let Some(instead) = move_in::instead(desired, live, intent) {
+        let mut plan = end_of_stack::blocked(desired, observed, intent, Vec::new());
+        match instead {
+            Ok(step) => plan.steps.push(step),
+            Err(reason) => plan.blocked.push(reason),
+        }
+        return plan.sealed(desired, observed);
     }
     match starting_over::asked(desired, observed, intent, now) {
         Some(Recovery::Due(source)) => return starting_over::plan(desired, observed, intent, source, now),

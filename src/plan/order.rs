@@ -187,7 +187,8 @@ fn title_of_certificates(inputs: &Inputs<'_>) -> String {
 fn objects(inputs: &Inputs<'_>, budget: &Schedule) -> Option<Step> {
     let Desired { names, .. } = inputs.desired;
     let by_moves = |key: &ObjectKey| {
-        let made_by_moves = [names.stateful_set(), names.bootstrap(), names.client_service()].contains(key);
+        let made_by_moves = [names.stateful_set(), names.bootstrap()].contains(key)
+            || *key == names.client_service() && opens_late(inputs);
         adopting::waits(inputs, key)
             || dating::dated_rule(inputs).is_some_and(|rule| rule.key == *key)
             || *key == names.streamer(Kind::Deployment)
@@ -213,7 +214,8 @@ fn objects(inputs: &Inputs<'_>, budget: &Schedule) -> Option<Step> {
 fn add_streamer(inputs: &Inputs<'_>, steps: &mut Vec<Step>) {
     let Some(object) = &inputs.desired.streamer else { return };
     let service = inputs.desired.names.client_service();
-    let is_new = inputs.live.object(&service).is_none() && !inputs.desired.stack.hibernate;
+    let is_new =
+        inputs.live.object(&service).is_none() && opens_late(inputs) && !inputs.desired.stack.hibernate;
     let serves =
         steps.iter().position(|step| is_new && step.actions.iter().any(|one| applied(one) == Some(&service)));
     serves.iter().for_each(|at| steps[*at].before.push(Precondition::StreamerStarted));
@@ -221,6 +223,11 @@ fn add_streamer(inputs: &Inputs<'_>, steps: &mut Vec<Step>) {
         let step = Step::new(format!("apply {}", object.key), vec![apply(inputs, object, Vec::new())]);
         steps.insert(serves.unwrap_or(steps.len()), step);
     }
+}
+
+/// Whether a new client Service waits for the cluster. In a move, clients are pointed at it before any member starts.
+fn opens_late(inputs: &Inputs<'_>) -> bool {
+    inputs.intended.moves_in().is_none()
 }
 
 fn applied(action: &Action) -> Option<&ObjectKey> {
@@ -232,7 +239,7 @@ fn applied(action: &Action) -> Option<&ObjectKey> {
 
 fn membership(inputs: &Inputs<'_>, gives: &[Step], budget: &Schedule, moves: &[Moved]) -> Vec<Step> {
     let client = inputs.desired.names.client_service();
-    let absent = inputs.live.objects.get(&client).is_none_or(Lookup::is_absent);
+    let absent = inputs.live.objects.get(&client).is_none_or(Lookup::is_absent) && opens_late(inputs);
     let waits = adopting::waits(inputs, &client);
     let mut client_missing = absent || waits || inputs.recreated.contains_key(&client);
     let verb = if absent || !waits { "create" } else { "apply" };

@@ -59,6 +59,8 @@ pub(crate) enum Read {
     Evidence,
     /// The stack's snapshots, if its cluster may have to continue with other data.
     Snapshots,
+    /// The source of a move.
+    Source,
     /// How keys differ from those that are to be restored.
     Keys,
     /// A dry-run of the pod that recovers, with room for the largest database.
@@ -97,6 +99,7 @@ pub(crate) const PLAN: &[Read] = &[
     Auth,
     Evidence,
     Snapshots,
+    Source,
     Keys,
     RecoveringPod,
 ];
@@ -132,6 +135,7 @@ pub(crate) fn due(
                 || !restored::claims(desired, live).is_empty();
             (chooses_data || is_down(desired, observed)) && intent.end.is_none()
         }
+        Source => super::move_in::is_about_source(live, intent),
         Evidence => intent.end.is_none() && !desired.stack.hibernate,
         _ => true,
     };

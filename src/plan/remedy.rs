@@ -104,6 +104,9 @@ pub fn remedy(desired: &Desired, observed: &Observed, plain: &Plan, now: Timesta
     {
         return None;
     }
+    if let Some(what) = super::move_in::way_on(live) {
+        return Some(Remedy::ByHand { what });
+    }
     let (recorded, intended) = (plain.recorded, &plain.intended);
     let given = Given {
         bootstrapped: recorded.is_some(),

@@ -28,6 +28,8 @@ pub fn describe(action: &Action) -> String {
         Action::Delete { key, .. } => format!("delete {key}"),
         Action::DeleteNamespace { key, .. } => format!("delete {key} and everything in it"),
         Action::StopMembers { .. } => "stop all members".to_owned(),
+        Action::MoveIn { part, .. } => format!("{part:?} the source").to_lowercase(),
+        Action::GiveSourceBack => "lift the fence".to_owned(),
         Action::StageSnapshot { .. } => "bring the snapshot into the cluster".to_owned(),
         Action::Restore { .. } => "restore the snapshot".to_owned(),
         Action::EndPods { ordinals } => format!("delete {}", count(ordinals.len(), "pod")),

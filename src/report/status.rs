@@ -317,6 +317,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
         status.next = status.next.map(|next| if next == Next::Apply { Next::Plan } else { next });
         status.problems.push(format!("it does not exist, but snapshots of it do; the newest has {newest}"));
     }
+    status.problems.extend(live.journal.found().and_then(plan::move_in::outage));
     status.notes.extend(super::helm::last_release(live).iter().flat_map(|release| release.warnings()));
     status.notes.extend(live.snapshots.unread.clone());
     status.notes.extend(plan::way_back::judge(desired, live).gaps());

@@ -157,6 +157,12 @@ pub struct Live {
     /// The pods that have answered with another identity than the journal records, by name. It is never stored.
     #[serde(skip)]
     pub mixups: BTreeMap<String, Mixup>,
+    /// The source of a move, if it was asked. It is never stored.
+    #[serde(skip)]
+    pub source: Option<Result<crate::value::source::SourceReading, String>>,
+    /// Whether `backup.claim` is known not to exist. It is never stored.
+    #[serde(skip)]
+    pub lacks_backup_claim: bool,
     /// The Secrets that applications mount or have mounted, or why they cannot be read. It is never stored.
     #[serde(skip)]
     pub bound: BTreeMap<ObjectKey, Result<crate::value::binding::Bound, String>>,
@@ -208,6 +214,8 @@ impl Live {
             pause: None,
             failed_backup_test: None,
             mixups: [].into(),
+            source: None,
+            lacks_backup_claim: false,
             bound: [].into(),
             guard_view: guard::ClusterView::default(),
             former: Lookup::Absent,

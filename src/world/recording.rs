@@ -260,6 +260,8 @@ impl Recording {
             pause: None,
             failed_backup_test: None,
             mixups: [].into(),
+            source: None,
+            lacks_backup_claim: false,
             bound: [].into(),
             guard_view: Default::default(),
             evidence: Default::default(),

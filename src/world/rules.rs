@@ -15,6 +15,7 @@ pub(crate) mod placement;
 pub mod restorer;
 pub(crate) mod room;
 pub(crate) mod snapshots;
+pub(crate) mod source;
 pub(crate) mod stop_hooks;
 pub(crate) mod stopping;
 pub(crate) mod way_back;

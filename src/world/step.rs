@@ -11,7 +11,7 @@ use crate::value::object::Named;
 mod action;
 mod condition;
 
-pub use action::{Action, Expects, Fill, IssueReason, NewestSnapshot, RestartReason, SnapshotFile};
+pub use action::{Action, Expects, Fill, IssueReason, MovePart, NewestSnapshot, RestartReason, SnapshotFile};
 pub use condition::{Precondition, Wait};
 
 /// One step of a plan.

@@ -203,6 +203,7 @@ pub struct State {
     pub counter: u64,
     pub format: crate::versions::Format,
     pub folders: crate::folders::Folders,
+    pub source: Option<crate::source::Source>,
     pub ailments: crate::ailments::Ailments,
     pub obstacles: crate::obstacles::Obstacles,
     /// What happens as the step with this number begins.
@@ -269,6 +270,7 @@ impl Simulator {
             counter: 0,
             format: Default::default(),
             folders: Default::default(),
+            source: None,
             history: Default::default(),
             ailments: Default::default(),
             obstacles: Default::default(),

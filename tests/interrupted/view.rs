@@ -92,6 +92,8 @@ impl Simulator {
             pause: None,
             failed_backup_test: None,
             bound: [].into(),
+            source: state.source.as_ref().map(|source| source.reading()),
+            lacks_backup_claim: false,
             mixups: (state.pods.keys().filter(|ordinal| state.serves_foreign_data(**ordinal)))
                 .map(|ordinal| (state.names.member(*ordinal), Mixup::Foreign(Id(0xf0))))
                 .collect(),

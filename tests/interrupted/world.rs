@@ -19,6 +19,7 @@ use etcdctl_stack::{
         object::{Kind, Object, ObjectKey},
         put_back::PutBack,
         quantity::Quantity,
+        source::{Fence, Position, Question, SourceReading},
         vitals::Vitals,
     },
     world::observed::{
@@ -42,6 +43,7 @@ impl Simulator {
             let mut state = self.state.borrow_mut();
             // Clients keep writing meanwhile.
             state.write_a_key();
+            state.write_to_source();
             state.meddle();
             let call = state.calls;
             state.calls += 1;
@@ -343,6 +345,55 @@ impl World for Simulator {
 
     async fn send_snapshot(&self, pod: &ObjectKey, file: &SnapshotFile) -> Result<(), Failure> {
         self.call("send a snapshot", |state| state.receive(pod, &file.path)).await
+    }
+
+    async fn read_source(&self) -> Result<SourceReading, Failure> {
+        self.call("read the source", |state| state.running_source()?.reading().map_err(Failure::NotNow)).await
+    }
+
+    async fn source_position(&self, _: Id) -> Result<Position, Failure> {
+        self.call("ask the source", |state| state.running_source()?.position()).await
+    }
+
+    async fn source_running(&self) -> Result<Vec<String>, Failure> {
+        self.call("look for the source", |state| {
+            Ok(Vec::from_iter(state.running_source().map(|_| "old".into())))
+        })
+        .await
+    }
+
+    async fn try_source(&self, _: Id, pod: &Object) -> Result<Object, Failure> {
+        self.call("try the source", |state| state.running_source().map(|_| pod.clone())).await
+    }
+
+    async fn save_source(&self, _: Id) -> Result<(SnapshotFile, DataHash), Failure> {
+        self.call("save the source", |state| {
+            let (source, name) = (state.running_source()?.clone(), state.fresh().to_string());
+            state.snapshots.insert(name.clone(), source.keys);
+            state.alarms = source.alarms;
+            Ok((SnapshotFile { sha256: name.clone(), path: name }, DataHash::default()))
+        })
+        .await
+    }
+
+    async fn fence_source(&self, fence: Fence, is_raised: bool) -> Result<(), Failure> {
+        self.call("fence the source", |state| {
+            let alarms = &mut state.running_source()?.alarms;
+            alarms.retain(|alarm| *alarm != fence.alarm());
+            alarms.extend(is_raised.then(|| fence.alarm()));
+            Ok(())
+        })
+        .await
+    }
+
+    async fn ask_person(&self, question: Question, _: Fence) -> Result<Vec<Position>, Failure> {
+        self.call("ask the person", |state| {
+            let Ok(source) = state.running_source() else { return Ok(Vec::new()) };
+            let seen = source.position()?;
+            source.is_stopped = question == Question::StopSource;
+            Ok(vec![seen])
+        })
+        .await
     }
 
     async fn mark_stopped(&self, _pod: &ObjectKey) -> Result<(), Failure> {

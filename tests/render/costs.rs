@@ -311,6 +311,8 @@ fn killed(plan: &Plan, who: &str) -> Live {
         pause: None,
         failed_backup_test: None,
         mixups: [].into(),
+        source: None,
+        lacks_backup_claim: false,
         bound: [].into(),
         keys: None,
         guard_view: Default::default(),

@@ -36,6 +36,8 @@ fn empty() -> Observed {
         pause: None,
         failed_backup_test: None,
         mixups: [].into(),
+        source: None,
+        lacks_backup_claim: false,
         bound: [].into(),
         keys: None,
         guard_view: Default::default(),

@@ -51,6 +51,12 @@ pub struct Applies {
     /// several stack files or a folder, name a folder.
     #[arg(long, value_name = "FILE", value_parser = PathBufValueParser::new().try_map(a_file))]
     pub record: Option<PathBuf>,
+    /// In a move: a shell command that stops the source for good, and points its clients at the stack
+    ///
+    /// It must exit with 0 only once that is done, and may run again after an interruption. Without it, you are
+    /// asked at the terminal.
+    #[arg(long, value_name = "COMMAND")]
+    pub stop_source: Option<String>,
     #[command(flatten)]
     pub intents: Intents,
     #[command(flatten)]
@@ -68,8 +74,8 @@ fn a_file(path: PathBuf) -> Result<PathBuf, &'static str> {
 impl Applies {
     /// The apply of one of the files.
     pub fn of(self, file: PathBuf) -> Apply {
-        let Applies { how, record, intents, .. } = self;
-        Apply { file, how, record, intents }
+        let Applies { how, record, stop_source, intents, .. } = self;
+        Apply { file, how, record, stop_source, intents }
     }
 
     /// The flags that the run of each stack gets as they were typed.
@@ -85,6 +91,7 @@ impl Applies {
             keep_going: _,
             approved: _,
             record: _,
+            stop_source: _,
             place: _,
         } = self;
         let RunFlags {
@@ -129,6 +136,7 @@ pub struct Apply {
     pub file: PathBuf,
     pub how: RunFlags,
     pub record: Option<PathBuf>,
+    pub stop_source: Option<String>,
     pub intents: Intents,
 }
 
@@ -226,14 +234,20 @@ impl From<Destroy> for Apply {
         let allowed = Allowed { deletion: allowed, ..Allowed::default() };
         let end = Some(Ending::Destroy);
         let intents = Intents { end, delete, skip_snapshot, abandon, allowed, ..Intents::default() };
-        Apply { file, how, record: None, intents }
+        Apply { file, how, record: None, stop_source: None, intents }
     }
 }
 
 impl From<Release> for Apply {
     fn from(Release { file, how, abandon }: Release) -> Self {
         let end = Some(Ending::Release);
-        Apply { file, how, record: None, intents: Intents { end, abandon, ..Intents::default() } }
+        Apply {
+            file,
+            how,
+            record: None,
+            stop_source: None,
+            intents: Intents { end, abandon, ..Intents::default() },
+        }
     }
 }
 

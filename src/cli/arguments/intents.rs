@@ -112,6 +112,13 @@ pub struct Intents {
     /// while the cluster may be serving.
     #[arg(long, help_heading = RESTORING, conflicts_with_all = ["restore", "skip_snapshot"])]
     pub recover: bool,
+    /// Create the stack with the data of an etcd that runs elsewhere, and keep its revisions
+    ///
+    /// etcdctl's variables name that source: ETCDCTL_ENDPOINTS with every member, ETCDCTL_CACERT, ETCDCTL_CERT,
+    /// ETCDCTL_KEY and ETCDCTL_USER. Its writes fail until you have stopped it and the first member runs here.
+    /// Until you stop it, --abandon gives it back.
+    #[arg(long, help_heading = RESTORING, conflicts_with_all = ["restore", "recover", "abandon"])]
+    pub move_in: bool,
     /// Do not save a snapshot before a restore, or before members or data are deleted
     #[arg(long, help_heading = ANY_PLAN)]
     pub skip_snapshot: bool,
@@ -216,7 +223,11 @@ impl Intents {
             end: self.end,
             delete: self.delete.iter().chain(self.users_and_roles()).cloned().collect(),
             maintain: self.maintain,
-            restore: self.recover.then_some(Restore::Survivors).or(found),
+            restore: self
+                .recover
+                .then_some(Restore::Survivors)
+                .or(self.move_in.then_some(Restore::Moved))
+                .or(found),
             prefix: self.prefix.clone(),
             overwrite: self.overwrite,
             planned_at: self.planned_at,

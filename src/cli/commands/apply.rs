@@ -34,6 +34,7 @@ use crate::{
 };
 
 mod chart;
+mod person;
 mod resume;
 mod running;
 mod several;

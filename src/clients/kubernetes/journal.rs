@@ -19,12 +19,13 @@ use crate::{
     },
     world::observed::{
         Journal, Lookup,
-        journal::{FIRST_FORMAT, FORMAT_VERSION, FOURTH_FORMAT, SECOND_FORMAT, THIRD_FORMAT},
+        journal::{FIFTH_FORMAT, FIRST_FORMAT, FORMAT_VERSION, FOURTH_FORMAT, SECOND_FORMAT, THIRD_FORMAT},
     },
 };
 
 /// The formats that this version reads. A journal without a version has the first.
-const KNOWN_FORMATS: [&str; 5] = [FIRST_FORMAT, SECOND_FORMAT, THIRD_FORMAT, FOURTH_FORMAT, FORMAT_VERSION];
+const KNOWN_FORMATS: [&str; 6] =
+    [FIRST_FORMAT, SECOND_FORMAT, THIRD_FORMAT, FOURTH_FORMAT, FIFTH_FORMAT, FORMAT_VERSION];
 
 /// Which state of the journal was read: its resource version.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -44,17 +44,20 @@ pub fn restore_pod(stack: &Stack, names: &Names, former: usize) -> Object {
 
 /// The same if clients may have seen revisions that are this far ahead of the snapshot's.
 pub fn restore_pod_past(stack: &Stack, names: &Names, former: usize, ahead: usize) -> Object {
-    let (first, url) = (names.member(0), names.peer_url(0));
-    let mut arguments =
-        restoring(&received_file(), &names.data_path(&first, &restored_folder("$(POD_UID)")), &first, &url);
     // Revisions that clients have seen are never given out again, and watches from one of them end
     // with an error, so that clients read everything again.
     // A snapshot may be from before or after any earlier restore, so each skips more than all of them
     // have together.
     let billions = ((1 << former.clamp(1, 33)) - 1).max((ahead + MANY / 2).div_ceil(MANY));
-    let skipped = format!("--bump-revision={}", MANY * billions);
-    let new_cluster = ["--initial-cluster-token=$(POD_UID)", &skipped, "--mark-compacted"];
-    arguments.extend(new_cluster.map(str::to_owned));
+    restore_pod_with(stack, names, &[&format!("--bump-revision={}", MANY * billions), "--mark-compacted"])
+}
+
+fn restore_pod_with(stack: &Stack, names: &Names, flags: &[&str]) -> Object {
+    let (first, url) = (names.member(0), names.peer_url(0));
+    let mut arguments =
+        restoring(&received_file(), &names.data_path(&first, &restored_folder("$(POD_UID)")), &first, &url);
+    arguments
+        .extend(["--initial-cluster-token=$(POD_UID)"].iter().chain(flags).map(|flag| (*flag).to_owned()));
     let mounts = json!([incoming(), { "name": "data", "mountPath": DATA_MOUNT }]);
     let mut restorer = container(stack, "restore", "etcdutl", json!(arguments), mounts);
     restorer["env"] =
@@ -69,6 +72,11 @@ pub fn restore_pod_past(stack: &Stack, names: &Names, former: usize, ahead: usiz
         pod.body["spec"]["affinity"] = affinity.clone();
     }
     pod
+}
+
+/// The same for a move. No write is missing, so revisions stay, and watches continue.
+pub fn moving_pod(stack: &Stack, names: &Names) -> Object {
+    restore_pod_with(stack, names, &[])
 }
 
 /// The resources of the receiver, and the requests of what restores. Both run at once, and together they

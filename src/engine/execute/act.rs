@@ -91,6 +91,10 @@ impl<W: World> Run<'_, W> {
             Action::Bind { binding, binds } => {
                 self.repeated(SOON, async |run| Ok(run.world.bind(binding, *binds).await)).await
             }
+            Action::MoveIn { part, source, claim, pod } => {
+                Box::pin(self.move_in(*part, *source, claim, pod)).await
+            }
+            Action::GiveSourceBack => self.give_source_back().await,
             Action::Compact => self.compact().await,
             Action::Defragment { ordinal, name, hand_over } => {
                 self.defragment(*ordinal, name, hand_over).await

@@ -45,6 +45,9 @@ impl<W: World> Run<'_, W> {
             }
             Err(_) => return Ok(Some(format!("{name} to answer"))),
         };
+        if status.repeats_alarms() && Box::pin(self.lift_inherited_fence()).await? {
+            return Ok(Some(format!("{name} to accept writes")));
+        }
         // A snapshot includes the alarms of its cluster, and etcd never clears one. That of a
         // full database is cleared when the cluster is recorded.
         status.forget_alarms_of_space();

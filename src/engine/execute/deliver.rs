@@ -40,7 +40,10 @@ impl<W: World> Run<'_, W> {
         file: &SnapshotFile,
         task: Task,
     ) -> Result<String, Halt> {
-        let left = self.look(&pod.key).await?;
+        let waiting = self.waiting_pod.take();
+        let is_waiting =
+            |left: &Object| left.uid() == waiting.as_deref() && progress(left) == Progress::Receives;
+        let left = self.look(&pod.key).await?.filter(|left| !is_waiting(left));
         let has_all = left.as_ref().is_some_and(|left| is_of_use(left, &pod, SNAPSHOT_LABEL));
         if !has_all && let Some(left) = left {
             self.end_pod(&pod.key, left.uid().unwrap_or_default()).await?;
@@ -51,6 +54,28 @@ impl<W: World> Run<'_, W> {
         let mut shipment = Shipment { pod, fetching, file, task, uid: None, has_all, fetched: 0 };
         self.until_nothing_lacks_every(HALF_A_SECOND, async |run| Box::pin(run.advance(&mut shipment)).await)
             .await
+    }
+
+    /// Starts the pod ahead of its snapshot, so that its node, its image and its volume are there by then.
+    pub(super) async fn start_receiver(&mut self, pod: &Object) -> Result<(), Halt> {
+        if let Some(left) = self.look(&pod.key).await? {
+            self.end_pod(&pod.key, left.uid().unwrap_or_default()).await?;
+        }
+        let started = self.until_nothing_lacks_every(HALF_A_SECOND, async |run| {
+            let Some(found) = run.look(&pod.key).await? else {
+                drop(or_later(run.world.create(pod).await)?);
+                return Ok(Probe::NotYet(format!("{} to start", pod.key.name)));
+            };
+            match Task::Restore.next(&pod.key.name, progress(&found), true) {
+                Next::AwaitStart(why) => Ok(Probe::NotYet(format!("{} to start{why}", pod.key.name))),
+                Next::Evicted(why) | Next::Failed(why) => {
+                    Err(Halt::because(format!("{}: {why}", pod.key.name)))
+                }
+                _ => Ok(Probe::Done(found.uid().map(str::to_owned))),
+            }
+        });
+        self.waiting_pod = started.await?;
+        Ok(())
     }
 
     /// Does the next thing for the shipment.

@@ -17,6 +17,7 @@ use crate::{
         certificate::{Request, Writes},
         object::{Object, ObjectKey},
         quantity::Quantity,
+        source::{Fence, Position, Question},
     },
     world::observed::{Conflict, Journal, journal::Snapshot},
 };
@@ -96,6 +97,8 @@ impl<'a, W: World> Held<'a, W> {
         fn snapshot(via: usize, confirmed: Confirmed) -> Snapshot;
         fn read_back(file: &SnapshotFile) -> ();
         fn record_choice(via: usize, source: Option<String>) -> ();
+        fn fence_source(fence: Fence, is_raised: bool) -> ();
+        fn ask_person(question: Question, fence: Fence) -> Vec<Position>;
         fn write_journal(journal: &Journal) -> ();
     }
 }

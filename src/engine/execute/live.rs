@@ -33,6 +33,7 @@ use crate::{
         object::{Kind, Object, ObjectKey},
         put_back::PutBack,
         quantity::Quantity,
+        source::{Fence, Position, Question, SourceReading},
         transfer::{Mark, Transfer},
         vitals::Vitals,
     },
@@ -46,6 +47,9 @@ mod bucket;
 mod keys;
 mod members;
 mod snapshots;
+mod source;
+
+pub(crate) use source::Person;
 
 /// How long the lock stays valid without being renewed, in seconds. The next run waits
 /// this long if a run has died.
@@ -67,6 +71,9 @@ pub struct LiveWorld {
     credentials: Mutex<Option<Credentials>>,
     members: Mutex<BTreeMap<usize, etcd::Client>>,
     snapshots: snapshots::Places,
+    moved: std::sync::OnceLock<Result<etcd::Source, String>>,
+    /// Who stops the source of a move.
+    pub(crate) person: Option<Person>,
 }
 
 impl LiveWorld {
@@ -98,6 +105,8 @@ impl LiveWorld {
             credentials: Mutex::new(None),
             members: Mutex::new(BTreeMap::new()),
             snapshots: snapshots::Places::new(snapshots),
+            moved: Default::default(),
+            person: None,
         })
     }
 
@@ -499,6 +508,38 @@ impl World for LiveWorld {
     async fn mark_stopped(&self, pod: &ObjectKey) -> Result<(), Failure> {
         let dial = tunnel::dial(&self.reader, pod.clone(), RECEIVER);
         Ok(etcd::send_mark(&dial, Mark::Stopped).await?)
+    }
+
+    async fn read_source(&self) -> Result<SourceReading, Failure> {
+        let read = self.moved()?.read(&self.names.journal(), None).await;
+        read.map_err(|why| Failure::NotNow(format!("the source cannot be read: {why}")))
+    }
+
+    async fn source_position(&self, cluster_id: Id) -> Result<Position, Failure> {
+        self.while_moving(async { Ok(self.moved()?.position(cluster_id).await?) }).await
+    }
+
+    async fn source_running(&self) -> Result<Vec<String>, Failure> {
+        Ok(self.moved()?.running().await)
+    }
+
+    async fn try_source(&self, cluster_id: Id, pod: &Object) -> Result<Object, Failure> {
+        Box::pin(self.drill_source(cluster_id, pod)).await
+    }
+
+    async fn save_source(&self, cluster_id: Id) -> Result<(SnapshotFile, DataHash), Failure> {
+        self.while_moving(Box::pin(self.save_fenced(cluster_id))).await
+    }
+
+    async fn fence_source(&self, fence: Fence, is_raised: bool) -> Result<(), Failure> {
+        self.holding(async || self.hold_lock().await, async {
+            Ok(self.moved()?.fence(fence, is_raised).await?)
+        })
+        .await
+    }
+
+    async fn ask_person(&self, question: Question, fence: Fence) -> Result<Vec<Position>, Failure> {
+        self.while_moving(Box::pin(self.ask_and_watch(question, fence))).await
     }
 
     async fn with_room(&self, pod: Object, file: &SnapshotFile) -> Object {

@@ -77,6 +77,7 @@ impl<W: World> Run<'_, W> {
             Some(_) => Ok(()),
             None => {
                 self.journal.cluster_id = Some(status.cluster_id);
+                self.journal.moving = None;
                 self.write_journal().await
             }
         }

@@ -170,7 +170,7 @@ impl<W: World> Run<'_, W> {
     }
 
     /// The folder with this snapshot that no member has used yet, on the volume that is there.
-    async fn restored(&mut self, sha256: &str) -> Result<Option<String>, Halt> {
+    pub(super) async fn restored(&mut self, sha256: &str) -> Result<Option<String>, Halt> {
         let Some(claim) = self.claim(0).await? else { return Ok(None) };
         let is_it = |(_, one): &(&String, &DormantCluster)| {
             one.founding.as_ref().is_some_and(|founding| {
@@ -182,7 +182,7 @@ impl<W: World> Run<'_, W> {
         Ok(self.journal.set_aside.iter().find(is_it).map(|(folder, _)| folder.clone()))
     }
 
-    async fn claim_exists(&mut self, claim: &Object) -> Result<(), Halt> {
+    pub(super) async fn claim_exists(&mut self, claim: &Object) -> Result<(), Halt> {
         self.repeated(SOON, async |run| {
             if run.claim(0).await?.is_some() {
                 return Ok(Ok(()));

@@ -22,6 +22,7 @@ use crate::{
         object::{Object, ObjectKey},
         put_back::PutBack,
         quantity::Quantity,
+        source::{Fence, Position, Question, SourceReading},
         transfer::Transfer,
         vitals::Vitals,
     },
@@ -214,6 +215,34 @@ pub trait World {
     async fn mark_stopped(&self, pod: &ObjectKey) -> Result<(), Failure> {
         Err(Failure::Refused(format!("`{pod}` cannot be reached")))
     }
+    /// What the source of a move says.
+    async fn read_source(&self) -> Result<SourceReading, Failure> {
+        no_source()
+    }
+    /// Where it is, as a quorum confirms it.
+    async fn source_position(&self, _cluster_id: Id) -> Result<Position, Failure> {
+        no_source()
+    }
+    /// Its endpoints at which a member still answers.
+    async fn source_running(&self) -> Result<Vec<String>, Failure> {
+        no_source()
+    }
+    /// Proves a snapshot of it in a drill. Returns this pod with the disk for the next one.
+    async fn try_source(&self, _cluster_id: Id, _pod: &Object) -> Result<Object, Failure> {
+        no_source()
+    }
+    /// Saves a snapshot of it, and returns the hash on which its members agree.
+    async fn save_source(&self, _cluster_id: Id) -> Result<(SnapshotFile, DataHash), Failure> {
+        no_source()
+    }
+    /// Raises its fence, or lifts it.
+    async fn fence_source(&self, _fence: Fence, _is_raised: bool) -> Result<(), Failure> {
+        no_source()
+    }
+    /// Fails unless the person has done this. Returns where a fenced source was seen meanwhile.
+    async fn ask_person(&self, _question: Question, _fence: Fence) -> Result<Vec<Position>, Failure> {
+        no_source()
+    }
     /// This pod, with the disk that it needs for the snapshot.
     async fn with_room(&self, pod: Object, _file: &SnapshotFile) -> Object {
         pod
@@ -250,4 +279,8 @@ pub trait World {
     async fn write_journal(&self, journal: &Journal) -> Result<(), Failure>;
     /// Renews the lock if it is due, and fails if it was lost.
     async fn hold_lock(&self) -> Result<(), Failure>;
+}
+
+fn no_source<T>() -> Result<T, Failure> {
+    Err(Failure::Refused("there is no source to move in".to_owned()))
 }

@@ -24,7 +24,10 @@ use super::{
 };
 use crate::{
     backup::{keys::Sources, store},
-    clients::kubernetes::{Error, Reader},
+    clients::{
+        etcd,
+        kubernetes::{Error, Reader},
+    },
     desired::{Desired, ORDINALS, data_folder},
     plan::{
         Intent, Plan, adoptions, plan, questions,
@@ -195,6 +198,13 @@ impl<'a> Survey<'a> {
             }
             Read::Snapshots => {
                 answer(store::everywhere(stack, folder).await, |to, it| to.live.snapshots = it)
+            }
+            Read::Source => {
+                let (journal, target) = (names.journal(), reader.target().await?);
+                let read = async {
+                    etcd::Source::from_environment()?.read(&journal, target.cluster_uid.found()).await
+                };
+                answer(read.await, |to, it| to.live.source = Some(it))
             }
             Read::Keys => {
                 let Some(asked) = to_compare(desired, observed, intent) else { return Ok(nothing()) };

@@ -219,6 +219,8 @@ fn may_differ(action: &Action) -> &'static [&'static str] {
         | Action::ProtectClaim { .. }
         | Action::LabelClaim { .. }
         | Action::Bind { .. }
+        | Action::MoveIn { .. }
+        | Action::GiveSourceBack
         | Action::CreatePod { .. }
         | Action::StartAgain { .. }
         | Action::SetPeerUrls { .. }

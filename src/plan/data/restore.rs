@@ -111,6 +111,7 @@ fn requested(
             Source::Snapshot { sha256: sha256.clone(), path: path.clone(), contents: *contents }
         }
         Some(Restore::Survivors) => Source::Survivors,
+        Some(Restore::Moved) => return (super::move_in::requested(live, begun), blocked),
         // The run that returns was interrupted. By now, what was before may be the other data.
         Some(Restore::Previous) if returns => return (begun, blocked),
         Some(Restore::Previous) => match previous(desired, live) {
@@ -137,7 +138,7 @@ fn cannot(reason: impl Into<String>, help: impl Into<String>) -> Blocked {
 }
 
 /// Why the members, once they are stopped, could not continue with a snapshot.
-fn unusable(desired: &Desired, contents: Contents) -> Option<Blocked> {
+pub(super) fn unusable(desired: &Desired, contents: Contents) -> Option<Blocked> {
     let runs = desired.stack.version;
     // Newer versions start anyway, and the restore then cancels the downgrade.
     if let Some(to) = contents.downgrade.filter(|to| runs.minor == 5 && *to != 5) {
@@ -183,7 +184,7 @@ fn no_room(roster: &Roster<'_>, bytes: u64) -> Option<Blocked> {
 }
 
 /// Why the restored cluster would refuse every write.
-fn over_quota(desired: &Desired, bytes: u64) -> Option<Blocked> {
+pub(super) fn over_quota(desired: &Desired, bytes: u64) -> Option<Blocked> {
     let etcd = &desired.stack.etcd;
     let needs = bytes.saturating_add(etcd.max_request);
     (needs >= etcd.quota).then(|| {
@@ -207,7 +208,7 @@ pub fn stays_full(desired: &Desired, roster: &Roster<'_>, intent: &Intent) -> Op
     let bytes = match intent.restore.as_ref()? {
         Restore::Snapshot { bytes, .. } => *bytes,
         Restore::Survivors => largest_database(roster)?,
-        Restore::Previous | Restore::Revision(_) => return None,
+        Restore::Previous | Restore::Revision(_) | Restore::Moved => return None,
     };
     let Blocked { reason, .. } = over_quota(desired, bytes)?;
     Some(format!(
@@ -238,7 +239,7 @@ pub fn pending<'a>(desired: &Desired, live: &Live, intended: &'a Intended) -> Op
 
 /// The folder that members use; `None` if there was never a cluster. One that was destroyed
 /// may still have its claims.
-fn in_use(desired: &Desired, live: &Live) -> Option<String> {
+pub(super) fn in_use(desired: &Desired, live: &Live) -> Option<String> {
     let was_there = !matches!(recorded_cluster(desired, live), Ok(None));
     let is_there = live.object(&desired.names.bootstrap()).is_some();
     (is_there || was_there).then(|| data_folder(desired, live))
@@ -247,7 +248,7 @@ fn in_use(desired: &Desired, live: &Live) -> Option<String> {
 /// The ID that the cluster will have, if it is known.
 pub fn cluster_id(live: &Live, restored: &Restored) -> Option<Id> {
     match &restored.source {
-        Source::Snapshot { .. } | Source::Survivors => None,
+        Source::Snapshot { .. } | Source::Survivors | Source::Cluster(_) => None,
         Source::Folder(folder) => live.journal.found()?.set_aside.get(folder)?.cluster_id,
     }
 }
@@ -344,6 +345,7 @@ pub fn warning(given: Given<'_>, saves: bool, deletes_claims: bool) -> Option<St
     Some(match &restored.source {
         // Members that never had volumes have left nothing behind.
         Source::Snapshot { .. } if journal.members.is_empty() && live.claims.found().is_some_and(Vec::is_empty) => return None,
+        Source::Cluster(_) => return None,
         Source::Survivors => {
             let lost = match lost::may_revive(given.desired, live, roster) {
                 true => "writes that no member has saved to its database are gone",

@@ -9,7 +9,7 @@ use crate::{
         actions::Inputs,
         compare::Comparison,
         data::{
-            keys,
+            keys, move_in,
             restore::{self, Delivery, Remains},
             snapshot::Snapshot,
         },
@@ -41,6 +41,7 @@ pub fn plan(request: &Request<'_>, restored: &Restored, snapshot: Snapshot) -> P
     let delivery = Delivery::of(given, intent);
     found.warnings.extend(delivery.unverified(given));
     found.warnings.extend(keys::of_a_whole_restore(given, intent));
+    found.warnings.extend(move_in::warnings(given));
     let recreate = found.recreated.contains_key(&desired.names.stateful_set());
     let state = state(given, restored, delivery, snapshot, recreate);
     let state = state.map_or_else(MemberState::Blocked, |state| MemberState::Known(Box::new(state)));
@@ -104,7 +105,7 @@ fn state(
         return Err(blocked);
     }
     let earlier = match &restored.source {
-        Source::Snapshot { .. } | Source::Survivors => None,
+        Source::Snapshot { .. } | Source::Survivors | Source::Cluster(_) => None,
         Source::Folder(folder) => {
             let earlier = live.journal.found().and_then(|journal| journal.set_aside.get(folder));
             // An unfinished run may have asked for this folder long ago.
@@ -137,6 +138,7 @@ fn state(
         to_read: volumes,
         has_survivors: restore::already_saved(given).is_some(),
         to_delete,
+        to_move: move_in::parts(given),
     };
     Ok(State {
         // Without a quorum, the members are saved one by one instead.

@@ -128,6 +128,8 @@ pub enum Restore {
     },
     /// A revision of the cluster, for keys that are put back.
     Revision(i64),
+    /// The etcd that etcdctl's variables name, which moves in.
+    Moved,
 }
 
 impl Intent {
@@ -155,7 +157,7 @@ impl Restore {
         match self.clone() {
             Restore::Snapshot { path, sha256, .. } => Some(Origin::Snapshot { sha256, path }),
             Restore::Revision(revision) => Some(Origin::Revision(revision)),
-            Restore::Previous | Restore::Survivors => None,
+            Restore::Previous | Restore::Survivors | Restore::Moved => None,
         }
     }
 
@@ -163,7 +165,9 @@ impl Restore {
     pub fn is(&self, source: &Source) -> bool {
         match (self, source) {
             (Restore::Snapshot { sha256, .. }, Source::Snapshot { sha256: other, .. }) => sha256 == other,
-            (Restore::Previous, Source::Folder(_)) | (Restore::Survivors, Source::Survivors) => true,
+            (Restore::Previous, Source::Folder(_))
+            | (Restore::Survivors, Source::Survivors)
+            | (Restore::Moved, Source::Cluster(_)) => true,
             _ => false,
         }
     }

@@ -137,7 +137,7 @@ pub const OPERATIONS: &[Operation] = &[
         describe: |run| match source(run) {
             Some(Source::Snapshot { path, .. }) => vec![format!("restore {path}")],
             Some(Source::Folder(folder)) => vec![format!("use the data in folder {folder} again")],
-            Some(Source::Survivors) | None => Vec::new(),
+            Some(Source::Survivors | Source::Cluster(_)) | None => Vec::new(),
         },
     },
     Operation {
@@ -180,6 +180,14 @@ pub const OPERATIONS: &[Operation] = &[
         describe: |run| {
             when(source(run) == Some(&Source::Survivors), "recover from the members that are left")
         },
+    },
+    Operation {
+        name: "move_in",
+        is_for_one_stack: true,
+        waits_for_restore: false,
+        typed: |intent| switch(intent.restore == Some(Restore::Moved)),
+        recorded: |run| when(run.moves_in().is_some(), ""),
+        describe: |run| texts(run.moves_in().map(|id| format!("move cluster {id} in"))),
     },
 ];
 
@@ -283,9 +291,11 @@ mod tests {
             prefix, overwrite, planned_at, adopt_restored;
             show_keys, end, delete, skip_snapshot, stop_first, abandon, verify, scope
         );
-        // `--recover` is a value of `restore`.
-        let rows =
-            OPERATIONS.iter().map(|one| one.name.trim_end_matches("_ca")).filter(|name| *name != "recover");
+        // `--recover` and `--move-in` are values of `restore`.
+        let rows = OPERATIONS
+            .iter()
+            .map(|one| one.name.trim_end_matches("_ca"))
+            .filter(|name| !["recover", "move_in"].contains(name));
         assert_eq!(fields, rows.collect());
     }
 }

@@ -30,11 +30,15 @@ use crate::value::{
     object::{Kind, ObjectKey},
     point,
     put_back::PutBack,
+    source::Moving,
 };
 
 /// The version of the format, `MAJOR.MINOR`. It rises with every new field, value or meaning: a run
 /// rewrites the whole journal, so a tool must not touch one that it understands only in part.
-pub const FORMAT_VERSION: &str = "1.4";
+pub const FORMAT_VERSION: &str = "1.5";
+
+/// The format before moves, and before snapshots on claims.
+pub(crate) const FIFTH_FORMAT: &str = "1.4";
 
 /// The format before [`Intended::put_back`], and before the points of a change log.
 pub(crate) const FOURTH_FORMAT: &str = "1.3";
@@ -97,6 +101,9 @@ pub struct Journal {
     /// What limits the guard.
     #[serde(default, skip_serializing_if = "GuardRecord::is_empty")]
     pub guard: GuardRecord,
+    /// The move that brings this stack its first data.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub moving: Option<Moving>,
 }
 
 /// A recorded cluster that the members do not use.
@@ -132,8 +139,15 @@ impl Journal {
             Some(Source::Snapshot { path, .. }) => point::in_address(path).is_some(),
             _ => run.intended.put_back.is_some(),
         };
-        if self.run.as_ref().is_some_and(goes_to_a_point) {
+        let moves_or_uses_a_claim = |run: &Run| match run.intended.restore.as_ref().map(|it| &it.source) {
+            Some(Source::Cluster(_)) => true,
+            Some(Source::Snapshot { path, .. }) if path.starts_with("pvc://") => true,
+            _ => run.snapshot.as_ref().is_some_and(|saved| saved.path.starts_with("pvc://")),
+        };
+        if self.moving.is_some() || self.run.as_ref().is_some_and(moves_or_uses_a_claim) {
             FORMAT_VERSION
+        } else if self.run.as_ref().is_some_and(goes_to_a_point) {
+            FIFTH_FORMAT
         } else if self.tells_of_a_guard() {
             FOURTH_FORMAT
         } else if self.place.as_ref().is_some_and(|place| place.log.is_some()) {
@@ -339,6 +353,11 @@ pub struct Intended {
 }
 
 impl Intended {
+    /// The cluster that moves in.
+    pub(crate) fn moves_in(&self) -> Option<Id> {
+        if let Source::Cluster(id) = self.restore.as_ref()?.source { Some(id) } else { None }
+    }
+
     /// Whether a person chooses which data the stack continues with: by a restore of all of it, by a recovery,
     /// or by adopting volumes that a backup tool has restored.
     pub(crate) fn chooses_data(&self) -> bool {
@@ -401,6 +420,8 @@ pub enum Source {
     Folder(String),
     /// What members and their volumes still have, after most members were lost.
     Survivors,
+    /// An etcd that runs elsewhere, with this cluster ID.
+    Cluster(Id),
 }
 
 /// An object of another tool that the stack adopts.

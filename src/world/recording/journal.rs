@@ -10,6 +10,7 @@ use crate::{
     value::{
         member::{DataPlace, Id},
         put_back::{Origin, PutBack},
+        source::Moving,
     },
     world::observed::{
         DormantCluster, Intended, Inventory, Journal,
@@ -47,6 +48,8 @@ pub struct Past {
     set_aside: BTreeMap<String, DormantCluster>,
     #[serde(default, skip_serializing_if = "GuardRecord::is_empty")]
     guard: GuardRecord,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    moving: Option<Moving>,
 }
 
 /// A run that left nothing to do.
@@ -80,6 +83,7 @@ impl Past {
             left,
             set_aside,
             guard,
+            moving,
         } = journal.clone();
         let (finished, unfinished) = match run {
             Some(Run { finished_at: Some(at), intended, snapshot, .. }) => {
@@ -111,6 +115,7 @@ impl Past {
             left,
             set_aside,
             guard,
+            moving,
         }
     }
 
@@ -123,7 +128,7 @@ impl Past {
     pub fn journal(&self) -> Journal {
         let Past { finished, unfinished, founding, cluster_id, version, members, inventory, auth, .. } =
             self.clone();
-        let Past { from_version, place, folder, before, left, set_aside, guard, .. } = self.clone();
+        let Past { from_version, place, folder, before, left, set_aside, guard, moving, .. } = self.clone();
         Journal {
             run: unfinished.or_else(|| finished.map(run)),
             history: Vec::new(),
@@ -140,6 +145,7 @@ impl Past {
             left,
             set_aside,
             guard,
+            moving,
         }
     }
 }

@@ -61,6 +61,19 @@ pub enum Action {
         /// a dry-run just before it conflicts in these fields and no others.
         take: Vec<Conflict>,
     },
+    /// Does one part of a move.
+    MoveIn {
+        /// Which one.
+        part: MovePart,
+        /// The cluster ID of the source.
+        source: Id,
+        /// The first member's claim.
+        claim: Object,
+        /// The pod that restores the source there.
+        pod: Object,
+    },
+    /// Lifts the fence of a move that is given up.
+    GiveSourceBack,
     /// Writes the Secret that an application mounts, unless it has data of others by then.
     Bind {
         /// The Secret, and where its values come from.
@@ -506,4 +519,18 @@ pub enum IssueReason {
     /// It is not usable, for this reason: another authority signed it, its key belongs to
     /// another certificate, or it cannot be read.
     Broken(String),
+}
+
+/// A part of a move.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum MovePart {
+    /// Everything slow, while the source serves.
+    Prepare,
+    /// Writes to the source fail from here on.
+    Fence,
+    /// Its data goes onto the first member's volume.
+    Copy,
+    /// A person stops it. If it has changed since the copy, the last two parts are repeated first.
+    Stop,
 }

@@ -280,6 +280,8 @@ pub fn empty(desired: &Desired) -> Observed {
         pause: None,
         failed_backup_test: None,
         mixups: [].into(),
+        source: None,
+        lacks_backup_claim: false,
         bound: [].into(),
         keys: None,
         guard_view: Default::default(),
@@ -464,6 +466,7 @@ fn journal(desired: &Desired, members: usize) -> Journal {
         claim_uid: claim(desired, ordinal).uid,
     };
     Journal {
+        moving: None,
         guard: Default::default(),
         from_version: None,
         run: None,
@@ -544,6 +547,8 @@ fn is_move(step: &Step) -> bool {
         | Action::EndPods { .. }
         | Action::StopMembers { .. }
         | Action::StageSnapshot { .. }
+        | Action::MoveIn { .. }
+        | Action::GiveSourceBack
         | Action::Restore { .. }
         | Action::SaveSurvivors { .. }
         | Action::ReadVolumes { .. }

@@ -1,6 +1,6 @@
 //! One apply after its plan was approved: the lock, the plan that is made under it, and its steps.
 
-use super::{Turn, present, resume, view};
+use super::{Turn, person, present, resume, view};
 use crate::{
     cli::{
         approval::Approving,
@@ -60,8 +60,10 @@ impl Applying<'_> {
             self.output.say(&format!("Waiting: {error}"));
             events.line(&render::lock_json(render::Lock::Waiting, &error.to_string(), self.output.now()));
         };
+        let person = person::of(ready.planned(), self.approving.arguments.stop_source.clone(), self.output)?;
         let mut locked =
             self.cluster.lock(ready, &self.settings, waits).await.map_err(|error| events.failed(&error))?;
+        locked.world.person = person;
         locked.folder_from = folder_from(self.approving.arguments.how.snapshot_dir.as_deref());
         // Until here nothing is in progress, and a signal may end the process.
         let mut requests = Requests::listen(parent);
@@ -81,7 +83,10 @@ impl Applying<'_> {
         P: AsyncFn(&Intent) -> Result<Planned, kubernetes::Error>,
     {
         let stop = Stop::default();
-        let progress = Progress::new(self.output, self.approving.arguments.how.json);
+        let mut output = self.output.clone();
+        // A picture would be drawn over the questions of a move.
+        output.live &= locked.world.person.is_none();
+        let progress = Progress::new(&output, self.approving.arguments.how.json);
         let reader = self.cluster.reader();
         let mut stopped_by = 2;
         let (report, plan) = {
@@ -111,7 +116,7 @@ impl Applying<'_> {
         let folder = self.approving.arguments.how.snapshot_dir.as_deref();
         let flags = resume::flags(&plan, &report, ready.intent(), folder);
         let desired = &ready.planned().desired;
-        let address = (!desired.stack.hibernate).then(|| desired.address());
+        let address = (!desired.stack.hibernate && plan.voters.after > 0).then(|| desired.address());
         progress.end(&report, &plan, &stacks::target(self.loaded, self.global), &flags, address);
         Ok(Ended { report, signal: stopped_by })
     }

@@ -35,7 +35,7 @@ pub(super) struct Places {
     pub(super) desired: Option<Desired>,
     route: Mutex<Route>,
     /// How long a pod that saves a snapshot may do nothing.
-    idle: Duration,
+    pub(super) idle: Duration,
     /// The sizes of what pods have saved, by address: this machine may not be able to ask.
     sizes: Mutex<BTreeMap<String, u64>>,
 }
@@ -76,7 +76,7 @@ impl LiveWorld {
         folder.ok_or_else(|| refused("no snapshot folder is set: choose one with --snapshot-dir"))
     }
 
-    fn place(&self) -> Result<Place<'_>, Failure> {
+    pub(super) fn place(&self) -> Result<Place<'_>, Failure> {
         let (namespace, stack) = (&self.names.namespace, &self.names.stack);
         Ok(Place { folder: self.snapshot_folder()?, namespace, stack })
     }

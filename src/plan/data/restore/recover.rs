@@ -235,7 +235,7 @@ fn where_saved(Given { desired, observed: Observed { live, .. }, .. }: Given<'_>
     let who = run.who.split('/').next().unwrap_or_default();
     let resume = match restored.source {
         Source::Survivors => "resume the recovery on that machine, or ",
-        Source::Snapshot { .. } | Source::Folder(_) => "",
+        Source::Snapshot { .. } | Source::Folder(_) | Source::Cluster(_) => "",
     };
     Some(format!(
         "{who} saved the members' data to `{path}`. To continue with that data, {resume}pass that file \

@@ -130,8 +130,9 @@ pub fn snapshot_pods(desired: &Desired, live: &Live, intent: &Intent) -> Vec<Obj
 /// The pod that a requested restore needs once all members have stopped.
 pub fn restoring_pod(desired: &Desired, live: &Live, intent: &Intent) -> Option<Object> {
     live.object(&desired.namespace.key)?;
-    let needs_one = matches!(intent.restore, Some(Restore::Snapshot { .. } | Restore::Survivors))
-        && !keys::is_asked(desired, intent);
+    let needs_one =
+        matches!(intent.restore, Some(Restore::Snapshot { .. } | Restore::Survivors | Restore::Moved))
+            && !keys::is_asked(desired, intent);
     needs_one.then(|| with_disk(restore_pod(&desired.stack, &desired.names, 0), size(intent)))
 }
 

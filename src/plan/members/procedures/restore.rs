@@ -12,7 +12,7 @@ use crate::{
     plan::{
         Action, Cost, Expects, NewestSnapshot, Precondition, SnapshotFile, Step,
         actions::{Inputs, bare_claim, claim_uid, same_managers, uid, window},
-        data::way_back,
+        data::{move_in, way_back},
         model::facts::data_folder,
         objects::between_moves::with_cluster_id,
     },
@@ -36,6 +36,8 @@ enum Phase {
     Vacate,
     /// Delete the StatefulSet, which has no replicas, so that new claims come from the wanted template.
     Discard,
+    /// Do the next part of a move.
+    MoveIn,
     /// Restore the snapshot.
     Bring,
     /// Let these members use an earlier folder.
@@ -56,6 +58,7 @@ pub fn next(state: &State, left: &Restoring) -> Box<dyn Move> {
         }
         _ if !left.to_delete.is_empty() => Phase::Vacate,
         _ if state.recreate.is_due => Phase::Discard,
+        _ if !left.to_move.is_empty() => Phase::MoveIn,
         None => Phase::Bring,
         Some(members) => Phase::Return(members.clone()),
     };
@@ -77,6 +80,7 @@ impl Move for Restore {
                 state.recreate.is_due = false;
                 Some(left.clone())
             }
+            Phase::MoveIn => Some(Restoring { to_move: left.to_move[1..].to_vec(), ..left.clone() }),
             Phase::Bring => {
                 (state.has_data, state.window) = (true, Some(Window::Sealed));
                 None
@@ -97,6 +101,10 @@ impl Move for Restore {
             Phase::Read => read(inputs, left, before.has_pods),
             Phase::Vacate => vacate(inputs, left),
             Phase::Discard => discard(inputs),
+            Phase::MoveIn => move_in::step(inputs.desired, inputs.intended, left.to_move[0]),
+            Phase::Bring if inputs.intended.moves_in().is_some() => {
+                switch(inputs, left, "switch to the moved data", [])
+            }
             Phase::Bring => bring(inputs, left),
             Phase::Return(members) => go_back(inputs, left, members),
         }
@@ -171,7 +179,7 @@ fn named(source: &Source) -> (Option<SnapshotFile>, &str) {
             let file = path.rsplit('/').next().unwrap_or_default();
             (Some(SnapshotFile { sha256: sha256.clone(), path: path.clone() }), file)
         }
-        Source::Folder(_) | Source::Survivors => (None, "the saved snapshot"),
+        Source::Folder(_) | Source::Survivors | Source::Cluster(_) => (None, "the saved snapshot"),
     }
 }
 

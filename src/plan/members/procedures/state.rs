@@ -171,6 +171,8 @@ pub struct Remit {
 /// What a restore has yet to do before the members switch to the other data.
 #[derive(Clone, Debug)]
 pub struct Restoring {
+    /// What is left of a move, in order.
+    pub to_move: Vec<crate::plan::MovePart>,
     /// The other data.
     pub restored: Restored,
     /// The members that had this data, if it is not a snapshot.

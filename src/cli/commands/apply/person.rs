@@ -1,0 +1,69 @@
+//! Who stops the source of a move: the command in `--stop-source`, or the person at the terminal.
+
+use std::{
+    io::{self, IsTerminal as _},
+    process::Stdio,
+};
+
+use futures::FutureExt as _;
+
+use crate::{
+    cli::{
+        exit::Exit,
+        terminal::{consent, output::Output},
+    },
+    engine::{execute::Person, observe::Planned},
+    plan::Action,
+    value::source::Question,
+};
+
+/// `None` if the plan needs nobody.
+pub fn of(
+    Planned { plan, desired, .. }: &Planned,
+    command: Option<String>,
+    output: &Output,
+) -> Result<Option<Person>, Exit> {
+    if !plan.steps.iter().flat_map(|step| &step.actions).any(|action| matches!(action, Action::MoveIn { .. }))
+    {
+        return Ok(None);
+    }
+    // An unset variable of a script would exit with 0.
+    let command = command.filter(|command| !command.trim().is_empty());
+    if command.is_none() && !io::stdin().is_terminal() {
+        let help = "nothing was changed; run this at a terminal, or add `--stop-source COMMAND`";
+        return Err(output.error("a move needs someone to stop the source", Some(help)));
+    }
+    let (output, address) = (output.clone(), desired.address());
+    Ok(Some(Box::new(move |question| match (question, command.clone()) {
+        (Question::MayFence, Some(_)) => async { Ok(()) }.boxed(),
+        (Question::StopSource, Some(command)) => run(command).boxed(),
+        (Question::MayFence, None) => {
+            ask("Writes to the source will fail from now on.".to_owned(), "yes", output.clone()).boxed()
+        }
+        (Question::StopSource, None) => {
+            let what =
+                format!("Now stop every member of the source for good, and point its clients at {address}.");
+            ask(what, "stopped", output.clone()).boxed()
+        }
+    })))
+}
+
+async fn run(command: String) -> Result<(), String> {
+    let mut shell = tokio::process::Command::new("sh");
+    // Standard output may be JSON.
+    shell.args(["-c", &command]).stdin(Stdio::null()).stdout(io::stderr()).kill_on_drop(true);
+    match shell.status().await {
+        Ok(status) if status.success() => Ok(()),
+        Ok(status) => Err(format!("the command in `--stop-source` has failed with {status}")),
+        Err(error) => Err(format!("the command in `--stop-source` cannot run: {error}")),
+    }
+}
+
+/// On a thread of its own, because the lock is renewed meanwhile.
+async fn ask(what: String, yes: &'static str, output: Output) -> Result<(), String> {
+    let (send, answer) = tokio::sync::oneshot::channel();
+    std::thread::spawn(move || {
+        send.send(consent::says(&format!("{what} Type `{yes}` to continue:"), yes, &output))
+    });
+    if answer.await == Ok(true) { Ok(()) } else { Err(format!("the answer was not `{yes}`")) }
+}

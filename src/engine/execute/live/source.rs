@@ -1,0 +1,94 @@
+//! The snapshots of a move's source, which go through this machine, and the person who stops it.
+
+use std::time::Duration;
+
+use futures::{TryFutureExt as _, future::BoxFuture};
+use serde_json::json;
+
+use super::{LiveWorld, snapshots::refused};
+use crate::{
+    backup::{
+        self, Backup,
+        snapshot::{self, Confirmed, Place, Saved},
+    },
+    clients::etcd,
+    desired::{drill_pod, saver, with_disk},
+    engine::execute::{Failure, World as _},
+    plan::SnapshotFile,
+    value::{
+        member::{DataHash, Id},
+        object::Object,
+        source::{Fence, Position, Question},
+    },
+};
+
+/// Does what a move asks for, or says why not.
+pub(crate) type Person = Box<dyn Fn(Question) -> BoxFuture<'static, Result<(), String>> + Send + Sync>;
+
+impl LiveWorld {
+    pub(super) fn moved(&self) -> Result<&etcd::Source, Failure> {
+        self.moved.get_or_init(etcd::Source::from_environment).as_ref().map_err(refused)
+    }
+
+    /// In a folder of their own: they are of another cluster, and have its fence.
+    async fn snapshot_of(&self, member: &etcd::Client) -> Result<Saved, Failure> {
+        let folder = &self.snapshot_folder()?.join("moved");
+        Ok(snapshot::save(member, Confirmed::ByQuorum, Place { folder, ..self.place()? }, self.now()).await?)
+    }
+
+    pub(super) async fn drill_source(&self, cluster_id: Id, pod: &Object) -> Result<Object, Failure> {
+        let (pods, (member, _)) = (self.source()?, self.moved()?.member(cluster_id).await?);
+        let saved = self.while_moving(self.snapshot_of(member)).await?;
+        let file = tempfile::TempPath::try_from_path(&saved.path).map_err(refused)?;
+        let hash = self.while_moving(async { Ok(member.hash(saved.revision).await.ok()) }).await?;
+        // The next run deletes a pod of this name, should this one be killed.
+        let mut drill = with_disk(drill_pod(&pods.desired.stack, &self.names, "move"), saved.bytes);
+        drill.key = saver(&self.names);
+        drill.body["metadata"]["name"] = json!(drill.key.name);
+        let proven =
+            pods.prove(&drill, Some(&file), Some(hash.map_or(0, |_| saved.revision)), self.snapshots.idle);
+        let copy = self.in_pod(&drill.key, proven).await?.map_err(refused)?;
+        // The source grows until it is fenced.
+        let pod = with_disk(pod.clone(), saved.bytes + saved.bytes / 4);
+        match (Backup { saved, member: "the source".to_owned(), hash }).differs_from(&copy) {
+            Some(difference) => Err(refused(difference)),
+            None => Ok(backup::as_nodes_allow(&self.reader, &pod).await),
+        }
+    }
+
+    pub(super) async fn save_fenced(&self, cluster_id: Id) -> Result<(SnapshotFile, DataHash), Failure> {
+        let source = self.moved()?;
+        let (member, _) = source.member(cluster_id).await?;
+        let (saved, mut hashes) = tokio::try_join!(self.snapshot_of(member), source.hashes().err_into())?;
+        hashes.dedup();
+        let [hash] = hashes[..] else {
+            return Err(refused(
+                "the members of the source have different data: `etcdctl endpoint hashkv` shows which",
+            ));
+        };
+        Ok((SnapshotFile { sha256: saved.sha256, path: saved.path.display().to_string() }, hash))
+    }
+
+    pub(super) async fn ask_and_watch(
+        &self,
+        question: Question,
+        fence: Fence,
+    ) -> Result<Vec<Position>, Failure> {
+        let person = self.person.as_ref().ok_or_else(|| refused("nobody is there to stop the source"))?;
+        let (source, mut seen) = (self.moved()?, Vec::new());
+        let watch = async {
+            loop {
+                if question == Question::StopSource {
+                    seen.extend(source.position(fence.cluster_id).await);
+                    seen.dedup();
+                }
+                tokio::time::sleep(Duration::from_millis(200)).await;
+            }
+        };
+        let answer = tokio::select! {
+            answer = person(question) => answer,
+            never = watch => never,
+        };
+        answer.map(|()| seen).map_err(refused)
+    }
+}
