@@ -125,6 +125,8 @@ pub struct Desired {
     pub claim: Option<Object>,
     /// Defaults of this release that are left out, because members would have to restart for them.
     pub waiting: Vec<NewDefault>,
+    /// The versions that follow that of `stack` in one upgrade; the last is the stack file's.
+    pub onward: Vec<crate::value::version::Version>,
 }
 
 /// The keys that a certificate takes up in its Secret. The last two are the authority that
@@ -177,6 +179,7 @@ pub fn desired(stack: &Stack) -> Desired {
         stack: stack.clone(),
         names,
         waiting: Vec::new(),
+        onward: Vec::new(),
     };
     expiry::add_alert(&mut desired);
     desired.guard = guard::objects(&desired);

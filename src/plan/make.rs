@@ -29,6 +29,7 @@ use crate::{
 
 mod changing;
 mod emptied_nodes;
+mod onward;
 mod repairing;
 mod request;
 mod restoring;

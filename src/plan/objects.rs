@@ -10,3 +10,4 @@ pub mod recreate;
 pub mod same_value;
 pub mod settle;
 mod size;
+pub mod versions;

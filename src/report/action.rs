@@ -29,6 +29,7 @@ pub fn describe(action: &Action) -> String {
         Action::DeleteNamespace { key, .. } => format!("delete {key} and everything in it"),
         Action::StopMembers { .. } => "stop all members".to_owned(),
         Action::MoveIn { part, .. } => format!("{part:?} the source").to_lowercase(),
+        Action::RecordVersion { version } => format!("record the upgrade to {version}"),
         Action::GiveSourceBack => "lift the fence".to_owned(),
         Action::StageSnapshot { .. } => "bring the snapshot into the cluster".to_owned(),
         Action::Restore { .. } => "restore the snapshot".to_owned(),

@@ -52,3 +52,13 @@ fn a_cluster_goes_through_all_minor_versions_and_back() {
     let newest = to(&middle, "3.7.3");
     to(&to(&newest, "3.6.16"), "3.5.35");
 }
+
+#[test]
+fn one_plan_goes_from_an_old_3_5_to_3_7_with_a_snapshot_before_each_minor() {
+    let mut world = founded("3.5.20");
+    world.desired = stack(3, &version("3.7.3"));
+    let plan = world.plan();
+    let names = |version: &str| plan.warnings.iter().any(|one| one.contains(&format!("/etcd:v{version}")));
+    assert!(["3.5.35", "3.6.16", "3.7.3"].into_iter().all(names), "{:?} {:?}", plan.warnings, plan.blocked);
+    assert_eq!(to(&world, "3.7.3").history().iter().filter(|call| *call == "snapshot").count(), 2);
+}

@@ -25,11 +25,15 @@ impl Default for Format {
 impl State {
     /// The version that a pod runs: that of the template that it was made from.
     pub fn version(&self, ordinal: usize) -> Version {
+        let tag = self.image(ordinal).and_then(|image| image.rsplit_once(':'));
+        tag.and_then(|(_, tag)| Version::of_tag(tag)).unwrap_or(Version::DEFAULT)
+    }
+
+    pub fn image(&self, ordinal: usize) -> Option<&str> {
         let revision = self.pods.get(&ordinal).map(|pod| &pod.revision);
         let template = self.revisions.iter().find(|(name, _)| Some(name) == revision);
         let image = template.and_then(|(_, template)| template.pointer("/spec/containers/0/image"));
-        let tag = image.and_then(Value::as_str).and_then(|image| image.rsplit_once(':'));
-        tag.and_then(|(_, tag)| Version::of_tag(tag)).unwrap_or(Version::DEFAULT)
+        image.and_then(Value::as_str)
     }
 
     /// Whether a member can start on its data; otherwise its last words.

@@ -32,6 +32,12 @@ impl Simulator {
 
     /// The plan for the current world, with these one-time operations.
     pub fn plan_with(&self, intent: &Intent) -> Plan {
+        if self.desired.stack.version.minor == 7 {
+            let desired = etcdctl_stack::plan::settle(&self.desired, &self.live());
+            if !desired.onward.is_empty() {
+                return Simulator { desired, ..self.clone() }.plan_with(intent);
+            }
+        }
         plan(&self.desired, &self.observed(intent), intent, self.read().now)
     }
 
@@ -330,7 +336,8 @@ impl State {
                 .images
                 .get(&pod.uid)
                 .cloned()
-                .or(self.is_foreign(ordinal).then(|| "etcd:own".into())),
+                .or(self.is_foreign(ordinal).then(|| "etcd:own".into()))
+                .or(self.image(ordinal).map(str::to_owned)),
             client_port: None,
             plain: [(Side::Peer, pod.plain), (Side::Client, pod.revision == "theirs")]
                 .into_iter()

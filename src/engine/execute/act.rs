@@ -95,6 +95,10 @@ impl<W: World> Run<'_, W> {
                 Box::pin(self.move_in(*part, *source, claim, pod)).await
             }
             Action::GiveSourceBack => self.give_source_back().await,
+            Action::RecordVersion { version } => {
+                self.journal.from_version = self.journal.version.replace(version.clone());
+                self.write_journal().await
+            }
             Action::Compact => self.compact().await,
             Action::Defragment { ordinal, name, hand_over } => {
                 self.defragment(*ordinal, name, hand_over).await

@@ -37,7 +37,7 @@ impl<W: World> Run<'_, W> {
         hand_over: &[usize],
     ) -> Result<(), Halt> {
         let template = match why {
-            RestartReason::Outdated => self.settled_template().await?.revision,
+            RestartReason::Outdated | RestartReason::NextVersion => self.settled_template().await?.revision,
             // The new pod must get the new template. The restart may also have been requested, so
             // templates are not compared.
             RestartReason::Unreachable => {
@@ -50,8 +50,8 @@ impl<W: World> Run<'_, W> {
             | RestartReason::NoVolume
             | RestartReason::Refusing => None,
         };
-        // A pod that an earlier step created has loaded the old authorities too.
-        if why == RestartReason::Authority
+        // A pod that an earlier step created has loaded the old authorities too, or has the old version.
+        if matches!(why, RestartReason::Authority | RestartReason::NextVersion)
             && let Some(pod) = self.pod(ordinal).await?
         {
             self.replaced.insert(pod_uid.to_owned(), pod.uid);

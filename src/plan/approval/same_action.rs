@@ -221,6 +221,7 @@ fn may_differ(action: &Action) -> &'static [&'static str] {
         | Action::Bind { .. }
         | Action::MoveIn { .. }
         | Action::GiveSourceBack
+        | Action::RecordVersion { .. }
         | Action::CreatePod { .. }
         | Action::StartAgain { .. }
         | Action::SetPeerUrls { .. }

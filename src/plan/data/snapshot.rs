@@ -4,7 +4,7 @@
 use jiff::{SignedDuration, Timestamp};
 
 use crate::{
-    plan::Intent,
+    plan::{Intent, Step, action_hashes},
     world::observed::{Live, journal::Run},
 };
 
@@ -37,5 +37,8 @@ impl Snapshot {
 /// The interrupted run, if its snapshot is recent and this machine has the file.
 pub fn saved_by<'a>(live: &'a Live, intent: &Intent, now: Timestamp) -> Option<&'a Run> {
     let run = intent.unfinished_run(live)?;
+    // A run that saves one before each minor version may not have got to the one that is due.
+    let saving = action_hashes(&[Step::snapshot()]);
+    (run.actions.iter().filter(|hash| saving.contains(hash)).count() <= 1).then_some(())?;
     (live.has_snapshot && now.duration_since(run.snapshot.as_ref()?.saved_at) < GOOD_FOR).then_some(run)
 }

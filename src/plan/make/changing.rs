@@ -38,7 +38,7 @@ pub fn plan(mut request: Request<'_>, snapshot: Snapshot) -> Plan {
     found.unread.extend(access.unread.iter().cloned());
     found.warnings.extend(access.warnings.iter().cloned());
     let foreign = request.foreign_fields(&mut found);
-    let inputs = Inputs::of(given, &found, snapshot);
+    let (inputs, asked) = (Inputs::of(given, &found, snapshot), snapshot);
     // An adoption saves the snapshot first, then an upgrade, then the first move that deletes something.
     let snapshot = snapshot.after(adopt_cluster::is_recorded_first(given));
     // Keys come back where access is granted: before any member changes, and before clients find a new cluster.
@@ -60,7 +60,10 @@ pub fn plan(mut request: Request<'_>, snapshot: Snapshot) -> Plan {
         upgrade: upgrade::upgrade(given, snapshot, &members.moves, &mut found),
         budget: budget::schedule(given, &members.moves, &mut found),
     };
-    Parts { given, inputs, found, foreign, access, members, around }.into_plan().sealed(desired, observed)
+    let after = members.moves.last().map(|last| &last.after).or(state.known()).cloned();
+    let mut plan = Parts { given, inputs, found, foreign, access, members, around }.into_plan();
+    super::onward::add(&mut plan, given, after, asked);
+    plan.sealed(desired, observed)
 }
 
 /// Whether a replacement only finds a node once the last of the members that leave has left.

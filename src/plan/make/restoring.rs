@@ -54,6 +54,7 @@ pub fn plan(request: &Request<'_>, restored: &Restored, snapshot: Snapshot) -> P
     let around = StepsAround { peer_urls: Default::default(), upgrade: Default::default(), budget };
     let access = access::deferred_to_next_plan(desired, &observed.live);
     let mut plan = Parts { given, inputs, found, foreign, access, members, around }.into_plan();
+    super::onward::add(&mut plan, given, None, snapshot);
     plan.saved = restore::already_saved(given).cloned();
     // An authority is replaced by the next plan.
     plan.complete &= intended.rotate.is_empty();

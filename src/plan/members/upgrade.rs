@@ -23,6 +23,7 @@ use crate::{
             facts::{data_folder, running_version},
             given::Given,
         },
+        objects::versions::FROM,
         ownership::adopt_cluster::{half_adopted, theirs},
     },
     value::{
@@ -54,9 +55,6 @@ enum Preparation {
     /// etcd 3.5 leaves entries in the logs that 3.6 reads, and 3.7 crashes on.
     FlushLogs,
 }
-
-/// The oldest patch releases from which etcd can be upgraded to the next minor version.
-const FROM: [Version; 2] = [Version::new(3, 5, 32), Version::new(3, 6, 11)];
 
 /// Whether the plan saves a snapshot because the minor version changes.
 pub fn is_saved_first(given: Given<'_>) -> bool {
@@ -129,9 +127,12 @@ pub fn upgrade(given: Given<'_>, snapshot: Snapshot, moves: &[Moved], found: &mu
 /// What the data needs before an upgrade begins.
 fn preparation(given: Given<'_>, now: &Now) -> Option<Preparation> {
     let wanted = given.desired.stack.version;
+    preparation_for(given, wanted).filter(|_| now.begins(wanted) && now.is_up(wanted))
+}
+
+fn preparation_for(given: Given<'_>, wanted: Version) -> Option<Preparation> {
     let is_adopted = !given.desired.names.inherited.is_nothing();
     match wanted.minor {
-        _ if !now.begins(wanted) || !now.is_up(wanted) => None,
         6 if is_adopted => Some(Preparation::CheckMarks),
         7 => Some(Preparation::FlushLogs),
         _ => None,
@@ -156,6 +157,13 @@ fn format_steps(now: &Now, wanted: Version, preparation: Option<Preparation>) ->
 }
 
 impl Upgrade {
+    /// The same for a minor version that follows another upgrade in the same plan.
+    pub fn later(given: Given<'_>, wanted: Version, warnings: &mut Vec<String>) -> Self {
+        let preparation = preparation_for(given, wanted);
+        warnings.extend((preparation == Some(Preparation::CheckMarks)).then(|| keys_of_v2(given)));
+        Upgrade { preparation, last: Some(settle(wanted, true)), ..Upgrade::default() }
+    }
+
     /// Adds the preparation to the first step that applies the StatefulSet while members run. It is
     /// in the same step, because nothing else would tell a later run that it was done.
     pub fn prepare(&self, steps: &mut [Step], set: &ObjectKey) {

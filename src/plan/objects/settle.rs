@@ -4,7 +4,7 @@ use std::{cell::LazyCell, collections::BTreeSet};
 
 use serde_json::Value;
 
-use super::{quantities, size::with_live_size};
+use super::{quantities, size::with_live_size, versions};
 use crate::{
     desired::{self, Desired, PROTECTION, STACK_LABEL, with_defaults_of, without_go_memory_limit},
     plan::model::facts::{certificate_in, running_version},
@@ -22,11 +22,18 @@ use crate::{
 /// quantities are spelled as on the server; and objects that the server does not know are left out.
 pub fn settle(desired: &Desired, live: &Live) -> Desired {
     let wanted = with_running_version(with_live_size(desired, live), live);
+    let onward = wanted.onward.clone();
     let kept = match running_template(desired, live) {
         Some(template) => with_defaults_of(wanted, template),
         None => wanted,
     };
-    with_live_fields(kept, live)
+    with_live_fields(Desired { onward, ..kept }, live)
+}
+
+/// What [`settle`] will give for a later version, once the members have this template.
+pub fn settled_later(settled: &Desired, version: Version, live: &Live) -> Desired {
+    let template = &settled.stateful_set.body["spec"]["template"];
+    with_live_fields(with_defaults_of(with_version(settled, version), template), live)
 }
 
 /// The same with the defaults of this release, for members that all restart anyway.
@@ -117,16 +124,21 @@ pub fn left(desired: &Desired, live: &Object) -> Vec<Owned> {
     desired.stack.ownership.tolerate.iter().filter(is_left).cloned().collect()
 }
 
+fn with_version(desired: &Desired, version: Version) -> Desired {
+    let mut stack = desired.stack.clone();
+    if stack.image.tag == format!("v{}", stack.version) {
+        stack.image.tag = format!("v{version}");
+    }
+    stack.version = version;
+    desired::desired(&stack)
+}
+
 fn with_running_version(desired: Desired, live: &Live) -> Desired {
     let stack = &desired.stack;
     match running_version(&desired, live).map(Version::usable) {
-        Some(version) if !stack.version_pinned && version != stack.version => {
-            let mut stack = stack.clone();
-            if stack.image.tag == format!("v{}", stack.version) {
-                stack.image.tag = format!("v{version}");
-            }
-            stack.version = version;
-            desired::desired(&stack)
+        Some(version) if !stack.version_pinned && version != stack.version => with_version(&desired, version),
+        _ if let Some([first, rest @ ..]) = versions::between(&desired, live).as_deref() => {
+            Desired { onward: [rest, &[stack.version]].concat(), ..with_version(&desired, *first) }
         }
         _ => desired,
     }

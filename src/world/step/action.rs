@@ -72,6 +72,11 @@ pub enum Action {
         /// The pod that restores the source there.
         pod: Object,
     },
+    /// Records that members are meant to run this version from now on.
+    RecordVersion {
+        /// The next one of an upgrade over several.
+        version: String,
+    },
     /// Lifts the fence of a move that is given up.
     GiveSourceBack,
     /// Writes the Secret that an application mounts, unless it has data of others by then.
@@ -497,6 +502,8 @@ pub enum RestartReason {
     /// It has not answered since it got the pod template that is being replaced. Unless its
     /// step has a precondition for it, it restarts whatever the health of the others.
     Unreachable,
+    /// The pod that an earlier step has created needs the next version of an upgrade over several.
+    NextVersion,
 }
 
 /// Why a certificate is issued.

@@ -164,6 +164,7 @@ fn a_restore_does_not_guess_that_stopped_members_can_go_back() {
 fn a_cluster_that_has_lost_its_data_is_restored_with_any_version() {
     let mut world = world("3.5.35", "3.7.3");
     restore_after_losing(&mut world, &[0, 1, 2]);
+    want(&mut world, "3.7.3");
     (world.members, world.intent.restore) = (Members::Failed("connection refused".into()), snapshot_of(7));
     assert!(world.plan().warnings.concat().contains("the restored cluster will run etcd 3.7.3, not 3.5.35"));
     // A member that is down may still have its data.

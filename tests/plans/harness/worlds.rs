@@ -549,6 +549,7 @@ fn is_move(step: &Step) -> bool {
         | Action::StageSnapshot { .. }
         | Action::MoveIn { .. }
         | Action::GiveSourceBack
+        | Action::RecordVersion { .. }
         | Action::Restore { .. }
         | Action::SaveSurvivors { .. }
         | Action::ReadVolumes { .. }

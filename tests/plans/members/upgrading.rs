@@ -160,11 +160,18 @@ fn only_a_healthy_cluster_changes_by_one_minor_version_and_by_nothing_else() {
         assert!(!titles(&plan).contains(&SAVE), "{:?}", titles(&plan));
         reasons(&plan).first().map(|(code, reason)| format!("{code} {reason}")).unwrap_or_default()
     };
+    // The images of the releases in between are unknown.
+    let own_image = |runs: &str, wanted: &str| {
+        let mut world = world(runs, wanted);
+        let file = format!("[cluster]\nversion = '{wanted}'\n[image]\ntag = 'v{wanted}-own'\n");
+        world.desired = settle(&stack(&file), &world.live);
+        world
+    };
     let two = "plan::upgrade the members run etcd 3.5.35, and 3.7.3 is more than one minor version away";
-    assert!(code(&world("3.5.35", "3.7.3")).starts_with(two));
-    assert_eq!(world("3.5.35", "3.7.3").plan().blocked.len(), 1);
+    assert!(code(&own_image("3.5.35", "3.7.3")).starts_with(two));
+    assert_eq!(own_image("3.5.35", "3.7.3").plan().blocked.len(), 1);
     let old = "plan::upgrade etcd cannot change from 3.5.21 to 3.6.16 now: that needs 3.5.32 or newer";
-    assert_eq!(code(&world("3.5.21", "3.6.16")), old);
+    assert_eq!(code(&own_image("3.5.21", "3.6.16")), old);
     let mut sick = world("3.5.35", "3.6.16");
     sick.reading().statuses.insert("orders-1".to_owned(), Err("timed out".to_owned()));
     sick.pods()[1].ready = false;

@@ -1,0 +1,67 @@
+//! An upgrade over several releases. The plan is made for the first, and the steps of the others follow it here.
+//! They have the same actions as a plan that is made when their turn comes, so one approval covers a resumed run.
+
+use crate::{
+    plan::{
+        Action, Blocked, Code, Plan, Precondition, RestartReason, Step,
+        actions::{Inputs, apply, as_between_moves},
+        compare::Comparison,
+        data::snapshot::Snapshot,
+        members::{
+            procedures::{self, State},
+            upgrade::Upgrade,
+        },
+        model::given::Given,
+        objects::settle::settled_later,
+    },
+    value::{object::Object, version::Version},
+};
+
+/// `state` is that of the members after the plan's steps, if it is known.
+pub fn add(plan: &mut Plan, given: Given<'_>, state: Option<State>, snapshot: Snapshot) {
+    let Given { desired, observed, .. } = given;
+    let Some(last) = desired.onward.last().filter(|_| plan.is_applicable()) else { return };
+    let is_plain = plan.complete && plan.voters.before == plan.voters.after && plan.counts().recreate == 0;
+    let Some(mut state) = state.filter(|state| is_plain && state.sick.is_empty()) else {
+        let reason =
+            format!("etcd only goes on to {last} in a plan that leaves the same members, all healthy");
+        let help = "make the other change first, with `cluster.version` at what the members run";
+        return plan.blocked.push(Blocked::because(Code::Upgrade, reason, help).about("cluster.version"));
+    };
+    state.rollout.outdated = state.members.keys().copied().collect();
+    let mut before = desired.clone();
+    for version in &desired.onward {
+        let wanted = settled_later(desired, *version, &observed.live);
+        let inputs = Inputs::of(Given { desired: &wanted, ..given }, &Comparison::default(), snapshot);
+        let (old, upgrade) = (before.objects(), Upgrade::later(given, *version, &mut plan.warnings));
+        let changed: Vec<&Object> = wanted.objects().into_iter().filter(|one| !old.contains(one)).collect();
+        let applied = changed.iter().map(|one| apply(&inputs, &as_between_moves(&inputs, one), Vec::new()));
+        let keys = Vec::from_iter(changed.iter().map(|one| one.key.to_string())).join(", ");
+        let actions =
+            [Action::RecordVersion { version: version.to_string() }].into_iter().chain(applied).collect();
+        let mut steps = Vec::from_iter((snapshot != Snapshot::Skipped).then(Step::snapshot));
+        steps.push(
+            Step::new(format!("apply {keys} with etcd {version}"), actions)
+                .requires([Precondition::VotersHealthy]),
+        );
+        match procedures::moves(state.clone(), &inputs) {
+            Ok(moves) => steps.extend(moves.into_iter().map(|one| one.step)),
+            Err(reason) => plan.blocked.push(reason),
+        }
+        for action in steps.iter_mut().flat_map(|step| &mut step.actions) {
+            if let Action::Restart { why, .. } = action {
+                *why = RestartReason::NextVersion;
+            }
+        }
+        upgrade.prepare(&mut steps, &wanted.stateful_set.key);
+        plan.steps.extend(steps.into_iter().chain(upgrade.last));
+        before = wanted.clone();
+    }
+    let image = |version: &Version| format!("{}:v{version}", desired.stack.image.repository);
+    let images =
+        Vec::from_iter([&desired.stack.version].into_iter().chain(&desired.onward).map(image)).join(", ");
+    plan.warnings.push(format!(
+        "etcd reaches {last} one release at a time, and every member restarts for each of these images: {images}. \
+         The changes above only show the first"
+    ));
+}
