@@ -9,7 +9,7 @@ autoCompactionRetention: etcd.auto_compaction
 clusterDomain: cluster.domain
 commonAnnotations: stack.annotations
 commonLabels: stack.labels
-disasterRecovery: backup
+disasterRecovery: backup.claim and backup.schedule
 extraEnvVars: etcd.extra_env
 fullnameOverride: stack.name
 image.pullPolicy: image.pull_policy

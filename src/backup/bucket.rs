@@ -273,14 +273,19 @@ impl Bucket {
         for pages in 0.. {
             let options =
                 PaginatedListOptions { delimiter: Some("/".into()), page_token, ..Default::default() };
-            let page = self.store.list_paginated(prefix.as_deref(), options).await;
-            let page = page.map_err(|error| refused(what(), &error))?;
-            folders.extend(page.result.common_prefixes.iter().filter_map(name));
-            objects
-                .extend(page.result.objects.iter().filter_map(|one| Some((name(&one.location)?, one.size))));
+            let page = match self.store.in_pages() {
+                Some(store) => store
+                    .list_paginated(prefix.as_deref(), options)
+                    .await
+                    .map(|it| (it.result, it.page_token)),
+                None => self.store.list_with_delimiter(Some(&key(below))).await.map(|all| (all, None)),
+            };
+            let (page, next) = page.map_err(|error| refused(what(), &error))?;
+            folders.extend(page.common_prefixes.iter().filter_map(name));
+            objects.extend(page.objects.iter().filter_map(|one| Some((name(&one.location)?, one.size))));
             let admitted = limit::BUCKET_LIST.admit((folders.len() + objects.len()).max(pages * 100) as u64);
             admitted.map_err(|exceeded| Error::Refused { what: what(), reason: exceeded.to_string() })?;
-            page_token = page.page_token;
+            page_token = next;
             if page_token.is_none() {
                 break;
             }

@@ -66,7 +66,9 @@ impl<'a> Work<'a> {
             let key = ObjectKey { name: format!("{}-backup-{}", names.stack, self.run_id()), ..names.pod(0) };
             self.pod = Some(key.clone());
             let stored = self.source.save_by_pod(key, saving, self.time).await;
-            if let Some(stored) = or_here(stored).map_err(Failure::InPod)? {
+            let is_on_claim = self.source.desired.stack.backup_claim().is_some();
+            let stored = if is_on_claim { stored.map(Some) } else { or_here(stored) };
+            if let Some(stored) = stored.map_err(Failure::InPod)? {
                 return Ok(Taken::ByPod(names.member(saving.ordinal), stored));
             }
         }

@@ -1,5 +1,6 @@
 //! Where the members' data is, and which data a cluster continues with.
 
+pub mod backup_claim;
 pub mod backup_test;
 pub mod data_place;
 pub mod encryption;

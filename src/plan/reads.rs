@@ -61,6 +61,8 @@ pub(crate) enum Read {
     Snapshots,
     /// The source of a move.
     Source,
+    /// Whether the claim for backups exists.
+    BackupClaim,
     /// How keys differ from those that are to be restored.
     Keys,
     /// A dry-run of the pod that recovers, with room for the largest database.
@@ -100,6 +102,7 @@ pub(crate) const PLAN: &[Read] = &[
     Evidence,
     Snapshots,
     Source,
+    BackupClaim,
     Keys,
     RecoveringPod,
 ];

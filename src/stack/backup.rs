@@ -78,7 +78,8 @@ impl Backup {
         let prefix = |backup: &Backup| backup.bucket.path.trim_matches('/').to_owned();
         let server =
             |backup: &Backup| backup.endpoint.as_deref().map(|url| url.trim_end_matches('/').to_owned());
-        self.bucket.shares_bucket(&other.bucket)
+        self.bucket.claim().is_none()
+            && self.bucket.shares_bucket(&other.bucket)
             && (prefix(self), server(self), &self.account) == (prefix(other), server(other), &other.account)
     }
 
@@ -95,6 +96,7 @@ impl Backup {
             Cloud::S3 => {
                 vec![("AWS_REGION", &self.region), (of_aws, &self.endpoint), (of_s3, &self.endpoint)]
             }
+            Cloud::Claim => Vec::new(),
             Cloud::Google => vec![(of_google, &self.endpoint)],
             Cloud::Azure => vec![("AZURE_STORAGE_ACCOUNT_NAME", &self.account), (of_azure, &self.endpoint)],
         };
@@ -119,6 +121,11 @@ impl Stack {
         self.backup.as_ref().filter(|backup| backup.pods().is_some()).map(|backup| &backup.bucket)
     }
 
+    /// The claim in `backup.claim`.
+    pub(crate) fn backup_claim(&self) -> Option<&str> {
+        self.backup.as_ref()?.bucket.claim()
+    }
+
     /// For how many seconds the change log is kept, if there is one.
     pub(crate) fn continuous(&self) -> Option<u64> {
         self.backup.as_ref()?.schedule.as_ref()?.continuous
@@ -139,6 +146,8 @@ pub enum Cloud {
     Google,
     /// Azure Blob Storage.
     Azure,
+    /// A PersistentVolumeClaim in the stack's namespace, which only pods can read.
+    Claim,
 }
 
 impl Cloud {
@@ -148,12 +157,15 @@ impl Cloud {
             Cloud::S3 => "s3://",
             Cloud::Google => "gs://",
             Cloud::Azure => "az://",
+            Cloud::Claim => "pvc://",
         }
     }
 
     /// The one that a name is an address of; `None` for a path.
     pub fn of(name: &str) -> Option<Cloud> {
-        [Cloud::S3, Cloud::Google, Cloud::Azure].into_iter().find(|cloud| name.starts_with(cloud.scheme()))
+        [Cloud::S3, Cloud::Google, Cloud::Azure, Cloud::Claim]
+            .into_iter()
+            .find(|cloud| name.starts_with(cloud.scheme()))
     }
 }
 
@@ -203,6 +215,16 @@ impl Serialize for Address {
 }
 
 impl Address {
+    /// The claim that it is on, unless it is in a bucket.
+    pub(crate) fn claim(&self) -> Option<&str> {
+        (self.cloud == Cloud::Claim).then_some(&self.bucket)
+    }
+
+    /// Where pods mount that claim.
+    pub(crate) fn mount(&self) -> String {
+        format!("/claims/{}", self.bucket)
+    }
+
     /// An object below this one.
     pub fn below(&self, name: &str) -> Address {
         let path = if self.path.is_empty() { name.to_owned() } else { format!("{}/{name}", self.path) };

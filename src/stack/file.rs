@@ -369,8 +369,11 @@ pub(super) struct MaintenanceSection {
 pub(super) struct BackupSection {
     /// Bucket and prefix for the snapshots: `s3://` for Amazon S3 or a compatible server, `gs://` for
     /// Google Cloud Storage, or `az://` and a container for Azure Blob Storage.
-    #[schemars(required, extend("examples" = ["s3://backups/etcd"]))]
+    #[schemars(extend("examples" = ["s3://backups/etcd"]))]
     pub bucket: Option<String>,
+    /// Instead of `bucket`: a PVC in the stack's namespace, which you create and the tool never deletes. Needs `image`.
+    #[schemars(extend("examples" = ["etcd-backups"]))]
+    pub claim: Option<String>,
     /// Region of an S3 bucket. Defaults to AWS_REGION, or else to `us-east-1`. Pods read
     /// that variable from `secret`, not from your shell.
     #[schemars(length(min = 1), extend("examples" = ["eu-central-1"]))]

@@ -12,6 +12,7 @@ use object_store::{
     azure::MicrosoftAzureBuilder,
     gcp::GoogleCloudStorageBuilder,
     list::PaginatedListStore,
+    local::LocalFileSystem,
 };
 
 use super::{Error, replies, server_message};
@@ -41,6 +42,7 @@ pub fn environment() -> Vec<(String, String)> {
 pub(crate) fn has_credentials(cloud: Cloud) -> bool {
     let names: &[&str] = match cloud {
         Cloud::S3 => &["AWS_ACCESS_KEY_ID", "AWS_WEB_IDENTITY_TOKEN_FILE", "AWS_CONTAINER_CREDENTIALS_"],
+        Cloud::Claim => &[],
         Cloud::Google => &["GOOGLE_APPLICATION_CREDENTIALS", "GOOGLE_SERVICE_ACCOUNT", "GOOGLE_BEARER_TOKEN"],
         Cloud::Azure => &[
             "AZURE_STORAGE_KEY",
@@ -55,9 +57,29 @@ pub(crate) fn has_credentials(cloud: Cloud) -> bool {
 }
 
 /// A connection to a bucket.
-pub trait Server: ObjectStore + PaginatedListStore {}
+pub trait Server: ObjectStore {
+    /// The same, unless it lists everything at once.
+    fn in_pages(&self) -> Option<&dyn PaginatedListStore> {
+        None
+    }
+}
 
-impl<T: ObjectStore + PaginatedListStore> Server for T {}
+impl Server for LocalFileSystem {}
+
+macro_rules! in_pages {
+    ($($cloud:ty),*) => {$(
+        impl Server for $cloud {
+            fn in_pages(&self) -> Option<&dyn PaginatedListStore> {
+                Some(self)
+            }
+        }
+    )*};
+}
+in_pages!(
+    object_store::aws::AmazonS3,
+    object_store::azure::MicrosoftAzure,
+    object_store::gcp::GoogleCloudStorage
+);
 
 /// What a connection is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -140,6 +162,14 @@ impl Settings {
                     builder = builder.with_checksum_algorithm(Checksum::SHA256);
                 }
                 Box::new(builder.build().map_err(unusable)?)
+            }
+            Cloud::Claim => {
+                let folder = LocalFileSystem::new_with_prefix(self.bucket.mount());
+                Box::new(
+                    folder
+                        .map_err(|_| Error::Settings(format!("only a pod can read PVC `{name}`")))?
+                        .with_fsync(true),
+                )
             }
             Cloud::Google => {
                 let builder = builder!(GoogleCloudStorageBuilder, "GOOGLE_").with_bucket_name(name);

@@ -35,7 +35,7 @@ fn of_refusal(reason: &str, cloud: Cloud, has_credentials: bool) -> Option<Strin
         // Without variables, it may be the service for the machine's own identity that does not answer.
         return Some(credentials(cloud));
     } else if says(&["onnection", "timed out", "lookup address", "unreachable", "No route"]) {
-        "this machine has to reach the bucket's server: check the network, and `backup.endpoint`"
+        "this machine has to reach the bucket's server: check the network, and `backup.endpoint`. With `backup.image`, a pod does that instead"
     } else {
         return None;
     };
@@ -45,6 +45,9 @@ fn of_refusal(reason: &str, cloud: Cloud, has_credentials: bool) -> Option<Strin
 fn credentials(cloud: Cloud) -> String {
     let (usual, others) = match cloud {
         Cloud::S3 => ("AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY", "AWS"),
+        Cloud::Claim => {
+            return "check `backup.image`, and that the PVC exists in the stack's namespace, has that file, and has room".to_owned();
+        }
         Cloud::Google => ("GOOGLE_APPLICATION_CREDENTIALS", "GOOGLE"),
         Cloud::Azure => ("`backup.account` and AZURE_STORAGE_ACCOUNT_KEY", "AZURE"),
     };

@@ -19,7 +19,7 @@ pub fn may_get_credentials(backup: &Backup, set: &[(String, String)]) -> Result<
             set.iter().any(|(name, _)| name == "AWS_ACCESS_KEY_ID")
                 && !has(&["AWS_SESSION_TOKEN", "AWS_TOKEN", "AWS_SSE_CUSTOMER_KEY_BASE64"])
         }
-        Cloud::Google => false,
+        Cloud::Google | Cloud::Claim => false,
         Cloud::Azure => {
             set.iter().any(|(name, _)| name == "AZURE_STORAGE_ACCOUNT_KEY" || name == "AZURE_STORAGE_KEY")
                 && !has(&[

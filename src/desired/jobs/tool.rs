@@ -62,6 +62,16 @@ pub fn public_keys(backup: &Backup) -> impl Iterator<Item = String> {
 
 /// Lets a container use the bucket. `pod` has the metadata and the spec of the pod that it is for.
 pub fn open_bucket(pod: &mut Value, container: &mut Value, backup: &Backup, pods: &BucketPods) {
+    if let Some(claim) = backup.bucket.claim() {
+        append(
+            &mut container["volumeMounts"],
+            [json!({ "name": "backups", "mountPath": backup.bucket.mount() })],
+        );
+        append(
+            &mut pod["spec"]["volumes"],
+            [json!({ "name": "backups", "persistentVolumeClaim": { "claimName": claim } })],
+        );
+    }
     if let Some(secret) = &pods.secret {
         container["envFrom"] = json!([{ "secretRef": { "name": secret } }]);
         let mount = json!({ "name": "bucket", "mountPath": BUCKET_SECRET, "readOnly": true });

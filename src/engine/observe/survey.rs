@@ -34,6 +34,7 @@ use crate::{
         reads::{self, Milestone, Read, Reads},
         recovering_pod, settle, snapshot_pods, to_compare,
     },
+    value::object::{Kind, ObjectKey},
     world::observed::{Live, Lookup, Members, Observed},
 };
 
@@ -205,6 +206,12 @@ impl<'a> Survey<'a> {
                     etcd::Source::from_environment()?.read(&journal, target.cluster_uid.found()).await
                 };
                 answer(read.await, |to, it| to.live.source = Some(it))
+            }
+            Read::BackupClaim => {
+                let Some(name) = stack.backup_claim() else { return Ok(nothing()) };
+                let found =
+                    reader.object(&ObjectKey::new(Kind::PersistentVolumeClaim, &names.namespace, name)).await;
+                answer(found.is_absent(), |to, it| to.live.lacks_backup_claim = it)
             }
             Read::Keys => {
                 let Some(asked) = to_compare(desired, observed, intent) else { return Ok(nothing()) };

@@ -10,7 +10,7 @@ use crate::{
         approval::resolve::{self, Resolved},
         check,
         compare::{self, Comparison},
-        data::{encryption, restore, way_back},
+        data::{backup_claim, encryption, restore, way_back},
         empty::empty,
         members::{evidence, membership::Moves, protect},
         model::{given::Given, removal::Removal},
@@ -149,6 +149,7 @@ impl Parts<'_> {
             unread,
             ..empty(desired, observed, roster)
         };
+        backup_claim::check(&mut plan, desired, &observed.live);
         bindings::add(&mut plan, desired, &observed.live);
         plan
     }

@@ -25,6 +25,7 @@ codes! {
     AuthorityNeeded: "plan::authority_needed",
     AuthorityReplaced: "plan::authority_replaced",
     CannotRecover: "plan::cannot_recover",
+    BackupClaim: "plan::backup_claim",
     CannotMove: "plan::cannot_move",
     CannotRestore: "plan::cannot_restore",
     ChangedByOthers: "plan::changed_by_others",

@@ -23,6 +23,7 @@ pub(super) fn backup(
 ) -> Option<Backup> {
     let BackupSection {
         bucket,
+        claim,
         region,
         account,
         endpoint,
@@ -35,6 +36,7 @@ pub(super) fn backup(
         secret,
         service_account,
     } = section;
+    let bucket = place(f, bucket, claim);
     optional(f, "backup.endpoint", &endpoint, "the URL of a server", url);
     let cloud = bucket.as_deref().and_then(Cloud::of);
     for (key, is_set, of) in
@@ -111,6 +113,36 @@ pub(super) fn backup(
         encrypt_to,
         is_stored: false,
     })
+}
+
+/// The address of the bucket or the claim.
+fn place(f: &mut Finder, bucket: Option<String>, claim: Option<String>) -> Option<String> {
+    let Some(claim) = claim else {
+        if !f.given("backup.bucket") && !f.given("backup.claim") {
+            f.error("stack::missing_key", "backup", "`[backup]` needs `bucket` or `claim`".to_owned())
+                .label("says nowhere to keep snapshots")
+                .help("add `bucket = \"s3://backups/etcd\"`, or name a PVC in `claim`");
+        } else if bucket.as_deref().and_then(Cloud::of) == Some(Cloud::Claim) {
+            f.misplaced("backup.bucket", "`backup.bucket` cannot name a PVC")
+                .label("not a bucket")
+                .help("use `backup.claim`");
+        }
+        return bucket;
+    };
+    text(f, "backup.claim", &claim, "a valid object name", syntax::dns_subdomain);
+    for key in ["backup.bucket", "backup.endpoint", "backup.continuous"] {
+        if f.given(key) {
+            f.contradiction(key, format!("`{key}` cannot be combined with `backup.claim`"))
+                .label("only for a bucket")
+                .help("remove one of the two");
+        }
+    }
+    if !f.given("backup.image") && !f.given("backup.schedule") {
+        f.contradiction("backup.claim", "`backup.claim` needs `backup.image`")
+            .label("only a pod with etcdctl-stack can use it")
+            .help("write an image with `etcdctl-stack image image.tar`, push it to your registry and name it here");
+    }
+    syntax::dns_subdomain(&claim).ok().map(|()| format!("{}{claim}", Cloud::Claim.scheme()))
 }
 
 /// The seconds in `continuous`.

@@ -91,7 +91,7 @@ fn snapshots(f: &mut Finder, stack: &Stack, guard: &Guard, named: &[Repair]) {
         f.contradiction(&key, format!("`{repair}` needs `backup.bucket`"))
             .label("saves a snapshot before it deletes data")
             .help("name a bucket under `[backup]`, or set `skip_snapshot = true` under `[guard]`");
-    } else if guard.bucket_secret.is_none() {
+    } else if guard.bucket_secret.is_none() && stack.backup_claim().is_none() {
         f.warning("stack::bucket_access", &key, "the guard has no keys to the bucket".to_owned())
             .label("deletes nothing unless its snapshot is stored")
             .help(format!(

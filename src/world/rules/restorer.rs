@@ -221,6 +221,17 @@ fn waits(pod: &Object) -> Progress {
     // After its first sentence, the scheduler lists what else it has tried.
     let first = |one: &Value| text(&one["message"]).split(". ").next().map(str::to_owned);
     let unscheduled = condition(pod, "PodScheduled", "False").and_then(first);
+    // The claim with the backups may be missing, or be on another node than the volume to restore to.
+    let has = |list: &str, name: &str| items(&pod.body["spec"][list]).any(|one| one["name"] == name);
+    let is_of_claim = |why: &&String| {
+        why.contains("not found")
+            || has("initContainers", "fetch")
+                && why.to_lowercase().contains("volume")
+                && why.contains("affinity")
+    };
+    if let Some(why) = unscheduled.as_ref().filter(is_of_claim).filter(|_| has("volumes", "backups")) {
+        return Progress::NeedsHelp(why.clone());
+    }
     let why = unscheduled.or_else(|| containers(pod).find_map(cannot_start));
     Progress::Waits(why.map(|why| format!(" ({why})")).unwrap_or_default())
 }

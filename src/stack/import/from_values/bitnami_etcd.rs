@@ -4,7 +4,7 @@ mod carry;
 
 use carry::{
     access, annotations, defragment, domain, ids, memory, metrics_port, network, options, placement,
-    pull_secrets, storage, version,
+    pull_secrets, snapshots, storage, version,
 };
 
 use super::{
@@ -55,14 +55,14 @@ pub const CHART: Chart = Chart {
         ("metrics.prometheusRule.enabled", "monitoring.rules", same),
         ("metrics.prometheusRule.additionalLabels", "monitoring.labels", same),
     ],
-    others: &[version, domain, pull_secrets, memory, storage, access, peers, placement, ids, options, metrics_port, annotations, network, defragment],
+    others: &[version, domain, pull_secrets, memory, storage, access, peers, placement, ids, options, metrics_port, annotations, network, defragment, snapshots],
     no_place: &[
         (&["auth.rbac", "usePasswordFiles", "auth.existingSecret"], "clients have a certificate instead of a password"),
         (&["auth.token"], "clients have a certificate, and need no token"),
         (&["configuration", "existingConfigmap"], "write its options under `[etcd]`"),
         (&["containerPorts"], "members listen on the port of the Service"),
         (&["containerSecurityContext", "podSecurityContext", "securityContext"], "members always run without privileges"),
-        (&["disasterRecovery"], "name a bucket and a schedule under `[backup]`"),
+        (&["disasterRecovery"], "see `[backup]`; you create its PVC yourself"),
         (&["extraDeploy", "serviceAccount"], "create these objects yourself"),
         (&["extraEnvVarsCM"], "write its variables under `[etcd.extra_env]`"),
         (&["extraEnvVarsSecret"], "a stack file holds no secrets; mount it with `pod.extra_volumes`"),
@@ -171,6 +171,7 @@ pub const CHART: Chart = Chart {
           readOnlyRootFilesystem: true
           capabilities: { drop: [ALL] }
           seccompProfile: { type: RuntimeDefault }
+        disasterRecovery: { enabled: false, cronjob: { schedule: '*/30 * * * *', snapshotHistoryLimit: 1 } }
         defrag: { enabled: false, cronjob: { schedule: 0 0 * * * } }
         global:
           compatibility: { openshift: { adaptSecurityContext: auto } }

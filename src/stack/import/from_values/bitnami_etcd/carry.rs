@@ -242,3 +242,23 @@ pub fn network(values: &mut Transfer) {
         values.set("network.allow_clients", allowed, "networkPolicy.allowExternal", "");
     }
 }
+
+/// Carries over the scheduled snapshots. The chart's own PVC goes with its release, so it is not used.
+pub fn snapshots(values: &mut Transfer) {
+    let claim = "disasterRecovery.pvc.existingClaim";
+    if !values.take_switch("disasterRecovery.enabled") {
+        return;
+    }
+    match values.take(claim).filter(|name| name != "") {
+        Some(name) => values.set("backup.claim", name, claim, ""),
+        None => values.set(
+            "backup.claim",
+            format!("{}-backups", values.name()),
+            "disasterRecovery.enabled",
+            "create this PVC",
+        ),
+    }
+    values.set("backup.image", "etcdctl-stack", "", "name your registry; `etcdctl-stack image` writes it");
+    values.carry("disasterRecovery.cronjob.schedule", "backup.schedule", same);
+    values.carry("disasterRecovery.cronjob.snapshotHistoryLimit", "backup.keep", same);
+}

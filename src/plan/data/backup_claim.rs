@@ -1,0 +1,42 @@
+//! A PVC in place of a bucket. It belongs to the user, so a plan only checks it.
+
+use super::backup_test::is_due;
+use crate::{
+    desired::{Desired, ORDINALS},
+    plan::{Blocked, Code, Plan},
+    world::observed::Live,
+};
+
+/// A missing claim only blocks the plan that names it first, so that repairs and restores go on.
+pub fn check(plan: &mut Plan, desired: &Desired, live: &Live) {
+    let Some(name) = desired.stack.backup_claim() else { return };
+    let (namespace, is_resumed) =
+        (&desired.names.namespace, live.journal.found().is_some_and(|it| it.unfinished().is_some()));
+    let is_new = is_due(desired, live, plan)
+        && live.failed_backup_test.is_none()
+        && !is_resumed
+        && plan.intended.restore.is_none();
+    let refuse =
+        |reason: String, help: &str| Blocked::because(Code::BackupClaim, reason, help).about("backup.claim");
+    if (0..ORDINALS).any(|ordinal| desired.names.claim(ordinal).name == name) {
+        plan.blocked.push(refuse(
+            format!("PVC `{name}` is for a member's data"),
+            "name another one in `backup.claim`",
+        ));
+    } else if live.lacks_backup_claim {
+        let missing = refuse(
+            format!("PVC `{name}` in `backup.claim` does not exist"),
+            &format!("create it in namespace {namespace}"),
+        );
+        if is_new { plan.blocked.push(missing) } else { plan.warnings.push(missing.into_warning()) }
+    } else if is_new {
+        let guard = if desired.stack.guard_saves_snapshots() {
+            ". The guard keeps it mounted, so it must be ReadWriteMany"
+        } else {
+            ""
+        };
+        plan.warnings.push(format!(
+            "the backups on PVC `{name}` are lost with namespace {namespace}, unless its volume has the reclaim policy Retain{guard}"
+        ));
+    }
+}
