@@ -5,7 +5,9 @@ mod connect;
 mod download;
 mod encryption;
 mod help;
+mod relay;
 mod replies;
+mod serve;
 mod snapshots;
 mod stored;
 mod upload;
@@ -31,6 +33,7 @@ use crate::{
 pub(crate) use connect::has_credentials;
 use connect::{Purpose, Server, Settings};
 use encryption::{Keys, is_encrypted};
+pub(crate) use relay::Relay;
 pub use snapshots::Described;
 pub(crate) use snapshots::plain_name;
 pub(crate) use stored::may_get_database;
@@ -128,6 +131,24 @@ impl Bucket {
             keys,
             with_checksums: OnceLock::new(),
         })
+    }
+
+    /// A bucket that a pod reads. The pod also decrypts, unless this machine has a private key.
+    pub(crate) fn through(address: &Address, relay: Relay) -> Result<Self, Error> {
+        let (mut settings, private) =
+            (Settings::new(address, [], None)?, std::env::var(VARIABLE).unwrap_or_default());
+        settings.relay = Some(relay.clone());
+        Ok(Bucket {
+            settings,
+            store: Box::new(relay),
+            keys: Keys { public: Vec::new(), private },
+            with_checksums: OnceLock::new(),
+        })
+    }
+
+    /// The pod that has to decrypt an object.
+    fn decrypter(&self, of: &Address) -> Option<&Relay> {
+        self.settings.relay.as_ref().filter(|_| is_encrypted(of) && self.keys.private.is_empty())
     }
 
     /// The same bucket, in which new snapshots and segments are encrypted to these public keys, if any.

@@ -93,6 +93,7 @@ impl Source<'_> {
         has_begun: &mut bool,
         finish: impl AsyncFn(&Object) -> Result<Option<T>, Error>,
     ) -> Result<T, Error> {
+        super::store::pod::end().await;
         self.writer.create(&as_nodes_allow(&self.reader, pod).await).await?;
         let (key, name) = (&pod.key, &pod.key.name);
         let (mut last, mut since, mut moved, mut finished) = (String::new(), Instant::now(), 0, 0);

@@ -19,7 +19,7 @@ use super::{
 };
 use crate::{
     clients::{input, kubernetes::Clock},
-    desired::{SHARED, SNAPSHOT, mark_file, received_file},
+    desired::{PROGRESS_PORT, SHARED, SNAPSHOT, mark_file, received_file},
     stack::Address,
     value::{canonical::hex, limit, member::DataHash, transfer::Mark},
     world::{observed::ancestry::Choice, rules::way_back::Judge},
@@ -165,4 +165,13 @@ pub async fn test(below: &Address, name: &str, encrypt_to: &[String]) -> Result<
     // A locked bucket keeps it.
     drop(bucket.delete(&address).await);
     Ok(())
+}
+
+/// Reads the bucket for the tool that has created this pod, which comes in by a port-forward.
+pub async fn relay(below: &Address, hash: &str) -> Result<(), Failure> {
+    let bucket = Bucket::open(below, None, Some(&authority_in_pod()))?;
+    let serve = async {
+        bucket.serve(below, tokio::net::TcpListener::bind(("127.0.0.1", PROGRESS_PORT)).await?, hash).await
+    };
+    Ok(serve.await.map_err(|error| bucket::Error::Settings(error.to_string()))?)
 }

@@ -34,10 +34,13 @@ use crate::{
     world::observed::{Snapshots, ancestry::Choice, journal::Snapshot},
 };
 
+pub mod pod;
+
 /// How long a bucket has to answer a question that a run can do without.
 const ASIDE: Duration = Duration::from_secs(5);
 
 /// The snapshots of one stack.
+#[derive(Clone)]
 pub struct Store<'a> {
     namespace: &'a str,
     stack: &'a str,
@@ -48,6 +51,8 @@ pub struct Store<'a> {
     authority: Option<PathBuf>,
     /// The public keys that new snapshots in a bucket are encrypted to.
     encrypt_to: &'a [String],
+    /// Whether the answer is not worth a first pod.
+    is_aside: bool,
 }
 
 /// A snapshot that was saved or proven, wherever it is. Pods report it in this form, also to other releases,
@@ -230,8 +235,7 @@ impl Location {
         match self {
             Location::Local(path) => Some(fs::metadata(path).ok()?.len()),
             Location::Bucket(address) => {
-                let asked = of_stack(address, stack, async |bucket| bucket.size(address).await);
-                tokio::time::timeout(ASIDE, asked).await.ok()?.ok()?
+                aside(address, stack, async |bucket| bucket.size(address).await).await?
             }
             // The base and the result are on the disk at once.
             Location::Point(base, _) => {
@@ -251,7 +255,7 @@ pub async fn find(on: On<'_>, point: Point, stack: &Stack, now: Timestamp) -> Re
     if let Point::Revision(revision) = point {
         return Ok(Found { base: base.clone(), revision, notes: Vec::new() });
     }
-    let bucket = Store::of(stack, Location::Bucket(base.clone())).open(base)?;
+    let bucket = Store::of(stack, Location::Bucket(base.clone())).open(base).await?;
     let renamed = || {
         Error::Address(
             base.to_string(),
@@ -285,7 +289,7 @@ async fn with_recipe<T>(
     stack: &Stack,
     work: impl AsyncFnOnce(&Bucket, Recipe) -> Result<T, log::Error>,
 ) -> Result<T, Error> {
-    let bucket = Store::of(stack, Location::Bucket(base.clone())).open(base)?;
+    let bucket = Store::of(stack, Location::Bucket(base.clone())).open(base).await?;
     let done = async { work(&bucket, Recipe::of(&bucket, base, revision).await?).await };
     Box::pin(done).await.map_err(|error| Error::of_log(base.cloud, error.with_base(base)))
 }
@@ -297,11 +301,11 @@ async fn with_recipe<T>(
 pub async fn is_there(name: &str, sha256: &str, stack: &Stack) -> bool {
     match Location::named(name) {
         Ok(Location::Bucket(address)) => {
-            let asked = of_stack(&address, stack, async |bucket| {
+            let asked = aside(&address, stack, async |bucket| {
                 let Some(size) = bucket.size(&address).await? else { return Ok(false) };
                 Ok(bucket.sha256(&address, size).await? == sha256)
             });
-            !matches!(tokio::time::timeout(ASIDE, asked).await, Ok(Ok(false)))
+            asked.await != Some(false)
         }
         Ok(Location::Local(path)) => {
             let sha256 = sha256.to_owned();
@@ -318,6 +322,19 @@ async fn of_stack<T>(
     ask: impl AsyncFnOnce(&Bucket) -> Result<T, bucket::Error>,
 ) -> Result<T, Error> {
     Store::of(stack, Location::Bucket(address.clone())).ask(address, ask).await
+}
+
+/// The same for a question that a run can do without.
+async fn aside<T>(
+    address: &Address,
+    stack: &Stack,
+    ask: impl AsyncFnOnce(&Bucket) -> Result<T, bucket::Error>,
+) -> Option<T> {
+    let bucket = Store { is_aside: true, ..Store::of(stack, Location::Bucket(address.clone())) }
+        .open(address)
+        .await
+        .ok()?;
+    tokio::time::timeout(ASIDE, ask(&bucket)).await.ok()?.ok()
 }
 
 impl fmt::Display for Location {
@@ -353,7 +370,15 @@ impl<'a> Store<'a> {
     fn of(stack: &'a Stack, place: Location) -> Self {
         let Stack { namespace, name, backup, .. } = stack;
         let encrypt_to = backup.as_ref().map(|backup| backup.encrypt_to.as_slice()).unwrap_or_default();
-        Store { namespace, stack: name, place, settings: backup.as_ref(), authority: None, encrypt_to }
+        Store {
+            namespace,
+            stack: name,
+            place,
+            settings: backup.as_ref(),
+            authority: None,
+            encrypt_to,
+            is_aside: false,
+        }
     }
 
     /// The store in this folder.
@@ -369,7 +394,7 @@ impl<'a> Store<'a> {
     /// The same for a pod of the CronJob, which has no stack file.
     pub fn of_job(namespace: &'a str, stack: &'a str, below: Address, encrypt_to: &'a [String]) -> Self {
         let (place, authority) = (Location::Bucket(below), Some(authority_in_pod()));
-        Store { namespace, stack, place, settings: None, authority, encrypt_to }
+        Store { namespace, stack, place, settings: None, authority, encrypt_to, is_aside: false }
     }
 
     async fn ask<T>(
@@ -377,11 +402,19 @@ impl<'a> Store<'a> {
         address: &Address,
         ask: impl AsyncFnOnce(&Bucket) -> Result<T, bucket::Error>,
     ) -> Result<T, Error> {
-        ask(&self.open(address)?).await.map_err(|error| Error::Bucket(address.cloud, error))
+        ask(&self.open(address).await?).await.map_err(|error| Error::Bucket(address.cloud, error))
     }
 
-    fn open(&self, address: &Address) -> Result<Bucket, Error> {
-        let bucket = Bucket::open(address, self.settings, self.authority.as_deref());
+    async fn open(&self, address: &Address) -> Result<Bucket, Error> {
+        let relay = if self.is_aside && !pod::was_needed().await {
+            Ok(None)
+        } else {
+            Box::pin(pod::relay(address)).await
+        };
+        let bucket = relay.and_then(|relay| match relay {
+            Some(relay) => Bucket::through(address, relay),
+            None => Bucket::open(address, self.settings, self.authority.as_deref()),
+        });
         Ok(bucket.map_err(|error| Error::Bucket(address.cloud, error))?.encrypting_to(self.encrypt_to))
     }
 
@@ -391,7 +424,7 @@ impl<'a> Store<'a> {
         work: impl AsyncFnOnce(&Log<'_>) -> Result<T, log::Error>,
     ) -> Result<T, Error> {
         let Location::Bucket(below) = &self.place else { return Err(Error::NoBucket) };
-        let bucket = self.open(below)?;
+        let bucket = self.open(below).await?;
         let done = Box::pin(work(&Log::of(&bucket, below, self.namespace, self.stack))).await;
         done.map_err(|error| Error::of_log(below.cloud, error))
     }
@@ -412,7 +445,7 @@ impl<'a> Store<'a> {
                 Ok(Catalog::new(kept, Vec::new(), choice.and_then(|json| serde_json::from_slice(&json).ok())))
             }
             Location::Bucket(below) | Location::Point(below, _) => {
-                let bucket = self.open(below)?;
+                let bucket = self.open(below).await?;
                 let catalog = Box::pin(Log::of(&bucket, below, namespace, stack).catalog()).await;
                 catalog.map_err(|error| Error::Bucket(below.cloud, error))
             }
@@ -441,10 +474,22 @@ impl<'a> Store<'a> {
     /// The catalog for a caller that was not asked for it: it waits only briefly, and does not ask the
     /// machine's metadata service for credentials.
     pub async fn list_in_passing(&self) -> Result<Catalog, String> {
+        if matches!(self.place, Location::Bucket(_)) && pod::was_needed().await {
+            return self.catalog().await.map_err(|error| error.to_string());
+        }
+        if self.settings.is_some_and(|backup| backup.pods().is_some()) && !self.has_credentials() {
+            let why = if self.settings.is_some_and(|it| it.bucket.claim().is_some()) {
+                "it is a PVC"
+            } else {
+                "no variable has credentials for it"
+            };
+            return Err(format!("{why}; `etcdctl-stack backups` lets a pod look"));
+        }
         if !self.has_credentials() {
             return Err("no variable has credentials for it; `etcdctl-stack backups` also tries this machine's identity".to_owned());
         }
-        let listed = tokio::time::timeout(2 * ASIDE, self.catalog()).await;
+        let listed =
+            tokio::time::timeout(2 * ASIDE, Store { is_aside: true, ..self.clone() }.catalog()).await;
         listed.map_err(|_| "it does not answer".to_owned())?.map_err(|error| error.to_string())
     }
 

@@ -39,6 +39,9 @@ pub struct Release {
 pub struct Settings {
     /// What comes before the chart's values in `--set`, such as `etcd.`.
     pub values: String,
+    /// `tool.image`, which can read the chart's own snapshots.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub image: Option<String>,
     pub allow: Allow,
     /// What `allow.once` has allowed, so that an interrupted run can resume.
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -23,7 +23,7 @@
 {{- end -}}
 {{- /* The tool reads these two lines: see src/stack/helm.rs. */ -}}
 # {{ if include "etcdctl-stack.found" . }}Taken over{{ else }}Applied{{ end }} by the Helm release {{ .Release.Name }}.
-# {{ dict "values" (include "etcdctl-stack.prefix" .) "allow" (.Values.tool.allow | default dict) "defaults" (include "etcdctl-stack.defaults" . | fromJson) | toJson }}
+# {{ dict "values" (include "etcdctl-stack.prefix" .) "image" (include "etcdctl-stack.image" .) "allow" (.Values.tool.allow | default dict) "defaults" (include "etcdctl-stack.defaults" . | fromJson) | toJson }}
 {{ toToml $file -}}
 {{- end -}}
 

@@ -97,6 +97,8 @@ pub struct Settings {
     /// Of two with one meaning, the later one counts.
     variables: Vec<(String, String)>,
     options: ClientOptions,
+    /// The pod that connects in place of this machine.
+    pub relay: Option<super::Relay>,
 }
 
 impl Settings {
@@ -124,7 +126,7 @@ impl Settings {
             let authorities = Certificate::from_pem_bundle(&pem).map_err(unusable)?;
             options = authorities.into_iter().fold(options, ClientOptions::with_root_certificate);
         }
-        Ok(Settings { bucket: bucket.clone(), variables, options })
+        Ok(Settings { bucket: bucket.clone(), variables, options, relay: None })
     }
 
     pub fn cloud(&self) -> Cloud {
@@ -133,6 +135,9 @@ impl Settings {
 
     /// Nothing is sent yet.
     pub fn connect(&self, purpose: Purpose) -> Result<Box<dyn Server>, Error> {
+        if let Some(relay) = &self.relay {
+            return Ok(Box::new(relay.clone()));
+        }
         let (max_retries, retry_timeout, silence) = match purpose {
             Purpose::Asking => (4, Duration::from_secs(60), SILENCE),
             // A request is not signed again, and its token may expire after five minutes.

@@ -27,6 +27,9 @@ impl Bucket {
         &self,
         from: &Address,
     ) -> Result<impl Stream<Item = Result<Bytes, Error>> + Unpin, Error> {
+        if let Some(pod) = self.decrypter(from) {
+            return Ok(pod.decrypted(from).await?.boxed());
+        }
         let found = self.stream(from, GetOptions::default()).await.map_err(|error| not_read(from, &error))?;
         let (size, version) = (found.meta.size, found.meta.e_tag.clone());
         let meter = Meter::begin("reading the snapshot from the bucket", size);
@@ -41,6 +44,16 @@ impl Bucket {
 
     /// Reads a segment of the change log.
     pub(crate) async fn whole(&self, from: &Address) -> Result<Vec<u8>, Error> {
+        if let Some(pod) = self.decrypter(from) {
+            let (mut pieces, mut all) = (pod.decrypted(from).await?, Vec::new());
+            while let Some(piece) = pieces.try_next().await? {
+                all.extend(piece);
+                limit::SEGMENT
+                    .admit(all.len() as u64)
+                    .map_err(|why| Error::Unusable(from.clone(), why.to_string()))?;
+            }
+            return Ok(all);
+        }
         let read = async {
             let found = self.stream(from, GetOptions::default()).await?;
             match limit::SEGMENT.admit(found.meta.size) {
@@ -56,7 +69,11 @@ impl Bucket {
         if is_encrypted(from) { self.keys.decrypt(from, &bytes, u64::MAX) } else { Ok(bytes.into()) }
     }
 
-    async fn stream(&self, from: &Address, mut options: GetOptions) -> object_store::Result<GetResult> {
+    pub(super) async fn stream(
+        &self,
+        from: &Address,
+        mut options: GetOptions,
+    ) -> object_store::Result<GetResult> {
         options.extensions.insert(replies::Streamed);
         self.store.get_opts(&key(from), options).await
     }

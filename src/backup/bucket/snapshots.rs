@@ -52,6 +52,9 @@ impl Bucket {
     ///
     /// If there is none, or it is cut short.
     pub async fn describe(&self, snapshot: &Address) -> Result<Described, Error> {
+        if let Some(pod) = self.decrypter(snapshot) {
+            return pod.describe(snapshot).await;
+        }
         let bytes = self.head(snapshot).await?.size;
         if is_encrypted(snapshot) {
             // Without a key that fits, nothing is to begin.

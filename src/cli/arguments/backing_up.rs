@@ -33,7 +33,7 @@ pub struct Drill {
     /// The stack file
     #[arg(value_name = "FILE")]
     pub file: PathBuf,
-    /// The snapshot: a file, an s3://, gs:// or az:// address, or a point as for --restore; defaults to the
+    /// The snapshot: a file, an s3://, gs://, az:// or pvc:// address, or a point as for --restore; defaults to the
     /// newest snapshot
     #[arg(value_name = "SNAPSHOT|@POINT")]
     pub snapshot: Option<Data>,
@@ -175,6 +175,14 @@ pub enum Scheduled {
         bucket: Address,
         #[arg(long, value_parser = |json: &str| serde_json::from_str::<Choice>(json))]
         choice: Choice,
+    },
+    /// Read the bucket for the tool that has created this pod.
+    Relay {
+        #[arg(long)]
+        bucket: Address,
+        /// The SHA-256 of that tool's token
+        #[arg(long)]
+        hash: String,
     },
     /// Copy every change to the bucket.
     Stream(Stream),

@@ -91,6 +91,22 @@ async fn apply_loaded(
     global: &Global,
     output: &Output,
 ) -> Result<Exit, Exit> {
+    snapshots::with_pod(
+        &loaded,
+        global,
+        true,
+        Box::pin(plan_and_apply(loaded.clone(), saved, arguments, global, output)),
+    )
+    .await
+}
+
+async fn plan_and_apply(
+    loaded: StackFile,
+    saved: Option<Made>,
+    arguments: &Arguments,
+    global: &Global,
+    output: &Output,
+) -> Result<Exit, Exit> {
     let parent = arguments.how.child.then(Parent::follow).unwrap_or_default();
     if arguments.how.child {
         process::take_name();

@@ -60,11 +60,22 @@ fn announce(taken: &Taken, observed: &Observed, output: &Output) {
 /// Proves an older snapshot.
 pub async fn drill(arguments: &Drill, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let loaded = applied::load(&arguments.file, global, output).await?;
+    snapshots::with_pod(&loaded, global, true, prove(&loaded, arguments, global, output)).await
+}
+
+async fn prove(
+    loaded: &StackFile,
+    arguments: &Drill,
+    global: &Global,
+    output: &Output,
+) -> Result<Exit, Exit> {
     let mut finder =
         snapshots::finder(&loaded.checked.stack, arguments.folder.snapshot_dir.as_deref(), output);
     let location = match &arguments.snapshot {
-        Some(data) => finder.locate(data).await.map_err(|error| snapshots::not_found(&error, output))?,
-        None => Location::named(&newest(&loaded, &arguments.folder, output).await?)
+        Some(data) => {
+            shown(finder.locate(data), output).await.map_err(|error| snapshots::not_found(&error, output))?
+        }
+        None => Location::named(&newest(loaded, &arguments.folder, output).await?)
             .map_err(|error| snapshots::failed(&error, output))?,
     };
     finder.notes.iter().for_each(|note| output.say(&output.progress.wrap("! ", 2, note)));
@@ -72,7 +83,7 @@ pub async fn drill(arguments: &Drill, global: &Global, output: &Output) -> Resul
     // A damaged file is reported without a cluster.
     let known = if let Location::Local(path) = &location { Some(snapshot::sha256(path)) } else { None };
     let known = known.transpose().map_err(|error| failed(&Failure::Damaged(error), output))?;
-    let (cluster, desired, _) = looked(&loaded, global, output).await?;
+    let (cluster, desired, _) = looked(loaded, global, output).await?;
     let mut watched = Watched::new(&cluster, &desired, arguments.how.step_timeout, global, output);
     let Stored { revision, sha256, proven_at, .. } =
         watched.run(async |work| work.drill(location, known).await).await?;

@@ -29,8 +29,9 @@ use crate::{
 /// Lists the snapshots of a stack.
 pub async fn backups(arguments: &Backups, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let loaded = applied::load(&arguments.file, global, output).await?;
+    let all = snapshots::all(&loaded.checked.stack, arguments.folder.snapshot_dir.as_deref(), output);
     let (Catalog { snapshots: all, timelines, known }, place) =
-        snapshots::all(&loaded.checked.stack, arguments.folder.snapshot_dir.as_deref(), output).await?;
+        snapshots::with_pod(&loaded, global, false, all).await?;
     let now = output.now();
     let judged = timelines.iter().zip(&known.ancestry.timelines).zip(Judge::of(&known).abandoned);
     let timelines: Vec<Span> =

@@ -47,7 +47,7 @@ pub fn main() -> ExitCode {
     let reports = match &part {
         Scheduled::Save { of, .. } | Scheduled::Store { of, .. } => of.report,
         Scheduled::Fetch { .. } | Scheduled::Forward { .. } => true,
-        Scheduled::Test { .. } | Scheduled::Record { .. } => false,
+        Scheduled::Test { .. } | Scheduled::Record { .. } | Scheduled::Relay { .. } => false,
         Scheduled::Stream(arguments) => {
             let done = runtime(streaming::stream(arguments, &global.connection.clock, &output), &output);
             return ExitCode::from(done.unwrap_or_else(|exit| exit).code());
@@ -74,6 +74,7 @@ async fn play(part: &Scheduled, clock: &Clock, output: &Output) -> Result<Report
     };
     match part {
         Scheduled::Stream(_) => {}
+        Scheduled::Relay { bucket, hash } => in_pod::relay(bucket, hash).await.map_err(failed)?,
         Scheduled::Test { of, bucket, encrypt_to } => {
             let name = format!("{}_{}.test-{}", of.namespace, of.stack, clock.now().as_millisecond());
             in_pod::test(bucket, &name, encrypt_to).await.map_err(failed)?;

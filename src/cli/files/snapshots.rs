@@ -8,18 +8,19 @@ use crate::{
         bucket::may_get_database,
         log::catalog::Catalog,
         route::{Fallback, FolderFrom, Risk, Route, Saver},
-        store,
+        store::{self, pod::Pods},
     },
     cli::{
         arguments::{
-            Intents,
+            Global, Intents,
             snapshot_folder::{VARIABLE, folder, folder_from},
         },
         exit::Exit,
         terminal::{output::Output, transfers::shown},
     },
+    engine::stack_file::StackFile,
     plan::{Blocked, Code, Intent, Plan, Step},
-    stack::Stack,
+    stack::{Stack, helm::Release},
 };
 
 /// Adds to a plan where its snapshot will be saved, and whether that folder is kept.
@@ -77,8 +78,31 @@ fn why_not_kept(folder: &Path, temporary: &Path, of_a_runner: bool) -> Option<&'
 /// where `backup` puts them.
 pub async fn all(stack: &Stack, given: Option<&Path>, output: &Output) -> Result<(Catalog, String), Exit> {
     let store = finder(stack, given, output).store().map_err(|error| failed(&error, output))?;
-    let catalog = store.catalog().await.map_err(|error| failed(&error, output))?;
+    let catalog = shown(store.catalog(), output).await.map_err(|error| failed(&error, output))?;
     Ok((catalog, store.place().to_string()))
+}
+
+/// Runs a command that may have a pod read the stack's backups. `decrypts` says whether it reads their data.
+pub async fn with_pod<T>(
+    loaded: &StackFile,
+    global: &Global,
+    decrypts: bool,
+    work: impl Future<Output = T>,
+) -> T {
+    let (stack, work) = (&loaded.checked.stack, Box::pin(work));
+    let pods = async {
+        let image = stack.backup.as_ref().and_then(|backup| Some(backup.pods()?.image));
+        let image = image.or_else(|| Release::of(&loaded.text)?.settings?.image)?;
+        let cluster = global.cluster_for(loaded).await.ok()?;
+        Some(Pods {
+            reader: cluster.reader(),
+            writer: cluster.writer(),
+            stack: stack.clone(),
+            image,
+            decrypts,
+        })
+    };
+    store::pod::allowed(pods.await, work).await
 }
 
 /// Says why a store cannot be used.

@@ -119,13 +119,36 @@ pub fn storing_pod(stack: &Stack, names: &Names, name: &str, bytes: u64) -> Opti
 
 /// A pod that does a small job in the bucket, with the credentials of the others.
 pub fn errand_pod(stack: &Stack, names: &Names, part: &str, mut arguments: Vec<String>) -> Option<Object> {
-    let backup = stack.backup.as_ref()?;
+    arguments.extend(members(stack, names, &[]));
+    small_pod(stack, saver(names), stack.backup.as_ref()?, part, arguments)
+}
+
+/// The pod that reads a bucket or a claim for this tool. A claim of others is mounted read-only, so that
+/// the kubelet does not change who owns its files.
+pub fn relay_pod(stack: &Stack, backup: &Backup, number: usize, hash: &str) -> Option<Object> {
+    let key = key(&Names::of(stack), &format!("store-{number}"));
+    let mut pod = small_pod(stack, key, backup, "relay", vec![format!("--hash={hash}")])?;
+    pod.body["spec"]["activeDeadlineSeconds"] = json!(schedule::LONGEST);
+    disk::reserve_nothing(&mut pod.body["spec"]);
+    if let Some(claim) = pod.body.pointer_mut("/spec/volumes/1/persistentVolumeClaim") {
+        claim["readOnly"] = json!(backup.bucket.claim() != stack.backup_claim());
+    }
+    Some(pod)
+}
+
+fn small_pod(
+    stack: &Stack,
+    key: ObjectKey,
+    backup: &Backup,
+    part: &str,
+    mut arguments: Vec<String>,
+) -> Option<Object> {
     let (pods, mut spec) =
         (backup.pods()?, json!({ "activeDeadlineSeconds": 600, "terminationGracePeriodSeconds": 1 }));
     spec["volumes"] = json!([{ "name": "incoming", "emptyDir": {} }]);
     schedule::run_once(&mut spec, stack);
-    let mut pod = schedule::pod(stack, names, saver(names), spec);
-    arguments.extend(members(stack, names, &[]).into_iter().chain([format!("--bucket={}", backup.bucket)]));
+    let mut pod = schedule::pod(stack, &Names::of(stack), key, spec);
+    arguments.push(format!("--bucket={}", backup.bucket));
     let mut store = tool::container(stack, &pods, part, arguments);
     store["name"] = json!("store");
     tool::open_bucket(&mut pod.body, &mut store, backup, &pods);

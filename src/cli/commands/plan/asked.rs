@@ -157,6 +157,20 @@ impl<'a> Asked<'a> {
         output: &Output,
     ) -> Result<PlanOfFile<'e>, Failed> {
         let loaded = entry.loaded.as_ref().map_err(|findings| Failed::File(findings.clone()))?;
+        let work = Box::pin(self.plan_loaded(entry, loaded, look, output));
+        if self.against.is_some() || self.intents.restore.is_none() {
+            return work.await;
+        }
+        snapshots::with_pod(loaded, self.global, true, work).await
+    }
+
+    async fn plan_loaded<'e>(
+        &self,
+        entry: &'e Entry,
+        loaded: &'e StackFile,
+        look: &Look<'_>,
+        output: &Output,
+    ) -> Result<PlanOfFile<'e>, Failed> {
         let resolved = snapshots::resolved(&self.intents, &loaded.checked.stack, None, output).await;
         let (mut intent, notes) = resolved.map_err(|error| {
             snapshots::not_found(&error, output);

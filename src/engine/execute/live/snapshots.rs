@@ -212,9 +212,12 @@ impl LiveWorld {
         let Some(Desired { stack, .. }) = &self.snapshots.desired else { return pod };
         let saved = self.snapshots.sizes.lock().await.get(&file.path).copied();
         let bytes = match (saved, Location::named(&file.path)) {
-            (None, Ok(location)) => Box::pin(location.size(stack)).await,
+            (None, Ok(location)) => {
+                self.while_moving(async { Ok(Box::pin(location.size(stack)).await) }).await.ok().flatten()
+            }
             (saved, _) => saved,
         };
+        store::pod::end().await;
         let mut pod = with_disk(pod, bytes.unwrap_or(stack.etcd.quota));
         if bytes.is_none() {
             reserve_nothing(&mut pod.body["spec"]);

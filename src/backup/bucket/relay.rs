@@ -1,0 +1,196 @@
+//! A bucket that a pod reads for this machine. Each request has a connection of its own: a message of JSON,
+//! one in reply, and then any data. The pod's side is in `serve`.
+
+use std::{fmt, io};
+
+use bytes::Bytes;
+use futures::{
+    StreamExt as _, TryStreamExt as _,
+    stream::{self, BoxStream},
+};
+use object_store::{
+    CopyOptions, GetOptions, GetRange, GetResult, GetResultPayload, ListResult, MultipartUpload, ObjectMeta,
+    ObjectStore, PutMultipartOptions, PutOptions, PutPayload, PutResult, Result, path::Path as Key,
+};
+use serde::{Deserialize, Serialize, de::DeserializeOwned};
+use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWriteExt as _};
+
+use super::{Described, Error, connect::Server, not_read};
+use crate::{
+    clients::etcd::{Dial, Stream},
+    stack::Address,
+    value::limit,
+};
+
+/// The way to such a pod.
+#[derive(Clone)]
+pub struct Relay {
+    pub dial: Dial,
+    /// Shows the pod who has created it.
+    pub token: String,
+}
+
+/// What is asked about a path. Nothing can be deleted.
+#[derive(Serialize, Deserialize)]
+pub(super) enum Ask {
+    Hello,
+    Size,
+    /// From an offset, perhaps up to another.
+    Read(u64, Option<u64>),
+    Decrypt,
+    Describe,
+    List,
+    Level,
+    /// A proof or a choice.
+    Write(String),
+}
+
+#[derive(Default, Serialize, Deserialize)]
+pub(super) struct Reply {
+    pub objects: Vec<(String, u64)>,
+    pub folders: Vec<String>,
+    pub described: Option<Described>,
+}
+
+/// Why there is no reply; `None` if there is no such object.
+pub(super) type Refusal = Option<String>;
+
+/// Reads a message, which begins with its length.
+pub(super) async fn receive(from: &mut (impl AsyncRead + Unpin)) -> io::Result<Vec<u8>> {
+    let length = from.read_u32().await?;
+    limit::SEGMENT.admit(length.into())?;
+    let mut bytes = vec![0; length as usize];
+    from.read_exact(&mut bytes).await.map(|_| bytes)
+}
+
+pub(super) async fn receive_json<T: DeserializeOwned>(from: &mut (impl AsyncRead + Unpin)) -> io::Result<T> {
+    Ok(serde_json::from_slice(&receive(from).await?)?)
+}
+
+pub(super) async fn send(to: &mut impl Stream, bytes: &[u8]) -> io::Result<()> {
+    let length = u32::try_from(bytes.len()).map_err(io::Error::other)?;
+    to.write_all(&[&length.to_be_bytes(), bytes].concat()).await?;
+    to.flush().await
+}
+
+fn failed(why: impl ToString) -> object_store::Error {
+    object_store::Error::Generic { store: "pod", source: why.to_string().into() }
+}
+
+async fn in_time<T>(work: impl Future<Output = io::Result<T>>) -> Result<T> {
+    tokio::time::timeout(crate::value::transfer::SILENCE, work).await.map_err(failed)?.map_err(failed)
+}
+
+fn found((path, size): (String, u64)) -> ObjectMeta {
+    ObjectMeta { location: path.into(), last_modified: Default::default(), size, e_tag: None, version: None }
+}
+
+impl Relay {
+    async fn ask(&self, ask: Ask, path: &str) -> Result<(Reply, BoxStream<'static, Result<Bytes>>)> {
+        let (reply, pod) = in_time(async {
+            let mut pod = (self.dial)().await?;
+            send(&mut pod, &serde_json::to_vec(&(&self.token, ask, path))?).await?;
+            Ok((receive_json::<Result<Reply, Refusal>>(&mut pod).await?, pod))
+        })
+        .await?;
+        let absent = || object_store::Error::NotFound {
+            path: path.to_owned(),
+            source: "NoSuchKey: it does not exist".into(),
+        };
+        // Only an empty message ends the data, so a broken connection never looks like its end.
+        let pieces = stream::try_unfold(pod, |mut pod| async move {
+            let piece = in_time(receive(&mut pod)).await?;
+            Ok((!piece.is_empty()).then(|| (Bytes::from(piece), pod)))
+        });
+        Ok((reply.map_err(|why| why.map_or_else(absent, failed))?, pieces.boxed()))
+    }
+
+    /// Whether the pod is there. It then stays for another while.
+    pub async fn answers(&self) -> bool {
+        self.ask(Ask::Hello, "").await.is_ok()
+    }
+
+    pub(super) async fn describe(&self, snapshot: &Address) -> Result<Described, Error> {
+        let reply = self.ask(Ask::Describe, &snapshot.path).await;
+        reply
+            .and_then(|(reply, _)| reply.described.ok_or_else(|| failed("no answer")))
+            .map_err(|why| not_read(snapshot, &why))
+    }
+
+    /// An object as the pod decrypts it.
+    pub(super) async fn decrypted(
+        &self,
+        from: &Address,
+    ) -> Result<BoxStream<'static, Result<Bytes, Error>>, Error> {
+        let (pieces, from) =
+            (self.ask(Ask::Decrypt, &from.path).await.map_err(|why| not_read(from, &why))?.1, from.clone());
+        Ok(pieces.map_err(move |why| not_read(&from, &why)).boxed())
+    }
+}
+
+const NOT_RELAYED: &str = "a pod only relays reads, proofs and choices";
+
+impl Server for Relay {}
+
+#[async_trait::async_trait]
+impl ObjectStore for Relay {
+    async fn get_opts(&self, key: &Key, options: GetOptions) -> Result<GetResult> {
+        let (start, end) = match options.range {
+            None => (0, None),
+            Some(GetRange::Offset(start)) => (start, None),
+            Some(GetRange::Bounded(range)) => (range.start, Some(range.end)),
+            Some(GetRange::Suffix(_)) => return Err(failed(NOT_RELAYED)),
+        };
+        let (mut reply, pieces) =
+            self.ask(if options.head { Ask::Size } else { Ask::Read(start, end) }, key.as_ref()).await?;
+        let meta = found(reply.objects.pop().ok_or_else(|| failed("no answer"))?);
+        let (range, payload) = (start..end.unwrap_or(meta.size), GetResultPayload::Stream(pieces));
+        Ok(GetResult { payload, meta, range, attributes: Default::default(), extensions: Default::default() })
+    }
+
+    fn list(&self, below: Option<&Key>) -> BoxStream<'static, Result<ObjectMeta>> {
+        let (relay, below) = (self.clone(), below.cloned().unwrap_or_default());
+        let all = async move { relay.ask(Ask::List, below.as_ref()).await };
+        stream::once(all)
+            .map_ok(|(reply, _)| stream::iter(reply.objects).map(found).map(Ok))
+            .try_flatten()
+            .boxed()
+    }
+
+    async fn list_with_delimiter(&self, below: Option<&Key>) -> Result<ListResult> {
+        let (Reply { objects, folders, .. }, _) = self.ask(Ask::Level, below.map_or("", Key::as_ref)).await?;
+        let (objects, common_prefixes) =
+            (objects.into_iter().map(found).collect(), folders.into_iter().map(Key::from).collect());
+        Ok(ListResult { common_prefixes, objects, extensions: Default::default() })
+    }
+
+    async fn put_opts(&self, key: &Key, payload: PutPayload, _: PutOptions) -> Result<PutResult> {
+        let text = String::from_utf8(Bytes::from(payload).into()).map_err(|_| failed(NOT_RELAYED))?;
+        drop(self.ask(Ask::Write(text), key.as_ref()).await?);
+        Ok(PutResult { e_tag: None, version: None, extensions: Default::default() })
+    }
+
+    async fn put_multipart_opts(&self, _: &Key, _: PutMultipartOptions) -> Result<Box<dyn MultipartUpload>> {
+        Err(failed(NOT_RELAYED))
+    }
+
+    fn delete_stream(&self, keys: BoxStream<'static, Result<Key>>) -> BoxStream<'static, Result<Key>> {
+        keys.map(|_| Err(failed(NOT_RELAYED))).boxed()
+    }
+
+    async fn copy_opts(&self, _: &Key, _: &Key, _: CopyOptions) -> Result<()> {
+        Err(failed(NOT_RELAYED))
+    }
+}
+
+impl fmt::Display for Relay {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("a pod")
+    }
+}
+
+impl fmt::Debug for Relay {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        fmt::Display::fmt(self, f)
+    }
+}

@@ -1,0 +1,97 @@
+//! The pod's side of a [`Relay`](super::Relay).
+
+use std::{io, time::Duration};
+
+use bytes::Bytes;
+use futures::{
+    StreamExt as _, TryStreamExt as _,
+    stream::{self, FuturesUnordered, LocalBoxStream},
+};
+use object_store::{GetOptions, GetRange};
+use tokio::{
+    io::AsyncReadExt as _,
+    net::{TcpListener, TcpStream},
+};
+
+use super::{
+    Bucket, Error, not_read,
+    relay::{Ask, Refusal, Reply, receive_json, send},
+    server_message,
+};
+use crate::{stack::Address, value::canonical::sha256};
+
+/// How long it waits for the next request of a tool that may have been killed.
+const IDLE: Duration = Duration::from_secs(300);
+
+type Pieces<'a> = LocalBoxStream<'a, Result<Bytes, Error>>;
+
+impl Bucket {
+    /// Answers whoever has the token with this hash.
+    pub(crate) async fn serve(&self, bucket: &Address, listener: TcpListener, hash: &str) -> io::Result<()> {
+        let mut open = FuturesUnordered::new();
+        loop {
+            tokio::select! {
+                accepted = listener.accept() => open.push(self.answer(bucket, accepted?.0, hash)),
+                Some(_) = open.next() => {}
+                () = tokio::time::sleep(IDLE), if open.is_empty() => return Ok(()),
+            }
+        }
+    }
+
+    async fn answer(&self, bucket: &Address, mut tool: TcpStream, hash: &str) -> io::Result<()> {
+        tool.set_nodelay(true)?;
+        let (token, ask, path): (String, Ask, String) = receive_json(&mut tool).await?;
+        if sha256(&token.into()) != hash {
+            return Ok(());
+        }
+        let address = Address { path, ..bucket.clone() };
+        let (reply, mut pieces) = match self.reply(ask, &address).await {
+            Ok((reply, pieces)) => (Ok(reply), pieces),
+            Err(why) => (Err(why), stream::empty().boxed_local()),
+        };
+        send(&mut tool, &serde_json::to_vec(&reply)?).await?;
+        while let Some(piece) = pieces.try_next().await.map_err(io::Error::other)? {
+            if !piece.is_empty() {
+                send(&mut tool, &piece).await?;
+            }
+        }
+        send(&mut tool, &[]).await?;
+        // A port-forward drops what is on its way soon after this side closes.
+        drop(tokio::time::timeout(IDLE, tool.read_u8()).await);
+        Ok(())
+    }
+
+    async fn reply<'a>(&'a self, ask: Ask, address: &'a Address) -> Result<(Reply, Pieces<'a>), Refusal> {
+        let (mut reply, mut pieces) = (Reply::default(), stream::empty().boxed_local());
+        let why = |error: Error| match error {
+            Error::Refused { reason, .. } => reason,
+            Error::Key(why) => format!("{why}, in the Secret that `backup.secret` names and on this machine"),
+            other => other.to_string(),
+        };
+        match ask {
+            Ask::Hello => {}
+            Ask::Size => reply
+                .objects
+                .push((address.path.clone(), self.size(address).await.map_err(why)?.ok_or(None)?)),
+            Ask::Read(start, end) => {
+                let range = end
+                    .map(|end| GetRange::Bounded(start..end))
+                    .or((start > 0).then_some(GetRange::Offset(start)));
+                let found = self.stream(address, GetOptions { range, ..GetOptions::default() }).await;
+                let found = found.map_err(|it| {
+                    (!matches!(it, object_store::Error::NotFound { .. })).then(|| server_message(&it))
+                })?;
+                reply.objects.push((address.path.clone(), found.meta.size));
+                pieces = found.into_stream().map_err(|error| not_read(address, &error)).boxed_local();
+            }
+            Ask::Decrypt => pieces = self.get(address).await.map_err(why)?.boxed_local(),
+            Ask::Describe => reply.described = Some(self.describe(address).await.map_err(why)?),
+            Ask::List => reply.objects.extend(
+                self.list(address).await.map_err(why)?.into_iter().map(|(one, size)| (one.path, size)),
+            ),
+            Ask::Level => (reply.folders, reply.objects) = self.level(address).await.map_err(why)?,
+            Ask::Write(text) => self.write(text.as_bytes(), address).await.map_err(why)?,
+        }
+        Ok((reply, pieces))
+    }
+}

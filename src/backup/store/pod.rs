@@ -1,0 +1,194 @@
+//! The pod that reads a store for a machine that cannot: one without a route, credentials or the private key.
+//!
+//! A command allows that with [`allowed`]. The pod starts when it is first needed, and needs nothing of the stack but
+//! its namespace and `backup.secret`.
+
+use std::{sync::Arc, time::Duration};
+
+use tokio::sync::Mutex;
+
+use crate::{
+    backup::bucket::{self, Bucket, Relay},
+    clients::{
+        kubernetes::{self, Reader, Writer},
+        pki,
+        progress::report,
+        tunnel,
+    },
+    desired::{Names, PROGRESS_PORT, is_job_of, relay_pod},
+    stack::{Address, Backup, BucketPods, Stack},
+    value::{
+        canonical::{hex, sha256},
+        object::{Object, ObjectKey},
+        recipient::VARIABLE,
+        transfer::Update,
+    },
+    world::rules::restorer::{Progress, progress},
+};
+
+/// How many commands can have one at the same time. Fixed names keep killed commands from piling them up.
+const NAMES: usize = 8;
+/// How long its node, its image and its volume may take.
+const START: Duration = Duration::from_secs(180);
+
+tokio::task_local! {
+    static ALLOWED: Arc<(Pods, Mutex<State>)>;
+}
+
+/// What it takes to run that pod.
+pub struct Pods {
+    pub reader: Reader,
+    pub writer: Writer,
+    pub stack: Stack,
+    /// The image with this tool.
+    pub image: String,
+    /// Whether the command reads data, and not only names.
+    pub decrypts: bool,
+}
+
+#[derive(Default)]
+struct State {
+    /// Whether this machine reads the stack's own store by itself, once that is decided.
+    is_direct: Option<bool>,
+    /// What the pod reads, its name and its uid.
+    running: Option<(Address, ObjectKey, String, Relay)>,
+}
+
+/// Runs the work, and deletes the pod afterwards.
+pub async fn allowed<T>(pods: Option<Pods>, work: impl Future<Output = T>) -> T {
+    let Some(pods) = pods else { return work.await };
+    let work = async {
+        let done = work.await;
+        end().await;
+        done
+    };
+    ALLOWED.scope(Arc::new((pods, Mutex::default())), work).await
+}
+
+/// Deletes the pod, which would keep a claim from other nodes. The next request starts another.
+pub async fn end() {
+    let Ok(allowed) = ALLOWED.try_with(Arc::clone) else { return };
+    allowed.0.end(&mut *allowed.1.lock().await).await;
+}
+
+/// Whether this command has read the stack's store through a pod.
+pub(super) async fn was_needed() -> bool {
+    let Ok(allowed) = ALLOWED.try_with(Arc::clone) else { return false };
+    allowed.1.lock().await.is_direct == Some(false)
+}
+
+/// The pod for an address; `None` if this machine is to read it.
+pub(super) async fn relay(address: &Address) -> Result<Option<Relay>, bucket::Error> {
+    let Ok(allowed) = ALLOWED.try_with(Arc::clone) else { return Ok(None) };
+    let (pods, mut state) = (&allowed.0, allowed.1.lock().await);
+    let own = pods.stack.backup.clone().filter(|_| pods.stack.can_fetch(address));
+    if let Some(own) = own.as_ref().filter(|_| state.is_direct.is_none()) {
+        state.is_direct = Some(pods.is_needless(own).await);
+    }
+    let backup = match own {
+        Some(own) if state.is_direct == Some(false) => own,
+        None if address.claim().is_some() => pods.for_claim(address),
+        _ => return Ok(None),
+    };
+    if let Some((reads, .., relay)) = &state.running
+        && reads.shares_bucket(address)
+        && relay.answers().await
+    {
+        return Ok(Some(relay.clone()));
+    }
+    pods.end(&mut state).await;
+    let why = match pods.start(&backup, &mut state).await {
+        Ok(relay) => return Ok(Some(relay)),
+        Err(why) => why,
+    };
+    pods.end(&mut state).await;
+    if let Some(claim) = address.claim() {
+        return Err(bucket::Error::Refused {
+            what: format!("starting a pod with PVC `{claim}`"),
+            reason: why,
+        });
+    }
+    report(Update::Note(format!("no pod can read {}, so this machine tries: {why}", backup.bucket)));
+    state.is_direct = Some(true);
+    Ok(None)
+}
+
+impl Pods {
+    async fn is_needless(&self, backup: &Backup) -> bool {
+        let lacks_key =
+            self.decrypts && !backup.encrypt_to.is_empty() && std::env::var_os(VARIABLE).is_none();
+        let ask = async {
+            Bucket::open(&backup.bucket, Some(backup), None)?.size(&backup.bucket.below("hello")).await
+        };
+        !lacks_key
+            && bucket::has_credentials(backup.bucket.cloud)
+            && matches!(tokio::time::timeout(super::ASIDE, ask).await, Ok(Ok(_)))
+    }
+
+    fn for_claim(&self, address: &Address) -> Backup {
+        let bare = BucketPods { image: self.image.clone(), secret: None, service_account: None };
+        Backup {
+            bucket: address.clone(),
+            unscheduled: Some(self.stack.backup.as_ref().and_then(Backup::pods).unwrap_or(bare)),
+            region: None,
+            account: None,
+            endpoint: None,
+            schedule: None,
+            encrypt_to: Vec::new(),
+            is_stored: false,
+        }
+    }
+
+    async fn end(&self, state: &mut State) {
+        if let Some((_, key, uid, _)) = state.running.take() {
+            drop(self.writer.delete(&key, &uid).await);
+        }
+    }
+
+    async fn create(&self, backup: &Backup, hash: &str) -> Result<Object, String> {
+        for pod in (0..NAMES).filter_map(|number| relay_pod(&self.stack, backup, number, hash)) {
+            match self.writer.create(&pod).await {
+                Err(kubernetes::Error::AlreadyExists(_)) => {}
+                created => return created.map_err(|error| error.to_string()),
+            }
+            if let Some(left) = self.reader.object(&pod.key).await.found()
+                && is_job_of(&Names::of(&self.stack), left)
+                && !matches!(progress(left), Progress::Moves | Progress::Waits(_))
+            {
+                drop(self.writer.delete(&left.key, left.uid().unwrap_or_default()).await);
+            }
+        }
+        Err(format!("{NAMES} other commands have such a pod"))
+    }
+
+    async fn start(&self, backup: &Backup, state: &mut State) -> Result<Relay, String> {
+        let token = hex(&pki::password().ok_or("there are no random numbers")?);
+        let pod = self.create(backup, &sha256(&token.as_str().into())).await?;
+        let relay = Relay { dial: tunnel::dial(&self.reader, pod.key.clone(), PROGRESS_PORT), token };
+        state.running = Some((
+            backup.bucket.clone(),
+            pod.key.clone(),
+            pod.uid().unwrap_or_default().to_owned(),
+            relay.clone(),
+        ));
+        report(Update::Waits(format!(
+            "pod {} to read {} with `{}`",
+            pod.key.name, backup.bucket, self.image
+        )));
+        let began = tokio::time::Instant::now();
+        loop {
+            let waits = match self.reader.object(&pod.key).await.found().map(progress) {
+                Some(Progress::Moves) if relay.answers().await => return Ok(relay),
+                Some(Progress::NeedsHelp(why) | Progress::Failed(why) | Progress::Evicted(why)) => {
+                    return Err(why);
+                }
+                Some(Progress::Waits(why)) => why,
+                _ => String::new(),
+            };
+            if began.elapsed() > START {
+                return Err(format!("{} has not started in {} s{waits}", pod.key.name, START.as_secs()));
+            }
+            tokio::time::sleep(Duration::from_millis(250)).await;
+        }
+    }
+}
