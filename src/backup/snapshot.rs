@@ -36,6 +36,7 @@ const BUFFER: usize = 1 << 20;
 
 pub(crate) mod bolt;
 mod contents;
+pub(crate) mod foreign;
 mod kept;
 mod partial;
 pub(crate) mod records;

@@ -324,6 +324,19 @@ async fn of_stack<T>(
     Store::of(stack, Location::Bucket(address.clone())).ask(address, ask).await
 }
 
+/// Copies an object as it is.
+pub async fn download(address: &Address, stack: &Stack, to: &Path) -> Result<(), Error> {
+    let in_file = |reason| bucket::Error::File { path: to.to_owned(), reason };
+    of_stack(address, stack, async |bucket| {
+        let (mut pieces, mut file) = (bucket.get(address).await?, fs::File::create(to).map_err(in_file)?);
+        while let Some(piece) = futures::TryStreamExt::try_next(&mut pieces).await? {
+            io::Write::write_all(&mut file, &piece).map_err(in_file)?;
+        }
+        Ok(())
+    })
+    .await
+}
+
 /// The same for a question that a run can do without.
 async fn aside<T>(
     address: &Address,

@@ -36,6 +36,8 @@ limits! {
     STACK_FILE = 992 * KIB, None, "a stack file";
     /// It can hold the largest annotations several times for each object.
     SAVED_PLAN = 256 * MIB, None, "a saved plan";
+    /// Four times the largest database that etcd recommends.
+    UNPACKED = 32 * 1024 * MIB, None, "a snapshot in gzip or zip";
     /// Like a saved plan.
     RECORDING = 256 * MIB, None, "a recording";
     /// Helm keeps a whole release, compressed, in a Secret of 1 MiB.

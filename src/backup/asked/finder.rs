@@ -17,7 +17,7 @@ use crate::{
             recipe::{self, On},
         },
         route::{FolderFrom, Route, Saver},
-        snapshot,
+        snapshot::{self, foreign},
         store::{self, Location, Store},
     },
     desired::Names,
@@ -34,6 +34,8 @@ pub struct Finder<'a> {
     pub folder: Option<PathBuf>,
     pub from: FolderFrom,
     pub now: Timestamp,
+    /// Whether a database without its checksum will do.
+    pub allows_bare: bool,
     /// What a reviewer should know about what was found.
     pub notes: Vec<String>,
 }
@@ -53,6 +55,8 @@ pub enum Error {
     NoLogInFile,
     #[error("{0}")]
     NotInFile(String),
+    #[error("`{0}` {1}")]
+    Unfit(String, foreign::Unfit),
 }
 
 impl Error {
@@ -63,6 +67,7 @@ impl Error {
             Error::Snapshot(_) | Error::File { .. } => {
                 "`etcdctl-stack backups FILE` lists the stack's snapshots"
             }
+            Error::Unfit(_, why) => why.help(),
             Error::NoLatest(_) => "`etcdctl-stack backups FILE` lists them all: name the one to restore",
             Error::NoLogInFile | Error::NotInFile(_) => {
                 "for a later revision or a time, name the snapshot in its bucket, beside the change log"
@@ -130,9 +135,32 @@ impl<'a> Finder<'a> {
     async fn snapshot(&mut self, snapshot: &Snapshot, point: Option<Point>) -> Result<Location, Error> {
         match snapshot {
             Snapshot::Latest => self.latest(point).await,
-            Snapshot::File(file) => Ok(Location::Local(file.clone())),
+            Snapshot::File(file) => self.unpacked(snapshot, file),
+            Snapshot::Address(address)
+                if self.allows_bare || [".gz", ".zip"].iter().any(|end| address.path.ends_with(end)) =>
+            {
+                let failed = |error| Error::File { path: address.name().into(), error };
+                fs::create_dir_all(self.folder()?).map_err(failed)?;
+                let copy = tempfile::NamedTempFile::new_in(self.folder()?).map_err(failed)?;
+                store::download(address, self.stack, copy.path()).await?;
+                Ok(match self.unpacked(snapshot, copy.path())? {
+                    Location::Local(same) if same == copy.path() => Location::Bucket(address.clone()),
+                    unpacked => unpacked,
+                })
+            }
             Snapshot::Address(address) => Ok(Location::Bucket(address.clone())),
         }
+    }
+
+    fn unpacked(&mut self, named: &Snapshot, file: &Path) -> Result<Location, Error> {
+        let folder = self.folder.clone().unwrap_or_else(std::env::temp_dir);
+        let plain = foreign::as_snapshot(file, &folder, self.allows_bare)
+            .map_err(|why| Error::Unfit(named.to_string(), why))?;
+        self.notes.extend(
+            (plain != file)
+                .then(|| format!("`{named}` is now the snapshot `{}`, which stays there", plain.display())),
+        );
+        Ok(Location::Local(plain))
     }
 
     /// The newest proven snapshot.

@@ -30,13 +30,20 @@ pub struct Database<'a> {
     page_size: u64,
     /// The page with the names of the buckets.
     root: u64,
+    /// How many bytes its pages take.
+    pub size: u64,
 }
 
 impl<'a> Database<'a> {
     pub fn open(read: Read<'a>) -> Option<Self> {
-        let start = Database { read, page_size: 0, root: 0 };
-        let (page_size, root) = (start.number(HEADER + 8, 4)?, start.number(HEADER + 16, 8)?);
-        (start.number(HEADER, 4)? == MAGIC).then_some(Database { page_size, root, ..start })
+        let start = Database { read, page_size: 0, root: 0, size: 0 };
+        let page_size = start.number(HEADER + 8, 4)?;
+        // The first two pages each describe a transaction. In a member's own file, either can be the last.
+        let transaction = |at: u64| start.number(at + 48, 8).filter(|_| start.number(at, 4) == Some(MAGIC));
+        let last = HEADER + if transaction(page_size + HEADER) > transaction(HEADER) { page_size } else { 0 };
+        let (root, size) =
+            (start.number(last + 16, 8)?, start.number(last + 40, 8)?.saturating_mul(page_size));
+        (start.number(HEADER, 4)? == MAGIC).then_some(Database { page_size, root, size, ..start })
     }
 
     /// A short value.

@@ -37,6 +37,9 @@ pub struct Drill {
     /// newest snapshot
     #[arg(value_name = "SNAPSHOT|@POINT")]
     pub snapshot: Option<Data>,
+    /// Accept a database without the checksum that a snapshot ends with
+    #[arg(long, requires = "snapshot")]
+    pub skip_hash_check: bool,
     #[command(flatten)]
     pub folder: Folder,
     #[command(flatten)]

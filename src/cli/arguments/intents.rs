@@ -79,7 +79,7 @@ pub struct Intents {
     pub maintain: bool,
     /// Restore a snapshot or a point in time; `previous` undoes the last restore
     ///
-    /// Takes a file, an address such as s3://BUCKET/NAME, or `latest` for the newest proven
+    /// Takes a file (also in gzip or zip), an address such as s3://BUCKET/NAME or pvc://CLAIM/NAME, or `latest` for the newest proven
     /// snapshot that `backups` lists. With `backup.continuous`, it also takes @REVISION, @TIME (such
     /// as @2026-12-29T14:03:10Z) or @end, the backup that has every write. If backups
     /// differ, the choices are printed as SNAPSHOT@POINT.
@@ -89,6 +89,9 @@ pub struct Intents {
     /// The old data stays on the volumes, and `--restore previous` returns to it.
     #[arg(long, help_heading = RESTORING, value_name = "SNAPSHOT|@POINT|latest|previous")]
     pub restore: Option<Asked>,
+    /// With --restore: accept a database without a checksum, such as a copy of member/snap/db
+    #[arg(long, help_heading = RESTORING, requires = "restore")]
+    pub skip_hash_check: bool,
     /// With --restore: only put back the missing keys with this prefix, while the cluster serves
     ///
     /// A revision that etcd still has needs no backup: `changes` finds it. Keys with a lease are left

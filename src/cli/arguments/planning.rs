@@ -41,7 +41,7 @@ pub struct Plan {
         alias = "refresh-only",
         conflicts_with_all = ["against", "detailed_exitcode", "destroy", "release", "delete"],
         conflicts_with_all = operations(),
-        conflicts_with_all = ["skip_snapshot", "stop_first", "abandon", "verify", "keys"],
+        conflicts_with_all = ["skip_snapshot", "skip_hash_check", "stop_first", "abandon", "verify", "keys"],
         conflicts_with_all = ["allow_data_loss", "allow_delete", "allow_downtime", "allow_rollback"]
     )]
     pub drift: bool,

@@ -71,6 +71,7 @@ async fn prove(
 ) -> Result<Exit, Exit> {
     let mut finder =
         snapshots::finder(&loaded.checked.stack, arguments.folder.snapshot_dir.as_deref(), output);
+    finder.allows_bare = arguments.skip_hash_check;
     let location = match &arguments.snapshot {
         Some(data) => {
             shown(finder.locate(data), output).await.map_err(|error| snapshots::not_found(&error, output))?

@@ -111,7 +111,14 @@ pub fn failed(error: &store::Error, output: &Output) -> Exit {
 }
 
 pub fn finder<'a>(stack: &'a Stack, given: Option<&Path>, output: &Output) -> Finder<'a> {
-    Finder { stack, folder: folder(given), from: folder_from(given), now: output.now(), notes: Vec::new() }
+    Finder {
+        stack,
+        folder: folder(given),
+        from: folder_from(given),
+        now: output.now(),
+        allows_bare: false,
+        notes: Vec::new(),
+    }
 }
 
 /// The requested operations with the data that `--restore` names, and what a reviewer should know about it.
@@ -122,7 +129,7 @@ pub async fn resolved(
     output: &Output,
 ) -> Result<(Intent, Vec<String>), asked::Error> {
     let Some(asked) = &intents.restore else { return Ok((intents.intent(None), Vec::new())) };
-    let mut finder = finder(stack, given, output);
+    let mut finder = Finder { allows_bare: intents.skip_hash_check, ..finder(stack, given, output) };
     let found = shown(finder.resolve(asked, intents.prefix.as_ref()), output).await;
     Ok((intents.intent(Some(found?)), finder.notes))
 }

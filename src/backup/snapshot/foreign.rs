@@ -1,0 +1,117 @@
+//! Snapshots as other tools save them: in gzip or zip, or as a database without its checksum. Each becomes a
+//! snapshot as etcd sends it, so nothing else has to know of them.
+
+use std::{
+    fs::{self, File},
+    io::{self, Read, Seek as _, Write as _},
+    os::unix::fs::FileExt as _,
+    path::{self, Path, PathBuf},
+};
+
+use sha2::{Digest as _, Sha256};
+use thiserror::Error;
+
+use super::{BUFFER, TRAILER, bolt::Database, has_trailer, partial};
+use crate::value::{canonical::hex, limit};
+
+/// What is wrong with such a file, in words that follow its name.
+#[derive(Debug, Error)]
+pub enum Unfit {
+    #[error("is cut short: it has {has} of at least {needs} bytes")]
+    Cut { has: u64, needs: u64 },
+    #[error("is a whole database, but lacks the checksum that a snapshot ends with")]
+    Bare,
+    #[error("has {0} files, but must have one snapshot")]
+    Files(usize),
+    #[error("has no etcd database in it")]
+    Other,
+    #[error("is cut short or damaged: {0}")]
+    Broken(String),
+    #[error("cannot be unpacked: {0}")]
+    Disk(#[from] io::Error),
+}
+
+impl Unfit {
+    pub fn help(&self) -> &'static str {
+        match self {
+            Unfit::Cut { .. } | Unfit::Broken(_) => "copy it again, or choose another snapshot",
+            Unfit::Bare => {
+                "if it was copied from a stopped member, add `--skip-hash-check`; damage would go unnoticed"
+            }
+            Unfit::Files(_) | Unfit::Other | Unfit::Disk(_) => "unpack it yourself, and name the snapshot",
+        }
+    }
+}
+
+/// The file itself if it is none of these, or else a snapshot that is made of it in `folder`.
+pub fn as_snapshot(path: &Path, folder: &Path, allows_bare: bool) -> Result<PathBuf, Unfit> {
+    // Whoever verifies it says why it cannot be read.
+    let Some(file) = path.is_file().then(|| File::open(path).ok()).flatten() else {
+        return Ok(path.to_owned());
+    };
+    let mut start = [0; 2];
+    match file.read_exact_at(&mut start, 0).map(|()| start) {
+        Ok([0x1f, 0x8b]) => save(flate2::read::MultiGzDecoder::new(file), folder, allows_bare),
+        Ok([b'P', b'K']) => {
+            let mut archive = zip::ZipArchive::new(file).map_err(broken)?;
+            // RKE adds the state of its cluster, and macOS its own files.
+            let is_extra = |name: &str| {
+                name.ends_with('/') || name.ends_with(".rkestate") || name.starts_with("__MACOSX/")
+            };
+            let files = (0..archive.len()).filter(|index| {
+                !archive
+                    .by_index_raw(*index)
+                    .is_ok_and(|one| is_extra(&String::from_utf8_lossy(one.name_raw())))
+            });
+            match files.collect::<Vec<_>>()[..] {
+                [only] => save(archive.by_index(only).map_err(broken)?, folder, allows_bare),
+                ref several => Err(Unfit::Files(several.len())),
+            }
+        }
+        _ => match check(&file) {
+            Err(Unfit::Bare) if allows_bare => save(file, folder, true),
+            Ok(()) | Err(Unfit::Other) => Ok(path.to_owned()),
+            Err(unfit) => Err(unfit),
+        },
+    }
+}
+
+fn broken(why: impl ToString) -> Unfit {
+    Unfit::Broken(why.to_string())
+}
+
+/// Judges by its length, and by what the database says of its own.
+fn check(file: &File) -> Result<(), Unfit> {
+    let has = file.metadata()?.len();
+    let size = Database::open(&|at, into| file.read_exact_at(into, at).ok()).ok_or(Unfit::Other)?.size;
+    match has {
+        _ if has >= size && has % 512 == 0 => Err(Unfit::Bare),
+        _ if has < size.saturating_add(TRAILER as u64) => {
+            Err(Unfit::Cut { has, needs: size.saturating_add(TRAILER as u64) })
+        }
+        _ => has_trailer(has).map_err(broken),
+    }
+}
+
+/// It is named after its checksum, so that `apply` finds what `plan` has made.
+fn save(mut from: impl Read, folder: &Path, allows_bare: bool) -> Result<PathBuf, Unfit> {
+    let folder = path::absolute(folder)?;
+    let (mut file, mut piece, mut hash) =
+        (partial::open(&folder.join("unpacked.db"))?, vec![0; BUFFER], Sha256::new());
+    while let length @ 1.. = from.read(&mut piece).map_err(broken)? {
+        file.write_all(&piece[..length])?;
+        hash.update(&piece[..length]);
+        let written = file.stream_position()?;
+        limit::UNPACKED.admit(written).map_err(io::Error::from)?;
+        if written > 4096 && matches!(check(file.as_file()), Err(Unfit::Other)) {
+            return Err(Unfit::Other);
+        }
+    }
+    match check(file.as_file()) {
+        Err(Unfit::Bare) if allows_bare => file.write_all(&hash.finalize())?,
+        checked => checked?,
+    }
+    let path = folder.join(format!("unpacked-{}.db", &hex(&super::tail(file.path())?)[..16]));
+    fs::rename(file.path(), &path)?;
+    Ok(path)
+}
