@@ -98,6 +98,7 @@ bench: export VOLUMES ?= 172
 bench: named release cluster-up
 	tests/cluster/enter tests/bench/plan $(CARGO_TARGET_DIR)/release/etcdctl-stack
 	tests/cluster/enter tests/bench/waits $(CARGO_TARGET_DIR)/release/etcdctl-stack
+	tests/cluster/enter tests/bench/move $(CARGO_TARGET_DIR)/release/etcdctl-stack
 	tests/bench/memory
 	tests/bench/log
 	tests/cluster/build bench

@@ -38,7 +38,7 @@ fn installed(name: &str) -> String {
 }
 
 impl Place {
-    fn gets(&self, manifests: &str) {
+    pub fn gets(&self, manifests: &str) {
         let file = self.file.with_file_name("manifests.yaml");
         fs::write(&file, manifests).expect("a writable folder");
         self.kubectl(&["apply", "-f", &file.to_string_lossy()]).expect(0);
@@ -46,7 +46,7 @@ impl Place {
 
     /// Starts a pod anew that has the Secret `etcd`. There are no images of applications here, so it also gets this
     /// machine's programs, read-only.
-    fn runs(&self, name: &str, mut container: Value) {
+    pub fn runs(&self, name: &str, mut container: Value) {
         let (mut volumes, mut mounts) = (
             vec![
                 json!({ "name": "etcd", "secret": { "secretName": "etcd" } }),

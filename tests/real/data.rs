@@ -2,8 +2,10 @@
 
 pub mod continuous;
 pub mod ending;
+pub mod moving_in;
 pub mod restoring;
 pub mod scheduled;
+pub mod stores;
 pub mod transfers;
 pub mod undoing;
 pub mod way_back;

@@ -115,3 +115,55 @@ fn save(mut from: impl Read, folder: &Path, allows_bare: bool) -> Result<PathBuf
     fs::rename(file.path(), &path)?;
     Ok(path)
 }
+
+#[cfg(test)]
+mod tests {
+    use super::{super::bolt::Writer, *};
+
+    fn gzip(bytes: &[u8]) -> Vec<u8> {
+        let mut packed = flate2::write::GzEncoder::new(Vec::new(), Default::default());
+        packed.write_all(bytes).and_then(|()| packed.finish()).unwrap()
+    }
+
+    fn zip(names: &[&str], bytes: &[u8]) -> Vec<u8> {
+        let mut packed = zip::ZipWriter::new(io::Cursor::new(Vec::new()));
+        for name in names {
+            packed.start_file(*name, zip::write::SimpleFileOptions::default()).unwrap();
+            packed.write_all(bytes).unwrap();
+        }
+        packed.finish().unwrap().into_inner()
+    }
+
+    #[test]
+    fn each_shape_gives_the_same_snapshot_or_is_called_what_it_is() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("x");
+        let file = File::create_new(&path).unwrap();
+        let mut writer = Writer::new(&file).unwrap();
+        writer.add("key".into(), vec![7; 30_000].into()).and_then(|()| writer.end_bucket("key")).unwrap();
+        writer.finish().unwrap();
+        let whole = fs::read(&path).unwrap();
+        let bare = &whole[..whole.len() - TRAILER];
+        let read = |bytes: &[u8], allows_bare| {
+            fs::write(&path, bytes).unwrap();
+            as_snapshot(&path, folder.path(), allows_bare).map(|made| fs::read(made).unwrap() == whole)
+        };
+        for good in [whole.clone(), gzip(&whole), zip(&["backup/x", "x.rkestate"], &whole)] {
+            assert!(read(&good, false).unwrap());
+        }
+        for bare in [bare.to_vec(), gzip(bare)] {
+            assert!(matches!(read(&bare, false), Err(Unfit::Bare)) && read(&bare, true).unwrap());
+        }
+        for (bad, words) in [
+            (&whole[..30_000], "cut short"),
+            (&whole[..16_384], "cut short"),
+            (&whole[..whole.len() - 1], "cut short"),
+            (&gzip(&whole)[..99], "cut short"),
+            (&zip(&["x"], &whole)[..99], "cut short"),
+            (&zip(&["x", "y"], &whole), "has 2 files"),
+            (&gzip(&[0; 9000]), "no etcd database"),
+        ] {
+            assert!(read(bad, true).unwrap_err().to_string().contains(words), "{words}");
+        }
+    }
+}

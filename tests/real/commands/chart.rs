@@ -183,7 +183,13 @@ fn soak_a_parent_chart_is_scaled_upgraded_rolled_back_and_installed_again() {
     assert_eq!(versions(), ["3.7.3"; 5]);
     place.kubectl(&["rollout", "status", "deployment/shop-etcd-guard", "--timeout=120s"]).expect(0);
     let volume = crate::harness::kubernetes::try_fault(&["volume", &place.namespace, "shop-etcd-snapshots"]);
-    says(&run(Command::new("find").arg(volume.expect(0).stdout.trim())), &[".db"]);
+    let found = run(Command::new("find")
+        .arg(volume.expect(0).stdout.trim())
+        .args(["-name", "*.db", "-printf", "%f"]));
+    says(
+        &place.by_name("drill", &format!("pvc://shop-etcd-snapshots/{}", found.stdout)),
+        &["can be restored"],
+    );
     load.during("rolling back", || place.helm("rollback shop 2 --wait --timeout 10m").expect(0));
     assert_eq!(versions(), ["3.6.16"; 5]);
     place.helm("test shop").expect(0);

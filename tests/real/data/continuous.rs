@@ -29,7 +29,7 @@ pub struct Streamed {
     pub server: Server,
 }
 
-fn private_key() -> (String, String) {
+pub fn private_key() -> (String, String) {
     let made = run(&mut Command::new("age-keygen")).expect(0).stdout;
     let word =
         |start| made.split_whitespace().find(|word| word.starts_with(start)).expect("a key").to_owned();

@@ -9,7 +9,7 @@ use std::{
 use crate::harness::kubernetes::{Ended, Place, kubectl};
 
 /// `tests/cluster/second` and its kubeconfig, until it is dropped.
-pub struct Second(Child, String);
+pub struct Second(Child, pub String);
 
 impl Second {
     /// With a store of its own.
@@ -20,6 +20,11 @@ impl Second {
     /// One that keeps its objects in a stack.
     pub fn upon(place: &Place) -> Self {
         Second::of(&mut place.command("connect", &["--", &script()]))
+    }
+
+    /// One that keeps them in the etcd that these variables of etcdctl name.
+    pub fn with_store(variables: Vec<(&str, String)>) -> Self {
+        Second::of(Command::new(script()).envs(variables).env("PORT", "26445"))
     }
 
     fn of(script: &mut Command) -> Self {

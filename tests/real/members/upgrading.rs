@@ -50,3 +50,22 @@ fn a_quiet_cluster_goes_through_all_minor_versions_and_back() {
     load.finish("minor versions");
     assert_eq!(place.etcdctl(&["get", "kept", "--print-value-only"]).expect(0).stdout.trim(), "yes");
 }
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_one_approval_takes_3_5_to_3_7_although_the_run_is_killed_between_the_minors() {
+    let place = Place::new("onward", "[cluster]\nversion = \"3.5.35\"\n");
+    place.apply(&[]);
+    let load = Load::start(&place);
+    place.write("[cluster]\nversion = \"3.7.3\"\n");
+    let plan = place.tool("plan", &[]).stdout;
+    println!("{plan}");
+    let digest = plan.split_whitespace().last().expect("a digest");
+    let step = plan.lines().find(|line| line.contains("> wait until the data"));
+    let step = step.and_then(|line| line.split_whitespace().next()?.parse().ok()).expect("its number");
+    assert!(apply_killed(&place, When::AfterSteps(step), &[]));
+    let resumed = place.tool("apply", &["--expect", digest]).expect(0);
+    assert!(resumed.stderr.contains("save a snapshot"), "{}", resumed.stderr);
+    to(&place, "3.7.3");
+    load.finish("two minor versions");
+}

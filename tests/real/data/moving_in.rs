@@ -1,0 +1,291 @@
+//! Moves into a new stack, while clients write, hold a lease and watch at one address.
+
+use std::{
+    env, fs, io,
+    net::{Ipv4Addr, Shutdown, SocketAddr, TcpListener, TcpStream},
+    path::PathBuf,
+    process::{Child, Command, Stdio},
+    sync::atomic::{AtomicBool, Ordering},
+    thread,
+    time::Duration,
+};
+
+use crate::{
+    harness::{
+        cleaning::Finally,
+        kubernetes::{Ended, Place, kubectl, run, says, wait_until},
+        second::Second,
+    },
+    port,
+};
+
+const TRUSTED: &str = "[tls.ca]\nsecret = 'company'\n";
+const MOVE: [&str; 4] = ["--move-in", "--allow-downtime", "--auto-approve", "--stop-source"];
+
+struct Process(Child);
+
+impl Drop for Process {
+    fn drop(&mut self) {
+        drop(self.0.kill().and_then(|()| self.0.wait()));
+    }
+}
+
+fn start(command: &mut Command) -> Process {
+    Process(command.stderr(Stdio::null()).spawn().expect("it starts"))
+}
+
+fn address_of(named: &str) -> Option<SocketAddr> {
+    let Some((namespace, pod)) = named.split_once('/') else { return named.parse().ok() };
+    kubectl(&["-n", namespace, "get", "pod", pod, "-o", "jsonpath={.status.podIP}:2379"]).stdout.parse().ok()
+}
+
+/// A CA, a certificate of `root` for clients and servers, and the address that clients keep.
+struct Company {
+    folder: PathBuf,
+    address: String,
+}
+
+impl Company {
+    /// Each connection goes to where the file `route` says: an address, or NAMESPACE/POD. No route leads to a Service.
+    fn beside(place: &Place) -> Self {
+        let folder = place.file.with_file_name("");
+        let script = "new='openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 4000'
+            $new -subj /CN=company -keyout ca.key -out ca.crt -addext keyUsage=keyCertSign &&
+            $new -subj /CN=root -keyout tls.key -out tls.crt -CA ca.crt -CAkey ca.key \
+              -addext basicConstraints=CA:FALSE -addext subjectAltName=IP:127.0.0.1";
+        run(Command::new("sh").args(["-c", script]).current_dir(&folder)).expect(0);
+        let (listener, route) = (TcpListener::bind("127.0.0.1:0").expect("a port"), folder.join("route"));
+        let address = format!("https://{}", listener.local_addr().expect("an address"));
+        thread::spawn(move || {
+            let mut known = (String::new(), None::<SocketAddr>);
+            for client in listener.incoming().flatten() {
+                let named = fs::read_to_string(&route).unwrap_or_default();
+                if known.0 != named || known.1.is_none() {
+                    known = (named.clone(), address_of(&named));
+                }
+                let to = known.1;
+                let Some(Ok(server)) = to.map(|to| TcpStream::connect_timeout(&to, Duration::from_secs(1)))
+                else {
+                    continue;
+                };
+                for pair in [[&client, &server], [&server, &client]] {
+                    let [mut from, mut to] = pair.map(|one| one.try_clone().expect("a socket"));
+                    drop(to.set_nodelay(true));
+                    thread::spawn(move || (io::copy(&mut from, &mut to), to.shutdown(Shutdown::Both)));
+                }
+            }
+        });
+        Company { folder, address }
+    }
+
+    fn file(&self, name: &str) -> String {
+        self.folder.join(name).display().to_string()
+    }
+
+    fn signs_for(&self, place: &Place) {
+        kubectl(&["create", "namespace", &place.namespace]).expect(0);
+        place
+            .kubectl(&[
+                "create",
+                "secret",
+                "tls",
+                "company",
+                "--cert",
+                &self.file("ca.crt"),
+                "--key",
+                &self.file("ca.key"),
+            ])
+            .expect(0);
+    }
+
+    fn variables(&self, endpoints: &str) -> Vec<(&'static str, String)> {
+        let files = [("ETCDCTL_CACERT", "ca.crt"), ("ETCDCTL_CERT", "tls.crt"), ("ETCDCTL_KEY", "tls.key")];
+        files
+            .into_iter()
+            .map(|(name, file)| (name, self.file(file)))
+            .chain([("ETCDCTL_ENDPOINTS", endpoints.to_owned())])
+            .collect()
+    }
+
+    fn command(&self, words: &str) -> Command {
+        let mut command = Command::new("etcdctl");
+        command.args(words.split(' ')).envs(self.variables(&self.address));
+        command
+    }
+
+    fn etcdctl(&self, words: &str) -> Ended {
+        run(&mut self.command(words))
+    }
+
+    /// The command that points the clients at a stack.
+    fn switch_to(&self, place: &Place) -> String {
+        format!("printf {}/{}-0 > {}", place.namespace, place.name, self.file("route"))
+    }
+
+    /// Processes of etcd 3.5 with TLS and auth, and their endpoints.
+    fn runs_etcd(&self, members: usize) -> (Vec<Process>, Vec<String>) {
+        let ports = || Vec::from_iter((0..members).map(|_| port::reserved(Ipv4Addr::LOCALHOST).to_string()));
+        let (clients, peers) = (ports(), ports());
+        let list = Vec::from_iter(peers.iter().enumerate().map(|(n, peer)| format!("old{n}=http://{peer}")))
+            .join(",");
+        let member = |n: usize| {
+            let flags = format!(
+                "--name=old{n} --initial-cluster={list} --listen-peer-urls=http://{0} --initial-advertise-peer-urls=http://{0} \
+                 --listen-client-urls=https://{1} --advertise-client-urls=https://{1} --unsafe-no-fsync \
+                 --cert-file=tls.crt --key-file=tls.key --trusted-ca-file=ca.crt --client-cert-auth",
+                peers[n], clients[n]
+            );
+            let program = env::var("CLUSTER_OLD_ETCD").expect("tests/cluster/enter sets it");
+            start(Command::new(program).args(flags.split(' ')).current_dir(&self.folder))
+        };
+        let all = (0..members).map(member).collect();
+        fs::write(self.file("route"), &clients[0]).expect("a writable folder");
+        wait_until("the source serves", 60, || self.etcdctl("put first 1").code == 0);
+        for words in [
+            "user add root:its-password",
+            "user add app --no-password",
+            "role add reader",
+            "user grant-role app reader",
+            "auth enable",
+        ] {
+            self.etcdctl(words).expect(0);
+        }
+        (all, clients.iter().map(|one| format!("https://{one}")).collect())
+    }
+
+    fn clients_miss_nothing(&self, moves: impl FnOnce()) {
+        wait_until("the source serves", 60, || self.etcdctl("get first").code == 0);
+        let lease =
+            self.etcdctl("lease grant 600").expect(0).stdout.split(' ').nth(1).expect("an ID").to_owned();
+        self.etcdctl(&format!("put leader me --lease {lease}")).expect(0);
+        let leader = || self.etcdctl("get leader -w json").expect(0).json()["kvs"].take();
+        let (before, events) = (leader(), self.file("events"));
+        let watch = format!("watch --prefix /w/ --rev {}", before[0]["mod_revision"]);
+        let _watch = start(self.command(&watch).stdout(fs::File::create(&events).expect("a file")));
+        let mut holder = start(self.command(&format!("lease keep-alive {lease}")).stdout(Stdio::null()));
+        let is_over = AtomicBool::new(false);
+        let written: Vec<String> = thread::scope(|scope| {
+            let writer = scope.spawn(|| {
+                let keys =
+                    (0..).take_while(|_| !is_over.load(Ordering::Relaxed)).map(|n| format!("/w/{n:06}"));
+                let keys = keys.inspect(|_| thread::sleep(Duration::from_millis(100)));
+                keys.filter(|key| self.etcdctl(&format!("put {key} v")).code == 0).collect()
+            });
+            let end = Finally(|| is_over.store(true, Ordering::Relaxed));
+            moves();
+            drop(end);
+            writer.join().expect("no panic")
+        });
+        wait_until("the stack takes writes", 60, || self.etcdctl("put /w/last v").code == 0);
+        let keys = |text: String| {
+            Vec::from_iter(text.lines().filter(|line| line.starts_with("/w/")).map(str::to_owned))
+        };
+        let watched = || keys(fs::read_to_string(&events).expect("a file"));
+        wait_until("the watch has caught up", 120, || watched().last().is_some_and(|key| key == "/w/last"));
+        let stored = keys(self.etcdctl("get --prefix /w/").expect(0).stdout);
+        assert!(
+            written.len() > 5 && written.iter().all(|key| stored.contains(key)),
+            "{written:?} {stored:?}"
+        );
+        assert_eq!((watched(), leader(), holder.0.try_wait().expect("our child")), (stored, before, None));
+        says(&self.etcdctl(&format!("lease timetolive {lease} --keys")), &["[leader]"]);
+        println!("{} acknowledged writes, none missing, and each watched once", written.len());
+    }
+}
+
+fn kill(members: &[Process]) -> String {
+    members.iter().fold("kill -9".to_owned(), |all, one| format!("{all} {}", one.0.id()))
+}
+
+fn shown(ended: Ended) -> Ended {
+    println!("{}{}", ended.stdout, ended.stderr);
+    assert!(!ended.stdout.contains("its-password") && !ended.stderr.contains("its-password"));
+    ended
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make test-all"]
+fn a_move_that_is_killed_behind_the_fence_is_given_up_or_finished() {
+    let mut place = Place::new("moved", &format!("[cluster]\nmembers = 1\n{TRUSTED}"));
+    let company = Company::beside(&place);
+    company.signs_for(&place);
+    let (source, endpoints) = company.runs_etcd(1);
+    says(&place.tool("plan", &["--move-in"]).expect(3), &["ETCDCTL_ENDPOINTS is not set"]);
+    place.variables = company.variables(&endpoints[0]);
+    place.variables.push(("ETCDCTL_USER", "root:its-password".to_owned()));
+    says(&place.tool("apply", &MOVE[..3]).expect(1), &["needs someone to stop the source"]);
+    let killed = || {
+        let ended = place.command("apply", &MOVE).arg("kill -9 $PPID").output().expect("the tool starts");
+        assert_eq!(ended.status.code(), None, "{ended:?}");
+        says(&company.etcdctl("put fenced 1").expect(1), &["corrupt"]);
+    };
+    company.clients_miss_nothing(|| {
+        killed();
+        says(&shown(place.tool("status", &[])), &["writes stay down"]);
+        let journal = place.get("configmap", "moved-journal").to_string();
+        assert!(
+            journal.contains("stopping") && !journal.contains("its-password") && !journal.contains("PPID")
+        );
+        shown(place.apply(&["--abandon"]));
+        company.etcdctl("put back 1").expect(0);
+        killed();
+        // No alarm keeps users from changing, so the copy has to be made again.
+        company.etcdctl("user add late --no-password").expect(0);
+        shown(
+            place.apply(&["--stop-source", &format!("{} && {}", kill(&source), company.switch_to(&place))]),
+        );
+    });
+    says(&company.etcdctl("user list"), &["app", "late"]);
+    says(&place.tool("plan", &["--move-in"]).expect(3), &["already has a cluster"]);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_three_processes_move_in_under_a_running_api_server() {
+    let mut place = Place::new("plane", TRUSTED);
+    let company = Company::beside(&place);
+    company.signs_for(&place);
+    let (mut source, endpoints) = company.runs_etcd(3);
+    let server = Second::with_store(company.variables(&company.address));
+    server.kubectl(&["create", "namespace", "before"]).expect(0);
+    place.variables = company.variables(&endpoints[..2].join(","));
+    says(&place.tool("plan", &["--move-in"]).expect(3), &["no endpoint leads to the source's member `old2`"]);
+    place.variables = company.variables(&endpoints.join(","));
+    says(
+        &place.tool("plan", &["--move-in", "--kubeconfig", &server.1]).expect(3),
+        &["which the fence would freeze"],
+    );
+    company.clients_miss_nothing(|| {
+        // A member without a quorum still serves old data, so nothing may start here.
+        let half =
+            shown(run(place.command("apply", &MOVE).args([&kill(&source[1..]), "--step-timeout=60s"])));
+        says(&half, &["for the source to stop at", "writes stay down"]);
+        place.kubectl(&["get", "statefulset", "plane"]).expect(1);
+        source.clear();
+        shown(place.apply(&["--stop-source", &company.switch_to(&place)]));
+    });
+    says(&company.etcdctl("user get app"), &["reader"]);
+    wait_until("the API server writes", 180, || server.kubectl(&["create", "namespace", "after"]).code == 0);
+    says(&server.kubectl(&["get", "namespaces"]), &["before", "after"]);
+    place.is_settled(3);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_one_stack_moves_into_another() {
+    let (old, new) = (Place::new("old", TRUSTED), Place::new("new", TRUSTED));
+    let company = Company::beside(&new);
+    [&old, &new].into_iter().for_each(|place| company.signs_for(place));
+    old.apply(&[]);
+    old.types(&company.switch_to(&old)).expect(0);
+    let stop = format!(
+        "kubectl -n {} delete statefulset old --cascade=foreground && {}",
+        old.namespace,
+        company.switch_to(&new)
+    );
+    company.clients_miss_nothing(|| {
+        let mut connect = old.command("connect", &["--"]);
+        shown(run(connect.arg(&new.program).arg("apply").arg(&new.file).args(MOVE).arg(&stop))).expect(0);
+    });
+    new.is_settled(3);
+}

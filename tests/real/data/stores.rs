@@ -1,0 +1,137 @@
+//! Backups that only pods can read, and snapshots as other tools save them.
+
+use std::{fs, process::Command};
+
+use serde_json::json;
+
+use super::{continuous::private_key, scheduled::job};
+use crate::harness::{
+    changing::founded,
+    kubernetes::{Place, kubectl, run, says, wait_until},
+    s3::{IMAGE, SECRET, with_keys},
+    snapshots::{ALLOWED, has, saved},
+};
+
+fn file(store: &str, public: &str) -> String {
+    format!(
+        "[cluster]\nmembers = 1\n[backup]\n{store}\nimage = '{IMAGE}'\nsecret = 'keys'\nschedule = '0 0 29 2 *'\nencrypt_to = ['{public}']\n"
+    )
+}
+
+/// A new namespace with only the Secret.
+fn begin(place: &Place, private: &str) {
+    kubectl(&["delete", "namespace", &place.namespace, "--ignore-not-found"]).expect(0);
+    kubectl(&["create", "namespace", &place.namespace]).expect(0);
+    let keys =
+        json!({ "AWS_ACCESS_KEY_ID": "test", "AWS_SECRET_ACCESS_KEY": SECRET, "ESTACK_AGE_KEY": private });
+    place.gets(
+        &json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": "keys" }, "stringData": keys })
+            .to_string(),
+    );
+    wait_until("pods can be created", 60, || place.kubectl(&["get", "serviceaccount", "default"]).code == 0);
+}
+
+fn leaves_no_pod(place: &Place) {
+    wait_until("no pod reads the store", 60, || !place.kubectl(&["get", "pods"]).stdout.contains("-store-"));
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_lost_stack_comes_back_from_a_server_that_only_pods_reach() {
+    let (home, (private, public)) = (Place::new("minio", ""), private_key());
+    begin(&home, "");
+    home.kubectl(&["create", "secret", "generic", "etcd"]).expect(0);
+    let program = std::env::var("CLUSTER_S3").expect("tests/cluster/enter sets it");
+    let script = format!(
+        "mkdir -p /tmp/s3/backups && exec {program} --port :9000 --access test --secret {SECRET} posix /tmp/s3"
+    );
+    home.runs("s3", json!({ "command": ["sh", "-c", script] }));
+    home.kubectl(&["label", "pod", "s3", "app=s3"]).expect(0);
+    home.kubectl(&["expose", "pod", "s3", "--port=9000"]).expect(0);
+    // Only pods can look that name up.
+    let store = format!(
+        "bucket = 's3://backups/etcd'\nendpoint = 'http://s3.{}:9000'\ncontinuous = '1h'",
+        home.namespace
+    );
+    let place = Place::new("inside", &file(&store, &public));
+    begin(&place, &private);
+    place.apply(&[]);
+    with_keys(&place, "backup", &[]).expect(0);
+    let revision = place.put(&["late", "only in the log"]);
+    wait_until("the log has it", 120, || {
+        with_keys(&place, "backups", &["--timelines", "--json"]).expect(0).json()[0]["to"]["revision"]
+            == revision
+    });
+
+    begin(&place, &private);
+    let restored = with_keys(&place, "apply", &["--auto-approve", "--restore", "@end"]).expect(0);
+    println!("{}{}", restored.stdout, restored.stderr);
+    assert!(!restored.stderr.contains("this machine") && !restored.stderr.contains("not recorded"));
+    assert_eq!(has(&place, "late"), "only in the log");
+    leaves_no_pod(&place);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_claim_takes_scheduled_snapshots_and_brings_a_lost_stack_back() {
+    let (private, public) = private_key();
+    let place = Place::new("kept", &file("claim = 'backups'\nkeep = 2", &public));
+    begin(&place, &private);
+    says(&place.tool("plan", &[]).expect(3), &["PVC `backups` in `backup.claim` does not exist"]);
+    says(&place.tool("backups", &[]).expect(1), &["persistentvolumeclaim \"backups\" not found"]);
+    let spec = json!({ "accessModes": ["ReadWriteOnce"], "resources": { "requests": { "storage": "1Gi" } } });
+    place.gets(&json!({ "apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": { "name": "backups" }, "spec": spec }).to_string());
+    says(&place.apply(&[]), &["are lost with namespace"]);
+    for name in ["one", "two", "three"] {
+        place.put(&["key", name]);
+        let (has_worked, log) = job(&place, name);
+        assert!(has_worked, "{log}");
+    }
+    let all = place.tool("backups", &["--json"]).expect(0).json();
+    assert!(
+        all.as_array().expect("a list").len() == 2
+            && all[1]["path"].as_str().is_some_and(|it| it.ends_with(".db.age")),
+        "{all}"
+    );
+    says(&place.tool("drill", &[]).expect(0), &["pvc://backups/", "can be restored"]);
+
+    let flags = [
+        "--auto-approve",
+        "--skip-snapshot",
+        "--delete=PersistentVolumeClaim/data-kept-0",
+        "--allow-data-loss=all",
+    ];
+    place.tool("destroy", &flags).expect(0);
+    // On another node than the claim, no pod can mount both volumes.
+    let volume = place.get("pv", place.get("pvc", "backups")["spec"]["volumeName"].as_str().expect("bound"));
+    let node =
+        if volume["spec"]["nodeAffinity"].to_string().contains("node-1") { "node-2" } else { "node-1" };
+    let pinned =
+        format!("[cluster]\nmembers = 1\n[placement]\nnode_selector.'kubernetes.io/hostname' = '{node}'\n");
+    place.apply(&["--restore", "latest"]);
+    assert_eq!(has(&place, "key"), "three");
+    place.tool("destroy", &flags).expect(0);
+    place.write(&pinned);
+    place.apply(&[]);
+    place.write(&file("claim = 'backups'", &public));
+    let older = [&["--restore", all[1]["path"].as_str().expect("a path")], &ALLOWED[..]].concat();
+    says(&place.apply(&older), &["goes through this machine"]);
+    assert_eq!(has(&place, "key"), "two");
+    leaves_no_pod(&place);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_packed_and_bare_snapshots_are_restored() {
+    let place = founded("packed", 1);
+    place.put(&["key", "saved"]);
+    fs::copy(saved(&place), place.file.with_file_name("x.db")).expect("a writable folder");
+    let pack = "gzip -k x.db && head -c -32 x.db > bare && touch x.rkestate && python3 -m zipfile -c x.zip x.db x.rkestate";
+    run(Command::new("sh").args(["-c", pack]).current_dir(place.file.with_file_name(""))).expect(0);
+    for typed in [&["x.db.gz"][..], &["x.zip"], &["bare", "--skip-hash-check"]] {
+        place.put(&["key", "later"]);
+        place.apply(&[&["--restore"], typed, &ALLOWED].concat());
+        assert_eq!(has(&place, "key"), "saved");
+    }
+    says(&place.tool("drill", &["x.zip"]).expect(0), &["can be restored"]);
+}
