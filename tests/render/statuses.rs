@@ -206,6 +206,7 @@ orders-0  voter   ok      3.6.16   20 KiB of 4 GiB  node-0  -     a0
 orders-1  leader  ok      3.6.16   20 KiB of 4 GiB  node-1  -     a1
 orders-2  voter   ok      3.6.16   20 KiB of 4 GiB  node-2  -     a2
 
+address       https://orders.etcd-orders.svc:2379 (not tried from here)
 "#,
     );
 }
@@ -247,6 +248,7 @@ orders-0  unknown  unknown  -        -         node-0  -     -
 orders-1  unknown  unknown  -        -         node-1  -     -
 orders-2  unknown  unknown  -        -         node-2  -     -
 
+address       https://orders.etcd-orders.svc:2379 (not tried from here)
 ✗ the members cannot be queried: orders-0: cannot be reached: `Pod/etcd-orders/orders-0`: refused;
   same for orders-1, orders-2
 Next: etcdctl-stack plan orders.toml  to see what is wrong
@@ -321,6 +323,7 @@ orders-1  leader   ok      3.6.16   20 KiB of 4 GiB  node-1  -     a1
 orders-2  learner  ok      3.6.16   20 KiB of 4 GiB  node-2  -     a2
 ! a learner is left over from an unfinished apply: apply again
 
+address       https://orders.etcd-orders.svc:2379 (not tried from here)
 Next: etcdctl-stack apply orders.toml  to resume
 "#,
     );
@@ -427,6 +430,7 @@ orders-2  voter  NOT OK  -        -                -       -     a2
 ✗ orders-2 has no pod; the StatefulSet has not created one yet
 ✗ there is no quorum: 0 of 3 voters healthy, 2 needed
 
+address       https://orders.etcd-orders.svc:2379 (not tried from here)
 ✗ PVCs cannot be read: not asked
 Next: run `etcdctl-stack status orders.toml` again at 08:00:45 UTC: members may only be starting or
       catching up. If nothing has changed by then, fix what is shown above

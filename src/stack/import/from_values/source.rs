@@ -117,6 +117,7 @@ fn name_the_place(known: &Known, release: &Release) -> String {
 
 fn guesses(known: &Known, release: &Release) -> Vec<ValuePath> {
     match place::find(known, &release.values, &release.chart) {
+        Ok(place) if place.get(&release.values).is_some_and(|table| !known.has_evidence(table)) => Vec::new(),
         Ok(place) => vec![place],
         Err(Doubt::Several(guesses) | Doubt::Nowhere { guesses, .. }) => guesses,
         Err(Doubt::SwitchedOff { place, .. }) => place.into_iter().collect(),
