@@ -91,3 +91,22 @@ pub fn throttled(desired: &Desired, live: &Live, roster: &Roster<'_>) -> Vec<Str
         .filter_map(|name| roster.members().find_map(|known| line(known, name)))
         .collect()
 }
+
+/// Members whose pods the StatefulSet has let go of, as it does when a pod loses a label.
+pub fn orphans(Desired { names, .. }: &Desired, live: &Live) -> Vec<String> {
+    let counted = live.object(&names.stateful_set()).and_then(|set| set.body["status"]["replicas"].as_u64());
+    let pods = live.pods.found().filter(|pods| counted.is_some_and(|counted| counted < pods.len() as u64));
+    let labels =
+        Vec::from_iter(names.selector().iter().map(|(name, value)| format!("{name}={value}"))).join(" ");
+    let line = |Pod { name, .. }: &Pod| {
+        format!(
+            "pod {name} does not belong to the StatefulSet. If it has lost a label, no Service has it either: run `kubectl -n {} label pod {name} --overwrite {labels}`",
+            names.namespace
+        )
+    };
+    pods.into_iter()
+        .flatten()
+        .filter(|pod| pod.owner.is_none() && names.ordinal_named(&pod.name).is_some())
+        .map(line)
+        .collect()
+}

@@ -62,6 +62,12 @@ impl<'a> Diagnosis<'a> {
             let pods = Vec::from_iter(live.pods.found().into_iter().flatten());
             causes::shown(&known.name, evidence, &pods, &names.peer_url(known.ordinal))
         });
+        let cut = reading.into_iter().flat_map(links::cuts).find(|cut| cut.touches(&known.name));
+        // Its peers talk to it, so a rejected certificate in the log is from before.
+        let is_linked = cut.is_none()
+            && known.answer().is_some_and(|it| it.leader.0 != 0)
+            && reading.is_some_and(|it| it.linearizable);
+        let cause = cause.filter(|cause| !(is_linked && *cause == Cause::Certificates));
         let loss = known.last_words().and_then(crash_log::loss);
         let is_unseen =
             names.own_folder.is_some() && loss == Some(Loss::VolumeEmpty) && known.may_have_another_volume();
@@ -80,7 +86,7 @@ impl<'a> Diagnosis<'a> {
                 && pod.zip(record).is_some_and(|(pod, it)| it.claim_uid != pod.uid),
             loss,
             is_corrupt: reading.zip(known.id()).is_some_and(|(reading, id)| reading.is_corrupt(id)),
-            cut: reading.into_iter().flat_map(links::cuts).find(|cut| cut.touches(&known.name)),
+            cut,
         }
     }
 }

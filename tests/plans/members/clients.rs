@@ -37,3 +37,11 @@ fn a_pod_that_was_resized_below_its_request_needs_attention() {
         ["requests.cpu", "limits.cpu"].map(|name| (name.to_owned(), "10m".parse().unwrap())).into();
     assert!(said(&world).1.contains("orders-1 is limited to 10m of cpu"), "{:?}", said(&world));
 }
+
+#[test]
+fn a_pod_that_the_stateful_set_has_let_go_of_gets_its_labels_back() {
+    let mut world = World::founded();
+    world.pods()[2].owner = None;
+    world.body(&world.desired.names.stateful_set())["status"]["replicas"] = 2.into();
+    assert!(said(&world).1.contains("label pod orders-2 --overwrite app.kubernetes.io/component=etcd"));
+}
