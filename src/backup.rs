@@ -1,17 +1,19 @@
-//! Snapshots that are proven: a copy is restored, started, and read to the end. A checksum does not
-//! prove much, because etcd verifies what it restores, not what it saves.
+//! Backups: snapshots and the change log, the folders, buckets and claims that keep them, and the way from there
+//! to the data of a restore. A snapshot is proven by restoring and reading a copy, because etcd's checksum only
+//! shows that it has arrived whole.
 //!
 //! ```text
 //! route.rs        where a snapshot goes, and who takes it there
 //! on_request.rs   `backup` and `drill`: by_pod.rs, or else this file, drill.rs and store.rs
 //! in_pod.rs       this tool in the pods of desired/jobs/backup.rs: scheduled.rs, then store.rs
 //! asked.rs        what `--restore` and `drill` name, and where that is
+//! store/pod.rs    a pod that reads a store for this machine
 //! follow.rs       runs such a pod
 //! keys.rs         what differs under a prefix, and changes.rs what has happened there
 //! stream.rs       copies every change to the bucket, where log.rs finds it
 //! ```
 //!
-//! Nothing here changes the cluster.
+//! Nothing here changes etcd. In Kubernetes, it only creates and deletes its own pods.
 
 pub(crate) mod asked;
 pub mod bucket;

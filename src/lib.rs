@@ -11,7 +11,7 @@
 //! plan      desired, observed, intent, now -> Plan    cannot fail
 //! report    what a run did, what `status` shows       data
 //! clients   Kubernetes, etcd, certificates, files     each read up to its limit
-//! backup    snapshots, their proof, and their store   named only when verified
+//! backup    snapshots, change log, buckets and PVCs   saves, proves, streams, finds
 //! engine    a handle on one Kubernetes cluster        plans and applies; never prints or asks
 //! output    &Plan -> file, terminal, JSON, Markdown, HTML
 //! review    comments and reviews on GitHub and GitLab

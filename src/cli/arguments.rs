@@ -38,21 +38,22 @@ pub use recording::{Against, Record};
 
 const EXIT_CODES: &str = "\
 Exit codes:
-  0    success; `plan` also returns 0 if there are changes, unless --detailed-exitcode is set
-  1    error: wrong usage, an invalid stack file, no connection; or you answered no
-  2    --detailed-exitcode found changes or something that needs attention, `plan --drift`
-       found drift, or `backups --max-age` found no recent backup
-  3    the plan is blocked, needs an allowance or an approval that was not given, or was held
-       back by an unhealthy wave
+  0    success, even if a plan has changes
+  1    wrong usage, an invalid stack file, no connection; or you answered no
+  2    --detailed-exitcode, --drift, --production or --max-age found something
+  3    the plan is blocked, lacks an allowance or an approval, or was held back
   4    the plan has changed since it was approved
   5    apply stopped part way; the next apply resumes
   6    another run holds the lock
-  130  interrupted by Ctrl-C (143: by SIGTERM), after finishing the current step
+  130  interrupted by Ctrl-C (143: by SIGTERM), after the current step
 
 Start with:
   etcdctl-stack init orders.toml
   etcdctl-stack plan orders.toml
-  etcdctl-stack apply orders.toml";
+  etcdctl-stack apply orders.toml
+
+To go back to a snapshot:
+  etcdctl-stack apply orders.toml --restore latest";
 
 /// Provision etcd clusters on Kubernetes from a TOML stack file
 ///

@@ -202,7 +202,7 @@ impl<'a> Walk<'a> {
     /// Reports an unknown key, and returns the one that was probably meant.
     fn unknown_key(&mut self, path: &str, name: &str, schema: &'a Value) -> Option<&'a str> {
         let known = keys(schema);
-        let near = nearest(name, &known);
+        let near = if path == "cluster.replicas" { Some("members") } else { nearest(name, &known) };
         let (label, help) = match near {
             None if name == "extends" => {
                 ("no such key in this table".to_owned(), Some("move it above the first table".to_owned()))

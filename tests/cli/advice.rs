@@ -38,7 +38,7 @@ fn flags_of_other_tools_are_answered_with_advice() {
         (&["snapshot", "save"], "`etcdctl-stack backup FILE`"),
         (&["scale", "good.toml"], "change `members`"),
         (&["force-unlock", "good.toml"], "use `etcdctl-stack unlock FILE`"),
-        (&["logs", "good.toml"], "use `etcdctl-stack history FILE`"),
+        (&["logs", "good.toml"], "`etcdctl-stack status FILE`"),
         (&["plan", "good.toml", "--lock-timeout", "5m"], "`etcdctl-stack apply FILE --lock-timeout 5m`"),
         (&["connect", "good.toml", "etcdctl", "get", "a"], "put `--` before the command"),
         (&["plan", "good.toml", "--target", "Service/orders"], "a plan always covers the whole stack"),

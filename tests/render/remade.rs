@@ -18,7 +18,7 @@ cluster 9f1e  ·  3 of 3 voters healthy  ·  leader orders-2  ·  database 1.2 G
 
 Objects
   ± StatefulSet/etcd-orders/orders                   predicted  RECREATE, pods keep running
-      the API server checked all of it except the fields that can never change
+      no dry-run can check the fields that can never change
       ~ spec.volumeClaimTemplates[data].spec.resources.requests.storage: "8Gi" -> "16Gi"
   ~ PersistentVolumeClaim/etcd-orders/data-orders-0  predicted
       ~ spec.resources.requests.storage: "8Gi" -> "16Gi"

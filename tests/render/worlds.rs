@@ -109,7 +109,7 @@ pub fn larger() -> Plan {
     let stateful_set = Change {
         verb: Verb::Recreate,
         fields: size("spec.volumeClaimTemplates[data].spec.resources.requests.storage"),
-        notes: vec!["the API server checked all of it except the fields that can never change".into()],
+        notes: vec!["no dry-run can check the fields that can never change".into()],
         ..made(key(Kind::StatefulSet, "orders"), json!({}))
     };
     let grow = "grow PersistentVolumeClaim/etcd-orders/data-orders-0 8Gi -> 16Gi";

@@ -200,7 +200,9 @@ fn alternative(typed: &str) -> Option<&'static str> {
         "--generate-config-out" => "`etcdctl-stack init orders.toml` creates a file to start from",
         "--show-sensitive" => "a plan holds no secret values, so none can be shown",
         "--output" => "use `--json` for output that programs can read",
-        "import" => "`etcdctl-stack apply FILE --adopt KIND/NAME` adopts an object that another tool created",
+        "import" => {
+            "`etcdctl-stack init FILE --from NAMESPACE/NAME` describes a running cluster, and `etcdctl-stack apply FILE --adopt KIND/NAME` adopts an object that another tool created"
+        }
         "taint" => {
             "`etcdctl-stack apply FILE --replace NAME` removes a member, deletes its data and lets it join again"
         }
@@ -277,8 +279,12 @@ fn alternative(typed: &str) -> Option<&'static str> {
             "`etcdctl-stack --version` prints this tool's version, and `etcdctl-stack status FILE` etcd's"
         }
         "create" | "new" => "`etcdctl-stack init orders.toml` creates a file to start from",
-        "log" | "logs" | "audit" | "runs" => "use `etcdctl-stack history FILE`",
-        "up" | "deploy" | "install" | "upgrade" => "use `etcdctl-stack apply FILE`",
+        "logs" => {
+            "`etcdctl-stack status FILE` quotes the logs of members that are down, and `kubectl logs` has the rest"
+        }
+        "log" | "audit" | "runs" => "use `etcdctl-stack history FILE`",
+        "upgrade" => "set `cluster.version` in the stack file, then use `etcdctl-stack apply FILE`",
+        "up" | "deploy" | "install" => "use `etcdctl-stack apply FILE`",
         "preview" => "use `etcdctl-stack plan FILE`, or `etcdctl-stack plan FILE --json` for programs",
         "validate" | "lint" => "use `etcdctl-stack check FILE`",
         "force-unlock" => "use `etcdctl-stack unlock FILE`",

@@ -132,7 +132,7 @@ fn meaning(wanted: &Object) -> String {
         }
         Kind::Service => "recreated: clients cannot connect in the meantime, and its IP address changes",
         Kind::Secret => "deleted and issued again: a pod that starts in the meantime waits for it",
-        _ => "the API server checked all of it except the fields that can never change",
+        _ => "no dry-run can check the fields that can never change",
     }
     .to_owned()
 }

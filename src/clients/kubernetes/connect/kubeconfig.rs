@@ -112,6 +112,9 @@ pub fn choose(kubeconfig: &Kubeconfig, wanted: Option<&str>) -> Result<String, E
     let names = kubeconfig.contexts.iter().map(|context| &context.name);
     let chosen = wanted.or(kubeconfig.current_context.as_deref()).filter(|name| !name.is_empty());
     let Some(name) = chosen else {
+        if kubeconfig.contexts.is_empty() {
+            return failed("the kubeconfig has no contexts".to_owned());
+        }
         return failed(format!("the kubeconfig has no current context; it has {}", listed(names)));
     };
     let Some(context) = kubeconfig.contexts.iter().find(|context| context.name == name) else {
