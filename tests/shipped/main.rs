@@ -8,6 +8,7 @@
 
 mod chart;
 mod charts;
+mod codes;
 mod dashboard;
 mod deploy;
 mod from_charts;
