@@ -9,7 +9,7 @@ export CARGO_INCREMENTAL ?= 0
 
 BINARY = $(CARGO_TARGET_DIR)/debug/etcdctl-stack
 
-.PHONY: help named try build programs release image demo demo-guard demo-undo demo-clean test test-rest test-all soak bench pictures texts lint cluster-up cluster-down
+.PHONY: help named try build programs release image demo demo-guard demo-undo demo-clean test test-rest test-all soak bench manual pictures texts lint cluster-up cluster-down
 
 help:
 	@echo 'make try           plan a recorded stack: needs Rust, and no cluster'
@@ -25,7 +25,8 @@ help:
 	@echo 'make soak          long tests: kills at every step, broken nodes, a full database, Argo CD, earlier releases;'
 	@echo '                   they take hours, so run single parts: tests/run list'
 	@echo 'make bench         plan beside kubectl diff, the overhead of apply, the memory of etcd, snapshots of a gigabyte, the change log, the guard'
-	@echo 'make pictures      regenerate docs/pictures; needs Chromium'
+	@echo 'make manual        the manual with its search, in dist/manual'
+	@echo 'make pictures      regenerate docs/pictures from runs on the cluster; needs Chromium'
 	@echo 'make texts         every text that the tool prints, as one page'
 	@echo 'make lint          formatting, clippy, documentation, licences'
 	@echo 'make build         the binary, in $(CARGO_TARGET_DIR)/debug'
@@ -108,8 +109,11 @@ bench: named release cluster-up
 	tests/cluster/enter tests/bench/guard $(CARGO_TARGET_DIR)/release/etcdctl-stack
 	tests/cluster/enter tests/bench/many $(CARGO_TARGET_DIR)/release/etcdctl-stack
 
-pictures:
-	tests/pictures/take
+manual:
+	tools/manual dist/manual
+
+pictures: named build cluster-up
+	tests/pictures/take $(BINARY)
 
 texts:
 	cargo test --quiet --locked --test texts -- --ignored --nocapture page
