@@ -1,5 +1,5 @@
 # Publishes a release for each tag such as v0.2.0: archives, checksums, SBOMs, an image for both
-# processors, the Helm chart, and signed build provenance.
+# processors, the Helm chart, signed build provenance for each, and the manual.
 name: Release
 
 on:
@@ -13,6 +13,11 @@ defaults:
     shell: bash
 
 jobs:
+  test:
+    uses: ./.github/workflows/ci.yaml
+    permissions:
+      contents: read
+
   build:
     strategy:
       matrix:
@@ -62,7 +67,7 @@ jobs:
         run: tools/release/etcd-images
 
   publish:
-    needs: [build, etcd-images]
+    needs: [test, build, etcd-images]
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     permissions:
@@ -104,7 +109,60 @@ jobs:
           helm package deploy/chart --destination "$RUNNER_TEMP"
           helm registry login --username "$GITHUB_ACTOR" --password-stdin ghcr.io <<< "$TOKEN"
           helm push "$RUNNER_TEMP/etcd-$version.tgz" "oci://$repository/charts"
+      - name: Find the digests of both
+        id: pushed
+        run: |
+          image="ghcr.io/${GITHUB_REPOSITORY,,}"
+          for pair in "image=$image" "chart=$image/charts/etcd"; do
+            sum=$(skopeo inspect --raw "docker://${pair#*=}:${GITHUB_REF_NAME#v}" | sha256sum)
+            printf '%s\n' "$pair" "${pair%%=*}_digest=sha256:${sum%% *}" >> "$GITHUB_OUTPUT"
+          done
+      - uses: actions/attest-build-provenance@a2bbfa25375fe432b6a289bc6b6cd05ecd0c4c32 # v4.1.0
+        with:
+          subject-name: ${{ steps.pushed.outputs.image }}
+          subject-digest: ${{ steps.pushed.outputs.image_digest }}
+          push-to-registry: true
+      - uses: actions/attest-build-provenance@a2bbfa25375fe432b6a289bc6b6cd05ecd0c4c32 # v4.1.0
+        with:
+          subject-name: ${{ steps.pushed.outputs.chart }}
+          subject-digest: ${{ steps.pushed.outputs.chart_digest }}
+          push-to-registry: true
       - name: Publish
         env:
           GH_TOKEN: ${{ github.token }}
         run: gh release create "$GITHUB_REF_NAME" --verify-tag --notes-file "$RUNNER_TEMP/notes.md" dist/*
+
+  manual:
+    needs: publish
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - name: Build the manual
+        run: tools/manual "$RUNNER_TEMP/manual" "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME"
+      - name: Replace the branch gh-pages with it
+        working-directory: ${{ runner.temp }}/manual
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          gh auth setup-git
+          git init --initial-branch gh-pages
+          git add --all
+          git -c "user.name=$GITHUB_ACTOR" -c "user.email=$GITHUB_ACTOR@users.noreply.github.com" commit --message "Manual of $GITHUB_REF_NAME"
+          git push --force "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" gh-pages
+
+  # On a runner that has never logged in. An organisation's first packages are private: see releasing.md.
+  pull:
+    needs: publish
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    steps:
+      - name: Anyone can pull the image and the chart
+        run: |
+          repository="ghcr.io/${GITHUB_REPOSITORY,,}" version=${GITHUB_REF_NAME#v}
+          docker run --rm "$repository:$version" --version
+          helm pull "oci://$repository/charts/etcd" --version "$version"
