@@ -1,7 +1,4 @@
-//! Clusters and plans as a page for a browser. With `PICTURES=FOLDER`, the pages of docs/pictures are
-//! written there.
-
-use std::{fs, path::Path};
+//! Clusters and plans as a page for a browser.
 
 use etcdctl_stack::{
     output::{plan_file::Saved, render},
@@ -96,17 +93,14 @@ fn clusters(all: &[ClusterStatus]) -> String {
     render::clusters_html(&rows, NOW)
 }
 
-fn keep(name: &str, page: &str) {
+fn check(name: &str, page: &str) {
     is_whole(page).unwrap_or_else(|what| panic!("{name}: {what}"));
-    if let Ok(folder) = std::env::var("PICTURES") {
-        fs::write(Path::new(&folder).join(format!("{name}.html")), page).expect("written");
-    }
 }
 
 #[test]
 fn a_fleet_is_a_page_that_begins_with_what_is_broken() {
     let page = clusters(&fleet());
-    keep("fleet", &page);
+    check("fleet", &page);
     let at = |text: &str| page.find(text).unwrap_or_else(|| panic!("no {text}"));
     assert!(at(">orders<") < at(">tickets<") && at(">tickets<") < at(">accounts<"));
     assert!(
@@ -120,14 +114,14 @@ fn a_fleet_is_a_page_that_begins_with_what_is_broken() {
 fn a_plan_is_a_page_with_the_voters_at_each_step() {
     let shrink = saved("orders.toml", worlds::shrink());
     let page = render::plans_html(std::slice::from_ref(&shrink), NOW);
-    keep("timeline", &page);
+    check("timeline", &page);
     for text in ["deletes data", "can lose 1", "DELETES DATA", "<h2>Steps</h2>"] {
         assert!(page.contains(text), "no {text} in {page}");
     }
     let all: Vec<Saved> = [worlds::create(), worlds::unchanged(), worlds::blocked(), worlds::restart()]
         .map(|plan| saved("a.toml", plan))
         .into();
-    keep("plans", &render::plans_html(&all, NOW));
+    check("plans", &render::plans_html(&all, NOW));
 }
 
 #[test]

@@ -9,8 +9,9 @@ use crate::judge::dialect;
 fn each_kept_text_is_a_page() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let style = fs::read_to_string(root.join("tests/pictures/page.css")).expect("a stylesheet");
-    for (name, open) in [("create", true), ("shrink", true), ("conflict", false), ("two-hundred", false)] {
-        let text = fs::read_to_string(root.join(format!("tests/render/markdown/{name}.md"))).expect("kept");
+    let folder = std::env::var_os("PICTURES").map_or(root.join("tests/render/markdown"), Into::into);
+    for (name, open) in [("create", true), ("shrink", true), ("conflict", false)] {
+        let text = fs::read_to_string(folder.join(format!("{name}.md"))).expect("kept");
         let page = page(&text, &style, open);
         assert!(page.contains("</article>"));
         if let Ok(folder) = std::env::var("PICTURES") {

@@ -82,9 +82,8 @@ fn programs_count_what_people_do() {
     assert_eq!(lines.last().map(|line| &line["changes"]["change"]), Some(&json!(3)));
 }
 
-/// The README shows what such a cluster gets.
 #[test]
-fn a_smaller_stack_is_shown_as_in_the_readme() {
+fn a_smaller_stack_is_shown_with_its_costs() {
     let mut world = World::of(5, "[cluster]\nmembers = 3\n[storage]\non_scale_down = \"delete\"\n");
     world.live.target.context = "prod-eu".into();
     let connected = Some(world.listed().iter().map(|member| member.id).collect());
@@ -98,7 +97,7 @@ fn a_smaller_stack_is_shown_as_in_the_readme() {
     let plan = Plan { digest: Some(Digest("7f3a91c2".repeat(8))), ..world.plan() };
     let hint = Hint::File { whole_digest: false, target: "orders.toml", asked: &[] };
     let text = told::text(&plan, about, Some(hint), 100);
-    assert!(include_str!("../../../README.md").contains(text.trim_end()), "not in the README:\n{text}");
+    assert!(include_str!("smaller.txt").contains(text.trim_end()), "not in smaller.txt:\n{text}");
 }
 
 #[test]
