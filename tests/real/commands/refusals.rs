@@ -131,7 +131,7 @@ fn an_image_that_cannot_be_pulled_stops_the_apply_with_the_kubelets_words() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn a_pod_that_cannot_be_scheduled_stops_the_apply_with_the_schedulers_words() {
     let place = Place::new("full", "[cluster]\nmembers = 5\n");
     let plan = place.tool("plan", &[]).expect(0);

@@ -117,7 +117,7 @@ fn restore_over_a_slow_link(megabytes: usize, rate: u64, stall: u64, download: b
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn a_restore_outlasts_a_slow_link_that_stalls_while_clients_write() {
     if may_break("a slow link") {
         restore_over_a_slow_link(10, 500 << 10, 30, false);

@@ -84,7 +84,7 @@ fn a_deleted_prefix_is_found_and_put_back_while_clients_write() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn an_api_server_lists_its_config_maps_again_without_a_restart() {
     if own("CLUSTER_SECOND", "a second API server").is_none() {
         return;

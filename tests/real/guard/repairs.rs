@@ -23,7 +23,7 @@ fn snapshots(place: &Place) -> usize {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn a_wiped_volume_is_replaced_after_a_snapshot_and_not_a_second_time() {
     if !may_break("a wiped volume") {
         return;

@@ -57,7 +57,7 @@ fn is_refused(place: &Place, flags: &[&str], words: &[&str]) {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make test"]
 fn no_member_stops_under_a_webhook_that_is_down_a_finalizer_or_a_cut() {
     if !may_break("a cut between two pods") {
         return;

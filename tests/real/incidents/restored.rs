@@ -36,7 +36,7 @@ fn comes_back(place: &Place, count: usize, flag: &str) -> Ended {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn a_restored_namespace_is_taken_back_and_its_claims_follow_the_stack_file() {
     if !may_break("copies of volumes") {
         return;

@@ -26,7 +26,7 @@ fn volume(place: &Place, member: &str) -> PathBuf {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn a_locked_database_is_named_and_the_survivor_of_a_stack_in_memory_is_recovered() {
     if !may_break("a lock on a database") {
         return;

@@ -55,7 +55,7 @@ impl Place {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn a_user_reads_its_prefix_and_nothing_else_until_auth_is_disabled_again() {
     let file = |rest: &[&str]| [&[members(1).as_str(), READER], rest].concat().concat();
     let place = Place::new("access", &file(&[]));

@@ -25,7 +25,7 @@ fn while_waiting(fleet: &Fleet, line: &str, meanwhile: impl FnOnce(), code: i32)
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn only_auto_approve_takes_the_plan_that_is_made_under_the_lock_and_only_within_its_allowances() {
     let fleet = Fleet::new("changed");
     let file = "stacks/eu/orders.toml";

@@ -99,7 +99,7 @@ fn a_member_is_added_to_three() {
 }
 
 #[test]
-#[ignore = "needs a real Kubernetes: make test-all"]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn a_learner_is_added_to_one() {
     let place = founded("single", 1);
     let load = Load::start(&place);
