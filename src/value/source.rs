@@ -4,6 +4,9 @@ use serde::{Deserialize, Serialize};
 
 use super::member::{Alarm, DataHash, Id, Status};
 
+/// Why a source without endpoints cannot be read.
+pub(crate) const UNNAMED: &str = "ETCDCTL_ENDPOINTS is not set";
+
 /// What its endpoints say.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SourceReading {

@@ -20,7 +20,7 @@ use crate::{
         limit,
         member::{DataHash, Id},
         object::ObjectKey,
-        source::{Fence, Position, SourceReading},
+        source::{Fence, Position, SourceReading, UNNAMED},
         version::Version,
     },
 };
@@ -96,7 +96,7 @@ impl Source {
         let Some(first) = endpoints.iter().position(|(_, status)| status.is_ok()) else {
             let why =
                 endpoints.into_iter().find_map(|(url, status)| Some(format!("{url}: {}", status.err()?)));
-            return Err(why.unwrap_or_else(|| "ETCDCTL_ENDPOINTS is not set".to_owned()));
+            return Err(why.unwrap_or_else(|| UNNAMED.to_owned()));
         };
         let (url, client) = &self.0[first];
         let key = format!(
@@ -124,7 +124,7 @@ impl Source {
 
     /// A member of this cluster that has caught up with a quorum, and the revision.
     pub async fn member(&self, cluster_id: Id) -> Result<(&Client, i64), Error> {
-        let mut why = Error::Unusable("ETCDCTL_ENDPOINTS is not set".to_owned());
+        let mut why = Error::Unusable(UNNAMED.to_owned());
         for (_, client) in &self.0 {
             match client.revision().await {
                 Ok((id, revision)) if id == cluster_id => return Ok((client, revision)),

@@ -110,7 +110,7 @@ impl<W: World> Run<'_, W> {
         let Some(copied) = copied.filter(|it| it.position.is_fenced) else { return Ok(false) };
         let before = match phase {
             // An earlier run may have had it stopped.
-            Phase::Stopping => self.world.source_position(fence.cluster_id).await.ok(),
+            Phase::Stopping => or_later(self.world.source_position(fence.cluster_id).await)?.ok(),
             _ => Some(self.position(fence).await?),
         };
         if before.is_some_and(|it| it != copied.position) || self.restored(&copied.sha256).await?.is_none() {
@@ -158,12 +158,17 @@ impl<W: World> Run<'_, W> {
             return Ok(alarms.is_empty());
         }
         let Ok(hash) = or_later(self.world.hash(0, 0).await)? else { return Ok(true) };
-        if hash.compacted == copied.hash.compacted && hash != copied.hash {
-            self.note(format!(
-                "the moved data has the hash {:x}, but the source had {:x}",
+        if hash.compacted != copied.hash.compacted {
+            self.note(
+                "the hashes cannot be compared after a compaction; the snapshot's checksum was right"
+                    .to_owned(),
+            );
+        } else if hash != copied.hash {
+            return Err(Halt::because(format!(
+                "the moved data has the hash {:x}, but the source had {:x}: destroy this stack, start the source, \
+                 and run `etcdctl alarm disarm` there",
                 hash.hash, copied.hash.hash
-            ));
-            return Ok(false);
+            )));
         }
         drop(or_later(self.world.change(0, &Change::Disarm(fence.alarm())).await)?);
         // Any change of a pod makes the kubelet probe it at once, instead of up to five seconds later.

@@ -13,7 +13,7 @@ use crate::{
     value::{
         member::Contents,
         quantity::{Quantity, count},
-        source::{Moving, Phase, SourceReading},
+        source::{Moving, Phase, SourceReading, UNNAMED},
         version::Version,
     },
     world::{
@@ -60,6 +60,9 @@ fn source(live: &Live) -> Result<&SourceReading, Blocked> {
                 certificates, if that is not the host";
     let read =
         live.source.as_ref().ok_or_else(|| cannot("the source was not asked", "plan against the cluster"))?;
+    let otherwise = ". If it is gone for good, `--restore` the newest file of `moved/` in your snapshot folder into \
+                     a stack with another name; that lacks any later change";
+    let help = [help, if phase(live) > Phase::Open { otherwise } else { "" }].concat();
     read.as_ref().map_err(|why| cannot(format!("the source cannot be read: {why}"), help))
 }
 
@@ -77,6 +80,12 @@ pub fn instead(desired: &Desired, live: &Live, intent: &Intent) -> Option<Result
     let has_data = in_use(desired, live).is_some();
     match phase(live) {
         Phase::Open if has_data && (is_begun(live) || !is_wanted(live, intent)) => None,
+        Phase::Stopping if is_wanted(live, intent) && live.source == Some(Err(UNNAMED.to_owned())) => {
+            Some(Err(cannot(
+                format!("whether the source still runs is unknown: {UNNAMED}"),
+                "set the ETCDCTL_ variables as when the move began, even if the source has stopped",
+            )))
+        }
         Phase::Stopping | Phase::Stopped if is_wanted(live, intent) => None,
         _ if is_wanted(live, intent) => check(desired, live, has_data).err().map(Err),
         Phase::Open if !is_begun(live) || intent.restore.is_some() => None,
@@ -148,6 +157,12 @@ pub fn step(desired: &Desired, intended: &Intended, part: MovePart) -> Step {
 
 /// Which source it is, and what its clients need.
 pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<String> {
+    if let (Phase::Stopping, Some(Err(why))) = (phase(&observed.live), &observed.live.source) {
+        return vec![format!(
+            "the source cannot be compared with its copy: {why}. If anyone has disarmed its alarm, start it \
+             before you go on, or the writes since then are lost"
+        )];
+    }
     let Some((id, source)) = intended.moves_in().zip(source(&observed.live).ok()) else { return Vec::new() };
     let version = source.statuses().next().map(|status| status.version.as_str()).unwrap_or_default();
     let (members, size) = (count(source.members.len(), "member"), Quantity::in_mebibytes(source.bytes()));
@@ -178,7 +193,8 @@ pub fn way_on(live: &Live) -> Option<String> {
         Phase::Open => None,
         Phase::Stopped => Some("finish the move with `etcdctl-stack apply FILE --move-in`".to_owned()),
         Phase::Fenced | Phase::Stopping => Some(
-            "with the source's ETCDCTL_ variables set, finish the move with `etcdctl-stack apply FILE --move-in --allow-downtime`, \
+            "with the source's ETCDCTL_ variables set, finish the move with `etcdctl-stack apply FILE --move-in --allow-downtime` \
+             and your `--stop-source`, if any, \
              or give the source back with `etcdctl-stack apply FILE --abandon`"
                 .to_owned(),
         ),

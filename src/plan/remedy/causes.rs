@@ -107,8 +107,9 @@ pub fn inherited_alarm(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
     let is_inherited = |alarm: &Alarm| {
         alarm.is_of_corruption() && alarm.member_id.0 != 0 && roster.with_id(alarm.member_id).is_none()
     };
-    let what = "the CORRUPT alarm is about a former member. If you trust the data, run `etcdctl-stack connect FILE -- etcdctl alarm \
-                disarm`; otherwise restore an earlier snapshot";
+    let what = "the CORRUPT alarm is about no member. If a move to another stack is unfinished, it is the fence: finish \
+                or abandon that move. Otherwise, if you trust the data, run `etcdctl-stack connect FILE -- etcdctl alarm \
+                disarm`, or restore an earlier snapshot";
     let is_it = roster.reading?.alarms.iter().any(is_inherited);
     is_it.then(|| Remedy::ByHand { what: what.to_owned() })
 }

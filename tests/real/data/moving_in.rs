@@ -226,6 +226,8 @@ fn a_move_that_is_killed_behind_the_fence_is_given_up_or_finished() {
         assert!(
             journal.contains("stopping") && !journal.contains("its-password") && !journal.contains("PPID")
         );
+        let unnamed = run(place.command("plan", &[]).env_remove("ETCDCTL_ENDPOINTS"));
+        says(&unnamed.expect(3), &["whether the source still runs is unknown"]);
         shown(place.apply(&["--abandon"]));
         company.etcdctl("put back 1").expect(0);
         killed();
@@ -256,6 +258,10 @@ fn soak_three_processes_move_in_under_a_running_api_server() {
         &["which the fence would freeze"],
     );
     company.clients_miss_nothing(|| {
+        // A change that a failing command has hidden is not forgotten.
+        let once = company.file("once");
+        let change = format!("mkdir {once} && etcdctl alarm disarm && etcdctl put late v && sleep 5; false");
+        says(&shown(run(place.command("apply", &MOVE).arg(change))), &["copied again"]);
         // A member without a quorum still serves old data, so nothing may start here.
         let half =
             shown(run(place.command("apply", &MOVE).args([&kill(&source[1..]), "--step-timeout=60s"])));
@@ -264,6 +270,7 @@ fn soak_three_processes_move_in_under_a_running_api_server() {
         source.clear();
         shown(place.apply(&["--stop-source", &company.switch_to(&place)]));
     });
+    says(&company.etcdctl("get late"), &["late"]);
     says(&company.etcdctl("user get app"), &["reader"]);
     wait_until("the API server writes", 180, || server.kubectl(&["create", "namespace", "after"]).code == 0);
     says(&server.kubectl(&["get", "namespaces"]), &["before", "after"]);

@@ -114,7 +114,9 @@ impl Applying<'_> {
             }
         };
         let folder = self.approving.arguments.how.snapshot_dir.as_deref();
-        let flags = resume::flags(&plan, &report, ready.intent(), folder);
+        let mut flags = resume::flags(&plan, &report, ready.intent(), folder);
+        // The command itself may hold a password.
+        flags.extend(self.approving.arguments.stop_source.as_ref().map(|_| " --stop-source SAME_COMMAND"));
         let desired = &ready.planned().desired;
         let address = (!desired.stack.hibernate && plan.voters.after > 0).then(|| desired.address());
         progress.end(&report, &plan, &stacks::target(self.loaded, self.global), &flags, address);

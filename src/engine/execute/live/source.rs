@@ -11,7 +11,7 @@ use crate::{
         self, Backup,
         snapshot::{self, Confirmed, Place, Saved},
     },
-    clients::etcd,
+    clients::{etcd, progress::report},
     desired::{drill_pod, saver, with_disk},
     engine::execute::{Failure, World as _},
     plan::SnapshotFile,
@@ -19,6 +19,7 @@ use crate::{
         member::{DataHash, Id},
         object::Object,
         source::{Fence, Position, Question},
+        transfer::Update,
     },
 };
 
@@ -76,11 +77,16 @@ impl LiveWorld {
     ) -> Result<Vec<Position>, Failure> {
         let person = self.person.as_ref().ok_or_else(|| refused("nobody is there to stop the source"))?;
         let (source, mut seen) = (self.moved()?, Vec::new());
+        let has_changed = |seen: &[Position]| seen.len() > 1 || seen.iter().any(|it| !it.is_fenced);
         let watch = async {
             loop {
-                if question == Question::StopSource {
+                if question == Question::StopSource && !has_changed(&seen) {
                     seen.extend(source.position(fence.cluster_id).await);
                     seen.dedup();
+                    if has_changed(&seen) {
+                        let what = "the source has changed since the copy: do not stop it yet. At a prompt, press Enter";
+                        report(Update::Note(what.to_owned()));
+                    }
                 }
                 tokio::time::sleep(Duration::from_millis(200)).await;
             }
@@ -89,6 +95,7 @@ impl LiveWorld {
             answer = person(question) => answer,
             never = watch => never,
         };
-        answer.map(|()| seen).map_err(refused)
+        // A command that fails may have stopped the source all the same, and then nothing else would tell of the change.
+        if has_changed(&seen) { Ok(seen) } else { answer.map(|()| seen).map_err(refused) }
     }
 }
