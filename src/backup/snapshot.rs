@@ -38,7 +38,7 @@ pub(crate) mod bolt;
 mod contents;
 pub(crate) mod foreign;
 mod kept;
-mod partial;
+pub(super) mod partial;
 pub(crate) mod records;
 
 pub use contents::contents;

@@ -140,8 +140,9 @@ impl<'a> Finder<'a> {
                 if self.allows_bare || [".gz", ".zip"].iter().any(|end| address.path.ends_with(end)) =>
             {
                 let failed = |error| Error::File { path: address.name().into(), error };
-                fs::create_dir_all(self.folder()?).map_err(failed)?;
-                let copy = tempfile::NamedTempFile::new_in(self.folder()?).map_err(failed)?;
+                let name = std::path::absolute(self.folder()?.join("packed.db"));
+                let copy =
+                    name.and_then(|name| crate::backup::snapshot::partial::open(&name)).map_err(failed)?;
                 store::download(address, self.stack, copy.path()).await?;
                 Ok(match self.unpacked(snapshot, copy.path())? {
                     Location::Local(same) if same == copy.path() => Location::Bucket(address.clone()),

@@ -1,7 +1,7 @@
 //! Writes a file to a bucket, in parts if it is large. The parts of an upload that does not finish are
 //! billed, so they are deleted.
 
-use std::{path::Path, thread, time::Duration};
+use std::{fs, path::Path, thread, time::Duration};
 
 use futures::{StreamExt as _, stream::FuturesUnordered};
 use object_store::{MultipartUpload, ObjectStoreExt as _, PutPayload};
@@ -32,6 +32,11 @@ impl Bucket {
     ///
     /// If the file cannot be read, or the server refuses it.
     pub async fn put(&self, file: &Path, to: &Address) -> Result<(), Error> {
+        if let Some(folder) =
+            Path::new(&to.mount()).join(&to.path).parent().filter(|_| to.cloud == Cloud::Claim)
+        {
+            delete_abandoned(folder);
+        }
         match self.put_with(false, file, to).await {
             Err(Error::Refused { reason, .. })
                 if self.settings.cloud() == Cloud::S3 && asks_for_checksum(&reason) =>
@@ -123,6 +128,19 @@ impl Bucket {
     }
 }
 
+/// On a claim, a killed upload leaves `NAME#1`, which no listing shows.
+fn delete_abandoned(folder: &Path) {
+    for entry in fs::read_dir(folder).into_iter().flatten().flatten() {
+        let name = entry.file_name().to_string_lossy().into_owned();
+        let age = entry.metadata().and_then(|it| it.modified()).ok().and_then(|at| at.elapsed().ok());
+        let is_upload =
+            name.rsplit_once('#').is_some_and(|(name, n)| name.contains("Z.db") && n.parse::<u8>().is_ok());
+        if is_upload && age > Some(Duration::from_secs(3600)) {
+            drop(fs::remove_file(entry.path()));
+        }
+    }
+}
+
 /// Whether a refusal is that of a bucket with Object Lock.
 fn asks_for_checksum(reason: &str) -> bool {
     ["content-md5", "checksum"].iter().any(|word| reason.to_lowercase().contains(word))
@@ -146,5 +164,22 @@ impl Drop for Unfinished {
             RuntimeFlavor::MultiThread => drop(thread::spawn(move || runtime.block_on(abort)).join()),
             _ => drop(runtime.spawn(abort)),
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_an_old_unfinished_upload_is_deleted() {
+        let folder = tempfile::tempdir().unwrap();
+        let files = ["a-1Z.db#1", "a-1Z.db", "notes#1", "a-2Z.db#1"].map(|name| folder.path().join(name));
+        for file in &files[..3] {
+            fs::File::create(file).unwrap().set_modified(std::time::UNIX_EPOCH).unwrap();
+        }
+        fs::write(&files[3], "half").unwrap();
+        delete_abandoned(folder.path());
+        assert_eq!(files.map(|file| file.exists()), [false, true, true, true]);
     }
 }

@@ -5,12 +5,13 @@
 
 use std::{sync::Arc, time::Duration};
 
+use jiff::Timestamp;
 use tokio::sync::Mutex;
 
 use crate::{
     backup::bucket::{self, Bucket, Relay},
     clients::{
-        kubernetes::{self, Reader, Writer},
+        kubernetes::{self, Clock, Reader, Writer},
         pki,
         progress::report,
         tunnel,
@@ -39,6 +40,7 @@ tokio::task_local! {
 pub struct Pods {
     pub reader: Reader,
     pub writer: Writer,
+    pub clock: Clock,
     pub stack: Stack,
     /// The image with this tool.
     pub image: String,
@@ -113,6 +115,16 @@ pub(super) async fn relay(address: &Address) -> Result<Option<Relay>, bucket::Er
     Ok(None)
 }
 
+/// One that runs ends by itself, but the deadline of one without a node never begins.
+fn is_abandoned(pod: &Object, now: Timestamp) -> bool {
+    let created = pod.body["metadata"]["creationTimestamp"].as_str().and_then(|time| time.parse().ok());
+    match progress(pod) {
+        Progress::Moves => false,
+        Progress::Waits(_) => created.is_some_and(|at: Timestamp| at + START < now),
+        _ => true,
+    }
+}
+
 impl Pods {
     async fn is_needless(&self, backup: &Backup) -> bool {
         let lacks_key =
@@ -153,12 +165,12 @@ impl Pods {
             }
             if let Some(left) = self.reader.object(&pod.key).await.found()
                 && is_job_of(&Names::of(&self.stack), left)
-                && !matches!(progress(left), Progress::Moves | Progress::Waits(_))
+                && is_abandoned(left, self.clock.now())
             {
                 drop(self.writer.delete(&left.key, left.uid().unwrap_or_default()).await);
             }
         }
-        Err(format!("{NAMES} other commands have such a pod"))
+        Err(format!("{NAMES} other commands have such a pod; try again in {} s", START.as_secs()))
     }
 
     async fn start(&self, backup: &Backup, state: &mut State) -> Result<Relay, String> {

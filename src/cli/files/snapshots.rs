@@ -96,6 +96,7 @@ pub async fn with_pod<T>(
         let cluster = global.cluster_for(loaded).await.ok()?;
         Some(Pods {
             reader: cluster.reader(),
+            clock: global.connection.clock.clone(),
             writer: cluster.writer(),
             stack: stack.clone(),
             image,
