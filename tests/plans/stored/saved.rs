@@ -237,3 +237,17 @@ fn a_plan_of_format_1_7_opens_whole() {
     let stored: serde_json::Value = serde_json::from_str(text).unwrap();
     assert_eq!(json!(Saved::read(text).unwrap())["content"], stored["content"]);
 }
+
+#[test]
+fn the_first_formats_with_a_move_open_whole() {
+    use etcdctl_stack::world::{observed::Journal, recording::Recording};
+    let stored = |text| serde_json::from_str::<Value>(text).unwrap();
+    let text = include_str!("../../saved/1.8.json");
+    assert_eq!(json!(Saved::read(text).unwrap())["content"], stored(text)["content"]);
+    let text = include_str!("../../journals/1.5.json");
+    let journal: Journal = serde_json::from_str(text).unwrap();
+    assert_eq!(json!(journal), stored(text));
+    assert!(journal.moving.unwrap().copied.unwrap().position.is_fenced);
+    let text = include_str!("../../recordings/1.7.json");
+    assert_eq!(Recording::read(text).unwrap().text(), text);
+}
