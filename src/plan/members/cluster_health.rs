@@ -232,7 +232,9 @@ fn health(given: Given<'_>, state: &State) -> Health {
     // While the wanted quota has no room, that is reported in numbers instead.
     let is_told = |alarm: &&Alarm| alarm.is_of_space() && state.space != Space::Regained;
     let alarms = roster.reading.into_iter().flat_map(|reading| &reading.alarms);
-    let alarms = alarms.filter(|alarm| !has_left(alarm) && !is_told(alarm));
+    // The first member of a move is freed of it before any other joins.
+    let fence = given.observed.live.journal.found().and_then(|it| Some(it.moving.as_ref()?.fence.alarm()));
+    let alarms = alarms.filter(|alarm| !has_left(alarm) && !is_told(alarm) && Some(*alarm) != fence.as_ref());
     Health { voters: ours.chain(others).collect(), alarms: alarms.cloned().collect() }
 }
 
