@@ -9,7 +9,7 @@
 use super::restore::{in_use, over_quota, unusable};
 use crate::{
     desired::{Desired, moving_pod},
-    plan::{Action, Blocked, Code, Cost, Intent, MovePart, Restore, Step, model::given::Given},
+    plan::{Action, Blocked, Code, Command, Cost, Intent, MovePart, Restore, Step, model::given::Given},
     value::{
         member::Contents,
         quantity::{Quantity, count},
@@ -17,10 +17,7 @@ use crate::{
         version::Version,
     },
     world::{
-        observed::{
-            Intended, Journal, Live,
-            journal::{Restored, Source},
-        },
+        observed::{Intended, Journal, Live},
         rules::source::unfit,
     },
 };
@@ -66,13 +63,8 @@ fn source(live: &Live) -> Result<&SourceReading, Blocked> {
     read.as_ref().map_err(|why| cannot(format!("the source cannot be read: {why}"), help))
 }
 
-/// What `--move-in` means: the move that has begun, or else one from the cluster that answers.
-pub fn requested(live: &Live, begun: Option<Restored>) -> Option<Restored> {
-    begun.filter(|begun| matches!(begun.source, Source::Cluster(_))).or_else(|| {
-        let fenced = moving(live).filter(|it| it.phase > Phase::Open).map(|it| it.fence.cluster_id);
-        let source = Source::Cluster(fenced.or_else(|| source(live).ok()?.cluster_id())?);
-        Some(Restored { source, instead_of: None, old_version: None })
-    })
+fn finish() -> Command {
+    Command::apply(Intent { restore: Some(Restore::Moved), ..Intent::default() })
 }
 
 /// What takes the place of the usual plan: why there is no move, or the step that gives the source back.
@@ -91,9 +83,7 @@ pub fn instead(desired: &Desired, live: &Live, intent: &Intent) -> Option<Result
         Phase::Open if !is_begun(live) || intent.restore.is_some() => None,
         Phase::Stopped => Some(Err(cannot(
             "the move can no longer be given up: the source has stopped, and a member may have started here",
-            format!(
-                "finish it with `etcdctl-stack apply FILE --move-in`. Or destroy this stack first; then {BY_HAND}"
-            ),
+            format!("finish it with {}. Or destroy this stack first; then {BY_HAND}", finish()),
         ))),
         _ if intent.restore.is_some() || intent.scope.is_some() => {
             Some(Err(cannot("a move is unfinished", way_on(live).unwrap_or_default())))
@@ -191,13 +181,13 @@ pub fn outage(journal: &Journal) -> Option<String> {
 pub fn way_on(live: &Live) -> Option<String> {
     match phase(live) {
         Phase::Open => None,
-        Phase::Stopped => Some("finish the move with `etcdctl-stack apply FILE --move-in`".to_owned()),
-        Phase::Fenced | Phase::Stopping => Some(
-            "with the source's ETCDCTL_ variables set, finish the move with `etcdctl-stack apply FILE --move-in --allow-downtime` \
-             and your `--stop-source`, if any, \
-             or give the source back with `etcdctl-stack apply FILE --abandon`"
-                .to_owned(),
-        ),
+        Phase::Stopped => Some(format!("finish the move with {}", finish())),
+        Phase::Fenced | Phase::Stopping => Some(format!(
+            "set the source's ETCDCTL_ variables. Then finish the move with {} and the flags that began it, \
+             or give the source back with {}",
+            finish(),
+            Command::abandon()
+        )),
     }
 }
 

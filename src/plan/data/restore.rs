@@ -24,6 +24,7 @@ use crate::{
     value::{
         member::{Contents, Id},
         quantity::Quantity,
+        source::Phase,
         version::Version,
     },
     world::{
@@ -111,7 +112,7 @@ fn requested(
             Source::Snapshot { sha256: sha256.clone(), path: path.clone(), contents: *contents }
         }
         Some(Restore::Survivors) => Source::Survivors,
-        Some(Restore::Moved) => return (super::move_in::requested(live, begun), blocked),
+        Some(Restore::Moved) => return (moved(live, begun), blocked),
         // The run that returns was interrupted. By now, what was before may be the other data.
         Some(Restore::Previous) if returns => return (begun, blocked),
         Some(Restore::Previous) => match previous(desired, live) {
@@ -131,6 +132,16 @@ fn requested(
         }
     };
     (Some(restored), blocked)
+}
+
+/// What `--move-in` means: the move that has begun, or else one from the cluster that answers.
+fn moved(live: &Live, begun: Option<Restored>) -> Option<Restored> {
+    begun.filter(|begun| matches!(begun.source, Source::Cluster(_))).or_else(|| {
+        let moving = live.journal.found().and_then(|journal| journal.moving.as_ref());
+        let fenced = moving.filter(|it| it.phase > Phase::Open).map(|it| it.fence.cluster_id);
+        let source = Source::Cluster(fenced.or_else(|| live.source.as_ref()?.as_ref().ok()?.cluster_id())?);
+        Some(Restored { source, instead_of: None, old_version: None })
+    })
 }
 
 fn cannot(reason: impl Into<String>, help: impl Into<String>) -> Blocked {
