@@ -79,7 +79,7 @@ pub struct Intents {
     pub maintain: bool,
     /// Restore a snapshot or a point in time; `previous` undoes the last restore
     ///
-    /// Takes a file (also in gzip or zip), an address such as s3://BUCKET/NAME or pvc://CLAIM/NAME, or `latest` for the newest proven
+    /// Takes a file (also in gzip or zip), an address such as s3://BUCKET/NAME or pvc://PVC/NAME, or `latest` for the newest proven
     /// snapshot that `backups` lists. With `backup.continuous`, it also takes @REVISION, @TIME (such
     /// as @2026-12-29T14:03:10Z) or @end, the backup that has every write. If backups
     /// differ, the choices are printed as SNAPSHOT@POINT.

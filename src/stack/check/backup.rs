@@ -119,9 +119,13 @@ pub(super) fn backup(
 fn place(f: &mut Finder, bucket: Option<String>, claim: Option<String>) -> Option<String> {
     let Some(claim) = claim else {
         if !f.given("backup.bucket") && !f.given("backup.claim") {
-            f.error("stack::missing_key", "backup", "`[backup]` needs `bucket` or `claim`".to_owned())
-                .label("says nowhere to keep snapshots")
-                .help("add `bucket = \"s3://backups/etcd\"`, or name a PVC in `claim`");
+            f.error(
+                "stack::missing_key",
+                "backup",
+                "`backup.bucket` or `backup.claim` is required".to_owned(),
+            )
+            .label("says nowhere to keep snapshots")
+            .help("add `bucket = \"s3://backups/etcd\"`, or name a PVC in `backup.claim`");
         } else if bucket.as_deref().and_then(Cloud::of) == Some(Cloud::Claim) {
             f.misplaced("backup.bucket", "`backup.bucket` cannot name a PVC")
                 .label("not a bucket")

@@ -192,7 +192,7 @@ pub const TABLES: [Table; 5] = [
             ("serviceAccount.name", "'serviceAccountName':'etcd'"),
             ("pdb.create", "budget = 'off'"),
             ("defrag", "'schedule':'0 3 * * *'"),
-            ("disasterRecovery", "disasterRecovery.enabled: name a bucket"),
+            ("disasterRecovery", "disasterRecovery.enabled: create this PVC"),
         ]],
         anyway: &[
             "auth.rbac.create",
