@@ -126,7 +126,12 @@ fn auth_is_enabled_once_every_user_has_its_roles_and_then_all_members_restart() 
             "enable auth",
         ]
     );
-    assert!(plan.is_applicable() && plan.complete && plan.warnings.is_empty());
+    assert!(plan.is_applicable() && plan.complete);
+    assert!(
+        matches!(&plan.warnings[..], [only] if only.contains("If `app` uses that API")),
+        "{:?}",
+        plan.warnings
+    );
     let detail = "off -> on; all members restart, because etcd never checks watches that are already open";
     assert_eq!(shown(&plan).last(), Some(&("auth".into(), Some(Verb::Update), detail.into())));
 }

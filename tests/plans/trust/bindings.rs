@@ -1,7 +1,7 @@
 //! The Secret that an application mounts.
 
 use etcdctl_stack::{
-    plan::Action,
+    plan::{Action, plan},
     value::{
         access::Auth,
         binding::Bound,
@@ -10,7 +10,7 @@ use etcdctl_stack::{
     world::observed::Lookup,
 };
 
-use crate::harness::worlds::World;
+use crate::harness::worlds::{NOW, World};
 
 const COPIED: &str = "[[tls.users]]\nname = 'app'\nlogin = 'password'\nnamespace = 'shop'\nsecret = 'etcd'\n\
                       [auth]\nenabled = true\nusers = [{ name = 'app', roles = [], password_secret = 'gone' }]\n";
@@ -22,7 +22,11 @@ fn a_stale_copy_is_written_without_the_secret_of_its_password_only_if_it_has_tha
         world.reading().auth = Lookup::Found(Auth::default());
         let bound = Bound { exists: true, is_ours: true, has_password, ..Bound::default() };
         world.live.bound.insert(ObjectKey::new(Kind::Secret, "shop", "etcd"), Ok(bound));
-        let mut actions = world.plan().steps.into_iter().flat_map(|step| step.actions);
+        // A recording does not say what is in a copy.
+        let mut actions = plan(&world.desired, &world.observed(), &world.intent, NOW)
+            .steps
+            .into_iter()
+            .flat_map(|step| step.actions);
         assert_eq!(actions.any(|one| matches!(one, Action::Bind { .. })), has_password);
     }
 }
