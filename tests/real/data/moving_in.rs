@@ -160,8 +160,12 @@ impl Company {
         self.etcdctl(&format!("put leader me --lease {lease}")).expect(0);
         let leader = || self.etcdctl("get leader -w json").expect(0).json()["kvs"].take();
         let (before, events) = (leader(), self.file("events"));
-        let watch = format!("watch --prefix /w/ --rev {}", before[0]["mod_revision"]);
-        let _watch = start(self.command(&watch).stdout(fs::File::create(&events).expect("a file")));
+        let watch_from = |revision: i64| {
+            let file = || fs::File::options().create(true).append(true).open(&events).expect("a file");
+            let mut command = self.command(&format!("watch --prefix /w/ -w fields --rev {revision}"));
+            Process(command.stdout(file()).stderr(file()).spawn().expect("it starts"))
+        };
+        let mut watch = watch_from(before[0]["mod_revision"].as_i64().expect("a revision"));
         let mut holder = start(self.command(&format!("lease keep-alive {lease}")).stdout(Stdio::null()));
         let is_over = AtomicBool::new(false);
         let written: Vec<String> = thread::scope(|scope| {
@@ -177,8 +181,19 @@ impl Company {
             writer.join().expect("no panic")
         });
         wait_until("the stack takes writes", 60, || self.etcdctl("put /w/last v").code == 0);
+        // etcd ends a watch that requires a leader when the source loses its quorum. Its client goes on where it was.
+        let _again = watch.0.try_wait().expect("our child").map(|_| {
+            let seen = fs::read_to_string(&events).expect("a file");
+            assert!(seen.contains("no leader"), "{:?}", Vec::from_iter(seen.lines().rev().take(20)));
+            let last = seen
+                .lines()
+                .rev()
+                .find_map(|line| line.strip_prefix("\"ModRevision\" : ")?.parse::<i64>().ok());
+            println!("the watch goes on after revision {last:?}");
+            watch_from(last.expect("an event") + 1)
+        });
         let keys = |text: String| {
-            Vec::from_iter(text.lines().filter(|line| line.starts_with("/w/")).map(str::to_owned))
+            Vec::from_iter(text.split(['"', '\n']).filter(|word| word.starts_with("/w/")).map(str::to_owned))
         };
         let watched = || keys(fs::read_to_string(&events).expect("a file"));
         wait_until("the watch has caught up", 120, || watched().last().is_some_and(|key| key == "/w/last"));
