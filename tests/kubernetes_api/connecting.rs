@@ -40,7 +40,7 @@ async fn a_kubeconfig_that_cannot_be_used_says_which_and_why() {
     let broken = error(space.file("broken.yaml", "users: [{user: {token: top-secret")).await;
     says(&broken, &["broken.yaml", "line 1"]);
     assert!(!broken.contains("top-secret"), "{broken}");
-    says(&error(space.file("empty.yaml", "{}")).await, &["no current context"]);
+    says(&error(space.file("empty.yaml", "{}")).await, &["has no contexts"]);
 
     let mut options = space.kubeconfig(|_| ());
     options.context = Some("nowhere".to_owned());
