@@ -341,7 +341,7 @@ pub async fn download(address: &Address, stack: &Stack, to: &Path) -> Result<(),
     .await
 }
 
-/// The same for a question that a run can do without.
+/// Asks a bucket a question that a run can do without.
 async fn aside<T>(
     address: &Address,
     stack: &Stack,

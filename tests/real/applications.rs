@@ -44,7 +44,7 @@ impl Place {
         self.kubectl(&["apply", "-f", &file.to_string_lossy()]).expect(0);
     }
 
-    /// Starts a pod anew that has the Secret `etcd`. There are no images of applications here, so it also gets this
+    /// Starts a new pod with the Secret `etcd`. There are no images of applications here, so it also gets this
     /// machine's programs, read-only.
     pub fn runs(&self, name: &str, mut container: Value) {
         let (mut volumes, mut mounts) = (

@@ -77,7 +77,7 @@ pub fn throttled(desired: &Desired, live: &Live, roster: &Roster<'_>) -> Vec<Str
             .counted
             .get(&format!("limits.{name}"))
             .filter(|limit| limit.is_positive() && **limit < wanted)?;
-        // A sidecar's limit is no limit of etcd.
+        // A sidecar's limit does not apply to etcd.
         (pod.counted.get(&format!("requests.{name}"))? < &wanted).then(|| {
             format!(
                 "{} is limited to {limit} of {name}, less than the {wanted} that its template requests: something has resized its pod. {} undoes that",

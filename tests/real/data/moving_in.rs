@@ -181,7 +181,7 @@ impl Company {
             writer.join().expect("no panic")
         });
         wait_until("the stack takes writes", 60, || self.etcdctl("put /w/last v").code == 0);
-        // etcd ends a watch that requires a leader when the source loses its quorum. Its client goes on where it was.
+        // etcd ends a watch that requires a leader when the source loses its quorum. Its client then resumes it.
         let _again = watch.0.try_wait().expect("our child").map(|_| {
             let seen = fs::read_to_string(&events).expect("a file");
             assert!(seen.contains("no leader"), "{:?}", Vec::from_iter(seen.lines().rev().take(20)));
