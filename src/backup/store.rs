@@ -227,8 +227,7 @@ impl Location {
     /// Keeps the proof that is beside this other file with the snapshot itself.
     pub async fn keep_proof(&self, stack: &Stack, copy: &Path) -> Result<(), Error> {
         let Location::Bucket(address) = self else { return Ok(()) };
-        // Any other PVC than the stack's own is only read.
-        if address.claim().is_some() && address.claim() != stack.backup_claim() {
+        if stack.only_reads(address) {
             return Ok(());
         }
         of_stack(address, stack, async |bucket| bucket.store_proof(address, copy).await).await

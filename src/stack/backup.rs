@@ -126,6 +126,12 @@ impl Stack {
         self.backup.as_ref()?.bucket.claim()
     }
 
+    /// Whether an address is on another claim. That is mounted read-only, so that the kubelet does not change who
+    /// owns its files.
+    pub(crate) fn only_reads(&self, address: &Address) -> bool {
+        address.claim().is_some_and(|claim| Some(claim) != self.backup_claim())
+    }
+
     /// For how many seconds the change log is kept, if there is one.
     pub(crate) fn continuous(&self) -> Option<u64> {
         self.backup.as_ref()?.schedule.as_ref()?.continuous

@@ -123,15 +123,15 @@ pub fn errand_pod(stack: &Stack, names: &Names, part: &str, mut arguments: Vec<S
     small_pod(stack, saver(names), stack.backup.as_ref()?, part, arguments)
 }
 
-/// The pod that reads a bucket or a claim for this tool. A claim of others is mounted read-only, so that
-/// the kubelet does not change who owns its files.
+/// The pod that reads a bucket or a claim for this tool.
 pub fn relay_pod(stack: &Stack, backup: &Backup, number: usize, hash: &str) -> Option<Object> {
     let key = key(&Names::of(stack), &format!("store-{number}"));
     let mut pod = small_pod(stack, key, backup, "relay", vec![format!("--hash={hash}")])?;
     pod.body["spec"]["activeDeadlineSeconds"] = json!(schedule::LONGEST);
     disk::reserve_nothing(&mut pod.body["spec"]);
-    if let Some(claim) = pod.body.pointer_mut("/spec/volumes/1/persistentVolumeClaim") {
-        claim["readOnly"] = json!(backup.bucket.claim() != stack.backup_claim());
+    let volumes = pod.body["spec"]["volumes"].as_array_mut()?;
+    for claim in volumes.iter_mut().filter_map(|volume| volume.get_mut("persistentVolumeClaim")) {
+        claim["readOnly"] = json!(stack.only_reads(&backup.bucket));
     }
     Some(pod)
 }
