@@ -191,6 +191,11 @@ impl Object {
         self.body.pointer("/metadata/uid").and_then(Value::as_str)
     }
 
+    /// When the server has created it.
+    pub(crate) fn created(&self) -> Option<jiff::Timestamp> {
+        self.body["metadata"]["creationTimestamp"].as_str()?.parse().ok()
+    }
+
     /// The version that an update can be made conditional on.
     pub fn resource_version(&self) -> Option<&str> {
         self.body.pointer("/metadata/resourceVersion").and_then(Value::as_str)

@@ -117,10 +117,9 @@ pub(super) async fn relay(address: &Address) -> Result<Option<Relay>, bucket::Er
 
 /// One that runs ends by itself, but the deadline of one without a node never begins.
 fn is_abandoned(pod: &Object, now: Timestamp) -> bool {
-    let created = pod.body["metadata"]["creationTimestamp"].as_str().and_then(|time| time.parse().ok());
     match progress(pod) {
         Progress::Moves => false,
-        Progress::Waits(_) => created.is_some_and(|at: Timestamp| at + START < now),
+        Progress::Waits(_) => pod.created().is_some_and(|at| at + START < now),
         _ => true,
     }
 }

@@ -23,7 +23,7 @@ pub fn trouble(what: &str, job: &Object, now: Timestamp) -> Option<String> {
     let runs = job.body["status"]["active"].as_array().is_some_and(|active| !active.is_empty());
     let open = time(job, "/status/lastScheduleTime").filter(|scheduled| succeeded < Some(*scheduled));
     // Jobs that cannot be created, or that fail back to back, show in nothing else.
-    let since = succeeded.or_else(|| time(job, "/metadata/creationTimestamp"));
+    let since = succeeded.or_else(|| job.created());
     let gap = longest_gap(spec["schedule"].as_str().unwrap_or_default());
     let is_overdue = since.is_some_and(|since| now.duration_since(since) > gap + LONG);
     let (pods, itself) = ("pods -l app.kubernetes.io/name=etcdctl", format!("cronjob {}", job.key.name));

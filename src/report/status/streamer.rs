@@ -20,8 +20,7 @@ pub fn state(desired: &Desired, live: &Live, now: Timestamp) -> (Option<bool>, O
     // A recording has no status.
     let Some(available) = available else { return (None, None) };
     let is_ready = found.body["status"]["readyReplicas"].as_u64() > Some(0);
-    let created = found.body["metadata"]["creationTimestamp"].as_str().and_then(|time| time.parse().ok());
-    let is_new = created.is_some_and(|created| now.duration_since(created) < STARTS_WITHIN);
+    let is_new = found.created().is_some_and(|created| now.duration_since(created) < STARTS_WITHIN);
     let since = available["lastTransitionTime"].as_str().and_then(|time| time.parse::<Timestamp>().ok());
     let since =
         since.map(|since| format!(" since {}", since.strftime("%Y-%m-%d %H:%M UTC"))).unwrap_or_default();
