@@ -493,16 +493,12 @@ impl<'a> Store<'a> {
         if matches!(self.place, Location::Bucket(_)) && pod::was_needed().await {
             return self.catalog().await.map_err(|error| error.to_string());
         }
-        if self.settings.is_some_and(|backup| backup.pods().is_some()) && !self.has_credentials() {
-            let why = if self.settings.is_some_and(|it| it.bucket.claim().is_some()) {
-                "it is a PVC"
-            } else {
-                "no variable has credentials for it"
-            };
-            return Err(format!("{why}; `etcdctl-stack backups` lets a pod look"));
-        }
         if !self.has_credentials() {
-            return Err("no variable has credentials for it; `etcdctl-stack backups` also tries this machine's identity".to_owned());
+            let is_claim = self.settings.is_some_and(|it| it.bucket.claim().is_some());
+            let has_pods = self.settings.is_some_and(|it| it.pods().is_some());
+            let why = if is_claim { "it is a PVC" } else { "no variable has credentials for it" };
+            let how = if has_pods { "lets a pod look" } else { "also tries this machine's identity" };
+            return Err(format!("{why}; `etcdctl-stack backups` {how}"));
         }
         let listed =
             tokio::time::timeout(2 * ASIDE, Store { is_aside: true, ..self.clone() }.catalog()).await;
