@@ -106,10 +106,7 @@ impl Writer {
 
 /// Null if it does not exist.
 async fn find(http: &Http, key: &ObjectKey) -> Result<Value, Error> {
-    match http.get(&path::object(key)).await {
-        Err(Error::NotFound(_)) => Ok(Value::Null),
-        answer => answer.map(|answer| answer.body),
-    }
+    Ok(http.find(&path::object(key)).await?.unwrap_or_default())
 }
 
 /// All that belongs into it, and nothing else of the Secrets that it comes from.

@@ -73,6 +73,14 @@ impl Http {
         self.ask(Method::GET, path, Content::None).await
     }
 
+    /// Reads a body; `None` if the server says that there is none.
+    pub async fn find(&self, path: &str) -> Result<Option<Value>, Error> {
+        match self.get(path).await {
+            Err(Error::NotFound(_)) => Ok(None),
+            answer => Ok(Some(answer?.body)),
+        }
+    }
+
     /// Sends a request that changes nothing. It is repeated if the server is busy
     /// or the connection fails.
     pub async fn ask(&self, method: Method, path: &str, content: Content<'_>) -> Result<Answer, Error> {

@@ -327,11 +327,7 @@ impl Writer {
     }
 
     pub(super) async fn find(&self, key: &ObjectKey) -> Result<Option<Value>, Error> {
-        match self.http.get(&path::object(key)).await {
-            Ok(answer) => Ok(Some(answer.body)),
-            Err(Error::NotFound(_)) => Ok(None),
-            Err(error) => Err(error),
-        }
+        self.http.find(&path::object(key)).await
     }
 }
 
