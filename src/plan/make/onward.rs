@@ -23,8 +23,9 @@ pub fn add(plan: &mut Plan, given: Given<'_>, state: Option<State>, snapshot: Sn
     let Some(last) = desired.onward.last().filter(|_| plan.is_applicable()) else { return };
     let is_plain = plan.complete && plan.voters.before == plan.voters.after && plan.counts().recreate == 0;
     let Some(mut state) = state.filter(|state| is_plain && state.sick.is_empty()) else {
-        let reason =
-            format!("etcd only goes on to {last} in a plan that leaves the same members, all healthy");
+        let reason = format!(
+            "an upgrade over several minor versions to {last} needs healthy members, and a plan that does not change them"
+        );
         let help = "make the other change first, with `cluster.version` at what the members run";
         return plan.blocked.push(Blocked::because(Code::Upgrade, reason, help).about("cluster.version"));
     };

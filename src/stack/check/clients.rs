@@ -21,7 +21,7 @@ pub(super) fn warnings(f: &mut Finder, stack: &Stack) {
             &join("stack.annotations", name),
             "this annotation offers the CAs and the admin certificate for copying",
         )
-        .label("goes on every Secret of the stack")
+        .label("is set on every Secret of the stack")
         .help("set `namespace` under `[[tls.users]]` instead, or move it to that user's `annotations`");
     }
     without_certificate(f, stack);

@@ -534,7 +534,7 @@ pub enum IssueReason {
 pub enum MovePart {
     /// Everything slow, while the source serves.
     Prepare,
-    /// Writes to the source fail from here on.
+    /// Makes the source refuse writes.
     Fence,
     /// Its data goes onto the first member's volume.
     Copy,
