@@ -9,21 +9,17 @@ use std::collections::{BTreeMap, BTreeSet};
 use jiff::Timestamp;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
 
 use crate::value::{
-    access::{Auth, SecretVersion},
+    access::SecretVersion,
     certificate::{Authority, Facts, Handshake, Side},
-    claim_metadata::ClaimMetadata,
-    member::{Alarm, Id, Membership, Status, quorum},
     object::{Kind, Object, ObjectKey},
     put_back::{KeyChanges, NotCompared},
-    quantity::Quantity,
     version::Version,
-    vitals::Vitals,
 };
 
 pub(crate) mod ancestry;
+mod claim;
 mod dormant;
 mod event;
 mod evidence;
@@ -31,9 +27,11 @@ mod former;
 pub mod guard;
 mod inventory;
 pub mod journal;
+mod members;
 mod mixup;
 mod neighbours;
 mod placing;
+mod pod;
 mod quota;
 mod snapshots;
 mod stop_hook;
@@ -41,15 +39,18 @@ mod trouble;
 mod unread;
 
 pub use ancestry::Ancestry;
+pub use claim::{Claim, StorageClass};
 pub use event::{Event, Eviction};
 pub use evidence::{Clue, Evidence};
 pub use former::{Former, GitOps, HelmRelease, PartOfRelease};
 pub use inventory::Inventory;
 pub use journal::DormantCluster;
 pub use journal::{Intended, Journal};
+pub use members::{EtcdReading, Members};
 pub use mixup::Mixup;
 pub use neighbours::Neighbours;
 pub use placing::{Node, Traits, Volume};
+pub use pod::{Pod, Revision};
 pub use quota::{Quota, Scope};
 pub use snapshots::{EMPTY_REVISION, FailedTest, KnownSnapshot, Snapshots};
 pub use stop_hook::{Needs, StopHook};
@@ -288,189 +289,6 @@ impl Password {
     pub const LONGEST: usize = 72;
 }
 
-/// A member's pod.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Pod {
-    /// Its name, `<stack>-<ordinal>`.
-    pub name: String,
-    /// The server's identity for it.
-    pub uid: String,
-    /// When it was created.
-    #[serde(default)]
-    pub created: Option<Timestamp>,
-    /// Its address, once it has one. It is never stored.
-    #[serde(skip)]
-    pub ip: Option<std::net::IpAddr>,
-    /// The node that it was assigned to.
-    pub node: Option<String>,
-    /// `Pending`, `Running`, `Succeeded`, `Failed` or `Unknown`.
-    pub phase: String,
-    /// Whether it passes its readiness probe.
-    pub ready: bool,
-    /// Since when it has not, if that is known. It is never stored.
-    #[serde(skip)]
-    pub unready_since: Option<Timestamp>,
-    /// Whether it is being deleted.
-    pub terminating: bool,
-    /// The image of its etcd container.
-    pub image: Option<String>,
-    /// The client port that it was started with.
-    pub client_port: Option<u16>,
-    /// The sides on which it was started without TLS.
-    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
-    pub plain: BTreeSet<Side>,
-    /// What it runs before it stops, if another tool made it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub stop_hook: Option<StopHook>,
-    /// Whether it runs without a claim of its own, even if one exists: the StatefulSet's
-    /// controller creates an empty one for a pod that it adopts.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub mounts_no_claim: bool,
-    /// How often the etcd container was restarted.
-    pub restarts: i32,
-    /// When the etcd container was killed for memory, if that is how it last ended. It may be
-    /// running again.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub killed_for_memory: Option<Timestamp>,
-    /// The last eviction of a pod with this name. It is only looked up while the pod is not Ready, and
-    /// never stored.
-    #[serde(skip)]
-    pub evicted: Option<Eviction>,
-    /// The most that quotas count for it, by their names, such as `limits.memory`. It is never stored.
-    #[serde(skip)]
-    pub counted: BTreeMap<String, Quantity>,
-    /// The finalizers that other programs are known to have set on it.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub finalizers: Vec<String>,
-    /// The template that it was created from: its `controller-revision-hash`.
-    pub revision: Option<String>,
-    /// The UID of the controller that owns it.
-    pub owner: Option<String>,
-    /// Why it is not running: `CrashLoopBackOff`, `OOMKilled`,
-    /// `ImagePullBackOff`, `Unschedulable` or `Evicted`, with the message of the
-    /// kubelet or scheduler.
-    pub trouble: Option<Trouble>,
-}
-
-impl Pod {
-    /// Whether its etcd process runs, and is not being stopped.
-    pub(crate) fn runs(&self) -> bool {
-        self.phase == "Running" && self.trouble.is_none() && !self.terminating
-    }
-
-    /// Whether it has not been Ready for longer than a start or a restart usually takes.
-    pub(crate) fn stays_unready(&self, now: Timestamp) -> bool {
-        self.unready_since.is_some_and(|since| now.duration_since(since).as_secs() >= 30)
-    }
-}
-
-/// A pod template that the StatefulSet's controller has kept.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Revision {
-    /// Its name, which every pod created from it has as a label.
-    pub name: String,
-    /// Its number; the newest has the highest.
-    pub number: i64,
-    /// The UID of its StatefulSet.
-    pub owner: Option<String>,
-    /// The template, as the API server shows it in the StatefulSet.
-    pub template: Value,
-}
-
-/// A member's claim, or its pod if that holds the data.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Claim {
-    /// Its name, such as `data-<stack>-<ordinal>`.
-    pub name: String,
-    /// The server's identity for it.
-    pub uid: String,
-    /// The version that a write can be made conditional on.
-    pub version: String,
-    /// `Pending`, `Bound` or `Lost`.
-    pub phase: String,
-    /// The cluster whose data it contains, as recorded on it.
-    pub cluster_id: Option<Id>,
-    /// The folder with that data, as recorded on it after a restore.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub folder: Option<String>,
-    /// `cluster.data_folder`, as recorded on it with the cluster.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub own_folder: Option<String>,
-    /// Whether it is being deleted.
-    pub terminating: bool,
-    /// Its owners, with which it is deleted: `StatefulSet/orders`.
-    pub owners: Vec<String>,
-    /// Its StorageClass.
-    pub class: Option<String>,
-    /// The requested size.
-    pub requested: Option<Quantity>,
-    /// The actual size of its volume.
-    pub capacity: Option<Quantity>,
-    /// What its expansion is waiting for, as reported by the server: `Resizing`
-    /// or `FileSystemResizePending`.
-    pub growing: Option<String>,
-    /// Whether it is known to lack the annotations that keep Argo CD from pruning it.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub prunable: bool,
-    /// Whether it is known that only one pod at a time can use it.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub is_exclusive: bool,
-    /// The finalizers that other programs are known to have set on it.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub finalizers: Vec<String>,
-    /// The labels and annotations that it has from a stack file.
-    #[serde(default, skip_serializing_if = "ClaimMetadata::is_empty")]
-    pub metadata: ClaimMetadata,
-    /// The name of its volume. It is never stored.
-    #[serde(skip)]
-    pub volume: Option<String>,
-}
-
-impl Claim {
-    /// A pod that holds its member's data itself: it is gone with the pod, as with a claim.
-    pub fn of_pod(pod: &Pod) -> Self {
-        Claim {
-            name: pod.name.clone(),
-            uid: pod.uid.clone(),
-            version: String::new(),
-            phase: "Bound".to_owned(),
-            cluster_id: None,
-            terminating: pod.terminating,
-            owners: Vec::new(),
-            class: None,
-            requested: None,
-            capacity: None,
-            growing: None,
-            prunable: false,
-            is_exclusive: false,
-            finalizers: Vec::new(),
-            volume: None,
-            metadata: ClaimMetadata::default(),
-            folder: None,
-            own_folder: None,
-        }
-    }
-
-    /// Whether its volume has grown except for the file system. With some drivers, that only
-    /// grows when the pod starts.
-    pub fn waits_for_restart(&self) -> bool {
-        self.growing.as_deref() == Some("FileSystemResizePending")
-    }
-}
-
-/// A StorageClass.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct StorageClass {
-    /// Its name.
-    pub name: String,
-    /// Whether claims without a class use it.
-    pub is_default: bool,
-    /// Whether its volumes can grow.
-    pub expandable: bool,
-    /// `Immediate` or `WaitForFirstConsumer`.
-    pub binding_mode: String,
-}
-
 /// A permission that was checked, and the answer.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Permission {
@@ -546,72 +364,6 @@ pub struct Conflict {
     pub field: String,
     /// The manager's name.
     pub manager: String,
-}
-
-/// What etcd itself reports.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum Members {
-    /// There is no pod to ask.
-    NotRunning,
-    /// The answers.
-    Read(EtcdReading),
-    /// There are pods, but none could be asked, or none answered.
-    Failed(String),
-}
-
-/// The answers of the members.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct EtcdReading {
-    /// The member list.
-    pub membership: Membership,
-    /// Whether a quorum confirmed the list. Otherwise the cluster has no quorum,
-    /// and the list may be outdated.
-    pub linearizable: bool,
-    /// Each pod's own status, or why there is none, by pod name.
-    pub statuses: BTreeMap<String, Result<Status, String>>,
-    /// Active alarms.
-    pub alarms: Vec<Alarm>,
-    /// The newest entry that was committed when the members were first asked. A
-    /// voter that keeps up has applied it by the time of these statuses. Zero if
-    /// they were only asked once.
-    pub due: u64,
-    /// etcd's own users and roles; absent if the stack has nothing to do with them, so
-    /// that they were not read.
-    pub auth: Lookup<Auth>,
-    /// Whom each voter reaches, or why that is unknown, by pod name. Only `status` and a plan that stops
-    /// members read it, and it is never stored.
-    #[serde(skip)]
-    pub vitals: BTreeMap<String, Result<Vitals, String>>,
-}
-
-impl EtcdReading {
-    /// Whether a listed member has not answered, with or without a pod.
-    pub fn is_anybody_silent(&self) -> bool {
-        let answers = |id: Id| self.statuses.values().flatten().any(|status| status.member_id == id);
-        !self.membership.members.iter().all(|member| answers(member.id))
-    }
-
-    /// The etcd versions that members report, oldest first.
-    pub fn versions(&self) -> BTreeSet<Version> {
-        self.statuses.values().flatten().filter_map(|status| status.version.parse().ok()).collect()
-    }
-
-    /// The leader: the voter that most members name, if they are a quorum or if a
-    /// quorum confirmed the list. An isolated voter may still name a leader that
-    /// is gone.
-    pub fn leader(&self) -> Option<Id> {
-        let EtcdReading { membership, linearizable, statuses, .. } = self;
-        let (id, voices) = membership.most_named(statuses.values().flatten())?;
-        let enough = if *linearizable { 1 } else { quorum(membership.voters()) };
-        (voices >= enough).then_some(id)
-    }
-
-    /// Whether the data of the member with this ID differs from that of the
-    /// others.
-    pub fn is_corrupt(&self, id: Id) -> bool {
-        self.alarms.iter().any(|alarm| alarm.is_of_corruption() && alarm.member_id == id)
-    }
 }
 
 /// Everything that a plan is based on.
