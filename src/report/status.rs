@@ -268,7 +268,9 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     let remedy = clients::remedy(desired, live)
         .or_else(|| plan::remedy(desired, observed, plan, now))
         .or_else(|| resuming(plan, next));
-    let needs_advice = state == State::Unhealthy && next != Some(Next::ApplyAgain) && plan.against.is_none();
+    let fenced = live.journal.found().and_then(plan::move_in::outage);
+    let is_down = state == State::Unhealthy || fenced.is_some();
+    let needs_advice = is_down && next != Some(Next::ApplyAgain) && plan.against.is_none();
     let remedy = remedy.or_else(|| needs_advice.then(|| plan::last_resort(plan, busy, now)));
     let interrupted = if busy.is_none() { interrupted(live) } else { None };
     let (continuous_backup, streamer_trouble) = streamer::state(desired, live, now);
@@ -317,7 +319,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
         status.next = status.next.map(|next| if next == Next::Apply { Next::Plan } else { next });
         status.problems.push(format!("it does not exist, but snapshots of it do; the newest has {newest}"));
     }
-    status.problems.extend(live.journal.found().and_then(plan::move_in::outage));
+    status.problems.extend(fenced);
     status.notes.extend(super::helm::last_release(live).iter().flat_map(|release| release.warnings()));
     status.notes.extend(live.snapshots.unread.clone());
     status.notes.extend(plan::way_back::judge(desired, live).gaps());

@@ -236,7 +236,7 @@ fn a_move_that_is_killed_behind_the_fence_is_given_up_or_finished() {
     };
     company.clients_miss_nothing(|| {
         killed();
-        says(&shown(place.tool("status", &[])), &["writes stay down"]);
+        says(&shown(place.tool("status", &[])), &["writes stay down", "Next: "]);
         let journal = place.get("configmap", "moved-journal").to_string();
         assert!(
             journal.contains("stopping") && !journal.contains("its-password") && !journal.contains("PPID")
