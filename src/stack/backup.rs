@@ -226,6 +226,11 @@ impl Address {
         (self.cloud == Cloud::Claim).then_some(&self.bucket)
     }
 
+    /// What holds it, for messages.
+    pub(crate) fn holder(&self) -> &'static str {
+        if self.claim().is_some() { "the PVC" } else { "the bucket" }
+    }
+
     /// Where pods mount that claim.
     pub(crate) fn mount(&self) -> String {
         format!("/claims/{}", self.bucket)

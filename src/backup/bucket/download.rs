@@ -32,7 +32,7 @@ impl Bucket {
         }
         let found = self.stream(from, GetOptions::default()).await.map_err(|error| not_read(from, &error))?;
         let (size, version) = (found.meta.size, found.meta.e_tag.clone());
-        let meter = Meter::begin("reading the snapshot from the bucket", size);
+        let meter = Meter::begin(format!("reading the snapshot from {}", from.holder()), size);
         let download =
             Download { bucket: self, from: from.clone(), size, version, meter, pieces: found.into_stream() };
         let pieces = stream::try_unfold(download, |mut download| async move {

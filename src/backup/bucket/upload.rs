@@ -96,7 +96,8 @@ impl Bucket {
         }
         let store = self.settings.connect(Purpose::Uploading(checksums))?;
         let is_snapshot = file.extension().is_some_and(|extension| extension == "db");
-        let meter = is_snapshot.then(|| Meter::begin("writing the snapshot to the bucket", size));
+        let meter =
+            is_snapshot.then(|| Meter::begin(format!("writing the snapshot to {}", to.holder()), size));
         let count = |bytes: usize| meter.iter().for_each(|meter| meter.add(bytes));
         // Encryption adds a little.
         if size <= (PART - PIECE) as u64 {

@@ -108,7 +108,7 @@ impl<W: World> Run<'_, W> {
             }
             Next::AwaitStart(why) => Probe::NotYet(format!("{name} to start{why}")),
             Next::Watch => {
-                let fetching = format!("{name} to read the snapshot from the bucket");
+                let fetching = format!("{name} to read the snapshot");
                 let Some(transfer) = self.world.transfer_in(&key).await else {
                     return Ok(Probe::NotYet(fetching));
                 };
