@@ -3,6 +3,9 @@
 use super::{Error, has_credentials};
 use crate::{stack::Cloud, value::recipient::VARIABLE};
 
+/// Why a claim takes no snapshot.
+pub(super) const FULL: &str = "the PVC is full";
+
 impl Error {
     /// `None` if the cause is not known.
     pub(crate) fn help(&self, cloud: Cloud) -> Option<String> {
@@ -25,6 +28,8 @@ fn of_refusal(reason: &str, cloud: Cloud, has_credentials: bool) -> Option<Strin
         "set `backup.region` to the region of the bucket"
     } else if says(&["AccessDenied", "AuthorizationPermissionMismatch"]) {
         "give these credentials the permissions that docs/buckets.md lists, or use others"
+    } else if says(&[FULL]) {
+        "enlarge it, or delete files from it: it needs room for one snapshot more than `backup.keep`"
     } else if says(&["certificate"]) {
         "trust the server's CA, as docs/buckets.md describes"
     } else if says(&["NoSuchKey", "BlobNotFound"]) {
@@ -46,7 +51,7 @@ fn credentials(cloud: Cloud) -> String {
     let (usual, others) = match cloud {
         Cloud::S3 => ("AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY", "AWS"),
         Cloud::Claim => {
-            return "check `backup.image`, and that the PVC exists in the stack's namespace, has that file, and has room".to_owned();
+            return "check `backup.image`, and that the PVC exists in the stack's namespace, has that file, and is open to the members' user".to_owned();
         }
         Cloud::Google => ("GOOGLE_APPLICATION_CREDENTIALS", "GOOGLE"),
         Cloud::Azure => ("`backup.account` and AZURE_STORAGE_ACCOUNT_KEY", "AZURE"),

@@ -11,7 +11,7 @@ use tokio::{
     runtime::{Handle, RuntimeFlavor},
 };
 
-use super::{Bucket, Error, Purpose, key, refused};
+use super::{Bucket, Error, Purpose, help::FULL, key, refused};
 use crate::{
     clients::progress::Meter,
     stack::{Address, Cloud},
@@ -42,6 +42,10 @@ impl Bucket {
                 if self.settings.cloud() == Cloud::S3 && asks_for_checksum(&reason) =>
             {
                 self.put_with(true, file, to).await
+            }
+            // The system's own words would be taken for a pod that has run out of disk, where trying again helps.
+            Err(Error::Refused { what, reason }) if to.cloud == Cloud::Claim && has_no_room(&reason) => {
+                Err(Error::Refused { what, reason: FULL.to_owned() })
             }
             done => done,
         }
@@ -140,6 +144,10 @@ fn delete_abandoned(folder: &Path) {
             drop(fs::remove_file(entry.path()));
         }
     }
+}
+
+fn has_no_room(reason: &str) -> bool {
+    ["no space left", "quota exceeded"].iter().any(|words| reason.to_lowercase().contains(words))
 }
 
 /// Whether a refusal is that of a bucket with Object Lock.

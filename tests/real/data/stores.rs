@@ -7,7 +7,8 @@ use serde_json::json;
 use super::{continuous::private_key, scheduled::job};
 use crate::harness::{
     changing::founded,
-    kubernetes::{Place, kubectl, run, says, wait_until},
+    cleaning::Finally,
+    kubernetes::{Place, fault, kubectl, may_break, run, says, try_fault, wait_until},
     s3::{IMAGE, SECRET, with_keys},
     snapshots::{ALLOWED, has, saved},
 };
@@ -29,6 +30,11 @@ fn begin(place: &Place, private: &str) {
             .to_string(),
     );
     wait_until("pods can be created", 60, || place.kubectl(&["get", "serviceaccount", "default"]).code == 0);
+}
+
+fn create_claim(place: &Place) {
+    let spec = json!({ "accessModes": ["ReadWriteOnce"], "resources": { "requests": { "storage": "1Gi" } } });
+    place.gets(&json!({ "apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": { "name": "backups" }, "spec": spec }).to_string());
 }
 
 fn leaves_no_pod(place: &Place) {
@@ -79,8 +85,7 @@ fn soak_a_claim_takes_scheduled_snapshots_and_brings_a_lost_stack_back() {
     begin(&place, &private);
     says(&place.tool("plan", &[]).expect(3), &["PVC `backups` in `backup.claim` does not exist"]);
     says(&place.tool("backups", &[]).expect(1), &["persistentvolumeclaim \"backups\" not found"]);
-    let spec = json!({ "accessModes": ["ReadWriteOnce"], "resources": { "requests": { "storage": "1Gi" } } });
-    place.gets(&json!({ "apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": { "name": "backups" }, "spec": spec }).to_string());
+    create_claim(&place);
     says(&place.apply(&[]), &["are lost with namespace"]);
     for name in ["one", "two", "three"] {
         place.put(&["key", name]);
@@ -118,6 +123,42 @@ fn soak_a_claim_takes_scheduled_snapshots_and_brings_a_lost_stack_back() {
     says(&place.apply(&older), &["goes through this machine"]);
     assert_eq!(has(&place, "key"), "two");
     leaves_no_pod(&place);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_a_full_claim_is_called_full_and_keeps_its_snapshots() {
+    if !may_break("a full claim") {
+        return;
+    }
+    let (private, public) = private_key();
+    let place = Place::new("brim", &file("claim = 'backups'\nkeep = 1", &public));
+    begin(&place, &private);
+    create_claim(&place);
+    place.apply(&[]);
+    // The first pod binds the claim.
+    place.tool("backups", &[]);
+    leaves_no_pod(&place);
+    fault(&["shrink", &place.namespace, "backups", "2"]);
+    let _uncover = Finally(|| drop(try_fault(&["shrink", &place.namespace, "backups", "0"])));
+    place.tool("backup", &["--no-drill"]).expect(0);
+    let folder = try_fault(&["volume", &place.namespace, "backups"]).expect(0).stdout;
+    let files = || run(Command::new("find").args([folder.trim(), "-type", "f"])).expect(0).stdout;
+    let before = files();
+    assert!(before.contains(".db.age"), "{before}");
+
+    // A small snapshot is written at once, and a large one in parts.
+    place.fill(&["-size", "100000", "-keys", "30"]);
+    let refused = place.tool("backup", &["--no-drill"]).expect(1);
+    println!("{}", refused.stderr);
+    says(&refused, &["the PVC is full", "enlarge it"]);
+    assert!(!refused.stderr.contains("try again") && !refused.stderr.contains("is still in"));
+    place.fill(&["-size", "100000", "-keys", "100"]);
+    let stopped =
+        place.tool("apply", &[&["--auto-approve", "--restore", "latest"], &ALLOWED[..]].concat()).expect(5);
+    says(&stopped, &["the PVC is full"]);
+    assert!(place.is_ready("brim-0"));
+    assert_eq!(files(), before);
 }
 
 #[test]
