@@ -1,7 +1,7 @@
 //! After any one or two faults, whoever types what the tool prints has a healthy cluster within three
 //! commands, or is told that no copy of the data is left. No advice comes twice, and no write is lost
 //! that a volume or a snapshot still has. The exceptions are claims that are all being deleted (see
-//! [`End`]), and a single member that has lost its node, which may take four commands.
+//! [`End`]), and a single member that has lost its node or a member with foreign data, which each take one more.
 //!
 //! Looking (`status`, `plan`) and editing the stack file do not count as commands. `WORLDS=all` takes
 //! every world instead of a sample; `WORLDS=n` about n of them, and `SEEDS=n` other ones. `ONLY=text`
@@ -271,7 +271,9 @@ fn paged(world: &Simulator, faults: &[Incident]) -> Result<End, String> {
     };
     // Deleting its node, deleting its claim and the restore leave no command for a second fault.
     let is_only_node = world.desired.stack.members == 1 && faults.contains(&Incident::NodeLost(0));
-    let most = if is_only_node { 4 } else { 3 };
+    // Stopping a member with foreign data is a command of its own.
+    let has_foreign = faults.iter().any(|fault| matches!(fault, Incident::Foreign(_)));
+    let most = 3 + usize::from(is_only_node) + usize::from(has_foreign);
     let mut person = OnCall { world, edits: BTreeMap::new(), told: Vec::new(), commands: 0, most };
     let end = person.follow().and_then(|end| {
         let has = person.world.read().furthest().unwrap_or_default();

@@ -100,6 +100,9 @@ pub fn all(members: usize) -> Vec<Incident> {
             Incident::Removed,
             Incident::Hung,
             Incident::Cut,
+            Incident::Foreign,
+            Incident::OnlyReady,
+            Incident::KubeletDead,
         ];
         others.map(|kind| kind(ordinal)).into_iter().chain(damaged)
     };
