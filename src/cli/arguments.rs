@@ -188,24 +188,35 @@ pub enum Command {
         after_help = "\
 Examples:
   etcdctl-stack plan orders.toml
-  etcdctl-stack plan stacks/                              every stack in a folder
-  etcdctl-stack plan stacks/ -R --changed-since main      in subfolders too, what a branch changes
-  etcdctl-stack plan orders.toml --detailed-exitcode      exit with 2 if there are changes
-  etcdctl-stack plan stacks/ --drift                      what others changed since the last apply
-  etcdctl-stack plan orders.toml --out plan.json          save the plan for `apply plan.json`
-  etcdctl-stack plan stacks/ --out plans/                 save one plan per stack
+  etcdctl-stack plan stacks/
+      every stack in a folder
+  etcdctl-stack plan stacks/ -R --changed-since main
+      in subfolders too, what a branch changes
+  etcdctl-stack plan orders.toml --detailed-exitcode
+      exit with 2 if there are changes
+  etcdctl-stack plan stacks/ --drift
+      what others changed since the last apply
+  etcdctl-stack plan orders.toml --out plan.json
+      save the plan for `apply plan.json`
+  etcdctl-stack plan stacks/ --out plans/
+      save one plan per stack
   etcdctl-stack plan orders.toml --json | jq .summary
-  etcdctl-stack plan orders.toml --json | jq -r .digest   the digest for `apply --expect`
+  etcdctl-stack plan orders.toml --json | jq -r .digest
+      the digest for `apply --expect`
   etcdctl-stack plan stacks/ --format markdown >> $GITHUB_STEP_SUMMARY
-  etcdctl-stack plan orders.toml --replace orders-1       what replacing a member would do
-  etcdctl-stack plan orders.toml --restart                what restarting all members would do
-  etcdctl-stack plan orders.toml --destroy                what `destroy` would delete
-  etcdctl-stack plan orders.toml --against state/         without a cluster: see `record --help`
+  etcdctl-stack plan orders.toml --replace orders-1
+      what replacing a member would do
+  etcdctl-stack plan orders.toml --restart
+      what restarting all members would do
+  etcdctl-stack plan orders.toml --destroy
+      what `destroy` would delete
+  etcdctl-stack plan orders.toml --against state/
+      without a cluster: see `record --help`
 
-Exits with 0; with 2 if --detailed-exitcode is set and there are changes or an unfinished apply;
-with 3 if the plan is blocked or needs an allowance that was not given; with 1 if something
-could not be read.
-For several files the worst result counts: 1, then 3, then 2, then 0."
+Exits with 0; with 2 if --detailed-exitcode is set and there are changes or an
+unfinished apply; with 3 if the plan is blocked or needs an allowance that was
+not given; with 1 if something could not be read. For several files the worst
+result counts: 1, then 3, then 2, then 0."
     )]
     Plan(Plan),
     /// Make the cluster match its stack file, or carry out a saved plan
@@ -221,33 +232,42 @@ For several files the worst result counts: 1, then 3, then 2, then 0."
     #[command(after_help = "\
 Examples:
   etcdctl-stack apply orders.toml
-  etcdctl-stack apply orders.toml --auto-approve           do not ask
-  etcdctl-stack apply orders.toml --expect 7f3a-91c2       only if this is still the plan
-  etcdctl-stack apply plan.json                            a plan saved with `plan --out`
-  etcdctl-stack apply stacks/                              every stack in a folder
-  etcdctl-stack apply stacks/ -R --soak 10m                subfolders too, 10 minutes between waves
-  etcdctl-stack apply stacks/ --approved                   what was approved on the pull request
-  etcdctl-stack apply orders.toml --auto-approve --json    events for programs
+  etcdctl-stack apply orders.toml --auto-approve
+      do not ask
+  etcdctl-stack apply orders.toml --expect 7f3a-91c2
+      only if this is still the plan
+  etcdctl-stack apply plan.json
+      a plan saved with `plan --out`
+  etcdctl-stack apply stacks/
+      every stack in a folder
+  etcdctl-stack apply stacks/ -R --soak 10m
+      subfolders too, 10 minutes between waves
+  etcdctl-stack apply stacks/ --approved
+      what was approved on the pull request
+  etcdctl-stack apply orders.toml --auto-approve --json
+      events for programs
 
-  replace a member with a broken disk: remove it, delete its data, let it join again
+  replace a member with a broken disk: delete its data, and let it join again
     etcdctl-stack apply orders.toml --replace orders-1
   restart all members, one by one
     etcdctl-stack apply orders.toml --restart
   replace the CA that members use among themselves
     etcdctl-stack apply orders.toml --rotate-ca peer
-  scale down: lower `members` in orders.toml, then name the PVCs whose data is deleted
+  scale down: lower `members`, then name the PVCs whose data is deleted
     etcdctl-stack apply orders.toml --allow-data-loss data-orders-4,data-orders-3
 
-Before apply deletes data, you have to type the stack's name. Without a terminal, name the
-PVCs with --allow-data-loss instead. If the cluster becomes unavailable, apply also needs
---allow-downtime. A restore asks for the stack's name too, or needs --allow-rollback.
+Before apply deletes data, you have to type the stack's name. Without a
+terminal, name the PVCs with --allow-data-loss instead. If the cluster becomes
+unavailable, apply also needs --allow-downtime. A restore asks for the stack's
+name too, or needs --allow-rollback.
 
-The first Ctrl-C stops after the current step, the second stops waiting for that step, and
-the third aborts immediately.
+The first Ctrl-C stops after the current step, the second stops waiting for that
+step, and the third aborts immediately.
 
-Exits with 0 if everything was applied; 3 if the plan is blocked, needs an allowance or an
-approval, or an unhealthy wave held it back; 4 if the plan has changed since it was approved;
-5 if apply stopped part way; 6 if another run holds the lock; and 130 or 143 after a signal.")]
+Exits with 0 if everything was applied; 3 if the plan is blocked, needs an
+allowance or an approval, or an unhealthy wave held it back; 4 if the plan has
+changed since it was approved; 5 if apply stopped part way; 6 if another run
+holds the lock; and 130 or 143 after a signal.")]
     Apply(Applies),
     /// Show a saved plan
     ///
@@ -274,7 +294,8 @@ Examples:
     #[command(after_help = "\
 Examples:
   etcdctl-stack destroy orders.toml
-  etcdctl-stack plan orders.toml --destroy         what would be deleted, and what is kept
+  etcdctl-stack plan orders.toml --destroy
+      what would be deleted, and what is kept
   etcdctl-stack destroy orders.toml --auto-approve --json
 
   also delete a one-member stack's data and client CA, allowing each by name
@@ -316,8 +337,10 @@ Exit codes are those of apply."
     #[command(after_help = "\
 Examples:
   etcdctl-stack comment plan.json
-  etcdctl-stack comment plans/                      one comment per stack
-  etcdctl-stack comment plans/ --combine            one comment for all, with a table
+  etcdctl-stack comment plans/
+      one comment per stack
+  etcdctl-stack comment plans/ --combine
+      one comment for all, with a table
   etcdctl-stack comment plan.json --dry-run --number 7 --repository acme/etcd
   etcdctl-stack apply plan.json --json | etcdctl-stack comment plan.json --events -
 
@@ -338,8 +361,8 @@ Examples:
   etcdctl-stack approved stacks/orders.toml
   etcdctl-stack apply stacks/orders.toml --expect \"$(etcdctl-stack approved stacks/orders.toml)\"
 
-Prints one digest per line, one for each file, and exits with 0. If a plan is not approved,
-it says why, prints no digest and exits with 3.")]
+Prints one digest per line, one for each file, and exits with 0. If a plan is
+not approved, it says why, prints no digest and exits with 3.")]
     Approved(Approved),
     /// Show the health of a cluster and its members
     ///
@@ -355,17 +378,25 @@ it says why, prints no digest and exits with 3.")]
     #[command(after_help = "\
 Examples:
   etcdctl-stack status orders.toml
-  etcdctl-stack status -n etcd-orders orders                     without the file
-  etcdctl-stack status -A                                        every stack, in all namespaces
+  etcdctl-stack status -n etcd-orders orders
+      without the file
+  etcdctl-stack status -A
+      every stack, in all namespaces
   etcdctl-stack status orders.toml --watch
-  etcdctl-stack status stacks/ --detailed-exitcode               every cluster, for a cron job
-  etcdctl-stack status orders.toml --against state/orders.json   as it was recorded
-  etcdctl-stack status orders.toml --json | jq -e .healthy       exit with 1 unless it is healthy
-  etcdctl-stack status stacks/ --format html > etcd.html         a page for a browser
-  etcdctl-stack status stacks/ --format prometheus               metrics, for a textfile collector
+  etcdctl-stack status stacks/ --detailed-exitcode
+      every cluster, for a cron job
+  etcdctl-stack status orders.toml --against state/orders.json
+      as it was recorded
+  etcdctl-stack status orders.toml --json | jq -e .healthy
+      exit with 1 unless it is healthy
+  etcdctl-stack status stacks/ --format html > etcd.html
+      a page for a browser
+  etcdctl-stack status stacks/ --format prometheus
+      metrics, for a textfile collector
 
-Exits with 0 if the members could be checked, healthy or not, and with 1 if they could not. With
---detailed-exitcode, it exits with 2 if a cluster is unhealthy or needs attention.")]
+Exits with 0 if the members could be checked, healthy or not, and with 1 if they
+could not. With --detailed-exitcode, it exits with 2 if a cluster is unhealthy
+or needs attention.")]
     Status(Status),
     /// Write a key, read it back and delete it
     ///
@@ -397,7 +428,8 @@ Examples:
   etcdctl-stack backup orders.toml --snapshot-dir /backups
   etcdctl-stack apply orders.toml --restore /backups/monday.db
 
-Prints the file or its address in the bucket, and exits with 0 if it is saved and proven.")]
+Prints the file or its address in the bucket, and exits with 0 if it is saved
+and proven.")]
     Backup(Backup),
     /// Prove that an older snapshot can be restored
     ///
@@ -405,9 +437,11 @@ Prints the file or its address in the bucket, and exits with 0 if it is saved an
     /// not changed.
     #[command(after_help = "\
 Examples:
-  etcdctl-stack drill orders.toml                       the newest snapshot of the stack
+  etcdctl-stack drill orders.toml
+      the newest snapshot of the stack
   etcdctl-stack drill orders.toml /backups/monday.db
-  etcdctl-stack drill orders.toml @end                  the end of the continuous backup
+  etcdctl-stack drill orders.toml @end
+      the end of the continuous backup
 
 Exits with 0 if all of it could be read, and with 1 if not.")]
     Drill(Drill),
@@ -420,7 +454,8 @@ Exits with 0 if all of it could be read, and with 1 if not.")]
         after_help = "\
 Examples:
   etcdctl-stack backups orders.toml
-  etcdctl-stack backups orders.toml --max-age 26h    for a cron job: exit with 2 if backups stopped
+  etcdctl-stack backups orders.toml --max-age 26h
+      for a cron job: exit with 2 if backups stopped
   etcdctl-stack backups orders.toml --json | jq -r '.[0].path'"
     )]
     Backups(Backups),
@@ -433,7 +468,8 @@ Examples:
 Examples:
   etcdctl-stack changes orders.toml --deleted
   etcdctl-stack changes orders.toml --prefix /app/ --since 2026-12-29T14:00:00Z
-  etcdctl-stack plan orders.toml --restore @48113 --prefix /app/    what putting them back would do")]
+  etcdctl-stack plan orders.toml --restore @48113 --prefix /app/
+      what putting them back would do")]
     Changes(Changes),
     /// Write a container image with this program, for backups and the guard
     ///
@@ -462,17 +498,20 @@ Examples:
     /// Once `state/NAME.json` exists, apply, destroy and release update it when they finish.
     #[command(after_help = "\
 Examples:
-  etcdctl-stack record orders.toml                      writes state/orders.json
+  etcdctl-stack record orders.toml
+      writes state/orders.json
   etcdctl-stack record orders.toml --out - | less
   etcdctl-stack plan orders.toml --against state/orders.json
-  etcdctl-stack plan stacks/ --against state/           each against state/NAME.json
+  etcdctl-stack plan stacks/ --against state/
+      each against state/NAME.json
   etcdctl-stack status orders.toml --against state/orders.json
 
-A plan against a recording has the same changes, steps and reasons that the cluster would
-have given at the time. No API server checks it, so every change is marked `predicted`, and
-there is no digest for `apply --expect`.
+A plan against a recording has the same changes, steps and reasons that the
+cluster would have given at the time. No API server checks it, so every change
+is marked `predicted`, and there is no digest for `apply --expect`.
 
-Exits with 0 if the recording was written, and with 1 if something could not be read.")]
+Exits with 0 if the recording was written, and with 1 if something could not be
+read.")]
     Record(Record),
     /// Show past applies and repairs
     ///
@@ -498,8 +537,8 @@ Examples:
   etcdctl-stack unlock orders.toml
   etcdctl-stack unlock orders.toml --force-unlock-of 'ci@runner/4711.81523.3f2a-pid40265'
 
-Exits with 0 if the lock is free, 1 if it was not freed, and 6 if it is held by a different run
-from the one you named.")]
+Exits with 0 if the lock is free, 1 if it was not freed, and 6 if it is held by
+a different run from the one you named.")]
     Unlock(Unlock),
     /// Pause or resume a stack's guard
     ///
@@ -532,7 +571,8 @@ Examples:
   etcdctl-stack connect orders.toml -- etcdctl member list -w table
   etcdctl-stack connect orders.toml --user app -- etcdctl get --prefix /
   etcdctl-stack connect orders.toml --member orders-0 -- etcdctl snapshot save orders.db
-  etcdctl-stack connect orders.toml -- bash       a shell with everything set")]
+  etcdctl-stack connect orders.toml -- bash
+      a shell with everything set")]
     Connect(Connect),
     /// Check stack files and report every mistake
     ///
@@ -556,9 +596,12 @@ Examples:
     /// carried over, and why.
     #[command(after_help = "\
 Examples:
-  etcdctl-stack init orders.toml                    stack `orders` in namespace `etcd-orders`
-  etcdctl-stack init orders.toml --namespace data   in namespace `data`
-  etcdctl-stack init --name orders -                print to standard output
+  etcdctl-stack init orders.toml
+      stack `orders` in namespace `etcd-orders`
+  etcdctl-stack init orders.toml --namespace data
+      in namespace `data`
+  etcdctl-stack init --name orders -
+      print to standard output
 
   describe a running cluster, to adopt it
     etcdctl-stack init orders.toml --from shop/orders-etcd

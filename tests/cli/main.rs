@@ -104,6 +104,13 @@ fn help_lists_every_exit_code_and_every_command_has_examples() {
     for command in COMMANDS {
         let help = out(&run(folder.path(), &[command, "--help"]));
         assert!(help.contains(&format!("\nExamples:\n  etcdctl-stack {command} ")), "{command}:\n{help}");
+        let examples = help.lines().skip_while(|line| *line != "Examples:");
+        for line in examples.filter(|line| line.len() > 80).map(str::trim) {
+            assert!(
+                line.contains("etcdctl-stack ") && !line.contains("  "),
+                "only a bare command may be wider: {line}"
+            );
+        }
     }
     assert!(out(&run(folder.path(), &["--version"])).starts_with("etcdctl-stack "));
 }
