@@ -55,6 +55,8 @@ fn flags_of_other_tools_are_answered_with_advice() {
         (&["apply", "good.toml", "--input=false"], "the tool never asks if there is no terminal"),
         (&["plan", "good.toml", "--refresh=false"], "every plan reads the cluster"),
         (&["import", "good.toml"], "--adopt KIND/NAME"),
+        (&["adopt", "good.toml"], "--adopt KIND/NAME"),
+        (&["exec", "good.toml"], "etcdctl-stack connect"),
         (&["apply", "good.toml", "-auto-approve"], "flags start with two dashes: `--auto-approve`"),
         (&["plan", "good.toml", "-json"], "flags start with two dashes: `--json`"),
         (&["plan", "-refresh-only", "good.toml"], "flags start with two dashes: `--refresh-only`"),

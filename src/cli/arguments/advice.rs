@@ -200,7 +200,8 @@ fn alternative(typed: &str) -> Option<&'static str> {
         "--generate-config-out" => "`etcdctl-stack init orders.toml` creates a file to start from",
         "--show-sensitive" => "a plan holds no secret values, so none can be shown",
         "--output" => "use `--json` for output that programs can read",
-        "import" => {
+        "exec" => "`etcdctl-stack connect FILE -- etcdctl get KEY` runs a command against the members",
+        "import" | "adopt" => {
             "`etcdctl-stack init FILE --from NAMESPACE/NAME` describes a running cluster, and `etcdctl-stack apply FILE --adopt KIND/NAME` adopts an object that another tool created"
         }
         "taint" => {
