@@ -42,6 +42,7 @@ jobs:
       - name: Make room for full databases
         if: matrix.part == 'soak-quota'
         run: sudo rm -rf /usr/local/lib/android /usr/local/.ghcup /usr/share/dotnet /usr/share/swift /opt/hostedtoolcache/CodeQL
+      - uses: ./.github/actions/tools
       # The tests start a Kubernetes of their own, as root.
       - name: Test
         env:
