@@ -1,6 +1,7 @@
 //! What a stack needs before anyone relies on it: the checklist of `check --production`.
 
-use super::{Budget, ClientTls, Spread, Stack, StorageKind};
+use super::{Budget, ClientTls, PeerTls, Spread, Stack, StorageKind};
+use crate::value::repair::Repair;
 
 /// Something that a stack lacks.
 pub struct Gap {
@@ -22,6 +23,8 @@ pub fn gaps(stack: &Stack) -> Vec<Gap> {
         None => "members have no memory limit, so one can take its node down".to_owned(),
     };
     let text = serde_json::json!(stack).to_string();
+    let existing = &stack.tls.existing;
+    let issues_none = existing.client.is_some() && existing.peer.is_some() && existing.operator.is_some();
     let table = [
         (text.contains(PLACEHOLDER), "stack", "the file still has placeholders", "replace each `change-me`"),
         (
@@ -49,16 +52,30 @@ pub fn gaps(stack: &Stack) -> Vec<Gap> {
             "use `mutual` without `accept_plain`; costs a rolling restart, and a certificate for each client",
         ),
         (
+            stack.tls.peers != PeerTls::Mutual,
+            "tls.peer.mode",
+            "whoever reaches the members can act as one of them",
+            "use `mutual`; costs a rolling restart",
+        ),
+        (
             !stack.monitoring.rules,
             "monitoring.rules",
             "nobody is told of a lost quorum, a failing backup or an expiring certificate",
             "set it and `monitoring.pod_monitor` to true; needs the Prometheus operator",
         ),
         (
-            stack.guard.as_ref().is_none_or(|guard| guard.allowed().next().is_none()),
+            !stack
+                .guard
+                .iter()
+                .flat_map(|guard| guard.allowed())
+                .any(|it| issues_none || it == Repair::Certificates),
             "guard.repairs",
-            "certificates expire and a full database stays full until a person runs `apply`",
-            "set it with `guard.image`; costs one small pod, which can read the CAs",
+            if issues_none {
+                "a full database stays full until a person runs `apply`"
+            } else {
+                "certificates expire unless a person runs `apply`"
+            },
+            "list `certificates` and `space`, and set `guard.image`; costs one small pod, which can read the CAs",
         ),
         (
             !memory.is_empty(),
@@ -90,6 +107,12 @@ pub fn gaps(stack: &Stack) -> Vec<Gap> {
             "one node can take the quorum",
             "remove it; costs a node for each member, and a rolling restart",
         ),
+        (
+            stack.placement.affinity.as_ref().is_some_and(|own| own.pointer(APART).is_none()),
+            "placement.affinity",
+            "it replaces the rule that keeps members apart, so one node can take the quorum",
+            "add a required `podAntiAffinity`, or use `placement.node_selector` instead; costs a rolling restart",
+        ),
     ];
     table
         .into_iter()
@@ -98,6 +121,7 @@ pub fn gaps(stack: &Stack) -> Vec<Gap> {
         .collect()
 }
 
+const APART: &str = "/podAntiAffinity/requiredDuringSchedulingIgnoredDuringExecution/0";
 const PLACEHOLDER: &str = "change-me";
 
 /// The file of `init --production`.
@@ -145,4 +169,25 @@ policy = true
 allow_clients = [{{ namespaceSelector.matchLabels."kubernetes.io/metadata.name" = "change-me-app" }}]
 "#
     )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_setting_that_undoes_another_is_a_gap() {
+        let file = starter("orders").replace(PLACEHOLDER, "ours");
+        let nodes = "[placement.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution]\n\
+                     nodeSelectorTerms = [{ matchExpressions = [{ key = 'etcd', operator = 'Exists' }] }]";
+        for (text, keys) in [
+            (file.clone(), &[][..]),
+            (format!("{file}[tls.peer]\nmode = 'off'"), &["tls.peer.mode"]),
+            (file.replace("\"certificates\", ", ""), &["guard.repairs"]),
+            (format!("{file}{nodes}"), &["placement.affinity"]),
+        ] {
+            let stack = crate::stack::parse_and_check("orders.toml", &text).unwrap().stack;
+            assert_eq!(gaps(&stack).iter().map(|gap| gap.key).collect::<Vec<_>>(), keys);
+        }
+    }
 }
