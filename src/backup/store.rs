@@ -498,7 +498,7 @@ impl<'a> Store<'a> {
             let has_pods = self.settings.is_some_and(|it| it.pods().is_some());
             let why = if is_claim { "it is a PVC" } else { "no variable has credentials for it" };
             let how = if has_pods { "lets a pod look" } else { "also tries this machine's identity" };
-            return Err(format!("{why}; `etcdctl-stack backups` {how}"));
+            return Err(format!("{why}; `etcdctl-stack backups FILE` {how}"));
         }
         let listed =
             tokio::time::timeout(2 * ASIDE, Store { is_aside: true, ..self.clone() }.catalog()).await;

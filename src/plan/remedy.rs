@@ -185,13 +185,22 @@ fn without_quorum(given: Given<'_>, plain: &Plan) -> Option<Remedy> {
     }
     if is(Code::DataGone) || is(Code::SnapshotIsNewer) {
         let none = live.snapshots.describe_none();
-        let what = || {
-            format!("no member or PVC of this cluster has any, and {none}{}", caveats::unread_volumes(given))
-        };
+        let what =
+            || format!("no member or its PVC has any data, and {none}{}", caveats::unread_volumes(given));
         return Some(match choices::going_back(given) {
             Some(remedy) => remedy,
             None if live.snapshots.unread.is_some() => {
-                Remedy::ByHand { what: format!("find a snapshot: {}", what()) }
+                let newest = if desired.stack.continuous().is_some() { "@end" } else { "latest" };
+                let intent =
+                    Intent { restore: Some(Restore::unread(newest.to_owned())), ..Intent::default() };
+                let (look, caveats) = (super::Command::plan(intent), caveats::unread_volumes(given));
+                let what = match desired.stack.backup {
+                    Some(_) => {
+                        format!("find a snapshot with {look}: no member or its PVC has any data{caveats}")
+                    }
+                    None => format!("find a snapshot: {}", what()),
+                };
+                Remedy::ByHand { what }
             }
             None => Remedy::NoCopy { what: what() },
         });

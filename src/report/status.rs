@@ -321,7 +321,9 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     }
     status.problems.extend(fenced);
     status.notes.extend(super::helm::last_release(live).iter().flat_map(|release| release.warnings()));
-    status.notes.extend(live.snapshots.unread.clone());
+    let is_said = |unread: &String| status.notes.iter().any(|note| note.contains(unread));
+    let unsearched = live.snapshots.unread.clone().filter(|unread| !is_said(unread));
+    status.notes.extend(unsearched);
     status.notes.extend(plan::way_back::judge(desired, live).gaps());
     if state != State::Unhealthy {
         // Members that run or sleep do not show that their claims are going.

@@ -82,6 +82,8 @@ fn no_copy_is_only_said_if_every_place_was_looked_at() {
     assert!(advice(&world).contains("NoCopy"), "{}", advice(&world));
     world.live.snapshots.unread = Some("the bucket was not listed".into());
     assert!(advice(&world).contains("find a snapshot"), "{}", advice(&world));
+    world.desired = crate::harness::worlds::stack("[backup]\nclaim = 'backups'\nimage = 'tool:1'");
+    assert!(advice(&world).contains("`etcdctl-stack plan FILE --restore latest`"), "{}", advice(&world));
 }
 
 #[test]
