@@ -198,14 +198,15 @@ where
         if report.outcome == Outcome::Completed
             && backup_test::is_due(&planned.desired, &planned.observed.live, plan)
         {
-            if planned.desired.stack.bucket_for_pods().is_some() {
-                events(Event::StepNote {
-                    number: report.done,
-                    text: "testing the backup, for up to a minute".to_owned(),
-                });
+            let is_slow = planned.desired.stack.bucket_for_pods().is_some();
+            let note = |text: &str| Event::StepNote { number: report.done, text: text.to_owned() };
+            if is_slow {
+                events(note("testing the backup, for up to a minute"));
             }
-            if let Some(text) = Box::pin(self.world.test_backup(stop)).await {
-                events(Event::Warning { code: "apply::backup_test".to_owned(), text });
+            match Box::pin(self.world.test_backup(stop)).await {
+                Some(text) => events(Event::Warning { code: "apply::backup_test".to_owned(), text }),
+                None if is_slow => events(note("the backup has passed its test")),
+                None => {}
             }
         }
         let is_served =

@@ -39,6 +39,9 @@ pub async fn backup(arguments: &Backup, global: &Global, output: &Output) -> Res
     announce(&taken, &observed, output);
     let stored =
         watched.run(async |work| work.keep(taken, route, is_proven, |text| output.say(text)).await).await?;
+    if stored.proven_at.is_some() {
+        output.say("A copy of it was restored and read");
+    }
     let text = if arguments.how.json { format!("{:#}", json!(stored)) } else { stored.location.to_string() };
     Ok(output.answer(&format!("{text}\n")))
 }

@@ -101,7 +101,7 @@ fn with_an_image_snapshots_take_the_short_way() {
     };
 
     let saved = tool("backup", &["--json"]).expect(0);
-    says(&saved, &["saving the snapshot", "writing the snapshot to the bucket"]);
+    says(&saved, &["saving the snapshot", "was restored and read", "writing the snapshot to the bucket"]);
     let (saved, proven_at) = (saved.json()["path"].clone(), saved.json()["proven_at"].clone());
     let saved = saved.as_str().filter(|_| proven_at.is_string()).expect("a proven snapshot");
     says(&tool("drill", &[saved]).expect(0), &["reading the snapshot from the bucket", "can be restored"]);

@@ -86,7 +86,7 @@ fn soak_a_claim_takes_scheduled_snapshots_and_brings_a_lost_stack_back() {
     says(&place.tool("plan", &[]).expect(3), &["PVC `backups` in `backup.claim` does not exist"]);
     says(&place.tool("backups", &[]).expect(1), &["persistentvolumeclaim \"backups\" not found"]);
     create_claim(&place);
-    says(&place.apply(&[]), &["are lost with namespace"]);
+    says(&place.apply(&[]), &["are lost with namespace", "the backup has passed its test"]);
     for name in ["one", "two", "three"] {
         place.put(&["key", name]);
         let (has_worked, log) = job(&place, name);
