@@ -377,6 +377,7 @@ pub fn warning(given: Given<'_>, saves: bool, deletes_claims: bool) -> Option<St
             describe_remains(given),
             Command::recover()
         ),
+        Source::Snapshot { .. } if live.claims.found().is_some_and(Vec::is_empty) => return None,
         Source::Snapshot { .. }
             if roster.members().any(|known| known.record.is_some() && known.cannot_start_again()) =>
         {
