@@ -1,5 +1,7 @@
 //! What a stack needs before anyone relies on it: the checklist of `check --production`.
 
+use std::collections::BTreeSet;
+
 use super::{Budget, ClientTls, PeerTls, Spread, Stack, StorageKind};
 use crate::value::repair::Repair;
 
@@ -23,10 +25,13 @@ pub fn gaps(stack: &Stack) -> Vec<Gap> {
         None => "members have no memory limit, so one can take its node down".to_owned(),
     };
     let text = serde_json::json!(stack).to_string();
+    let left: BTreeSet<&str> = text.split('"').filter(|value| value.contains(PLACEHOLDER)).collect();
+    let placeholders =
+        format!("the file still has placeholders: {}", Vec::from_iter(left.clone()).join(", "));
     let existing = &stack.tls.existing;
     let issues_none = existing.client.is_some() && existing.peer.is_some() && existing.operator.is_some();
     let table = [
-        (text.contains(PLACEHOLDER), "stack", "the file still has placeholders", "replace each `change-me`"),
+        (!left.is_empty(), "stack", placeholders.as_str(), "replace each `change-me`"),
         (
             stack.backup.as_ref().is_none_or(|backup| backup.schedule.is_none()),
             "backup.schedule",
@@ -150,7 +155,7 @@ quota = "1Gi" # the memory limit follows it
 requests = {{ cpu = "500m", memory = "3Gi" }}
 
 [backup]
-bucket = "s3://change-me-bucket/etcd"
+bucket = "s3://change-me-bucket/etcd" # add `region`, or the `endpoint` of your own server
 secret = "change-me-secret" # has AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY
 image = "{image}" # `etcdctl-stack image` writes it
 schedule = "0 */6 * * *"

@@ -47,7 +47,8 @@ pub fn init(arguments: &Init, output: &Output) -> Result<Exit, Exit> {
         let help = "choose other names with --name and --namespace";
         output.error(&format!("cannot create a stack file: {reason}"), Some(help))
     })?;
-    write(&arguments.file, &text, "", output)
+    let next = if arguments.production { "check FILE --production" } else { "plan FILE" };
+    write(&arguments.file, &text, next, output)
 }
 
 /// The same for a cluster that another tool runs.
@@ -74,10 +75,10 @@ pub async fn adopt_cluster(
         let reasons = crate::output::render::blocked(&plan, output.progress);
         output.say(&format!("The cluster cannot be adopted as it is:\n\n{reasons}"));
     }
-    write(&arguments.file, &text, &format!(" --adopt {}/{}", from.kind, from.name), output)
+    write(&arguments.file, &text, &format!("plan FILE --adopt {}/{}", from.kind, from.name), output)
 }
 
-fn write(path: &Path, text: &str, flags: &str, output: &Output) -> Result<Exit, Exit> {
+fn write(path: &Path, text: &str, next: &str, output: &Output) -> Result<Exit, Exit> {
     if to_stdout(path) {
         return Ok(output.answer(text));
     }
@@ -89,10 +90,10 @@ fn write(path: &Path, text: &str, flags: &str, output: &Output) -> Result<Exit, 
         }
         output.error(&format!("cannot write `{file}`: {error}"), None)
     })?;
+    let next = next.replace("FILE", &crate::value::shell::quoted(&file.to_string()));
     let is_partial = text.contains("\n# Not carried over:\n");
     let end = if is_partial { ", including what could not be carried over" } else { "" };
-    Ok(output
-        .answer(&format!("Created `{file}`. Review it{end}, then run: etcdctl-stack plan {file}{flags}\n")))
+    Ok(output.answer(&format!("Created `{file}`. Review it{end}, then run: etcdctl-stack {next}\n")))
 }
 
 fn to_stdout(path: &Path) -> bool {

@@ -28,7 +28,7 @@ pub fn init(arguments: &Init, chart: &str, output: &Output) -> Result<Exit, Exit
         },
     )?;
     notes.iter().for_each(|note| output.say(note));
-    write(file, &text, "", output)
+    write(file, &text, "plan FILE", output)
 }
 
 fn read(from: &str, output: &Output) -> Result<ValuesFile, Exit> {
