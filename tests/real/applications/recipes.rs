@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use super::{installed, recipe, shop};
 use crate::harness::{
     kubernetes::{Place, kubectl, run},
-    snapshots::{ALLOWED, saved},
+    snapshots::{ALLOWED, has, saved},
 };
 
 const POLLING: &str = "
@@ -86,6 +86,8 @@ fn soak_the_recipes_work_through_a_restart_a_new_ca_and_a_restore() {
     let shop = shop();
     let place = Place::new("orders", &recipe("Applications", "toml").replace("shop", &shop.namespace));
     place.apply(&[]);
+    shop.gets(recipe("etcdctl", "yaml"));
+    shop.works("hello", || has(&place, "/app/hello") == "world");
     start(&shop);
     all_work(&place, &shop, 1);
     let snapshot = saved(&place);
