@@ -119,7 +119,8 @@ impl OnCall {
                 _ if self.commands >= self.most => return Err("too many commands".to_owned()),
                 ["Next:", "etcdctl-stack", "apply", "orders.toml", flags @ ..] => self.apply(flags)?,
                 _ if let Some((_, nodes)) = line.split_once("kubectl delete node ")
-                    && !line.contains("is blocked") =>
+                    && !line.contains("is blocked")
+                    && !line.contains("own volume back") =>
                 {
                     nodes.trim_end_matches('`').split(' ').for_each(|node| self.delete_node(node))
                 }
@@ -149,9 +150,18 @@ impl OnCall {
                             .expect("data");
                         state.save(data.cluster, data.log.keys.clone());
                     });
-                    let pods = line.split("delete pod ").nth(1).and_then(|rest| rest.split('`').next());
-                    pods.expect("pods").split(' ').for_each(|pod| self.world.delete_pod(ordinal(pod)));
+                    self.delete_pods(&line);
                     (self.commands, self.most) = (self.commands + 1, BY_HAND);
+                }
+                _ if line.contains("says what to do") => return Err("it leads in a circle".to_owned()),
+                ["Next:", "give", pod, ..] if line.contains("delete pvc/") => {
+                    self.world.lose_claim(ordinal(pod))
+                }
+                // Where another fault blocks the way without the volume, they get the volume back.
+                ["Next:", "give", ..]
+                    if !["` rebuilds", "` continues"].iter().any(|way| line.contains(way)) =>
+                {
+                    self.give_volumes_back(&line);
                 }
                 // The command line adds the allowances to a command in a sentence.
                 _ if let Some((_, flags)) = line.split_once("`etcdctl-stack apply orders.toml ")
@@ -182,6 +192,20 @@ impl OnCall {
         };
         let members = self.world.desired.stack.members.into();
         self.world.desired = stack(members, &self.edits.iter().map(section).collect::<String>());
+    }
+
+    fn give_volumes_back(&self, line: &str) {
+        self.world.by_hand(|state| {
+            for id in std::mem::take(&mut state.ailments.foreign) {
+                state.ailments.hung.remove(&id);
+            }
+        });
+        self.delete_pods(line);
+    }
+
+    fn delete_pods(&self, line: &str) {
+        let pods = line.split("delete pod ").nth(1).and_then(|rest| rest.split('`').next());
+        pods.expect("pods").split(' ').for_each(|pod| self.world.delete_pod(ordinal(pod)));
     }
 
     fn delete_node(&self, node: &str) {
@@ -393,6 +417,8 @@ fn so_do_members_that_are_not_what_kubernetes_says() {
         (3, vec![Foreign(1), Foreign(2)], 2),
         (3, vec![Foreign(0), Wiped(1)], 2),
         (3, vec![Foreign(0), Incident::PowerCut], 2),
+        (3, vec![Incident::Bloated, Foreign(0)], 2),
+        (3, vec![Incident::Removed(2), Foreign(2)], 3),
         (5, vec![Foreign(3), Wiped(1)], 2),
         (1, vec![Foreign(0)], 2),
         (3, vec![KubeletDead(0), KubeletDead(1)], 0),

@@ -2,7 +2,7 @@
 
 use super::{Remedy, Tried, causes, choices, describe};
 use crate::{
-    plan::{Command, Intent, Restore, data::way_back, model::given::Given},
+    plan::{Code, Command, Intent, Restore, data::way_back, model::given::Given},
     value::object::CONTAINER,
     world::roster::Known,
 };
@@ -51,9 +51,13 @@ fn stop(Given { desired, roster, .. }: Given<'_>, all: &[&Known<'_>]) -> Option<
 fn do_without(given: Given<'_>, all: &[&Known<'_>]) -> String {
     let (intent, what) = if given.roster.has_quorum() {
         let replace = all.iter().map(|known| known.name.clone()).chain(causes::to_replace(given)).collect();
-        let what =
-            format!("rebuilds {} from the other members, and deletes the PVC", names(all).join(" and "));
-        (Intent { replace, ..Intent::default() }, what)
+        let maintain = causes::has_free_space(given);
+        let space = if maintain { ". To free space, it also deletes the old values of keys" } else { "" };
+        let what = format!(
+            "rebuilds {} from the other members, and deletes the PVC{space}",
+            names(all).join(" and ")
+        );
+        (Intent { replace, maintain, ..Intent::default() }, what)
     } else {
         let what = format!(
             "continues with the data that members still have on their own volumes{}",
@@ -62,19 +66,27 @@ fn do_without(given: Given<'_>, all: &[&Known<'_>]) -> String {
         (Intent { restore: Some(Restore::Survivors), ..Intent::default() }, what)
     };
     let Tried { intent, plan } = Tried::with(given, intent);
-    if !plan.is_applicable() {
-        let backup = || way_back::help(given.desired, &given.observed.live);
-        return plan
-            .blocked
-            .first()
-            .map(describe)
-            .or_else(backup)
-            .unwrap_or_else(|| format!("use {}", Command::restore_any()));
-    }
     let volumes =
         all.iter().filter(|_| intent.restore.is_none()).filter_map(|known| known.claim?.volume.clone());
     let keep = volumes.reduce(|one, other| format!("{one} {other}")).map(|volumes| {
         format!(r#"keep what is on the volume with `kubectl patch pv {volumes} -p '{{"spec":{{"persistentVolumeReclaimPolicy":"Retain"}}}}'`. Then "#)
     });
-    format!("{}{} {what}", keep.unwrap_or_default(), Command::apply(intent))
+    let keep = keep.unwrap_or_default();
+    if plan.is_applicable() {
+        return format!("{keep}{} {what}", Command::apply(intent));
+    }
+    // Only a member that etcd lists can be replaced.
+    if given.roster.has_quorum()
+        && let Some(known) = all.iter().find(|known| known.listed.is_none())
+        && let Some(claim) = known.claim
+    {
+        let (namespace, claim, pod) = (&given.desired.names.namespace, &claim.name, &known.name);
+        return format!(
+            "{keep}`kubectl -n {namespace} delete pvc/{claim} pod/{pod}` deletes the PVC of {pod}, which is no longer a member"
+        );
+    }
+    // The mix-up's own reason only leads back here.
+    let other = plan.blocked.iter().find(|reason| !reason.is(Code::OtherCluster));
+    let backup = || way_back::help(given.desired, &given.observed.live);
+    other.map(describe).or_else(backup).unwrap_or_else(|| format!("use {}", Command::restore_any()))
 }
