@@ -109,13 +109,12 @@ impl OnCall {
                     self.world.by_hand(|state| state.obstacles.severed.clear());
                     continue;
                 }
-                ["Next:", "restart", "the", "kubelet", ..] => {
-                    self.world.by_hand(|state| {
-                        state.ailments.silent =
-                            state.ailments.silent.iter().copied().filter(|one| !state.runs(*one)).collect();
-                    });
-                    continue;
+                ["Next:", "kubectl", "delete", "node", nodes @ ..]
+                    if nodes.iter().any(|node| self.world.read().is_ready(ordinal(node))) =>
+                {
+                    return Err("the member on that node still votes".to_owned());
                 }
+                _ if self.restart_kubelets(&line) => continue,
                 _ if self.commands >= self.most => return Err("too many commands".to_owned()),
                 ["Next:", "etcdctl-stack", "apply", "orders.toml", flags @ ..] => self.apply(flags)?,
                 _ if let Some((_, nodes)) = line.split_once("kubectl delete node ")
@@ -194,6 +193,16 @@ impl OnCall {
         self.world.desired = stack(members, &self.edits.iter().map(section).collect::<String>());
     }
 
+    /// Whoever is sent to a node sees whether its machine still runs. `false` if none of them does.
+    fn restart_kubelets(&self, line: &str) -> bool {
+        let mut named = self.world.read().ailments.without_kubelet.clone();
+        named.retain(|one| line.contains(&format!("node-{one}")));
+        let ailments = &mut self.world.state.borrow_mut().ailments;
+        ailments.silent.retain(|one| !named.contains(one));
+        ailments.without_kubelet.retain(|one| !named.contains(one));
+        !named.is_empty()
+    }
+
     fn give_volumes_back(&self, line: &str) {
         self.world.by_hand(|state| {
             for id in std::mem::take(&mut state.ailments.foreign) {
@@ -210,7 +219,6 @@ impl OnCall {
 
     fn delete_node(&self, node: &str) {
         self.world.by_hand(|state| {
-            assert!(!state.is_ready(ordinal(node)), "the member on {node} still votes");
             state.ailments.silent.remove(&ordinal(node));
             state.pods.remove(&ordinal(node));
             state.ailments.stranded.extend(state.claims.get(&ordinal(node)).map(|claim| claim.uid.clone()));
@@ -354,7 +362,10 @@ fn the_advice_after_one_or_two_faults_works() {
         let starts = clusters.map(|(members, has_snapshot)| in_use(members, has_snapshot));
         let own = sample.clone().skip(thread).step_by(threads);
         own.map(|(index, faults)| {
-            paged(&starts[*index], faults).map_err(|why| format!("{:?}, {why}", clusters[*index]))
+            let end =
+                std::panic::catch_unwind(std::panic::AssertUnwindSafe(|| paged(&starts[*index], faults)));
+            end.unwrap_or_else(|_| Err(format!("{faults:?}: a panic")))
+                .map_err(|why| format!("{:?}, {why}", clusters[*index]))
         })
         .collect()
     };

@@ -51,6 +51,8 @@ pub struct Ailments {
     pub bucket_is_down: bool,
     /// Members whose nodes do not answer.
     pub silent: BTreeSet<usize>,
+    /// Those of them where only the kubelet has ended, so that a person can start it again.
+    pub without_kubelet: BTreeSet<usize>,
     /// The uids of claims whose node was deleted.
     pub stranded: BTreeSet<String>,
     /// Whether objects were deleted, so that Secrets may be missing or have other keys.
@@ -103,6 +105,13 @@ impl State {
 
     pub fn is_only_ready(&self, ordinal: usize) -> bool {
         self.data(ordinal).is_some_and(|data| self.ailments.only_ready.contains(&data.id))
+            && self.is_seen_to_run(ordinal)
+    }
+
+    fn is_seen_to_run(&self, ordinal: usize) -> bool {
+        !self.ailments.silent.contains(&ordinal)
+            && !self.is_stranded(ordinal)
+            && self.ailment(ordinal).is_none()
     }
 
     pub fn is_foreign(&self, ordinal: usize) -> bool {
@@ -110,7 +119,9 @@ impl State {
     }
 
     pub fn serves_foreign_data(&self, ordinal: usize) -> bool {
-        self.is_foreign(ordinal) && !self.ailments.images.contains_key(&self.pods[&ordinal].uid)
+        self.is_foreign(ordinal)
+            && self.is_seen_to_run(ordinal)
+            && !self.ailments.images.contains_key(&self.pods[&ordinal].uid)
     }
 
     pub fn is_stranded(&self, ordinal: usize) -> bool {

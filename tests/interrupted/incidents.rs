@@ -202,11 +202,13 @@ impl Incident {
                 Incident::Hung(ordinal).changes(state, quota, limit);
             }
             Incident::KubeletDead(ordinal) => {
-                state.ailments.silent.insert(ordinal);
+                let was_heard = state.ailments.silent.insert(ordinal);
+                state.ailments.without_kubelet.extend(was_heard.then_some(ordinal));
             }
             Incident::NodeLost(ordinal) => {
                 let pod = state.pods.get_mut(&ordinal)?;
                 (pod.phase, pod.served) = (Phase::Waiting(state.now), false);
+                state.ailments.without_kubelet.remove(&ordinal);
                 state.ailments.silent.insert(ordinal);
             }
             Incident::Removed(ordinal) => {
