@@ -52,8 +52,9 @@ impl<W: World> Run<'_, W> {
         let pod = if receives { self.world.with_room(pod, file).await } else { pod };
         let fetching = if receives { self.world.fetching(&pod, file) } else { None };
         let mut shipment = Shipment { pod, fetching, file, task, uid: None, has_all, fetched: 0 };
-        self.until_nothing_lacks_every(HALF_A_SECOND, async |run| Box::pin(run.advance(&mut shipment)).await)
-            .await
+        // A pod is only started ahead if writes pause until it is done.
+        let pause = if waiting.is_some() { SOON / 3 } else { HALF_A_SECOND };
+        self.until_nothing_lacks_every(pause, async |run| Box::pin(run.advance(&mut shipment)).await).await
     }
 
     /// Starts the pod ahead of its snapshot, so that its node, its image and its volume are there by then.

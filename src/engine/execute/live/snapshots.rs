@@ -259,7 +259,10 @@ impl LiveWorld {
             _ => (PathBuf::from(&file.path), file.sha256.clone()),
         };
         let dial = tunnel::dial(&self.reader, pod.clone(), RECEIVER);
-        snapshot::send(&dial, &path, Some(&sha256)).await.map_err(|error| match error {
+        // A move has verified its snapshot a moment ago, and clients wait while it is read again.
+        let is_move = self.moved.get().is_some();
+        snapshot::send(&dial, &path, (!is_move).then_some(sha256.as_str())).await.map_err(|error| match error
+        {
             snapshot::Error::Member(etcd::Error::Unreachable(reason)) => Failure::NotNow(reason),
             snapshot::Error::Member(error) => refused(error),
             other => other.into(),
