@@ -3,7 +3,7 @@
 
 use crate::{
     drive::{Goal, fault_stride, interrupted, nothing_wrong, stack},
-    simulator::Simulator,
+    simulator::{Fault, Simulator},
 };
 
 fn version(version: &str) -> String {
@@ -60,5 +60,12 @@ fn one_plan_goes_from_an_old_3_5_to_3_7_with_a_snapshot_before_each_minor() {
     let plan = world.plan();
     let names = |version: &str| plan.warnings.iter().any(|one| one.contains(&format!("/etcd:v{version}")));
     assert!(["3.5.35", "3.6.16", "3.7.3"].into_iter().all(names), "{:?} {:?}", plan.warnings, plan.blocked);
-    assert_eq!(to(&world, "3.7.3").history().iter().filter(|call| *call == "snapshot").count(), 2);
+    let calls = to(&world, "3.7.3").history();
+    assert_eq!(calls.iter().filter(|call| *call == "snapshot").count(), 2);
+    // A sample of faults may miss the moment in which the format is switched.
+    let switch = calls.iter().position(|call| call == "downgrade").expect("a call");
+    world.begin();
+    world.fault(switch, Fault::CrashAfter);
+    let goal = Goal { members: 3, undisturbed: true, ..Goal::default() };
+    goal.reached_from(&world).expect("the approval holds");
 }

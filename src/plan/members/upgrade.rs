@@ -179,7 +179,9 @@ impl Upgrade {
             }
             Some(Preparation::FlushLogs) => {
                 step.before.insert(0, Precondition::VotersHealthy);
-                step.actions.insert(0, Action::FlushLogs);
+                // Without that record, a resumed run would take the switch for a downgrade of the version before.
+                let is_recorded = matches!(step.actions[0], Action::RecordVersion { .. });
+                step.actions.insert(usize::from(is_recorded), Action::FlushLogs);
                 "switch the data format to 3.5 and back, which clears log entries that 3.7 cannot read"
             }
         };
