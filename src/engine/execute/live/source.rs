@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use futures::{TryFutureExt as _, future::BoxFuture};
+use futures::future::BoxFuture;
 use serde_json::json;
 
 use super::{LiveWorld, snapshots::refused};
@@ -60,7 +60,9 @@ impl LiveWorld {
     pub(super) async fn save_fenced(&self, cluster_id: Id) -> Result<(SnapshotFile, DataHash), Failure> {
         let source = self.moved()?;
         let (member, _) = source.member(cluster_id).await?;
-        let (saved, mut hashes) = tokio::try_join!(self.snapshot_of(member), source.hashes().err_into())?;
+        // Not both at once: while a member hashes a large database, it may not even answer for its status.
+        let saved = self.snapshot_of(member).await?;
+        let mut hashes = source.hashes().await?;
         hashes.dedup();
         let [hash] = hashes[..] else {
             return Err(refused(
