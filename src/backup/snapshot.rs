@@ -13,8 +13,8 @@ use std::{
 use bytes::Bytes;
 use futures::{Stream, TryStreamExt as _};
 use jiff::Timestamp;
+use ring::digest;
 use serde::{Deserialize, Serialize};
-use sha2::{Digest as _, Sha256};
 use tempfile::NamedTempFile;
 use thiserror::Error;
 use tokio::{
@@ -334,12 +334,18 @@ struct Verified {
 }
 
 /// The hash of a stream except for its last 32 bytes.
-#[derive(Default)]
 struct Hash {
-    sha256: Sha256,
+    /// Unlike `sha2`, this is also fast on processors without instructions for SHA.
+    sha256: digest::Context,
     /// The newest bytes: the trailer, if no more come.
     tail: Vec<u8>,
     bytes: u64,
+}
+
+impl Default for Hash {
+    fn default() -> Self {
+        Hash { sha256: digest::Context::new(&digest::SHA256), tail: Vec::new(), bytes: 0 }
+    }
 }
 
 impl Hash {
@@ -354,7 +360,7 @@ impl Hash {
     fn verified(self) -> Result<Verified, Error> {
         let Hash { sha256, tail, bytes } = self;
         has_trailer(bytes)?;
-        let (got, wanted) = (hex(&sha256.finalize()), hex(&tail));
+        let (got, wanted) = (hex(sha256.finish().as_ref()), hex(&tail));
         if got == wanted { Ok(Verified { bytes, sha256: got }) } else { Err(Error::Damaged { got, wanted }) }
     }
 }
@@ -367,6 +373,7 @@ mod tests {
     };
 
     use futures::{StreamExt as _, stream};
+    use sha2::{Digest as _, Sha256};
 
     use super::*;
 
