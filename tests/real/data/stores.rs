@@ -148,12 +148,12 @@ fn soak_a_full_claim_is_called_full_and_keeps_its_snapshots() {
     assert!(before.contains(".db.age"), "{before}");
 
     // A small snapshot is written at once, and a large one in parts.
-    place.fill(&["-size", "100000", "-keys", "30"]);
+    run(&mut place.filler(&["-size", "100000", "-keys", "30"])).expect(0);
     let refused = place.tool("backup", &["--no-drill"]).expect(1);
     println!("{}", refused.stderr);
     says(&refused, &["the PVC is full", "enlarge it"]);
     assert!(!refused.stderr.contains("try again") && !refused.stderr.contains("is still in"));
-    place.fill(&["-size", "100000", "-keys", "100"]);
+    run(&mut place.filler(&["-size", "100000", "-keys", "100"])).expect(0);
     let stopped =
         place.tool("apply", &[&["--auto-approve", "--restore", "latest"], &ALLOWED[..]].concat()).expect(5);
     says(&stopped, &["the PVC is full"]);
