@@ -167,7 +167,7 @@ pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<Str
         "`apply` asks you at the terminal to stop the source, or runs `--stop-source COMMAND`".to_owned(),
     ];
     let tokens = "afterwards, restart every client that logs in with a password: it hangs on its old token";
-    let needs_tls = desired.address().starts_with("https://") && !desired.stack.tls.accept_plain;
+    let needs_tls = desired.uses_tls() && !desired.stack.tls.accept_plain;
     let is_plain = source.endpoints.iter().any(|(url, _)| url.starts_with("http://"));
     let plain = "the source accepts clients without TLS, but this stack will not: give them certificates, or change `tls.client.mode`";
     let more = [source.has_auth.then_some(tokens), (is_plain && needs_tls).then_some(plain)];
