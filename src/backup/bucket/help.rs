@@ -3,8 +3,8 @@
 use super::{Error, has_credentials};
 use crate::{stack::Cloud, value::recipient::VARIABLE};
 
-/// Why a claim takes no snapshot.
-pub(super) const FULL: &str = "the PVC is full";
+/// Why a claim takes no snapshot. It includes the next step, because the tool does not show a pod's help.
+pub(super) const FULL: &str = "the PVC is full; enlarge it, or delete files from it";
 
 impl Error {
     /// `None` if the cause is not known.
@@ -29,7 +29,7 @@ fn of_refusal(reason: &str, cloud: Cloud, has_credentials: bool) -> Option<Strin
     } else if says(&["AccessDenied", "AuthorizationPermissionMismatch"]) {
         "give these credentials the permissions that docs/buckets.md lists, or use others"
     } else if says(&[FULL]) {
-        "enlarge it, or delete files from it: it needs room for one snapshot more than `backup.keep`"
+        "it needs room for one snapshot more than `backup.keep`"
     } else if says(&["certificate"]) {
         "trust the server's CA, as docs/buckets.md describes"
     } else if says(&["NoSuchKey", "BlobNotFound"]) {
