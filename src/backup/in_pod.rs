@@ -66,7 +66,12 @@ pub async fn store(
         Some(members) => Some(prove(members, &made, clock).await?),
         None => None,
     };
-    Ok(Stored { location: store.keep(&made.saved.path, say).await?, proven_at, ..made.saved.into() })
+    let location = store.keep(&made.saved.path, say).await.map_err(|error| match error {
+        // The file ends with the pod, so no help may point to it.
+        store::Error::NotStored { error, .. } => Failure::Bucket(error),
+        other => other.into(),
+    })?;
+    Ok(Stored { location, proven_at, ..made.saved.into() })
 }
 
 /// Compares the copy with the member as soon as it is served, and records that.

@@ -510,11 +510,7 @@ impl<'a> Store<'a> {
     pub async fn keep(&self, file: &Path, mut say: impl FnMut(&str)) -> Result<Location, Error> {
         let Location::Bucket(below) = &self.place else { return Ok(Location::Local(file.to_owned())) };
         let stored = self.ask(below, async |bucket| Ok(bucket.store(file, below).await)).await?;
-        let stored = stored.map_err(|error| match self.settings {
-            Some(_) => Error::NotStored { file: file.to_owned(), error },
-            // Only a pod has no stack file, and its files end with it.
-            None => Error::Bucket(below.cloud, error),
-        })?;
+        let stored = stored.map_err(|error| Error::NotStored { file: file.to_owned(), error })?;
         let deleted = fs::remove_file(file).and_then(|()| match fs::remove_file(snapshot::proof_of(file)) {
             Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),
             _ => Ok(()),

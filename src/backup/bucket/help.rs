@@ -3,9 +3,6 @@
 use super::{Error, has_credentials};
 use crate::{stack::Cloud, value::recipient::VARIABLE};
 
-/// Why a claim takes no snapshot. It includes the next step, because the tool does not show a pod's help.
-pub(super) const FULL: &str = "the PVC is full; enlarge it, or delete files from it";
-
 impl Error {
     /// `None` if the cause is not known.
     pub(crate) fn help(&self, cloud: Cloud) -> Option<String> {
@@ -28,8 +25,6 @@ fn of_refusal(reason: &str, cloud: Cloud, has_credentials: bool) -> Option<Strin
         "set `backup.region` to the region of the bucket"
     } else if says(&["AccessDenied", "AuthorizationPermissionMismatch"]) {
         "give these credentials the permissions that docs/buckets.md lists, or use others"
-    } else if says(&[FULL]) {
-        "it needs room for one snapshot more than `backup.keep`"
     } else if says(&["certificate"]) {
         "trust the server's CA, as docs/buckets.md describes"
     } else if says(&["NoSuchKey", "BlobNotFound"]) {

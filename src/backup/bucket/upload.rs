@@ -11,7 +11,7 @@ use tokio::{
     runtime::{Handle, RuntimeFlavor},
 };
 
-use super::{Bucket, Error, Purpose, help::FULL, key, refused};
+use super::{Bucket, Error, Purpose, key, refused};
 use crate::{
     clients::progress::Meter,
     stack::{Address, Cloud},
@@ -45,7 +45,9 @@ impl Bucket {
             }
             // The system's own words would be taken for a pod that has run out of disk, where trying again helps.
             Err(Error::Refused { what, reason }) if to.cloud == Cloud::Claim && has_no_room(&reason) => {
-                Err(Error::Refused { what, reason: FULL.to_owned() })
+                // With the next step, because only a pod's error reaches the user, and not its help.
+                let reason = "the PVC is full; enlarge it, or delete files from it".to_owned();
+                Err(Error::Refused { what, reason })
             }
             done => done,
         }
