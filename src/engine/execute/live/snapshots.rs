@@ -38,6 +38,8 @@ pub(super) struct Places {
     pub(super) idle: Duration,
     /// The sizes of what pods have saved, by address: this machine may not be able to ask.
     sizes: Mutex<BTreeMap<String, u64>>,
+    /// A file that this run has just saved and verified, and that clients wait for. It is sent once unchecked.
+    pub(super) fresh: Mutex<Option<SnapshotFile>>,
 }
 
 impl Places {
@@ -48,6 +50,7 @@ impl Places {
             route: Route::Folder.into(),
             idle: Duration::ZERO,
             sizes: Mutex::default(),
+            fresh: Mutex::default(),
         }
     }
 }
@@ -259,10 +262,9 @@ impl LiveWorld {
             _ => (PathBuf::from(&file.path), file.sha256.clone()),
         };
         let dial = tunnel::dial(&self.reader, pod.clone(), RECEIVER);
-        // A move has verified its snapshot a moment ago, and clients wait while it is read again.
-        let is_move = self.moved.get().is_some();
-        snapshot::send(&dial, &path, (!is_move).then_some(sha256.as_str())).await.map_err(|error| match error
-        {
+        let is_fresh = self.snapshots.fresh.lock().await.take().as_ref() == Some(file);
+        let expected = (!is_fresh).then_some(sha256.as_str());
+        snapshot::send(&dial, &path, expected).await.map_err(|error| match error {
             snapshot::Error::Member(etcd::Error::Unreachable(reason)) => Failure::NotNow(reason),
             snapshot::Error::Member(error) => refused(error),
             other => other.into(),

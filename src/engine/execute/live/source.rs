@@ -69,7 +69,9 @@ impl LiveWorld {
                 "the members of the source have different data: `etcdctl endpoint hashkv` shows which",
             ));
         };
-        Ok((SnapshotFile { sha256: saved.sha256, path: saved.path.display().to_string() }, hash))
+        let file = SnapshotFile { sha256: saved.sha256, path: saved.path.display().to_string() };
+        *self.snapshots.fresh.lock().await = Some(file.clone());
+        Ok((file, hash))
     }
 
     pub(super) async fn ask_and_watch(
