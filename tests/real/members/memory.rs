@@ -40,8 +40,10 @@ impl Place {
     /// Does something, and fails if a member's process has ended meanwhile.
     #[track_caller]
     fn without_restarts<T>(&self, work: impl FnOnce() -> T) -> T {
-        // The pod of a drill takes a while to go.
-        let members = || self.pods().into_iter().filter(|pod| !pod.0.contains("-drill-")).collect::<Vec<_>>();
+        let is_member = |pod: &str| {
+            pod.rsplit_once('-').is_some_and(|(set, end)| set == self.name && end.parse::<u8>().is_ok())
+        };
+        let members = || self.pods().into_iter().filter(|pod| is_member(&pod.0)).collect::<Vec<_>>();
         let before = members();
         let done = work();
         assert_eq!(members(), before, "{:#}", self.status());
