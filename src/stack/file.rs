@@ -435,7 +435,7 @@ pub(super) struct MonitoringSection {
     /// Labels for both objects, in addition to `stack.labels`. Prometheus is often
     /// configured to select objects by a label, such as `release`.
     pub labels: Option<Texts>,
-    /// Labels for every alert, such as `team`. Alertmanager can route by them.
+    /// Labels to add to every alert, such as `team`, so that Alertmanager can route it to the right people.
     pub alert_labels: Option<Texts>,
     /// The page that alerts link to, with the alert's name in lower case after `#`. Defaults to
     /// `docs/alerts.md` in the repository that released the tool.
